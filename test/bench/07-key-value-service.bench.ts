@@ -2,7 +2,7 @@
  * The benchmarks of the key-value service: against etcd with three local servers each, and
  * against one Redis server.
  */
-import { ABLATIONS } from './key-value/ablation.ts'
+import { ABLATIONS, type Ablation, NO_SYNCS } from './key-value/ablation.ts'
 import { profilesOf, startCluster } from './key-value/cluster.ts'
 import { comparisonTables, type NamedWorkload, programOf } from './key-value/compare-commit.ts'
 import { Contender } from './key-value/contender.ts'
@@ -65,6 +65,7 @@ export function tables(profiles?: string): readonly Table[] {
     redisTable(ours),
     ...PROFILED.map((workload) => cpuProfileTable(`Leader CPU profile: ${describeWorkload(workload)}`, workload)),
     ablationTable,
+    noSyncsTable,
     ...sizeTables(),
   ]
 }
@@ -150,31 +151,53 @@ function redisTable(ours: Contender): Table {
   }
 }
 
-/** Shows what each optimization gains. Each case stops its servers, because idle ones would slow the other cases. */
+/** Shows what each optimization gains. */
 const ablationTable: Table = {
   title: 'One optimization turned off',
   note: 'Each row turns off one optimization. Compare it with the baseline row above it.',
   unit: 'per second',
   digits: 0,
-  cases: ABLATIONS.flatMap((idea, place): readonly Case[] => {
-    const whole = `${describeWorkload(idea.workload)}: baseline`
-    const caseOf = (name: string, without?: typeof idea): Case => ({
+  cases: ablationCases(ABLATIONS),
+}
+
+/** Shows the most that a faster disk could gain. */
+const noSyncsTable: Table = {
+  title: 'Puts without syncs',
+  unit: 'puts/s',
+  digits: 0,
+  cases: ablationCases(
+    [ONE, SIXTY_FOUR].map((clients) => ({
+      instead: 'no syncs',
+      workload: { operation: 'put', ...clients },
+      changes: NO_SYNCS,
+    })),
+  ),
+}
+
+/**
+ * Returns a case for each ablation, after a baseline for its workload. Each case stops its servers, because idle ones
+ * would slow the other cases.
+ */
+function ablationCases(ablations: readonly Ablation[]): readonly Case[] {
+  return ablations.flatMap((ablation, place): readonly Case[] => {
+    const load = describeWorkload(ablation.workload)
+    const baseline = `${load}: baseline`
+    const caseOf = (name: string, without?: Ablation): Case => ({
       name,
-      comparedWith: whole,
+      comparedWith: baseline,
       hasOwnProcesses: true,
       async measure() {
         const contender = new Contender(() => startCluster(without && { without }), respLoad())
         try {
-          return await contender.measure(idea.workload)
+          return await contender.measure(ablation.workload)
         } finally {
           await contender.end()
         }
       },
     })
-    const isFirst =
-      ABLATIONS.findIndex(({ workload }) => describeWorkload(workload) === describeWorkload(idea.workload)) === place
-    return [...(isFirst ? [caseOf(whole)] : []), caseOf(`${describeWorkload(idea.workload)}: ${idea.instead}`, idea)]
-  }),
+    const isFirst = ablations.findIndex(({ workload }) => describeWorkload(workload) === load) === place
+    return [...(isFirst ? [caseOf(baseline)] : []), caseOf(`${load}: ${ablation.instead}`, ablation)]
+  })
 }
 
 function describeWorkload({ operation, connections, inFlight }: Workload): string {

@@ -7,13 +7,13 @@
  * round, because the versions alternate many times within a round.
  */
 import { fork } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { readCommand, runMain } from '../../chapters/commands/command-line.ts'
 import { type Case, type Measured, type Outcomes, shuffled, type Table } from './measure.ts'
 import { printTable, resultsOf } from './report.ts'
-import { mergeResults, type Run, type SavedResults, type SavedTable } from './saved-results.ts'
+import { checkRowsAreKept, mergeResults, type Run, type SavedResults, type SavedTable } from './saved-results.ts'
 import { machine, programHash } from './versions.ts'
 
 const CASE_TIME_MS_MAX = 120_000
@@ -74,6 +74,7 @@ async function main(): Promise<number> {
       `--save replaces whole tables, but --only "${values.only}" selects only some cases of "${partial.title}". Use a part of the title.`,
     )
   }
+  if (values.save) checkRowsAreKept(readResults(chapter), shown)
 
   const { node, processor, cores } = machine()
   process.stdout.write(
@@ -94,13 +95,20 @@ async function main(): Promise<number> {
   return 0
 }
 
+function resultsFileOf({ folder }: Subject): string {
+  return join(import.meta.dirname, 'results', `${folder}.json`)
+}
+
+function readResults(chapter: Subject): SavedResults | undefined {
+  const file = resultsFileOf(chapter)
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as SavedResults) : undefined // written below
+}
+
 function saveResults(chapter: Subject, run: Run, measured: readonly SavedTable[], all: readonly Table[]): void {
-  const folder = join(import.meta.dirname, 'results')
-  const file = join(folder, `${chapter.folder}.json`)
-  const earlier = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as SavedResults) : undefined // written below
+  const earlier = readResults(chapter)
+  checkRowsAreKept(earlier, measured) // some cases find out only when they run that their peer is missing
   const titles = all.map(({ title }) => title)
-  mkdirSync(folder, { recursive: true })
-  writeFileSync(file, `${JSON.stringify(mergeResults(earlier, run, measured, titles), null, 2)}\n`)
+  writeFileSync(resultsFileOf(chapter), `${JSON.stringify(mergeResults(earlier, run, measured, titles), null, 2)}\n`)
 }
 
 function tablesAgainst(

@@ -13,6 +13,7 @@ export interface Run {
 
 export interface SavedTable {
   readonly title: string
+  readonly cases: readonly { readonly name: string }[]
   /** The run that measured this table, if it was not the file's run. */
   readonly run?: Run
 }
@@ -34,4 +35,21 @@ export function mergeResults(
   if (earlier === undefined || measured.length === titles.length) return { ...run, tables: measured }
   const candidates = [...measured.map((table) => ({ ...table, run })), ...earlier.tables]
   return { ...earlier, tables: titles.flatMap((title) => candidates.find((table) => table.title === title) ?? []) }
+}
+
+/**
+ * Throws if saving `tables` would drop a row of the earlier results. A benchmark omits a peer that isn't installed, and
+ * the pages would then compare with nothing. A peer's new version counts as the same row.
+ */
+export function checkRowsAreKept(earlier: SavedResults | undefined, tables: readonly SavedTable[]): void {
+  const withoutVersion = (name: string) => name.replace(/\d+\.\d+\.\d+/g, '')
+  for (const { title, cases } of tables) {
+    const kept = new Set(cases.map(({ name }) => withoutVersion(name)))
+    const saved = earlier?.tables.find((table) => table.title === title)?.cases ?? []
+    const lost = saved.find(({ name }) => !kept.has(withoutVersion(name)))
+    if (lost === undefined) continue
+    throw new Error(
+      `--save would drop the row "${lost.name}" from "${title}". Install that peer as test/bench/README.md describes, or delete the row from test/bench/results/ if the benchmark no longer has it.`,
+    )
+  }
 }

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { type BenchmarkTable, readBenchmarkTable } from '../../.vitepress/markdown/benchmark-tables.ts'
-import { mergeResults, type Run, type SavedTable } from '../bench/saved-results.ts'
+import { checkRowsAreKept, mergeResults, type Run, type SavedTable } from '../bench/saved-results.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 function read(results: object, selector: string): BenchmarkTable {
@@ -55,4 +55,13 @@ test('saving all tables leaves nothing of earlier runs', () => {
   const earlier = { ...runOn('20'), tables: [{ ...tableWith('Puts', 1), run: runOn('22') }] }
   const tables = [tableWith('Puts', 2)]
   expect(mergeResults(earlier, runOn('26'), tables, ['Puts'])).toEqual({ ...runOn('26'), tables })
+})
+
+test('a table cannot be saved without a peer that it had, but the peer may have a new version', () => {
+  const puts = (...names: string[]) => ({ title: 'Puts', cases: names.map((name) => ({ name })) })
+  const earlier = { ...runOn('20'), tables: [puts('1 client: ours', '1 client: etcd 3.4.23'), tableWith('Gets', 1)] }
+  const refusal = 'would drop the row "1 client: etcd 3.4.23" from "Puts"'
+  expect(() => checkRowsAreKept(earlier, [puts('1 client: ours')])).toThrow(refusal)
+  expect(() => checkRowsAreKept(earlier, [puts('1 client: ours', '2 client: etcd 3.4.23')])).toThrow(refusal)
+  expect(() => checkRowsAreKept(earlier, [puts('1 client: ours', '1 client: etcd 3.5.16', 'new')])).not.toThrow()
 })

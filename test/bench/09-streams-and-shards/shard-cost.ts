@@ -1,6 +1,7 @@
 /** Measures what several shards cost in comparison with one: CPU time under load, and CPU time and memory when idle. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { V8_FLAGS } from '#operations/local-cluster/node-argv.node'
+import { NO_SYNCS } from '../key-value/ablation.ts'
 import { setCommand } from '../key-value/fill.ts'
 import type { Change } from '../key-value/program.ts'
 import type { Case, Skipped, Table } from '../measure.ts'
@@ -14,8 +15,6 @@ const IDLE_SHARDS = 16
 /** After a start, the nodes elect leaders, and V8 compiles the code that runs periodically. */
 const SETTLE_MS = 12_000
 const IDLE_MS = 15_000
-
-const NO_SYNCS: readonly Change[] = [{ from: 'await this.#options.syncing.sync(', to: 'void (' }]
 
 export function shardTables(): readonly Table[] {
   return [putTable(), ...idleTables()]

@@ -12,6 +12,9 @@ export interface Ablation {
   readonly isWithoutFlags?: true
 }
 
+/** Makes a node skip its syncs, as if its disk were infinitely fast. */
+export const NO_SYNCS: readonly Change[] = [{ from: 'await this.#options.syncing.sync(', to: 'void (' }]
+
 export const ABLATIONS: readonly Ablation[] = [
   {
     instead: 'no batching or group commit',
