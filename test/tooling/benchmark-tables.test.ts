@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { type BenchmarkTable, readBenchmarkTable } from '../../.vitepress/markdown/benchmark-tables.ts'
-import { checkRowsAreKept, mergeResults, type Run, type SavedTable } from '../bench/saved-results.ts'
+import { checkRowsAreKept, mergeResults, type Run } from '../bench/saved-results.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 function read(results: object, selector: string): BenchmarkTable {
@@ -24,7 +24,7 @@ function runOn(node: string): Run {
   return { machine: { node, processor: 'M1', cores: 8 }, program: node, load: { before: 0, after: 0 }, rounds: 3 }
 }
 
-function tableWith(title: string, median: number): SavedTable & Record<string, unknown> {
+function tableWith(title: string, median: number) {
   return { title, unit: '/s', cases: [{ name: 'ours', median }] }
 }
 
