@@ -32,6 +32,9 @@ const DEFAULT_SCALE: Scale = {
 /** A step is printed if it pauses a node for longer than this, or raises the peak memory by more than this. */
 const [PAUSE_MS_MAX, GROWTH_BYTES_MAX] = [100, 16 * MIB]
 
+/** Enough for V8's report of a fatal error, with its stack trace. */
+const LOG_CHARACTERS_MAX = 8_000
+
 function mebibytes(bytes: number): string {
   return `${Math.round(bytes / MIB)} MiB`
 }
@@ -79,6 +82,10 @@ const nodes = await LimitedNodes.plan(Number(values.nodes), QUOTA_BYTES)
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void nodes.close().then(() => process.exit(1)))
 try {
   process.exitCode = (await measure(nodes, values.all ? FULL_SCALE : DEFAULT_SCALE, new RegExp(values.only))) ? 0 : 1
+} catch (error) {
+  // A node that has crashed often shows up only as a refused connection.
+  console.error(`The end of the nodes' log:\n${nodes.log.slice(-LOG_CHARACTERS_MAX)}`)
+  throw error
 } finally {
   await nodes.close()
 }

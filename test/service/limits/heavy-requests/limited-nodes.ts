@@ -16,8 +16,11 @@ export function sizingRule(quotaBytes: number): number {
   return Math.max(4 * quotaBytes + 256 * MIB, 512 * MIB)
 }
 
-/** The hard limit is higher than the rule, because `ulimit -d` also counts memory that V8 reserves and never uses. */
-const RESERVED_BYTES = 512 * MIB
+/**
+ * The hard limit is higher than the rule, because `ulimit -d` also counts memory that V8 reserves and never uses.
+ * Node 26 reserves over 512 MiB as soon as it starts. The rule itself is checked against the resident memory.
+ */
+const RESERVED_BYTES = 1_024 * MIB
 
 const PAUSE_REPORTER = join(import.meta.dirname, 'pause-reporter.mjs')
 
