@@ -6,7 +6,7 @@
 import type { Clock } from '#message-passing/clock'
 import { type ConnectionEvents, type ConnectionHandler, withCloseHook } from '#networking/transport'
 
-/** The maximum number of client connections. Most are idle, and an idle one uses about 10 KB. */
+/** The maximum number of client connections. Most are idle, and an idle one uses little memory. */
 export const CONNECTIONS_MAX = 10_000
 
 /** Descriptors reserved for the node's files, its peers, and connections that are being rejected. */
