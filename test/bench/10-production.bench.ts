@@ -1,6 +1,7 @@
 /** The benchmark of chapter 10: the CPU cost of TLS. */
 import { join } from 'node:path'
 import { createAuthority, saveSigned, sign } from '#operations/deployment/certificate-authority.node'
+import { V8_FLAGS } from '#operations/local-cluster/node-argv.node'
 import { startNodes } from './09-streams-and-shards/nodes.ts'
 import { CONNECTIONS, KEYS, processorTimeOf } from './09-streams-and-shards/processor-time.ts'
 import { fill, setCommand } from './key-value/fill.ts'
@@ -14,21 +15,23 @@ const COMMANDS = {
   GET: { commandFor: getCommand, replyBytes: VALUE_BYTES },
 } as const
 
-const [CLEAR, ENCRYPTED] = ['plaintext', 'encrypted, with --tls']
+const [CLEAR, ENCRYPTED] = ['plaintext', 'with TLS']
 
 export function tables(): readonly Table[] {
-  return (['SET', 'GET'] as const).map((name) => ({
-    title: `CPU time of a ${name}, three nodes together`,
-    note: `Values of ${VALUE_BYTES} bytes, ${CONNECTIONS} commands at a time at each node, all on one machine.`,
-    unit: 'µs',
-    digits: 0,
-    cases: [CLEAR, ENCRYPTED].map((how) => ({ name: how, measure: () => measure(name, how === ENCRYPTED) })),
-  }))
+  const cases = (['SET', 'GET'] as const).flatMap((name) =>
+    [CLEAR, ENCRYPTED].map((how) => ({
+      name: `${name}: ${how}`,
+      comparedWith: `${name}: ${CLEAR}`,
+      measure: () => measure(name, how === ENCRYPTED),
+    })),
+  )
+  const note = `Values of ${VALUE_BYTES} bytes, ${CONNECTIONS} commands at a time at each node, all on one machine.`
+  return [{ title: 'CPU time of a command, three nodes together', note, unit: 'µs', digits: 0, cases }]
 }
 
 async function measure(name: keyof typeof COMMANDS, isEncrypted: boolean): Promise<number | Skipped> {
   const { commandFor, replyBytes } = COMMANDS[name]
-  const nodes = await startNodes(1, isEncrypted ? signAll : undefined)
+  const nodes = await startNodes(1, isEncrypted ? signAll : undefined, { nodeFlags: V8_FLAGS })
   try {
     await fill(nodes.leader, { keys: KEYS, valueBytes: VALUE_BYTES }, nodes.ca)
     return await processorTimeOf(nodes, commandFor, replyBytes)
