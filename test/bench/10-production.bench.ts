@@ -1,7 +1,6 @@
 /** The benchmark of chapter 10: the CPU cost of TLS. */
 import { join } from 'node:path'
 import { createAuthority, saveSigned, sign } from '#operations/deployment/certificate-authority.node'
-import { V8_FLAGS } from '#operations/local-cluster/node-argv.node'
 import { startNodes } from './09-streams-and-shards/nodes.ts'
 import { CONNECTIONS, KEYS, processorTimeOf } from './09-streams-and-shards/processor-time.ts'
 import { fill, setCommand } from './key-value/fill.ts'
@@ -31,7 +30,7 @@ export function tables(): readonly Table[] {
 
 async function measure(name: keyof typeof COMMANDS, isEncrypted: boolean): Promise<number | Skipped> {
   const { commandFor, replyBytes } = COMMANDS[name]
-  const nodes = await startNodes(1, isEncrypted ? signAll : undefined, { nodeFlags: V8_FLAGS })
+  const nodes = await startNodes(1, isEncrypted ? signAll : undefined)
   try {
     await fill(nodes.leader, { keys: KEYS, valueBytes: VALUE_BYTES }, nodes.ca)
     return await processorTimeOf(nodes, commandFor, replyBytes)

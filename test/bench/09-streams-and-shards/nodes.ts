@@ -1,6 +1,7 @@
 /** Runs three local nodes with their logs on disk, and reports their CPU time and memory. */
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { V8_FLAGS } from '#operations/local-cluster/node-argv.node'
 import type { ProgramExit } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { flagsOf, folderOnDisk, freeAddresses } from '../key-value/child-processes.ts'
@@ -30,14 +31,8 @@ export interface Nodes {
 /** Issues each node a certificate in `folder/ID`, and returns the CA certificate. */
 type Sign = (folder: string, ids: readonly string[]) => Promise<string>
 
-/** Changes to the nodes' program, and flags for the `node` executable. */
-interface Variant {
-  readonly changes?: readonly Change[]
-  readonly nodeFlags?: readonly string[]
-}
-
-/** Starts the nodes. With `sign`, they use TLS. */
-export async function startNodes(shards = 1, sign?: Sign, { changes, nodeFlags = [] }: Variant = {}): Promise<Nodes> {
+/** Starts the nodes with the V8 flags of `npm run kv`. With `sign`, they use TLS. `changes` edits their program. */
+export async function startNodes(shards = 1, sign?: Sign, changes?: readonly Change[]): Promise<Nodes> {
   const folder = folderOnDisk()
   const file = programIn(folder, changes)
   const ports = await freeAddresses(2 * IDS.length)
@@ -59,7 +54,7 @@ export async function startNodes(shards = 1, sign?: Sign, { changes, nodeFlags =
     const ended = new Promise<ProgramExit>((resolve) => {
       onEnd = resolve
     })
-    const running = startProcess({ args: [...nodeFlags, file, ...flags], onMessage: () => {}, onEnd })
+    const running = startProcess({ args: [...V8_FLAGS, file, ...flags], onMessage: () => {}, onEnd })
     return { running, ended }
   })
   const end = async () => {

@@ -1,6 +1,5 @@
 /** Measures what several shards cost in comparison with one: CPU time under load, and CPU time and memory when idle. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { V8_FLAGS } from '#operations/local-cluster/node-argv.node'
 import { NO_SYNCS } from '../key-value/ablation.ts'
 import { setCommand } from '../key-value/fill.ts'
 import type { Change } from '../key-value/program.ts'
@@ -48,7 +47,7 @@ function putTable(): Table {
 }
 
 async function measurePuts(shards: number, connections: number, changes: readonly Change[]): Promise<number | Skipped> {
-  const nodes = await startNodes(shards, undefined, { changes, nodeFlags: V8_FLAGS })
+  const nodes = await startNodes(shards, undefined, changes)
   try {
     return await processorTimeOf(nodes, (key) => setCommand(key, VALUE_BYTES), undefined, connections)
   } finally {
@@ -94,7 +93,7 @@ function idleTables(): readonly Table[] {
 async function measureIdle(counts: readonly number[]): Promise<readonly IdleCost[]> {
   const clusters: Nodes[] = []
   try {
-    for (const shards of counts) clusters.push(await startNodes(shards, undefined, { nodeFlags: V8_FLAGS }))
+    for (const shards of counts) clusters.push(await startNodes(shards))
     await sleep(SETTLE_MS)
     return await Promise.all(clusters.map(idleCostOf))
   } finally {

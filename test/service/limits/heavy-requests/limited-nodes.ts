@@ -1,5 +1,5 @@
 /** Runs nodes as processes under a memory limit, and observes them through `/proc`. It needs Linux. */
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,11 +16,15 @@ export function sizingRule(quotaBytes: number): number {
   return Math.max(4 * quotaBytes + 256 * MIB, 512 * MIB)
 }
 
-/**
- * The hard limit is higher than the rule, because `ulimit -d` also counts memory that V8 reserves and never uses.
- * Node 26 reserves over 512 MiB as soon as it starts. The rule itself is checked against the resident memory.
- */
-const RESERVED_BYTES = 1_024 * MIB
+/** The hard limit is higher than the rule, because `ulimit -d` also counts memory that V8 reserves and never uses. */
+const RESERVED_BYTES = 512 * MIB
+
+/** Returns how much more an empty Node process reserves than it uses: almost nothing on Node 20, 512 MiB on Node 26. */
+function reservedAtStartBytes(): number {
+  const status = execFileSync(process.execPath, ['-p', 'fs.readFileSync("/proc/self/status", "latin1")']).toString()
+  const kibibytes = (field: string) => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1])
+  return 1_024 * Math.max(0, kibibytes('VmData') - kibibytes('VmRSS'))
+}
 
 const PAUSE_REPORTER = join(import.meta.dirname, 'pause-reporter.mjs')
 
@@ -63,7 +67,7 @@ export class LimitedNodes {
   /** Starts the nodes, and resolves once the cluster accepts writes. */
   async start(): Promise<void> {
     const members = this.#addresses.map(([, , peers], at) => `n${at}=${peers}`).join()
-    const limitKibibytes = (sizingRule(this.#quotaBytes) + RESERVED_BYTES) / 1_024
+    const limitKibibytes = (sizingRule(this.#quotaBytes) + RESERVED_BYTES + reservedAtStartBytes()) / 1_024
     // In a container, Node limits its heap to half of the container's memory.
     const heapFlag = `--max-old-space-size=${Math.floor(sizingRule(this.#quotaBytes) / 2 / MIB)}`
     this.#processes = this.#addresses.map(([listen = '', http = ''], at) => {
