@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 /** The commit of the last release. */
-export const LAST_RELEASE = '3b4708c6'
+export const LAST_RELEASE = '79f1cb4d'
 
 /** The commits of all releases, newest first. */
-export const RELEASES = [LAST_RELEASE, 'dc2bc2b1', 'fb9791c9', 'de1b2a12', '322a4f50', '6a7b6963']
+export const RELEASES = [LAST_RELEASE, '3b4708c6', 'dc2bc2b1', 'fb9791c9', 'de1b2a12', '322a4f50', '6a7b6963']
 
 const root = join(import.meta.dirname, '../..')
 
