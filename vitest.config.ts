@@ -12,11 +12,11 @@
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { seedOf } from './chapters/commands/command-line.ts'
+import type {} from './chapters/commands/exercise-runner/check-meta.ts' // declares the values that a check can inject
+import { PageOrder } from './chapters/commands/exercise-runner/sequencer.ts'
+import { durations, onReadersFiles, viteTransformOptions } from './chapters/commands/exercise-runner/settings.ts'
 import { readBook } from './chapters/commands/exercises.ts'
 import { root } from './chapters/commands/root.ts'
-import { PageOrder } from './test/exercise-runner/sequencer.ts'
-import { durations, onReadersFiles, viteTransformOptions } from './test/exercise-runner/settings.ts'
-import type {} from './test/harness/simulated.ts' // declares the values that a check can inject
 
 /** In the checkout, the package's entry points are their sources, as in the `paths` of tsconfig.json. */
 const ENTRY_POINTS = { 'quorum/client': join(root, 'chapters/client.ts'), 'quorum/sim': join(root, 'chapters/sim.ts') }
@@ -41,7 +41,10 @@ export default defineConfig({
           include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,sim,challenges}/**/*.test.ts'],
           isolate: false,
           testTimeout: 10_000,
-          setupFiles: ['test/exercise-runner/random-cases.ts', 'test/exercise-runner/replays.ts'],
+          setupFiles: [
+            'chapters/commands/exercise-runner/random-cases.ts',
+            'chapters/commands/exercise-runner/replays.ts',
+          ],
         },
       },
       {
@@ -52,7 +55,7 @@ export default defineConfig({
           include: ['test/tooling/**/*.test.ts', 'test/figures/**/*.test.ts'],
           isolate: false,
           testTimeout: 30_000,
-          setupFiles: ['test/exercise-runner/random-cases.ts'],
+          setupFiles: ['chapters/commands/exercise-runner/random-cases.ts'],
         },
       },
       {

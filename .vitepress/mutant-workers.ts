@@ -11,9 +11,9 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { normalizePath, type Plugin, runnerImport } from 'vite'
+import type { Mutant } from '../chapters/commands/exercise-runner/mutant.ts'
 import { isLinked } from '../chapters/commands/root.ts'
 import { readText } from '../chapters/commands/text-file.ts'
-import type { Mutant } from '../test/harness/mutant.ts'
 import { MISTAKES } from './theme/figures/cluster/mistakes.ts'
 import type { RunChunk } from './theme/figures/recorder.ts'
 

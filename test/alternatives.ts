@@ -9,11 +9,11 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import pc from 'picocolors'
 import { readCommand, runMain } from '../chapters/commands/command-line.ts'
+import type { Substitutes } from '../chapters/commands/exercise-runner/messages.ts'
+import { renderReport } from '../chapters/commands/exercise-runner/print.ts'
+import { CheckRunner } from '../chapters/commands/exercise-runner/runner.ts'
 import { type Chapter, type Exercise, findChapter, readBook } from '../chapters/commands/exercises.ts'
-import type { Substitutes } from './exercise-runner/messages.ts'
-import { renderReport } from './exercise-runner/print.ts'
-import { CheckRunner } from './exercise-runner/runner.ts'
-import { filesBelow } from './harness/files.ts'
+import { filesBelow } from '../chapters/commands/files.ts'
 
 /** Each lane is a process that runs checks. */
 const LANES_MAX = 4

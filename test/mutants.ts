@@ -15,10 +15,16 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import pc from 'picocolors'
 import { readCommand, runMain } from '../chapters/commands/command-line.ts'
+import {
+  expectedOf,
+  type MutantResult,
+  readResults,
+  updateResults,
+  writeResults,
+} from '../chapters/commands/exercise-runner/mutant-results.ts'
 import { type Chapter, findChapter, readBook } from '../chapters/commands/exercises.ts'
 import { ImportGraph } from './harness/import-graph.ts'
 import type { MutantTrial, TrialOutcome } from './harness/mutant-outcome.ts'
-import { expectedOf, type MutantResult, readResults, updateResults, writeResults } from './harness/mutant-results.ts'
 import { MutantWorker, runOnWorkers } from './harness/mutant-worker.ts'
 import { loadMutants, mutantTrial } from './harness/run-mutant.ts'
 import { stubMutantTrial } from './harness/stub-mutant.ts'

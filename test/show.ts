@@ -6,8 +6,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { CommandLineError, readCommand, runMain } from '../chapters/commands/command-line.ts'
+import { filesBelow } from '../chapters/commands/files.ts'
 import { rejectOnUncaughtError } from '../chapters/commands/play.ts'
-import { filesBelow } from './harness/files.ts'
 import { outputOf } from './harness/program.ts'
 
 const command = { name: 'npx tsx test/show.ts', options: {}, positionals: [Infinity, 'programs'] } as const

@@ -4,9 +4,9 @@
  */
 import { readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
+import type { Checked } from '../../chapters/commands/exercise-runner/failure.ts'
+import { filesBelow } from '../../chapters/commands/files.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
-import type { Checked } from '../../test/exercise-runner/failure.ts'
-import { filesBelow } from '../../test/harness/files.ts'
 import { HARNESS_ASSET, type Names, type Pack } from '../theme/checks/check-assets.ts'
 import { requiredBy, transpile } from '../theme/checks/transpile.ts'
 import { lowerUsing } from './lower-using.ts'
@@ -14,7 +14,7 @@ import { lowerUsing } from './lower-using.ts'
 type Target = string | Readonly<Record<string, string>>
 
 /** The replacement for `#unimplemented`, which every stub imports, while checks run. */
-const whileChecking: Names = { '#unimplemented': 'test/exercise-runner/unimplemented.ts' }
+const whileChecking: Names = { '#unimplemented': 'chapters/commands/exercise-runner/unimplemented.ts' }
 
 /** The modules that a challenge's page calls, instead of an exercise's checks. */
 export const HARNESS: Checked = {

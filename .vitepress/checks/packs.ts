@@ -2,8 +2,9 @@
  * Groups the modules into packs for a static site. Modules that only one exercise needs form one pack, and so do
  * modules that the same set of chapters needs. An exercise thus downloads few files, with little unused code.
  */
+
+import type { Checked } from '../../chapters/commands/exercise-runner/failure.ts'
 import type { Exercise } from '../../chapters/commands/exercises.ts'
-import type { Checked } from '../../test/exercise-runner/failure.ts'
 import { DESIGNS_FOLDER } from '../challenges.ts'
 import type { CheckAssets, ExtraAssets, Pack } from '../theme/checks/check-assets.ts'
 import { runModules } from '../theme/figures/reader-code/runs.ts'

@@ -4,9 +4,10 @@
  *
  * Only `saved` starts a run. A page can only read `state`.
  */
+
+import type { CheckReport } from '../../chapters/commands/exercise-runner/report.ts'
 import type { Exercise } from '../../chapters/commands/exercises.ts'
 import type { Progress } from '../../chapters/commands/progress.ts'
-import type { CheckReport } from '../../test/exercise-runner/report.ts'
 import { initialLiveState, type LiveState } from './state.ts'
 
 /** The dependencies of `LiveChecks`. */

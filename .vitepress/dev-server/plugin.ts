@@ -3,11 +3,11 @@
  * state to all open pages. The only message that it accepts from a page is a request for the current state.
  */
 import type { Plugin, ViteDevServer } from 'vite'
+import { CheckRunner } from '../../chapters/commands/exercise-runner/runner.ts'
 import { type Exercise, readBook } from '../../chapters/commands/exercises.ts'
+import { Watcher } from '../../chapters/commands/learn/watcher.ts'
 import { progressFile, readProgress, recordProgress } from '../../chapters/commands/progress.ts'
 import { readStarters } from '../../chapters/commands/starters.ts'
-import { CheckRunner } from '../../test/exercise-runner/runner.ts'
-import { Watcher } from '../../test/learn/watcher.ts'
 import { LiveChecks } from './checks.ts'
 import { refuseOpenServer } from './loopback.ts'
 import { ReaderModules } from './reader-modules.ts'

@@ -2,10 +2,10 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { runnerImport } from 'vite'
+import type { Mutant } from '../../chapters/commands/exercise-runner/mutant.ts'
+import { type MutantResult, readResults } from '../../chapters/commands/exercise-runner/mutant-results.ts'
 import { readBook } from '../../chapters/commands/exercises.ts'
 import { isLinked, root } from '../../chapters/commands/root.ts'
-import type { Mutant } from '../../test/harness/mutant.ts'
-import { type MutantResult, readResults } from '../../test/harness/mutant-results.ts'
 
 /** The planted mistakes of one chapter. */
 export interface ChapterMistakes {

@@ -1,5 +1,5 @@
 /**
- * `node chapters/commands/launch.mjs test/check.ts 1.1` runs one of the book's scripts with tsx, from any folder and in
+ * `node chapters/commands/launch.mjs chapters/commands/check.ts 1.1` runs one of the book's scripts with tsx, from any folder and in
  * any shell.
  *
  * - tsx and Vite treat some characters as the end of a path. A book in a folder such as `C#` therefore runs through a

@@ -6,7 +6,7 @@
  */
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CheckReport } from '../../test/exercise-runner/report.ts'
+import type { CheckReport } from './exercise-runner/report.ts'
 import { fingerprint, isPristine } from './fingerprint.ts'
 
 export interface ExerciseProgress {

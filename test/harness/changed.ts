@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { filesBelow } from './files.ts'
+import { filesBelow } from '../../chapters/commands/files.ts'
 import { ImportGraph } from './import-graph.ts'
 
 /** A change to one of these files affects every test. */

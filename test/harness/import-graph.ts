@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { parseSync } from 'vite'
-import { filesBelow } from './files.ts'
+import { filesBelow } from '../../chapters/commands/files.ts'
 
 /** The folders that are scanned, in addition to the files in the root. */
 const FOLDERS = ['.vitepress', 'chapters', 'docs', 'solutions', 'test']

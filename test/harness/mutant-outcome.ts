@@ -1,6 +1,6 @@
 /** The types for a trial of a planted mistake, and for its outcome. */
 
-import type { MutantKill } from './mutant-results.ts'
+import type { MutantKill } from '../../chapters/commands/exercise-runner/mutant-results.ts'
 import type { MutantWorker } from './mutant-worker.ts'
 
 /** One mistake that the checks must catch. */

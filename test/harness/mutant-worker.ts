@@ -1,9 +1,9 @@
 /** The workers that try planted mistakes. Each worker owns processes that run checks, and keeps one CPU core busy. */
 import { join } from 'node:path'
+import type { Substitutes } from '../../chapters/commands/exercise-runner/messages.ts'
+import type { CheckReport } from '../../chapters/commands/exercise-runner/report.ts'
+import { CheckRunner } from '../../chapters/commands/exercise-runner/runner.ts'
 import type { Exercise } from '../../chapters/commands/exercises.ts'
-import type { Substitutes } from '../exercise-runner/messages.ts'
-import type { CheckReport } from '../exercise-runner/report.ts'
-import { CheckRunner } from '../exercise-runner/runner.ts'
 import { TemporaryClone } from './temporary-clone.ts'
 
 const root = join(import.meta.dirname, '../..')

@@ -4,14 +4,14 @@
  */
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import type { Mutant } from '../../chapters/commands/exercise-runner/mutant.ts'
+import { mutantKillOf } from '../../chapters/commands/exercise-runner/mutant-results.ts'
+import type { CheckResult } from '../../chapters/commands/exercise-runner/report.ts'
 import type { Chapter, Exercise } from '../../chapters/commands/exercises.ts'
+import { filesBelow } from '../../chapters/commands/files.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
-import type { CheckResult } from '../exercise-runner/report.ts'
-import { filesBelow } from './files.ts'
 import type { ImportGraph } from './import-graph.ts'
-import type { Mutant } from './mutant.ts'
 import type { MutantTrial, TrialOutcome } from './mutant-outcome.ts'
-import { mutantKillOf } from './mutant-results.ts'
 import type { MutantWorker, TimeoutProfile } from './mutant-worker.ts'
 
 const root = join(import.meta.dirname, '../..')

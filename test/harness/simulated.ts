@@ -10,36 +10,16 @@
  */
 import { inject, type TaskMeta, TestRunner } from 'vitest'
 import { describeFault } from '#message-passing/simulation/fault'
+import type {} from '../../chapters/commands/exercise-runner/check-meta.ts'
 import { type ExploreOptions, explore, type Failure, type SimulationSetup } from './simulated/explore.ts'
 import { type CheckLocation, formatFailure, violatedInvariantOf } from './simulated/failure-report.ts'
 import { addTally, newTally, type Tally } from './simulated/tally.ts'
 
 declare module 'vitest' {
-  interface ProvidedContext {
-    /** If set, the only seed to run, to reproduce a failure. */
-    seed: number | undefined
-  }
   interface TaskMeta {
-    /** The trace of a failed check, which a setup file writes to disk. */
-    replay?: Replay
-    /** The run in which an invariant was violated. */
-    broken?: FirstViolation
     /** Statistics of the check's runs. */
     tally?: Tally
   }
-}
-
-/** The first run that violated an invariant, and the number of events until the violation. */
-export interface FirstViolation {
-  readonly seed: number
-  readonly events: number
-}
-
-/** The run of a failed check, as JSON Lines. */
-export interface Replay {
-  /** The file name without its extension: `1.5-no-two-clients-hold-the-lock`. */
-  readonly name: string
-  readonly lines: string
 }
 
 /** The error for a failed simulated check. */

@@ -5,12 +5,12 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import ts from 'typescript'
+import { stubMutantName } from '../../chapters/commands/exercise-runner/mutant-results.ts'
+import type { CheckResult } from '../../chapters/commands/exercise-runner/report.ts'
 import type { Exercise } from '../../chapters/commands/exercises.ts'
 import { makeStub, taggedParts } from '../../chapters/commands/stub.ts'
-import type { CheckResult } from '../exercise-runner/report.ts'
 import type { ImportGraph } from './import-graph.ts'
 import type { MutantTrial, TrialOutcome } from './mutant-outcome.ts'
-import { stubMutantName } from './mutant-results.ts'
 import type { MutantWorker } from './mutant-worker.ts'
 import type { TemporaryClone } from './temporary-clone.ts'
 
@@ -20,7 +20,7 @@ const root = join(import.meta.dirname, '../..')
 const SEED = 1
 
 /** The stub generator, and the error that stubs throw. */
-const STUB_SOURCES = ['chapters/commands/stub.ts', 'test/exercise-runner/unimplemented.ts']
+const STUB_SOURCES = ['chapters/commands/stub.ts', 'chapters/commands/exercise-runner/unimplemented.ts']
 
 /** Creates the trial. It first omits all parts, and then one at a time those that no check has reported. */
 export function stubMutantTrial(reach: ImportGraph, exercise: Exercise): MutantTrial {

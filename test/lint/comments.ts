@@ -29,7 +29,7 @@ export const filesOpenWithAParagraph: Rule = {
       files: { 'solutions/01-a/b.ts': "import '#a/c'\n/** Too late. */\nexport class B {}\n" },
       at: 'solutions/01-a/b.ts:1',
     },
-    { files: { 'test/exercise-runner/runner.ts': '// a line\nexport {}\n' }, at: 'test/exercise-runner/runner.ts:1' },
+    { files: { 'test/harness/runner.ts': '// a line\nexport {}\n' }, at: 'test/harness/runner.ts:1' },
   ],
   good: [
     { 'solutions/01-a/b.ts': '/** A channel. */\nexport class B {}\n', 'test/b.test.ts': "test('a', f)\n" },

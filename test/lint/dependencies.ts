@@ -101,7 +101,7 @@ export const readersNeedNoAuthorsPackages: Rule = {
 }
 
 const runsForReaders =
-  /^(?:(?:\.vitepress|chapters|solutions|test\/exercise-runner)\/.*|test\/(?:check|learn)|test\/\d\d-[^/]+\/\d+\.\d+-.*|vitest\.config)\.(?:ts|vue)$/
+  /^(?:(?:\.vitepress|chapters|solutions)\/.*|test\/(?:check|learn)|test\/\d\d-[^/]+\/\d+\.\d+-.*|vitest\.config)\.(?:ts|vue)$/
 
 /** Returns the files of the reader's commands, the site and the exercise checks, with their relative imports. */
 function runForReaders(tree: Tree): ReadonlySet<string> {

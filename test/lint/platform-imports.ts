@@ -91,7 +91,7 @@ export const worldIsAnArgument: Rule = {
     { 'solutions/01-a/b.ts': 'export const run = (console: Console) => console.print({ fetch: 1 })\n' },
     { 'solutions/01-a/b.ts': 'export const idOf = ({ process: id }: Event) => id\n' },
     { 'chapters/01-a/b.ts': 'const tried = Date.now() // the reader may try things\n' },
-    { 'test/exercise-runner/runner.ts': 'setTimeout(kill, 5_000)\n' },
+    { 'test/harness/runner.ts': 'setTimeout(kill, 5_000)\n' },
   ],
 }
 

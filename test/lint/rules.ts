@@ -26,6 +26,7 @@ import { noPlaceOfTheMachine } from './no-local-paths.ts'
 import { commandsExist, linksResolve, quotesResolve } from './pages.ts'
 import { worldIsAnArgument } from './platform-imports.ts'
 import { namesFitEverySystem, runsOnEverySystem } from './portability.ts'
+import { productImportsNoTests } from './product-imports.ts'
 import type { Rule } from './rule.ts'
 import { shortFiles, shortFunctions } from './sizes.ts'
 import { allTestsRun, checksRunAnywhere, testNamesAreSentences, testsDoNotSleep } from './tests.ts'
@@ -42,6 +43,7 @@ export function rulesFor(root: string): readonly Rule[] {
     operationsOnTop,
     foldersInOrder,
     noCycles,
+    productImportsNoTests,
     runsOnEverySystem,
     namesFitEverySystem,
     shortFiles,

@@ -73,7 +73,7 @@ export const testsDoNotSleep: Rule = {
       'test/a.test.ts': 'await clock.advance(5)\nawait sleep(clock, 5)\n',
       'test/01-a/integration/a.test.ts': 'await expect.poll(isReady).toBe(true)\n',
       'test/site/a.test.ts': 'await expect.poll(() => panel.state).toBe(1)\n',
-      'test/exercise-runner/runner.ts': 'setTimeout(kill)\n',
+      'test/harness/runner.ts': 'setTimeout(kill)\n',
     },
   ],
 }

@@ -12,7 +12,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { EXACT_CONDITION } from '../../chapters/commands/exercises.ts'
-import { filesBelow } from '../harness/files.ts'
+import { filesBelow } from '../../chapters/commands/files.ts'
 import aliases from './aliases.json' with { type: 'json' }
 
 type Target = string | Readonly<Record<string, string>>

@@ -10,7 +10,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import ts from 'typescript'
-import { filesBelow } from '../harness/files.ts'
+import { filesBelow } from '../../chapters/commands/files.ts'
 
 /** The exports of each module, by import specifier. */
 export type Names = ReadonlyMap<string, readonly string[]>

@@ -10,10 +10,10 @@ import { basename, join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { createVitest, type TestCase } from 'vitest/node'
 import { readCommand, runMain } from '../../chapters/commands/command-line.ts'
+import { PageOrder } from '../../chapters/commands/exercise-runner/sequencer.ts'
 import { findChapter, readBook } from '../../chapters/commands/exercises.ts'
+import { filesBelow } from '../../chapters/commands/files.ts'
 import { machine, programHash } from '../bench/versions.ts'
-import { PageOrder } from '../exercise-runner/sequencer.ts'
-import { filesBelow } from '../harness/files.ts'
 import type {} from '../harness/simulated.ts' // declares the metadata that a check records
 import type {} from './meter.ts'
 import { reportOf, type SoakCheckResult, type SoakResult } from './report.ts'
@@ -86,7 +86,7 @@ async function runChecks(root: string, files: readonly string[], only?: string):
       config: false,
       include: [...files],
       reporters: [reporter],
-      setupFiles: ['test/soak/meter.ts', 'test/exercise-runner/replays.ts'],
+      setupFiles: ['test/soak/meter.ts', 'chapters/commands/exercise-runner/replays.ts'],
       pool: 'forks',
       maxWorkers: availableParallelism(),
       testTimeout: CHECK_TIME_MS_MAX,

@@ -1,6 +1,6 @@
 /** Tests how the console output of a run is attributed to checks, ordered and limited. */
 import { expect, test } from 'vitest'
-import { ConsoleOutput, OUTPUT_LINES_MAX } from '../exercise-runner/console-output.ts'
+import { ConsoleOutput, OUTPUT_LINES_MAX } from '../../chapters/commands/exercise-runner/console-output.ts'
 
 test('a failing check’s output comes first, however much the passing checks printed before it', () => {
   const output = new ConsoleOutput()

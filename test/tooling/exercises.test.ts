@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { chooseExercises } from '../../chapters/commands/check.ts'
 import { findChapter, findExercise, readBook } from '../../chapters/commands/exercises.ts'
-import { chooseExercises } from '../check.ts'
 import { TemporaryClone } from '../harness/temporary-clone.ts'
 
 const root = new URL('../..', import.meta.url).pathname

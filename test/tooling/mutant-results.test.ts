@@ -1,8 +1,8 @@
 /** The saved results must match the planted mistakes exactly, because a page shows how each was caught. */
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { readBook } from '../../chapters/commands/exercises.ts'
-import type { Mutant } from '../harness/mutant.ts'
+import type { FirstViolation } from '../../chapters/commands/exercise-runner/check-meta.ts'
+import type { Mutant } from '../../chapters/commands/exercise-runner/mutant.ts'
 import {
   expectedOf,
   gapsIn,
@@ -11,10 +11,10 @@ import {
   RENEW,
   readResults,
   updateResults,
-} from '../harness/mutant-results.ts'
+} from '../../chapters/commands/exercise-runner/mutant-results.ts'
+import { readBook } from '../../chapters/commands/exercises.ts'
 import { runOnWorkers } from '../harness/mutant-worker.ts'
 import { loadMutants } from '../harness/run-mutant.ts'
-import type { FirstViolation } from '../harness/simulated.ts'
 
 const root = join(import.meta.dirname, '../..')
 

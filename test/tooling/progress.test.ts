@@ -11,9 +11,9 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import type { CheckReport } from '../../chapters/commands/exercise-runner/report.ts'
 import { fingerprint } from '../../chapters/commands/fingerprint.ts'
 import { forgetProgress, progressFile, readProgress, recordProgress } from '../../chapters/commands/progress.ts'
-import type { CheckReport } from '../exercise-runner/report.ts'
 
 function report(exercise: string, state: CheckReport['state'], passed: number, failed: number): CheckReport {
   const checks = [

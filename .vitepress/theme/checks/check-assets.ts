@@ -1,5 +1,5 @@
 /** The static files that a page downloads to run an exercise's checks. They do not include the reader's files. */
-import type { Checked } from '../../../test/exercise-runner/failure.ts'
+import type { Checked } from '../../../chapters/commands/exercise-runner/failure.ts'
 
 export interface CheckAssets {
   readonly exercise: Checked

@@ -2,7 +2,7 @@
  * Runs an exercise's checks on the reader's code in the browser, with the same messages as in the terminal. Each run
  * has its own worker, so the reader's code cannot hang or crash the page.
  */
-import type { CheckReport } from '../../../test/exercise-runner/report.ts'
+import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
 import { WorkerPool } from './worker-pool.ts'
 
 /** One pool per page, so that all runs share its downloads. */

@@ -1,6 +1,6 @@
 /** The messages between the page and the worker that runs checks. */
-import type { Heartbeat } from '../../../test/exercise-runner/messages.ts'
-import type { CheckReport, CheckResult } from '../../../test/exercise-runner/report.ts'
+import type { Heartbeat } from '../../../chapters/commands/exercise-runner/messages.ts'
+import type { CheckReport, CheckResult } from '../../../chapters/commands/exercise-runner/report.ts'
 import type { CheckAssets, Pack } from './check-assets.ts'
 
 /** The texts of the reader's files, by path relative to the book's root. */

@@ -1,5 +1,5 @@
 /** Looks up the book's modules for a run, with the reader's texts substituted for the reference solution. */
-import type { BookFiles, Checked } from '../../../test/exercise-runner/failure.ts'
+import type { BookFiles, Checked } from '../../../chapters/commands/exercise-runner/failure.ts'
 import type { Names, Pack } from './check-assets.ts'
 import type { Module } from './linker.ts'
 import type { Texts } from './messages.ts'

@@ -1,6 +1,6 @@
 /** Stores the trace of a failed simulated check, and links the failure message to it. */
 import type { Test } from '@vitest/runner'
-import type {} from '../../../test/harness/simulated.ts' // declares `meta.replay`
+import type {} from '../../../chapters/commands/exercise-runner/check-meta.ts' // declares `meta.replay`
 import { keepRun, nameInPage } from '../replay/page-runs.ts'
 
 /** Resolves even if the trace cannot be stored. The replay page reports a missing trace. */

@@ -1,11 +1,15 @@
 /** Runs an exercise's checks on the texts that the page sends, with Vitest's runner and the terminal's messages. */
 import { getFn, startTests, type Test, type VitestRunner } from '@vitest/runner'
 import { format } from '@vitest/utils/display'
-import { ConsoleOutput } from '../../../test/exercise-runner/console-output.ts'
-import type { Checked } from '../../../test/exercise-runner/failure.ts'
-import { TIMEOUT_ERROR_NAME, TIMEOUTS_MAX, TOO_MANY_TIMEOUTS_NOTE } from '../../../test/exercise-runner/messages.ts'
-import { describeRun, resultOf, type UnhandledError } from '../../../test/exercise-runner/outcome.ts'
-import type { CheckReport } from '../../../test/exercise-runner/report.ts'
+import { ConsoleOutput } from '../../../chapters/commands/exercise-runner/console-output.ts'
+import type { Checked } from '../../../chapters/commands/exercise-runner/failure.ts'
+import {
+  TIMEOUT_ERROR_NAME,
+  TIMEOUTS_MAX,
+  TOO_MANY_TIMEOUTS_NOTE,
+} from '../../../chapters/commands/exercise-runner/messages.ts'
+import { describeRun, resultOf, type UnhandledError } from '../../../chapters/commands/exercise-runner/outcome.ts'
+import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
 import { addGlobals } from './globals.ts'
 import { Linker } from './linker.ts'
 import type { Preparation, Texts, WorkerMessage } from './messages.ts'

@@ -4,9 +4,13 @@ import { getTests } from '@vitest/runner/utils'
 import { processError } from '@vitest/utils/error'
 import { parseErrorStacktrace } from '@vitest/utils/source-map'
 import type { TestError } from 'vitest'
-import { nameOf } from '../../../test/exercise-runner/names.ts'
-import type { RawCheckResult, RawFileResult, UnhandledError } from '../../../test/exercise-runner/outcome.ts'
-import type { CheckReport } from '../../../test/exercise-runner/report.ts'
+import { nameOf } from '../../../chapters/commands/exercise-runner/names.ts'
+import type {
+  RawCheckResult,
+  RawFileResult,
+  UnhandledError,
+} from '../../../chapters/commands/exercise-runner/outcome.ts'
+import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
 import type { Evaluator } from './evaluator.ts'
 import { nodeOnly } from './node-shims.ts'
 

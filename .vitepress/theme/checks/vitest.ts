@@ -15,7 +15,7 @@ import {
   setState,
 } from '@vitest/expect'
 import * as runner from '@vitest/runner'
-import { VALUE_CHARACTERS_MAX } from '../../../test/exercise-runner/messages.ts'
+import { VALUE_CHARACTERS_MAX } from '../../../chapters/commands/exercise-runner/messages.ts'
 
 const { afterAll, afterEach, beforeAll, beforeEach, describe, it, onTestFailed, onTestFinished, suite, test } = runner
 

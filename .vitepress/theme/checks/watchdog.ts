@@ -5,7 +5,7 @@
  * A page cannot measure its thread's CPU time. But everything that can wake a check goes through timers or message
  * ports, so a check is stuck when no timer fires and no message is in flight.
  */
-import { TIMEOUT_ERROR_NAME } from '../../../test/exercise-runner/messages.ts'
+import { TIMEOUT_ERROR_NAME } from '../../../chapters/commands/exercise-runner/messages.ts'
 
 /** How long a check may wait since its last message, with no message in flight. */
 const IDLE_MS_MAX = 500

@@ -2,8 +2,8 @@
  * Downloads an exercise's checks once, and keeps a worker ready for the next run. The worker starts early, and loads
  * everything except the final texts while the reader types.
  */
-import type { Checked } from '../../../test/exercise-runner/failure.ts'
-import type { CheckReport } from '../../../test/exercise-runner/report.ts'
+import type { Checked } from '../../../chapters/commands/exercise-runner/failure.ts'
+import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
 import { namesIn } from './check-assets.ts'
 import { Downloads } from './downloads.ts'
 import type { Preparation, Texts } from './messages.ts'

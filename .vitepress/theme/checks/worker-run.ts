@@ -2,11 +2,11 @@
  * Supervises a worker that runs checks, and terminates it when the run ends. A worker in an infinite loop stops sending
  * messages. The report then contains the results so far, and names the check that hung.
  */
-import { crashedReport, endedReport, type SeenRun } from '../../../test/exercise-runner/aborted-run.ts'
-import { ConsoleOutput } from '../../../test/exercise-runner/console-output.ts'
-import type { Checked } from '../../../test/exercise-runner/failure.ts'
-import type { Heartbeat } from '../../../test/exercise-runner/messages.ts'
-import type { CheckReport, CheckResult } from '../../../test/exercise-runner/report.ts'
+import { crashedReport, endedReport, type SeenRun } from '../../../chapters/commands/exercise-runner/aborted-run.ts'
+import { ConsoleOutput } from '../../../chapters/commands/exercise-runner/console-output.ts'
+import type { Checked } from '../../../chapters/commands/exercise-runner/failure.ts'
+import type { Heartbeat } from '../../../chapters/commands/exercise-runner/messages.ts'
+import type { CheckReport, CheckResult } from '../../../chapters/commands/exercise-runner/report.ts'
 import type { Texts, WorkerMessage } from './messages.ts'
 import { SilenceTimer } from './silence.ts'
 

@@ -5,7 +5,7 @@
  */
 import { withBase } from 'vitepress'
 import { computed } from 'vue'
-import { type CheckReport, isUnwritten } from '../../../test/exercise-runner/report.ts'
+import { type CheckReport, isUnwritten } from '../../../chapters/commands/exercise-runner/report.ts'
 import CheckOutput from './CheckOutput.vue'
 import FailedCheck from './FailedCheck.vue'
 import FailureText from './FailureText.vue'

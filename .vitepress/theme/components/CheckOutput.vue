@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The console output of one check, with a note if it was cut. */
-import type { CheckOutput } from '../../../test/exercise-runner/report.ts'
+import type { CheckOutput } from '../../../chapters/commands/exercise-runner/report.ts'
 
 defineProps<{ readonly output: CheckOutput; readonly title: string }>()
 </script>

@@ -2,7 +2,7 @@
 /** A failed check: its name, which unfolds to the failure message, its console output and a link to its source. */
 import { withBase } from 'vitepress'
 import { computed, inject } from 'vue'
-import type { CheckReport, CheckResult } from '../../../test/exercise-runner/report.ts'
+import type { CheckReport, CheckResult } from '../../../chapters/commands/exercise-runner/report.ts'
 import CheckOutput from './CheckOutput.vue'
 import FailureText from './FailureText.vue'
 import { openSourceKey } from './failure-links.ts'

@@ -6,7 +6,7 @@ import { basename, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { LoadedModule } from '#operations/dashboard/loaded-modules.node'
 import { EXACT_CONDITION, readBook } from '../../../chapters/commands/exercises.ts'
-import { filesBelow } from '../../harness/files.ts'
+import { filesBelow } from '../../../chapters/commands/files.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 import { ClusterCommand, freePort, STOPPED } from '../../service/cluster-command.ts'
 

@@ -1,5 +1,5 @@
 /** Planted mistakes in the task group, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/01-message-passing/task-group.ts'
 

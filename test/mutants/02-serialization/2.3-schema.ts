@@ -1,5 +1,5 @@
 /** Planted mistakes in schemas and validation, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const folder = 'solutions/02-serialization'
 

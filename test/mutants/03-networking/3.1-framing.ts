@@ -1,5 +1,5 @@
 /** Planted mistakes in framing, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const lines = 'solutions/03-networking/lines.ts'
 const framing = 'solutions/03-networking/framing.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in remote procedure calls, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const calls = 'solutions/03-networking/rpc/calls.ts'
 const dispatch = 'solutions/03-networking/rpc/dispatch.ts'

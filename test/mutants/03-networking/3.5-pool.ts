@@ -1,5 +1,5 @@
 /** Planted mistakes in the connection pool, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/03-networking/pool.ts'
 const endpoints = 'solutions/03-networking/endpoints.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in the failure detector, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/03-networking/failure-detector.ts'
 

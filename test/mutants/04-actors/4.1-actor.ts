@@ -1,5 +1,5 @@
 /** Planted mistakes in the mailbox and the actor loop, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const actor = 'solutions/04-actors/actor.ts'
 const mailbox = 'solutions/04-actors/mailbox.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in remote actors, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const link = 'solutions/04-actors/remote/link.ts'
 const deliveries = 'solutions/04-actors/remote/deliveries.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in the typestate classes, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/04-actors/typestate.ts'
 

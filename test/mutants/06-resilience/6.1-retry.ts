@@ -1,5 +1,5 @@
 /** Planted mistakes in retries, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const backoff = 'solutions/06-resilience/backoff.ts'
 const budget = 'solutions/06-resilience/retry-budget.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in the circuit breaker, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const window = 'solutions/06-resilience/sliding-window.ts'
 const file = 'solutions/06-resilience/circuit-breaker.ts'

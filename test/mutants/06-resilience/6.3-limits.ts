@@ -1,5 +1,5 @@
 /** Planted mistakes in rate and concurrency limits, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const rateLimit = 'solutions/06-resilience/rate-limit.ts'
 const bulkhead = 'solutions/06-resilience/bulkhead.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in load balancing, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const balance = 'solutions/06-resilience/balance.ts'
 const outliers = 'solutions/06-resilience/outliers.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in scatter-gather and hedging, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const scatter = 'solutions/06-resilience/scatter.ts'
 const hedge = 'solutions/06-resilience/hedge.ts'

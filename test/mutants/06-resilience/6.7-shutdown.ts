@@ -1,5 +1,5 @@
 /** Planted mistakes in graceful shutdown and idempotency keys, each with the check that catches it. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const gate = 'solutions/06-resilience/gate.ts'
 const shutdown = 'solutions/06-resilience/shutdown.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in client sessions, and the check that catches each. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/07-key-value-service/store/session.ts'
 

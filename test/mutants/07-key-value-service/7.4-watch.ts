@@ -1,5 +1,5 @@
 /** Planted mistakes in watches, and the check that catches each. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const history = 'solutions/07-key-value-service/watch/history.ts'
 const cursor = 'solutions/07-key-value-service/watch/cursor.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in trace contexts and traced calls, and the check that finds each. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const context = 'solutions/08-observability/tracing/trace-context.ts'
 const traced = 'solutions/08-observability/tracing/traced.ts'

@@ -1,5 +1,5 @@
 /** Planted mistakes in the tracing of slow requests, and the check that finds each. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/08-observability/slow-log/marks.ts'
 

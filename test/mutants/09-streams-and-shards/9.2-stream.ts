@@ -1,5 +1,5 @@
 /** Planted mistakes in streams, and the check that finds each. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/09-streams-and-shards/stream/stream.ts'
 

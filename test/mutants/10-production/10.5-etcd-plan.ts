@@ -1,5 +1,5 @@
 /** Planted mistakes in translating updates into etcd transactions, and the check that finds each. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/10-production/etcd/plan.ts'
 

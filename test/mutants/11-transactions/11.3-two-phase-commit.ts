@@ -1,5 +1,5 @@
 /** Planted mistakes in two-phase commit, and the check that finds each. */
-import type { Mutant } from '../../harness/mutant.ts'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 export const mutants: readonly Mutant[] = [
   {

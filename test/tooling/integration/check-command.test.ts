@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeEach, describe, expect, test } from 'vitest'
+import { checkTypes } from '../../../chapters/commands/exercise-runner/type-errors.ts'
 import { findExercise, readBook } from '../../../chapters/commands/exercises.ts'
 import { progressFile } from '../../../chapters/commands/progress.ts'
 import { root } from '../../../chapters/commands/root.ts'
-import { checkTypes } from '../../exercise-runner/type-errors.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const mine = 'chapters/01-message-passing/channel.ts'
@@ -37,7 +37,7 @@ beforeEach(() => {
 
 function check(...args: readonly string[]) {
   const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', FORCE_COLOR: undefined }
-  const command = ['chapters/commands/launch.mjs', 'test/check.ts', ...args]
+  const command = ['chapters/commands/launch.mjs', 'chapters/commands/check.ts', ...args]
   return spawnSync(process.execPath, command, { cwd: clone.root, encoding: 'utf8', env })
 }
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
 import { findExercise, readBook } from '../../../chapters/commands/exercises.ts'
-import type { CheckReport } from '../../exercise-runner/report.ts'
-import { readHints, readSolution } from '../../learn/page.ts'
-import { begin, type Effect, type Session, step } from '../../learn/session.ts'
+import { readHints, readSolution } from '../../../chapters/commands/learn/page.ts'
+import { begin, type Effect, type Session, step } from '../../../chapters/commands/learn/session.ts'
 
 const lessons = [
   { number: '1.1', hints: 2, onWay: true },

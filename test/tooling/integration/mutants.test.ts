@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 import { findChapter, readBook } from '../../../chapters/commands/exercises.ts'
 import { readAlternatives } from '../../alternatives.ts'
-import type { Mutant } from '../../harness/mutant.ts'
 import { checksFor, loadMutants, mutate } from '../../harness/run-mutant.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 

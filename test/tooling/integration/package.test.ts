@@ -142,7 +142,7 @@ describe('the installed package', { timeout: 120_000 }, () => {
     const lock = 'package-lock.json' // npm ci needs it
     expect(readFileSync(join(book, lock), 'utf8')).toBe(readFileSync(join(root, lock), 'utf8'))
     symlinkSync(join(root, 'node_modules'), join(book, 'node_modules'), 'dir')
-    const check = ['--import', 'tsx', 'test/check.ts', '1.1']
+    const check = ['--import', 'tsx', 'chapters/commands/check.ts', '1.1']
     const { stdout } = spawnSync(process.execPath, check, { cwd: book, encoding: 'utf8', env: environment })
     expect(stdout).toContain('1.1a is not written yet')
   })

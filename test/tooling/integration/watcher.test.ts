@@ -2,8 +2,8 @@ import { cpSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { readBook } from '../../../chapters/commands/exercises.ts'
+import { Watcher } from '../../../chapters/commands/learn/watcher.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
-import { Watcher } from '../../learn/watcher.ts'
 
 const file = 'chapters/01-message-passing/select.ts'
 

@@ -1,6 +1,6 @@
 /** Renders a report for the terminal. */
 import pc from 'picocolors'
-import type { Exercise } from '../../chapters/commands/exercises.ts'
+import type { Exercise } from '../exercises.ts'
 import { type CheckReport, type CheckResult, countChecks, isUnwritten, type TypeCheck } from './report.ts'
 
 /**

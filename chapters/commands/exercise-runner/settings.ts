@@ -7,8 +7,8 @@
 import { join } from 'node:path'
 import { defaultClientConditions, defaultServerConditions } from 'vite'
 import type { TestProjectInlineConfiguration, ViteUserConfig } from 'vitest/config'
-import { EXACT_CONDITION, type Exercise } from '../../chapters/commands/exercises.ts'
-import { isLinked } from '../../chapters/commands/root.ts'
+import { EXACT_CONDITION, type Exercise } from '../exercises.ts'
+import { isLinked } from '../root.ts'
 
 /** The Vite options for every project. */
 export const viteTransformOptions = {
@@ -33,7 +33,7 @@ export function onReadersFiles(root: string, exercise: Exercise): TestProjectInl
     resolve: {
       ...viteTransformOptions.resolve,
       conditions: [...own, ...defaultClientConditions],
-      alias: { '#unimplemented': join(root, 'test/exercise-runner/unimplemented.ts') },
+      alias: { '#unimplemented': join(root, 'chapters/commands/exercise-runner/unimplemented.ts') },
     },
     ssr: { resolve: { conditions: [...own, ...defaultServerConditions] } },
     test: {
@@ -41,15 +41,15 @@ export function onReadersFiles(root: string, exercise: Exercise): TestProjectInl
       pool: 'threads',
       include: [...exercise.checks],
       testTimeout: 0, // the runner limits CPU time and idle time instead
-      runner: join(root, 'test/exercise-runner/bounded-runner.ts'),
+      runner: join(root, 'chapters/commands/exercise-runner/bounded-runner.ts'),
       isolate: false,
       maxWorkers: 1,
       setupFiles: [
-        'test/exercise-runner/inspector.ts',
-        'test/exercise-runner/early-output.ts',
-        'test/exercise-runner/random-cases.ts',
-        'test/exercise-runner/progress-reporter.ts',
-        'test/exercise-runner/replays.ts',
+        'chapters/commands/exercise-runner/inspector.ts',
+        'chapters/commands/exercise-runner/early-output.ts',
+        'chapters/commands/exercise-runner/random-cases.ts',
+        'chapters/commands/exercise-runner/progress-reporter.ts',
+        'chapters/commands/exercise-runner/replays.ts',
       ],
     },
   }

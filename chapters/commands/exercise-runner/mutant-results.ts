@@ -5,9 +5,9 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Chapter, Exercise } from '../../chapters/commands/exercises.ts'
-import type { CheckResult } from '../exercise-runner/report.ts'
+import type { Chapter, Exercise } from '../exercises.ts'
 import type { Mutant } from './mutant.ts'
+import type { CheckResult } from './report.ts'
 
 /** How a mistake was caught. `seed` and `events` are set for simulated checks. */
 export interface MutantKill {

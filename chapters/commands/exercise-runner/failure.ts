@@ -3,7 +3,7 @@
  * location is in the reader's file if the stack trace passes through it.
  */
 import type { TaskMeta, TestError } from 'vitest'
-import type { Exercise } from '../../chapters/commands/exercises.ts'
+import type { Exercise } from '../exercises.ts'
 import { TIMEOUT_ERROR_NAME } from './messages.ts'
 
 /** Access to the book's files, on disk or in a browser. */

@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { BroadcastChannel } from 'node:worker_threads'
 import { type CliOptions, createVitest, type TestCase, type Vitest } from 'vitest/node'
-import type { Exercise } from '../../chapters/commands/exercises.ts'
-import type {} from '../harness/simulated.ts' // declares the values that a check can inject
+import type { Exercise } from '../exercises.ts'
 import type {} from './bounded-runner.ts'
+import type {} from './check-meta.ts' // declares the values that a check can inject
 import { ConsoleOutput } from './console-output.ts'
 import type {} from './inspector.ts'
 import {
@@ -168,7 +168,7 @@ const withoutConfigFile: CliOptions = {
 function referenceSettings(): CliOptions {
   return {
     include: ['test/[0-9][0-9]-*/**/*.test.ts'],
-    setupFiles: ['test/exercise-runner/progress-reporter.ts'],
+    setupFiles: ['chapters/commands/exercise-runner/progress-reporter.ts'],
     testTimeout: 0,
     runner: join(import.meta.dirname, 'bounded-runner.ts'),
     isolate: false,

@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { EXACT_CONDITION, type Exercise } from '../../chapters/commands/exercises.ts'
-import { findFileError } from '../../chapters/commands/preflight.ts'
-import { readText } from '../../chapters/commands/text-file.ts'
+import { EXACT_CONDITION, type Exercise } from '../exercises.ts'
+import { findFileError } from '../preflight.ts'
+import { readText } from '../text-file.ts'
 import type { CheckReport, TypeCheck, TypeDiagnostic } from './report.ts'
 
 const TIMEOUT_MS = 60_000

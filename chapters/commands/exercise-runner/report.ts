@@ -1,5 +1,5 @@
 /** The report of a run of an exercise's checks. */
-import type { FirstViolation } from '../harness/simulated.ts'
+import type { FirstViolation } from './check-meta.ts'
 
 /** The result of one check. */
 export interface CheckResult {

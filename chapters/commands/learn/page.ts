@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import ts from 'typescript'
-import type { Exercise } from '../../chapters/commands/exercises.ts'
-import { taggedParts } from '../../chapters/commands/stub.ts'
-import { readText } from '../../chapters/commands/text-file.ts'
+import type { Exercise } from '../exercises.ts'
+import { taggedParts } from '../stub.ts'
+import { readText } from '../text-file.ts'
 
 /** One hint of a page. */
 export interface Hint {

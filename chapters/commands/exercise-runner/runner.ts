@@ -6,10 +6,10 @@
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { join } from 'node:path'
-import type { Exercise } from '../../chapters/commands/exercises.ts'
-import { findEncodingWarning, findFileError } from '../../chapters/commands/preflight.ts'
-import { fingerprintOf, textsOf } from '../../chapters/commands/progress.ts'
-import { isLinked } from '../../chapters/commands/root.ts'
+import type { Exercise } from '../exercises.ts'
+import { findEncodingWarning, findFileError } from '../preflight.ts'
+import { fingerprintOf, textsOf } from '../progress.ts'
+import { isLinked } from '../root.ts'
 import { crashedReport, emptyReport, endedReport, type SeenRun } from './aborted-run.ts'
 import { ConsoleOutput } from './console-output.ts'
 import type { CheckMessage, CheckRequest, Heartbeat, RunOptions, Substitutes } from './messages.ts'
@@ -103,7 +103,7 @@ export class CheckRunner {
   /** Returns the running child process, or starts one. It must not inherit this process's import conditions. */
   #start(): ChildProcess {
     if (this.#child?.connected && this.#child.exitCode === null) return this.#child
-    const child = fork(join(this.#root, 'test/exercise-runner/child.mjs'), [this.#root], {
+    const child = fork(join(this.#root, 'chapters/commands/exercise-runner/child.mjs'), [this.#root], {
       cwd: this.#root,
       execArgv: isLinked ? process.execArgv : [],
       env: { ...process.env, NODE_ENV: 'test', NODE_OPTIONS: '', VITEST: '' },

@@ -3,9 +3,9 @@
  * so the report names that part even if the error is caught.
  */
 import { TestRunner } from 'vitest'
-import { Unimplemented } from '../../chapters/commands/unimplemented.ts'
+import { Unimplemented } from '../unimplemented.ts'
 
-export { isUnimplemented, Unimplemented } from '../../chapters/commands/unimplemented.ts'
+export { isUnimplemented, Unimplemented } from '../unimplemented.ts'
 
 declare module 'vitest' {
   interface TaskMeta {

@@ -5,9 +5,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach } from 'vitest'
-import type {} from '../harness/simulated.ts'
+import type {} from './check-meta.ts'
 
-const folder = join(import.meta.dirname, '../../.data/replays')
+const folder = join(import.meta.dirname, '../../../.data/replays')
 
 afterEach(({ task }) => {
   const { replay } = task.meta

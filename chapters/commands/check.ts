@@ -1,0 +1,120 @@
+/**
+ * `npm run check 1.1` runs the checks of one exercise on your files, and `npm run check 1` those of a chapter. `npm run
+ * check` selects the first unfinished exercise on the main reading path.
+ */
+import { join } from 'node:path'
+import { readCommand, runMain, seedOf } from './command-line.ts'
+import type { RunOptions } from './exercise-runner/messages.ts'
+import { renderReport } from './exercise-runner/print.ts'
+import { CheckRunner } from './exercise-runner/runner.ts'
+import { withTypeCheck } from './exercise-runner/type-errors.ts'
+import { type Chapter, type Exercise, findChapter, findExercise, readBook } from './exercises.ts'
+import { forShell } from './for-shell.ts'
+import { type Progress, readProgress, recordProgress } from './progress.ts'
+import { wrap } from './wrap.ts'
+
+const usage = `npm run check 1.1                 run the checks of exercise 1.1 on your files
+npm run check 1.1 1.2             run the checks of both exercises
+npm run check 1                   run the checks of every exercise of chapter 1
+npm run check FILE                run the checks of the exercise that this file belongs to
+npm run check                     run the checks of the first unfinished exercise
+npm run check 1.1 -- -t NAME      run only the checks whose name contains NAME (also --name)
+npm run check 1.5 -- --seed 17    use only seed 17 in checks that run many seeds
+npm run check 1.1 -- --inspect    wait for a debugger on 127.0.0.1:9229, and run without time limits
+npm run check 1.1 -- --inspect-port 9230   the same on another port`
+
+/** The port on which Node's debuggers look by default. */
+const INSPECT_PORT = '9229'
+
+const command = {
+  name: 'npm run check',
+  options: {
+    seed: { type: 'string' },
+    name: { type: 'string', short: 't' },
+    inspect: { type: 'boolean' },
+    'inspect-port': { type: 'string' },
+    help: { type: 'boolean' },
+  },
+  positionals: [Number.POSITIVE_INFINITY, 'exercises and chapters'],
+} as const
+
+/** Returns the exercises that the arguments select. Throws an error that lists the valid numbers. */
+export function chooseExercises(
+  book: readonly Chapter[],
+  progress: Progress,
+  choices: readonly string[],
+): readonly Exercise[] {
+  if (choices.length === 0) {
+    const left = book
+      .flatMap((chapter) => chapter.exercises)
+      .filter((exercise) => progress[exercise.number]?.state !== 'passed')
+    const next = left.find((exercise) => exercise.way === 'do') ?? left[0]
+    return next === undefined ? [] : [next]
+  }
+  const chosen = choices.flatMap((choice) => {
+    if (/[\\/]|\.[a-z]+$/.test(choice)) return [exerciseOfFile(book, choice)]
+    return choice.includes('.') ? [findExercise(book, choice)] : findChapter(book, choice).exercises
+  })
+  return [...new Set(chosen)]
+}
+
+/** Returns the exercise that a file belongs to, which is one of the reader's files or a file of checks. */
+function exerciseOfFile(book: readonly Chapter[], path: string): Exercise {
+  const file = `/${path.replaceAll('\\', '/')}`
+  const exercise = book
+    .flatMap((chapter) => chapter.exercises)
+    .find(({ modules, checks }) =>
+      [...modules.map(({ mine }) => mine), ...checks].some((own) => file.endsWith(`/${own}`)),
+    )
+  if (exercise !== undefined) return exercise
+  throw new Error(`${path} does not belong to an exercise; choose an exercise file in chapters/, or one of its checks`)
+}
+
+function portOf(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text)
+  throw new Error(`--inspect-port must be an integer from 0 to 65535, not ${text}`)
+}
+
+function onWaitingForDebugger(url: string): void {
+  console.log(`Waiting for a debugger on ${url}`)
+  console.log('Attach from your editor or from chrome://inspect, or press Ctrl-C to stop. See docs/debugging.md.')
+}
+
+/** Runs the command on the book in `root`, and returns the exit code. */
+export async function main(root: string, args: readonly string[]): Promise<number> {
+  const { values, positionals } = readCommand(args, command)
+  if (values.help) {
+    console.log(forShell(usage))
+    return 0
+  }
+  const port = values['inspect-port'] ?? (values.inspect ? INSPECT_PORT : undefined)
+  const options: RunOptions = {
+    seed: values.seed === undefined ? undefined : seedOf({ flags: { seed: values.seed } }),
+    name: values.name,
+    inspectPort: port === undefined ? undefined : portOf(port),
+  }
+  const runner = new CheckRunner(root, { onWaitingForDebugger })
+  runner.prepare()
+  const chosen = chooseExercises(readBook(root), readProgress(root), positionals)
+  if (chosen.length > 1 && (options.name !== undefined || port !== undefined)) {
+    const flag = port === undefined ? '-t' : '--inspect'
+    throw new Error(`${flag} needs a single exercise, such as ${chosen[0]?.number}, but ${chosen.length} are selected`)
+  }
+  if (chosen.length === 0)
+    console.log('All exercises are finished. To run the checks of chapter 1 again, use npm run check 1.')
+  // A run with one seed, with some of the checks or without time limits does not prove that an exercise is finished.
+  const isFullRun = Object.values(options).every((option) => option === undefined)
+  let passed = true
+  for (const exercise of chosen) {
+    const report = await withTypeCheck(root, exercise, runner.check(exercise, options))
+    if (isFullRun) recordProgress(root, report)
+    console.log(`\n${forShell(wrap(renderReport(exercise, report)))}`)
+    passed &&= report.state === 'passed'
+  }
+  await runner.close()
+  return passed ? 0 : 1
+}
+
+if (process.argv[1] === import.meta.filename) {
+  runMain(() => main(join(import.meta.dirname, '../..'), process.argv.slice(2)))
+}

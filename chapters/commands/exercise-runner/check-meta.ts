@@ -1,0 +1,28 @@
+/** What the runner passes to a simulated check, and what such a check records for the runner. */
+import type {} from 'vitest'
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    /** If set, the only seed to run, to reproduce a failure. */
+    seed: number | undefined
+  }
+  interface TaskMeta {
+    /** The trace of a failed check, which a setup file writes to disk. */
+    replay?: Replay
+    /** The run in which an invariant was violated. */
+    broken?: FirstViolation
+  }
+}
+
+/** The first run that violated an invariant, and the number of events until the violation. */
+export interface FirstViolation {
+  readonly seed: number
+  readonly events: number
+}
+
+/** The run of a failed check, as JSON Lines. */
+export interface Replay {
+  /** The file name without its extension: `1.5-no-two-clients-hold-the-lock`. */
+  readonly name: string
+  readonly lines: string
+}

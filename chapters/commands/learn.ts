@@ -1,0 +1,170 @@
+/**
+ * `npm run learn` reruns the checks of the current exercise whenever one of its files is saved, and accepts single-key
+ * commands. It follows the main reading path, or with `-- --all` includes the optional exercises.
+ */
+import { join } from 'node:path'
+import pc from 'picocolors'
+import { readCommand, runMain } from './command-line.ts'
+import { renderReport } from './exercise-runner/print.ts'
+import { CheckRunner } from './exercise-runner/runner.ts'
+import { withTypeCheck } from './exercise-runner/type-errors.ts'
+import { type Exercise, findExercise, readBook } from './exercises.ts'
+import { forShell } from './for-shell.ts'
+import { readHints, readSolution } from './learn/page.ts'
+import { begin, type Effect, keys, type SessionEvent, type Step, step } from './learn/session.ts'
+import { Watcher } from './learn/watcher.ts'
+import { readProgress, recordProgress } from './progress.ts'
+import { resetExercise } from './reset.ts'
+import { wrap } from './wrap.ts'
+
+const usage = `npm run learn            check the current exercise whenever you save it
+npm run learn 1.6        start with exercise 1.6, even if it is optional
+npm run learn -- --all   include the optional exercises
+npm run learn -- --poll  poll the files, for file systems that do not report changes`
+
+const command = {
+  name: 'npm run learn',
+  options: { all: { type: 'boolean' }, poll: { type: 'boolean' }, help: { type: 'boolean' } },
+  positionals: [1, 'one exercise'],
+} as const
+
+interface Options {
+  /** Whether optional exercises are included. */
+  readonly all: boolean
+  readonly poll: boolean
+  /** The exercise to start with. */
+  readonly first: string | undefined
+}
+
+class Terminal {
+  readonly #root: string
+  readonly #exercises: readonly Exercise[]
+  readonly #runner: CheckRunner
+  readonly #watcher: Watcher
+  readonly #interactive = process.stdin.isTTY === true && process.stdout.isTTY === true
+  readonly #quit: () => void
+  #step: Step
+  #quitting = false
+
+  /** `quit` is called after the watcher and the runner have stopped. */
+  constructor(root: string, { all, poll, first }: Options, quit: () => void) {
+    this.#quit = quit
+    this.#root = root
+    this.#exercises = readBook(root).flatMap((chapter) => chapter.exercises)
+    this.#runner = new CheckRunner(root)
+    const progress = readProgress(root, say)
+    const passed = this.#exercises.filter((exercise) => progress[exercise.number]?.state === 'passed')
+    const lessons = this.#exercises.map((exercise) => {
+      const onWay = all || exercise.way === 'do'
+      return { number: exercise.number, hints: readHints(root, exercise).length, onWay }
+    })
+    this.#step = begin(lessons, new Set(passed.map((exercise) => exercise.number)), first)
+    const saved = (exercise: string) => this.#on({ kind: 'saved', exercise })
+    this.#watcher = new Watcher(root, this.#exercises, saved, { poll, say })
+    this.#listen()
+    for (const effect of this.#step.effects) this.#perform(effect)
+  }
+
+  #listen(): void {
+    process.once('SIGINT', () => this.#perform({ kind: 'quit' }))
+    process.once('SIGTERM', () => this.#perform({ kind: 'quit' }))
+    if (!this.#interactive) return
+    process.stdin.setRawMode(true)
+    process.stdin.setEncoding('utf8')
+    process.stdin.on('data', (typed: string) => {
+      const pressed = typed.startsWith('\u001B') ? [typed] : [...typed] // an arrow key sends three characters
+      for (const key of pressed) this.#on({ kind: 'key', key: key === '\u0003' ? 'q' : key })
+    })
+  }
+
+  #on(event: SessionEvent): void {
+    if (this.#quitting) return
+    this.#step = step(this.#step.session, event)
+    for (const effect of this.#step.effects) this.#perform(effect)
+  }
+
+  #perform(effect: Effect): void {
+    const root = this.#root
+    switch (effect.kind) {
+      case 'run':
+        return this.#run(effect.exercise)
+      case 'show report': {
+        const clear = this.#interactive ? '\u001B[2J\u001B[3J\u001B[H' : '\n'
+        console.log(`${clear}${forShell(wrap(renderReport(this.#find(effect.report.exercise), effect.report)))}`)
+        return this.#showKeys()
+      }
+      case 'show hint': {
+        const hint = readHints(root, this.#find(effect.exercise))[effect.hint - 1]
+        return say(wrap(`\n${pc.bold(hint?.title ?? 'The page no longer has this hint')}\n${hint?.text ?? ''}\n`))
+      }
+      case 'show solution':
+        return say(`\n${readSolution(root, this.#find(effect.exercise))}\n`)
+      case 'show list':
+        return say(this.#list())
+      case 'reset':
+        // the watcher detects the change, and runs the checks
+        return this.#on({ kind: 'done', text: resetExercise(root, this.#find(effect.exercise)).join('\n') })
+      case 'say':
+        return say(wrap(pc.bold(effect.text)))
+      case 'quit':
+        return this.#end()
+    }
+  }
+
+  #run(number: string): void {
+    if (this.#interactive) say(pc.dim(`checking ${number} …`))
+    const exercise = this.#find(number)
+    void withTypeCheck(this.#root, exercise, this.#runner.check(exercise)).then((report) => {
+      if (this.#quitting) return
+      recordProgress(this.#root, report, say)
+      this.#on({ kind: 'report', report })
+    })
+  }
+
+  #list(): string {
+    const { current, passed } = this.#step.session
+    const lines = this.#exercises.map(({ number, title, way }) => {
+      const mark = passed.has(number) ? pc.green('✓') : ' '
+      const aside = way === 'do' ? '' : pc.dim('  (optional)')
+      return `${number === current.number ? '>' : ' '} ${mark} ${number}  ${title}${aside}`
+    })
+    return `\n${lines.join('\n')}\n\n${passed.size} of ${lines.length} exercises done\n`
+  }
+
+  #showKeys(): void {
+    if (this.#interactive) say(pc.dim(keys))
+  }
+
+  #find(number: string): Exercise {
+    return this.#exercises.find((exercise) => exercise.number === number) ?? findExercise(readBook(this.#root), number)
+  }
+
+  #end(): void {
+    this.#quitting = true
+    this.#watcher.close()
+    if (this.#interactive) process.stdin.setRawMode(false)
+    void this.#runner.close().then(this.#quit)
+  }
+}
+
+function say(text: string): void {
+  console.log(forShell(text))
+}
+
+/** Runs the command on the book in `root`, and returns the exit code. */
+export async function main(root: string, args: readonly string[]): Promise<number> {
+  const { values, positionals } = readCommand(args, command)
+  const [first] = positionals
+  if (values.help) {
+    say(usage)
+    return 0
+  }
+  if (first !== undefined) findExercise(readBook(root), first)
+  const { all = false, poll = false } = values
+  await new Promise<void>((quit) => new Terminal(root, { all, poll, first }, quit))
+  return 0
+}
+
+if (process.argv[1] === import.meta.filename) {
+  runMain(() => main(join(import.meta.dirname, '../..'), process.argv.slice(2)))
+}
