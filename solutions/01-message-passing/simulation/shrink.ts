@@ -1,11 +1,8 @@
 /**
  * Minimizes a failing scenario. A run with one fault and three hosts is much easier to debug than a run with seven
  * faults and five hosts.
- *
- * The search is greedy and tries the largest reductions first, as in delta debugging (Zeller and Hildebrandt,
- * "Simplifying and Isolating Failure-Inducing Input", 2002). The result is a local minimum: every further reduction
- * that was tried makes the failure disappear.
  */
+import { minimize, sublists } from '#message-passing/simulation/explore'
 import type { InjectedFault } from '#message-passing/simulation/fault'
 import type { Scenario } from '#message-passing/simulation/scenario'
 
@@ -31,44 +28,30 @@ export async function shrink(
   fails: (smaller: Scenario) => Promise<boolean>,
   { runsMax = 200, hostsMin = 1 }: ShrinkOptions = {},
 ): Promise<ShrinkResult> {
-  let smallest = scenario
-  let runs = 0
-  const tried = new Set<string>()
-  const nextFailure = async (): Promise<Scenario | undefined> => {
-    for (const candidate of smaller(smallest, hostsMin)) {
-      const key = JSON.stringify(candidate)
-      if (tried.has(key)) continue
-      if (runs === runsMax) return undefined
-      tried.add(key)
-      runs += 1
-      if (await fails(candidate)) return candidate
-    }
-    return undefined
-  }
-  for (let found = await nextFailure(); found !== undefined; found = await nextFailure()) smallest = found
-  return { scenario: smallest, runs }
+  const { smallest, shrinkRuns } = await minimize<Scenario, boolean>(
+    {
+      run: (plan) => fails(plan),
+      violation: (hasFailed) => (hasFailed ? 'fails' : undefined),
+      smaller: [({ plan }) => smallerScenarios(plan, hostsMin)],
+      shrinkRunsMax: runsMax,
+    },
+    scenario.seed,
+    { plan: scenario, outcome: true },
+  )
+  return { scenario: smallest.plan, runs: shrinkRuns }
 }
 
 /** Yields reduced scenarios, largest reductions first. */
-function* smaller(scenario: Scenario, hostsMin: number): Generator<Scenario> {
+export function* smallerScenarios(scenario: Scenario, hostsMin: number): Generator<Scenario> {
   const { hosts, faults, actions = [], durationMs } = scenario
-  for (const fewer of shorter(actions)) yield { ...scenario, actions: fewer }
-  for (const fewer of shorter(faults)) yield { ...scenario, faults: fewer }
+  for (const fewer of sublists(actions)) yield { ...scenario, actions: fewer }
+  for (const fewer of sublists(faults)) yield { ...scenario, faults: fewer }
   if (hosts.length > hostsMin) {
     for (const host of hosts.toReversed()) yield withoutHost(scenario, host)
   }
   for (const share of [1 / 2, 3 / 4, 7 / 8]) {
     const shorterMs = Math.ceil(durationMs * share)
     if (shorterMs < durationMs) yield { ...scenario, durationMs: shorterMs }
-  }
-}
-
-/** Yields copies of the list with one chunk removed, largest chunks first. */
-function* shorter<T>(list: readonly T[]): Generator<readonly T[]> {
-  for (let size = list.length; size >= 1; size = Math.floor(size / 2)) {
-    for (let start = 0; start < list.length; start += size) {
-      yield list.filter((_, index) => index < start || index >= start + size)
-    }
   }
 }
 
@@ -84,7 +67,7 @@ function withoutHost(scenario: Scenario, host: string): Scenario {
  * Returns the fault without `host`, or an empty list if the fault cannot exist without that host. A partition continues
  * among the remaining hosts.
  */
-function faultWithout(fault: InjectedFault, host: string): readonly InjectedFault[] {
+export function faultWithout<Fault extends InjectedFault>(fault: Fault, host: string): readonly Fault[] {
   if ('some' in fault) {
     const some = fault.some.filter((each) => each !== host)
     const others = fault.others.filter((each) => each !== host)

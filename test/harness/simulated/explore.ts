@@ -4,6 +4,7 @@
  */
 
 import { Simulation } from '#message-passing/simulation'
+import { explore as exploreSeeds } from '#message-passing/simulation/explore'
 import { RuleBroken } from '#message-passing/simulation/invariants'
 import type { NetworkOptions } from '#message-passing/simulation/network'
 import { HostFailed } from '#message-passing/simulation/run-failures'
@@ -14,7 +15,7 @@ import {
   type Scenario,
   type ScenarioOptions,
 } from '#message-passing/simulation/scenario'
-import { shrink } from '#message-passing/simulation/shrink'
+import { smallerScenarios } from '#message-passing/simulation/shrink'
 import type { Trace } from '#message-passing/simulation/trace'
 import { type Difference, firstDifference } from './determinism.ts'
 import { CountingTrace, newTally, type Tally, tallyRun } from './tally.ts'
@@ -79,20 +80,35 @@ export async function explore<M>(
   world: SimulationSetup<M>,
   tally: Tally = newTally(),
 ): Promise<Failure | undefined> {
-  const { seeds = 200, twiceEvery = 1 } = options
-  const chosen = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, index) => index + 1) : seeds
-  for (const [index, seed] of chosen.entries()) {
-    const scenario = planScenario(seed, options)
-    const outcome = await run(scenario, options, world, tally)
-    const { events } = outcome
-    if (index % twiceEvery === 0 || 'error' in outcome) {
-      const difference = await compare(scenario, outcome, options, world)
-      if (difference !== undefined)
-        return { kind: 'differs', difference, scenario, trace: withFormattedMessages(outcome.trace, options), events }
-    }
-    if ('error' in outcome) return shrunk(scenario, outcome, options, world)
+  const { seeds = 200, twiceEvery = 1, shrinkRunsMax, hosts } = options
+  const result = await exploreSeeds<Scenario, Outcome, Difference>({
+    seeds,
+    plan: (seed) => planScenario(seed, options),
+    run: (scenario, { phase }) => run(scenario, options, world, phase === 'running' ? tally : undefined),
+    violation: (outcome) => ('error' in outcome ? reasonOf(outcome.error) : undefined),
+    repeats: (outcome, index) => index % twiceEvery === 0 || 'error' in outcome,
+    diverges: ({ trace: first }, { trace: second }) =>
+      first.hash() === second.hash() ? undefined : firstDifference(first.events(), second.events()),
+    trim: ({ plan, outcome }) => ({
+      ...plan,
+      durationMs: Math.min(plan.durationMs, Math.max(1, Math.ceil(outcome.nowMs))),
+    }),
+    smaller: [({ plan }) => smallerScenarios(plan, typeof hosts === 'number' ? hosts : hosts[0])],
+    shrinkRunsMax,
+  })
+  if (result.kind === 'passed') return undefined
+  const { found } = result
+  const { plan, outcome } = result.kind === 'failed' ? result.smallest : found
+  const evidence = { trace: withFormattedMessages(outcome.trace, options), events: found.outcome.events }
+  if (result.kind === 'diverged') return { kind: 'differs', difference: result.divergence, scenario: plan, ...evidence }
+  return {
+    kind: 'broken',
+    error: outcome.error,
+    scenario: lastingUntil(plan, outcome.nowMs),
+    found: lastingUntil(found.plan, found.outcome.nowMs),
+    shrinkRuns: result.shrinkRuns,
+    ...evidence,
   }
-  return undefined
 }
 
 function withFormattedMessages<M>(trace: Trace, { inWords }: ExploreOptions<M>): Trace {
@@ -120,53 +136,15 @@ async function run<M>(
   }
 }
 
-async function compare<M>(
-  scenario: Scenario,
-  { trace }: Outcome,
-  options: ExploreOptions<M>,
-  world: SimulationSetup<M>,
-): Promise<Difference | undefined> {
-  const again = await run(scenario, options, world)
-  if (trace.hash() === again.trace.hash()) return undefined
-  return firstDifference(trace.events(), again.trace.events())
-}
-
-async function shrunk<M>(
-  found: Scenario,
-  outcome: Outcome,
-  options: ExploreOptions<M>,
-  world: SimulationSetup<M>,
-): Promise<Failure> {
-  const hostsMin = typeof options.hosts === 'number' ? options.hosts : options.hosts[0]
-  const fails = async (smaller: Scenario) => isAlike((await run(smaller, options, world)).error, outcome.error)
-  const untilBroken = { ...found, durationMs: Math.min(found.durationMs, Math.max(1, Math.ceil(outcome.nowMs))) }
-  const runsMax = options.shrinkRunsMax ?? 200
-  const { scenario, runs } = await shrink(untilBroken, fails, { runsMax, hostsMin })
-  const { trace, nowMs, error = outcome.error } = await run(scenario, options, world)
-  return {
-    kind: 'broken',
-    error,
-    scenario: lastingUntil(scenario, nowMs),
-    trace: withFormattedMessages(trace, options),
-    found: lastingUntil(found, outcome.nowMs),
-    shrinkRuns: runs,
-    events: outcome.events,
-  }
-}
-
 /** A world that advances the simulation itself can run past the scenario's duration. The report states how long it ran. */
 function lastingUntil(scenario: Scenario, endMs: number): Scenario {
   return { ...scenario, durationMs: Math.max(scenario.durationMs, Math.ceil(endMs)) }
 }
 
-/** Whether a smaller run fails for the same reason as the original. */
-function isAlike(error: unknown, original: unknown): boolean {
-  if (error instanceof RuleBroken && original instanceof RuleBroken) return error.rule === original.rule
-  if (error instanceof HostFailed && original instanceof HostFailed) return isAlike(error.cause, original.cause)
-  return nameOf(error) === nameOf(original)
-}
-
-function nameOf(error: unknown): string {
+/** Names the reason for a failure. A smaller run must fail for the same reason as the original. */
+function reasonOf(error: unknown): string {
+  if (error instanceof RuleBroken) return `${error.name}: ${error.rule}`
+  if (error instanceof HostFailed) return `${error.name}: ${reasonOf(error.cause)}`
   return error instanceof Error ? error.name : typeof error
 }
 
