@@ -38,6 +38,11 @@ export interface Node {
   readonly disk: Disk
   /** Writes a line into the replay. `console.log` does the same. */
   log(text: string): void
+  /**
+   * Set this to show the node's state after each step of the replay:
+   * `node.inspect = () => ({ term, seen })`. It must not change anything.
+   */
+  inspect?: () => unknown
 }
 
 /** A node's storage for JSON values. A crash may undo writes that were not synced, newest first. */

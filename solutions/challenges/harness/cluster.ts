@@ -1,6 +1,7 @@
 /** The simulated network of a run, with its limits, and the interface through which nodes are attached to it. */
 import { SimulatedStorage } from '#challenges/harness/disk'
 import { MessagingNode, toJson } from '#challenges/harness/messaging'
+import { NodeRecorder } from '#challenges/harness/node-recorder'
 import type { RunSettings } from '#challenges/harness/settings'
 import { formatMs, formatValue, type Violation } from '#challenges/harness/workload'
 import type { Body, NodeProgram } from '#challenges/node'
@@ -46,6 +47,7 @@ export class Cluster {
   /** Messages between nodes, from nodes to services, and from services to nodes. `characters` counts all three. */
   readonly sent = { betweenNodes: 0, toServices: 0, fromServices: 0, characters: 0 }
   readonly #machines = new Map<string, { readonly storage: SimulatedStorage; starts: number }>()
+  readonly #recorder: NodeRecorder | undefined
   #second = { index: 0, messages: 0, characters: 0 }
   #violation: Violation | undefined
 
@@ -60,6 +62,7 @@ export class Cluster {
     const distributions = { constant, uniform: (mean: number) => uniform(0, 2 * mean), exponential }
     const link = { latencyMs: distributions[latencyMs === 0 ? 'constant' : latencyDistribution](latencyMs) }
     this.simulation = new Simulation<string>({ seed, link, copy: (json) => json, ...(trace && { trace }) })
+    this.#recorder = trace && new NodeRecorder(this.simulation)
   }
 
   /** The first misbehaviour of a node, which ends the run. */
@@ -76,12 +79,14 @@ export class Cluster {
   stallDisk(node: string): void {
     const storage = this.#machines.get(node)?.storage
     if (storage !== undefined) storage.isStalled = true
+    this.#recorder?.note(node, 'the disk stalls, and no sync completes', { topic: 'fault' })
   }
 
   fail(violation: Violation): void {
     if (this.#violation !== undefined) return
     this.#violation = violation
     const { rule, seen } = violation
+    this.#recorder?.flush()
     this.simulation.trace?.record({ atMs: this.simulation.nowMs, kind: 'broken', rule, seen })
   }
 
@@ -118,12 +123,13 @@ export class Cluster {
     }
     this.#machines.set(host.name, machine)
     const startMs = host.clock.now()
-    const node = new MessagingNode({
+    const clock = this.#recorder?.watch(host, machine.storage, () => node) ?? host.clock
+    const node: MessagingNode = new MessagingNode({
       id: host.name,
       ids: this.nodes,
-      clock: { now: () => host.clock.now() - startMs, schedule: host.clock.schedule },
+      clock: { now: () => host.clock.now() - startMs, schedule: clock.schedule },
       random: host.random,
-      disk: machine.storage.open(host.clock, (keys) =>
+      disk: machine.storage.open(clock, (keys) =>
         host.note(`(the crash undid its unsynced writes to ${formatValue(keys)})`),
       ),
       firstMessageId: machine.starts++ * MESSAGE_IDS_PER_START + 1,
@@ -136,7 +142,10 @@ export class Cluster {
       rejectsUnknownTypes: this.services.includes(host.name),
     })
     node.on('init', () => {})
-    host.onMessage((from, json) => node.receive(from, JSON.parse(json) as Body)) // every sender serializes a body
+    host.onMessage((from, json) => {
+      this.#recorder?.markActive(host.name)
+      node.receive(from, JSON.parse(json) as Body) // every sender serializes a body
+    })
     node.start(program)
   }
 

@@ -3,6 +3,7 @@ import { toJson } from '#challenges/harness/messaging'
 import type { Disk } from '#challenges/node'
 import { type Clock, sleep } from '#message-passing/clock'
 import type { Random } from '#message-passing/random'
+import { abridge, type DiskEntry } from '#message-passing/simulation/replay'
 
 /** A key and its JSON. A deletion has no JSON. */
 export type DiskWrite = readonly [key: string, json?: string]
@@ -42,12 +43,16 @@ function applyWrite(values: Map<string, string>, [key, json]: DiskWrite): void {
 /** A sync takes a time in this range. */
 const SYNC_MS = { least: 4, end: 12 } as const
 
+/** Receives the new status of the keys that a write, a sync or a recovery has affected. */
+export type DiskObserver = (change: 'write' | 'sync' | 'recovery', entries: readonly DiskEntry[]) => void
+
 /** The storage of a simulated machine, which outlives the machine's crashes. */
 export class SimulatedStorage {
   /** The number of syncs that programs have asked for. */
   syncs = 0
   /** While this is set, no sync completes. Opening the disk clears it. */
   isStalled = false
+  observer: DiskObserver | undefined
   readonly #random: Random
   readonly #durable = new Map<string, string>()
   #unsynced: DiskWrite[] = []
@@ -63,18 +68,35 @@ export class SimulatedStorage {
     if (survivors < this.#unsynced.length) onLoss?.([...new Set(this.#unsynced.slice(survivors).map(([key]) => key))])
     this.isStalled = false
     const unsynced: DiskWrite[] = []
+    const interrupted = this.#unsynced
     this.#unsynced = unsynced
+    this.#report('recovery', interrupted)
     let synced = 0
     return openDisk(this.#durable, {
-      append: (write) => void unsynced.push(write),
+      append: (write) => {
+        unsynced.push(write)
+        this.#report('write', [write])
+      },
       sync: async () => {
         this.syncs += 1
         const written = synced + unsynced.length
         await sleep(clock, this.#random.integer(SYNC_MS.least, SYNC_MS.end))
         if (this.isStalled) await new Promise(() => {}) // until the crash
-        for (const write of unsynced.splice(0, Math.max(0, written - synced))) applyWrite(this.#durable, write)
+        const flushed = unsynced.splice(0, Math.max(0, written - synced))
+        for (const write of flushed) applyWrite(this.#durable, write)
+        this.#report('sync', flushed)
         synced = Math.max(synced, written)
       },
     })
+  }
+
+  #report(change: Parameters<DiskObserver>[0], writes: readonly DiskWrite[]): void {
+    if (this.observer === undefined || writes.length === 0) return
+    const pending = new Map((change === 'write' ? writes : this.#unsynced).map(([key, json]) => [key, json]))
+    const entries = [...new Set(writes.map(([key]) => key))].map((key): DiskEntry => {
+      const [value, durable] = [pending.get(key), this.#durable.get(key)].map((json) => json && abridge(json))
+      return pending.has(key) ? { key, value, unsynced: { durable } } : { key, value: durable }
+    })
+    this.observer(change, entries)
   }
 }

@@ -3,14 +3,14 @@
 import type { Challenge, Level } from '#challenges/harness/challenge'
 import { simulatedNodes } from '#challenges/harness/cluster'
 import { planRun, stallMsOf, withStall } from '#challenges/harness/plan'
-import { type Failure, failureOf, REPLAY_EVENTS_MAX } from '#challenges/harness/report'
+import { ReplayTrace } from '#challenges/harness/replay'
+import { type Failure, failureOf } from '#challenges/harness/report'
 import { type RunResult, runScenario, type Test } from '#challenges/harness/run'
 import type { Figures } from '#challenges/harness/settings'
 import { DEFAULT_SETTINGS, type RunSettings } from '#challenges/harness/settings'
 import type { NodeProgram } from '#challenges/node'
 import type { Scenario } from '#message-passing/simulation/scenario'
 import { shrink } from '#message-passing/simulation/shrink'
-import { Trace } from '#message-passing/simulation/trace'
 
 /** How far a level has come. */
 export interface LevelProgress {
@@ -82,7 +82,7 @@ export async function runLevel(
     for (const [name, value] of Object.entries(found.figures)) figures[name] = Math.max(figures[name] ?? 0, value)
     if (found.violation === undefined) continue
     const onShrink = (share: number): void => options.onProgress?.({ phase: 'shrinking', seed, share })
-    const trace = new Trace(REPLAY_EVENTS_MAX)
+    const trace = new ReplayTrace()
     const smallest = await runScenario(
       { ...test, onTime: () => onShrink(1) },
       options.shrinks === false ? found.scenario : await smallestFailing(test, found, onShrink),

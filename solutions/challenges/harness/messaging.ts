@@ -25,6 +25,7 @@ export class MessagingNode implements Node {
   readonly clock: Clock
   readonly random: Random
   readonly disk: Disk
+  inspect?: () => unknown
   readonly #platform: Platform
   readonly #handlers = new Map<string, Handler<never>>()
   readonly #waiting = new Map<unknown, (reply: Body) => void>()

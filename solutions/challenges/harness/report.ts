@@ -1,10 +1,12 @@
 /** Explains a failed run, as text and as a file for the replay page. */
 import { stallMsOf, stoppedHost } from '#challenges/harness/plan'
+import { replayEventsOf } from '#challenges/harness/replay'
 import type { RunResult } from '#challenges/harness/run'
 import { formatBody, formatMs, type Operation, type Violation } from '#challenges/harness/workload'
 import { describeFault } from '#message-passing/simulation/fault'
+import { REPLAY_MAX, replayLines } from '#message-passing/simulation/replay-excerpt'
 import type { Scenario } from '#message-passing/simulation/scenario'
-import { Trace, type TraceEvent } from '#message-passing/simulation/trace'
+import type { Trace } from '#message-passing/simulation/trace'
 
 /** A failed run. */
 export interface Failure extends Pick<Violation, 'rule' | 'seen'> {
@@ -31,8 +33,8 @@ export interface FailureContext {
   readonly lesson: string | undefined
 }
 
-/** A replay keeps the last events of a run, up to this many. */
-export const REPLAY_EVENTS_MAX = 50_000
+/** A replay of a long run keeps about this many events. */
+export const REPLAY_EVENTS_MAX: number = REPLAY_MAX.events
 
 /** A history up to this length is listed in full. Of a longer one, the report lists the violation's operations. */
 const OPERATIONS_MAX = 14
@@ -49,11 +51,12 @@ export function failureOf(result: RunResult, trace: Trace, context: FailureConte
     '',
     describeRun(result, context.found),
     ...timeline(result),
-    ...logLines(trace),
+    ...(seen.includes('its standard error:') ? [] : logLines(trace)),
   ].join('\n')
   const faults = scenario.faults.map((fault) => ({ ...fault, text: `at ${fault.atMs} ms ${describeFault(fault)}` }))
   const { seed, hosts, durationMs } = scenario
-  const lines = withBodies(trace).toJsonLines({ check, rule, seen, command, seed, hosts, durationMs, faults })
+  const events = replayEventsOf(trace, result.history.operations, result.violation)
+  const lines = replayLines(events, { check, rule, seen, command, seed, hosts, durationMs, faults })
   return { rule, seen, seed, text, command, lesson, replay: { name, lines } }
 }
 
@@ -109,23 +112,8 @@ function describeOperation({ client, node, request, reply, endMs, startMs }: Ope
 function logLines(trace: Trace): string[] {
   const notes = trace.events().filter((event) => event.kind === 'note')
   const lines = notes
+    .filter((note) => !('topic' in note))
     .slice(-LOG_LINES_MAX)
     .map(({ atMs, host, text }) => ` ${formatMs(atMs).padStart(9)}  ${host}: ${text}`)
   return lines.length === 0 ? [] : ['', 'The last lines of the log:', ...lines]
-}
-
-/** A replay shows at most this much of a message. */
-const MESSAGE_CHARACTERS_MAX = 1_000
-
-/** Replaces each message's JSON with its body and a label, and drops the events of the harness's own hosts. */
-function withBodies(trace: Trace): Trace {
-  const readable = new Trace()
-  const withBody = (event: TraceEvent): TraceEvent => {
-    if (!('message' in event)) return event
-    const json = String(event.message)
-    const body = JSON.parse(json)
-    return { ...event, message: { ...(json.length <= MESSAGE_CHARACTERS_MAX && body), inWords: formatBody(body) } }
-  }
-  for (const event of trace.events()) if (event.kind !== 'end') readable.record(withBody(event))
-  return readable
 }

@@ -50,6 +50,7 @@ function serveKeys(node: Node, serve: (key: string, request: Fields, from: strin
 /** The `lin-kv` service. `onWrite` lets a checker follow its changes. */
 export function linearizableStore(node: Node, onWrite?: (key: unknown, value: unknown) => void): void {
   const values = new Map<string, unknown>()
+  node.inspect = () => values
   serveKeys(node, (key, request) => {
     const { reply, stored } = effectOf(request, values.get(key))
     if (stored === undefined) return reply
@@ -68,6 +69,7 @@ function sequentialStore(node: Node): void {
   const seen = new Map<string, number>()
   let latest = 0
   const valueAt = (key: string, at: number): unknown => versions.get(key)?.findLast(({ index }) => index <= at)?.value
+  node.inspect = () => new Map([...versions].map(([key, all]) => [key, all.at(-1)?.value]))
   serveKeys(node, (key, request, from) => {
     const at = node.random.integer(Math.max(seen.get(from) ?? 0, latest - STALE_UPDATES_MAX), latest + 1)
     seen.set(from, at)

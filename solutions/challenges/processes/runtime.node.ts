@@ -10,6 +10,7 @@ import { formatBody, formatMs, formatValue } from '#challenges/harness/workload'
 import { formatEnvelope, parseEnvelope } from '#challenges/processes/envelope'
 import { NodeProcess } from '#challenges/processes/node-process.node'
 import type { Host } from '#message-passing/simulation/host'
+import { abridge } from '#message-passing/simulation/replay'
 
 /** How to start the nodes. */
 export interface ProcessOptions {
@@ -34,6 +35,7 @@ interface Started {
 const QUEUED_LINES_MAX = 5_000
 /** On a slow machine, one flooding node may not reach the limit for the whole network, so each has its own. */
 const LINES_PER_SECOND_MAX = 10_000
+const LOG_CHARACTERS_MAX = 500
 /** A node may forward a message with its original `src`. This field carries that `src` across the simulated network. */
 const ORIGIN_FIELD = 'forwarded for'
 
@@ -63,7 +65,10 @@ export class ProcessNodes implements NodeRuntime {
       cwd,
       dataDirectory,
       onLine: (line) => this.#queue(node, () => this.#route(node, cluster, line)),
-      onStderr: (text) => onStderr?.(host.name, text),
+      onStderr: (text) => {
+        onStderr?.(host.name, text)
+        for (const line of text.match(/.+/g) ?? []) host.note(abridge(line, LOG_CHARACTERS_MAX))
+      },
       onProblem: (rule, seen) =>
         this.#queue(node, () => cluster.fail({ rule, seen: `${host.name} ${seen}${this.evidence(host.name)}` })),
     })

@@ -1,13 +1,13 @@
 /** Tests a program in any language, once and in real time. */
 import { planRun, withStall } from '#challenges/harness/plan'
-import { type Failure, failureOf, REPLAY_EVENTS_MAX } from '#challenges/harness/report'
+import { ReplayTrace } from '#challenges/harness/replay'
+import { type Failure, failureOf } from '#challenges/harness/report'
 import { type RunResult, runScenario, type Test } from '#challenges/harness/run'
 import type { RunSettings } from '#challenges/harness/settings'
 import { ProcessNodes, type ProcessOptions } from '#challenges/processes/runtime.node'
 import { Random } from '#message-passing/random'
 import type { InjectedFault } from '#message-passing/simulation/fault'
 import type { Scenario } from '#message-passing/simulation/scenario'
-import { Trace } from '#message-passing/simulation/trace'
 
 /** A test of processes. */
 export interface ProcessTest extends Omit<Test, 'runtime'>, ProcessOptions {
@@ -31,7 +31,7 @@ export async function testProcesses(test: ProcessTest): Promise<RunResult & { re
   const close = (): void => runtime.close()
   process.on('exit', close)
   try {
-    const trace = new Trace(REPLAY_EVENTS_MAX)
+    const trace = new ReplayTrace()
     const found = {
       ...planRun({ ...test.settings, faults: {} }, test.seed, FIRST_NODE_NUMBER),
       faults: recurringFaults(test),
