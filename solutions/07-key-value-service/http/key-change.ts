@@ -8,6 +8,7 @@ import { problem, problemFromOutcome } from '#key-value-service/http/problem'
 import type { RouteContext } from '#key-value-service/http/route'
 import { inSession, normalizeCachedOutcome } from '#key-value-service/http/session-header'
 import type { Precondition, Revision, Step, StepAnswer } from '#key-value-service/operation'
+import { USE_HEADROOM } from '#key-value-service/store/quota'
 
 /** The result of a successful write. */
 interface Changed {
@@ -52,7 +53,8 @@ function changeIf(
   const reportsCreation = headers.session === undefined && step.kind === 'set'
   const existenceCheck: readonly Step[] =
     reportsCreation && guards.length === 0 ? [{ kind: 'exists', keys: [key] }] : []
-  const otherwise: readonly Step[] = guards.length === 0 ? [] : [{ kind: 'revisions', keys: [key] }]
+  const otherwise: Step[] = guards.length === 0 ? [] : [{ kind: 'revisions', keys: [key] }]
+  if (headers.headroom === 'true') otherwise.unshift(USE_HEADROOM)
   const update = inSession(headers, { kind: 'transaction', guards, steps: [...existenceCheck, step], otherwise })
   if (typeof update === 'string') return respond(problem('bad-request', update))
   service.update(update, (settled) => {

@@ -39,6 +39,12 @@ const put: Handler = (call, respond) => {
   if (call.headers['content-range'] !== undefined) {
     return respond(problem('bad-request', 'Content-Range is not supported; send the whole value'))
   }
+  const { headroom = 'false' } = call.headers
+  if (headroom !== 'true' && headroom !== 'false') {
+    return respond(
+      problem('bad-request', `Headroom must be true or false, got ${JSON.stringify(headroom.slice(0, 40))}`),
+    )
+  }
   const { key, body: value } = call
   const step = { kind: 'set', key, value, condition: undefined, expiresAfterMs } as const
   change(call, step, respond, ({ revision, isNew }) =>

@@ -53,6 +53,7 @@ const session = inHeader(
   'Session',
   'For example 7;serial=3;first-open=2: command 3 of session 7 takes effect once, however often it is sent.',
 )
+const headroom = inHeader('Headroom', 'With true, a full store accepts the write while it has headroom left.')
 const maxAge = inHeader(
   'Cache-Control',
   'With max-age=5 the response may be up to 5 seconds stale. Age gives an upper bound on its age.',
@@ -97,7 +98,13 @@ const key = {
   },
   put: {
     summary: 'Sets the value of a key',
-    parameters: [ifMatch, ifNoneMatch, session, inQuery('expiresAfterMs', 'The TTL in milliseconds.', natural)],
+    parameters: [
+      ifMatch,
+      ifNoneMatch,
+      session,
+      headroom,
+      inQuery('expiresAfterMs', 'The TTL in milliseconds.', natural),
+    ],
     requestBody: { required: true, content: octets },
     responses: {
       201: { description: 'The key was created.', headers },

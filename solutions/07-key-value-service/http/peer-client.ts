@@ -161,11 +161,12 @@ function responseTo(accepted: Accepted, body: Uint8Array): Promise<HttpResponse>
 
 function forwardedHeaders(headers: RequestHeaders): Readonly<Record<string, string>> {
   const conditions = CONDITIONS.flatMap((name) => (headers[name] === undefined ? [] : [[name, String(headers[name])]]))
-  const { [SHARDS]: shards } = headers
+  const { [SHARDS]: shards, headroom } = headers
   return {
     ...pickTraceHeaders(headers),
     ...Object.fromEntries(conditions),
     ...(shards !== undefined && { [SHARDS]: String(shards) }),
+    ...(headroom !== undefined && { headroom: String(headroom) }),
   }
 }
 

@@ -125,6 +125,11 @@ export class StoreKeys {
     return this.#others.bookkeepingBytes
   }
 
+  /** The bytes that one key and its value count against the storage quota, without the overhead of a TTL. */
+  usedBytesOf(key: string, kept: KeyRecord): number {
+    return KEY_OVERHEAD_BYTES + key.length + valueLengthOf(kept) + this.#others.bytesOf(key)
+  }
+
   /** The expiration that is due first. */
   get nextExpiry(): Expiry | undefined {
     return this.#expiries.next

@@ -52,7 +52,7 @@ function answerQuery(query: Query | UsageQuery, keys: StoreKeys, nowMs: number):
     case 'size':
       return { kind: 'number', number: keys.size }
     case 'usage':
-      return { kind: 'number', number: keys.usedBytes + (query.withBookkeeping ? keys.bookkeepingBytes : 0) }
+      return { kind: 'number', number: queryUsage(query, keys, nowMs) }
     case 'keys':
       return queryKeys(query, keys, nowMs)
     case 'range':
@@ -62,6 +62,12 @@ function answerQuery(query: Query | UsageQuery, keys: StoreKeys, nowMs: number):
       return keys.look(found, query, nowMs)
     }
   }
+}
+
+function queryUsage({ key, withBookkeeping }: UsageQuery, keys: StoreKeys, nowMs: number): number {
+  if (key === undefined) return keys.usedBytes + (withBookkeeping ? keys.bookkeepingBytes : 0)
+  const kept = find(keys, key, nowMs)
+  return kept === undefined ? 0 : keys.usedBytesOf(toBinaryString(key), kept)
 }
 
 /** Returns all unexpired entries in byte order of their keys. */

@@ -1,33 +1,41 @@
 /**
- * The storage quota. Once a store has reached its quota, it refuses every update that could add data.
+ * The storage quota. Once a store has reached its quota, it refuses every update that could make it larger.
  *
  * The store makes this decision when it applies an entry, using only replicated state. The quota comes from the log
  * (see `settings`), and the usage is computed from the lengths of keys and values, never measured. So all replicas
- * refuse the same updates, even when they replay the log later. To keep it that way, any change to a rule here or to a
- * size in `usage` needs a new command version.
+ * refuse the same updates, even when they replay the log later. To keep it that way, any change to a rule here or in
+ * `growth`, or to a size in `usage`, needs a new command version.
  *
- * As in Redis, the check comes before the write, so the last accepted write can exceed the quota. The check never looks
- * at the key's current value: that would reveal the value's length to a user who may write the key but not read it.
+ * As in Redis, the check comes before the write, so the last accepted write can exceed the quota.
  */
-import { type Answer, isQuery, refused, type Step, type Update } from '#key-value-service/operation'
+import { type Answer, refused, type Step, type Update } from '#key-value-service/operation'
 import type { Store } from '#key-value-service/store'
-import { toBinaryString } from '#key-value-service/store/binary-string'
+import { mayAddData, mayGrowStore } from '#key-value-service/store/growth'
 import { settingsOf } from '#key-value-service/store/settings'
 import { someStep } from '#key-value-service/store/steps'
 import { usedBytesOf } from '#key-value-service/store/usage'
-import { findType, type ValueTypes } from '#key-value-service/store/value-type'
+
+/** The first command version in which a full store accepts writes that don't grow it, and honours `USE_HEADROOM`. */
+const SHRINKING_VERSION = 11
 
 /**
- * The keys that hold the cluster's users. These keys are exempt from the quota, so that an operator can revoke a user's
- * access even when the cluster is full.
+ * A transaction with this step may use the headroom. The step itself does nothing, so older releases and the stores
+ * that readers wrote can apply such a transaction too.
  */
-const USERS_KEY = /^quorum:users:\{\d{1,4}\}$/
+export const USE_HEADROOM: Step = { kind: 'nothing' }
 
-/** Whether the store is full and the update could add data. A transaction or a batch is checked as a whole. */
+/** Such transactions may exceed `usageMaxOf` by this much, so that stream consumers cannot take all of their room. */
+const RESERVED_BYTES = 2 * 1_024 * 1_024
+
+/** Whether the store is full and the update could make it larger. A transaction or a batch is checked as a whole. */
 export function exceedsQuota(store: Store, update: Update): boolean {
   const { quotaBytes } = settingsOf(store)
   if (quotaBytes === 0 || usedBytesOf(store) < quotaBytes) return false
-  return someStep(update, (step) => mayGrow(step, store.types ?? {}))
+  if (!someStep(update, (step) => mayAddData(step, store.types ?? {}))) return false
+  if (store.commandVersion < SHRINKING_VERSION) return true
+  const hasHeadroom = usedBytesOf(store) < usageMaxOf(store) + RESERVED_BYTES
+  if (hasHeadroom && someStep(update, ({ kind }) => kind === USE_HEADROOM.kind)) return false
+  return mayGrowStore(store, update)
 }
 
 /** How far any store may grow beyond its quota: 8 MiB, so that the headroom outlasts the last accepted write. */
@@ -51,23 +59,4 @@ export function refuseOverQuota(store: Store, atMs: number, update: Update): Ans
   store.apply(atMs, { kind: 'nothing' }) // advances the time, which removes expired keys
   const refusal = refused('out of memory')
   return update.kind === 'inSession' ? store.sessions.perform(store.nowMs, update, () => refusal) : refusal
-}
-
-function mayGrow(step: Step, types: ValueTypes): boolean {
-  if (isQuery(step)) return false
-  switch (step.kind) {
-    case 'nothing':
-    case 'delete':
-    case 'expire':
-      return false
-    case 'set':
-      return !USERS_KEY.test(toBinaryString(step.key))
-    case 'replace':
-    case 'append':
-    case 'increment':
-    case 'addDecimal':
-      return true
-    case 'other':
-      return findType(types, step.type)?.mayGrow?.(step.change) ?? true
-  }
 }

@@ -70,6 +70,12 @@ export class TypedValues {
     return this.#bookkeepingBytes
   }
 
+  /** Returns the size of a key's typed value, including its bookkeeping, or 0 if the key has none. */
+  bytesOf(key: string): number {
+    const other = this.#values.get(key)
+    return other === undefined ? 0 : other.bytes + other.bookkeepingBytes
+  }
+
   /** Returns the type name of a key's value, or `undefined` if the key has no typed value. */
   typeOf(key: string): string | undefined {
     return this.#values.get(key)?.name

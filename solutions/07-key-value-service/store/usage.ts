@@ -19,6 +19,13 @@ export interface UsageQuery {
   readonly kind: 'usage'
   /** Whether to include `ValueType.bookkeepingOf`. */
   readonly withBookkeeping?: boolean
+  /** Restricts the query to one key, without the overhead of its TTL. */
+  readonly key?: Uint8Array
+}
+
+interface QueryableStore {
+  readonly commandVersion?: number
+  query(query: Query): StepAnswer
 }
 
 const USAGE_QUERY: UsageQuery = { kind: 'usage', withBookkeeping: true }
@@ -31,8 +38,16 @@ const OLD_USAGE_QUERY: UsageQuery = { kind: 'usage', withBookkeeping: false }
  * a reader wrote before the quota existed would lack a new property, but it does handle a new query. Such a store
  * therefore enforces the quota too, and replays a log to the same state as the reference solution.
  */
-export function usedBytesOf(store: { readonly commandVersion?: number; query(query: Query): StepAnswer }): number {
-  const query = (store.commandVersion ?? 1) >= BOUNDED_VERSION ? USAGE_QUERY : OLD_USAGE_QUERY
+export function usedBytesOf(store: QueryableStore): number {
+  return queryUsage(store, (store.commandVersion ?? 1) >= BOUNDED_VERSION ? USAGE_QUERY : OLD_USAGE_QUERY)
+}
+
+/** Returns the usage of one key and its value, or 0 if the key is missing. */
+export function usedBytesOfKey(store: QueryableStore, key: Uint8Array): number {
+  return queryUsage(store, { kind: 'usage', key })
+}
+
+function queryUsage(store: QueryableStore, query: UsageQuery): number {
   const answer = store.query(query as unknown as Query) // `answerTo` accepts it, although `Store.query` does not say so
   return answer.kind === 'number' ? Number(answer.number) : 0
 }

@@ -50,6 +50,8 @@ export interface DeleteOptions extends CallOptions {
 export interface SetOptions extends DeleteOptions {
   /** The key's time to live. Without it, the key never expires. */
   readonly ttlMs?: number | undefined
+  /** Lets the write use the limited headroom of a full store. It is meant for writes that lead to a deletion. */
+  readonly useHeadroom?: boolean | undefined
 }
 
 /** The options of `scan`. */

@@ -96,12 +96,15 @@ export class ClusterClient implements Client {
   }
 
   set(key: Data, value: Data, options: SetOptions = {}): Promise<number | undefined> {
-    return this.#call('write', options, ['ifRevision', 'ttlMs'], async (call) => {
-      const { ifRevision, ttlMs } = options
+    return this.#call('write', options, ['ifRevision', 'ttlMs', 'useHeadroom'], async (call) => {
+      const { ifRevision, ttlMs, useHeadroom = false } = options
+      if (typeof useHeadroom !== 'boolean')
+        throw invalid(`useHeadroom must be a boolean, got ${describeType(useHeadroom)}`)
       requireInteger(ifRevision, 'ifRevision', 0)
       requireInteger(ttlMs, 'ttlMs', 1)
       const path = `${pathOf(keyOf(key))}${ttlMs === undefined ? '' : `?expiresAfterMs=${ttlMs}`}`
-      const request = { method: 'PUT', path, headers: conditionOf(ifRevision), body: toBytes(value, 'value') } as const
+      const sent = { ...conditionOf(ifRevision), ...(useHeadroom && { headroom: 'true' }) }
+      const request = { method: 'PUT', path, headers: sent, body: toBytes(value, 'value') } as const
       const { status, headers } = await this.#requests.write(request, call)
       return status < 300 ? parseRevision(headers) : undefined
     })

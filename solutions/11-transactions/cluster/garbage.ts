@@ -60,12 +60,17 @@ export class Tombstones {
     const keys: string[] = []
     for (const [key, atMs] of this.#deletedAtMs) if (atMs > untilMs || keys.push(key) >= BATCH_MAX) break
     for (const key of keys) this.#deletedAtMs.delete(key)
-    try {
-      const loaded = await Promise.all(keys.map(async (key) => [key, await namespace.load(key)] as const))
-      const dead = loaded.filter(([, { record, revision }]) => revision > 0 && isDead(record, untilMs))
-      return await removeRecords(namespace, new Map(dead))
-    } catch {
-      return 0 // the records stay until `collectGarbage` finds them
-    }
+    return removeIfDead(namespace, keys, untilMs)
+  }
+}
+
+/** Removes those of the keys' records that were dead at `untilMs`. Returns how many. Never rejects. */
+export async function removeIfDead(namespace: Namespace, keys: readonly string[], untilMs: number): Promise<number> {
+  try {
+    const loaded = await Promise.all(keys.map(async (key) => [key, await namespace.load(key)] as const))
+    const dead = loaded.filter(([, { record, revision }]) => revision > 0 && isDead(record, untilMs))
+    return await removeRecords(namespace, new Map(dead))
+  } catch {
+    return 0 // the records stay until `collectGarbage` finds them
   }
 }

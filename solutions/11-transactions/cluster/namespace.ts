@@ -55,6 +55,8 @@ export function explained(error: QuorumError, sentence: string): QuorumError {
 /** The requests that transactions send. Every method rejects if the client does. */
 export class Namespace {
   readonly prefix: string
+  /** Whether one of this object's writes has found the store full. */
+  wasFull = false
   readonly #client: Client
   readonly #call: CallOptions
 
@@ -146,8 +148,8 @@ export class Namespace {
   }
 
   /** Writes a record if it still has `revision`. Returns the new revision, or `undefined`. */
-  save(key: string, revision: number, record: StoredRecord): Promise<number | undefined> {
-    return this.set(nameOf(key), encodeRecord(record), revision)
+  save(key: string, revision: number, record: StoredRecord, addsData = false): Promise<number | undefined> {
+    return this.set(nameOf(key), encodeRecord(record), revision, addsData)
   }
 
   /** Deletes a record if it still has `revision`, and returns whether it had. */
@@ -160,7 +162,7 @@ export class Namespace {
     return this.#touch(nameOf(key), { revision })
   }
 
-  /** Gives a key a new revision. A full store rejects every `set`, but accepts a new expiration time. */
+  /** Gives a key a new revision. Every release accepts a new expiration time in a full store. */
   async #touch(name: string, condition: { readonly revision: number } | { readonly exists: true }): Promise<boolean> {
     const key = this.prefix + name
     const touch = { guards: [{ key, ...condition }], steps: [{ kind: 'expire', key, atMs: NEVER_MS }] } as const
@@ -172,9 +174,24 @@ export class Namespace {
     return this.#client.get(this.prefix + name, this.#call)
   }
 
-  /** Writes one of the namespace's keys, if it has `ifRevision`. Returns the new revision, or `undefined`. */
-  set(name: string, value: string, ifRevision: number | undefined): Promise<number | undefined> {
-    return this.#client.set(this.prefix + name, value, { ...this.#call, ifRevision })
+  /**
+   * Writes one of the namespace's keys, if it has `ifRevision`. Returns the new revision, or `undefined`. Emptying a full
+   * store takes locks, decisions and timestamps, so a write may use the headroom unless it adds the application's data.
+   */
+  async set(
+    name: string,
+    value: string,
+    ifRevision: number | undefined,
+    addsData = false,
+  ): Promise<number | undefined> {
+    const [key, options] = [this.prefix + name, { ...this.#call, ifRevision }]
+    try {
+      return await this.#client.set(key, value, options)
+    } catch (error) {
+      if (addsData || !hasCode(error, 'QUOTA_EXCEEDED') || error.mayHaveHappened) throw error
+      this.wasFull = true
+      return this.#client.set(key, value, { ...options, useHeadroom: true })
+    }
   }
 }
 

@@ -22,6 +22,8 @@ export class SnapshotRecords extends Records {
   namespace: Namespace
   /** The keys that the commit writes. Each lock names the next one. */
   writtenKeys: readonly string[] = []
+  /** Whether the commit sets any value. If it only deletes, its locks may use the headroom of a full store. */
+  setsValues = false
   readonly snapshot: Snapshot
   readonly #settings: RecordSettings
   readonly #isReadOnly: boolean
@@ -110,7 +112,8 @@ export class SnapshotRecords extends Records {
   async #save(key: string, ifRevision: number, record: StoredRecord): Promise<boolean> {
     let isRejected = false
     try {
-      const revision = await this.namespace.save(key, ifRevision, record)
+      const addsData = record.lock?.startTs === this.snapshot.startTs && this.setsValues
+      const revision = await this.namespace.save(key, ifRevision, record, addsData)
       if (revision !== undefined) this.#cached.set(key, { record, revision })
       isRejected = revision === undefined
       return !isRejected

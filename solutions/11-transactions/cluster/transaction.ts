@@ -4,6 +4,7 @@ import { invalid } from '#production/client/arguments'
 import { QuorumError } from '#production/client/quorum-error'
 import { throwIfAborted } from '#production/client/translate-error'
 import { releaseLocks } from '#transactions/cleanup'
+import { removeIfDead } from '#transactions/cluster/garbage'
 import { explained, FIRST_WRITE_ADVICE, hasCode } from '#transactions/cluster/namespace'
 import type { StoredLock } from '#transactions/cluster/record-format'
 import { applyStatus, type SnapshotRecords } from '#transactions/cluster/snapshot-records'
@@ -78,6 +79,7 @@ export class ClusterTransaction extends Transaction {
   async #commitInTwoPhases(writes: Writes): Promise<void> {
     if (this.#context.refusal !== undefined) throw this.#context.refusal
     this.#records.writtenKeys = [...writes.keys()]
+    this.#records.setsValues = [...writes.values()].some((value) => value !== null)
     try {
       await commit(this.#records, this.startTs, writes)
     } catch (error) {
@@ -86,17 +88,24 @@ export class ClusterTransaction extends Transaction {
       await releaseLocks(this.#records, this.startTs, [...writes.keys()])
       throw permanentCauseOf(error) ?? abortedBy(error.cause ?? 'another client rolled it back')
     }
-    this.#context.onDeleted([...writes].filter(([, value]) => value === null).map(([key]) => key))
+    const deleted = [...writes].filter(([, value]) => value === null).map(([key]) => key)
+    const { namespace } = this.#records
+    // In a full store, the caller deletes in order to free space, so the records don't wait for the retention.
+    const removed = namespace.wasFull ? await removeIfDead(namespace, deleted, Infinity) : 0
+    if (removed < deleted.length) this.#context.onDeleted(deleted)
   }
 
   /**
-   * A full store accepts neither a lock nor a tombstone, so a key is deleted by removing its record. That is atomic for
-   * only one key. Running transactions would take the missing record for a key that never existed, so they are aborted.
+   * A full store without headroom accepts neither a lock nor a tombstone, so a key is deleted by removing its record.
+   * That is atomic for only one key. Running transactions would take the missing record for a key that never existed,
+   * so they are aborted.
    */
   async #commitInFullStore(writes: Writes, refusal: QuorumError): Promise<void> {
     const records = this.#records
-    const [[key, value] = ['', '']] = writes
-    if (writes.size > 1 || value !== null)
+    if ([...writes.values()].some((value) => value !== null))
+      throw explained(refusal, 'To free space, call collectGarbage, or run a transaction that only deletes keys')
+    const [key = ''] = writes.keys()
+    if (writes.size > 1)
       throw explained(refusal, 'To free space, call collectGarbage, or delete keys with one transaction for each key')
     let { record, revision } = await records.load(key)
     if (record.lock !== null && record.lock.startTs !== this.startTs) await this.resolve(key, record.lock)

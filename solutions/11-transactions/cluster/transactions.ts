@@ -153,7 +153,7 @@ export class ClusterTransactions {
     return records.namespace.load(key)
   }
 
-  /** Returns whether versions were dropped. A full store rejects even a write that makes a record smaller. */
+  /** Returns whether versions were dropped. A full store of release 0.2.0 rejects even a write that shrinks a record. */
   async #prune(namespace: Namespace, key: string, { record, revision }: LoadedRecord, nowMs: number): Promise<boolean> {
     const pruned = dropOldVersions(record, nowMs, this.#settings, 1)
     if (pruned === record) return false

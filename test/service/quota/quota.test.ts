@@ -3,9 +3,13 @@ import { expect, test } from 'vitest'
 import { checkResponse, QuotaExceeded } from '#key-value-service/client/request'
 import type { Change, LogOperation, Step, Write } from '#key-value-service/operation'
 import { Store } from '#key-value-service/store'
-import { settingsOf } from '#key-value-service/store/settings'
+import { exceedsQuota, USE_HEADROOM } from '#key-value-service/store/quota'
+import { configure, settingsOf } from '#key-value-service/store/settings'
 import { restore } from '#key-value-service/store/snapshot'
+import { someStep } from '#key-value-service/store/steps'
 import { EXPIRY_OVERHEAD_BYTES, KEY_OVERHEAD_BYTES, usedBytesOf } from '#key-value-service/store/usage'
+import { Random } from '#message-passing/random'
+import { guarded } from '#production/revocation'
 import { isTransient } from '#resilience/call'
 import { fromText } from '../../07-key-value-service/store-bytes.ts'
 import { ConfiguredCluster, NODES } from '../configured-cluster.ts'
@@ -57,9 +61,17 @@ test('a full store refuses every write that could add data, and applies no step 
     { kind: 'replace', key, value: key },
     { kind: 'increment', key, by: 1n },
     { kind: 'addDecimal', key, by: fromText('1.5') },
-    transaction(remove('big'), set('k')),
+    set('big', QUOTA + 1),
+    transaction(remove('big'), remove('big'), set('k', QUOTA + 3)),
     { ...transaction(), guards: [{ key, condition: { kind: 'present' } }], otherwise: [set('k')] },
-    { kind: 'batch', guards: [], transactions: [transaction(remove('big')), transaction(set('k'))] },
+    {
+      kind: 'batch',
+      guards: [],
+      transactions: [
+        { ...transaction(remove('big')), guards: [{ key, condition: { kind: 'present' } }] },
+        transaction(set('k')),
+      ],
+    },
     set('quorum:users:other'),
   ]
   for (const write of growing) expect(await cluster.update(write), write.kind).toEqual(OOM)
@@ -68,12 +80,73 @@ test('a full store refuses every write that could add data, and applies no step 
 
 test.each<[string, LogOperation]>([
   ['a delete', remove('big')],
+  ['a shorter value', set('big')],
+  ['a transaction that deletes more than it writes', transaction(set('k'), remove('big'))],
+  ['such a batch', { kind: 'batch', guards: [], transactions: [transaction(remove('big')), transaction(set('k'))] }],
   ['GETDEL', transaction({ kind: 'get', key: fromText('big') }, remove('big'))],
   ['expiry', { kind: 'expire', key: fromText('big'), lifetime: { kind: 'lasting', ms: 50 }, only: [] }],
 ])('%s frees space in a full store', async (_, update) => {
   const cluster = await fullCluster()
   await cluster.update(update)
   expect(await cluster.update(set('more'))).toEqual(DONE)
+})
+
+test('a full store accepts a shorter value only once every member does, and replays its old refusals', async () => {
+  const cluster = await ConfiguredCluster.start([SMALL, SMALL, { ...SMALL, version: 10 }])
+  await cluster.update(set('big', QUOTA))
+  for (const write of [set('big'), transaction(USE_HEADROOM, set('k'))])
+    expect(await cluster.update(write)).toEqual(OOM)
+  await cluster.restart('c', SMALL)
+  expect(await cluster.update(set('more'), 'c')).toEqual(OOM)
+  expect(await cluster.update(set('big'))).toEqual(DONE)
+  expect(cluster.storage).toEqual(NODES.map(() => cluster.storage[0]))
+})
+
+function fullStore(...changes: readonly Change[]): Store {
+  const store = new Store()
+  for (const update of [{ kind: 'allow', version: 11 } as const, ...changes]) store.apply(1, update)
+  configure(store, { quotaBytes: 1, types: [] })
+  return store
+}
+
+test('the headroom ends 10 MiB above a small quota, and shrinking writes do not need it', () => {
+  const store = fullStore(set('a', 2 ** 22), set('b', 2 ** 22))
+  expect(exceedsQuota(store, transaction(USE_HEADROOM, set('k')))).toBe(false)
+  store.apply(1, set('c', 2 ** 21))
+  expect(exceedsQuota(store, transaction(USE_HEADROOM, set('k')))).toBe(true)
+  expect(exceedsQuota(store, transaction(USE_HEADROOM, set('a')))).toBe(false)
+})
+
+test("a user's write reveals the length of a value only if the write needs read permission", () => {
+  const store = fullStore(set('k', 100))
+  const asUser = (write: Write) => guarded(write, fromText('quorum:users:{0}'), 0) as Write
+  expect(exceedsQuota(store, asUser(set('k')))).toBe(true)
+  const guards = [{ key, condition: { kind: 'present' } }] as const
+  expect(exceedsQuota(store, asUser({ ...transaction(set('k')), guards }))).toBe(false)
+})
+
+test('no random batch that a full store accepts makes it larger', () => {
+  const random = new Random(1)
+  const some = <T>(max: number, make: () => T) => Array.from({ length: random.integer(0, max + 1) }, make)
+  const name = () => 'abcd'.charAt(random.integer(0, 4))
+  const condition = () => ({ kind: random.chance(0.5) ? 'absent' : 'present' }) as const
+  const write = () => ({
+    ...set(name(), random.integer(0, 200)),
+    ...(random.chance(0.3) && { condition: condition() }),
+  })
+  const steps = () => some(3, () => (random.chance(0.4) ? remove(name()) : write()))
+  const guards = () => some(1, () => ({ key: fromText(name()), condition: condition() }))
+  let acceptedWrites = 0
+  for (let round = 0; round < 1_000; round++) {
+    const store = fullStore(set('a', 50), set('b', 100), set('c', 150))
+    const transactions = some(3, () => ({ guards: guards(), steps: steps(), otherwise: steps() }))
+    const [batch, before] = [{ kind: 'batch', guards: [], transactions } as const, usedBytesOf(store)]
+    if (exceedsQuota(store, batch)) continue
+    store.apply(1, batch)
+    expect(usedBytesOf(store), `round ${round}`).toBeLessThanOrEqual(before)
+    if (someStep(batch, ({ kind }) => kind === 'set')) acceptedWrites += 1
+  }
+  expect(acceptedWrites).toBeGreaterThan(100)
 })
 
 test('a full cluster can still change its users and its members', async () => {

@@ -25,6 +25,8 @@ export class MemoryCluster {
   readonly entries = new Map<string, Entry>()
   /** The shards that reject every `set`. */
   readonly full = new Set<number>()
+  /** Whether a full shard accepts a `set` with `useHeadroom`. */
+  hasHeadroom = false
   /** The probability that a request or its response is lost. */
   faultRate = 0
   requests = 0
@@ -93,7 +95,8 @@ export class MemoryCluster {
       get: (key, options) => send(options, false, () => this.entries.get(String(key))),
       set: (key, value, options) =>
         write(options, () => {
-          if (this.full.has(shardOf(String(key)))) throw new QuorumError('QUOTA_EXCEEDED', 'the quota is exhausted')
+          const isFull = this.full.has(shardOf(String(key))) && !(this.hasHeadroom && options?.useHeadroom)
+          if (isFull) throw new QuorumError('QUOTA_EXCEEDED', 'the quota is exhausted')
           const current = revisionOf(String(key))
           return (options?.ifRevision ?? current) === current ? this.put(String(key), String(value)) : undefined
         }),

@@ -71,6 +71,7 @@ test.each(SEEDS)('reported outcomes hold while shards fill and garbage is collec
   const scenario = async () => {
     const outcomes = await runBank(cluster, 20, (bank) => {
       cluster.faultRate = 0.02
+      cluster.hasHeadroom = random.chance(0.5)
       full.clear()
       for (let shard = 0; shard < SHARDS; shard++) if (random.chance(0.15)) full.add(shard)
       return random.chance(0.3) ? bank.collectGarbage() : sleep(cluster.clock, 50)

@@ -118,7 +118,16 @@ scenario('a record with the largest values and retention stays below 1 MiB', asy
   expect(cluster.entries.get('txn:key:a')?.bytes.length).toSatisfy((bytes) => bytes > 450_000 && bytes < 530_000)
 })
 
-describe('in a full store', () => {
+scenario('a full store with headroom deletes several keys at once, but takes no new value', async (cluster, bank) => {
+  fill(cluster)
+  cluster.hasHeadroom = true
+  const mixed = bank.run((each) => [each.delete('a'), each.set('b', '1')])
+  await expect(mixed).rejects.toMatchObject(failure('QUOTA_EXCEEDED', 'only deletes'))
+  await bank.run((each) => ['a', 'b', 'missing'].map((key) => each.delete(key)))
+  expect(recordKeys(cluster)).toEqual([])
+})
+
+describe('in a full store without headroom', () => {
   scenario('a write fails at once, and a delete removes the record', async (cluster, bank) => {
     const earlier = await bank.begin(READ_ONLY)
     fill(cluster)

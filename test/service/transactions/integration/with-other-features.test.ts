@@ -137,11 +137,23 @@ describe('transactions', { timeout: 180_000 }, () => {
     )
     expect(await audit(bank)).toBe(TOTAL)
     const deleted = documents.splice(0)
-    for (const key of deleted) await bank.run((each) => each.delete(key))
+    await bank.run((each) => deleted.map((key) => each.delete(key)))
     await underLoad(bank, async () => expect(await audit(bank)).toBe(TOTAL))
     await expect(fill('new')).rejects.toMatchObject(isFull)
     expect(documents.length).toBeGreaterThanOrEqual(deleted.length - 3)
     expect(await audit(bank)).toBe(TOTAL)
+  })
+
+  test('can write again after collectGarbage, when old versions have filled the store', async () => {
+    const { kv } = await startNode(['--max-memory', '1mb'])
+    const pages = quorum.transactions(kv, { retentionMs: 0 })
+    const write = (count: number) => pages.run((each) => each.set(`page:${count % 6}`, 'x'.repeat(30_000)))
+    const fill = async () => {
+      for (let count = 0; count < 48; count++) await write(count)
+    }
+    await expect(fill()).rejects.toMatchObject({ code: 'QUOTA_EXCEEDED' })
+    expect(await pages.collectGarbage()).toEqual({ removed: 0, pruned: 6 })
+    await write(0)
   })
 
   test('need permissions only for their own namespace, and only to read if they only read', async () => {
