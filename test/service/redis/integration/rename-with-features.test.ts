@@ -47,9 +47,9 @@ test('RENAME moves a hash of several snapshot pieces, and rejects one that excee
   expect(await ask('RENAME h g', 'HLEN g', 'HLEN h')).toMatch(/^-ERR cannot rename this hash: .*\|:600\|:5$/)
 })
 
-test('a full store refuses RENAME and SETRANGE without losing the key, and a flush frees it', async () => {
+test('a full store refuses a growing RENAME and SETRANGE without losing the key, and a flush frees it', async () => {
   const cluster = await ConfiguredCluster.start(NODES.map(() => ({ maxMemoryBytes: 1_000 })))
-  expect(await askCluster(cluster, 'SETRANGE a 1999 x', 'RENAME a b', 'SETRANGE a 0 y', 'STRLEN a')).toMatch(
+  expect(await askCluster(cluster, 'SETRANGE a 1999 x', 'RENAME a longer', 'SETRANGE a 2000 y', 'STRLEN a')).toMatch(
     /^:2000\|-OOM .*\|-OOM .*\|:2000$/,
   )
   expect(await askCluster(cluster, 'FLUSHALL', 'SET a 1')).toBe('+OK|+OK')

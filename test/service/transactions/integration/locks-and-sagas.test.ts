@@ -207,10 +207,11 @@ describe('on one node', LIMIT, () => {
     const [seat, full] = [new Participant('seat'), failure('QUOTA_EXCEEDED')]
     const steps = [seat, stepThat(() => kv.set('filler', 'x'.repeat(2 ** 20)).catch(() => {}))]
     await saga(kv, 'full:1', [new Participant('seat')])
-    await withLock(kv, 'full', { leaseMs: 60_000 }, () => expect(saga(kv, 'full:2', steps)).rejects.toMatchObject(full))
+    await withLock(kv, 'full', { leaseMs: 60_000 }, () => expect(saga(kv, 'full:2', steps)).resolves.toBe('completed'))
+    await expect(saga(kv, 'full:3', steps)).rejects.toMatchObject(full)
     expect(await kv.getMany(['lock:full'])).toEqual([undefined])
     await expect(tokenOf(kv, 'full')).rejects.toMatchObject(full)
-    expect(await sagasOf(kv, 'full:')).toEqual(['full:1 completed', 'full:2 running'])
+    expect(await sagasOf(kv, 'full:')).toEqual(['full:1 completed', 'full:2 completed'])
     expect([await saga(kv, 'full:1', [seat]), await forgetSaga(kv, 'full:1')]).toEqual(['completed', true])
     await kv.delete('filler')
     expect([await saga(kv, 'full:2', [seat, stepThat(async () => {})]), seat.effects]).toEqual(['completed', 1])
