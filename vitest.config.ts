@@ -14,7 +14,7 @@ import { defineConfig } from 'vitest/config'
 import { seedOf } from './chapters/commands/command-line.ts'
 import type {} from './chapters/commands/exercise-runner/check-meta.ts' // declares the values that a check can inject
 import { PageOrder } from './chapters/commands/exercise-runner/sequencer.ts'
-import { durations, onReadersFiles, viteTransformOptions } from './chapters/commands/exercise-runner/settings.ts'
+import { onReadersFiles, viteTransformOptions } from './chapters/commands/exercise-runner/settings.ts'
 import { readBook } from './chapters/commands/exercises.ts'
 import { root } from './chapters/commands/root.ts'
 
@@ -30,7 +30,6 @@ export default defineConfig({
     update: 'none',
     watch: false,
     provide: { seed: seedOfEnvironment() },
-    experimental: durations,
     projects: [
       {
         ...viteTransformOptions,
@@ -38,7 +37,7 @@ export default defineConfig({
         test: {
           pool: 'threads',
           name: 'reference',
-          include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,sim,challenges}/**/*.test.ts'],
+          include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,sim,challenges,smoke}/**/*.test.ts'],
           isolate: false,
           testTimeout: 10_000,
           setupFiles: [

@@ -1,11 +1,13 @@
 /**
  * Runs one tier of the tests, two jobs at a time, and changes no file.
  *
- * - `npm test` is the fast tier: lint, types, and the tests that need nothing but Node.
+ * - `npm test` runs the exercises' checks on the reference code, and three smoke tests. It loads no file of a reader.
+ * - `npm run test:book` runs lint, type checks, and the other tests that need nothing but Node.
  * - `npm run test:integration` runs the tests in `integration/` folders, and type-checks the Vue components.
  *
  * `--changed` runs only the tests that uncommitted changes affect, and `--changed main` those affected by the
- * differences from that commit. `--json FILE` also writes Vitest's report.
+ * differences from that commit. That is an author's question, so `npm test -- --changed` includes the book tier.
+ * `--json FILE` also writes Vitest's report.
  */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -13,7 +15,9 @@ import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import picocolors from 'picocolors'
 import { readCommand, runMain } from '../chapters/commands/command-line.ts'
-import { changedFiles, testsReachedBy } from './harness/changed.ts'
+import { changedFiles, testFiles, testsReachedBy } from './harness/changed.ts'
+import type { Progress } from './harness/folder-reporter.ts'
+import { type Tier, tierOf } from './harness/tiers.ts'
 
 const root = join(import.meta.dirname, '..')
 
@@ -43,13 +47,8 @@ interface Outcome {
   readonly durationMs: number
 }
 
-const INTEGRATION = '/integration/'
-
-/** This test is too slow for the fast tier, but can't move to an `integration/` folder: a page prints its path. */
-const SCENARIOS = 'test/07-key-value-service/scenarios.test.ts'
-
 interface Selection {
-  readonly isIntegration: boolean
+  readonly tiers: readonly Tier[]
   /** If set, only the tests that these files affect are run. */
   readonly changed: readonly string[] | undefined
   /** Where Vitest writes its report. */
@@ -57,18 +56,17 @@ interface Selection {
 }
 
 /** The lanes run in parallel, and each runs its parts in order. */
-function lanes({ isIntegration, changed, json }: Selection): readonly (readonly Part[])[] {
-  const reporters = ['--reporter', 'default']
+function lanes({ tiers, changed, json }: Selection): readonly (readonly Part[])[] {
+  const reporters = ['--reporter', 'default', '--reporter', './test/harness/folder-reporter.ts']
   if (json !== undefined) reporters.push('--reporter', 'json', '--outputFile.json', json)
   const projects = ['--project', 'reference', '--project', 'book']
-  const isInTier = (file: string) => (file.includes(INTEGRATION) || file === SCENARIOS) === isIntegration
-  const reached = changed && testsReachedBy(root, changed).filter(isInTier)
-  const files =
-    reached ?? (isIntegration ? [INTEGRATION, SCENARIOS] : ['--exclude', `**${INTEGRATION}**`, '--exclude', SCENARIOS])
+  const candidates = changed === undefined ? testFiles(root) : testsReachedBy(root, changed)
+  const files = candidates.filter((file) => tiers.includes(tierOf(file)))
   const tests: readonly Part[] =
     files.length === 0 ? [] : [{ name: 'tests', command: ['vitest', 'run', ...files, ...projects, ...reporters] }]
-  if (isIntegration)
+  if (tiers.includes('integration'))
     return [tests, [{ name: 'types of components', command: ['vue-tsc', '-p', '.vitepress/tsconfig.vue.json'] }]]
+  if (!tiers.includes('book')) return [tests]
   const linted = changed?.filter((file) => existsSync(join(root, file))) ?? []
   return [
     tests,
@@ -86,12 +84,16 @@ async function runLane(parts: readonly Part[]): Promise<readonly Outcome[]> {
     const outcome = await runPart(part)
     const excused = !outcome.passed && part.readers === true && (await edited())
     outcomes.push({ ...outcome, passed: outcome.passed || excused })
-    const mark = excused ? pc.yellow('–') : outcome.passed ? pc.green('✓') : pc.red('✗')
+    const mark = excused ? pc.yellow('–') : markOf(outcome.passed)
     console.log(`${mark} ${part.name} ${pc.dim(`${(outcome.durationMs / 1000).toFixed(1)} s`)}`)
     if (!outcome.passed) console.log(outcome.output)
     if (excused) console.log('You have edited files of exercises, so this does not count as a failure.')
   }
   return outcomes
+}
+
+function markOf(passed: boolean): string {
+  return passed ? pc.green('✓') : pc.red('✗')
 }
 
 /** Whether the reader has edited an exercise file. If so, type errors in those files are not the book's failures. */
@@ -106,11 +108,14 @@ function runPart({ name, command: [program, ...args] }: Part): Promise<Outcome> 
   const child = spawn(process.execPath, [join(root, 'node_modules', programs[program]), ...args], {
     cwd: root,
     env: { ...process.env, ...colours },
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: ['ignore', 'pipe', 'pipe', program === 'vitest' ? 'ipc' : 'ignore'],
   })
+  child.on('message', ({ passed, path, filesDone, filesTotal }: Progress) =>
+    console.log(`  ${markOf(passed)} ${path} ${pc.dim(`(${filesDone} of ${filesTotal} files)`)}`),
+  )
   const chunks: Buffer[] = []
-  child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
-  child.stderr.on('data', (chunk: Buffer) => chunks.push(chunk))
+  child.stdout?.on('data', (chunk: Buffer) => chunks.push(chunk))
+  child.stderr?.on('data', (chunk: Buffer) => chunks.push(chunk))
   return new Promise((resolve, reject) => {
     child.on('error', reject)
     child.on('close', (code) => {
@@ -124,7 +129,12 @@ function runPart({ name, command: [program, ...args] }: Part): Promise<Outcome> 
 async function main(): Promise<number> {
   const { values, positionals } = readCommand(process.argv.slice(2), {
     name: 'npm test',
-    options: { changed: { type: 'boolean' }, integration: { type: 'boolean' }, json: { type: 'string' } },
+    options: {
+      book: { type: 'boolean' },
+      changed: { type: 'boolean' },
+      integration: { type: 'boolean' },
+      json: { type: 'string' },
+    },
     positionals: [1, 'one commit'],
   })
   const [revision, surplus = values.changed ? undefined : revision] = positionals
@@ -135,8 +145,10 @@ async function main(): Promise<number> {
     console.log(`Nothing differs from ${revision ?? 'the last commit'}.`)
     return 0
   }
-  const selection = { isIntegration: values.integration === true, changed, json: values.json }
-  const outcomes = (await Promise.all(lanes(selection).map(runLane))).flat()
+  const tier = values.integration ? 'integration' : values.book ? 'book' : 'fast'
+  const planned = lanes({ tiers: tier === 'fast' && changed ? ['fast', 'book'] : [tier], changed, json: values.json })
+  console.log(`Running: ${planned.flatMap((lane) => lane.map(({ name }) => name)).join('; ')}`)
+  const outcomes = (await Promise.all(planned.map(runLane))).flat()
   const failed = outcomes.filter((outcome) => !outcome.passed)
   const counts = /^.*Tests .*passed.*$/m.exec(outcomes[0]?.output ?? '')?.[0].trim() ?? ''
   console.log(failed.length === 0 ? `Passed. ${counts}` : `Failed: ${failed.map((each) => each.name).join('; ')}`)

@@ -20,7 +20,7 @@ export interface ScriptedScenarioOptions extends ClusterOptions {
   readonly seeds?: number
 }
 
-/** The default number of seeds in `npm test`. */
+/** The default number of seeds. */
 const SEEDS = 10
 
 /** Set by a campaign, or with `SEEDS=100 npx vitest run …`. */

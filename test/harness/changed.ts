@@ -25,11 +25,16 @@ export function changedFiles(root: string, revision = 'HEAD'): readonly string[]
   }
 }
 
+/** Returns all test files that need no browser, relative to the root. */
+export function testFiles(root: string): readonly string[] {
+  return filesBelow(join(root, 'test'), '.test.ts')
+    .map((file) => `test/${file}`)
+    .filter((file) => !file.startsWith('test/site/'))
+}
+
 /** Returns the test files that depend on one of the changed files, and the lint test. */
 export function testsReachedBy(root: string, changed: readonly string[]): readonly string[] {
-  const tests = filesBelow(join(root, 'test'), '.test.ts')
-    .map((file) => `test/${file}`)
-    .filter((file) => !file.startsWith('test/site/')) // they need a browser
+  const tests = testFiles(root)
   if (changed.some((file) => GLOBAL_FILES.includes(file))) return tests
   const graph = new ImportGraph(root)
   const present = new Set(changed.filter((file) => existsSync(join(root, file))))

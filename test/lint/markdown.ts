@@ -30,15 +30,6 @@ function split(text: string): { readonly prose: readonly Line[]; readonly fences
   return { prose, fences }
 }
 
-/** Removes inline code, URLs and HTML tags from a line. */
-export function withoutMarkup(line: string): string {
-  return line
-    .replace(/`[^`]*`/g, '')
-    .replace(/\]\([^)]*\)/g, ']')
-    .replace(/<[^>]*>/g, '')
-    .replace(/https?:\/\/\S+/g, '')
-}
-
 /** Returns the targets of the links and images in a line. */
 export function linksIn(line: string): readonly string[] {
   const said = line.replace(/`[^`]*`/g, '')

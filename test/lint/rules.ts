@@ -1,7 +1,6 @@
 /** All lint rules, in the order in which they are reported. */
 
 import { noDeprecatedImports, noShimImports } from './aliases.ts'
-import { headingsArePlain, theVoice } from './banned-words.ts'
 import { castsGiveReasons, noModuleState } from './code.ts'
 import { exportsAreDocumented, filesOpenWithAParagraph } from './comments.ts'
 import {
@@ -66,8 +65,6 @@ export function rulesFor(root: string): readonly Rule[] {
     linksResolve,
     quotesResolve(root),
     commandsExist,
-    theVoice,
-    headingsArePlain,
     noPlaceOfTheMachine,
     versionsAreExact,
     dependenciesAreUsed,

@@ -62,7 +62,7 @@ export function exportsOf(program: ts.Program, file: string): readonly ts.Symbol
 /** Returns the exported names of these modules. A module that cannot be resolved has no entry. */
 export function namesOf(root: string, modules: Iterable<string>): Names {
   const files = filesOf(root, modules)
-  const program = ts.createProgram([...files.values()], options)
+  const program = ts.createProgram([...files.values()], { ...options, noLib: true })
   return new Map(Array.from(files, ([module, file]) => [module, exportsOf(program, file).map(({ name }) => name)]))
 }
 

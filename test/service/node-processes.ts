@@ -1,10 +1,12 @@
 /** Runs nodes as processes without a supervisor, so that a killed node stays down. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync, writeFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { vi } from 'vitest'
 import { formatAddress } from '#networking/transport'
+import { nodeProgram } from '#operations/deployment/bundle.node'
 import { type Member, membersAt } from '#operations/local-cluster/options'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 import { freePort } from './cluster-command.ts'
@@ -60,7 +62,8 @@ export class NodeProcesses {
     const { forClients, forHttp } = this.member(id)
     const members = known.map((each) => `${each}=${formatAddress(this.member(each).forPeers)}`).join()
     const data = flags.includes('--engine') ? [] : ['--data', join(this.#folder, id)]
-    const node = this.#run('solutions/10-production/main.node.ts', [
+    const node = this.spawn(process.execPath, [
+      this.#bundle(),
       ...['--id', id, '--cluster', 'test', ...data, '--members', members],
       ...['--listen', formatAddress(forClients), '--http', formatAddress(forHttp), ...flags],
     ])
@@ -70,7 +73,8 @@ export class NodeProcesses {
 
   /** Runs `npm run kv` with these arguments against one node. */
   kv(id: string, ...args: readonly string[]): Program {
-    return this.#run('chapters/commands/kv.ts', [...args, '--host', formatAddress(this.member(id).forHttp)])
+    const command = ['--import', 'tsx', join(root, 'chapters/commands/kv.ts')]
+    return this.spawn(process.execPath, [...command, ...args, '--host', formatAddress(this.member(id).forHttp)])
   }
 
   fetch(id: string, path: string, init?: RequestInit): Promise<Response> {
@@ -99,8 +103,11 @@ export class NodeProcesses {
     await rm(this.#folder, { recursive: true, force: true })
   }
 
-  #run(script: string, args: readonly string[]): Program {
-    return this.spawn(process.execPath, ['--import', 'tsx', join(root, script), ...args])
+  /** Returns the path of the bundled node program, which starts several times as fast as its sources do with tsx. */
+  #bundle(): string {
+    const file = join(this.#folder, 'node.mjs')
+    if (!existsSync(file)) writeFileSync(file, nodeProgram(join(root, 'solutions/10-production/main.node.ts')))
+    return file
   }
 
   /** Runs any program, which `close` kills with the nodes. */

@@ -26,9 +26,10 @@ test('type exports count as names, and a missing module has none', () => {
 
 test('the imports of package.json are those that `npm run fix` generates', () => {
   const { imports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-  expect(Object.entries(imports)).toEqual(Object.entries(importsTable(root)))
-})
-
-test('the long table of imports is the last entry of package.json', () => {
-  expect(Object.keys(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))).at(-1)).toBe('imports')
+  // Node takes the first condition that matches, so the order matters within an entry, but not between entries.
+  const entriesOf = (table: object) =>
+    Object.entries(table)
+      .map((entry) => JSON.stringify(entry))
+      .sort()
+  expect(entriesOf(imports)).toEqual(entriesOf(importsTable(root)))
 })

@@ -2,8 +2,10 @@ import { execFileSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { changedFiles, testsReachedBy } from '../../harness/changed.ts'
+import { changedFiles, testFiles, testsReachedBy } from '../../harness/changed.ts'
+import { ImportGraph } from '../../harness/import-graph.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
+import { tierOf } from '../../harness/tiers.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const clone = new TemporaryClone({ without: ['docs', 'solutions', 'test'] })
@@ -34,4 +36,12 @@ test('a change selects the tests that depend on the file, and always the lint te
 
 test('a change to the Vitest configuration selects all tests', () => {
   expect(testsReachedBy(root, ['vitest.config.ts']).length).toBeGreaterThan(100)
+})
+
+test('the fast tier covers every chapter, and depends on no file that a reader edits', () => {
+  const fast = testFiles(root).filter((file) => tierOf(file) === 'fast')
+  expect(new Set(fast.flatMap((file) => /^test\/(\d\d)-/.exec(file)?.[1] ?? [])).size).toBe(12)
+  const graph = new ImportGraph(root)
+  const reached = new Set(fast.flatMap((file) => graph.from(file)))
+  expect([...reached].filter((file) => /^chapters\/(?:\d\d-|challenges\/|examples\/)/.test(file))).toEqual([])
 })

@@ -1,29 +1,43 @@
-/** Runs `npm test` in a copy of the book that has a single test. */
+/** Runs `npm test` and `npm run test:book` in a copy of the book that has one test in each tier. */
 import { spawnSync } from 'node:child_process'
-import { expect, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
-const projects = ['reference', 'book'].map((name) => ({ test: { name, include: [`${name}.test.ts`] } }))
+const [passing, failing] = ['test/smoke/sums.test.ts', 'test/tooling/sums.test.ts']
+const projects = [{ test: { name: 'reference', include: [passing] } }, { test: { name: 'book', include: [failing] } }]
+const testOf = (sum: number) =>
+  `import { expect, test } from 'vitest'\ntest('sums', () => expect([1 + 1]).toEqual([${sum}]))`
 
-test('npm test prints no colour codes into a pipe, even under CI and when a test fails', () => {
-  using clone = new TemporaryClone({ without: ['docs'] })
-  clone.write('vitest.config.ts', `export default ${JSON.stringify({ test: { projects } })}`)
-  clone.write('book.test.ts', "import { expect, test } from 'vitest'\ntest('sums', () => expect([1 + 1]).toEqual([3]))")
-  clone.write('chapters/empty.ts', '')
-  clone.write(
-    'biome.json',
-    JSON.stringify({ files: { includes: ['chapters/empty.ts'] }, formatter: { enabled: false } }),
-  )
-  clone.write('tsconfig.json', JSON.stringify({ compilerOptions: { noEmit: true }, files: ['chapters/empty.ts'] }))
-  clone.write('chapters/tsconfig.json', JSON.stringify({ extends: '../tsconfig.json' }))
+const clone = new TemporaryClone({ without: ['docs'] })
+afterAll(() => clone[Symbol.dispose]())
+clone.write('vitest.config.ts', `export default ${JSON.stringify({ test: { projects } })}`)
+clone.write(passing, testOf(2))
+clone.write(failing, testOf(3))
+clone.write('chapters/empty.ts', '')
+clone.write('biome.json', JSON.stringify({ files: { includes: ['chapters/empty.ts'] }, formatter: { enabled: false } }))
+clone.write('tsconfig.json', JSON.stringify({ compilerOptions: { noEmit: true }, files: ['chapters/empty.ts'] }))
+clone.write('chapters/tsconfig.json', JSON.stringify({ extends: '../tsconfig.json' }))
 
-  const { stdout, stderr } = spawnSync(process.execPath, ['chapters/commands/launch.mjs', '--author', 'test/all.ts'], {
+function run(...flags: string[]) {
+  return spawnSync(process.execPath, ['chapters/commands/launch.mjs', '--author', 'test/all.ts', ...flags], {
     cwd: clone.root,
     env: { ...process.env, NODE_OPTIONS: '', CI: 'true', NO_COLOR: undefined, FORCE_COLOR: undefined },
     encoding: 'utf8',
   })
+}
+
+test('npm test reports each folder, and runs neither lint nor type checks', () => {
+  const { stdout, status } = run()
+  expect(stdout).toContain('Running: tests\n  ✓ test/smoke (1 of 1 files)\n')
+  expect(status).toBe(0)
+}, 120_000)
+
+test('a failed test is reported without colour codes in a pipe, even under CI', () => {
+  const { stdout, stderr, status } = run('--book')
   expect(stdout + stderr).not.toContain('\x1b')
   expect(stdout).toContain('✓ style')
+  expect(stdout).toContain(`✗ ${failing} (1 of 1 files)`)
   expect(stdout).toContain('expected [ 2 ] to deeply equal [ 3 ]')
   expect(stdout).toContain('Failed: tests\n')
+  expect(status).toBe(1)
 }, 120_000)

@@ -1,0 +1,37 @@
+/** A Vitest reporter that tells the parent process, `test/all.ts`, whenever a folder has passed or a file has failed. */
+import { dirname, relative } from 'node:path'
+import type { Reporter, TestModule, TestSpecification } from 'vitest/node'
+
+export interface Progress {
+  readonly passed: boolean
+  /** The folder or the file, from the root. */
+  readonly path: string
+  readonly filesDone: number
+  readonly filesTotal: number
+}
+
+// biome-ignore lint/style/noDefaultExport: Vitest loads a reporter's default export
+export default class FolderReporter implements Reporter {
+  /** The files that are pending or have failed. */
+  #open = new Set<string>()
+  #filesDone = 0
+  #filesTotal = 0
+
+  onTestRunStart(specifications: readonly TestSpecification[]): void {
+    this.#open = new Set(specifications.map(({ moduleId }) => moduleId))
+    this.#filesTotal = this.#open.size
+  }
+
+  onTestModuleEnd(module: TestModule): void {
+    this.#filesDone++
+    if (!module.ok()) return this.#send(false, module.moduleId)
+    this.#open.delete(module.moduleId)
+    const folder = dirname(module.moduleId)
+    if (![...this.#open].some((file) => dirname(file) === folder)) this.#send(true, folder)
+  }
+
+  #send(passed: boolean, absolutePath: string): void {
+    const path = relative(process.cwd(), absolutePath).replaceAll('\\', '/')
+    process.send?.({ passed, path, filesDone: this.#filesDone, filesTotal: this.#filesTotal } satisfies Progress)
+  }
+}
