@@ -11,10 +11,14 @@ export const ENTRY_POINTS: readonly string[] = ['client', 'sim']
 /** The only packages that the entry points may import. */
 export const CLIENT_DEPENDENCIES: readonly string[] = ['undici', 'ws']
 
+/** The package that is compiled into the simulator, so that an application that uses only the client doesn't install it. */
+const PARSER = 'node_modules/@babel/parser/'
+
 /** Replaces `folder` with the bundles and the declarations. It always compiles the solutions, never a reader's files. */
 export function buildClient(root: string, folder: string): void {
   const bundles = ENTRY_POINTS.map((name) => [`${name}.js`, bundle(root, `chapters/${name}.ts`)] as const)
   const files = new Map([...bundles, ...declarations(root)])
+  files.set('babel-parser-license.txt', readFileSync(join(root, PARSER, 'LICENSE'), 'utf8'))
   rmSync(folder, { recursive: true, force: true })
   for (const [name, text] of files) {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
@@ -51,7 +55,7 @@ export function bundle(root: string, entry: string): string {
     target: 'node20',
     external: [...CLIENT_DEPENDENCIES],
   })
-  const foreign = Object.keys(metafile.inputs).find((path) => path.includes('node_modules/'))
+  const foreign = Object.keys(metafile.inputs).find((path) => path.includes('node_modules/') && !path.includes(PARSER))
   if (foreign !== undefined)
     throw new Error(`${entry} imports ${foreign}; remove that import, or add its package to CLIENT_DEPENDENCIES`)
   return outputFiles.map(({ text }) => text).join('')

@@ -42,6 +42,18 @@ export interface KvCluster {
   leader(): string | undefined
 }
 
+/** Options for `sim.process`. */
+export interface ProcessOptions {
+  /** The environment variables. The process inherits only a few of the test's, such as `PATH` and `HOME`. */
+  readonly env?: Readonly<Record<string, string | number | boolean | undefined>> | undefined
+  /** The command-line arguments after the entry file. */
+  readonly args?: readonly string[] | undefined
+  /** Packages to load only once, for speed. All hosts and runs then share their state. */
+  readonly share?: readonly string[] | undefined
+  /** Whether an uncaught exception after a fault restarts the process, instead of failing the run. Default: false. */
+  readonly restartOnError?: boolean | undefined
+}
+
 /** One run: its hosts, its invariants and its scripted faults. */
 export interface Sim {
   readonly seed: number
@@ -50,6 +62,8 @@ export interface Sim {
 
   /** Adds a Quorum cluster, with Redis on port 6379 and HTTP on port 8380. A connection to `name` reaches any running node. */
   kv(name: string, options?: { readonly nodes?: number }): KvCluster
+  /** Adds a server that runs a JavaScript or TypeScript file as `node` would. Each start loads all modules afresh. */
+  process(name: string, entryFile: string | URL, options?: ProcessOptions): void
   /** Adds a host that faults may hit. `start` is called at the beginning, and again after each crash. */
   server(name: string, start: () => unknown): void
   /** Adds a host that is never crashed or paused at random. The run ends when every client's `run` has finished. */

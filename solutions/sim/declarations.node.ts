@@ -1,9 +1,11 @@
 /** The `Sim` that a test receives. It validates and collects what the test declares, and `run` executes it. */
-import type { CheckResult, KvCluster, Sim } from '#sim/api'
+import type { CheckResult, KvCluster, ProcessOptions, Sim } from '#sim/api'
 import { currentProcess } from '#sim/host-process.node'
 import type { FaultInjector } from '#sim/injector'
 import { SimulatedCluster } from '#sim/kv-cluster.node'
 import { requireFunction, requireInteger, requireOptions, requireText, show } from '#sim/options'
+import { prepareProgram } from '#sim/process/program.node'
+import { supervise } from '#sim/process/supervisor.node'
 import type { World } from '#sim/world.node'
 
 /** The host on which the setup function, the checks and the scripted actions run. */
@@ -19,6 +21,8 @@ export type Named<Result> = readonly [name: string, call: () => Result]
 export class Declarations {
   readonly clusters: SimulatedCluster[] = []
   readonly servers: Named<unknown>[] = []
+  /** The names of the servers that `sim.process` has added. */
+  readonly processes = new Set<string>()
   readonly clients: Named<unknown>[] = []
   readonly always: Named<CheckResult>[] = []
   readonly atEnd: Named<CheckResult | Promise<CheckResult>>[] = []
@@ -63,6 +67,7 @@ export class Declarations {
         return nowMs()
       },
       kv: (name, options = {}) => this.#addCluster(name, options),
+      process: (name, entryFile, options = {}) => this.#addProcess(name, entryFile, options),
       server: (name, start) => this.#addHost(this.servers, 'server', name, start),
       client: (name, run) => this.#addHost(this.clients, 'client', name, run),
       always: (invariant, check) => void this.always.push(checked('always', invariant, check)),
@@ -106,6 +111,17 @@ export class Declarations {
     const cluster = new SimulatedCluster(this.#world, name, nodes)
     this.clusters.push(cluster)
     return { nodes, leader: () => cluster.leader() }
+  }
+
+  #addProcess(name: string, entryFile: string | URL, options: ProcessOptions): void {
+    const start = prepareProgram(entryFile, options)
+    this.#addHost(this.servers, 'process', name, () => {
+      const host = this.#world.process(name)
+      if (host === undefined) return undefined
+      supervise(host, this.#world, this.#injector, options.restartOnError ?? false)
+      return start(host)
+    })
+    this.processes.add(name)
   }
 
   #addHost(list: Named<unknown>[], method: string, name: string, program: () => unknown): void {

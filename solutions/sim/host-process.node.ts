@@ -5,13 +5,21 @@
  * running, and leave Node's behaviour unchanged if none is.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { EventEmitter } from 'node:events'
 import type { Server } from 'node:net'
+import { constants } from 'node:os'
 import type { CancelTimer, Clock } from '#message-passing/clock'
+import { errorMessage } from '#message-passing/error-message'
 import type { Random } from '#message-passing/random'
 import type { Address, Connection, ConnectionHandler, Listener } from '#networking/transport'
 
 /** The process whose code is running. */
-export const currentProcess = new AsyncLocalStorage<HostProcess>()
+export const currentProcess = new AsyncLocalStorage<HostProcess | undefined>()
+
+/** Calls `task` with the real clock, network and randomness. */
+export function outsideHosts<T>(task: () => T): T {
+  return currentProcess.run(undefined, task)
+}
 
 /** The wall-clock time at which every run starts: 2030-01-01T00:00:00Z. */
 export const EPOCH_MS = Date.UTC(2030, 0, 1)
@@ -47,6 +55,13 @@ export class HostProcess {
   readonly servers = new Set<Server>()
   /** Whether the process has set a timer or used a socket since it last began to load a module. */
   hasActed = false
+  /** The listeners that the program has added with `process.on`. */
+  readonly events = new EventEmitter().setMaxListeners(0)
+  /** Called when the program exits, or a signal ends it. It must end the process, or fail the run. */
+  onExit = (code: number): void => this.#os?.fail(new Error(`${this.name} called process.exit(${code})`))
+  /** Called for an exception or a rejection that the program doesn't handle. */
+  onError = (error: unknown): void => this.#os?.fail(error)
+  #isExiting = false
   #os: OperatingSystem | undefined
   #endedMs = 0
   #lastId = 0
@@ -67,18 +82,63 @@ export class HostProcess {
     return this.#os?.clock.now() ?? this.#endedMs
   }
 
+  /** The time of day, in milliseconds since 1970. */
+  get wallMs(): number {
+    return EPOCH_MS + Math.floor(this.nowMs)
+  }
+
   /** Returns 1, 2, 3 and so on. */
   nextId(): number {
     return ++this.#lastId
   }
 
-  /** Runs `task` in this process, unless the process has ended. An exception fails the run. */
+  /** Runs `task` in this process, unless the process has ended. */
   run(task: () => void): void {
     try {
       if (this.#os !== undefined) currentProcess.run(this, task)
     } catch (error) {
-      this.#os?.fail(error)
+      this.uncaught(error)
     }
+  }
+
+  /**
+   * Runs `task` as Node runs a timer or an I/O callback: its `process.nextTick` callbacks precede its promises. The simulator's
+   * own events run in a microtask, where the order is the reverse.
+   */
+  dispatch(task: () => void): void {
+    process.nextTick(() => this.run(task))
+  }
+
+  /** Passes an error to the program's handlers, as Node does, or to `onError` if there is none. */
+  uncaught(error: unknown, rejected?: unknown): void {
+    if (this.#os === undefined || this.#isExiting) return
+    const origin = rejected === undefined ? 'uncaughtException' : 'unhandledRejection'
+    const event = [origin, 'uncaughtException'].find((each) => this.events.listenerCount(each) > 0)
+    try {
+      currentProcess.run(this, () => {
+        if (event !== 'unhandledRejection') this.events.emit('uncaughtExceptionMonitor', error, origin)
+        if (event === undefined) throw error
+        this.#os?.log(`${origin}: ${errorMessage(error)}`)
+        this.events.emit(event, error, event === 'unhandledRejection' ? rejected : origin)
+      })
+    } catch (unhandled) {
+      if (event === 'unhandledRejection') this.uncaught(unhandled)
+      else if (!this.#isExiting) this.onError(unhandled)
+    }
+  }
+
+  /** Delivers a signal, once the host is not paused. Without a handler, the signal ends the process. */
+  signal(name: NodeJS.Signals): void {
+    const number = constants.signals[name]
+    this.schedule(0, () => this.dispatch(() => this.events.emit(name, name, number) || this.onExit(128 + number)))
+  }
+
+  /** Runs the program's `exit` handlers, and then `onExit`. */
+  exit(code: number = Object(this.copies.get(process)).exitCode ?? 0): void {
+    if (this.#os === undefined || this.#isExiting) return
+    this.#isExiting = true
+    this.run(() => this.events.emit('exit', code))
+    this.onExit(Number(code))
   }
 
   /** Runs `task` in this process after a delay, unless the process has ended by then. */
@@ -101,5 +161,7 @@ export class HostProcess {
     this.cleanups.clear()
     this.copies.clear()
     this.servers.clear()
+    this.events.removeAllListeners()
+    this.onExit = this.onError = () => {}
   }
 }

@@ -1,5 +1,6 @@
 /** Helpers for the tests of `quorum/sim`. */
-import { rmSync } from 'node:fs'
+import { mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { type Setup, type SimulateOptions, SimulationFailure, simulate } from 'quorum/sim'
 import { onTestFinished } from 'vitest'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
@@ -18,6 +19,19 @@ export async function failureOf(options: SimulateOptions, setup: Setup): Promise
     throw error
   }
   throw new Error('the simulation passed, but it was expected to fail')
+}
+
+/** Writes an application that can import the book's packages, and returns its folder. It is deleted after the test. */
+export function application(files: Readonly<Record<string, string>>): string {
+  const parent = realpathSync(temporaryFolder('application'))
+  onTestFinished(() => rmSync(parent, { recursive: true }))
+  symlinkSync(join(import.meta.dirname, '../../node_modules'), join(parent, 'node_modules'), 'junction')
+  const folder = join(parent, 'my app')
+  for (const [name, text] of Object.entries({ 'package.json': '{}', ...files })) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), text)
+  }
+  return folder
 }
 
 /** Runs `program` in a client without faults, and returns its result. `setup` declares the other hosts. */

@@ -1,12 +1,12 @@
 /** Gives a process the simulated time. */
 import { ServerResponse } from 'node:http'
-import { currentProcess, EPOCH_MS, type HostProcess } from '#sim/host-process.node'
+import { currentProcess, type HostProcess } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
 
 /** Replaces `Date`, `performance.now`, `process.hrtime` and the other ways to read the time. */
 export function patchClock(patches: Patches): void {
   const RealDate = Date
-  const wallMs = ({ nowMs }: HostProcess) => EPOCH_MS + Math.floor(nowMs)
+  const wallMs = (host: HostProcess) => host.wallMs
   const nanoseconds = ({ nowMs }: HostProcess) => Math.round(nowMs * 1e6)
   patches.inHosts(RealDate, 'now', wallMs)
   const SimulatedDate = new Proxy(RealDate, {

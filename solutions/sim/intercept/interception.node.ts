@@ -17,6 +17,8 @@ import { patchCryptoRandom, patchGlobalRandom } from '#sim/intercept/random.node
 import { RealIo } from '#sim/intercept/real-io.node'
 import { SharedTimers } from '#sim/intercept/shared-timers.node'
 import { adoptImmediate, adoptTimeout, type Immediate, type Timeout } from '#sim/intercept/timers.node'
+import { Compiler } from '#sim/process/compiler.node'
+import { Globals } from '#sim/process/globals.node'
 
 /** The state of libraries that all processes share, and that a run has to look after. */
 export interface SharedState {
@@ -36,6 +38,8 @@ class Interception {
     },
   })
   readonly #realSetImmediate = timers.setImmediate
+  readonly #compiler = new Compiler()
+  #globals: Globals | undefined
   #queue: Promise<unknown> = Promise.resolve()
   #expectsStrays = false
 
@@ -70,6 +74,16 @@ class Interception {
     this.#expectsStrays = true
   }
 
+  /** What `sim.process` needs. Its patches are installed at the first use in a simulation. */
+  get programs(): { readonly compiler: Compiler; readonly globals: Globals } {
+    if (this.#globals === undefined) {
+      this.#globals = new Globals(this.#patches)
+      this.#compiler.refresh()
+      this.#compiler.patchStackTraces(this.#patches)
+    }
+    return { compiler: this.#compiler, globals: this.#globals }
+  }
+
   #install(): void {
     this.#networkPatches.restore()
     for (const patch of [patchNet, patchAgents, patchDns, patchUdp]) patch(this.#networkPatches)
@@ -86,6 +100,7 @@ class Interception {
     this.#dispatchers.reclaim(undefined)
     this.#realIo.stop()
     this.#patches.restore()
+    this.#globals = undefined
     this.#sharedTimers.release()
     if (!this.#expectsStrays) {
       this.#networkPatches.restore()

@@ -22,6 +22,16 @@ export class Patches {
     })
   }
 
+  /** Replaces a property by a getter and a setter, unless it can't be replaced. */
+  accessor(owner: object, key: PropertyKey, accessors: { get(): unknown; set?(value: unknown): void }): void {
+    const original = Object.getOwnPropertyDescriptor(owner, key)
+    if (!Reflect.defineProperty(owner, key, { ...accessors, configurable: true })) return
+    this.#undo.push(() => {
+      if (original === undefined) Reflect.deleteProperty(owner, key)
+      else Object.defineProperty(owner, key, original)
+    })
+  }
+
   /** Replaces a function for simulated processes only. It keeps its properties. Does nothing if this Node lacks the function. */
   inHosts<Args extends readonly unknown[] = unknown[], This = unknown>(
     owner: object,

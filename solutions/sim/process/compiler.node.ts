@@ -1,0 +1,131 @@
+/** Resolves and compiles each file once, so that starting a process only has to call functions. */
+import { existsSync } from 'node:fs'
+import { isBuiltin, SourceMap } from 'node:module'
+import { dirname, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { compileFunction } from 'node:vm'
+import { errorMessage } from '#message-passing/error-message'
+import { outsideHosts } from '#sim/host-process.node'
+import type { Patches } from '#sim/intercept/patches.node'
+import { IMPORT, type Links, META, rewriteModule, rewriteScript } from '#sim/process/esm'
+import { findUp, type LoadKind, packageOf, readText, resolveModule } from '#sim/process/resolve.node'
+import {
+  type CompilerOptions,
+  readCompilerOptions,
+  resolveAlias,
+  type Transpiled,
+  TYPESCRIPT_FILE,
+  transpile,
+} from '#sim/process/typescript.node'
+
+/** Marks the stack frames that a source map has to translate. */
+const MAPPED = 'sim-mapped-'
+const MAPPED_FRAME = new RegExp(`${MAPPED}(\\S+):(\\d+):(\\d+)`, 'g')
+const DEPENDENCY = /[\\/]node_modules[\\/]/
+const PARAMETERS = ['process', 'globalThis', 'global', IMPORT, META, '$mports']
+
+/** A file as a function. `links` is undefined for CommonJS. */
+export interface Compiled {
+  /** Takes the values of `PARAMETERS`, and returns Node's CommonJS wrapper or the generator that `esm.ts` describes. */
+  readonly instantiate: (...scope: unknown[]) => (...args: unknown[]) => Iterator<unknown> | AsyncIterator<unknown>
+  readonly links: Links | undefined
+}
+
+export class Compiler {
+  readonly #resolved = new Map<string, string>()
+  readonly #compiled = new Map<string, Compiled>()
+  readonly #options = new Map<string, CompilerOptions>()
+  readonly #maps = new Map<string, SourceMap>()
+
+  /** Forgets the application's own files, which may have changed since the last simulation. */
+  refresh(): void {
+    for (const cache of [this.#resolved, this.#compiled, this.#options, this.#maps])
+      for (const key of cache.keys()) if (!DEPENDENCY.test(key)) cache.delete(key)
+  }
+
+  resolve(specifier: string, parent: string, kind: LoadKind): string {
+    return cached(this.#resolved, `${kind} ${parent}\0${specifier}`, () => {
+      const mayBeAlias = TYPESCRIPT_FILE.test(parent) && !specifier.startsWith('.') && !isBuiltin(specifier)
+      return (mayBeAlias && resolveAlias(specifier, this.#optionsOf(parent))) || resolveModule(specifier, parent, kind)
+    })
+  }
+
+  /** Like Node, treats a file that no `type` or extension declares as ESM if it doesn't compile as CommonJS. */
+  compile(file: string): Compiled {
+    return cached(this.#compiled, file, () => {
+      const isCommonJs = /\.(?:c[jt]s|json)$/.test(file)
+      const isEsm = !isCommonJs && (/\.m[jt]s$/.test(file) || packageOf(file)?.type === 'module')
+      let cause: unknown
+      for (const asEsm of isEsm || isCommonJs ? [isEsm] : [false, true]) {
+        try {
+          return this.#compileAs(file, asEsm)
+        } catch (error) {
+          cause = error
+        }
+      }
+      throw new SyntaxError(`cannot load ${file}: ${errorMessage(cause)}`)
+    })
+  }
+
+  /** Makes stack traces name the lines of the original source. */
+  patchStackTraces(patches: Patches): void {
+    const previous: typeof Error.prepareStackTrace | undefined = Error.prepareStackTrace
+    patches.set(Error, 'prepareStackTrace', (error: Error, frames: NodeJS.CallSite[]) => {
+      const isOurs = frames.some((frame) => frame.getScriptNameOrSourceURL()?.startsWith(MAPPED))
+      if (!isOurs && previous !== undefined) return previous(error, frames)
+      const lines = frames.map((frame) =>
+        String(frame).replace(MAPPED_FRAME, (_, file, line, column) =>
+          this.#original(decodeURIComponent(file), line - 1, column),
+        ),
+      )
+      return [Error.prototype.toString.call(error), ...lines].join('\n    at ')
+    })
+  }
+
+  #original(file: string, line: number, column: number): string {
+    const entry = this.#maps.get(file)?.findEntry(line - 1, column - 1) ?? {}
+    const { originalSource = file, originalLine = line - 1, originalColumn = column - 1 } = Object(entry)
+    const source = originalSource.startsWith('file:')
+      ? fileURLToPath(originalSource)
+      : resolve(dirname(file), originalSource)
+    return `${TYPESCRIPT_FILE.test(file) ? file : source}:${originalLine + 1}:${originalColumn + 1}`
+  }
+
+  #compileAs(file: string, isEsm: boolean): Compiled {
+    const { code, map } = this.#javaScriptOf(file, isEsm)
+    const esm = isEsm ? rewriteModule(code) : undefined
+    let body = esm
+      ? `with ($mports) return (${esm.code})`
+      : `return (function (exports, require, module, __filename, __dirname) {\n${rewriteScript(code)}\n})`
+    if (map !== undefined) {
+      this.#maps.set(file, new SourceMap(JSON.parse(map)))
+      body += `\n//# sourceURL=${MAPPED}${encodeURIComponent(file).replaceAll("'", '%27')}`
+    }
+    // The wrapper takes the first line. V8 applies no offset to a `sourceURL`, so `patchStackTraces` does.
+    const instantiate = compileFunction(body, PARAMETERS, { filename: file, lineOffset: map === undefined ? -1 : 0 })
+    return { instantiate: instantiate as Compiled['instantiate'], links: esm?.links } // `body` returns such a function
+  }
+
+  #javaScriptOf(file: string, isEsm: boolean): Transpiled {
+    const source = readText(file).replace(/^#!.*/, '')
+    if (file.endsWith('.json'))
+      return { code: `module.exports = JSON.parse(${JSON.stringify(JSON.stringify(JSON.parse(source)))})` }
+    if (TYPESCRIPT_FILE.test(file)) return transpile(source, file, isEsm, this.#optionsOf(file))
+    const hasMap = !DEPENDENCY.test(file) && existsSync(`${file}.map`)
+    return { code: source, map: hasMap ? readText(`${file}.map`) : undefined }
+  }
+
+  #optionsOf(file: string): CompilerOptions {
+    const config = findUp(file, 'tsconfig.json')
+    return config === undefined ? {} : cached(this.#options, config, () => readCompilerOptions(config))
+  }
+}
+
+/** Computes outside the process, or the first run would use random numbers and timers that later runs don't. */
+function cached<T>(cache: Map<string, T>, key: string, compute: () => T): T {
+  const known = cache.get(key)
+  if (known !== undefined) return known
+  const value = outsideHosts(compute)
+  cache.set(key, value)
+  return value
+}

@@ -1,0 +1,27 @@
+/** What happens when a program of `sim.process` ends by itself. Like systemd or Kubernetes, the simulator restarts it if it failed. */
+import { errorMessage } from '#message-passing/error-message'
+import type { HostProcess } from '#sim/host-process.node'
+import type { FaultInjector } from '#sim/injector'
+import type { World } from '#sim/world.node'
+
+const RESTART_DELAY_MS = 1_000
+
+/** A program that fails before any fault is broken or misconfigured, so that fails the run, whatever `restartOnError` says. */
+export function supervise(host: HostProcess, world: World, injector: FaultInjector, restartOnError: boolean): void {
+  const { name, onError: failRun } = host
+  const isCalm = () => !world.recording.some(({ kind }) => kind === 'fault')
+  host.onExit = (code) => {
+    if (code !== 0 && isCalm()) {
+      const advice = 'Its output is in the timeline. Does it lack a variable in env, or a host that it connects to?'
+      return failRun(new Error(`${name} exited with code ${code} before any fault. ${advice}`))
+    }
+    world.recording.push({ atMs: world.nowMs, kind: 'note', host: name, text: `exits with code ${code}` })
+    injector.crash(name)
+    if (code !== 0) world.at(world.nowMs + RESTART_DELAY_MS, () => world.isUp(name) || injector.restart(name))
+  }
+  host.onError = (error) => {
+    if (!restartOnError || isCalm()) return failRun(error)
+    host.os?.log(`uncaught exception: ${errorMessage(error)}`)
+    host.exit(1)
+  }
+}

@@ -1,0 +1,119 @@
+/** `sim.process`: what a process has to itself, how it ends, and its errors. `modules.test.ts` covers the module system. */
+import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import { type ProcessOptions, type Setup, simulate } from 'quorum/sim'
+import { describe, expect, test } from 'vitest'
+import { application, CALM, failureOf, inClient } from '../support.ts'
+
+const get = async (host: string) => (await fetch(`http://${host}`, { headers: { connection: 'close' } })).json()
+const serve = (reply: string) =>
+  `require('http').createServer(async (request, response) => response.end(JSON.stringify(${reply}))).listen(80)`
+
+/** Declares the hosts `a` and `b`, which run the first file. */
+function replicas(files: Readonly<Record<string, string>>, options?: ProcessOptions): Setup {
+  const entry = join(application(files), Object.keys(files)[0] ?? '')
+  return (sim) => {
+    for (const name of ['a', 'b']) sim.process(name, entry, options)
+  }
+}
+
+describe('a process has its own', () => {
+  test.each([
+    ['modules', '', "++require('./state').count"],
+    ['dependencies', '', "++require('counter').count"],
+    ['ES modules', '', "(await import('./state' + '.mjs')).next()"],
+    ['JSON files', '', "++require('./state.json').count"],
+    ['global variables', 'globalThis.visits ??= 0', '++visits'],
+    ['undeclared variables', 'visits = 0', '++visits'],
+    ['global symbols', "global[Symbol.for('visits')] ??= 0", "++global[Symbol.for('visits')]"],
+    ['environment', "process.env.VISITS ??= '0'", '++process.env.VISITS'],
+  ])('%s, which a restart resets', async (_, prelude, count) => {
+    const setup = replicas({
+      'main.js': `${prelude}\n${serve(count)}`,
+      'state.js': 'exports.count = 0',
+      'state.mjs': 'let count = 0; export const next = () => ++count',
+      'state.json': '{ "count": 0 }',
+      'node_modules/counter/index.js': 'exports.count = 0',
+    })
+    const counts = await inClient(async (sim) => {
+      const before = [await get('a'), await get('a'), await get('b')]
+      sim.restart('a')
+      await setTimeout(100)
+      return [...before, await get('a'), await get('b')]
+    }, setup)
+    expect(counts).toEqual([1, 2, 1, 1, 2])
+    expect(['visits' in globalThis, process.env.VISITS]).toEqual([false, undefined])
+  })
+
+  test('arguments, host name and variables, which a shared package sees too', async () => {
+    const files = {
+      'main.js': serve("[process.argv.slice(2), require('os').hostname(), process.env.VITEST, ...require('config')()]"),
+      'node_modules/config/index.js': 'module.exports = () => [process.env.PORT, process.pid]',
+    }
+    const setup = replicas(files, { args: ['--fast'], env: { PORT: 80 }, share: ['config'] })
+    expect(await inClient(() => get('b'), setup)).toEqual([['--fast'], 'b', null, '80', process.pid])
+  })
+
+  test('handlers for signals, exceptions and rejections', async () => {
+    const main = `const seen = []
+      for (const event of ['SIGHUP', 'uncaughtException', 'unhandledRejection']) process.once(event, (what) => seen.push(what))
+      process.kill(process.pid, 'SIGHUP')
+      setTimeout(() => { throw 'thrown' }, 1)
+      setTimeout(() => Promise.reject('rejected'), 2)
+      ${serve('seen')}`
+    expect(await inClient(() => get('a'), replicas({ 'main.js': main }))).toEqual(['SIGHUP', 'thrown', 'rejected'])
+  })
+})
+
+describe('a process that ends', () => {
+  const ending = (how: string, options?: ProcessOptions) =>
+    replicas({ 'main.js': serve(`request.url === '/end' ? ${how} : process.pid`) }, options)
+  const endAfterFault = async (sim: Parameters<Setup>[0]) => {
+    const before = await get('a')
+    sim.reset('a')
+    await get('a/end').catch(() => {})
+    await setTimeout(1_500)
+    return before !== (await get('a'))
+  }
+
+  test('with an error code before any fault fails the run, and shows its output', async () => {
+    const { message } = await failureOf(CALM, replicas({ 'main.js': "console.error('no DB_URL'); process.exit(3)" }))
+    expect(message).toMatch(/a exited with code 3 before any fault.*no DB_URL/s)
+  })
+
+  test('with an error code after a fault is restarted', async () => {
+    expect(await inClient(endAfterFault, ending('process.exit(1)'))).toBe(true)
+  })
+
+  test('with an uncaught exception fails the run, unless restartOnError is set', async () => {
+    expect(await inClient(endAfterFault, ending('oops', { restartOnError: true }))).toBe(true)
+    const setup = ending('oops')
+    const failure = await failureOf(CALM, (sim) => [setup(sim), sim.client('ada', () => endAfterFault(sim))])
+    expect(failure.message).toContain('oops is not defined')
+  })
+})
+
+describe('the report names the line of an exception in', () => {
+  const TYPED = "interface Seat {\n  row: number\n}\nenum Kind { A }\n\nthrow new Error('boom')\n"
+  test.each([
+    ['CommonJS', 'main.cjs', "#!/usr/bin/env node\r\n\r\n\r\n\r\n\r\nthrow new Error('boom')", {}],
+    ['ESM', 'main.mjs', "\uFEFFimport {\n  join,\n} from 'path'\nawait 1\n\nthrow new Error('boom')", {}],
+    ['TypeScript from esbuild', 'main.mts', TYPED, {}],
+    ['TypeScript from tsc', 'main.ts', TYPED, { emitDecoratorMetadata: true }],
+  ])('%s', { timeout: 30_000 }, async (_, name, text, compilerOptions) => {
+    const setup = replicas({ [name]: text, 'tsconfig.json': JSON.stringify({ compilerOptions }) })
+    expect((await failureOf(CALM, setup)).message).toContain(`${join('my app', name)}:6:7`)
+  })
+})
+
+test.each([
+  ['missing.js', {}, /cannot find the entry file ".*missing.js"; a relative path starts at/],
+  ['broken.js', {}, /cannot load .*broken.js: Unexpected token \(2:8\)/],
+  ['main.js', { argv: [] }, /sim.process has no option "argv"/],
+  ['main.js', { args: [80] }, /args\[0\] must be a string, got 80/],
+  ['main.js', { share: 'express' }, /share must be an array of strings, got "express"/],
+  ['main.js', { env: { DB: {} } }, /env.DB must be a string, a number or a boolean, got an object/],
+])('sim.process rejects %s with the options %j', async (name, options: object, message) => {
+  const folder = application({ 'main.js': '', 'broken.js': '\nlet a = ;' })
+  await expect(simulate(CALM, (sim) => sim.process('a', join(folder, name), options))).rejects.toThrow(message)
+})
