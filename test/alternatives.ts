@@ -11,9 +11,9 @@ import pc from 'picocolors'
 import { readCommand, runMain } from '../chapters/commands/command-line.ts'
 import type { Substitutes } from '../chapters/commands/exercise-runner/messages.ts'
 import { renderReport } from '../chapters/commands/exercise-runner/print.ts'
-import { CheckRunner } from '../chapters/commands/exercise-runner/runner.ts'
 import { type Chapter, type Exercise, findChapter, readBook } from '../chapters/commands/exercises.ts'
 import { filesBelow } from '../chapters/commands/files.ts'
+import { MutantWorker } from './harness/mutant-worker.ts'
 
 /** Each lane is a process that runs checks. */
 const LANES_MAX = 4
@@ -67,17 +67,17 @@ async function main(root: string): Promise<number> {
   if (chosen.length === 0) throw new Error(`no alternative has "${values.only}" in its name`)
   const lanes = Math.min(availableParallelism(), LANES_MAX, chosen.length)
   const queue = chosen.values()
-  const failures = await Promise.all(Array.from({ length: lanes }, () => checkAll(root, queue)))
+  const failures = await Promise.all(Array.from({ length: lanes }, () => checkAll(queue)))
   return failures.every((count) => count === 0) ? 0 : 1
 }
 
 /** Checks alternatives from a shared queue until it is empty, and returns the number of failures. */
-async function checkAll(root: string, queue: Iterable<Alternative>): Promise<number> {
-  const runner = new CheckRunner(root, { checkMs: 10_000, watchdogMs: 40_000 }) // a correct solution may be slow
+async function checkAll(queue: Iterable<Alternative>): Promise<number> {
+  const runner = new MutantWorker()
   let failures = 0
   for (const { name, substitutes, exercises } of queue) {
     for (const exercise of exercises) {
-      const report = await runner.checkReference(exercise, substitutesFor(exercise, substitutes))
+      const report = await runner.check('quick', exercise, substitutesFor(exercise, substitutes))
       const passed = report.state === 'passed'
       if (!passed) failures++
       console.log(

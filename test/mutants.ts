@@ -2,9 +2,9 @@
  * `npm run mutants` applies each planted mistake to the reference in memory, and verifies that the checks catch it. It
  * also runs each exercise's checks on its stub. `npm run mutants 1` selects chapter 1.
  *
- * A caught mistake is retried only if the mistake, or code that its check runs, has changed.
+ * Every run tries every mistake, first with only the check that caught it last time.
  *
- * - `--all` retries every mistake.
+ * - `--all` ignores the saved results, and runs whole test files.
  * - `--save` saves the results.
  * - `--only text` selects the mistakes whose name contains the text.
  * - `--json file` writes all outcomes to a file.
@@ -31,8 +31,7 @@ import { stubMutantTrial } from './harness/stub-mutant.ts'
 
 interface Tried extends TrialOutcome {
   readonly trial: MutantTrial
-  /** Whether the outcome comes from the saved results, without a new run. */
-  readonly known: boolean
+  readonly durationMs: number
 }
 
 const root = join(import.meta.dirname, '..')
@@ -40,30 +39,20 @@ const root = join(import.meta.dirname, '..')
 /** Each lane has one busy process and several idle ones. More lanes would need too much memory. */
 const LANES_MAX = 4
 
-/** Returns the saved outcome, if nothing relevant has changed since it was saved. */
-function cachedOutcome(trial: MutantTrial, result: MutantResult | undefined): Tried | undefined {
-  if (result === undefined || result.hash !== trial.hashWith(result.file)) return undefined
-  return { trial, known: true, state: 'caught', failed: [result.check], caught: result }
-}
-
 async function tryAll(
   trials: readonly MutantTrial[],
   results: readonly MutantResult[],
-  all: boolean,
   lanes: readonly MutantWorker[],
 ): Promise<readonly Tried[]> {
   const tried: Tried[] = []
   const resultOf = ({ chapter, name }: MutantTrial) =>
     results.find((result) => result.chapter === chapter && result.name === name)
-  const left = trials.filter((trial) => {
-    const known = all ? undefined : cachedOutcome(trial, resultOf(trial))
-    if (known !== undefined) tried.push(known)
-    return known === undefined
-  })
   const play = async (lane: MutantWorker, trial: MutantTrial): Promise<Tried> => {
-    return { trial, known: false, ...(await trial.play(lane, resultOf(trial)?.file)) }
+    const startedMs = performance.now()
+    const outcome = await trial.play(lane, resultOf(trial))
+    return { trial, ...outcome, durationMs: Math.round(performance.now() - startedMs) }
   }
-  await runOnWorkers(lanes, left, play, (outcome) => {
+  await runOnWorkers(lanes, trials, play, (outcome) => {
     tried.push(outcome)
     console.log(describe(outcome))
   })
@@ -83,12 +72,10 @@ function describe({ trial, state, failed, hung, problem }: Tried): string {
   return `  ${pc.red('MISSED  ')} ${line}\n           ${problem}; failed checks${how}:${others.join('')}`
 }
 
-/** Saves the chapter's newly caught mistakes, and keeps the results of its other mistakes. */
+/** Saves the chapter's caught mistakes, and keeps the results of its other mistakes. */
 async function save(chapter: Chapter, tried: readonly Tried[]): Promise<void> {
   const found = new Map(
-    tried.flatMap(({ trial, known, caught }) =>
-      known || caught === undefined ? [] : [[trial.name, { ...caught, hash: trial.hashWith(caught.file) }] as const],
-    ),
+    tried.flatMap(({ trial, caught }) => (caught === undefined ? [] : [[trial.name, caught] as const])),
   )
   const expected = expectedOf(chapter, await loadMutants(chapter))
   writeResults(root, updateResults(readResults(root), chapter.number, expected, found))
@@ -114,6 +101,7 @@ function readOptions() {
 
 async function main(): Promise<number> {
   const { all, json, laneCount, number, only, save: saves } = readOptions()
+  process.env.CASES = '1' // with other random cases in each run, a property check would miss a mistake now and then
   const book = readBook(root)
   const chapters = number === undefined ? book : [findChapter(book, number)]
   const reach = new ImportGraph(root)
@@ -123,18 +111,17 @@ async function main(): Promise<number> {
     const mutants = await loadMutants(chapter)
     const trials = [
       ...mutants.map((mutant) => mutantTrial(reach, chapter, mutant, saves)),
-      ...chapter.exercises.map((exercise) => stubMutantTrial(reach, exercise)),
+      ...chapter.exercises.map((exercise) => stubMutantTrial(exercise)),
     ].filter(({ name }) => name.includes(only))
     console.log(pc.bold(`${chapter.number} ${chapter.title}: ${trials.length} mistakes`))
-    const tried = await tryAll(trials, readResults(root), all, lanes)
+    const tried = await tryAll(trials, all ? [] : readResults(root), lanes)
     outcomes.push(...tried)
     if (saves) await save(chapter, tried)
   }
   await Promise.all(lanes.map((lane) => lane.close()))
   if (json !== undefined) writeFileSync(json, `${JSON.stringify(outcomes, undefined, 2)}\n`)
   const caught = outcomes.filter((outcome) => outcome.state === 'caught').length
-  const known = outcomes.filter((outcome) => outcome.known).length
-  console.log(`${caught} of ${outcomes.length} mistakes caught: ${known} known, ${outcomes.length - known} tried now`)
+  console.log(`${caught} of ${outcomes.length} mistakes caught`)
   return caught === outcomes.length ? 0 : 1
 }
 

@@ -12,10 +12,8 @@ export interface MutantTrial {
   readonly name: string
   /** The sources that document the mistake. */
   readonly lists: readonly string[]
-  /** Returns a short hash of everything that determines whether the checks in `file` catch it. */
-  readonly hashWith: (file: string) => string
-  /** Applies the mistake and runs the checks, starting with the file `likely`. */
-  readonly play: (lane: MutantWorker, likely: string | undefined) => Promise<TrialOutcome>
+  /** Applies the mistake and runs the checks, starting with the one that caught it last time. */
+  readonly play: (lane: MutantWorker, saved: MutantKill | undefined) => Promise<TrialOutcome>
 }
 
 /** The outcome of a trial. `caught` means that the expected check is among those that failed. */

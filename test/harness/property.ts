@@ -51,11 +51,13 @@ export async function checkProperty<C>(
   play: (example: C, log: CaseLog) => Promise<void>,
 ): Promise<void> {
   const seed = inject('seed')
+  const context = TestRunner.getCurrentTest()?.context
   let last: { readonly failure: unknown; readonly log: CaseLog } | undefined
   const property = fc.asyncProperty(cases, async (example) => {
     const log = new CaseLog()
     try {
       await play(example, log)
+      if (last === undefined) context?.onCasePassed?.()
     } catch (failure) {
       last = { failure, log } // each failure is smaller than the previous one
       throw failure

@@ -5,14 +5,14 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Mutant } from '../../chapters/commands/exercise-runner/mutant.ts'
-import { mutantKillOf } from '../../chapters/commands/exercise-runner/mutant-results.ts'
+import { type MutantKill, mutantKillOf } from '../../chapters/commands/exercise-runner/mutant-results.ts'
 import type { CheckResult } from '../../chapters/commands/exercise-runner/report.ts'
 import type { Chapter, Exercise } from '../../chapters/commands/exercises.ts'
 import { filesBelow } from '../../chapters/commands/files.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
 import type { ImportGraph } from './import-graph.ts'
 import type { MutantTrial, TrialOutcome } from './mutant-outcome.ts'
-import type { MutantWorker, TimeoutProfile } from './mutant-worker.ts'
+import type { MutantWorker, Profile } from './mutant-worker.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -56,17 +56,18 @@ export async function loadMutants(chapter: Chapter): Promise<readonly Mutant[]> 
 export function mutantTrial(reach: ImportGraph, chapter: Chapter, mutant: Mutant, worlds: boolean): MutantTrial {
   const exercise = checksFor(chapter, mutant.file)
   const { name, file, lists } = mutant
-  const change = JSON.stringify([file, mutant.find, mutant.replace, mutant.caughtBy])
   return {
     chapter: chapter.number,
     exercise: exercise.number,
     name,
     lists,
-    hashWith: (checks) => reach.fingerprint([checks, file], change),
-    play: async (lane, likely) => {
+    play: async (lane, saved) => {
       try {
         const substitutes = { [file]: mutate(mutant, readText(join(root, file))) }
-        const play = { reach, exercise, mutant, worlds, substitutes, likely }
+        const play = { reach, exercise, mutant, worlds, substitutes, likely: saved?.file }
+        const again =
+          saved && ((await repeat('quick', lane, play, saved)) ?? (await repeat('patient', lane, play, saved)))
+        if (again !== undefined) return again
         const quick = exercise.modules.length > 0 ? await runTrial('quick', lane, play) : undefined
         return quick?.state === 'caught' ? quick : await runTrial('patient', lane, play)
       } catch (error) {
@@ -86,27 +87,52 @@ interface TrialInput {
   readonly likely: string | undefined
 }
 
-async function runTrial(profile: TimeoutProfile, lane: MutantWorker, play: TrialInput): Promise<TrialOutcome> {
+/**
+ * Runs only the check that caught the mistake last time. Returns nothing unless it passes without the mistake, and then
+ * fails with it.
+ */
+async function repeat(
+  profile: Profile,
+  lane: MutantWorker,
+  { exercise, mutant, substitutes }: TrialInput,
+  { check: name, file, world }: MutantKill,
+): Promise<TrialOutcome | undefined> {
+  if (!name.includes(mutant.caughtBy) || !exercise.checks.includes(file)) return undefined
+  const run = (texts: TrialInput['substitutes']) =>
+    lane.check(profile, { ...exercise, checks: [file] }, texts, { name })
+  if ((await run({})).state !== 'passed') return undefined
+  const { checks, hung = false } = await run(substitutes)
+  const named = checks.find((check) => check.state === 'failed' && check.name === name)
+  if (named === undefined) return undefined
+  return {
+    state: 'caught',
+    failed: [name],
+    caught: { ...mutantKillOf(file, named, []), ...(world && { world }) },
+    hung,
+  }
+}
+
+async function runTrial(profile: Profile, lane: MutantWorker, play: TrialInput): Promise<TrialOutcome> {
   const { reach, exercise, mutant, substitutes } = play
   const failures: CheckResult[] = []
   let [hung, problem]: [boolean, string | undefined] = [false, undefined]
   for (const file of likeliestFirst(play)) {
-    const report = await lane.check(profile, exercise, [file], substitutes)
+    const report = await lane.check(profile, { ...exercise, checks: [file] }, substitutes)
     failures.push(...report.checks.filter((check) => check.state === 'failed'))
     hung ||= report.hung ?? false
     problem ??= report.problem
     const named = failures.find((check) => check.name.includes(mutant.caughtBy))
     if (named === undefined) continue
-    const referenceProblem = await lane.whyReferenceFails(profile, exercise, file)
-    if (referenceProblem !== undefined)
+    const control = await lane.check(profile, { ...exercise, checks: [file] }, {}, { name: named.name })
+    if (control.state !== 'passed')
       return {
         state: 'broken',
         failed: [],
-        problem: `the reference fails its own checks in ${file}: ${referenceProblem}`,
+        problem: `the reference fails its own checks in ${file}: ${control.problem ?? named.name}`,
       }
     const simulated = exercise.checks.filter((each) => each !== file && reach.from(each).includes(SIMULATED))
     if (play.worlds && named.broken === undefined && simulated.length > 0) {
-      const { checks } = await lane.check(profile, exercise, simulated, substitutes)
+      const { checks } = await lane.check(profile, { ...exercise, checks: simulated }, substitutes)
       failures.push(...checks.filter((check) => check.state === 'failed'))
     }
     const failed = failures.map((check) => check.name)

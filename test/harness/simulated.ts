@@ -5,8 +5,7 @@
  *     test('no two clients hold the lock at once', () =>
  *       simulated({ hosts: [3, 5], durationMs: 2_000, faults: { pause: 2 } }, (simulation, hosts) => { … }))
  *
- * An exercise's check has three seconds of CPU time for all its runs, including shrinking. That is about 200,000 events
- * if the hosts are async functions.
+ * The time limit of an exercise's check applies to each passing run, and to a failing run together with its shrinking.
  */
 import { inject, type TaskMeta, TestRunner } from 'vitest'
 import { describeFault } from '#message-passing/simulation/fault'
@@ -33,7 +32,9 @@ const REPLAY_NAME_LENGTH_MAX = 80
 export async function simulated<M>(options: ExploreOptions<M>, world: SimulationSetup<M>): Promise<void> {
   const seed = inject('seed')
   const tally = newTally()
-  const failure = await explore(seed === undefined ? options : { ...options, seeds: [seed] }, world, tally)
+  const context = TestRunner.getCurrentTest()?.context
+  const selected = seed === undefined ? options : { ...options, seeds: [seed] }
+  const failure = await explore(selected, world, tally, () => context?.onCasePassed?.())
   const check = currentCheck()
   if (check !== undefined) {
     check.meta.tally ??= newTally() // a check may call `simulated` more than once

@@ -5,42 +5,33 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import ts from 'typescript'
+import type { Substitutes } from '../../chapters/commands/exercise-runner/messages.ts'
 import { stubMutantName } from '../../chapters/commands/exercise-runner/mutant-results.ts'
 import type { CheckResult } from '../../chapters/commands/exercise-runner/report.ts'
 import type { Exercise } from '../../chapters/commands/exercises.ts'
 import { makeStub, taggedParts } from '../../chapters/commands/stub.ts'
-import type { ImportGraph } from './import-graph.ts'
 import type { MutantTrial, TrialOutcome } from './mutant-outcome.ts'
 import type { MutantWorker } from './mutant-worker.ts'
-import type { TemporaryClone } from './temporary-clone.ts'
 
 const root = join(import.meta.dirname, '../..')
 
 /** One seed of a simulated check is enough to reach an unimplemented part. */
 const SEED = 1
 
-/** The stub generator, and the error that stubs throw. */
-const STUB_SOURCES = ['chapters/commands/stub.ts', 'chapters/commands/exercise-runner/unimplemented.ts']
-
 /** Creates the trial. It first omits all parts, and then one at a time those that no check has reported. */
-export function stubMutantTrial(reach: ImportGraph, exercise: Exercise): MutantTrial {
-  const references = exercise.modules.map((module) => module.reference)
+export function stubMutantTrial(exercise: Exercise): MutantTrial {
   return {
     chapter: exercise.chapter,
     exercise: exercise.number,
     name: stubMutantName(exercise),
     lists: [],
-    hashWith: () =>
-      reach.fingerprint([...exercise.checks, ...references, ...STUB_SOURCES], ...partsOf(exercise).flat()),
     play: (lane) => play(lane, exercise),
   }
 }
 
 async function play(lane: MutantWorker, exercise: Exercise): Promise<TrialOutcome> {
-  const { clone, runner } = lane.reader
   const failuresWithout = async (only?: Part): Promise<readonly CheckResult[]> => {
-    writeStubs(clone, exercise, only)
-    const { state, checks, problem } = await runner.check(exercise, { seed: SEED })
+    const { state, checks, problem } = await lane.check('quick', exercise, stubsOf(exercise, only), { seed: SEED })
     const passing = checks.find((check) => check.state === 'passed')
     if (only === undefined && state === 'failed' && passing !== undefined)
       throw new Error(
@@ -76,13 +67,14 @@ function partsOf(exercise: Exercise): readonly Part[] {
   return [...new Map(parts.map(({ part, what }) => [`${part} ${what}`, [part, what] as const])).values()]
 }
 
-/** Writes the reader's files with only this part unimplemented, or with all parts unimplemented. */
-function writeStubs(clone: TemporaryClone, exercise: Exercise, only?: Part): void {
-  for (const module of exercise.modules) {
-    const source = clone.read(module.reference)
+/** Returns the reader's files with only this part unimplemented, or with all parts unimplemented. */
+function stubsOf(exercise: Exercise, only?: Part): Substitutes {
+  const stubs = exercise.modules.map((module) => {
+    const source = readFileSync(join(root, module.reference), 'utf8')
     const text = only === undefined ? source : withOthersRenamed(source, exercise, only)
-    clone.write(module.mine, makeStub(exercise, module, text, only?.[0]))
-  }
+    return [module.reference, makeStub(exercise, module, text, only?.[0])]
+  })
+  return Object.fromEntries(stubs)
 }
 
 /** Retags the other functions that share the part, so that they keep their implementations. */

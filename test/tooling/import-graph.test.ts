@@ -11,7 +11,6 @@ const check = 'chapters/a.test.ts'
 
 beforeEach(() => {
   clone.write('package.json', JSON.stringify({ imports: { '#a/one': { 'mine-1.1': './x.ts', default: './one.ts' } } }))
-  clone.write('package-lock.json', JSON.stringify({ packages: { 'node_modules/vitest': { version: '4.1.12' } } }))
   clone.write(
     check,
     "import { test } from 'vitest'\nimport { one } from '#a/one'\ntest('one', () => one('golden/one.txt'))\n",
@@ -21,7 +20,6 @@ beforeEach(() => {
 })
 
 const reachedNow = () => new ImportGraph(clone.root).from(check)
-const hashNow = () => new ImportGraph(clone.root).fingerprint([check])
 
 test('dependencies include imports and paths in strings, but not type imports', () => {
   expect(reachedNow()).toEqual([check, 'chapters/three.txt', 'one.ts'])
@@ -37,29 +35,4 @@ test('a path with a placeholder depends on all files that match it', () => {
 test('a string that names no file is not a dependency', () => {
   rmSync(join(clone.root, 'chapters/three.txt'))
   expect(reachedNow()).toEqual([check, 'one.ts'])
-})
-
-const changes: readonly (readonly [what: string, file: string, find: string, replacement: string])[] = [
-  ['code that is imported', 'one.ts', 'export const one', 'export const two = 2, one'],
-  ['the test', check, "'one', ()", "'two', ()"],
-  ['the version of a package', 'package-lock.json', '4.1.12', '4.1.13'],
-]
-test.each(changes)('a change of %s changes the hash', (_, file, find, replacement) => {
-  const before = hashNow()
-  clone.edit(file, find, replacement)
-  expect(hashNow()).not.toBe(before)
-})
-
-test('deleting a test changes its hash', () => {
-  const before = hashNow()
-  rmSync(join(clone.root, check))
-  expect(hashNow()).not.toBe(before)
-})
-
-test('comments, types and unrelated files do not affect the hash', () => {
-  const before = hashNow()
-  clone.edit('one.ts', 'One.', 'The first.')
-  clone.edit('one.ts', 'type { Two }', 'type { Two, Three }')
-  clone.write('two.ts', 'export type Two = 2')
-  expect(hashNow()).toBe(before)
 })

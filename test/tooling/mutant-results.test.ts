@@ -40,19 +40,18 @@ function mutant(name: string, caughtBy = 'it notices'): Mutant {
 
 describe('results', () => {
   const file = 'test/01-a/b.test.ts'
-  const hash = '0a1b2c3d'
   const known: readonly MutantResult[] = [
-    { chapter: 1, name: 'forgets', check: 'it notices', file, hash },
-    { chapter: 1, name: 'is no more', check: 'it notices', file, hash },
-    { chapter: 2, name: 'forgets', check: 'another one', file, hash },
+    { chapter: 1, name: 'forgets', check: 'it notices', file },
+    { chapter: 1, name: 'is no more', check: 'it notices', file },
+    { chapter: 2, name: 'forgets', check: 'another one', file },
   ]
 
   test('of new trials replace the old ones, and all follow the order of the mistakes', () => {
-    const found = new Map([['repeats', { check: 'it notices', file, seed: 3, events: 70, hash: '4e5f6071' }]])
+    const found = new Map([['repeats', { check: 'it notices', file, seed: 3, events: 70 }]])
     expect(updateResults(known, 1, [mutant('repeats'), mutant('forgets')], found)).toEqual([
-      { chapter: 1, name: 'repeats', check: 'it notices', file, seed: 3, events: 70, hash: '4e5f6071' },
-      { chapter: 1, name: 'forgets', check: 'it notices', file, hash },
-      { chapter: 2, name: 'forgets', check: 'another one', file, hash },
+      { chapter: 1, name: 'repeats', check: 'it notices', file, seed: 3, events: 70 },
+      { chapter: 1, name: 'forgets', check: 'it notices', file },
+      { chapter: 2, name: 'forgets', check: 'another one', file },
     ])
   })
 

@@ -41,6 +41,12 @@ export class Linker {
     return new Set(this.#modules.keys())
   }
 
+  /** Makes later imports evaluate every module again. Unchanged modules stay compiled. */
+  reset(): void {
+    this.#modules.clear()
+    this.#errors.clear()
+  }
+
   /** Compiles these modules and their dependencies, and loads their packages, without evaluating any module. */
   async prepare(paths: readonly string[]): Promise<void> {
     const found = new Set(paths)

@@ -16,7 +16,7 @@ import type { Preparation, Texts, WorkerMessage } from './messages.ts'
 import { bookOf, finderOf } from './modules.ts'
 import { nodeModules, skip } from './node-shims.ts'
 import { keepReplay } from './replays.ts'
-import { vitestWith } from './vitest.ts'
+import { settings, vitestWith } from './vitest.ts'
 import { nameOfCheck, toRawCheckResult, toRawFileResult, unhandledError, withNodeOnly } from './vitest-result.ts'
 import { Watchdog } from './watchdog.ts'
 
@@ -71,7 +71,9 @@ async function runChecks(
       post({ kind: 'sign', sign: { doing: 'checking', check: nameOfCheck(check) } })
     },
     runTask: (check) =>
-      timeoutCount >= TIMEOUTS_MAX ? check.context.skip(TOO_MANY_TIMEOUTS_NOTE) : watchdog.keep(getFn(check)),
+      timeoutCount >= TIMEOUTS_MAX
+        ? check.context.skip(TOO_MANY_TIMEOUTS_NOTE)
+        : watchdog.keep(check.context, getFn(check), () => post({ kind: 'pulse' })),
     onAfterRunTask(check) {
       if (check.result?.errors?.[0]?.name === TIMEOUT_ERROR_NAME) timeoutCount++
       kept.push(keepReplay(check))
@@ -95,25 +97,6 @@ async function runChecks(
   const ran = { files: results, evaluated: linker.evaluated, unhandled }
   const outcome = withNodeOnly(describeRun(book, exercise, { of: 'reader' }, ran))
   return { ...outcome, printed: printed.list(outcome.checks), durationMs: Math.round(performance.now() - startedMs) }
-}
-
-const settings: VitestRunner['config'] = {
-  root: '/',
-  name: 'mine',
-  setupFiles: [],
-  passWithNoTests: true,
-  testNamePattern: undefined,
-  allowOnly: true,
-  sequence: { shuffle: false, concurrent: false, seed: 0, hooks: 'stack', setupFiles: 'list' },
-  chaiConfig: undefined,
-  maxConcurrency: 1,
-  testTimeout: 0, // the watchdog limits a check's work instead of its duration
-  hookTimeout: 60_000, // wall-clock time, and hooks wait for messages, which a busy browser delivers late
-  retry: 0,
-  includeTaskLocation: true,
-  tags: [],
-  tagsFilter: undefined,
-  strictTags: false,
 }
 
 /** Loads the supported parts of fast-check. Using any other part throws an error that explains why. */

@@ -19,6 +19,26 @@ import { VALUE_CHARACTERS_MAX } from '../../../chapters/commands/exercise-runner
 
 const { afterAll, afterEach, beforeAll, beforeEach, describe, it, onTestFailed, onTestFinished, suite, test } = runner
 
+/** The settings of Vitest's runner. */
+export const settings: runner.VitestRunner['config'] = {
+  root: '/',
+  name: 'mine',
+  setupFiles: [],
+  passWithNoTests: true,
+  testNamePattern: undefined,
+  allowOnly: true,
+  sequence: { shuffle: false, concurrent: false, seed: 0, hooks: 'stack', setupFiles: 'list' },
+  chaiConfig: undefined,
+  maxConcurrency: 1,
+  testTimeout: 0, // the watchdog limits a check's work instead of its duration
+  hookTimeout: 60_000, // wall-clock time, and hooks wait for messages, which a busy browser delivers late
+  retry: 0,
+  includeTaskLocation: true,
+  tags: [],
+  tagsFilter: undefined,
+  strictTags: false,
+}
+
 /** Returns the module's exports. `provided` holds the values for `inject`. */
 export function vitestWith(provided: Readonly<Record<string, unknown>>): object {
   const expect = makeExpect()

@@ -5,7 +5,8 @@
  * A page cannot measure its thread's CPU time. But everything that can wake a check goes through timers or message
  * ports, so a check is stuck when no timer fires and no message is in flight.
  */
-import { TIMEOUT_ERROR_NAME } from '../../../chapters/commands/exercise-runner/messages.ts'
+import type { TestContext } from 'vitest'
+import { ALL_CASES_MS_MAX, TIMEOUT_ERROR_NAME } from '../../../chapters/commands/exercise-runner/messages.ts'
 
 /** How long a check may wait since its last message, with no message in flight. */
 const IDLE_MS_MAX = 500
@@ -54,6 +55,13 @@ export class TimeBudget {
     return this.#exceededLimit()
   }
 
+  /** Restarts the limits, because the check has passed one of its cases. */
+  renew(): void {
+    this.#idleMs = 0
+    this.#workMs = 0
+    this.#deliveryMs = 0
+  }
+
   #exceededLimit(): string | undefined {
     const seconds = (ms: number) => `${(ms / 1_000).toFixed(0)} s`
     if (this.#idleMs > IDLE_MS_MAX)
@@ -75,29 +83,34 @@ export class Watchdog {
     this.#countMessages()
   }
 
-  /** Settles as `work` does, or rejects when `work` exceeds its `TimeBudget`. */
-  async keep(work: () => unknown): Promise<void> {
+  /** Settles as `work` does, or rejects when it exceeds its `TimeBudget`. Calls `onRenewed` when that is renewed. */
+  async keep(context: TestContext, work: () => unknown, onRenewed: () => void): Promise<void> {
+    const budget = new TimeBudget({ ...this.#activity })
+    const startedMs = performance.now()
+    let [polledMs, renewedMs] = [startedMs, startedMs]
+    context.onCasePassed = () => {
+      const nowMs = performance.now()
+      if (nowMs - renewedMs < POLL_MS || nowMs - startedMs > ALL_CASES_MS_MAX) return
+      ;[polledMs, renewedMs] = [nowMs, nowMs]
+      budget.renew()
+      onRenewed()
+    }
     let polls: ReturnType<typeof setInterval> | undefined
     const end = new Promise<never>((_resolve, reject) => {
-      polls = this.#watch((reason) => reject(Object.assign(new Error(reason), { name: TIMEOUT_ERROR_NAME })))
+      const poll = () => {
+        const nowMs = performance.now()
+        const reason = budget.charge(nowMs - polledMs, { ...this.#activity })
+        polledMs = nowMs
+        if (reason !== undefined) reject(Object.assign(new Error(reason), { name: TIMEOUT_ERROR_NAME }))
+      }
+      polls = this.#setInterval.call(globalThis, poll, POLL_MS)
     })
     try {
       await Promise.race([work(), end])
     } finally {
       this.#clearInterval.call(globalThis, polls)
+      delete context.onCasePassed // a check that timed out keeps running
     }
-  }
-
-  #watch(end: (reason: string) => void): ReturnType<typeof setInterval> {
-    const budget = new TimeBudget({ ...this.#activity })
-    let polledMs = performance.now()
-    const poll = () => {
-      const nowMs = performance.now()
-      const reason = budget.charge(nowMs - polledMs, { ...this.#activity })
-      polledMs = nowMs
-      if (reason !== undefined) end(reason)
-    }
-    return this.#setInterval.call(globalThis, poll, POLL_MS)
   }
 
   #countTimers(): void {

@@ -1,39 +1,31 @@
-/**
- * A Vitest runner that limits each check by CPU time and idle time instead of elapsed time, so that correct code also
- * passes on a busy machine.
- *
- * A check times out if its event loop has been idle for too long, which means that a promise will never settle, or if
- * it has used more CPU time than any check needs.
- */
-import { performance } from 'node:perf_hooks'
+/** A Vitest runner that applies the limits of `time-limits.ts` to each check. */
+import { BroadcastChannel } from 'node:worker_threads'
 import { chai, inject, type RunnerTestCase, TestRunner } from 'vitest'
-import { TIMEOUT_ERROR_NAME, VALUE_CHARACTERS_MAX } from './messages.ts'
+import { HEARTBEAT_CHANNEL, type Heartbeat, type TimeLimits, IDLE_MS_MAX, VALUE_CHARACTERS_MAX, WORK_MS_MAX } from './messages.ts'
+import { nameOf } from './names.ts'
+import { withTimeLimits } from './time-limits.ts'
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** How long a check may be idle (default: 1,000). */
-    idleMsMax: number | undefined
+    /** Limits that replace those for the reader's files. */
+    limits: TimeLimits | undefined
   }
 }
-
-const IDLE_MS_MAX = 1_000
-/** The CPU time limit, as a multiple of the idle time limit. */
-const WORK_PER_IDLE = 3
-const POLL_MS = 50
 
 chai.config.truncateThreshold = VALUE_CHARACTERS_MAX // the option `chaiConfig` would also change the checks' names
 
 class BoundedRunner extends TestRunner {
+  readonly #channel = new BroadcastChannel(HEARTBEAT_CHANNEL).unref()
+
   async runTask(check: RunnerTestCase): Promise<void> {
     if (inject('inspectPort') !== undefined) return await TestRunner.getTestFn(check)() // a debugger may pause it
-    const watchdog = startWatchdog(inject('idleMsMax') ?? IDLE_MS_MAX)
+    const limits = inject('limits') ?? { idleMsMax: IDLE_MS_MAX, workMsMax: WORK_MS_MAX }
+    const heartbeat: Heartbeat = { doing: 'checking', check: nameOf(check) }
     try {
-      await Promise.race([TestRunner.getTestFn(check)(), watchdog.timeout])
+      await withTimeLimits(check.context, TestRunner.getTestFn(check), limits, () => this.#channel.postMessage(heartbeat))
     } catch (error) {
       removePackageFrames(error)
       throw error
-    } finally {
-      watchdog.stop()
     }
   }
 }
@@ -46,31 +38,6 @@ function removePackageFrames(error: unknown): void {
   if (!(error instanceof Error) || error.stack === undefined) return
   const lines = error.stack.split('\n')
   Reflect.set(error, 'stack', lines.filter((line) => !/^\s+at .*[\\/]node_modules[\\/]/.test(line)).join('\n'))
-}
-
-/** Polls the thread's idle time and CPU time. `timeout` rejects when either exceeds its limit. */
-function startWatchdog(idleMsMax: number): { readonly timeout: Promise<never>; stop(): void } {
-  const idleBefore = performance.eventLoopUtilization()
-  const workBefore = process.cpuUsage()
-  const { promise, reject } = withReject()
-  const polls = setInterval(() => {
-    const { idle } = performance.eventLoopUtilization(idleBefore)
-    const { user, system } = process.cpuUsage(workBefore) // for the whole process, whose other threads are mostly idle
-    const workMs = (user + system) / 1_000
-    if (idle > idleMsMax) reject('a promise never settles: the check is waiting, and no pending work can resolve it')
-    else if (workMs > idleMsMax * WORK_PER_IDLE) {
-      reject(`the check did not finish within ${(workMs / 1_000).toFixed(0)} s of CPU time`)
-    }
-  }, POLL_MS)
-  return { timeout: promise, stop: () => clearInterval(polls) }
-}
-
-function withReject(): { readonly promise: Promise<never>; reject(reason: string): void } {
-  let rejectWith: (error: Error) => void = () => {}
-  const promise = new Promise<never>((_resolve, reject) => {
-    rejectWith = reject
-  })
-  return { promise, reject: (reason) => rejectWith(Object.assign(new Error(reason), { name: TIMEOUT_ERROR_NAME })) }
 }
 
 export default BoundedRunner

@@ -6,6 +6,10 @@ declare module 'vitest' {
     /** If set, the only seed to run, to reproduce a failure. */
     seed: number | undefined
   }
+  interface TestContext {
+    /** Restarts the check's time limit. A check with a fixed number of seeds or cases calls it after each. */
+    onCasePassed?: () => void
+  }
   interface TaskMeta {
     /** The trace of a failed check, which a setup file writes to disk. */
     replay?: Replay

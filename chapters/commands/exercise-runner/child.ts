@@ -63,7 +63,7 @@ class Checks {
     for (const project of vitest.projects) {
       project.provide('seed', request.seed)
       project.provide('inspectPort', request.inspectPort)
-      project.provide('idleMsMax', side.of === 'reference' ? side.checkMs : undefined)
+      project.provide('limits', side.of === 'reference' ? side.limits : undefined)
     }
     vitest.setGlobalTestNamePattern(namePattern(request.name ?? ''))
     const requested = new Set(exercise.checks.map((file) => pathIn(vitest, file)))

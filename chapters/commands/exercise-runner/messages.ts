@@ -19,10 +19,10 @@ export interface CheckRequest extends RunOptions {
   readonly side: CodeUnderTest
 }
 
-/** Either the reader's files, or the reference with some files replaced. `checkMs` is how long a check may be idle. */
+/** Either the reader's files, or the reference with some files replaced. */
 export type CodeUnderTest =
   | { readonly of: 'reader' }
-  | { readonly of: 'reference'; readonly substitutes: Substitutes; readonly checkMs: number }
+  | { readonly of: 'reference'; readonly substitutes: Substitutes; readonly limits: TimeLimits }
 
 /** Replacement source texts, by path relative to the root. */
 export type Substitutes = Readonly<Record<string, string>>
@@ -44,6 +44,22 @@ export type Heartbeat =
   | { readonly doing: 'loading' }
   | { readonly doing: 'checking'; readonly check: string }
   | { readonly doing: 'between checks'; readonly check: string; readonly passed: boolean }
+
+/** The limits of one check. */
+export interface TimeLimits {
+  readonly idleMsMax: number
+  /** The CPU time for the check, or for each of its cases. */
+  readonly workMsMax: number
+}
+
+/** How long a check of the reader's files may be idle. */
+export const IDLE_MS_MAX = 1_000
+
+/** The CPU time for a check of the reader's files, or for each of its cases. The reference must need under a fifth. */
+export const WORK_MS_MAX = 5_000
+
+/** After this time, a passed case no longer restarts a check's time limit. */
+export const ALL_CASES_MS_MAX = 120_000
 
 /** The name of the error that stops a check which exceeded its idle time or CPU time. */
 export const TIMEOUT_ERROR_NAME = 'Unending'

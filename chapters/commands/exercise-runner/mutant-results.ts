@@ -1,7 +1,6 @@
 /**
  * Records which check caught each planted mistake, and with which seed. `npm run mutants -- --save` writes the results.
- * The page of planted mistakes shows them, and they serve as a cache: a mistake is retried only after a relevant
- * change.
+ * The page of planted mistakes shows them, and the next trial of a mistake starts with its check.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -36,8 +35,6 @@ export function mutantKillOf(file: string, named: CheckResult, failures: readonl
 export interface MutantResult extends MutantKill {
   readonly chapter: number
   readonly name: string
-  /** A hash of everything that determined the result. The result is valid while the hash is unchanged. */
-  readonly hash: string
 }
 
 /** Something that must have a result: a planted mistake, or an exercise's untouched stub. */

@@ -12,17 +12,17 @@ import { fingerprintOf, textsOf } from '../progress.ts'
 import { isLinked } from '../root.ts'
 import { crashedReport, emptyReport, endedReport, type SeenRun } from './aborted-run.ts'
 import { ConsoleOutput } from './console-output.ts'
-import type { CheckMessage, CheckRequest, Heartbeat, RunOptions, Substitutes } from './messages.ts'
+import { type CheckMessage, type CheckRequest, type Heartbeat, IDLE_MS_MAX, type RunOptions, type Substitutes, type TimeLimits, WORK_MS_MAX } from './messages.ts'
 import type { CheckReport, CheckResult } from './report.ts'
 
 export type { CheckReport, CheckResult } from './report.ts'
 
 /** The limits of a `CheckRunner`. */
 export interface CheckRunnerOptions {
-  /** The CPU time that the checks may use between two heartbeats (default: 5,000). */
-  readonly watchdogMs?: number
-  /** How long a check on the reference may be idle (default: 1,000, the same as on the reader's files). */
-  readonly checkMs?: number
+  /** The limits for checks on the reference (default: the same as on the reader's files). */
+  readonly limits?: Partial<TimeLimits>
+  /** The program that runs the checks, relative to the root (default: `child.mjs`). */
+  readonly program?: string
   /** Called with the inspector's URL when a run with `inspectPort` is waiting for a debugger. */
   readonly onWaitingForDebugger?: (url: string) => void
 }
@@ -34,13 +34,15 @@ const idlePulsesMax = 240
 const idleWorkMsMax = 10
 /** Loading and compiling files before the first check may use this multiple of the watchdog's CPU time. */
 const loadingFactor = 4
+/** The extra CPU time before the process is killed, so that a check that still yields times out by itself. */
+const graceMs = 1_000
 const stderrCharactersMax = 4_000
 
 /** Runs checks in a child process, one run at a time. */
 export class CheckRunner {
   readonly #root: string
-  readonly #watchdogMs: number
-  readonly #checkMs: number
+  readonly #limits: TimeLimits
+  readonly #program: string
   readonly #onWaitingForDebugger: CheckRunnerOptions['onWaitingForDebugger']
   #child: ChildProcess | undefined
   /** Settles when the last queued run has finished. */
@@ -49,8 +51,8 @@ export class CheckRunner {
   /** `root` is the folder of package.json. */
   constructor(root: string, options: CheckRunnerOptions = {}) {
     this.#root = root
-    this.#watchdogMs = options.watchdogMs ?? 5_000
-    this.#checkMs = options.checkMs ?? 1_000
+    this.#limits = { idleMsMax: IDLE_MS_MAX, workMsMax: WORK_MS_MAX, ...options.limits }
+    this.#program = options.program ?? 'chapters/commands/exercise-runner/child.mjs'
     this.#onWaitingForDebugger = options.onWaitingForDebugger
   }
 
@@ -65,8 +67,8 @@ export class CheckRunner {
   }
 
   /** Runs the checks on the reference, with some of its files replaced in memory. */
-  checkReference(exercise: Exercise, substitutes: Substitutes): Promise<CheckReport> {
-    return this.#enqueue({ exercise, side: { of: 'reference', substitutes, checkMs: this.#checkMs } })
+  checkReference(exercise: Exercise, substitutes: Substitutes, options: RunOptions = {}): Promise<CheckReport> {
+    return this.#enqueue({ ...options, exercise, side: { of: 'reference', substitutes, limits: this.#limits } })
   }
 
   /** Kills the child process, which also ends a run in progress. */
@@ -89,7 +91,7 @@ export class CheckRunner {
     if (fileError !== undefined) return { ...emptyReport(exercise, startedMs), problem: fileError }
     const files = exercise.modules.map(({ mine }) => mine)
     const texts = textsOf(this.#root, files) // read before the run, because they may be saved during it
-    const outcome = await new Run(request, this.#watchdogMs).on(this.#start(), () => this.#kill())
+    const outcome = await new Run(request).on(this.#start(), () => this.#kill())
     const report = {
       ...outcome,
       files: fingerprintOf(texts.filter((_, at) => outcome.tested.includes(files[at] ?? ''))),
@@ -103,7 +105,7 @@ export class CheckRunner {
   /** Returns the running child process, or starts one. It must not inherit this process's import conditions. */
   #start(): ChildProcess {
     if (this.#child?.connected && this.#child.exitCode === null) return this.#child
-    const child = fork(join(this.#root, 'chapters/commands/exercise-runner/child.mjs'), [this.#root], {
+    const child = fork(join(this.#root, this.#program), [this.#root], {
       cwd: this.#root,
       execArgv: isLinked ? process.execArgv : [],
       env: { ...process.env, NODE_ENV: 'test', NODE_OPTIONS: '', VITEST: '' },
@@ -139,9 +141,9 @@ class Run {
   #idlePulseCount = 0
   #stderr = ''
 
-  constructor(request: CheckRequest, watchdogMs: number) {
+  constructor(request: CheckRequest) {
     this.#request = request
-    this.#watchdogMs = watchdogMs
+    this.#watchdogMs = (request.side.of === 'reader' ? WORK_MS_MAX : request.side.limits.workMsMax) + graceMs
   }
 
   on(child: ChildProcess, end: () => void): Promise<CheckReport> {

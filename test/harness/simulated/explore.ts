@@ -73,18 +73,23 @@ interface Outcome {
 
 /**
  * Returns the first failure, or undefined if all runs passed. Rejects as soon as a run throws `Unimplemented`. Adds the
- * statistics of the runs to `tally`.
+ * statistics of the runs to `tally`, and calls `onRunPassed` after each run that passes.
  */
 export async function explore<M>(
   options: ExploreOptions<M>,
   world: SimulationSetup<M>,
   tally: Tally = newTally(),
+  onRunPassed: () => void = () => {},
 ): Promise<Failure | undefined> {
   const { seeds = 200, twiceEvery = 1, shrinkRunsMax, hosts } = options
   const result = await exploreSeeds<Scenario, Outcome, Difference>({
     seeds,
     plan: (seed) => planScenario(seed, options),
-    run: (scenario, { phase }) => run(scenario, options, world, phase === 'running' ? tally : undefined),
+    run: async (scenario, { phase }) => {
+      const outcome = await run(scenario, options, world, phase === 'running' ? tally : undefined)
+      if (phase !== 'shrinking' && !('error' in outcome)) onRunPassed()
+      return outcome
+    },
     violation: (outcome) => ('error' in outcome ? reasonOf(outcome.error) : undefined),
     repeats: (outcome, index) => index % twiceEvery === 0 || 'error' in outcome,
     diverges: ({ trace: first }, { trace: second }) =>

@@ -1,0 +1,52 @@
+/**
+ * Limits a check by CPU time and idle time instead of elapsed time, so that correct code also passes on a busy machine.
+ *
+ * A check times out if its event loop has been idle for too long, which means that a promise will never settle, or if
+ * it has used more CPU time than any check needs. A check that runs a fixed number of cases gets that time for each.
+ */
+import { performance } from 'node:perf_hooks'
+import type { TestContext } from 'vitest'
+import type {} from './check-meta.ts'
+import { ALL_CASES_MS_MAX, TIMEOUT_ERROR_NAME, type TimeLimits } from './messages.ts'
+
+const POLL_MS = 50
+
+/** Settles as `run` does, or rejects when it exceeds a limit. Calls `onRenewed` when it restarts the CPU time limit. */
+export async function withTimeLimits(
+  context: TestContext,
+  run: () => unknown,
+  { idleMsMax, workMsMax }: TimeLimits,
+  onRenewed: () => void,
+): Promise<void> {
+  const idleBefore = performance.eventLoopUtilization()
+  const startedMs = cpuTimeMs()
+  let renewedMs = startedMs
+  context.onCasePassed = () => {
+    const nowMs = cpuTimeMs()
+    if (nowMs - renewedMs < POLL_MS || nowMs - startedMs > ALL_CASES_MS_MAX) return
+    renewedMs = nowMs
+    onRenewed()
+  }
+  let polls: NodeJS.Timeout | undefined
+  const timeout = new Promise<never>((_resolve, reject) => {
+    const stop = (reason: string) => reject(Object.assign(new Error(reason), { name: TIMEOUT_ERROR_NAME }))
+    polls = setInterval(() => {
+      if (performance.eventLoopUtilization(idleBefore).idle > idleMsMax)
+        stop('a promise never settles: the check is waiting, and no pending work can resolve it')
+      else if (cpuTimeMs() - renewedMs > workMsMax)
+        stop(`the check did not finish within ${Math.floor((cpuTimeMs() - startedMs) / 1_000)} s of CPU time`)
+    }, POLL_MS)
+  })
+  try {
+    await Promise.race([run(), timeout])
+  } finally {
+    clearInterval(polls)
+    delete context.onCasePassed // a check that timed out keeps running
+  }
+}
+
+/** The CPU time of the whole process, whose other threads only collect garbage and compile. */
+function cpuTimeMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1_000
+}
