@@ -75,6 +75,8 @@ export interface Sim {
   atEnd(invariant: string, check: () => CheckResult | Promise<CheckResult>): void
   /** Adds a line to the timeline of the failure report. */
   note(text: string): void
+  /** Shows the calling host's state on the replay page. `state` is called after each of its events, and must change nothing. */
+  inspect(state: () => unknown): void
 
   /** Calls `action` when `nowMs` reaches `atMs`, unless the clients are done by then. */
   at(atMs: number, action: () => unknown): void

@@ -77,6 +77,7 @@ export class Declarations {
         if (process !== undefined && process.os === undefined) return
         world.recording.push({ atMs: world.nowMs, kind: 'note', host: process?.name ?? TEST_HOST, text: String(text) })
       },
+      inspect: (state) => this.#inspect(state),
       at: (atMs, action) => {
         if (!Number.isFinite(atMs) || atMs < nowMs())
           throw new RangeError(`the time of sim.at must be a number of at least ${nowMs()}, got ${show(atMs)}`)
@@ -92,6 +93,14 @@ export class Declarations {
       partition: (some, others) => this.#partition(some, others),
       heal: () => injector.heal('partition'),
     }
+  }
+
+  #inspect(state: () => unknown): void {
+    requireFunction(state, 'the argument of sim.inspect')
+    const process = currentProcess.getStore()
+    if (process === undefined || process.name === TEST_HOST)
+      throw new TypeError('sim.inspect was called outside a host; call it in the function of sim.server or sim.client')
+    if (process.os !== undefined) this.#world.states.watch(process.name, () => currentProcess.run(process, state))
   }
 
   #at(atMs: number, action: () => unknown): void {

@@ -57,6 +57,10 @@ export class SimulatedCluster implements KvCluster {
   #startNode(options: ReplicaOptions): ReplicaOptions {
     const { id, clock, transport } = options
     this.#world.tcp.attach(id, transport)
+    this.#world.states.watch(id, () => {
+      const status = this.#service.node(id)?.status
+      return status && `${status.role} in term ${status.term}`
+    })
     const composition = compose([streams, hashes].map(({ name, create }) => [name, create()]))
     const watches = new Watches({
       clock,
@@ -78,6 +82,7 @@ export class SimulatedCluster implements KvCluster {
       wallClockMs: () => EPOCH_MS + options.wallClockMs(),
       onChanges: (changes) => {
         watches.record(changes)
+        this.#world.states.applied(id, changes)
         composition.hooks.onChanges?.(changes)
       },
     }

@@ -11,6 +11,7 @@ import { Declarations, type Named, TEST_HOST } from '#sim/declarations.node'
 import type { Violation } from '#sim/failure'
 import type { Fault, Topology } from '#sim/faults'
 import { currentProcess } from '#sim/host-process.node'
+import type { HostStates } from '#sim/host-states'
 import { FaultInjector } from '#sim/injector'
 import type { SharedState } from '#sim/intercept/interception.node'
 import { TICK_MS } from '#sim/intercept/shared-timers.node'
@@ -44,6 +45,7 @@ export interface Experiment extends SharedState {
 export interface Outcome {
   readonly violation: Violation | undefined
   readonly recording: readonly Entry[]
+  readonly states: HostStates
   readonly topology: Topology
   readonly suspects: readonly string[]
   readonly originMs: number
@@ -96,6 +98,7 @@ class Run {
     return {
       violation: world.violation,
       recording: world.recording,
+      states: world.states,
       topology: { servers: names(declared.servers), clients: names(declared.clients), nodes },
       suspects: [...world.suspects],
       originMs: declared.originMs ?? 0,
@@ -235,6 +238,7 @@ class Run {
 
   #afterEvent(): true {
     const world = this.#world
+    world.states.flush()
     if (this.#declared.always.length > 0 && this.#declared.isComplete) this.#checkInvariants()
     this.#experiment.dispatchers.reclaim(world.latest)
     const { eventsMax } = this.#experiment.settings
@@ -279,6 +283,8 @@ class Run {
           this.#stuck('time advances', `${wait.host} waited for ${wait.what} for ${REAL_WAIT_MS_MAX} ms of real time`)
         await setTimeout(1)
       }
+      world.states.markActive(wait.host)
+      world.states.flush()
       if (this.#declared.isComplete) this.#checkInvariants()
     }
   }

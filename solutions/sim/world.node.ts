@@ -7,6 +7,7 @@ import type { InFlightMessage } from '#message-passing/simulation/network'
 import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
 import type { Violation } from '#sim/failure'
 import { currentProcess, HostProcess } from '#sim/host-process.node'
+import { HostStates } from '#sim/host-states'
 import type { Entry } from '#sim/recording'
 import { TcpNetwork } from '#sim/tcp'
 
@@ -23,6 +24,7 @@ export interface RealWait {
 
 export class World extends Simulation<Segment> {
   readonly recording: Entry[] = []
+  readonly states: HostStates = new HostStates(this)
   readonly tcp: TcpNetwork = new TcpNetwork(this)
   /** What the processes used that is not simulated, such as `shop used the file system`. */
   readonly suspects = new Set<string>()
@@ -70,11 +72,13 @@ export class World extends Simulation<Segment> {
   override schedule(host: Host<Segment>, delayMs: number, wake: () => void): CancelTimer {
     return super.schedule(host, delayMs, () => {
       this.latest = this.#processes.get(host.name)
+      this.states.markActive(host.name)
       this.latest?.run(wake)
     })
   }
 
   override deliver(transit: InFlightMessage<Segment>): string | undefined {
+    this.states.markActive(transit.host)
     this.tcp.arriving = transit.message
     const process = this.#processes.get(transit.host)
     return process === undefined ? 'down' : currentProcess.run(process, () => super.deliver(transit))
@@ -82,6 +86,7 @@ export class World extends Simulation<Segment> {
 
   override crash(name: string): void {
     super.crash(name)
+    this.states.forget(name)
     this.tcp.detach(name)
     this.#processes.get(name)?.end()
     this.#processes.delete(name)

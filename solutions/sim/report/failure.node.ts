@@ -3,14 +3,13 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { errorMessage } from '#message-passing/error-message'
-import { Trace } from '#message-passing/simulation/trace'
+import { replayLines } from '#message-passing/simulation/replay-excerpt'
 import { SimulationFailure, type Violation } from '#sim/failure'
 import { type Fault, formatFault } from '#sim/faults'
 import { explainMarks, formatExcerpt, formatTimeline } from '#sim/report/format'
 import { type Event, timelineOf, traceEventsOf } from '#sim/report/timeline'
 import type { Outcome } from '#sim/run.node'
 
-const LABEL_LENGTH_MAX = 200
 const CAUSES_MAX = 4
 const STACK_FRAMES_MAX = 4
 const NETWORK_ERROR = /\b(?:ECONNRESET|ECONNREFUSED|ETIMEDOUT|EPIPE|other side closed|socket hang up|Timeout)/
@@ -100,10 +99,8 @@ function indent(lines: readonly string[]): readonly string[] {
 function save(failed: FailedSeed, timeline: readonly Event[], endMs: number, header: object) {
   const { seed, violation, outcome, replayFolder } = failed
   const { rule, seen } = violation
-  const events = [...traceEventsOf(timeline, LABEL_LENGTH_MAX)].filter(({ atMs }) => atMs <= endMs)
-  const trace = new Trace()
-  for (const event of events) trace.record(event)
-  trace.record({ atMs: endMs, kind: 'broken', rule, seen })
+  const events = traceEventsOf(timeline, outcome.states.events(outcome.originMs)).filter(({ atMs }) => atMs <= endMs)
+  events.push({ atMs: endMs, kind: 'broken', rule, seen })
   const { clients, servers, nodes } = outcome.topology
   const hosts = [...clients, ...servers, ...nodes]
   const words = rule
@@ -120,7 +117,7 @@ function save(failed: FailedSeed, timeline: readonly Event[], endMs: number, hea
     mkdirSync(replayFolder, { recursive: true })
     writeFileSync(
       `${path}.jsonl`,
-      trace.toJsonLines({ check: rule, rule, seen, seed, hosts, durationMs: endMs, ...header }),
+      replayLines(events, { check: rule, rule, seen, seed, hosts, durationMs: endMs, ...header }),
     )
     writeFileSync(`${path}.txt`, `${formatTimeline(timeline).join('\n')}\n`)
   } catch (error) {

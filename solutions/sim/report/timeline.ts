@@ -1,9 +1,10 @@
 /** Turns a recording into a timeline: the messages, each with its fate, between the faults and the hosts' notes. */
-import type { TraceEvent } from '#message-passing/simulation/trace'
+import { abridge, NO_HOST, type ReplayEvent } from '#message-passing/simulation/replay'
 import type { Entry, Flow } from '#sim/recording'
 import { type Message, oneLine } from '#sim/report/message'
 import { decodeConnection } from '#sim/report/protocols'
 
+const CITED_LENGTH_MAX = 120
 const STACK_FRAME = /\n +at .*/g
 
 /** A message on the timeline. If it has neither `arrivedMs` nor `isLost`, it was in flight when the run ended. */
@@ -108,16 +109,22 @@ function decodeFlows(recording: readonly Entry[]): ReadonlyMap<Flow, Progress> {
   return flows
 }
 
-/** Returns the timeline as events for the book's replay page, in order. */
-export function traceEventsOf(timeline: readonly Event[], labelLengthMax: number): readonly TraceEvent[] {
-  const events = timeline.flatMap((event, id): readonly TraceEvent[] => {
-    const [{ atMs }, text] = [event, event.text.slice(0, labelLengthMax)]
-    if ('events' in event) return event.events.map((each) => ({ ...each, atMs }))
+/** Returns the timeline and the hosts' states as events for the book's replay page, in order. */
+export function traceEventsOf(timeline: readonly Event[], states: readonly ReplayEvent[]): readonly ReplayEvent[] {
+  const events = timeline.flatMap((event, id): readonly ReplayEvent[] => {
+    const [{ atMs }, text] = [event, abridge(event.text)]
+    if ('events' in event) {
+      if (event.events.length === 0) return [{ atMs, kind: 'note', host: NO_HOST, text, topic: 'fault' }]
+      return event.events.map((each) => ({ ...each, atMs, ...(each.kind === 'note' && { topic: 'fault' }) }))
+    }
     if (event.kind !== 'message') return [{ atMs, kind: 'note', host: event.host, text }]
-    const { from, to, arrivedMs, isLost } = event
-    const send: TraceEvent = { atMs, kind: 'send', host: from, to, id, message: text }
-    if (arrivedMs !== undefined) return [send, { atMs: arrivedMs, kind: 'receive', host: to, from, id, message: text }]
+    const { from, to, arrivedMs, isLost, isUnanswered, answers } = event
+    const message = answers === undefined ? text : { type: 'reply', inWords: `${text} (to ${abridge(answers)})` }
+    const fate = isLost ? '[LOST]' : isUnanswered && arrivedMs !== undefined ? '[NO REPLY]' : undefined
+    const cited = fate && { cited: `${from} to ${to}: ${abridge(text, CITED_LENGTH_MAX)} ${fate}` }
+    const send: ReplayEvent = { atMs, kind: 'send', host: from, to, id, message, ...cited }
+    if (arrivedMs !== undefined) return [send, { atMs: arrivedMs, kind: 'receive', host: to, from, id, message }]
     return isLost ? [send, { atMs, kind: 'lose', host: from, to, id, why: 'connection closed' }] : [send]
   })
-  return events.sort((left, right) => left.atMs - right.atMs)
+  return [...events, ...states].sort((left, right) => left.atMs - right.atMs)
 }
