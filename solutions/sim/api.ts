@@ -1,7 +1,20 @@
 /** The types of `quorum/sim`. `docs/sim.md` documents them. */
 
 /** The kinds of fault that `simulate` can inject. */
-export type FaultKind = 'crash' | 'pause' | 'partition' | 'delay' | 'reset'
+export type FaultKind =
+  | 'crash'
+  | 'pause'
+  | 'partition'
+  | 'delay'
+  | 'reset'
+  | 'lost-reply'
+  | 'split'
+  | 'half-open'
+  | 'deploy'
+  | 'skew'
+
+/** The signs of a vacuous pass that a test can declare to be intended. */
+export type Allowance = 'unreached-hosts' | 'warm-up' | 'skipped-faults' | 'unsupported-commands'
 
 /** Options for `simulate`. All times are simulated. */
 export interface SimulateOptions {
@@ -9,12 +22,17 @@ export interface SimulateOptions {
   readonly seeds?: number | undefined
   /** Tries only this seed. The environment variable `SIM_SEED` sets the default. */
   readonly seed?: number | undefined
-  /** The kinds of fault to inject at random. Default: all of them. */
-  readonly faults?: readonly FaultKind[] | undefined
+  /**
+   * The kinds of fault to inject at random. `'all'` also enables long pauses, and faults after the clients have finished.
+   * Default: `'all'` if the test uses `sim.process`, and otherwise all kinds except `half-open`, `deploy` and `skew`.
+   */
+  readonly faults?: readonly FaultKind[] | 'all' | undefined
   /** The maximum number of random faults in one run. Default: 5. */
   readonly faultsMax?: number | undefined
-  /** The maximum length of a random fault. Default: 8,000. */
+  /** The maximum length of a random fault. Default: 8,000, and 50,000 for long pauses and clock skew. */
   readonly faultMsMax?: number | undefined
+  /** The time between a deploy's `SIGTERM` and its kill. Default: 30,000. */
+  readonly graceMs?: number | undefined
   /** The time between healing the last fault and calling the `atEnd` checks. Default: 3,000. */
   readonly settleMs?: number | undefined
   /** A run fails if its clients, or one of its `atEnd` checks, take longer than this. Default: 600,000. */
@@ -25,6 +43,24 @@ export interface SimulateOptions {
   readonly verbose?: boolean | undefined
   /** The folder for the files of a failed run. Default: `.data/replays`. */
   readonly replayFolder?: string | undefined
+  /** What would otherwise fail the simulation because it tests less than it seems to. */
+  readonly allow?: readonly Allowance[] | undefined
+  /** Prints neither progress nor the summary. */
+  readonly quiet?: boolean | undefined
+}
+
+/** What a simulation that passed has tested. The counts are totals over all seeds. */
+export interface SimulationSummary {
+  /** The number of seeds that ran. */
+  readonly runs: number
+  /** How many random and scripted faults took effect, by kind. */
+  readonly faults: Readonly<Partial<Record<FaultKind, number>>>
+  /** How many requests each server and node answered, apart from those of the checks. */
+  readonly answered: Readonly<Record<string, number>>
+  /** In how many runs each condition of `sim.sometimes` held. */
+  readonly sometimes: Readonly<Record<string, number>>
+  /** What may make the pass mean less than it seems to. */
+  readonly warnings: readonly string[]
 }
 
 /**
@@ -73,6 +109,8 @@ export interface Sim {
   always(invariant: string, check: () => CheckResult): void
   /** Checks an invariant once the clients are done and the faults have healed. The check may use the network. */
   atEnd(invariant: string, check: () => CheckResult | Promise<CheckResult>): void
+  /** Requires a condition to hold after some event of at least one run. The check must be synchronous. */
+  sometimes(condition: string, check: () => boolean): void
   /** Adds a line to the timeline of the failure report. */
   note(text: string): void
   /** Shows the calling host's state on the replay page. `state` is called after each of its events, and must change nothing. */
@@ -93,6 +131,10 @@ export interface Sim {
   heal(): void
   /** Resets a host's open connections. Data that is still in flight may be lost. */
   reset(host: string): void
+  /** Sends a server `SIGTERM`, kills it if it is still running after `graceMs`, and starts it again. */
+  deploy(host: string): void
+  /** Sets a host's wall clock `byMs` ahead of the true time, or behind it if `byMs` is negative. */
+  skew(host: string, byMs: number): void
 }
 
 /** Declares the hosts and invariants of a run. It is called again for each run. */

@@ -1,7 +1,8 @@
 /** The `Sim` that a test receives. It validates and collects what the test declares, and `run` executes it. */
 import type { CheckResult, KvCluster, ProcessOptions, Sim } from '#sim/api'
+import type { Topology } from '#sim/faults/fault'
+import type { FaultInjector } from '#sim/faults/injector'
 import { currentProcess } from '#sim/host-process.node'
-import type { FaultInjector } from '#sim/injector'
 import { SimulatedCluster } from '#sim/kv-cluster.node'
 import { requireFunction, requireInteger, requireOptions, requireText, show } from '#sim/options'
 import { prepareProgram } from '#sim/process/program.node'
@@ -18,6 +19,14 @@ const NODES_MAX = 7
 /** A named function. */
 export type Named<Result> = readonly [name: string, call: () => Result]
 
+/** A call of `sim.at`. */
+export interface ScriptedAction {
+  readonly atMs: number
+  /** The function's source text, which identifies it across runs. */
+  readonly source: string
+  hasRun: boolean
+}
+
 export class Declarations {
   readonly clusters: SimulatedCluster[] = []
   readonly servers: Named<unknown>[] = []
@@ -26,6 +35,8 @@ export class Declarations {
   readonly clients: Named<unknown>[] = []
   readonly always: Named<CheckResult>[] = []
   readonly atEnd: Named<CheckResult | Promise<CheckResult>>[] = []
+  readonly sometimes: Named<boolean>[] = []
+  readonly scripted: ScriptedAction[] = []
   /** The simulator's time at which the servers started. Undefined until then. */
   originMs: number | undefined
   /** Whether the setup function has finished. */
@@ -48,6 +59,11 @@ export class Declarations {
     return [...named, ...this.clusters.flatMap(({ nodes }) => nodes)]
   }
 
+  get topology(): Topology {
+    const [servers = [], clients = []] = [this.servers, this.clients].map((hosts) => hosts.map(([name]) => name))
+    return { servers, clients, processes: [...this.processes], nodes: this.clusters.flatMap(({ nodes }) => nodes) }
+  }
+
   /** Starts the clock that the test sees, and schedules the scripted actions. */
   begin(): void {
     this.originMs = this.#world.nowMs
@@ -58,7 +74,7 @@ export class Declarations {
   createSim(): Sim {
     const [world, injector] = [this.#world, this.#injector]
     const nowMs = () => world.nowMs - (this.originMs ?? world.nowMs)
-    const onEach = (method: 'crash' | 'restart' | 'pause' | 'resume' | 'reset') => (name: string) => {
+    const onEach = (method: 'crash' | 'restart' | 'pause' | 'resume' | 'reset' | 'deploy') => (name: string) => {
       for (const host of this.#running(name, method)) injector[method](host)
     }
     return {
@@ -72,6 +88,7 @@ export class Declarations {
       client: (name, run) => this.#addHost(this.clients, 'client', name, run),
       always: (invariant, check) => void this.always.push(checked('always', invariant, check)),
       atEnd: (invariant, check) => void this.atEnd.push(checked('atEnd', invariant, check)),
+      sometimes: (condition, check) => void this.sometimes.push(checked('sometimes', condition, check)),
       note: (text) => {
         const process = currentProcess.getStore()
         if (process !== undefined && process.os === undefined) return
@@ -90,6 +107,12 @@ export class Declarations {
       pause: onEach('pause'),
       resume: onEach('resume'),
       reset: onEach('reset'),
+      deploy: onEach('deploy'),
+      skew: (name, byMs) => {
+        if (!Number.isFinite(byMs))
+          throw new RangeError(`the second argument of sim.skew must be a number of milliseconds, got ${show(byMs)}`)
+        for (const host of this.#running(name, 'skew')) injector.skew(host, byMs)
+      },
       partition: (some, others) => this.#partition(some, others),
       heal: () => injector.heal('partition'),
     }
@@ -105,8 +128,12 @@ export class Declarations {
 
   #at(atMs: number, action: () => unknown): void {
     const world = this.#world
+    const scripted = { atMs, source: String(action), hasRun: false }
+    this.scripted.push(scripted)
     world.process(TEST_HOST)?.schedule(Math.max(0, (this.originMs ?? 0) + atMs - world.nowMs), () => {
-      if (!this.isEnding) action()
+      if (this.isEnding) return
+      scripted.hasRun = true
+      action()
     })
   }
 
@@ -165,7 +192,7 @@ export class Declarations {
     const hosts = this.#world.tcp.hostsOf(name)
     if (this.originMs === undefined || hosts === undefined)
       throw new TypeError(`sim.${method} was called before the hosts started; call it from a client or with sim.at`)
-    if (method === 'crash' || method === 'restart') {
+    if (method === 'crash' || method === 'restart' || method === 'deploy') {
       if (this.clients.some(([client]) => client === name))
         throw new RangeError(`sim.${method}: ${name} is a client, and clients never crash; declare it with sim.server`)
     }

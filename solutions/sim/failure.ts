@@ -5,8 +5,9 @@
  * - `exception`: a host threw an exception, or left a rejection unhandled.
  * - `stuck`: the run reached a limit.
  * - `nondeterminism`: two runs with the same seed differed.
+ * - `vacuous`: no check failed, but the simulation didn't test what it was meant to.
  */
-export type FailureKind = 'invariant' | 'exception' | 'stuck' | 'nondeterminism'
+export type FailureKind = 'invariant' | 'exception' | 'stuck' | 'nondeterminism' | 'vacuous'
 
 /** Why one run failed. */
 export interface Violation {

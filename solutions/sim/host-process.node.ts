@@ -27,6 +27,8 @@ export const EPOCH_MS = Date.UTC(2030, 0, 1)
 /** What a running process can use. */
 export interface OperatingSystem {
   readonly clock: Clock
+  /** Like `clock.now()`, but with the host's clock skew. */
+  wallClockMs(): number
   /** The IP address of a host name or alias. Undefined if the simulation has no such host. */
   lookUp(name: string): string | undefined
   /** Opens a connection to a name or IP address. Rejects with an error that has Node's `code` for the cause. */
@@ -84,7 +86,7 @@ export class HostProcess {
 
   /** The time of day, in milliseconds since 1970. */
   get wallMs(): number {
-    return EPOCH_MS + Math.floor(this.nowMs)
+    return EPOCH_MS + Math.floor(this.#os?.wallClockMs() ?? this.nowMs)
   }
 
   /** Returns 1, 2, 3 and so on. */

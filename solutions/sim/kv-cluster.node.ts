@@ -7,13 +7,17 @@ import { HttpListener } from '#key-value-service/http/server.node'
 import { ConnectionLimit } from '#key-value-service/limits/connection-limit'
 import { ELECTION_TIMEOUT, REQUEST_TIMEOUT_MS } from '#key-value-service/limits/node-limits'
 import { type Composition, compose } from '#key-value-service/node/compose'
+import type { NodeLiveness } from '#key-value-service/peers/node-liveness'
 import { respApi } from '#key-value-service/redis/connection'
 import { RespServer } from '#key-value-service/redis/server'
 import type { Replica, ReplicaOptions } from '#key-value-service/replica/replica'
 import { Watches } from '#key-value-service/watch/watches'
+import type { ConnectionHandler, Transport } from '#networking/transport'
 import { hashes } from '#production/hashes/extension'
 import type { KvCluster } from '#sim/api'
 import { EPOCH_MS } from '#sim/host-process.node'
+import type { Kernel } from '#sim/network/kernel'
+import type { KernelSocket } from '#sim/network/socket'
 import type { World } from '#sim/world.node'
 import { streams } from '#streams-and-shards/stream-commands/extension'
 
@@ -23,8 +27,9 @@ const HTTP_PORT = 8_380
 /** The interval at which a starting node checks whether its replica has loaded the log. */
 const STARTUP_POLL_MS = 5
 
-/** Twice the interval of a real node. Heartbeats are most of the events in a run, and applications don't see them. */
+/** Twice the interval of a real node. Applications don't see heartbeats. */
 const HEARTBEAT_MS = 100
+const PEER_KEEP_ALIVE_MS = 2_000
 
 /** A cluster with strings, hashes and streams in one Raft group. Its logs survive crashes, on simulated disks. */
 export class SimulatedCluster implements KvCluster {
@@ -55,8 +60,7 @@ export class SimulatedCluster implements KvCluster {
   }
 
   #startNode(options: ReplicaOptions): ReplicaOptions {
-    const { id, clock, transport } = options
-    this.#world.tcp.attach(id, transport)
+    const { id, clock } = options
     this.#world.states.watch(id, () => {
       const status = this.#service.node(id)?.status
       return status && `${status.role} in term ${status.term}`
@@ -77,6 +81,8 @@ export class SimulatedCluster implements KvCluster {
       ...options,
       ...ELECTION_TIMEOUT,
       heartbeatMs: HEARTBEAT_MS,
+      transport: withKeepAlive(this.#world.tcp.kernelOf(id)),
+      liveness: this.#livenessOf(options),
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
       types: composition.valueTypes,
       wallClockMs: () => EPOCH_MS + options.wallClockMs(),
@@ -88,12 +94,52 @@ export class SimulatedCluster implements KvCluster {
     }
   }
 
+  /**
+   * Lets an idle cluster quiesce, as the shards of a real node do. Heartbeats would be most of a run's events, and between
+   * faults they change nothing. So a fault wakes the replicas, and they stay awake while a node is out of reach.
+   */
+  #livenessOf({ id, clock }: ReplicaOptions): NodeLiveness {
+    const world = this.#world
+    const isStopped = (node: string) => !world.isUp(node) || world.isPaused(node)
+    const isSilent = (peer: string) => isStopped(id) || isStopped(peer) || world.network.link(id, peer).isCut
+    let silentSinceMs: number | undefined
+    return {
+      clock,
+      isSilent,
+      heardAtMs: () => silentSinceMs ?? clock.now(),
+      watch: (peers, onSilent) => {
+        const check = () => {
+          if (!world.faultListeners.has(onFault) || !peers.some(isSilent)) return
+          silentSinceMs ??= clock.now()
+          clock.schedule(0, onSilent)
+        }
+        const onFault = () => world.at(world.nowMs, check)
+        silentSinceMs = undefined
+        world.faultListeners.add(onFault)
+        onFault()
+        return () => void world.faultListeners.delete(onFault)
+      },
+    }
+  }
+
   async #serve({ id, clock }: ReplicaOptions, replica: Replica, watches: Watches, { commands }: Composition) {
     const redis = new RespServer({ clock, wallClockMs: () => Date.now(), memoryBytes: () => 0, commands })
     const http = new HttpListener({ host: this.#name, port: HTTP_PORT }, new ConnectionLimit())
     await Promise.all([this.#world.tcp.listen(id, REDIS_PORT, respApi(replica, redis)), http.listen()])
     http.serve({ service: replica, watches, routes: { ...ROUTES, ...clusterRoutes } })
     for (const server of this.#world.process(id)?.servers ?? []) acceptAnyHostHeader(server)
+  }
+}
+
+/** A quiescent replica sends nothing, so only a probe shows it that a peer has lost its end of their connection. */
+function withKeepAlive(kernel: Kernel): Transport {
+  const probing = (onConnection: ConnectionHandler) => (socket: KernelSocket) => {
+    socket.setKeepAlive(PEER_KEEP_ALIVE_MS)
+    return onConnection(socket)
+  }
+  return {
+    listen: (address, onConnection) => kernel.listen(address, probing(onConnection)),
+    connect: (address, onConnection, signal) => kernel.connect(address, probing(onConnection), signal),
   }
 }
 

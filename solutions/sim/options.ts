@@ -1,26 +1,46 @@
 /** Validates the arguments of `quorum/sim`, and fills in the defaults. */
-import type { FaultKind, SimulateOptions } from '#sim/api'
+import type { Allowance, FaultKind, SimulateOptions } from '#sim/api'
+
+/** The options that have no default, or whose default depends on what the test declares. */
+type Open = 'seed' | 'faults' | 'faultMsMax'
 
 /** The options with their defaults. */
 export type Settings = {
-  readonly [Name in Exclude<keyof SimulateOptions, 'seed'>]-?: NonNullable<SimulateOptions[Name]>
-} & { readonly seed: number | undefined }
+  readonly [Name in Exclude<keyof SimulateOptions, Open>]-?: NonNullable<SimulateOptions[Name]>
+} & Pick<SimulateOptions, Open>
 
-const FAULT_KINDS: readonly FaultKind[] = ['crash', 'pause', 'partition', 'delay', 'reset']
+/** The bounds of the random faults. */
+export interface FaultSettings {
+  readonly kinds: readonly FaultKind[]
+  readonly faultsMax: number
+  readonly faultMsMax: number
+  /** Whether some pauses and skews exceed `faultMsMax`. */
+  readonly hasLongFaults: boolean
+  /** For how long after the clients have finished a fault may begin. If undefined, all faults end with the clients. */
+  readonly backgroundMs: number | undefined
+}
+
+const BASIC_KINDS: readonly FaultKind[] = ['crash', 'pause', 'partition', 'delay', 'reset', 'lost-reply', 'split']
+const FAULT_KINDS: readonly FaultKind[] = [...BASIC_KINDS, 'half-open', 'deploy', 'skew']
+const ALLOWANCES: readonly Allowance[] = ['unreached-hosts', 'warm-up', 'skipped-faults', 'unsupported-commands']
+const FAULT_MS_MAX = 8_000
 const SEED_MAX = 2 ** 32 - 1
 const FAULTS_MAX = 1_000
 
 const DEFAULTS: Settings = {
   seeds: 100,
   seed: undefined,
-  faults: FAULT_KINDS,
+  faults: undefined,
   faultsMax: 5,
-  faultMsMax: 8_000,
+  faultMsMax: undefined,
+  graceMs: 30_000,
   settleMs: 3_000,
   timeLimitMs: 600_000,
   eventsMax: 1_000_000,
   verbose: false,
   replayFolder: '.data/replays',
+  allow: [],
+  quiet: false,
 }
 
 /** Throws a `TypeError` or `RangeError` that names the invalid option. `seedVariable` is the value of `SIM_SEED`. */
@@ -30,20 +50,47 @@ export function settingsOf(options: SimulateOptions, seedVariable = ''): Setting
     throw new RangeError(`SIM_SEED must be an integer from 0 to ${SEED_MAX}, got ${show(seedVariable)}`)
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined))
   const settings: Settings = { ...DEFAULTS, ...(seedVariable !== '' && { seed: Number(seedVariable) }), ...given }
-  const { seed, faults, verbose, replayFolder } = settings
+  const { seed, faults = 'all', faultMsMax, replayFolder } = settings
   if (seed !== undefined) requireInteger(seed, 'seed', 0, SEED_MAX)
   requireInteger(settings.seeds, 'seeds', 1, SEED_MAX)
   requireInteger(settings.faultsMax, 'faultsMax', 0, FAULTS_MAX)
   requireInteger(settings.settleMs, 'settleMs', 0)
-  for (const name of ['faultMsMax', 'timeLimitMs', 'eventsMax'] as const) requireInteger(settings[name], name, 1)
-  if (!Array.isArray(faults)) throw new TypeError(`faults must be an array, such as ['crash'], got ${show(faults)}`)
-  for (const kind of faults) {
-    if (!FAULT_KINDS.includes(kind))
-      throw new RangeError(`faults contains ${show(kind)}; the kinds of fault are ${FAULT_KINDS.join(', ')}`)
+  if (faultMsMax !== undefined) requireInteger(faultMsMax, 'faultMsMax', 1)
+  for (const name of ['graceMs', 'timeLimitMs', 'eventsMax'] as const) requireInteger(settings[name], name, 1)
+  if (faults !== 'all') requireList(faults, 'faults', FAULT_KINDS, 'the kinds of fault')
+  requireList(settings.allow, 'allow', ALLOWANCES, 'its values')
+  for (const name of ['verbose', 'quiet'] as const) {
+    if (typeof settings[name] !== 'boolean')
+      throw new TypeError(`${name} must be true or false, got ${show(settings[name])}`)
   }
-  if (typeof verbose !== 'boolean') throw new TypeError(`verbose must be true or false, got ${show(verbose)}`)
   requireText(replayFolder, 'replayFolder')
   return settings
+}
+
+/**
+ * A test without `sim.process` may rely on the bounds of version 0.2.0: no signals, true clocks, no fault longer than eight
+ * seconds, and none after the clients. So it gets the other faults only if it asks for them.
+ */
+export function faultSettingsOf(
+  { faults, faultsMax, faultMsMax, settleMs }: Settings,
+  hasProcesses: boolean,
+): FaultSettings {
+  const isExtended = hasProcesses || faults === 'all'
+  return {
+    kinds: typeof faults === 'object' ? faults : isExtended ? FAULT_KINDS : BASIC_KINDS,
+    faultsMax,
+    faultMsMax: faultMsMax ?? FAULT_MS_MAX,
+    hasLongFaults: isExtended && faultMsMax === undefined,
+    backgroundMs: isExtended ? settleMs : undefined,
+  }
+}
+
+function requireList(list: unknown, name: string, known: readonly string[], knownName: string): void {
+  if (!Array.isArray(list)) throw new TypeError(`${name} must be an array, such as ['${known[0]}'], got ${show(list)}`)
+  for (const value of list) {
+    if (!known.includes(value))
+      throw new RangeError(`${name} contains ${show(value)}; ${knownName} are ${known.join(', ')}`)
+  }
 }
 
 /** Requires an object that has only the `known` properties. */

@@ -14,8 +14,10 @@ export interface Flow {
 }
 
 /** One recorded event. */
-export type Entry = { readonly atMs: number } & (
-  | { readonly kind: 'write'; readonly flow: Flow; readonly bytes: Uint8Array }
+export type Entry = {
+  readonly atMs: number
+} /** The first write of an instant has a `type`, from `network/message-type`. */ & (
+  | { readonly kind: 'write'; readonly flow: Flow; readonly bytes: Uint8Array; readonly type?: string | undefined }
   | { readonly kind: 'read'; readonly flow: Flow; readonly length: number }
   /** The receiving end is gone, so the unread bytes are lost. */
   | { readonly kind: 'close'; readonly flow: Flow }

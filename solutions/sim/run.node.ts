@@ -5,22 +5,25 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import { errorMessage } from '#message-passing/error-message'
 import { RunStuck } from '#message-passing/simulation/run-failures'
-import { SimulatedTransport } from '#networking/transport/simulated'
 import type { CheckResult, Setup } from '#sim/api'
-import { Declarations, type Named, TEST_HOST } from '#sim/declarations.node'
+import { Declarations, type Named, type ScriptedAction, TEST_HOST } from '#sim/declarations.node'
 import type { Violation } from '#sim/failure'
-import type { Fault, Topology } from '#sim/faults'
+import type { Fault, Hit, Topology } from '#sim/faults/fault'
+import { FaultInjector } from '#sim/faults/injector'
+import { FaultSchedule } from '#sim/faults/schedule'
 import { currentProcess } from '#sim/host-process.node'
 import type { HostStates } from '#sim/host-states'
-import { FaultInjector } from '#sim/injector'
 import type { SharedState } from '#sim/intercept/interception.node'
 import { TICK_MS } from '#sim/intercept/shared-timers.node'
-import { type Settings, show } from '#sim/options'
+import { faultSettingsOf, type Settings, show } from '#sim/options'
 import type { Entry } from '#sim/recording'
+import type { Attempt } from '#sim/tcp'
 import { World } from '#sim/world.node'
 
 /** How long the clients wait for a server that neither listens nor finishes starting, such as a background worker. */
 const STARTUP_MS_MAX = 1_000
+/** How long they wait for a server that is known to be slow to listen. */
+const SLOW_STARTUP_MS_MAX = 60_000
 /** How long the servers run if there is no client. */
 const NO_CLIENT_MS = 10_000
 /** How long a run waits, in real time, for a file operation or the like. */
@@ -39,6 +42,8 @@ export interface Experiment extends SharedState {
   readonly settings: Settings
   /** The hosts that were found to wait for something other than a module when they start. */
   readonly notImporting: Set<string>
+  /** The servers that were found to listen only some time after they start. */
+  readonly slowStarters: Set<string>
 }
 
 /** The result of a run. Its times are the simulator's, and `originMs` is zero on the clock that the test sees. */
@@ -48,6 +53,15 @@ export interface Outcome {
   readonly states: HostStates
   readonly topology: Topology
   readonly suspects: readonly string[]
+  readonly hits: readonly Hit[]
+  /** The attempts to connect, except for those that failed during a fault. */
+  readonly attempts: readonly Attempt[]
+  readonly listenedMs: ReadonlyMap<string, number>
+  readonly scripted: readonly ScriptedAction[]
+  /** Whether each condition of `sim.sometimes` has held. */
+  readonly sometimes: ReadonlyMap<string, boolean>
+  /** The next random number of each process. Runs agree on it if their processes drew equally many. */
+  readonly nextRandom: string
   readonly originMs: number
   readonly clientsStartMs: number
   readonly clientsEndMs: number
@@ -66,6 +80,9 @@ class Run {
   readonly #declared: Declarations
   /** The hosts whose program has not returned since they last started. */
   readonly #busy = new Set<string>()
+  readonly #attempts: Attempt[] = []
+  /** The conditions of `sim.sometimes` that have held. */
+  readonly #held = new Set<string>()
   #isPhaseOver = () => false
   #isCheckDone = false
   #clientsStartMs: number | undefined
@@ -74,9 +91,13 @@ class Run {
   constructor(experiment: Experiment, seed: number) {
     this.#experiment = experiment
     this.#world = new World(seed)
-    this.#injector = new FaultInjector(this.#world)
+    this.#injector = new FaultInjector(this.#world, experiment.settings.graceMs)
     this.#declared = new Declarations(this.#world, this.#injector)
     this.#world.onImport = (name) => this.#awaitImport(name)
+    this.#world.tcp.onAttempt = (attempt) => {
+      const isDisturbed = ({ kind, host }: Hit) => kind === 'partition' || host === attempt.peer
+      if (attempt.problem === undefined || !this.#injector.isOngoing(isDisturbed)) this.#attempts.push(attempt)
+    }
     this.#world.rules.always('the phase continues', () => this.#afterEvent())
   }
 
@@ -88,18 +109,29 @@ class Run {
       declared.begin()
       for (const server of declared.servers) this.#addHost(server)
       await this.#awaitServers()
-      await this.#runClients(faults)
+      const schedule = new FaultSchedule(world, this.#injector, declared.topology, faults)
+      await this.#runClients(schedule)
+      await this.#endFaults(schedule)
       await this.#finish()
+      return this.#outcome()
     } finally {
       world.end()
     }
-    const names = (hosts: readonly Named<unknown>[]) => hosts.map(([name]) => name)
-    const nodes = declared.clusters.flatMap((cluster) => cluster.nodes)
+  }
+
+  #outcome(): Outcome {
+    const [world, declared] = [this.#world, this.#declared]
     return {
       violation: world.violation,
       recording: world.recording,
       states: world.states,
-      topology: { servers: names(declared.servers), clients: names(declared.clients), nodes },
+      topology: declared.topology,
+      hits: this.#injector.hits,
+      attempts: this.#attempts,
+      listenedMs: world.tcp.listenedMs,
+      scripted: declared.scripted,
+      sometimes: new Map(declared.sometimes.map(([condition]) => [condition, this.#held.has(condition)])),
+      nextRandom: [TEST_HOST, ...declared.hosts].map((name) => world.process(name)?.random.uniform()).join(),
       suspects: [...world.suspects],
       originMs: declared.originMs ?? 0,
       clientsStartMs: this.#clientsStartMs ?? world.nowMs,
@@ -127,8 +159,7 @@ class Run {
   #addHost([name, program]: Named<unknown>, isClient = false): void {
     const world = this.#world
     this.#busy.add(name)
-    world.host(name, async (host) => {
-      world.tcp.attach(name, new SimulatedTransport(host))
+    world.host(name, async () => {
       const process = world.process(name)
       this.#busy.add(name)
       // A client may well start by waiting for another host, through a promise.
@@ -157,6 +188,8 @@ class Run {
     const world = this.#world
     const isStarted = ([name]: Named<unknown>) => !this.#busy.has(name) || world.tcp.isListening(name)
     await this.#advance(() => this.#declared.servers.every(isStarted), STARTUP_MS_MAX)
+    const slow = this.#declared.servers.filter(([name]) => this.#experiment.slowStarters.has(name))
+    await this.#advance(() => slow.every(([name]) => world.tcp.listenedMs.has(name)), SLOW_STARTUP_MS_MAX)
     await this.#advance(() => false, Math.floor(this.#sinceOriginMs) + 1 - this.#sinceOriginMs) // to a whole millisecond
   }
 
@@ -164,17 +197,13 @@ class Run {
     return this.#world.nowMs - (this.#declared.originMs ?? 0)
   }
 
-  async #runClients(faults: readonly Fault[]): Promise<void> {
+  async #runClients(schedule: FaultSchedule): Promise<void> {
     const [world, declared] = [this.#world, this.#declared]
     if (world.violation !== undefined) return
     this.#clientsStartMs = world.nowMs
-    const startMs = Math.round(this.#sinceOriginMs)
     for (const client of declared.clients) this.#addHost(client, true)
-    for (const fault of faults) {
-      world.at(world.nowMs + fault.atMs, () => {
-        if (!declared.isEnding) this.#injector.inject(fault, declared.hosts, startMs)
-      })
-    }
+    world.tcp.onMessage = (message) => schedule.onMessage(message)
+    schedule.onPhase('clients start')
     const isBusy = ([name]: Named<unknown>) => this.#busy.has(name)
     const waiting = () => declared.clients.filter(isBusy).map(([name]) => name)
     if (declared.clients.length === 0) await this.#advance(() => false, NO_CLIENT_MS)
@@ -182,11 +211,30 @@ class Run {
     this.#clientsEndMs = world.nowMs
   }
 
+  /** Lets the random faults hit the servers' background work and take their course, if the settings say so. Then heals all. */
+  async #endFaults(schedule: FaultSchedule): Promise<void> {
+    const [injector, { settings }] = [this.#injector, this.#experiment]
+    const { backgroundMs } = faultSettingsOf(settings, this.#declared.processes.size > 0)
+    const outlast = (test: (hit: Hit) => boolean) =>
+      this.#advance(() => !injector.isOngoing(test), Number.MAX_SAFE_INTEGER)
+    this.#declared.isEnding = true
+    if (backgroundMs !== undefined) {
+      schedule.onPhase('clients finish')
+      await this.#advance(() => schedule.isDone, backgroundMs)
+      await outlast(({ kind, planned }) => planned !== undefined && kind !== 'skew' && kind !== 'split')
+    }
+    schedule.stop()
+    if (this.#world.violation !== undefined) return
+    injector.heal()
+    await outlast(({ kind }) => kind === 'deploy')
+    // A clock that was ahead has left timestamps in the future. Recovery can't be expected before they have passed.
+    const aheadMs = Math.max(0, ...injector.hits.map(({ planned }) => (planned?.kind === 'skew' ? planned.byMs : 0)))
+    if (aheadMs > 0) await this.#advance(() => false, aheadMs)
+  }
+
   async #finish(): Promise<void> {
     const [world, declared] = [this.#world, this.#declared]
     if (world.violation !== undefined) return
-    declared.isEnding = true
-    this.#injector.heal()
     await this.#advance(() => false, this.#experiment.settings.settleMs)
     for (const [rule, check] of declared.atEnd) {
       if (world.violation !== undefined) return
@@ -239,7 +287,7 @@ class Run {
   #afterEvent(): true {
     const world = this.#world
     world.states.flush()
-    if (this.#declared.always.length > 0 && this.#declared.isComplete) this.#checkInvariants()
+    if (this.#declared.isComplete) this.#checkInvariants()
     this.#experiment.dispatchers.reclaim(world.latest)
     const { eventsMax } = this.#experiment.settings
     if (world.happened > eventsMax) {
@@ -254,13 +302,26 @@ class Run {
     const world = this.#world
     const process = world.process(TEST_HOST)
     if (process === undefined) return
-    for (const [rule, check] of this.#declared.always) {
+    const verify = (rule: string, check: () => CheckResult) => {
       try {
         const violation = violationOf(rule, currentProcess.run(process, check))
         world.violation ??= violation
       } catch (cause) {
         world.violation ??= { kind: 'invariant', rule, seen: errorMessage(cause), cause }
       }
+    }
+    for (const [rule, check] of this.#declared.always) verify(rule, check)
+    for (const [condition, check] of this.#declared.sometimes) {
+      if (this.#held.has(condition)) continue
+      verify(condition, () => {
+        const result: unknown = check()
+        if (result === true) this.#held.add(condition)
+        return (
+          result === true ||
+          !result ||
+          `sim.sometimes needs a synchronous check that returns true or false, got ${show(result)}`
+        )
+      })
     }
   }
 

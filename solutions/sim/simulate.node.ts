@@ -1,66 +1,94 @@
-/** Explores seeds: runs each one twice, and turns the first failure into a report with the fewest faults. */
-import { shrink } from '#message-passing/simulation/shrink'
-import type { Setup, SimulateOptions } from '#sim/api'
-import { SharedConnection, type SimulationFailure, type Violation } from '#sim/failure'
-import { type Fault, planFaults } from '#sim/faults'
+/** Explores seeds, and turns the first failure into a report with the fewest faults, or a pass into a summary. */
+import { explore, type Progress, sublists } from '#message-passing/simulation/explore'
+import type { Setup, SimulateOptions, SimulationSummary } from '#sim/api'
+import { calibrate, usedSharedConnection } from '#sim/calm-run.node'
+import { Coverage, vacuousPass } from '#sim/coverage'
+import type { Violation } from '#sim/failure'
+import type { Fault } from '#sim/faults/fault'
+import { FaultPlanner } from '#sim/faults/plan'
 import { currentProcess } from '#sim/host-process.node'
 import { interception } from '#sim/intercept/interception.node'
-import { requireFunction, settingsOf } from '#sim/options'
-import { findDivergence } from '#sim/report/divergence'
-import { createFailure } from '#sim/report/failure.node'
+import { faultSettingsOf, requireFunction, type Settings, settingsOf } from '#sim/options'
+import { type Divergence, findDivergence } from '#sim/report/divergence'
+import { createFailure, type FailedSeed } from '#sim/report/failure.node'
 import { formatTimeline } from '#sim/report/format'
+import { formatProgress, formatSummary } from '#sim/report/summary'
 import { timelineOf } from '#sim/report/timeline'
 import { type Experiment, type Outcome, runOnce } from '#sim/run.node'
 
 /** The seed of the first run, which has no random faults. */
 const CALM_SEED = 0
+/** Besides the calm run and any run that fails, one seed in this many is repeated, starting with the second. */
+const REPEAT_EVERY = 33
+/** In real time. */
+const PROGRESS_INTERVAL_MS = 10_000
+
+/** The `void` keeps `test(name, () => simulate(…))` well-typed, because `node:test` accepts only a `Promise<void>`. */
+// biome-ignore lint/suspicious/noConfusingVoidType: see above
+type Passed = SimulationSummary & void
 
 /**
- * Runs the system that `setup` declares under random faults, once for each seed. Resolves if all seeds pass, and otherwise
- * rejects with a `SimulationFailure`. Invalid arguments cause a `TypeError` or `RangeError`.
+ * Runs the system that `setup` declares under random faults, once for each seed. Resolves with a summary if all seeds pass, and
+ * otherwise rejects with a `SimulationFailure`. Invalid arguments cause a `TypeError` or `RangeError`.
  */
-export async function simulate(options: SimulateOptions, setup: Setup): Promise<void> {
+export async function simulate(options: SimulateOptions, setup: Setup): Promise<Passed> {
   const settings = settingsOf(options, process.env.SIM_SEED)
   requireFunction(setup, 'the second argument of simulate')
   if (currentProcess.getStore()?.os !== undefined) throw new TypeError('simulate was called inside a simulation')
-  const failure = await interception.during((shared) =>
-    explore({ setup, settings, ...shared, notImporting: new Set() }),
+  const summary = await interception.during((shared) =>
+    judge({ setup, settings, ...shared, notImporting: new Set(), slowStarters: new Set() }),
   )
-  if (failure !== undefined) throw failure
+  print(settings, formatSummary(summary))
+  return summary as Passed // see the type
 }
 
-async function explore(experiment: Experiment): Promise<SimulationFailure | undefined> {
+async function judge(experiment: Experiment): Promise<SimulationSummary> {
   const { settings } = experiment
-  // The calm run shows when the clients are at work. It also lets libraries do what they do only once in a process.
-  const calm = await run(experiment, CALM_SEED, [])
-  if (usedSharedConnection(calm)) return judge(experiment, CALM_SEED, [], calm)
-  const windowMs = roundUp(calm.clientsEndMs - calm.clientsStartMs)
-  for (const seed of seedsOf(experiment)) {
-    const planned = seed === CALM_SEED ? [] : planFaults(seed, calm.topology, windowMs, settings)
-    const outcome = await run(experiment, seed, planned)
-    if (settings.verbose) console.log([`seed ${seed}`, ...formatTimeline(timelineOf(outcome))].join('\n'))
-    const failure = await judge(experiment, seed, planned, outcome)
-    if (failure !== undefined) return failure
+  const { outcome: calm, divergence } = await calibrate(experiment, () => run(experiment, CALM_SEED, []))
+  const coverage = new Coverage(calm, settings)
+  const failOn = (violation: Violation | undefined, details?: Partial<FailedSeed>) => {
+    if (violation === undefined) return
+    const hints = coverage.certainGaps.map(({ problem }) => `Note that ${problem}.`)
+    const { replayFolder } = settings
+    throw createFailure({ seed: CALM_SEED, planned: [], outcome: calm, hints, replayFolder, ...details, violation })
   }
-  const hasOnlyCalmFailed = calm.violation !== undefined && settings.seed === undefined
-  return hasOnlyCalmFailed ? judge(experiment, CALM_SEED, [], calm) : undefined
+  if (usedSharedConnection(calm)) failOn(calm.violation)
+  failOn(divergence?.violation, divergence)
+  if (calm.violation === undefined) failOn(vacuousPass(coverage.certainGaps))
+  const result = await exploreSeeds(experiment, calm, coverage)
+  if (result.kind !== 'passed') {
+    const { outcome } = result.kind === 'failed' ? result.smallest : result.found
+    const details = { seed: result.seed, planned: result.found.plan, outcome }
+    if (result.kind === 'diverged') failOn(result.divergence.violation, { ...details, ...result.divergence })
+    failOn(outcome.violation, details)
+  }
+  if (settings.seed === undefined) failOn(calm.violation)
+  failOn(vacuousPass(coverage.gaps))
+  return coverage.summary
 }
 
-/** Repeats a run, and returns its failure, if it has one. */
-async function judge(experiment: Experiment, seed: number, planned: readonly Fault[], outcome: Outcome) {
-  const context = { seed, planned, faults: planned, replayFolder: experiment.settings.replayFolder }
-  const again = usedSharedConnection(outcome) ? outcome : await run(experiment, seed, planned)
-  if (usedSharedConnection(again) && again.violation !== undefined)
-    return createFailure({ ...context, outcome: again, violation: again.violation })
-  const divergence = findDivergence(outcome, again)
-  if (divergence !== undefined) return createFailure({ ...context, outcome, ...divergence })
-  const { violation } = outcome
-  if (violation === undefined) return undefined
-  return createFailure({ ...context, ...(await minimize(experiment, seed, { faults: planned, outcome, violation })) })
-}
-
-function usedSharedConnection({ violation }: Outcome): boolean {
-  return violation?.cause instanceof SharedConnection
+function exploreSeeds(experiment: Experiment, calm: Outcome, coverage: Coverage) {
+  const { settings } = experiment
+  const planner = new FaultPlanner(calm, faultSettingsOf(settings, calm.topology.processes.length > 0))
+  const showProgress = progressPrinter(settings)
+  return explore<readonly Fault[], Outcome, Divergence>({
+    seeds: settings.seed === undefined ? settings.seeds : [settings.seed],
+    plan: (seed) => (seed === CALM_SEED ? [] : planner.plan(seed)),
+    run: async (faults, progress) => {
+      showProgress(progress)
+      const outcome = await run(experiment, progress.seed, faults)
+      if (progress.phase !== 'running') return outcome
+      coverage.add(outcome)
+      if (settings.verbose) console.log([`seed ${progress.seed}`, ...formatTimeline(timelineOf(outcome))].join('\n'))
+      return outcome
+    },
+    violation: ({ violation }) => violation?.rule,
+    repeats: (outcome, index) =>
+      !usedSharedConnection(outcome) &&
+      (outcome.violation !== undefined || index % REPEAT_EVERY === 1 || settings.seed !== undefined),
+    diverges: findDivergence,
+    smaller: [({ plan, outcome }) => (usedSharedConnection(outcome) ? [] : sublists(plan))],
+  })
 }
 
 async function run(experiment: Experiment, seed: number, faults: readonly Fault[]): Promise<Outcome> {
@@ -69,35 +97,16 @@ async function run(experiment: Experiment, seed: number, faults: readonly Fault[
   return outcome
 }
 
-function* seedsOf({ settings: { seed, seeds } }: Experiment): Generator<number> {
-  if (seed !== undefined) yield seed
-  else for (let next = 1; next <= seeds; next++) yield next
+function progressPrinter(settings: Settings): (progress: Progress) => void {
+  let printedMs = performance.now()
+  return (progress) => {
+    if (performance.now() - printedMs < PROGRESS_INTERVAL_MS) return
+    printedMs = performance.now()
+    print(settings, formatProgress(progress, settings.seed ?? settings.seeds))
+  }
 }
 
-/** Rounds up to one of 2, 3, 4, 6, 8, 12, 16, …, so that a small change to the code under test keeps each seed's faults. */
-function roundUp(durationMs: number): number {
-  const power = 2 ** Math.ceil(Math.log2(Math.max(2, durationMs)))
-  return durationMs <= 0.75 * power ? Math.ceil(0.75 * power) : power
-}
-
-interface FailedRun {
-  readonly faults: readonly Fault[]
-  readonly outcome: Outcome
-  readonly violation: Violation
-}
-
-/** Removes faults for as long as the run breaks the same rule. */
-async function minimize(experiment: Experiment, seed: number, failed: FailedRun): Promise<FailedRun> {
-  let smallest = failed
-  // To the shrinker, each fault is an action, because its own faults don't include resets.
-  const actions = failed.faults.map(({ atMs, kind }, index) => ({ atMs, kind, chance: index }))
-  await shrink({ seed, hosts: [], durationMs: 1, faults: [], actions }, async (smaller) => {
-    const faults = (smaller.actions ?? []).flatMap(({ chance }) => failed.faults[chance] ?? [])
-    const outcome = await run(experiment, seed, faults)
-    const { violation } = outcome
-    if (violation?.rule !== failed.violation.rule) return false
-    smallest = { faults, outcome, violation }
-    return true
-  })
-  return smallest
+/** Standard output belongs to the program that runs the simulation. */
+function print({ quiet }: Settings, text: string): void {
+  if (!quiet) process.stderr.write(`${text}\n`)
 }

@@ -1,16 +1,11 @@
-/** Host names, IP addresses and Node's error codes on top of the book's simulated TCP. It records every connection. */
+/** Host names, IP addresses and Node's error codes on top of the hosts' kernels. It records every connection. */
 import { errorMessage } from '#message-passing/error-message'
 import type { Random } from '#message-passing/random'
-import type {
-  Address,
-  Connection,
-  ConnectionEvents,
-  ConnectionHandler,
-  Listener,
-  Transport,
-} from '#networking/transport'
-import type { EndId, Segment } from '#networking/transport/segment'
-import { pick } from '#sim/faults'
+import type { Address, Connection, ConnectionEvents, ConnectionHandler, Listener } from '#networking/transport'
+import { pick } from '#sim/faults/plan'
+import { Kernel } from '#sim/network/kernel'
+import { replyType, requestType } from '#sim/network/message-type'
+import type { KernelSocket, Machines } from '#sim/network/socket'
 import type { Entry, Flow } from '#sim/recording'
 
 const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|::1?)$/
@@ -18,33 +13,64 @@ const IP_ADDRESS = /^[\d.]+$|:/
 const HTTP_PORT = 80
 const HTTPS_PORT = 443
 
+/** How a process ends. Its peers get the end of the stream, a reset or nothing. */
+export type Death = 'exit' | 'kill' | 'power failure'
+
+/** An application's connection. */
+export type AppConnection = Connection & Partial<Pick<KernelSocket, 'setKeepAlive'>>
+
+/** The first write of an instant on a connection. */
+export interface SentMessage {
+  readonly type: string
+  readonly flow: Flow
+  readonly socket: KernelSocket
+}
+
+/** An attempt to connect. `peer` is undefined if the simulation has no such host, and `problem` if the attempt succeeded. */
+export interface Attempt {
+  readonly host: string
+  readonly address: Address
+  readonly peer: string | undefined
+  readonly problem: string | undefined
+}
+
 /** The parts of the simulation that the network uses. */
-interface Environment {
-  readonly nowMs: number
+interface Environment extends Machines {
   readonly random: Random
   readonly recording: Entry[]
 }
 
-/** The network state of a running host. */
+/** The network state of a running host. It omits the connections between a cluster's nodes. */
 interface Stack {
-  readonly transport: Transport
+  readonly kernel: Kernel
   readonly ports: Set<number>
   /** The open connections, each with the direction that it receives. */
-  readonly connections: Map<Connection, Flow>
+  readonly connections: Map<KernelSocket, Flow>
+}
+
+/** What both ends of a connection share. */
+interface Dialogue {
+  readonly requests: Flow
+  readonly responses: Flow
+  lastRequestType: string
 }
 
 /** The network of one run, as the applications see it. */
 export class TcpNetwork {
-  /** The segment that is being delivered. It tells a new connection which end it is. */
-  arriving: Segment | undefined
+  /** Whether writes are cut at random bytes, and merged with earlier ones. */
+  isSplitting = false
+  onMessage = (_message: SentMessage): void => {}
+  onAttempt = (_attempt: Attempt): void => {}
+  /** When each host first listened. */
+  readonly listenedMs = new Map<string, number>()
   readonly #world: Environment
   readonly #random: Random
   readonly #addresses = new Map<string, string>()
   /** The hosts behind each name and each IP address. */
   readonly #targets = new Map<string, readonly string[]>()
   readonly #stacks = new Map<string, Stack>()
-  /** The responses of connections that only the client has established so far, by the client's end. */
-  readonly #halfOpen = new Map<EndId, Flow>()
+  /** By the client's end. */
+  readonly #dialogues = new WeakMap<KernelSocket, Dialogue>()
 
   constructor(world: Environment) {
     this.#world = world
@@ -65,21 +91,32 @@ export class TcpNetwork {
   }
 
   /** Connects a host when it starts. */
-  attach(host: string, transport: Transport): void {
-    this.#stacks.set(host, { transport, ports: new Set(), connections: new Map() })
+  attach(host: string): void {
+    const kernel = new Kernel(host, this.#world, (name) => this.#stacks.get(name)?.kernel)
+    this.#stacks.set(host, { kernel, ports: new Set(), connections: new Map() })
   }
 
-  /** Disconnects a host that has crashed. */
-  detach(host: string): void {
-    for (const flow of this.#stacks.get(host)?.connections.values() ?? [])
+  /** Closes the sockets of a process that has ended. */
+  detach(host: string, death: Death): void {
+    const { kernel, connections } = this.#stackOf(host)
+    for (const flow of connections.values())
       this.#world.recording.push({ atMs: this.#world.nowMs, kind: 'close', flow })
+    for (const socket of kernel.sockets) {
+      if (death === 'kill') socket.reset()
+      if (death === 'power failure') socket.lose(death)
+      socket.orphan()
+    }
     this.#stacks.delete(host)
   }
 
-  /** Resets the connections that a host's application has open. */
-  reset(host: string): void {
-    for (const connection of this.#stacks.get(host)?.connections.keys() ?? [])
-      connection.abort(new Error('connection reset'))
+  /** Returns a running host's kernel, for connections that are not recorded. */
+  kernelOf(host: string): Kernel {
+    return this.#stackOf(host).kernel
+  }
+
+  /** Returns the connections that a host's application has open. */
+  socketsOf(host: string): readonly KernelSocket[] {
+    return [...(this.#stacks.get(host)?.connections.keys() ?? [])].filter(({ isOpen }) => isOpen)
   }
 
   isListening(host: string): boolean {
@@ -96,13 +133,11 @@ export class TcpNetwork {
 
   async listen(host: string, port: number, onConnection: ConnectionHandler): Promise<Listener> {
     const stack = this.#stackOf(host)
-    const listener = await stack.transport.listen({ host, port }, (connection) => {
-      const end = this.arriving?.kind === 'stream' ? this.arriving.sender : -1
-      const responses = this.#halfOpen.get(end)
-      if (responses?.requests === undefined) return onConnection(connection) // a Raft peer, which bypasses this class
-      this.#halfOpen.delete(end)
-      return this.#record(stack, connection, responses, responses.requests, onConnection)
+    const listener = await stack.kernel.listen({ host, port }, (socket) => {
+      const dialogue = this.#dialogues.get(socket.peer)
+      return dialogue === undefined ? onConnection(socket) : this.#record(stack, socket, dialogue, onConnection)
     })
+    if (!this.listenedMs.has(host)) this.listenedMs.set(host, this.#world.nowMs)
     stack.ports.add(listener.address.port)
     const close = () => {
       stack.ports.delete(listener.address.port)
@@ -119,19 +154,20 @@ export class TcpNetwork {
     const usesHttpPort = isTls && address.port === HTTPS_PORT && !ports?.has(HTTPS_PORT)
     const port = usesHttpPort && ports?.has(HTTP_PORT) !== false ? HTTP_PORT : address.port
     const requests: Flow = { from: host, to: peer, requests: undefined }
-    const responses: Flow = { from: peer, to: host, requests }
-    // A host that is down doesn't refuse the connection, so the attempt waits until the host restarts or TCP gives up.
-    if (!this.#stacks.has(peer)) this.#note(host, `cannot connect to ${peer}:${port} yet: the host is down`)
+    const dialogue: Dialogue = { requests, responses: { from: peer, to: host, requests }, lastRequestType: '' }
+    if (!this.#world.isPowered(peer)) this.#note(host, `cannot connect to ${peer}:${port} yet: the host has no power`)
     try {
-      return await stack.transport.connect({ host: peer, port }, (connection) => {
-        if (this.arriving?.kind === 'stream') this.#halfOpen.set(this.arriving.receiver, responses)
-        return this.#record(stack, connection, requests, responses, onConnection)
+      return await stack.kernel.connect({ host: peer, port }, (socket) => {
+        this.#dialogues.set(socket, dialogue)
+        this.onAttempt({ host, address, peer, problem: undefined })
+        return this.#record(stack, socket, dialogue, onConnection)
       })
     } catch (error) {
       const code = errorMessage(error).endsWith('timed out') ? 'ETIMEDOUT' : 'ECONNREFUSED'
       const open = [...(this.#stacks.get(peer)?.ports ?? [])]
       const hint = code === 'ECONNREFUSED' && open.length > 0 ? ` (${peer} listens on port ${open.join(', ')})` : ''
       this.#note(host, `cannot connect to ${peer}:${port}: ${code}${hint}`)
+      this.onAttempt({ host, address, peer, problem: `${code}${hint}` })
       throw systemError('connect', code, `${address.host}:${address.port}`)
     }
   }
@@ -141,6 +177,12 @@ export class TcpNetwork {
     const hosts = LOOPBACK.test(name) ? [host] : this.#targets.get(normalize(name))
     if (hosts === undefined) {
       this.#note(host, `cannot connect to ${name}:${port}: the simulation has no such host`)
+      this.onAttempt({
+        host,
+        address: { host: name, port },
+        peer: undefined,
+        problem: 'the simulation has no such host',
+      })
       if (IP_ADDRESS.test(name)) throw systemError('connect', 'EHOSTUNREACH', `${name}:${port}`)
       throw Object.assign(systemError('getaddrinfo', 'ENOTFOUND', name), { hostname: name })
     }
@@ -150,12 +192,17 @@ export class TcpNetwork {
 
   #record(
     stack: Stack,
-    connection: Connection,
-    sent: Flow,
-    received: Flow,
-    onConnection: ConnectionHandler,
+    connection: KernelSocket,
+    dialogue: Dialogue,
+    onConnection: (connection: AppConnection) => ConnectionEvents,
   ): ConnectionEvents {
     const world = this.#world
+    const isClient = this.#dialogues.has(connection)
+    const [sent, received] = isClient
+      ? [dialogue.requests, dialogue.responses]
+      : [dialogue.responses, dialogue.requests]
+    const typeOf = (bytes: Uint8Array) => (isClient ? requestType(bytes) : replyType(bytes, dialogue.lastRequestType))
+    let wroteMs: number | undefined
     stack.connections.set(connection, received)
     const events = onConnection({
       remote: `${this.#addresses.get(sent.to)}:${connection.remote.split(':').at(-1)}`,
@@ -163,9 +210,15 @@ export class TcpNetwork {
         return connection.unsentBytes
       },
       write: (bytes) => {
-        world.recording.push({ atMs: world.nowMs, kind: 'write', flow: sent, bytes })
-        return connection.write(bytes)
+        const type = wroteMs === world.nowMs ? undefined : typeOf(bytes)
+        wroteMs = world.nowMs
+        if (isClient) dialogue.lastRequestType = type ?? dialogue.lastRequestType
+        world.recording.push({ atMs: world.nowMs, kind: 'write', flow: sent, bytes, type })
+        const hasRoom = this.isSplitting ? this.#writeSplit(connection, bytes) : connection.write(bytes)
+        if (type !== undefined) this.onMessage({ type, flow: sent, socket: connection })
+        return hasRoom
       },
+      setKeepAlive: (idleMs) => connection.setKeepAlive(idleMs),
       end: () => connection.end(),
       abort: (reason) => connection.abort(reason),
       pause: () => connection.pause(),
@@ -184,6 +237,21 @@ export class TcpNetwork {
         events.onClose(reason)
       },
     }
+  }
+
+  /**
+   * Cuts a write in two: anywhere, or where parsers most often go wrong, which is in a length prefix, in a delimiter and
+   * inside a UTF-8 character. The random draws don't depend on the bytes, because headers may differ between two runs.
+   */
+  #writeSplit(socket: KernelSocket, bytes: Uint8Array): boolean {
+    const random = this.#random
+    const anywhere = Math.floor(random.uniform() * bytes.length)
+    const inCharacter = bytes.findIndex((byte, index) => index >= anywhere && byte >> 6 === 2)
+    const edge = random.integer(1, 4)
+    const wanted = pick(random, [anywhere, inCharacter < 0 ? anywhere : inCharacter, edge, bytes.length - edge])
+    const at = Math.max(1, Math.min(wanted, bytes.length - 1))
+    socket.write(bytes.subarray(0, at), random.chance(0.5))
+    return socket.write(bytes.subarray(at), false)
   }
 
   #stackOf(host: string): Stack {

@@ -3,13 +3,12 @@ import type { CancelTimer } from '#message-passing/clock'
 import { errorMessage } from '#message-passing/error-message'
 import { Simulation } from '#message-passing/simulation'
 import type { Host, HostProgram } from '#message-passing/simulation/host'
-import type { InFlightMessage } from '#message-passing/simulation/network'
-import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
+import type { Segment } from '#networking/transport/segment'
 import type { Violation } from '#sim/failure'
 import { currentProcess, HostProcess } from '#sim/host-process.node'
 import { HostStates } from '#sim/host-states'
 import type { Entry } from '#sim/recording'
-import { TcpNetwork } from '#sim/tcp'
+import { type Death, TcpNetwork } from '#sim/tcp'
 
 /** The range of a packet's latency when there is no fault. */
 const LATENCY_MS_MIN = 0.5
@@ -34,6 +33,10 @@ export class World extends Simulation<Segment> {
   latest: HostProcess | undefined
   /** Called when a process seems to be loading a module. */
   onImport = (_host: string): void => {}
+  /** Called when a fault begins. */
+  readonly faultListeners = new Set<() => void>()
+  readonly #paused = new Set<string>()
+  readonly #powerless = new Set<string>()
   readonly #processes = new Map<string, HostProcess>()
   #waits: RealWait[] = []
   #starts = 0
@@ -41,7 +44,6 @@ export class World extends Simulation<Segment> {
   constructor(seed: number) {
     super({
       seed,
-      ...SEGMENT_OPTIONS,
       link: { latencyMs: (random) => LATENCY_MS_MIN + random.uniform() * (LATENCY_MS_MAX - LATENCY_MS_MIN) },
     })
   }
@@ -77,17 +79,45 @@ export class World extends Simulation<Segment> {
     })
   }
 
-  override deliver(transit: InFlightMessage<Segment>): string | undefined {
-    this.states.markActive(transit.host)
-    this.tcp.arriving = transit.message
-    const process = this.#processes.get(transit.host)
-    return process === undefined ? 'down' : currentProcess.run(process, () => super.deliver(transit))
+  /** Returns when a packet that is sent now arrives, or undefined if a partition drops it. */
+  arrivalMs(from: string, to: string): number | undefined {
+    const fate = this.network.link(from, to).fate(this.nowMs, 0)
+    return typeof fate === 'number' ? fate : undefined
   }
 
-  override crash(name: string): void {
+  isPowered(name: string): boolean {
+    return !this.#powerless.has(name)
+  }
+
+  isPaused(name: string): boolean {
+    return this.#paused.has(name)
+  }
+
+  /** Runs `task` in a host's process: at once if `isUrgent` and the process is not paused, and otherwise as its next event. */
+  wake(name: string, task: () => void, isUrgent: boolean): void {
+    const process = this.#processes.get(name)
+    if (!isUrgent || this.#paused.has(name)) return void process?.os?.clock.schedule(0, task)
+    this.latest = process
+    this.states.markActive(name)
+    process?.run(task)
+  }
+
+  override pause(name: string): void {
+    super.pause(name)
+    this.#paused.add(name)
+  }
+
+  override resume(name: string): void {
+    super.resume(name)
+    this.#paused.delete(name)
+  }
+
+  override crash(name: string, death: Death = 'kill'): void {
     super.crash(name)
     this.states.forget(name)
-    this.tcp.detach(name)
+    this.#paused.delete(name)
+    if (death === 'power failure') this.#powerless.add(name)
+    this.tcp.detach(name, death)
     this.#processes.get(name)?.end()
     this.#processes.delete(name)
   }
@@ -98,9 +128,13 @@ export class World extends Simulation<Segment> {
     this.#processes.clear()
   }
 
-  #spawn({ name, clock }: Host<Segment>): HostProcess {
+  #spawn(host: Host<Segment>): HostProcess {
+    const { name, clock } = host
+    this.#powerless.delete(name)
+    this.tcp.attach(name)
     const process = new HostProcess(name, this.random.fork(`process ${name} ${this.#starts++}`), {
       clock,
+      wallClockMs: () => host.wallClockMs(),
       lookUp: (target) => this.tcp.lookUp(name, target),
       connect: (address, isTls, onConnection) => this.tcp.connect(name, address, isTls, onConnection),
       listen: (port, onConnection) => this.tcp.listen(name, port, onConnection),

@@ -5,7 +5,7 @@ import { LIBRARIES } from './libraries.ts'
 
 const runs = Array.of<WeakRef<object>>()
 for (const name of ['fastify', 'ws', 'quorum/client', 'connect-redis']) {
-  await simulate({ seeds: 2, faults: ['crash'], settleMs: 0 }, (sim) => {
+  await simulate({ seeds: 2, faults: ['crash'], settleMs: 0, quiet: true }, (sim) => {
     runs.push(new WeakRef(sim))
     sim.always('the run refers to its sim', () => sim.seed >= 0)
     return LIBRARIES[name]?.(sim)

@@ -6,7 +6,7 @@ import { onTestFinished } from 'vitest'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 /** Options for one seed without random faults. */
-export const CALM: SimulateOptions = { seeds: 1, faults: [], settleMs: 0 }
+export const CALM: SimulateOptions = { seeds: 1, faults: [], settleMs: 0, quiet: true }
 
 /** Returns the failure of a simulation that must fail. Its files are deleted after the test. */
 export async function failureOf(options: SimulateOptions, setup: Setup): Promise<SimulationFailure> {

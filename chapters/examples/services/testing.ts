@@ -30,7 +30,7 @@ export async function check(options: SimulateOptions, setup: Setup): Promise<voi
     return
   }
   try {
-    await simulate({ timeLimitMs: 120_000, ...options, seeds: CALM_SEEDS, faults: [] }, setup)
+    await simulate({ timeLimitMs: 120_000, ...options, seeds: CALM_SEEDS, faults: [], quiet: true }, setup)
     console.log('Without faults: passed.')
     await simulate({ timeLimitMs: 120_000, ...options, seeds: Number(count) }, setup)
     console.log(`With faults: ${process.env.SIM_SEED ? `seed ${process.env.SIM_SEED}` : `${count} seeds`} passed.`)

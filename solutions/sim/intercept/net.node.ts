@@ -26,6 +26,9 @@ interface NodeServer extends net.Server {
   _connections: number
   readonly allowHalfOpen: boolean
   readonly pauseOnConnect: boolean
+  readonly keepAlive: boolean
+  /** In seconds. */
+  readonly keepAliveInitialDelay: number
 }
 
 /** Replaces `connect` and `listen`, on which `node:http` and all other TCP libraries are built. */
@@ -173,6 +176,7 @@ function accept(process: HostProcess, server: NodeServer, connection: Connection
   }
   server._connections += 1
   Object.assign(socket, { server, _server: server })
+  if (server.keepAlive) socket.setKeepAlive(true, 1_000 * server.keepAliveInitialDelay)
   if (server.pauseOnConnect) socket.pause()
   process.run(() => {
     if (server instanceof tls.Server) server.emit('secureConnection', markEncrypted(socket))

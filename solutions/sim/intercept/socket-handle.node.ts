@@ -9,7 +9,7 @@ import { errorMessage } from '#message-passing/error-message'
 import type { Connection, ConnectionEvents } from '#networking/transport'
 import { SharedConnection } from '#sim/failure'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
-import { systemError } from '#sim/tcp'
+import { type AppConnection, systemError } from '#sim/tcp'
 
 type Callback = (error?: Error | null) => void
 
@@ -24,6 +24,8 @@ export interface NodeSocket extends Socket {
   _undestroy(): void
 }
 
+/** Linux's default for `tcp_keepalive_time`. */
+const KEEP_ALIVE_SECONDS = 7_200
 const EPHEMERAL_PORT_MIN = 32_768
 const EPHEMERAL_PORTS = 16_384
 
@@ -39,7 +41,8 @@ export class SocketHandle {
   readonly #socket: NodeSocket
   readonly #id: number
   readonly #localPort: number
-  #connection: Connection | undefined
+  #connection: AppConnection | undefined
+  #keepAliveMs: number | undefined
   #onDrain: Callback | undefined
   #isClosed = false
 
@@ -50,6 +53,10 @@ export class SocketHandle {
     this.#localPort = localPort ?? EPHEMERAL_PORT_MIN + (this.#id % EPHEMERAL_PORTS)
     process.hasActed = true
     process.cleanups.add(this.#freeParser)
+    // Node keeps what was set before the socket had a handle.
+    const option = (name: string) =>
+      Reflect.get(socket, Object.getOwnPropertySymbols(socket).find(({ description }) => description === name) ?? name)
+    if (option('kSetKeepAlive')) this.setKeepAlive(true, option('kSetKeepAliveInitialDelay'))
     Object.assign(socket, {
       _handle: this,
       _write: (chunk: Uint8Array | string, encoding: BufferEncoding, done: Callback) =>
@@ -67,6 +74,7 @@ export class SocketHandle {
   attach(connection: Connection): ConnectionEvents {
     const socket = this.#socket
     this.#connection = connection
+    if (this.#keepAliveMs !== undefined) this.#connection.setKeepAlive?.(this.#keepAliveMs)
     if (this.#isClosed) connection.end()
     return {
       onBytes: (bytes) => {
@@ -88,6 +96,12 @@ export class SocketHandle {
         socket.destroy(systemError('read', errorMessage(reason).endsWith('timed out') ? 'ETIMEDOUT' : 'ECONNRESET'))
       },
     }
+  }
+
+  setKeepAlive(isEnabled: boolean, idleSeconds: number): number {
+    this.#keepAliveMs = isEnabled ? 1_000 * (idleSeconds > 0 ? idleSeconds : KEEP_ALIVE_SECONDS) : undefined
+    this.#connection?.setKeepAlive?.(this.#keepAliveMs)
+    return 0
   }
 
   readStart(): number {

@@ -1,7 +1,7 @@
 /** What happens when a program of `sim.process` ends by itself. Like systemd or Kubernetes, the simulator restarts it if it failed. */
 import { errorMessage } from '#message-passing/error-message'
+import type { FaultInjector } from '#sim/faults/injector'
 import type { HostProcess } from '#sim/host-process.node'
-import type { FaultInjector } from '#sim/injector'
 import type { World } from '#sim/world.node'
 
 const RESTART_DELAY_MS = 1_000
@@ -15,8 +15,7 @@ export function supervise(host: HostProcess, world: World, injector: FaultInject
       const advice = 'Its output is in the timeline. Does it lack a variable in env, or a host that it connects to?'
       return failRun(new Error(`${name} exited with code ${code} before any fault. ${advice}`))
     }
-    world.recording.push({ atMs: world.nowMs, kind: 'note', host: name, text: `exits with code ${code}` })
-    injector.crash(name)
+    injector.exit(name, code)
     if (code !== 0) world.at(world.nowMs + RESTART_DELAY_MS, () => world.isUp(name) || injector.restart(name))
   }
   host.onError = (error) => {

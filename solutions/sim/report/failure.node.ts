@@ -5,7 +5,7 @@ import { join, relative, resolve } from 'node:path'
 import { errorMessage } from '#message-passing/error-message'
 import { replayLines } from '#message-passing/simulation/replay-excerpt'
 import { SimulationFailure, type Violation } from '#sim/failure'
-import { type Fault, formatFault } from '#sim/faults'
+import type { Fault, Hit } from '#sim/faults/fault'
 import { explainMarks, formatExcerpt, formatTimeline } from '#sim/report/format'
 import { type Event, timelineOf, traceEventsOf } from '#sim/report/timeline'
 import type { Outcome } from '#sim/run.node'
@@ -19,19 +19,19 @@ export interface FailedSeed {
   readonly seed: number
   readonly violation: Violation
   readonly outcome: Outcome
-  /** The faults of `outcome`. */
-  readonly faults: readonly Fault[]
   /** The seed's faults before shrinking. */
   readonly planned: readonly Fault[]
   /** Where the timeline is cut off, if the run failed before its end. */
   readonly untilMs?: number
+  /** Problems of the setup that may have caused the failure. */
+  readonly hints?: readonly string[]
   readonly replayFolder: string
 }
 
 /** Returns the error for a failed seed. If the files can't be written, the report says why. */
 export function createFailure(failed: FailedSeed): SimulationFailure {
   const { seed, violation, outcome, planned, untilMs = outcome.endMs - outcome.originMs } = failed
-  const faults = failed.faults.map((fault) => asItHappened(fault, outcome))
+  const faults = outcome.hits.filter((hit) => hit.planned !== undefined).map((hit) => describeHit(hit, outcome))
   const timeline = timelineOf(outcome).filter(({ atMs }) => atMs <= untilMs)
   const command = replayCommand(seed)
   const { replayFile, lines: files } = save(failed, timeline, untilMs, { command, faults })
@@ -39,16 +39,23 @@ export function createFailure(failed: FailedSeed): SimulationFailure {
   const kept = `the seed has ${planned.length}, and the failure needs ${faults.length}`
   const faultsTitle = isShrunk ? `The fewest faults that cause it (${kept}):` : 'Faults:'
   const excerpt = formatExcerpt(timeline)
-  const report = [
+  const history = [excerpt.length === 0 ? [] : ['Timeline:', ...excerpt], explainMarks(excerpt)]
+  const vacuous = [
+    [`the simulation proves nothing: expected that ${violation.rule}`, ...indent(violation.seen.split('\n'))],
+    ...history,
+    files,
+  ]
+  const violated = [
     [`seed ${seed} ${headline(violation)}`, ...indent(`At ${untilMs.toFixed(1)} ms: ${explain(failed)}`.split('\n'))],
+    failed.hints ?? [],
     faults.length === 0 ? ['It needs no random fault.'] : [faultsTitle, ...indent(faults.map(({ text }) => text))],
-    excerpt.length === 0 ? [] : ['Timeline:', ...excerpt],
-    explainMarks(excerpt),
+    ...history,
     [`Replay it with the option { seed: ${seed} }, or with:`, ...indent([command]), ...files],
     [
       'After a fix, run all seeds again. Changed code runs differently, so this seed may pass although the bug remains.',
     ],
-  ].filter((lines) => lines.length > 0)
+  ]
+  const report = (violation.kind === 'vacuous' ? vacuous : violated).filter((lines) => lines.length > 0)
   const { kind, rule: invariant, cause } = violation
   const details = { seed, kind, invariant, faults: faults.map(({ text }) => text), replayFile }
   return new SimulationFailure(
@@ -58,16 +65,12 @@ export function createFailure(failed: FailedSeed): SimulationFailure {
   )
 }
 
-/** Returns a fault with the timeline's times, and its description. All faults end when the clients finish. */
-function asItHappened(fault: Fault, { recording, originMs, clientsStartMs, clientsEndMs }: Outcome) {
-  const startMs = Math.round(clientsStartMs - originMs)
-  const clientsMs = clientsEndMs - clientsStartMs
-  const wasHealed = recording.some(({ kind, atMs }) => kind === 'repair' && atMs === clientsEndMs)
-  const isCutShort = wasHealed && fault.atMs <= clientsMs && clientsMs < fault.untilMs
-  const untilMs = isCutShort ? Math.round(clientsMs) : fault.untilMs
-  const description = `${formatFault({ ...fault, untilMs }, startMs)}${isCutShort ? ', when the clients finish' : ''}`
-  const atMs = fault.atMs + startMs
-  return { ...fault, atMs, untilMs: untilMs + startMs, text: `at ${atMs} ms ${description}` }
+/** Returns a fault with the timeline's times, and its description. */
+function describeHit({ kind, host, text: [start, until], ...hit }: Hit, { originMs, clientsEndMs, endMs }: Outcome) {
+  const [atMs, untilMs] = [hit.atMs, hit.untilMs ?? endMs].map((timeMs) => Math.round(timeMs - originMs))
+  const why = hit.untilMs === clientsEndMs ? ', when the clients finish' : ''
+  const end = until === undefined || hit.untilMs === undefined ? '' : `${until} ${untilMs} ms${why}`
+  return { kind, host, atMs, untilMs, text: `at ${atMs} ms ${start}${end}` }
 }
 
 function headline({ kind, rule }: Violation): string {
@@ -76,7 +79,7 @@ function headline({ kind, rule }: Violation): string {
   return kind === 'stuck' ? `is stuck: expected that ${rule}` : `violates the invariant "${rule}"`
 }
 
-function explain({ violation: { kind, seen, cause }, faults, outcome }: FailedSeed): string {
+function explain({ violation: { kind, seen, cause }, outcome }: FailedSeed): string {
   if (kind === 'stuck' && outcome.suspects.length > 0)
     return `${seen}\nAlso, ${outcome.suspects.join(', and ')}, which is not simulated.`
   if (!(cause instanceof Error)) return seen
@@ -87,7 +90,7 @@ function explain({ violation: { kind, seen, cause }, faults, outcome }: FailedSe
     .split('\n')
     .filter((line) => /^\s+at .*[\\/]/.test(line) && !/node:|node_modules|solutions[\\/]/.test(line))
   const lines = [`${cause.name}: ${cause.message}`, ...frames.slice(0, STACK_FRAMES_MAX), ...causes]
-  if (faults.length > 0 && NETWORK_ERROR.test(lines.join()))
+  if (outcome.hits.length > 0 && NETWORK_ERROR.test(lines.join()))
     lines.push('A fault can make any request fail. Catch the error, and retry or give up as a real program would.')
   return lines.join('\n')
 }

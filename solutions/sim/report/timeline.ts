@@ -14,6 +14,8 @@ export interface Sent {
   readonly from: string
   readonly to: string
   readonly text: string
+  /** Whether the connection's server sent it. */
+  readonly isReply: boolean
   readonly answers: string | undefined
   readonly isUnanswered: boolean
   arrivedMs: number | undefined
@@ -64,6 +66,7 @@ export function timelineOf({
           from,
           to,
           text,
+          isReply: entry.flow.requests !== undefined,
           answers,
           isUnanswered,
           arrivedMs: undefined,

@@ -36,7 +36,7 @@ test('sound', () => simulate({ seeds: 2, faults: [] }, visiting('/')))`
 function node(args: readonly string[], variables: Readonly<Record<string, string>> = {}) {
   const env = { ...process.env, NODE_OPTIONS: '', ...variables }
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8', env })
-  return { status, output: stdout + stderr }
+  return { status, output: stdout + stderr.replace(/^quorum\/sim: seed .*\n/gm, '') } // without the progress
 }
 
 beforeAll(() => {
@@ -69,7 +69,7 @@ describe('an application with the installed package', { timeout: 180_000 }, () =
   })
 
   test('passes the example once the bug is fixed, and exits by itself', () => {
-    expect(node(['fixed.js'])).toEqual({ status: 0, output: '' })
+    expect(node(['fixed.js'])).toEqual({ status: 0, output: expect.stringMatching(/^quorum\/sim: \d+ runs passed$/m) })
   })
 
   test("runs under node:test, where a host's unhandled rejection fails only its own test", () => {

@@ -47,7 +47,8 @@ describe.each(SERVICES)('the service $name', ({ name, invariant, evidence, fix }
   test('passes under faults with the fix that the page shows', { timeout }, async () => {
     await expect(formatEdits(fix)).toMatchFileSnapshot(`../golden/lesson-${name}-fix.txt`)
     const { status, stdout, stderr } = run(name, fix, FIXED_SEEDS)
-    expect(stdout + stderr).toBe(`Without faults: passed.\nWith faults: ${FIXED_SEEDS} seeds passed.\n`)
+    expect(stderr).toContain(`quorum/sim: ${FIXED_SEEDS} runs passed`)
+    expect(stdout).toBe(`Without faults: passed.\nWith faults: ${FIXED_SEEDS} seeds passed.\n`)
     expect(status).toBe(0)
   })
 })

@@ -208,7 +208,7 @@ describe('a socket', { timeout: 60_000 }, () => {
       },
       serving(() => {}),
     )
-    expect(codes).toEqual(['ECONNREFUSED', 'ENOTFOUND', 'ENOTFOUND', 'ECONNRESET', 'ETIMEDOUT'])
+    expect(codes).toEqual(['ECONNREFUSED', 'ENOTFOUND', 'ENOTFOUND', 'ECONNRESET', 'ECONNREFUSED'])
   })
 })
 

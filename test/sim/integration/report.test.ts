@@ -101,7 +101,7 @@ Timeline:
       })
       sim.atEnd('at most one request fails', () => failures < 2)
     })
-    expect(failure.message).toMatch(/ada +cannot connect to shop:80 yet: the host is down/)
+    expect(failure.message).toMatch(/ada +cannot connect to shop:80(?:: ECONNREFUSED| yet: the host has no power)/)
     const summary = /restarts at (\d+) ms, when the clients finish/.exec(failure.message)?.[1]
     const timeline = /([\d.]+) ms +\*\*\* shop restarts/.exec(failure.message)?.[1]
     expect(Math.abs(Number(summary) - Number(timeline))).toBeLessThan(0.6)
@@ -127,6 +127,6 @@ Timeline:
   })
 
   test('is not needed if the faults that cause the bug are switched off', async () => {
-    await expect(simulate({ seeds: 5, faults: ['delay'] }, shop)).resolves.toBeUndefined()
+    await expect(simulate({ seeds: 5, faults: ['delay'], quiet: true }, shop)).resolves.toMatchObject({ warnings: [] })
   })
 })

@@ -1,0 +1,197 @@
+/**
+ * What the runs have exercised. Checks hold trivially in a system that never ran, which is called a *vacuous* pass. This module
+ * finds the signs of one.
+ */
+import type { Allowance, FaultKind, SimulationSummary } from '#sim/api'
+import type { ScriptedAction } from '#sim/declarations.node'
+import type { Violation } from '#sim/failure'
+import type { Settings } from '#sim/options'
+import { type Sent, timelineOf } from '#sim/report/timeline'
+import type { Outcome } from '#sim/run.node'
+import type { Attempt } from '#sim/tcp'
+
+const UNSUPPORTED = /^ERR (?:unknown (?:sub)?command '|.* is not supported here)/
+/** Libraries send these to find out what a server can do, and cope with an error. Timelines omit the handshake's commands. */
+const PROBE = /^(?:CONFIG|CLUSTER|MODULE|ROLE|READONLY|READWRITE|MEMORY|SCRIPT)\b/
+const SERVER_ERROR = /^5\d\d\b/
+/** An action that never ran can be judged only by its source text. */
+const FAULT_CALL = /\b(?:crash|pause|partition|reset|deploy|skew)\(/
+const REPAIR_CALL = /\b(?:heal|resume|restart)\(/
+
+/** A sign of a vacuous pass. */
+export interface Gap {
+  readonly rule: string
+  readonly problem: string
+  readonly remedy: string
+  /** Otherwise it is a warning. */
+  readonly isFatal: boolean
+  readonly allowance?: Allowance
+}
+
+export class Coverage {
+  readonly #calm: Outcome
+  readonly #settings: Settings
+  readonly #faults = new Map<FaultKind, number>()
+  readonly #answered = new Map<string, number>()
+  readonly #sometimes = new Map<string, number>()
+  readonly #unsupported = new Set<string>()
+  /** The source texts of the actions of `sim.at` that have run, and of those that were skipped in some run. */
+  readonly #ranActions = new Set<string>()
+  readonly #skippedActions = new Map<string, Gap>()
+  readonly #unreached: readonly Gap[]
+  #runs = 0
+
+  constructor(calm: Outcome, settings: Settings) {
+    this.#calm = calm
+    this.#settings = settings
+    const messages = messagesOf(calm)
+    this.#unreached = findUnreached(calm, messages)
+    this.#observe(calm, messages)
+  }
+
+  /** Adds the first run of a seed. */
+  add(outcome: Outcome): void {
+    const { servers, nodes, clients } = outcome.topology
+    const messages = messagesOf(outcome)
+    this.#runs += 1
+    this.#observe(outcome, messages)
+    for (const { kind } of outcome.hits) increase(this.#faults, kind)
+    for (const [condition, hasHeld] of outcome.sometimes) increase(this.#sometimes, condition, Number(hasHeld))
+    for (const host of [...servers, ...nodes]) increase(this.#answered, host, 0)
+    const waiting = new Map<string, number>()
+    for (const { from, to, isReply } of messages) {
+      if (!isReply) increase(waiting, `${from} ${to}`)
+      else if (waiting.get(`${to} ${from}`) && (clients.includes(to) || servers.includes(to))) {
+        increase(waiting, `${to} ${from}`, -1)
+        increase(this.#answered, from)
+      }
+    }
+  }
+
+  #observe(outcome: Outcome, messages: readonly Sent[]): void {
+    for (const { from, to, text, answers = '' } of messages) {
+      if (!UNSUPPORTED.test(text) || PROBE.test(answers) || !outcome.topology.nodes.includes(from)) continue
+      const command =
+        /^ERR (.*) is not supported here$/.exec(text)?.[1] ??
+        (text.includes('subcommand') ? answers : answers.split(' ')[0])
+      this.#unsupported.add(`${to} sent ${command}`)
+    }
+    for (const action of outcome.scripted) {
+      if (action.hasRun) this.#ranActions.add(action.source)
+      const gap = action.hasRun ? undefined : skipped(action, outcome)
+      if (gap !== undefined && !this.#skippedActions.has(action.source)) this.#skippedActions.set(action.source, gap)
+    }
+  }
+
+  /** The gaps that no further run can close. */
+  get certainGaps(): readonly Gap[] {
+    const unsupported: Gap = {
+      rule: 'the store supports every command',
+      problem: `${[...this.#unsupported].join(', and ')}, which sim.kv does not support`,
+      remedy: 'Use other commands, or put a fake of the store into a sim.server.',
+      isFatal: true,
+      allowance: 'unsupported-commands',
+    }
+    return this.#unintended([...this.#unreached, ...(this.#unsupported.size > 0 ? [unsupported] : [])])
+  }
+
+  /** All gaps, once the seeds have run. */
+  get gaps(): readonly Gap[] {
+    const actions = [...this.#skippedActions].map(([source, gap]) =>
+      this.#ranActions.has(source) ? { ...gap, problem: `in some runs, ${gap.problem}`, isFatal: false } : gap,
+    )
+    const conditions = [...this.#sometimes]
+      .filter(([condition, runs]) => runs === 0 && !this.#calm.sometimes.get(condition))
+      .map(([rule]) => ({
+        rule,
+        problem: `the condition "${rule}" of sim.sometimes held in no run`,
+        remedy: 'Try more seeds, give the clients more to do, or script the fault that leads to it.',
+        isFatal: this.#settings.seed === undefined, // one seed is a replay, not a search
+      }))
+    return [...this.certainGaps, ...this.#unintended(actions), ...conditions]
+  }
+
+  get summary(): SimulationSummary {
+    return {
+      runs: this.#runs,
+      faults: Object.fromEntries([...this.#faults].sort(([, left], [, right]) => right - left)),
+      answered: Object.fromEntries(this.#answered),
+      sometimes: Object.fromEntries(this.#sometimes),
+      warnings: this.gaps.map(({ problem }) => problem),
+    }
+  }
+
+  #unintended(gaps: readonly Gap[]): readonly Gap[] {
+    return gaps.filter(({ allowance }) => allowance === undefined || !this.#settings.allow.includes(allowance))
+  }
+}
+
+/** Returns the violation for the first fatal gap, if there is one. */
+export function vacuousPass(gaps: readonly Gap[]): Violation | undefined {
+  const gap = gaps.find(({ isFatal }) => isFatal)
+  if (gap === undefined) return undefined
+  const optOut =
+    gap.allowance === undefined ? '' : `\nIf that is what the test means, pass allow: ['${gap.allowance}'].`
+  return { kind: 'vacuous', rule: gap.rule, seen: `But ${gap.problem}.\n${gap.remedy}${optOut}` }
+}
+
+/**
+ * It is fatal if the clients never reach a server that they try. Any other address may be optional, as that of a metrics
+ * collector is, so it is fatal only if no client gets served.
+ */
+function findUnreached({ attempts, topology }: Outcome, messages: readonly Sent[]): readonly Gap[] {
+  const { servers, nodes, clients } = topology
+  const nameOf = ({ address }: Attempt) => `${address.host}:${address.port}`
+  const reached = attempts.filter(
+    ({ host, problem }) => problem === undefined && (clients.includes(host) || servers.includes(host)),
+  )
+  const reachedNames = new Set(reached.map(nameOf))
+  const replies = messages.filter(({ to, isReply }) => isReply && clients.includes(to))
+  const isServed = replies.some(({ text }) => !SERVER_ERROR.test(text))
+  const expectsReplies =
+    replies.length > 0 || messages.some(({ from, isUnanswered }) => isUnanswered && clients.includes(from))
+  const isUnserved = expectsReplies ? !isServed : !reached.some(({ host }) => clients.includes(host))
+  const gaps = new Map<string, Gap>()
+  for (const attempt of attempts) {
+    const { host, peer, problem } = attempt
+    if (problem === undefined || reachedNames.has(nameOf(attempt))) continue
+    const isServer = peer !== undefined && peer !== host
+    const isMissed =
+      isServer && clients.includes(host) && !reached.some((each) => each.peer === peer && clients.includes(each.host))
+    const isIdle = attempts.some((each) => clients.includes(each.host)) ? isUnserved : isServer
+    gaps.set(`${host} ${nameOf(attempt)}`, {
+      rule: `${host} reaches ${nameOf(attempt)}`,
+      problem: `${host} never reached ${nameOf(attempt)}, even without faults: ${problem}`,
+      remedy: isServer
+        ? `Check that ${peer} listens on that port in every run. If its entry file listens when it is loaded, start it with sim.process.`
+        : `Declare that host, or use one of ${[...servers, ...nodes].join(', ')}. In a simulation, localhost is ${host} itself.`,
+      isFatal: isMissed || (isIdle && servers.length + nodes.length > 0),
+      allowance: 'unreached-hosts',
+    })
+  }
+  const problem = `the clients got only server errors, even without faults, such as "${replies[0]?.text.slice(0, 80)}"`
+  const errors = { rule: 'a request succeeds', problem, remedy: '', isFatal: false }
+  return [...gaps.values(), ...(replies.length > 0 && !isServed ? [errors] : [])]
+}
+
+/** Returns undefined for an action that only ends a fault, because all faults heal anyway. */
+function skipped({ atMs, source }: ScriptedAction, { hits, clientsEndMs, originMs }: Outcome): Gap | undefined {
+  const hasCrashed = hits.some(({ kind, planned }) => kind === 'crash' && planned === undefined)
+  const isFatal = FAULT_CALL.test(source) || (/\brestart\(/.test(source) && !hasCrashed)
+  if (!isFatal && REPAIR_CALL.test(source)) return undefined
+  return {
+    rule: 'every scripted fault happens',
+    problem: `the action of sim.at(${atMs}) did not run, because the clients had finished at ${Math.round(clientsEndMs - originMs)} ms`,
+    remedy: 'Script it earlier, call it from a client, or keep a client running until then.',
+    isFatal,
+    allowance: 'skipped-faults',
+  }
+}
+
+function messagesOf(outcome: Outcome): readonly Sent[] {
+  return timelineOf(outcome).filter((event) => event.kind === 'message')
+}
+
+function increase<Key>(counts: Map<Key, number>, key: Key, by = 1): void {
+  counts.set(key, (counts.get(key) ?? 0) + by)
+}

@@ -1,0 +1,27 @@
+/** Formats what a simulation prints while it runs, and when it has passed. */
+import type { Progress } from '#message-passing/simulation/explore'
+import type { SimulationSummary } from '#sim/api'
+import { oneLine } from '#sim/report/message'
+
+/** Returns the lines of a summary. */
+export function formatSummary({ runs, faults, answered, sometimes, warnings }: SimulationSummary): string {
+  const list = (counts: object) =>
+    Object.entries(counts)
+      .map(([name, count]) => `${name} ${count}`)
+      .join(', ') || 'none'
+  const inRuns = (count: number) => `${count} ${count === 1 ? 'run' : 'runs'}`
+  return [
+    `quorum/sim: ${inRuns(runs)} passed`,
+    `  faults that hit:    ${list(faults)}`,
+    `  requests answered:  ${list(answered)}`,
+    ...Object.entries(sometimes).map(([condition, count]) => `  sometimes:          ${condition} (${inRuns(count)})`),
+    ...warnings.map((warning) => `  warning:            ${warning}`),
+  ]
+    .map(oneLine)
+    .join('\n')
+}
+
+/** Returns a line that says how far the search has come. */
+export function formatProgress({ phase, seed }: Progress, seeds: number): string {
+  return `quorum/sim: seed ${seed} ${phase === 'shrinking' ? 'has failed; removing the faults that it does not need' : `of ${seeds}`}`
+}
