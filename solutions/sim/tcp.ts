@@ -17,7 +17,11 @@ const HTTPS_PORT = 443
 export type Death = 'exit' | 'kill' | 'power failure'
 
 /** An application's connection. */
-export type AppConnection = Connection & Partial<Pick<KernelSocket, 'setKeepAlive'>>
+export interface AppConnection extends Connection {
+  setKeepAlive?(idleMs: number | undefined): void
+  /** Records that the application has closed its socket, so that whatever still arrives counts as lost. */
+  markClosed?(): void
+}
 
 /** The first write of an instant on a connection. */
 export interface SentMessage {
@@ -219,6 +223,7 @@ export class TcpNetwork {
         return hasRoom
       },
       setKeepAlive: (idleMs) => connection.setKeepAlive(idleMs),
+      markClosed: () => void world.recording.push({ atMs: world.nowMs, kind: 'close', flow: received }),
       end: () => connection.end(),
       abort: (reason) => connection.abort(reason),
       pause: () => connection.pause(),

@@ -28,6 +28,8 @@ const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2
 
 const HANDSHAKE = /^(?:HELLO|CLIENT|INFO|COMMAND|AUTH) /
 const READ = /^(?:GET|HEAD|MGET|HGET|HGETALL|EXISTS|PING|SELECT)\b/
+/** A reply such as 409 or nil, after which little has changed. */
+const REFUSAL = /: (?:HTTP\S+ [45]\d\d|[$*]-1|\*0|_|-)$/
 
 type Aim = readonly [kind: FaultKind, party: 'from' | 'to', event: 'sent' | 'delivered', weight: number]
 
@@ -84,16 +86,16 @@ export class FaultPlanner {
     this.#topology = calm.topology
     this.#settings = settings
     this.#windowMs = roundUp(calm.clientsEndMs - calm.clientsStartMs)
-    this.#targets = this.#findTargets(calm)
+    this.#targets = this.#findTargets(calm).toSorted((left, right) => right.weight - left.weight)
   }
 
-  /** Returns the faults for a seed. */
+  /** Returns the faults for a seed. The first seeds have the fewest, and seed 1 has the likeliest. */
   plan(seed: number): readonly Fault[] {
     const { kinds: all, faultsMax } = this.#settings
     if (faultsMax === 0) return []
     const random = new Random(seed).fork('faults')
     const isTimed = seed % TIMED_EVERY === 0
-    const first = isTimed ? undefined : choose(this.#targets, (seed * GOLDEN_RATIO) % 1)
+    const first = isTimed ? undefined : choose(this.#targets, ((seed - 1) * GOLDEN_RATIO) % 1)
     // Each seed uses only some kinds of fault, as in `simulation/scenario`.
     const usable: readonly FaultKind[] = all.filter((kind) => kind !== 'split')
     const some = usable.filter((kind) => kind === first?.aim[0] || random.chance(0.5))
@@ -102,7 +104,7 @@ export class FaultPlanner {
     const faults = first === undefined ? [] : [this.#aimed(random, first)]
     if (all.includes('split') && (seed % SPLIT_EVERY === 2 || usable.length === 0))
       faults.push({ kind: 'split', trigger: { event: 'clients start', host: '' }, afterMs: 0, lengthMs: 0 })
-    for (let left = random.integer(1, faultsMax + 1) - faults.length; left > 0; left--) {
+    for (let left = Math.min(seed, random.integer(1, faultsMax + 1)) - faults.length; left > 0; left--) {
       const target = choose(targets, random.uniform())
       const timed = isTimed || target === undefined || random.chance(0.15) ? this.#timed(random, kinds) : undefined
       const fault = timed ?? again(random, faults.at(-1)) ?? (target && this.#aimed(random, target))
@@ -137,7 +139,9 @@ export class FaultPlanner {
       : this.#topology.nodes.includes(flow[party])
     // A read can go stale, but repeating it does no harm.
     const isHarmless = READ.test(type) && !['delay', 'pause', 'partition', 'skew', 'half-open'].includes(kind)
-    return weight * (isMasked ? 0.2 : 1) * (isHarmless ? 0.25 : 1)
+    // A call from one server to another is a step of a larger operation, which a fault leaves half done.
+    const isStep = !this.#topology.clients.some((client) => client === flow.from || client === flow.to)
+    return weight * (isStep ? 1.5 : 1) * (isMasked ? 0.2 : 1) * (isHarmless ? 0.25 : 1) * (REFUSAL.test(type) ? 0.4 : 1)
   }
 
   /** The groups of hosts that a kind of fault may hit. Next to real processes, a `sim.server` is a fake that nobody deploys. */

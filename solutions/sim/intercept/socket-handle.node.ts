@@ -118,6 +118,7 @@ export class SocketHandle {
   close(onClosed?: () => void): void {
     this.#isClosed = true
     this.#process.schedule(this.#id * CLOSE_STEP_MS, () => {
+      this.#connection?.markClosed?.()
       this.#connection?.end()
       this.#connection?.resume()
       this.#finishWrite(systemError('write', 'ECANCELED'))

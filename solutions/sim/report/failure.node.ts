@@ -69,7 +69,8 @@ export function createFailure(failed: FailedSeed): SimulationFailure {
 function describeHit({ kind, host, text: [start, until], ...hit }: Hit, { originMs, clientsEndMs, endMs }: Outcome) {
   const [atMs, untilMs] = [hit.atMs, hit.untilMs ?? endMs].map((timeMs) => Math.round(timeMs - originMs))
   const why = hit.untilMs === clientsEndMs ? ', when the clients finish' : ''
-  const end = until === undefined || hit.untilMs === undefined ? '' : `${until} ${untilMs} ms${why}`
+  const end =
+    until === undefined || hit.untilMs === undefined || hit.untilMs === hit.atMs ? '' : `${until} ${untilMs} ms${why}`
   return { kind, host, atMs, untilMs, text: `at ${atMs} ms ${start}${end}` }
 }
 

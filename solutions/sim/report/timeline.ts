@@ -75,7 +75,7 @@ export function timelineOf({
         sent.push(event)
         events.push(event)
       }
-    } else if (entry.kind === 'read') {
+    } else if (entry.kind === 'read' && !progress.isClosed) {
       progress.readBytes += entry.length
       for (; (messages[progress.arrived]?.end ?? Infinity) <= progress.readBytes; progress.arrived++)
         Object.assign(sent[progress.arrived] ?? {}, { arrivedMs: atMs })
