@@ -1,6 +1,6 @@
 // Exercise 1.3. Implement each function that throws `unimplemented`.
 // Read docs/01-message-passing/1.3-task-group.md, and test your code with `npm run check 1.3`.
-// Stub c955e077: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 98cfe806: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Structured concurrency: a group of tasks that cannot outlive the block that
@@ -30,6 +30,7 @@ import type { Clock } from '#message-passing/clock'
 import { Condition } from '#message-passing/condition'
 import { NOT_READY, perform } from '#message-passing/operation'
 import { DeadlineExceeded, type Failure, TaskGroupFailed, TasksStillRunning } from '#message-passing/task-failures'
+import { requireDuration, type TaskGroupOptions } from '#message-passing/task-group-options'
 import { unimplemented } from '#unimplemented'
 
 /**
@@ -38,19 +39,7 @@ import { unimplemented } from '#unimplemented'
  */
 export type Task = (signal: AbortSignal) => Promise<void>
 
-export interface TaskGroupOptions {
-  /** Aborting this signal cancels the group. */
-  readonly signal?: AbortSignal
-  /**
-   * The time limit for the group, measured from its construction. If the group
-   * is not over by then, it is cancelled and fails with `DeadlineExceeded`.
-   * That also happens if all tasks have finished but the group has not been
-   * joined. Defaults to no deadline.
-   */
-  readonly deadlineMs?: number
-  /** How long a cancelled task may take to end. 5,000 by default. */
-  readonly graceMs?: number
-}
+export type { TaskGroupOptions }
 
 /**
  * A task that has not ended. Each task has its own signal, because Node scans a
@@ -197,17 +186,6 @@ export class TaskGroup implements AsyncDisposable {
     this.#isReported = true
     if (this.#failures.length > 0) throw new TaskGroupFailed(this.#failures)
   }
-}
-
-/**
- * Throws if a duration is invalid. Without this early check, the error would
- * appear only when the group is cancelled and sets its timer.
- */
-function requireDuration(name: string, durationMs: number): void {
-  if (durationMs >= 0 && durationMs < Infinity) return
-  throw new RangeError(
-    `a task group's ${name} must be a finite, non-negative number of milliseconds, not ${durationMs}`,
-  )
 }
 
 /**

@@ -1,6 +1,6 @@
 // Exercise 5.2. Implement each function that throws `unimplemented`.
 // Read docs/05-raft/5.2-replication.md, and test your code with `npm run check 5.2`.
-// Stub f8127ef7: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub d9a82857: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Log replication (section 5.3 of the paper), with batching and pipelining.
@@ -29,6 +29,9 @@ import { unimplemented } from '#unimplemented'
  * A request that no correct leader would send gets no reply. Check
  * `contradictsLeader` before `follow`, and `contradictsCommitted` once the
  * entry before the new ones is known to match.
+ *
+ * Mark the log as unsaved only from the first entry that changed. Every reply
+ * reports the term, so a rejection also waits for pending saves.
  *
  * @exercise 5.2d Accept matching entries and reject others. Acknowledge and
  * commit no further than this message has verified.
@@ -104,7 +107,7 @@ export function onRefused(raft: StepContext, from: ServerId, refused: MessageOf<
  * Sends a follower its missing entries, up to the limit of unacknowledged
  * requests: one while probing, and `inFlightMax` while streaming. With 7
  * entries to send, `entriesMax` 2 and `inFlightMax` 3, it sends three batches
- * of 2, and the seventh entry waits.
+ * of 2, and the seventh entry waits. A probe carries a full batch too.
  *
  * @exercise 5.2f Send what the limits allow, each entry once, and record it so
  * that the next call continues from there.

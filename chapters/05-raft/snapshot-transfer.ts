@@ -1,6 +1,6 @@
 // Exercise 5.6. Implement each function that throws `unimplemented`.
 // Read docs/05-raft/5.6-snapshots.md, and test your code with `npm run check 5.6`.
-// Stub d2e5b72c: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 3902298b: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * InstallSnapshot (section 7 of the paper): sends the leader's snapshot to a
@@ -20,18 +20,10 @@ import type { TransferMessage } from '#raft/core/effects'
 import type { Message, MessageOf, ServerId, Term } from '#raft/core/messages'
 import type { LogStart } from '#raft/core/state'
 import type { Draft, Snapshot, SnapshotStorage } from '#raft/disk/snapshot-storage'
+import { type Sending, SnapshotSender } from '#raft/driver/snapshot-sender'
 import { unimplemented } from '#unimplemented'
 
-/** The default for `pieceBytesMax`: 1 MiB. */
-export const PIECE_BYTES = 1_024 * 1_024
-
-/** How long to wait for a reply before resending a chunk. */
-export const ANSWER_MS_MAX = 1_000
-
-/** A transfer that has stalled for this long no longer delays compaction. */
-const BREAK_MS_MAX = 10_000
-/** A transfer that has taken this long in total no longer delays compaction. */
-const TRANSFER_MS_MAX = 600_000
+export { ANSWER_MS_MAX, PIECE_BYTES } from '#raft/driver/snapshot-sender'
 
 /** The dependencies of a server's snapshot transfers. */
 export interface TransferOptions {
@@ -58,20 +50,6 @@ export interface TransferOptions {
   onFatal(error: unknown): void
 }
 
-/** The leader's state for a transfer to one follower. */
-interface Sending {
-  readonly snapshot: Snapshot
-  /** The offset of the last chunk sent. */
-  readonly offset: number
-  readonly sentAtMs: number
-  readonly beganAtMs: number
-  /**
-   * The next chunk, which is read ahead while the follower handles the current
-   * chunk.
-   */
-  readonly next?: { readonly offset: number; readonly bytes: Promise<Uint8Array> } | undefined
-}
-
 /**
  * The partial snapshot that this follower is receiving, and the server that is
  * sending it.
@@ -83,6 +61,8 @@ interface Receiving {
 
 export class SnapshotTransfer {
   readonly #options: TransferOptions
+  readonly #sender: SnapshotSender
+  /** For each follower, the `snapshot` and the `offset` that were sent last. */
   readonly #sending = new Map<ServerId, Sending>()
   #receiving: Receiving | undefined
   /**
@@ -101,6 +81,7 @@ export class SnapshotTransfer {
 
   constructor(options: TransferOptions) {
     this.#options = options
+    this.#sender = new SnapshotSender(options, this.#sending)
   }
 
   /**
@@ -144,13 +125,7 @@ export class SnapshotTransfer {
    * transfer, or resends a chunk that has timed out.
    */
   onBehind(follower: ServerId): void {
-    const { storage, now } = this.#options
-    const { latest } = storage
-    const known = this.#sending.get(follower)
-    const isWaiting = known !== undefined && now() - known.sentAtMs < ANSWER_MS_MAX
-    if (latest === undefined || isWaiting) return
-    const isSame = known?.snapshot === latest
-    this.#send(follower, isSame ? known : { snapshot: latest, offset: 0, sentAtMs: now(), beganAtMs: now() })
+    this.#sender.onBehind(follower)
   }
 
   /** Handles a snapshot chunk or its acknowledgement. */
@@ -174,38 +149,11 @@ export class SnapshotTransfer {
    * snapshot, and would need another snapshot if they were gone.
    */
   get isSending(): boolean {
-    const { now, isBehind } = this.#options
-    return [...this.#sending].some(([follower, { sentAtMs, beganAtMs }]) => {
-      const isUnderWay = now() - sentAtMs < BREAK_MS_MAX && now() - beganAtMs < TRANSFER_MS_MAX
-      return isUnderWay && isBehind(follower)
-    })
+    return this.#sender.isSending
   }
 
   /** Sends the chunk that starts at `offset`. */
   #send(to: ServerId, sending: Sending): void {
-    const { storage, now, send, onFatal } = this.#options
-    const { snapshot, offset, next } = sending
-    const sent: Sending = { ...sending, sentAtMs: now(), next: undefined }
-    this.#sending.set(to, sent)
-    const reading = next?.offset === offset ? next.bytes : this.#read(snapshot, offset)
-    reading.then(
-      (bytes) => {
-        const end = offset + bytes.length
-        const isLast = end === snapshot.length
-        const { index, term: indexTerm } = snapshot.start
-        send(to, { kind: 'snapshot', index, indexTerm, offset, bytes, isLast })
-        if (isLast || this.#sending.get(to) !== sent) return
-        this.#sending.set(to, { ...sent, next: { offset: end, bytes: this.#read(snapshot, end) } })
-      },
-      (error) => {
-        if (storage.latest === snapshot) onFatal(error) // a superseded snapshot may have been deleted
-      },
-    )
-  }
-
-  #read(snapshot: Snapshot, offset: number): Promise<Uint8Array> {
-    const bytes = snapshot.read(offset, this.#options.pieceBytesMax ?? PIECE_BYTES)
-    bytes.catch(() => {}) // `#send` handles the error if this chunk is ever sent
-    return bytes
+    this.#sender.send(to, sending)
   }
 }

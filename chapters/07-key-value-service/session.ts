@@ -1,6 +1,6 @@
 // Exercise 7.2. Implement each function that throws `unimplemented`.
 // Read docs/07-key-value-service/7.2-session.md, and test your code with `npm run check 7.2`.
-// Stub 74b8bc58: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 5f0d8fb1: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Client sessions, which make a retried command take effect only once.
@@ -33,7 +33,7 @@ export const ANSWERS_MAX = 1_024
 /** The server's state for one client. */
 export interface Session {
   readonly id: SessionId
-  /** When the session expires, in the store's time. */
+  /** The session has expired as soon as the store's time reaches this. */
   expiresAtMs: number
   /** The client has acknowledged the results of all serials below this one. */
   firstOpen: number
@@ -53,7 +53,7 @@ export class Sessions {
   /**
    * Opens a session and returns its ID, which is never reused. If
    * `SESSIONS_MAX` unexpired sessions exist, refuses with
-   * `'too many sessions'`.
+   * `'too many sessions'`. IDs count from 1, in results of the kind `'number'`.
    *
    * @exercise 7.2a Open a session, unless the limit is reached.
    */
@@ -68,6 +68,9 @@ export class Sessions {
    * (`'acknowledged'`), or if the session cannot cache another result
    * (`'too many answers'`). A large result is returned only once:
    * `keptAnswerOf` gives the placeholder to cache for it.
+   *
+   * Every command in a live session, even a duplicate or a refused one, first
+   * counts as activity and acknowledges the results below its `firstOpen`.
    *
    *     serial    1    2    1    3
    *     result    1    2    1    3    `increment n`, with a retry of serial 1

@@ -1,6 +1,6 @@
 // Exercise 7.1. Implement each function that throws `unimplemented`.
 // Read docs/07-key-value-service/7.1-store.md, and test your code with `npm run check 7.1`.
-// Stub ff414518: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 1264b85d: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * The service's state machine: it applies updates and returns their results.
@@ -13,46 +13,22 @@
  * https://redis.io/docs/latest/commands/
  */
 import {
-  type Answer,
   type Change,
   type Guard,
   isQuery,
   type Precondition,
-  type Query,
-  type Revision,
-  refused,
   type StepAnswer,
-  type StoreEntry,
   type Transaction,
   type TransactionAnswer,
-  type Update,
 } from '#key-value-service/operation'
-import { Sessions } from '#key-value-service/session'
-import { appended, isValue, type StoredValue, toBinaryString, valueIn } from '#key-value-service/store/binary-string'
-import type { OnChanges } from '#key-value-service/store/change-feed'
-import { sumOf } from '#key-value-service/store/decimal'
-import { digitsOf, integerOf, isInRange } from '#key-value-service/store/integer'
-import { type KeyRecord, StoreKeys } from '#key-value-service/store/keys'
-import { allEntries, executeQuery } from '#key-value-service/store/query'
-import { allows, momentAfter, untilMsOf } from '#key-value-service/store/ttl'
-import type { ValueTypes } from '#key-value-service/store/value-type'
+import { type ChangeOf, StoreBase, type StoreCore } from '#key-value-service/store/base'
+import { isValue, type StoredValue, toBinaryString } from '#key-value-service/store/binary-string'
+import { addInteger, digitsOf } from '#key-value-service/store/integer'
+import type { KeyRecord } from '#key-value-service/store/keys'
+import { momentAfter } from '#key-value-service/store/ttl'
 import { unimplemented } from '#unimplemented'
 
-export type { StoreEntry }
-
-/**
- * The maximum value size: 4 MiB. Like everything that affects a result, it is
- * part of the log format: a release with a different limit would compute a
- * different state from the same entries.
- */
-export const VALUE_BYTES_MAX = 4 * 1_024 * 1_024
-
-/**
- * The maximum size of a key that can be written. V8 hashes longer strings by
- * their length alone. To look up a longer key, a `Map` would therefore have to
- * scan all keys of the same length.
- */
-export const KEY_BYTES_MAX = 16_383
+export { KEY_BYTES_MAX, type StoreEntry, VALUE_BYTES_MAX } from '#key-value-service/store/base'
 
 /**
  * The maximum number of expired keys that one update removes from memory. Many
@@ -60,143 +36,10 @@ export const KEY_BYTES_MAX = 16_383
  */
 export const REMOVALS_MAX = 100
 
-type ChangeOf<K extends Change['kind']> = Extract<Change, { readonly kind: K }>
-
-/** One replica's state. */
-export class Store {
-  readonly #keys: StoreKeys
-  readonly sessions: Sessions = new Sessions()
-  /** The highest command version that all members support, per the log. */
-  commandVersion = 1
+/** One replica's state. `StoreBase` passes each update to these methods. */
+export class Store extends StoreBase {
+  readonly #keys = this.storedKeys
   #nowMs = 0
-
-  /** The supported value types other than plain bytes. */
-  readonly types: ValueTypes
-
-  constructor(types: ValueTypes = {}) {
-    this.types = types
-    this.#keys = new StoreKeys(types)
-  }
-
-  /**
-   * The store's time: the highest timestamp of any applied update. It never
-   * goes backwards, although leaders' clocks differ.
-   */
-  get nowMs(): number {
-    return this.#nowMs
-  }
-
-  /**
-   * The revision of the last change. It is 0 until revisions are enabled. The
-   * first update that needs revisions enables them.
-   */
-  get revision(): Revision {
-    return this.#keys.revision
-  }
-
-  /**
-   * The number of keys in memory, including expired keys that later updates
-   * will remove.
-   */
-  get size(): number {
-    return this.#keys.size
-  }
-
-  /** The number of keys in memory that have an expiration time. */
-  get expiring(): number {
-    return this.#keys.expiring
-  }
-
-  /** Whether any key holds a typed value instead of plain bytes. */
-  get hasOthers(): boolean {
-    return this.#keys.hasOthers
-  }
-
-  /** The earliest expiration time of any key in memory. */
-  get nextExpiryMs(): number | undefined {
-    return this.#keys.nextExpiry?.atMs
-  }
-
-  /** Receives all changes once revisions are enabled. */
-  set onChanges(onChanges: OnChanges | undefined) {
-    this.#keys.onChanges = onChanges
-  }
-
-  /**
-   * Applies an update that the leader timestamped with `atMs`. Keeps no
-   * reference to the update's bytes.
-   */
-  apply(atMs: number, update: Update): Answer {
-    this.#advance(atMs)
-    const answer = this.#update(update)
-    this.#keys.endUpdate()
-    return answer
-  }
-
-  /**
-   * Executes a read-only query. Do not modify the bytes in the result: the
-   * store may still use them.
-   */
-  query(query: Query): StepAnswer {
-    return executeQuery(query, this.#keys, this.#nowMs)
-  }
-
-  /**
-   * Returns all current entries, in any order. They can be read later, while
-   * updates continue, and must be read to the end.
-   */
-  capture(): Iterable<StoreEntry> {
-    return this.#keys.capture()
-  }
-
-  /**
-   * Returns the whole state except `nowMs` and `revision`, in byte order of the
-   * keys. Equal stores have equal entries.
-   */
-  entries(): readonly StoreEntry[] {
-    return allEntries(this.#keys, this.#nowMs)
-  }
-
-  /**
-   * Loads some of another store's entries. `nowMs` and `revision` are that
-   * store's time and revision. This store must not contain data of its own.
-   */
-  add(nowMs: number, revision: Revision, entries: readonly StoreEntry[]): void {
-    this.#nowMs = nowMs
-    this.#keys.restore(revision, entries, nowMs)
-  }
-
-  #update(update: Update): Answer {
-    switch (update.kind) {
-      case 'countRevisions':
-        this.#keys.countRevisions()
-        return { kind: 'done' }
-      case 'transaction':
-        this.#keys.countRevisions()
-        return this.#transact(this.#stopAtWrongType(update))
-      case 'batch':
-        this.#keys.countRevisions()
-        if (!this.#holdAll(update.guards)) return { kind: 'absent' }
-        return {
-          kind: 'batch',
-          answers: update.transactions.map((each) => this.#transact(this.#stopAtWrongType(each))),
-        }
-      case 'openSession':
-        this.#keys.countRevisions()
-        return this.sessions.open(this.#nowMs)
-      case 'inSession':
-        return this.sessions.perform(this.#nowMs, update, () => this.#update(update.write))
-      case 'closeSession':
-        return this.sessions.close(update.session)
-      case 'allow':
-        this.commandVersion = Math.max(this.commandVersion, update.version)
-        return { kind: 'done' }
-      default:
-        if (update.kind === 'other' || (update.kind === 'set' && update.condition?.kind === 'unchanged'))
-          this.#keys.countRevisions()
-        return this.#change(update)
-    }
-  }
 
   /**
    * Runs all of `steps` if every guard holds, and all of `otherwise` if not. A
@@ -213,67 +56,15 @@ export class Store {
   }
 
   #change(change: Change): StepAnswer {
-    if ('key' in change && change.key.length > KEY_BYTES_MAX) return refused('too long')
-    if (this.#keys.hasOthers && this.#lacksBytes(change)) return refused('wrong type')
-    switch (change.kind) {
-      case 'nothing':
-        return { kind: 'done' }
-      case 'set':
-        return this.#set(change)
-      case 'delete':
-        return { kind: 'number', number: change.keys.filter((key) => this.#delete(toBinaryString(key))).length }
-      case 'increment':
-        return this.#increment(change)
-      case 'append':
-        return this.#append(change)
-      case 'replace':
-        return this.#replace(change)
-      case 'expire':
-        return this.#expire(change)
-      case 'addDecimal': {
-        const sum = sumOf(this.query({ kind: 'get', key: change.key }), change.by)
-        if (sum.kind === 'value') this.#replace({ kind: 'replace', key: change.key, value: sum.value })
-        return sum
-      }
-      case 'other': {
-        const key = toBinaryString(change.key)
-        return this.#keys.changeOther(key, this.#take(key), change, this.#nowMs, !this.#followsVersion7)
-      }
-    }
-  }
-
-  /** Whether the change needs plain bytes, but its key holds a typed value. */
-  #lacksBytes(change: Change): boolean {
-    if (change.kind !== 'increment' && change.kind !== 'append' && change.kind !== 'addDecimal') return false
-    const key = toBinaryString(change.key)
-    return this.#keys.isOther(key) && this.#take(key) !== undefined
-  }
-
-  /**
-   * Drops the remaining steps if the first step is a `get` of a typed value.
-   * This stops commands such as `GETDEL` from modifying a stream.
-   */
-  #stopAtWrongType(transaction: Transaction): Transaction {
-    const [first] = transaction.steps
-    if (!this.#keys.hasOthers || first?.kind !== 'get') return transaction
-    if (this.query(first).kind !== 'refused') return transaction
-    return this.#followsVersion7 ? { guards: [], steps: [first], otherwise: [] } : { ...transaction, steps: [first] }
-  }
-
-  /**
-   * Whether the store must behave as in command version 7, which introduced
-   * typed values. In that version, `#stopAtWrongType` also dropped the guards,
-   * and a value type could not delete its key. Entries of that version must
-   * replay with the same results.
-   */
-  get #followsVersion7(): boolean {
-    return this.commandVersion === 7
+    return this.dispatchChange(change)
   }
 
   /**
    * Writes a value if the condition holds. The key expires `expiresAfterMs`
    * from now, or never if that is absent; any previous expiration time is
    * discarded. An expired key counts as missing, also for the condition.
+   * Returns the kind `'done'`, or `'absent'` if the condition does not hold.
+   * Compute the expiration time with `momentAfter`, which can't overflow.
    *
    * @exercise 7.1b Write the value, or change nothing.
    */
@@ -283,41 +74,21 @@ export class Store {
 
   /**
    * Adds to an integer and keeps the key's expiration time. A missing key
-   * counts as 0. Refuses, and changes nothing, if the value is not an integer
-   * or the sum fails `isInRange`.
+   * counts as 0. `addInteger` computes the result. If that is a refusal, the
+   * key does not change. Otherwise its new value is `digitsOf` the sum.
    *
-   * @exercise 7.1c Add exactly, even above 2^53.
+   * @exercise 7.1c Write the sum, or change nothing.
    */
   #increment({ key: bytes, by }: ChangeOf<'increment'>): StepAnswer {
-    throw unimplemented('7.1c', 'Add exactly, even above 2^53.')
+    throw unimplemented('7.1c', 'Write the sum, or change nothing.')
   }
 
-  #append({ key: bytes, value: tail }: ChangeOf<'append'>): StepAnswer {
-    const key = toBinaryString(bytes)
-    const kept = this.#take(key)
-    const head = kept?.value ?? ''
-    const length = head.length + tail.length
-    if (length > VALUE_BYTES_MAX) return refused('too long')
-    this.#write(key, kept, appended(head, tail), kept?.expiry?.atMs)
-    return { kind: 'number', number: length }
-  }
-
+  /** Writes a value and keeps the key's expiration time. */
   #replace({ key: bytes, value }: ChangeOf<'replace'>): StepAnswer {
-    if (value.length > VALUE_BYTES_MAX) return refused('too long')
     const key = toBinaryString(bytes)
     const kept = this.#take(key)
     this.#write(key, kept, value, kept?.expiry?.atMs)
     return { kind: 'done' }
-  }
-
-  #expire({ key: bytes, lifetime, only }: ChangeOf<'expire'>): StepAnswer {
-    const key = toBinaryString(bytes)
-    const kept = this.#take(key)
-    const untilMs = untilMsOf(lifetime, this.#nowMs)
-    const isAllowed = kept !== undefined && only.every((condition) => allows(condition, kept.expiry?.atMs, untilMs))
-    if (!isAllowed) return { kind: 'number', number: 0 }
-    this.#write(key, kept, kept.value, untilMs)
-    return { kind: 'number', number: 1 }
   }
 
   /**
@@ -352,7 +123,7 @@ export class Store {
   /**
    * Advances the store's time to an update's timestamp, and removes keys that
    * have expired by then. Removes at most `REMOVALS_MAX`, so that no update
-   * takes long.
+   * takes long. Later updates remove the rest, even if the time stands still.
    *
    *     atMs      1000    3000    2000    4000    leaders' clocks differ
    *     #nowMs    1000    3000    3000    4000    and time never goes back
@@ -372,5 +143,20 @@ export class Store {
     if (kept?.expiry === undefined || kept.expiry.atMs > this.#nowMs) return kept
     this.#keys.delete(key, kept)
     return undefined
+  }
+
+  /** Gives `StoreBase` access to the private members above. */
+  protected readonly core: StoreCore = {
+    now: () => this.#nowMs,
+    restoreTime: (nowMs) => (this.#nowMs = nowMs),
+    advance: (atMs) => this.#advance(atMs),
+    transact: (transaction) => this.#transact(transaction),
+    set: (change) => this.#set(change),
+    increment: (change) => this.#increment(change),
+    replace: (change) => this.#replace(change),
+    holdAll: (guards) => this.#holdAll(guards),
+    take: (key) => this.#take(key),
+    write: (key, kept, value, untilMs) => this.#write(key, kept, value, untilMs),
+    delete: (key) => this.#delete(key),
   }
 }

@@ -26,6 +26,7 @@ import type { Clock } from '#message-passing/clock'
 import { Condition } from '#message-passing/condition'
 import { NOT_READY, perform } from '#message-passing/operation'
 import { DeadlineExceeded, type Failure, TaskGroupFailed, TasksStillRunning } from '#message-passing/task-failures'
+import { requireDuration, type TaskGroupOptions } from '#message-passing/task-group-options'
 
 /**
  * A task in a group. Each task has its own signal, which is aborted when the
@@ -33,19 +34,7 @@ import { DeadlineExceeded, type Failure, TaskGroupFailed, TasksStillRunning } fr
  */
 export type Task = (signal: AbortSignal) => Promise<void>
 
-export interface TaskGroupOptions {
-  /** Aborting this signal cancels the group. */
-  readonly signal?: AbortSignal
-  /**
-   * The time limit for the group, measured from its construction. If the group
-   * is not over by then, it is cancelled and fails with `DeadlineExceeded`.
-   * That also happens if all tasks have finished but the group has not been
-   * joined. Defaults to no deadline.
-   */
-  readonly deadlineMs?: number
-  /** How long a cancelled task may take to end. 5,000 by default. */
-  readonly graceMs?: number
-}
+export type { TaskGroupOptions }
 
 /**
  * A task that has not ended. Each task has its own signal, because Node scans a
@@ -226,17 +215,6 @@ export class TaskGroup implements AsyncDisposable {
     this.#isReported = true
     if (this.#failures.length > 0) throw new TaskGroupFailed(this.#failures)
   }
-}
-
-/**
- * Throws if a duration is invalid. Without this early check, the error would
- * appear only when the group is cancelled and sets its timer.
- */
-function requireDuration(name: string, durationMs: number): void {
-  if (durationMs >= 0 && durationMs < Infinity) return
-  throw new RangeError(
-    `a task group's ${name} must be a finite, non-negative number of milliseconds, not ${durationMs}`,
-  )
 }
 
 /**

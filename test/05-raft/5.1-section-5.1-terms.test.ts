@@ -136,12 +136,11 @@ describe('Raft basics: a message from an earlier term', () => {
     }
   })
 
-  test('gets a reply with the current term, without a save, if it is a vote request', () => {
+  test('gets a reply with the current term if it is a vote request', () => {
     const server = new OneServer({ term: 3 })
     server.receives('b', { kind: 'requestVote', term: 2, lastIndex: 9, lastTerm: 2 })
     expect(server.replies, 'the reply must make b give up its election').toEqual(['no to b in term 3'])
-    expect(server.save, 'nothing has changed').toBeUndefined()
-    expect(server.sends[0]?.afterSave, 'the reply does not need to wait for a save').toBe(0)
+    expect(server.state.votedFor, 'a stale request must not use up the vote of term 3').toBeUndefined()
   })
 })
 

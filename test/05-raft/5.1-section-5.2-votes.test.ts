@@ -71,12 +71,11 @@ describe('Figure 2, RequestVote, receiver 2: votedFor is null or candidateId', (
     ])
   })
 
-  test('a repeated request is granted again, without a second save', () => {
+  test('a repeated request is granted again', () => {
     const server = new OneServer({ term: 2 }).receives('b', requestVote(3)).settles().receives('b', requestVote(3))
     expect(server.replies, 'the first reply may have been lost, so the second must be the same').toEqual([
       'yes to b in term 3',
     ])
-    expect(server.save, 'the vote for b is already on disk').toBeUndefined()
   })
 })
 
@@ -113,12 +112,12 @@ describe('Figure 2, State: on stable storage before responding', () => {
     expect(server.sends[0]?.afterSave, 'the vote must wait for this save').toBe(server.save?.save)
   })
 
-  test('a vote that is repeated while its save is in progress waits for the same save', () => {
+  test('a vote that is repeated while its save is in progress also waits for the disk', () => {
     const server = new OneServer({ term: 3 }).receives('b', requestVote(3))
-    const save = server.save?.save
+    const save = server.save?.save ?? expect.fail('the vote must be saved: call markVote')
     server.receives('b', requestVote(3))
     expect(server.replies, 'the vote must be granted again').toEqual(['yes to b in term 3'])
-    expect(server.sends[0]?.afterSave, 'the vote is not on disk yet: use sendWhenSaved').toBe(save)
+    expect(server.sends[0]?.afterSave, 'the vote is not on disk yet: use sendWhenSaved').toBeGreaterThanOrEqual(save)
   })
 })
 

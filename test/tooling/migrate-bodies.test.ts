@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { restoreImports } from '../../chapters/update/imports.ts'
 import { merge } from '../../chapters/update/merge.ts'
 import { type MigratedFile, migrateBodies } from '../../chapters/update/migrate-bodies.ts'
 
@@ -166,5 +167,19 @@ describe('migrating a reader’s work to a newer stub', () => {
   test('reports a conflict instead of dropping the code of a removed part', () => {
     const newer = stub({ '1.1b two': 'Count on.' })
     expect(migrated(base, mine, { [file]: newer })[file]?.text).toBeUndefined()
+  })
+})
+
+describe('a helper that has left the stub', () => {
+  const previous = "import { a } from '#a'\nexport const MAX = 1\nconst twice = () => a * 2\nconst unused = 3\n"
+  const reexport = "export { MAX } from '#b'\n"
+
+  test('is imported if the stub re-exports it, and only if the reader’s code uses it', () => {
+    expect(restoreImports(reexport, previous)).toBe(reexport)
+    expect(restoreImports(`${reexport}f(MAX)\n`, previous)).toBe(`import { MAX } from '#b'\n${reexport}f(MAX)\n`)
+  })
+
+  test('is otherwise copied, with the imports that it needs', () => {
+    expect(restoreImports('twice()\n', previous)).toBe("import { a } from '#a'\n\nconst twice = () => a * 2\ntwice()\n")
   })
 })

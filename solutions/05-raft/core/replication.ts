@@ -25,6 +25,9 @@ import { appendAfter, conflictAt, entriesFrom, matchesAt, nextAfterConflict, ter
  * `contradictsLeader` before `follow`, and `contradictsCommitted` once the
  * entry before the new ones is known to match.
  *
+ * Mark the log as unsaved only from the first entry that changed. Every reply
+ * reports the term, so a rejection also waits for pending saves.
+ *
  * @exercise 5.2d Accept matching entries and reject others. Acknowledge and
  * commit no further than this message has verified.
  */
@@ -125,7 +128,7 @@ export function onRefused(raft: StepContext, from: ServerId, refused: MessageOf<
  * Sends a follower its missing entries, up to the limit of unacknowledged
  * requests: one while probing, and `inFlightMax` while streaming. With 7
  * entries to send, `entriesMax` 2 and `inFlightMax` 3, it sends three batches
- * of 2, and the seventh entry waits.
+ * of 2, and the seventh entry waits. A probe carries a full batch too.
  *
  * @exercise 5.2f Send what the limits allow, each entry once, and record it so
  * that the next call continues from there.

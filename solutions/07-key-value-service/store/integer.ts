@@ -2,7 +2,7 @@
  * Integers as Redis stores them: signed 64-bit values, from -2^63 to 2^63 - 1, in canonical decimal form. `+1`, `01`,
  * `-0`, ` 1` and `1.0` are not integers.
  */
-import { fromBinaryString, toBinaryString } from '#key-value-service/store/binary-string'
+import { fromBinaryString, type StoredValue, toBinaryString, valueIn } from '#key-value-service/store/binary-string'
 
 /** The length of the longest integer, -9223372036854775808. */
 const DIGITS_MAX = 20
@@ -14,6 +14,19 @@ export function integerOf(bytes: Uint8Array): bigint | undefined {
   if (!/^(?:0|-?[1-9][0-9]*)$/.test(text)) return undefined
   const integer = BigInt(text)
   return isInRange(integer) ? integer : undefined
+}
+
+/** The result of an increment. */
+export type Sum =
+  | { readonly kind: 'number'; readonly number: bigint }
+  | { readonly kind: 'refused'; readonly reason: 'not an integer' | 'overflow' }
+
+/** Adds to a stored integer, exactly. A missing value counts as 0. */
+export function addInteger(value: StoredValue | undefined, by: bigint): Sum {
+  const integer = value === undefined ? 0n : integerOf(valueIn(value))
+  if (integer === undefined) return { kind: 'refused', reason: 'not an integer' }
+  const sum = integer + by
+  return isInRange(sum) ? { kind: 'number', number: sum } : { kind: 'refused', reason: 'overflow' }
 }
 
 /** Formats an integer as decimal digits. */

@@ -28,7 +28,7 @@ export const ANSWERS_MAX = 1_024
 /** The server's state for one client. */
 export interface Session {
   readonly id: SessionId
-  /** When the session expires, in the store's time. */
+  /** The session has expired as soon as the store's time reaches this. */
   expiresAtMs: number
   /** The client has acknowledged the results of all serials below this one. */
   firstOpen: number
@@ -48,7 +48,7 @@ export class Sessions {
   /**
    * Opens a session and returns its ID, which is never reused. If
    * `SESSIONS_MAX` unexpired sessions exist, refuses with
-   * `'too many sessions'`.
+   * `'too many sessions'`. IDs count from 1, in results of the kind `'number'`.
    *
    * @exercise 7.2a Open a session, unless the limit is reached.
    */
@@ -67,6 +67,9 @@ export class Sessions {
    * (`'acknowledged'`), or if the session cannot cache another result
    * (`'too many answers'`). A large result is returned only once:
    * `keptAnswerOf` gives the placeholder to cache for it.
+   *
+   * Every command in a live session, even a duplicate or a refused one, first
+   * counts as activity and acknowledges the results below its `firstOpen`.
    *
    *     serial    1    2    1    3
    *     result    1    2    1    3    `increment n`, with a retry of serial 1

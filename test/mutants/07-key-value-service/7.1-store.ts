@@ -63,7 +63,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'adds in floating point, and miscounts above 2^53',
-    file,
+    file: 'solutions/07-key-value-service/store/integer.ts',
     find: 'const sum = integer + by\n',
     replace: 'const sum = BigInt(Number(integer) + Number(by))\n',
     caughtBy: 'is exact above 2^53',
@@ -72,8 +72,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'discards a key’s TTL when it increments the value',
     file,
-    find: 'this.#write(key, kept, digitsOf(sum), kept?.expiry?.atMs)',
-    replace: 'this.#write(key, kept, digitsOf(sum), undefined)',
+    find: 'this.#write(key, kept, digitsOf(sum.number), kept?.expiry?.atMs)',
+    replace: 'this.#write(key, kept, digitsOf(sum.number), undefined)',
     caughtBy: 'keeps the key’s expiration time',
     lists: [],
   },
@@ -95,7 +95,7 @@ export const mutants: readonly Mutant[] = [
     name: 'compares values as UTF-8 text instead of bytes',
     file,
     find: 'isValue(kept.value, condition.value)',
-    replace: 'new TextDecoder().decode(valueIn(kept.value)) === new TextDecoder().decode(condition.value)',
+    replace: "Buffer.from(kept.value, 'latin1').toString() === Buffer.from(condition.value).toString()",
     caughtBy: 'equal compares bytes that are not valid UTF-8 exactly',
     lists: [],
   },

@@ -1,15 +1,16 @@
-/** Exercise files that readers wrote against the last release still pass, and `npm run update` can merge them. */
+/** Exercise files that readers wrote against the last two releases still pass, and `npm run update` can merge them. */
 import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
-import { CheckRunner } from '../../../chapters/commands/exercise-runner/runner.ts'
+import ts from 'typescript'
+import { afterAll, describe, expect, test } from 'vitest'
 import { readBook } from '../../../chapters/commands/exercises.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { functionsOf } from '../../../chapters/update/functions.ts'
 import { type EditedFile, migrateBodies, type Stubs } from '../../../chapters/update/migrate-bodies.ts'
+import { MutantWorker } from '../../harness/mutant-worker.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
-import { extractLastRelease, LAST_RELEASE } from '../../released/checkout.ts'
+import { extractRelease, RELEASES } from '../../released/checkout.ts'
 
 const modulesOf = (book: string) => readBook(book).flatMap(({ exercises }) => exercises.flatMap((each) => each.modules))
 const read = (book: string, file: string) => readFileSync(join(book, file), 'utf8')
@@ -30,48 +31,69 @@ function readersWork(release: string, step: 1 | 2): readonly EditedFile[] {
   })
 }
 
-/** The compiler's errors for the whole book, with these texts as the reader's files. */
-function typeErrors(files: readonly (readonly [string, string])[]): string {
+/** The compiler's errors for the whole book, or for `include` in `chapters/`, with these texts as the reader's files. */
+function typeErrors(files: ReadonlyMap<string, string>, include?: readonly string[]): string {
   using copy = new TemporaryClone()
   for (const folder of ['.vitepress/theme', 'test/bench'])
     cpSync(join(root, folder), join(copy.root, folder), { recursive: true })
   for (const [file, text] of files) copy.write(file, text)
+  copy.write('chapters/selected.json', JSON.stringify({ extends: './tsconfig.json', include }))
   const tsc = join(root, 'node_modules/typescript-7/bin/tsc')
-  const { status, stdout } = spawnSync(process.execPath, [tsc, '-p', 'chapters'], { cwd: copy.root, encoding: 'utf8' })
+  const { status, stdout } = spawnSync(process.execPath, [tsc, '-p', 'chapters/selected.json'], {
+    cwd: copy.root,
+    encoding: 'utf8',
+  })
   return status === 0 ? '' : `exit code ${status}\n${stdout}`
 }
 
-test('finished exercises compile as they are', { timeout: 120_000 }, async (context) => {
-  const release = extractLastRelease()
-  if (release === undefined) return void (await context.annotate(`the git history lacks ${LAST_RELEASE}`))
-  expect(typeErrors(readersWork(release, 1).map(({ file, mine }) => [file, mine]))).toBe('')
-})
+const worker = new MutantWorker()
+afterAll(() => worker.close())
+const exercises = readBook(root).flatMap((chapter) => chapter.exercises)
 
-test('finished exercises pass the current checks as they are', { timeout: 900_000 }, async (context) => {
-  const release = extractLastRelease()
-  if (release === undefined) return void (await context.annotate(`the git history lacks ${LAST_RELEASE}`))
-  using copy = new TemporaryClone()
-  for (const { file, mine } of readersWork(release, 1)) copy.write(file, mine)
-  const released = readBook(release).flatMap(({ exercises }) => exercises.map(({ number }) => number))
-  const runner = new CheckRunner(copy.root)
-  for (const exercise of readBook(copy.root).flatMap(({ exercises }) => exercises)) {
-    if (!released.includes(exercise.number)) continue
-    const { state, problem, checks } = await runner.check(exercise)
+/** Identifies the code that these texts run, without comments and types. */
+function codeOf(texts: readonly string[]): string {
+  const compilerOptions = { removeComments: true, target: ts.ScriptTarget.ESNext }
+  return texts.map((text) => ts.transpileModule(text, { compilerOptions }).outputText).join()
+}
+
+/** The code that has been checked. Other tests check the reference. */
+const checked = new Set(exercises.map(({ modules }) => codeOf(modules.map(({ reference }) => read(root, reference)))))
+
+async function expectToPass(files: ReadonlyMap<string, string>): Promise<void> {
+  for (const exercise of exercises) {
+    const texts = exercise.modules.map(
+      ({ mine, reference }) => [reference, files.get(mine) ?? read(root, reference)] as const,
+    )
+    const code = codeOf(texts.map(([, text]) => text))
+    if (checked.has(code)) continue
+    checked.add(code)
+    const { state, problem, checks } = await worker.check('quick', exercise, Object.fromEntries(texts))
     const failure = problem ?? checks.find((check) => check.state === 'failed')?.failure
     expect.soft(state, `${exercise.number}: ${failure}`).toBe('passed')
   }
-  await runner.close()
-})
+}
 
-test.for([
-  ['finished', 1],
-  ['half-finished', 2],
-] as const)('%s exercises are merged by an update, and compile', { timeout: 120_000 }, async ([, step], context) => {
-  const release = extractLastRelease()
-  if (release === undefined) return void (await context.annotate(`the git history lacks ${LAST_RELEASE}`))
-  const carried = migrateBodies(readersWork(release, step), stubsOf(release), stubsOf(root))
-  const conflicts = carried.filter(({ text }) => text === undefined).map(({ file }) => file)
-  expect(conflicts).toEqual([])
-  expect(carried.length).toBeGreaterThan(100)
-  expect(typeErrors(carried.map(({ file, text = '' }) => [file, text]))).toBe('')
+describe.each(RELEASES.slice(0, 2))('exercises of the release %s', { timeout: 900_000 }, (commit) => {
+  const release = extractRelease(commit)
+
+  test('compile and pass the current checks as they are, if they are finished', async (context) => {
+    if (release === undefined) return void (await context.annotate(`the git history lacks ${commit}`))
+    const files = new Map(readersWork(release, 1).map(({ file, mine }) => [file, mine]))
+    expect(typeErrors(files)).toBe('')
+    await expectToPass(files)
+  })
+
+  test.for([
+    ['finished', 1],
+    ['half-finished', 2],
+  ] as const)('are merged by an update and still work, if they are %s', async ([, step], context) => {
+    if (release === undefined) return void (await context.annotate(`the git history lacks ${commit}`))
+    const carried = migrateBodies(readersWork(release, step), stubsOf(release), stubsOf(root))
+    const conflicts = carried.filter(({ text }) => text === undefined).map(({ file }) => file)
+    expect(conflicts).toEqual([])
+    expect(carried.length).toBeGreaterThan(100)
+    const files = new Map(carried.map(({ file, text = '' }) => [file, text]))
+    expect(typeErrors(files, ['??-*/*.ts'])).toBe('')
+    if (step === 1) await expectToPass(files)
+  })
 })
