@@ -44,7 +44,7 @@ class LinkedChecks {
 
   /** Attributes an uncaught exception or an unhandled rejection to the current check. */
   onUnhandled(error: unknown): void {
-    this.#unhandled.push({ ...processError(error), during: this.#during })
+    this.#unhandled.push({ ...processError(error), ...(this.#during && { during: this.#during }) })
   }
 
   async check({ exercise, side, seed, name = '' }: CheckRequest): Promise<CheckReport> {

@@ -56,7 +56,7 @@ export interface TimeLimits {
 export const IDLE_MS_MAX = 1_000
 
 /** The CPU time for a check of the reader's files, or for each of its cases. The reference must need under a fifth. */
-export const WORK_MS_MAX = 5_000
+export const WORK_MS_MAX = 7_000
 
 /** After this time, a passed case no longer restarts a check's time limit. */
 export const ALL_CASES_MS_MAX = 120_000

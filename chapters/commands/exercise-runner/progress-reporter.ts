@@ -6,7 +6,7 @@
  * hang, each until its time limit.
  */
 import { BroadcastChannel } from 'node:worker_threads'
-import { beforeEach } from 'vitest'
+import { beforeEach, type TestError } from 'vitest'
 import {
   HEARTBEAT_CHANNEL,
   type Heartbeat,
@@ -19,6 +19,8 @@ import { nameOf } from './names.ts'
 class ProgressReporter {
   readonly #channel = new BroadcastChannel(HEARTBEAT_CHANNEL)
   #timeoutCount = 0
+  /** Why the remaining checks are skipped, if they are. */
+  skipNote: string | undefined
 
   constructor() {
     this.#channel.unref()
@@ -28,13 +30,11 @@ class ProgressReporter {
     this.#channel.postMessage(sign)
   }
 
-  /** Whether the remaining checks should be skipped. */
-  get hasTooManyTimeouts(): boolean {
-    return this.#timeoutCount >= TIMEOUTS_MAX
-  }
-
-  ended(check: string, state: string | undefined, error: string | undefined): void {
-    if (error === TIMEOUT_ERROR_NAME) this.#timeoutCount++
+  ended(check: string, state: string | undefined, error: TestError | undefined): void {
+    if (error?.name === TIMEOUT_ERROR_NAME) {
+      if (error.message.endsWith('of CPU time')) this.skipNote = 'skipped, because an earlier check is still computing'
+      else if (++this.#timeoutCount >= TIMEOUTS_MAX) this.skipNote = TOO_MANY_TIMEOUTS_NOTE
+    }
     this.post({ doing: 'between checks', check, passed: state === 'pass' })
   }
 }
@@ -44,7 +44,7 @@ reporter.post({ doing: 'loading' })
 
 beforeEach(({ task, skip, onTestFinished }) => {
   const check = nameOf(task)
-  if (reporter.hasTooManyTimeouts) skip(TOO_MANY_TIMEOUTS_NOTE)
+  if (reporter.skipNote !== undefined) skip(reporter.skipNote)
   reporter.post({ doing: 'checking', check })
-  onTestFinished(({ task: { result } }) => reporter.ended(check, result?.state, result?.errors?.[0]?.name))
+  onTestFinished(({ task: { result } }) => reporter.ended(check, result?.state, result?.errors?.[0]))
 })

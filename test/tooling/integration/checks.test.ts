@@ -255,7 +255,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     clone.edit(mine, 'receiver.completion.complete(CLOSED)', `void (async () => { ${endless} })()`)
     const report = await run()
     expect(report.checks[2]?.failure).toMatch(
-      /^the check did not finish within 5 s of CPU time\nLook in .*channel\.ts for/,
+      /^the check did not finish within 7 s of CPU time\nLook in .*channel\.ts for/,
     )
     expect(report, 'the process does not need to be killed').not.toHaveProperty('hung')
   })

@@ -128,7 +128,7 @@ test.for(['Debug the open exercise', 'Debug one check of the open exercise'])(
     })
     expect(after.result.value, 'one step runs exactly that line').toBe(true)
     if (name.includes('one check')) {
-      const spin = 'for (const { user } = process.cpuUsage(); process.cpuUsage().user - user < 7e6; );'
+      const spin = 'for (const { user } = process.cpuUsage(); process.cpuUsage().user - user < 9e6; );'
       await send('Runtime.evaluate', { expression: spin }) // more CPU time than either watchdog allows
     }
     await send('Debugger.resume')
