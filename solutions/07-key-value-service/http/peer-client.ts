@@ -12,7 +12,7 @@ import type { Handler, PeerRequests, RouteContext } from '#key-value-service/htt
 import { pickTraceHeaders } from '#key-value-service/http/trace-headers'
 import { PeerMultiplexer } from '#key-value-service/peers/multiplexer'
 import { type RequestHeaders, SHARDS } from '#key-value-service/service'
-import type { Clock } from '#message-passing/clock'
+import { type Clock, sleep } from '#message-passing/clock'
 import { RpcClient } from '#networking/rpc/client'
 import { contract, unary } from '#networking/rpc/contract'
 import type { OnError } from '#networking/rpc/methods'
@@ -62,6 +62,9 @@ const CONDITIONS = ['if-match', 'if-none-match', 'session', 'cache-control', 'co
  */
 const payloadBytesMax = 8 * 1_024 * 1_024
 
+/** The time that the last responses get to leave, because a stopping node aborts its peer connections. */
+const LINGER_MS = 20
+
 const NOTHING = new Uint8Array(0)
 const encoder = new TextEncoder()
 
@@ -71,6 +74,8 @@ export class PeerClient implements PeerRequests {
   readonly #clock: Clock
   readonly #askElsewhere: FallbackRequest
   readonly #clients = new Map<ServerId, RpcClient<typeof OtherNode>>()
+  /** The requests of other nodes that this node is handling. */
+  readonly #unanswered = new Set<Promise<HttpResponse>>()
 
   /** `askElsewhere` is the fallback for nodes whose release has no RPC, or to which there is no peer connection. */
   constructor(
@@ -87,7 +92,9 @@ export class PeerClient implements PeerRequests {
   async serve(accept: (head: RequestHead) => Accepted, onError: OnError): Promise<void> {
     const answer = async ({ method, target, body, headers: received = new Map() }: IncomingRequest) => {
       const asked = { ...forwardedHeaders(Object.fromEntries(received)), ...HEADERS, host: 'localhost' }
-      const { status, headers, body: found } = await responseTo(accept({ method, target, headers: asked }), body)
+      const responding = responseTo(accept({ method, target, headers: asked }), body)
+      this.#unanswered.add(responding)
+      const { status, headers, body: found } = await responding.finally(() => this.#unanswered.delete(responding))
       if (typeof found !== 'string' && !(found instanceof Uint8Array))
         throw new Refusal('INVALID_ARGUMENT', `the response to ${target} is streamed and cannot be forwarded`)
       const whole = typeof found === 'string' ? encoder.encode(found) : found
@@ -99,6 +106,12 @@ export class PeerClient implements PeerRequests {
       { answer, answerInTrace: answer },
       { transport: this.transport, address, clock: this.#clock, onError, payloadBytesMax },
     )
+  }
+
+  /** Resolves once the requests that other nodes have sent so far are answered, or after `timeoutMs`. */
+  async drain(timeoutMs: number): Promise<void> {
+    const answered = Promise.allSettled(this.#unanswered).then(() => sleep(this.#clock, LINGER_MS))
+    await Promise.race([answered, sleep(this.#clock, timeoutMs)])
   }
 
   /**

@@ -48,6 +48,8 @@ interface NodeParts {
   devices?: Devices | undefined
   readonly servers: NodeServers
   fail(error: unknown): never
+  /** Answers the requests in flight, and stops the node without exiting. */
+  stop(): Promise<void>
 }
 
 /** Starts a node with these command-line arguments and extensions. Resolves when the node serves clients. */
@@ -81,7 +83,7 @@ export async function runNode(args: readonly string[], extensions: readonly Node
   const servers = new NodeServers(options, transports, writeLog)
   await servers.listenForProbes()
 
-  const parts: NodeParts = { options, directory, transports, servers, fail }
+  const parts: NodeParts = { options, directory, transports, servers, fail, stop: () => stop() }
   const contributions = await createAll(extensions, parts)
   const composition = compose(contributions)
   parts.devices = directory && composition.devices?.(directory.path, transports.peers)
@@ -154,7 +156,7 @@ type OwnReplicaOptions = Parameters<BackendContext['openReplica']>[0] & Pick<Bac
 
 /** Opens the replica whose log is at the top of the data directory. Its Raft group consists of all nodes. */
 async function openOwnReplica(
-  { options, directory, transports, devices, servers, fail }: NodeParts,
+  { options, directory, transports, devices, servers, fail, stop }: NodeParts,
   own: OwnReplicaOptions,
 ) {
   if (directory === undefined) throw new TypeError('a node without a data directory cannot open a replica')
@@ -175,8 +177,9 @@ async function openOwnReplica(
     onLog: servers.log,
     onStartupStep: servers.setStartupStep,
     onFatal: fail,
-    // The process exits if the cluster has removed this node, or does not recognize its data directory.
-    onRemoved: () => void directory.markRemoved().catch(fail).then(fail),
+    // The process exits if the cluster has removed this node, or does not recognize its data directory. A removed
+    // node drains first, because it may still owe the response to the request that removed it.
+    onRemoved: () => void directory.markRemoved().then((removal) => stop().then(() => fail(removal)), fail),
     onIdentityMismatch: (reason) => fail(new DirectoryRefused('STRANGER', directory.path, reason)),
   })
 }

@@ -20,7 +20,7 @@ import { NodeService } from '#key-value-service/node/node-service'
 import { logQuotaChanges } from '#key-value-service/node/quota-log'
 import { completed, type DiskProbe, failureOf } from '#key-value-service/node/readiness'
 import { PeerMultiplexer } from '#key-value-service/peers/multiplexer'
-import { ClientDrain } from '#key-value-service/process/drain'
+import { ClientDrain, DRAIN_TIMEOUT_MS } from '#key-value-service/process/drain'
 import { IoFirstClock } from '#key-value-service/process/io-first-clock.node'
 import { openFilesMax } from '#key-value-service/process/open-files.node'
 import { nodeShutdown, type ShutdownSteps, shutdownWarnings } from '#key-value-service/process/shutdown'
@@ -207,7 +207,12 @@ export class NodeServers {
     const drain = () => {
       stopQuotaLog()
       stopAttached()
-      return Promise.all([this.#clients.close(clock), http?.listener.drain(), stopWork?.()])
+      return Promise.all([
+        this.#clients.close(clock),
+        http?.listener.drain(),
+        others.drain(DRAIN_TIMEOUT_MS),
+        stopWork?.(),
+      ])
     }
     this.#writeLog(`${id} listens for clients at ${formatAddress(listener.address)}`)
     if (http !== undefined) this.#writeLog(`${id} listens for HTTP at ${formatAddress(http.address)}`)

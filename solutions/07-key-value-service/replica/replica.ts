@@ -37,6 +37,7 @@ import { Quiescence } from '#key-value-service/replica/quiescence'
 import { StateMachine } from '#key-value-service/replica/state-machine'
 import { statusOf } from '#key-value-service/replica/status'
 import { ClusterVersionGate, COUNT_REVISIONS, versionOf } from '#key-value-service/replica/version-gate'
+import { WritePause } from '#key-value-service/replica/write-pause'
 import type { Outcome, OutcomeCallback, Service, Status } from '#key-value-service/service'
 import type { CancelTimer } from '#message-passing/clock'
 import { type MembersChange, type ObservedMembers, serversIn } from '#raft/core/configuration'
@@ -49,6 +50,7 @@ export { REQUEST_TIMEOUT_MS, REQUESTS_MAX, UPDATE_BYTES_MAX }
 
 export class Replica implements Service {
   readonly room: AdmissionController
+  readonly writePause: WritePause
   readonly #options: ReplicaOptions
   readonly #machine: StateMachine
   readonly #catchingUp: ApplyLagGate
@@ -130,6 +132,7 @@ export class Replica implements Service {
       },
     })
     this.#quiescence = options.liveness && new Quiescence({ ...this.#parts, liveness: options.liveness })
+    this.writePause = new WritePause({ ...this.#parts, clock, service: this, flush: () => this.#scheduleFlush() })
     this.#versions = new ClusterVersionGate({ ...this.#parts, atTurnEnd, allow: this.#submit })
     this.#capabilities = new MemberCapabilities({
       ...this.#parts,
@@ -140,7 +143,7 @@ export class Replica implements Service {
     })
   }
 
-  /** The parts that `Quiescence`, `ClusterVersionGate` and `MemberCapabilities` work with. */
+  /** The parts that `Quiescence`, `WritePause`, `ClusterVersionGate` and `MemberCapabilities` work with. */
   get #parts() {
     const version = Math.min(this.#options.version ?? Infinity, COMMAND_VERSION_MAX)
     const { describeMember } = this.#options
@@ -300,7 +303,7 @@ export class Replica implements Service {
     const { role, term, handover } = this.#driver.state
     if (handover !== undefined) return void clock.schedule(TRANSFER_POLL_MS, () => this.#scheduleFlush())
     if (role.kind === 'leader') this.#capabilities.reconcile()
-    const mustWait = this.#batching?.mustWait(this.#driver.state) ?? false
+    const mustWait = this.writePause.isActive || this.#batching?.mustWait(this.#driver.state)
     const forwarded = mustWait ? [] : this.#forwarded.splice(0).filter((each) => each.term === term)
     const route = this.#catchingUp.isBehind ? undefined : this.#router.find(this.#driver.state, this.#seen.leader)
     const own = route === undefined || mustWait ? [] : this.#requests.take(route)
@@ -373,10 +376,7 @@ export class Replica implements Service {
     if (this.#areOthersWaiting || isAnythingHeld) this.#scheduleFlush()
   }
 
-  /**
-   * Fails the proposed requests after a snapshot was installed. Their outcome is unknown, because the snapshot may
-   * include them.
-   */
+  /** Fails the proposed requests after a snapshot was installed, because the snapshot may or may not include them. */
   #failProposed(): void {
     const reason = 'the server fell behind and installed a snapshot, so the result is unknown'
     this.#requests.abandonSent((settle) => settle({ kind: 'perhaps done', reason }))

@@ -1,35 +1,37 @@
 /**
- * Backs up a sharded cluster: a point-in-time snapshot of each shard, concatenated in one file. The file can be
- * restored into a cluster with any number of shards.
+ * Backs up a sharded cluster as a consistent cut: the snapshots of all shards at one point in time, concatenated in one
+ * file. The file can be restored into a cluster with any number of shards. The node that receives the request
+ * coordinates three rounds:
  *
- * If the node that takes the backup does not hold a shard, it streams that shard from another node, only as fast as the
- * client reads.
+ * 1. It finds each shard's leader. If a shard has none, the backup fails without having paused anything.
+ * 2. Each leader pauses its writes, and takes a copy-on-write snapshot.
+ * 3. Once all snapshots exist, each leader resumes, and verifies that its shard has not changed (see `WritePause`).
+ *
+ * If every check succeeds, all snapshots were current at the moment between the last two rounds. The download begins
+ * only after that, so its speed affects neither the pause nor the content.
  */
 import type { HttpResponse } from '#key-value-service/http/message'
 import { problem } from '#key-value-service/http/problem'
-import type { HttpService } from '#key-value-service/http/route'
-import type { Revision } from '#key-value-service/operation'
-import type { Outcome } from '#key-value-service/service'
+import type { Replica } from '#key-value-service/replica/replica'
+import { PAUSE_MS_MAX } from '#key-value-service/replica/write-pause'
 import { encodeBackup } from '#key-value-service/store/backup'
-import type { Clock } from '#message-passing/clock'
+import { type Clock, sleep } from '#message-passing/clock'
 import { RpcClient } from '#networking/rpc/client'
-import { contract, serverStream, unary } from '#networking/rpc/contract'
 import type { OnError } from '#networking/rpc/methods'
 import { RpcServer } from '#networking/rpc/server'
 import { Refusal, RpcError } from '#networking/rpc/status'
 import type { Transport } from '#networking/transport'
 import { encodeRecord, PAYLOAD_BYTES_MAX } from '#serialization/record'
-import { bytes, struct, u53 } from '#serialization/schema'
 import type { NodeId } from '#streams-and-shards/move'
-
-const shard = struct({ shard: u53 })
-
-const ShardStates = contract({
-  /** Returns a revision that includes every earlier write. */
-  revision: unary(shard, u53),
-  /** Streams the shard's snapshot in chunks. */
-  state: serverStream(shard, bytes),
-})
+import {
+  BackupService,
+  type BackupSource,
+  handlersFor,
+  localSource,
+  refuse,
+  remoteSource,
+  type ShardSnapshot,
+} from '#streams-and-shards/sharding/backup-source'
 
 /** The backup service's port. Lower ports belong to the shards. */
 const PORT = 1_000
@@ -40,25 +42,25 @@ const PORT = 1_000
  */
 const payloadBytesMax = PAYLOAD_BYTES_MAX
 
-const ANY_KEY = new Uint8Array(0)
+/** An attempt fails if a leader changes. For this long after the request, another attempt follows after the delay. */
+const [RETRY_MS_MAX, RETRY_DELAY_MS] = [1_000, 200]
+
+/** How long the coordinator waits for the snapshots. By then, every pause has ended by itself. */
+const CAPTURE_MS_MAX = 2 * PAUSE_MS_MAX
 
 /** Options for `ShardedBackups`. */
 export interface BackupOptions {
+  /** This node. */
+  readonly id: NodeId
   readonly clock: Clock
   /** Connects to other nodes by name. */
   readonly transport: Transport
   /** The number of shards. */
   readonly count: number
-  /** Returns the shard's replica on this node, if there is one. */
-  find(shard: number): Pick<HttpService, 'read' | 'capture'> | undefined
-  /** Returns a running node that holds the shard, if there is one. */
+  /** Returns the shard's replica on this node, if there is one, even if it is about to leave. */
+  find(shard: number): Replica | undefined
+  /** Returns a running node that serves the shard, preferably this one. */
   nodeWith(shard: number): NodeId | undefined
-}
-
-/** A local or remote source of a shard's snapshot. */
-interface Source {
-  readonly revision: Revision
-  state(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>
 }
 
 /** Creates backups on this node, and serves local shards for the backups of other nodes. */
@@ -71,72 +73,100 @@ export class ShardedBackups {
 
   /** Starts serving snapshots of the local shards to other nodes. */
   async serve(onError: OnError): Promise<void> {
-    const { clock, transport } = this.#options
-    const handlers = {
-      revision: async ({ shard }: { readonly shard: number }) => (await this.#local(shard)).revision,
-      state: async function* (this: void, { shard }: { readonly shard: number }) {
-        yield* (await local(shard)).state()
-      },
-    }
-    const local = (shard: number) => this.#local(shard)
-    const address = { host: '', port: PORT }
-    await RpcServer.listen(ShardStates, handlers, { transport, clock, onError, address, payloadBytesMax })
+    const { clock, transport, find } = this.#options
+    const options = { transport, clock, onError, address: { host: '', port: PORT }, payloadBytesMax }
+    await RpcServer.listen(BackupService, handlersFor(localSource(find)), options)
   }
 
-  /** Returns a response that streams a backup. The backup includes every write completed before this call. */
+  /**
+   * Returns a response that streams a backup. The backup includes every write completed before this call. If a node's
+   * release cannot pause its shards, they are captured one after another, and the header `consistent` is `false`.
+   */
   async take(): Promise<HttpResponse> {
-    const clients = new Map<NodeId, Promise<RpcClient<typeof ShardStates>>>()
-    const end = () => {
-      for (const client of clients.values()) client.then((each) => each.close()).catch(() => {})
-    }
-    try {
-      const all = Array.from({ length: this.#options.count }, (_, shard) => this.#source(shard, clients))
-      // Sort by revision, because the last snapshot in the file sets the revision of the whole backup. A restored
-      // cluster starts well above that revision.
-      const sources = (await Promise.all(all)).sort((one, other) => one.revision - other.revision)
-      const headers = { 'content-type': 'application/octet-stream', revision: String(sources.at(-1)?.revision ?? 0) }
-      return { status: 200, headers, body: { pieces: fileOf(sources, end) } }
-    } catch (error) {
-      end()
-      if (!(error instanceof RpcError)) throw error
-      return problem('not-done', error.message, { 'retry-after': '1' })
+    const { clock } = this.#options
+    const byMs = clock.now() + RETRY_MS_MAX
+    for (let isConsistent = true; ; await sleep(clock, RETRY_DELAY_MS)) {
+      const attempt = new BackupAttempt(this.#options)
+      try {
+        // Sort by revision, because the last snapshot in the file sets the revision of the whole backup. A restored
+        // cluster starts well above that revision.
+        const captured = await (isConsistent ? attempt.consistentCut() : attempt.lazySnapshots())
+        const snapshots = captured.sort((one, other) => one.revision - other.revision)
+        const revision = String(snapshots.at(-1)?.revision ?? 0)
+        const headers = { 'content-type': 'application/octet-stream', revision, consistent: String(isConsistent) }
+        return { status: 200, headers, body: { pieces: fileOf(snapshots, attempt) } }
+      } catch (error) {
+        attempt.end()
+        if (!(error instanceof RpcError)) throw error
+        if (isConsistent && error.code === 'UNIMPLEMENTED') isConsistent = false
+        else if (clock.now() >= byMs) return problem('not-done', error.message, { 'retry-after': '1' })
+      }
     }
   }
+}
 
-  async #source(shard: number, clients: Map<NodeId, Promise<RpcClient<typeof ShardStates>>>): Promise<Source> {
-    const { clock, transport, find, nodeWith } = this.#options
-    if (find(shard) !== undefined) return this.#local(shard)
-    const node = nodeWith(shard)
+/** One attempt at a backup, with the connections, pauses and snapshots that it holds until `end`. */
+class BackupAttempt {
+  readonly #options: BackupOptions
+  readonly #clients = new Map<NodeId, Promise<RpcClient<typeof BackupService>>>()
+  /** One for each shard, because Node warns about a signal with many listeners. */
+  readonly #releases: readonly AbortController[]
+
+  constructor(options: BackupOptions) {
+    this.#options = options
+    this.#releases = Array.from({ length: options.count }, () => new AbortController())
+  }
+
+  async consistentCut(): Promise<ShardSnapshot[]> {
+    const pauses = await Promise.all(
+      this.#releases.map(async ({ signal }, shard) => {
+        const node = await (await this.#sourceWith(shard)).leaderOf(shard)
+        signal.throwIfAborted()
+        const leader = await this.#sourceOn(node)
+        return () => leader.pause(shard, signal)
+      }),
+    )
+    const cancelTimer = this.#options.clock.schedule(CAPTURE_MS_MAX, () => this.end())
+    const paused = await Promise.all(pauses.map((pause) => pause())).finally(cancelTimer)
+    const changed = (await Promise.all(paused.map((shard) => shard.resume()))).indexOf(false)
+    if (changed >= 0) refuse(changed, `its leader changed, or the other shards took over ${PAUSE_MS_MAX} ms to pause`)
+    return paused
+  }
+
+  lazySnapshots(): Promise<ShardSnapshot[]> {
+    return Promise.all(this.#releases.map(async (_, shard) => (await this.#sourceWith(shard)).lazySnapshot(shard)))
+  }
+
+  end(): void {
+    const reason = new Refusal('DEADLINE_EXCEEDED', `a shard's leader did not respond within ${CAPTURE_MS_MAX} ms`)
+    for (const release of this.#releases) release.abort(reason) // only a call that has timed out reports the reason
+    for (const client of this.#clients.values()) client.then((each) => each.close()).catch(() => {})
+  }
+
+  #sourceWith(shard: number): Promise<BackupSource> {
+    const node = this.#options.nodeWith(shard)
     if (node === undefined) throw new Refusal('UNAVAILABLE', `no running node has shard ${shard}`)
-    const options = { transport, clock, address: { host: node, port: PORT }, payloadBytesMax }
-    const connected = clients.get(node) ?? RpcClient.connect(ShardStates, options)
-    clients.set(node, connected)
-    const { call } = await connected
-    return { revision: await call.revision({ shard }), state: () => call.state({ shard }, { timeoutMs: Infinity }) }
+    return this.#sourceOn(node)
   }
 
-  async #local(shard: number): Promise<Source> {
-    const service = this.#options.find(shard)
-    if (service === undefined) throw new Refusal('UNAVAILABLE', `shard ${shard} is no longer on this node`)
-    const outcome = await new Promise<Outcome>((resolve) => service.read({ kind: 'entry', key: ANY_KEY }, resolve))
-    if (outcome.kind !== 'entry') throw new Refusal('UNAVAILABLE', `cannot read shard ${shard}: ${outcome.kind}`)
-    const state = () => {
-      const chunks = service.capture()
-      if (chunks === undefined) throw new Refusal('RESOURCE_EXHAUSTED', 'too many backups are in progress; retry later')
-      return chunks
-    }
-    return { revision: outcome.revision, state }
+  async #sourceOn(node: NodeId): Promise<BackupSource> {
+    const { id, clock, transport, find } = this.#options
+    if (node === id) return localSource(find)
+    const options = { transport, clock, address: { host: node, port: PORT }, payloadBytesMax }
+    const connected = this.#clients.get(node) ?? RpcClient.connect(BackupService, options)
+    this.#clients.set(node, connected)
+    return remoteSource((await connected).call)
   }
 }
 
 /** Yields the bytes of a backup file with the snapshots of these shards. */
-async function* fileOf(sources: readonly Source[], end: () => void): AsyncGenerator<Uint8Array, void> {
-  const [line = ANY_KEY, last = ANY_KEY] = encodeBackup([])
+async function* fileOf(snapshots: readonly ShardSnapshot[], attempt: BackupAttempt): AsyncGenerator<Uint8Array, void> {
+  const [line = new Uint8Array(0), last = line] = encodeBackup([])
   try {
     yield line
-    for (const source of sources) for await (const chunk of source.state()) yield encodeRecord(chunk)
+    for (const snapshot of snapshots) for await (const chunk of snapshot.chunks()) yield encodeRecord(chunk)
     yield last
   } finally {
-    end()
+    attempt.end()
   }
 }

@@ -47,6 +47,9 @@ const BALANCED_ROUND_MS = 1_000
 /** How long a request to remove a node waits before it returns the progress so far. */
 const DECOMMISSION_WAIT_MS = 4_000
 
+/** How often that request checks for the end. A removed node drains only briefly, and may have to pass the response on. */
+const DECOMMISSION_POLL_MS = 25
+
 /** The limit on concurrent shard moves. Each move copies a shard's data, which slows down the other shards. */
 const MOVES_MAX = 2
 
@@ -105,7 +108,7 @@ export class Rebalancer {
       await sleep(clock, ROUND_MS)
       await map.refresh(0)
     }
-    while (isPending() && clock.now() < byMs) await sleep(clock, ROUND_MS)
+    while (isPending() && clock.now() < byMs) await sleep(clock, DECOMMISSION_POLL_MS)
     return isPending() ? this.#progressOf(node) : { kind: 'done' }
   }
 

@@ -128,9 +128,9 @@ export class ShardedNode implements HttpService, Shards, ClusterView {
     const [report, members] = [() => this.#report, () => this.members]
     this.#neighbours = new PeerStatusPoller(id, heartbeats.clock, others, report, members)
     this.#backups = new ShardedBackups({
-      ...{ clock, transport: others.transport, count },
-      find: (shard) => this.find(shard),
-      nodeWith: (shard) => nodesFor(shard, this).find((each) => each !== id),
+      ...{ id, clock, transport: others.transport, count },
+      find: (shard) => local.all.get(shard)?.replica,
+      nodeWith: (shard) => (this.find(shard) ? id : nodesFor(shard, this).find((each) => each !== id)),
     })
     this.#rebalancer = new Rebalancer({
       ...{ clock: heartbeats.clock, copies, members, map: this.#map, neighbours: this.#neighbours },

@@ -1,6 +1,6 @@
 /**
- * Makes a restored namespace consistent. A backup captures its shards one after another, so a transaction that commits
- * in the meantime can be in one shard's snapshot and missing from another's.
+ * Makes a restored namespace consistent. Releases before 0.3.0 back up their shards one after another, so a transaction
+ * that commits in the meantime can be in one shard's snapshot and missing from another's.
  *
  * Each write names the next key of its transaction, in a ring, so a scan can find such a torn transaction. The repair
  * undoes the earliest torn one and all later commits. All of them happened after the backup had begun.

@@ -31,7 +31,9 @@ export async function saveBackup(cluster: ClusterRequests, name: string): Promis
     )
   try {
     const { size: keys, revision } = await withProgress(cluster.clock, async (show) => {
-      const chunks = countingBytes(cluster.chunks(await cluster.retrying('/backup')), 'backup: received', show)
+      const response = await cluster.retrying('/backup')
+      if (response.headers.get('consistent') === 'false') warnOfInconsistency()
+      const chunks = countingBytes(cluster.chunks(response), 'backup: received', show)
       return path === undefined ? streamBackup(chunks, name) : replaceWithBackup(chunks, path, name)
     })
     const summary = `saved ${keys} keys at revision ${revision} to ${name}`
@@ -42,6 +44,13 @@ export async function saveBackup(cluster: ClusterRequests, name: string): Promis
     const state = path === undefined ? `Discard any output in ${name}` : `${name} is unchanged`
     throw new AdminRequestError(`the backup failed: ${error.message}. ${state}`, error.status)
   }
+}
+
+function warnOfInconsistency(): void {
+  const warning =
+    'a node runs a release before 0.3.0, so this backup captures the shards at different times; take another after the upgrade'
+  console.error(`warning: ${warning}`)
+  report({ warnings: [warning] })
 }
 
 /** The maximum length of a chain of symbolic links, as on Linux. */

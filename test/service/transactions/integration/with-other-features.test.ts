@@ -84,7 +84,7 @@ async function underLoad(bank: quorum.Transactions, during: () => Promise<unknow
 /** Each restore goes into the same cluster, after `FLUSHALL`. */
 async function backUpFlushAndRestore(flags: readonly string[]): Promise<void> {
   const { kv, admin, flush } = await startNode(flags)
-  const bank = quorum.transactions(kv, { retentionMs: 600_000 })
+  const bank = quorum.transactions(kv)
   await openAccounts(bank, ACCOUNTS)
   for (let count = 0; count < 8; count++) await kv.set(`other:${count}`, 'x'.repeat(500_000)) // slows the backup down
   const files = ['1', '2', '3'].map((name) => join(folder, name))

@@ -2,11 +2,13 @@
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { promisify } from 'node:util'
 import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { readCredentials } from '#key-value-service/client/credentials.node'
 import { RealClock } from '#message-passing/clock.node'
+import { readBackup } from '#operations/backup/backup-file.node'
 import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { root } from '../../../../chapters/commands/root.ts'
@@ -84,18 +86,31 @@ test.for([1, 4])(
     const clients = new SteadyClients(servers, pass)
     await expect.poll(() => clients.answers, POLLING).toBeGreaterThan(100)
     await kv(root, 'upgrade', folder)
+    await nodes[0]?.stop()
+    nodes[0] = await supervise(programs[0] ?? '')
+    /** Downloads and verifies a backup, and returns whether the node calls it a consistent cut. */
+    const backUpAt = async (server: string | undefined) => {
+      const response = await pass.fetch(`${server}/backup`, { headers: pass.headers })
+      const copy = await readBackup(Readable.from(Buffer.from(await response.arrayBuffer())), 'the backup')
+      expect(copy.query({ kind: 'get', key: Buffer.from('greeting') }).kind).toBe('value')
+      return response.headers.get('consistent')
+    }
+    await expect.poll(() => backUpAt(servers[0]), POLLING).toBe(shards === 1 ? null : 'false')
+    await expect.poll(() => backUpAt(servers[1]), POLLING).toBe(null)
     await kv(root, 'restart', '--as', operator)
     const answersBefore = clients.answers
     await expect.poll(() => clients.answers, POLLING).toBeGreaterThan(answersBefore + 100)
     await clients.verify()
-    // Only the new command version can rename a stream. The tag keeps both names in one slot.
+    // Release 0.1.0 cannot rename a stream. The tag keeps both names in one slot.
     await expect.poll(() => redis.rename('orders', '{orders}:moved'), POLLING).toBe('OK')
     await redis.rename('{orders}:moved', 'orders')
     await expectStoredData(redis)
     for (const server of servers) {
-      const metrics = await (await pass.fetch(`${server}/metrics`, { headers: pass.headers })).text()
-      expect(metrics, `${server} runs the current code`).toContain('quorum_certificate_expiry_timestamp_seconds')
+      const headers = { ...pass.headers, headroom: 'invalid' }
+      const response = await pass.fetch(`${server}/keys/probe`, { method: 'PUT', headers, body: '' })
+      expect(await response.text(), `${server} runs the current code`).toContain('Headroom must be true or false')
     }
+    await expect.poll(() => backUpAt(servers[0]), POLLING).toBe(shards === 1 ? null : 'true')
     await Promise.all(nodes.map((node) => node.stop()))
 
     const [fresh, freshPort] = [join(workspace, 'green'), await freePort(1)]

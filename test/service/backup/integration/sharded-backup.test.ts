@@ -1,0 +1,140 @@
+/** Backups of a simulated cluster with shards. */
+import { expect, test } from 'vitest'
+import { decodeBody, type HttpResponse } from '#key-value-service/http/message'
+import type { LogOperation } from '#key-value-service/operation'
+import { PAUSE_MS_MAX } from '#key-value-service/replica/write-pause'
+import type { Outcome } from '#key-value-service/service'
+import { Store, VALUE_BYTES_MAX } from '#key-value-service/store'
+import { readBackupChunks } from '#key-value-service/store/backup'
+import { toBinaryString } from '#key-value-service/store/binary-string'
+import { OPEN_BACKUPS_MAX } from '#key-value-service/store/open-backups'
+import { restore } from '#key-value-service/store/snapshot'
+import { Random } from '#message-passing/random'
+import { fromText } from '../../../07-key-value-service/store-bytes.ts'
+import { NODES, ObservedShards } from '../../shards/observed-shards.ts'
+
+/** With three shards, each of these keys is in another one. */
+const KEYS = ['b', 'c', 'a']
+
+const WRITE: LogOperation = { kind: 'increment', key: fromText('b'), by: 1n }
+
+/** Lets time pass until the work has ended. */
+async function finish<T>(cluster: ObservedShards, work: Promise<T>): Promise<T> {
+  let isOver = false
+  void Promise.allSettled([work]).then(() => {
+    isOver = true
+  })
+  for (let step = 0; step < 10_000 && !isOver; step++) await cluster.pass(5)
+  return isOver ? work : expect.fail('the work did not end')
+}
+
+function request(cluster: ObservedShards, id: string): Promise<HttpResponse> {
+  const accepted = cluster.world.accepts.get(id)?.({ method: 'GET', target: '/backup', headers: { host: 'localhost' } })
+  if (accepted?.kind !== 'taken') expect.fail(`${id} refused the request`)
+  return new Promise((resolve) => accepted.finish(new Uint8Array(0), resolve))
+}
+
+/** Returns the values in a backup. Lets `delayMs` pass after each piece. */
+async function download(cluster: ObservedShards, { body }: HttpResponse, delayMs = 0): Promise<readonly string[]> {
+  if (typeof body !== 'object' || !('pieces' in body)) expect.fail(decodeBody(body))
+  const pieces = (body.pieces as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]()
+  async function* slowly() {
+    for (let next = await finish(cluster, pieces.next()); !next.done; next = await finish(cluster, pieces.next())) {
+      yield next.value
+      await cluster.pass(delayMs)
+    }
+  }
+  const store = new Store()
+  await restore(store, readBackupChunks(slowly()))
+  const values = new Map(store.entries().map(({ key, value }) => [toBinaryString(key), toBinaryString(value)]))
+  return KEYS.map((key) => values.get(key) ?? '')
+}
+
+function update(cluster: ObservedShards, id: string, write: LogOperation): Promise<Outcome> {
+  return new Promise((resolve) => cluster.world.node(id)?.update(write, resolve))
+}
+
+/** Writes 1, 2, 3 and so on to the keys in turn. So at any moment, the keys hold consecutive numbers. */
+async function countForever(cluster: ObservedShards): Promise<void> {
+  for (let count = 1; ; ) {
+    const [key, value] = [fromText(KEYS[count % 3] ?? ''), fromText(String(count))]
+    const condition =
+      count <= 3 ? { kind: 'absent' as const } : { kind: 'equal' as const, value: fromText(`${count - 3}`) }
+    const { kind } = await update(cluster, 'a', { kind: 'set', key, value, condition })
+    if (kind === 'done' || kind === 'absent') count += 1
+  }
+}
+
+test('twenty backups each show one point in time, despite slow downloads, wrong clocks and frozen leaders', async () => {
+  const [cluster, random] = [await ObservedShards.start({ shards: 3, latencyMs: 4 }), new Random(1)]
+  const { simulation } = cluster
+  void countForever(cluster)
+  await cluster.pass(300)
+  const counts = new Set<number>()
+  for (let round = 0; counts.size < 20; round++) {
+    expect(round, 'most backups succeed').toBeLessThan(30)
+    for (const id of NODES) simulation.drift(id, 0.7 + 0.6 * random.uniform())
+    simulation.jump(NODES[round % 3] ?? '', random.integer(-3_600_000, 3_600_000))
+    const responding = request(cluster, NODES[round % 3] ?? '')
+    if (round % 4 === 0) {
+      await cluster.pass(random.integer(10, 40))
+      simulation.pause('c')
+      await cluster.pass(random.integer(400, 1_500))
+      simulation.resume('c')
+    }
+    const response = await finish(cluster, responding)
+    if (response.status === 503) continue
+    const values = (await download(cluster, response, 10)).map(Number)
+    expect(Math.max(...values) - Math.min(...values), `round ${round} restored ${values}`).toBe(2)
+    counts.add(Math.max(...values))
+  }
+}, 60_000)
+
+test('a backup includes a value of the maximum size from another node’s shard', async () => {
+  const cluster = await ObservedShards.start({ shards: 1 })
+  for (const [key, length] of Object.entries({ b: 200_000, c: VALUE_BYTES_MAX }))
+    await cluster.update(cluster.roles.leader, { kind: 'set', key: fromText(key), value: new Uint8Array(length) }, 900)
+  const values = await download(cluster, await finish(cluster, request(cluster, cluster.roles.followers[0] ?? '')))
+  expect(values.map(({ length }) => length)).toEqual([200_000, VALUE_BYTES_MAX, 0])
+}, 60_000)
+
+test('if the coordinator dies during the pause, writes resume in time and its snapshots are released', async () => {
+  const cluster = await ObservedShards.start({ shards: 3, override: () => ({ requestTimeoutMs: 5_000 }) })
+  const { leader, followers } = cluster.roles
+  const [coordinator = ''] = followers
+  void request(cluster, coordinator)
+  for (let step = 0; !cluster.replicaOn(leader)?.writePause.isActive; step++) {
+    expect(step, 'the pause begins').toBeLessThan(1_000)
+    await cluster.pass(0.5)
+  }
+  cluster.simulation.pause(coordinator) // unlike a crash, this closes no connection
+  expect(await cluster.update(leader, WRITE, 100)).toBeUndefined()
+  expect(await cluster.update(leader, WRITE, PAUSE_MS_MAX - 50)).toEqual({ kind: 'number', number: 2n })
+  await cluster.pass(10_000)
+  const requests = Array.from({ length: OPEN_BACKUPS_MAX }, () => request(cluster, leader))
+  const responses = await finish(cluster, Promise.all(requests))
+  expect(decodeBody((await finish(cluster, request(cluster, leader))).body)).toContain('too many backups')
+  for (const response of responses) expect(await download(cluster, response)).toEqual(['2', '', ''])
+}, 60_000)
+
+test.each(['has timed out', 'belongs to a deposed leader with a lease'])(
+  'a pause that %s fails its check',
+  async (how) => {
+    const cluster = await ObservedShards.start({ shards: 1, override: () => ({ leases: true }) })
+    const { leader, followers } = cluster.roles
+    await cluster.read(leader, fromText('b'))
+    const paused = await finish(cluster, cluster.replicaOn(leader)?.writePause.capture() ?? expect.fail('no leader'))
+    if (typeof paused === 'string') expect.fail(paused)
+    if (how !== 'has timed out') {
+      cluster.simulation.drift(leader, 0.01)
+      cluster.simulation.network.partitionOneWay([leader], followers)
+      cluster.simulation.network.partitionOneWay(followers, [leader])
+    }
+    await cluster.pass(2 * PAUSE_MS_MAX)
+    expect(await cluster.update(followers[0] ?? '', WRITE, 200)).toMatchObject({ kind: 'number' })
+    expect(cluster.replicaOn(leader)?.status.role).toBe('leader')
+    cluster.simulation.drift(leader, 1)
+    expect(await finish(cluster, paused.resume())).toBe(false)
+  },
+  60_000,
+)
