@@ -89,7 +89,7 @@ export class FaultPlanner {
     this.#targets = this.#findTargets(calm).toSorted((left, right) => right.weight - left.weight)
   }
 
-  /** Returns the faults for a seed. The first seeds have the fewest, and seed 1 has the likeliest. */
+  /** Returns the faults for a seed. The first seeds have few and early ones, and seed 1 has the likeliest. */
   plan(seed: number): readonly Fault[] {
     const { kinds: all, faultsMax } = this.#settings
     if (faultsMax === 0) return []
@@ -101,7 +101,7 @@ export class FaultPlanner {
     const some = usable.filter((kind) => kind === first?.aim[0] || random.chance(0.5))
     const kinds = some.length > 0 ? some : usable
     const targets = this.#targets.filter(({ aim }) => kinds.includes(aim[0]))
-    const faults = first === undefined ? [] : [this.#aimed(random, first)]
+    const faults = first === undefined ? [] : [this.#aimed(random, { ...first, count: Math.min(first.count, seed) })]
     if (all.includes('split') && (seed % SPLIT_EVERY === 2 || usable.length === 0))
       faults.push({ kind: 'split', trigger: { event: 'clients start', host: '' }, afterMs: 0, lengthMs: 0 })
     for (let left = Math.min(seed, random.integer(1, faultsMax + 1)) - faults.length; left > 0; left--) {

@@ -1,0 +1,78 @@
+/** A simulation that tested nothing fails, and one that passes says what it tested. */
+import http from 'node:http'
+import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import { Redis } from 'ioredis'
+import { type Allowance, type Setup, type Sim, simulate } from 'quorum/sim'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { application, CALM, failureOf } from '../support.ts'
+
+const get = (url: string) => fetch(url).then((response) => response.text()).catch(() => undefined)
+
+function shop(sim: Sim, answer = async (): Promise<string | undefined> => 'ok', url = 'http://shop'): void {
+  sim.server('shop', () =>
+    http.createServer(async (_, response) => {
+      const text = await answer()
+      response.writeHead(text === undefined ? 503 : 200).end(text)
+    }).listen(80),
+  )
+  sim.client('ada', () => get(url))
+}
+
+const sending = (command: string, ...args: string[]): Setup => (sim) => {
+  sim.kv('db', { nodes: 1 })
+  sim.client('ada', () => new Redis('db:6379').call(command, ...args).catch(() => {}))
+}
+
+describe('a simulation', { timeout: 60_000 }, () => {
+  test.each<[string, Allowance, Setup]>([
+    ['ada never reached shop:80', 'unreached-hosts', (sim) => [sim.server('shop', () => {}), sim.client('ada', () => get('http://shop'))]],
+    ['shop listens on port 80', 'unreached-hosts', (sim) => shop(sim, undefined, 'http://shop:3000')],
+    ['localhost is ada itself', 'unreached-hosts', (sim) => shop(sim, undefined, 'http://localhost')],
+    ['shop never reached bank.invalid:80', 'unreached-hosts', (sim) => shop(sim, () => get('http://bank.invalid'))],
+    ['sim.at(200) did not run', 'skipped-faults', (sim) => [shop(sim), sim.at(200, () => sim.restart('shop'))]],
+    ['ada sent EVAL, which sim.kv does not support', 'unsupported-commands', sending('EVAL', 'return 1', '0')],
+  ])('fails with "%s", unless it allows %s', async (message, allowance, setup) => {
+    expect(await failureOf(CALM, setup)).toMatchObject({ kind: 'vacuous', message: expect.stringContaining(message) })
+    expect((await simulate({ ...CALM, allow: [allowance] }, setup)).runs).toBe(1)
+  })
+
+  test.each<[string, number, Setup]>([
+    ["a library's probe", 0, sending('CLUSTER', 'SLOTS')],
+    ['a skipped repair', 0, (sim) => [shop(sim), sim.at(2_000, () => sim.heal())]],
+    ['a server that the test has crashed', 0, (sim) => [shop(sim), sim.at(1, () => sim.crash('shop'))]],
+    ['a missing optional host', 1, (sim) => shop(sim, () => get('http://metrics.invalid').then(() => 'ok'))],
+  ])('passes despite %s, with %i warnings', async (_, warnings, setup) => {
+    expect((await simulate(CALM, setup)).warnings).toHaveLength(warnings)
+  })
+
+  test('fails if its first run changes what all later runs do', async () => {
+    const selling = (replies = ['sold']): Setup => (sim) => shop(sim, async () => replies.pop() ?? 'sold out')
+    expect((await failureOf(CALM, selling())).message).toContain('Only the first run differs')
+    expect((await simulate({ ...CALM, allow: ['warm-up'] }, selling())).runs).toBe(1)
+  })
+
+  test('holds its clients back until a slow process listens', async () => {
+    const source = "setTimeout(() => require('http').createServer((_, response) => response.end()).listen(80), 5000)"
+    const entry = join(application({ 'main.js': source }), 'main.js')
+    const { answered } = await simulate(CALM, (sim) => [sim.process('shop', entry), sim.client('ada', () => fetch('http://shop'))])
+    expect(answered).toEqual({ shop: 1 })
+  })
+
+  test('needs one run in which a condition of sim.sometimes holds, and prints its summary', async () => {
+    const setup: Setup = (sim) => {
+      shop(sim)
+      sim.client('operator', () => setTimeout(100).then(() => sim.restart('shop')))
+      sim.sometimes('it is early in run 2', () => sim.seed === 2 && sim.nowMs < 50)
+    }
+    expect(await failureOf(CALM, setup)).toMatchObject({ kind: 'vacuous', invariant: 'it is early in run 2' })
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+    onTestFinished(() => write.mockRestore())
+    await simulate({ ...CALM, seeds: 3, quiet: false }, setup)
+    expect(write).toHaveBeenLastCalledWith(`quorum/sim: 3 runs passed
+  faults that hit:    crash 3
+  requests answered:  shop 3
+  sometimes:          it is early in run 2 (1 run)
+`)
+  })
+})
