@@ -1,34 +1,56 @@
 /**
  * Measures `quorum/sim` on the box office example, with two servers, three nodes and three buyers, and compares it with the
- * same test on real processes.
+ * same test on real processes. Also compares it with version 0.2.0, on the services of the lesson *Test your own service*.
  */
-import { execFile } from 'node:child_process'
-import { createRequire } from 'node:module'
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
-import type * as Esbuild from 'esbuild'
-import type { Case, Measured, Table } from './measure.ts'
+import { extractRelease } from '../released/checkout.ts'
+import { SERVICES } from '../sim/lesson-fixes.ts'
+import type { Case, Table } from './measure.ts'
+import { type Program, runProgram } from './sim/program.ts'
 import { measureRealProcesses } from './sim/real-processes.ts'
 
 const root = join(import.meta.dirname, '../..')
-/** Two levels below the root, like `test/sim/box-office.ts`, which finds the example by a relative path. */
-const PROGRAM = join(root, '.data/bench/sim.mjs')
 const [SIMULATED, REAL] = ['quorum/sim', 'real processes']
+const BASELINE = { name: 'quorum/sim 0.2.0', commit: '79f1cb4d' } as const
 
-/** The workload is bundled first, as the package is, because a loader's transforms would distort the figures. */
-function simulated(measurement: string, profiles: string | undefined): Case {
-  const measure = async (): Promise<Measured> => {
-    const esbuild = createRequire(createRequire(import.meta.url).resolve('tsx'))('esbuild') as typeof Esbuild // tsx installs it
-    await esbuild.build({
-      ...{ absWorkingDir: root, entryPoints: ['test/bench/sim/simulated.ts'], outfile: PROGRAM },
-      ...{ bundle: true, platform: 'node', format: 'esm', target: 'node20', external: ['undici', 'ws', 'sucrase'] },
-    })
-    const flags = ['--expose-gc', ...(profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profiles}`])]
-    return JSON.parse(
-      (await promisify(execFile)(process.execPath, [...flags, PROGRAM, measurement], { cwd: root })).stdout,
-    )
+function simulated(argument: string, profiles: string | undefined): Case {
+  const entry = 'test/bench/sim/simulated.ts'
+  return { name: SIMULATED, hasOwnProcesses: true, measure: () => runProgram({ entry, argument, profiles }) }
+}
+
+function againstBaseline(program: Program): readonly Case[] {
+  const measure = async () => {
+    const checkout = extractRelease(BASELINE.commit)
+    if (checkout === undefined) return { skipped: `the git history lacks ${BASELINE.commit}` }
+    return runProgram({ ...program, checkout }).finally(() => rmSync(checkout, { recursive: true }))
   }
-  return { name: SIMULATED, hasOwnProcesses: true, measure }
+  return [
+    { name: SIMULATED, hasOwnProcesses: true, measure: () => runProgram(program) },
+    { name: BASELINE.name, hasOwnProcesses: true, measure },
+  ]
+}
+
+function lessonTables(profiles: string | undefined): readonly Table[] {
+  return SERVICES.flatMap(({ name, fix }) => {
+    const program = { entry: `chapters/examples/services/${name}.sim.ts`, profiles }
+    return [
+      {
+        title: `Lesson: 100 seeds of ${name}`,
+        note: 'With the fix, in a new process.',
+        unit: 's of CPU time',
+        digits: 1,
+        cases: againstBaseline({ ...program, argument: 'time', edits: fix }),
+      },
+      {
+        title: `Lesson: runs until the bug in ${name} is found`,
+        note: 'The median over all starting points in 200 seeds. A seed that is repeated counts as two runs.',
+        unit: 'runs',
+        digits: 0,
+        cases: againstBaseline({ ...program, argument: 'bug' }),
+      },
+    ]
+  })
 }
 
 export function tables(profiles?: string): readonly Table[] {
@@ -36,7 +58,7 @@ export function tables(profiles?: string): readonly Table[] {
   return [
     {
       title: 'Time for 100 seeds',
-      note: 'In a new process. Each seed runs twice.',
+      note: 'In a new process.',
       unit: 's of CPU time',
       digits: 1,
       cases: [simulated('speed', profiles)],
@@ -51,8 +73,16 @@ export function tables(profiles?: string): readonly Table[] {
       title: 'Time per attempt to find a planted bug',
       unit: 'ms',
       digits: 0,
-      note: 'An attempt is a seed, which runs twice, or a sale during which a real process is killed and restarted.',
+      note: 'An attempt is a seed, or a sale during which a real process is killed and restarted.',
       cases: [simulated('bug', profiles), real],
     },
+    {
+      title: 'Memory retained by sim.process from seed 100 to seed 1,000',
+      note: 'An Express service, whose modules are loaded anew at each start.',
+      unit: 'MB',
+      digits: 1,
+      cases: [simulated('processMemory', profiles)],
+    },
+    ...lessonTables(profiles),
   ]
 }

@@ -1,5 +1,6 @@
 /** The simulated side of the benchmark, as a program. Its argument selects the measurement, which it prints as JSON. */
-import { type SimulateOptions, SimulationFailure, simulate } from 'quorum/sim'
+import { writeFileSync } from 'node:fs'
+import { type Setup, type SimulateOptions, SimulationFailure, simulate } from 'quorum/sim'
 import { BOX_OFFICE, boxOffice, WITHOUT_IDEMPOTENCE } from '../../sim/box-office.ts'
 import type { Measured } from '../measure.ts'
 
@@ -8,8 +9,7 @@ const MANY_SEEDS = 1_000
 const BUG_SEEDS = 50
 
 /** Runs the seeds on the correct example, and calls `onRun` at the start of each run. */
-async function timed(seeds: number, onRun = (_seed: number) => {}) {
-  const system = boxOffice(BOX_OFFICE)
+async function timed(seeds: number, onRun = (_seed: number) => {}, system = boxOffice(BOX_OFFICE)) {
   const [startMs, before] = [performance.now(), process.cpuUsage()]
   let simulatedSeconds = 0
   await simulate({ seeds }, (sim) => {
@@ -34,13 +34,17 @@ async function speed(): Promise<Measured> {
   return { figure: cold.cpuSeconds, besides }
 }
 
-async function memory(): Promise<Measured> {
+async function memory(system?: Setup): Promise<Measured> {
   const heapMb = new Map<number, number>()
-  const { cpuSeconds, simulatedSeconds } = await timed(MANY_SEEDS, (seed) => {
-    if (seed % SEEDS !== 0 && seed % SEEDS !== SEEDS - 1) return
-    globalThis.gc?.() // once before the measured seed too, so that finalizers have run
-    heapMb.set(seed, process.memoryUsage().heapUsed / 1e6)
-  })
+  const { cpuSeconds, simulatedSeconds } = await timed(
+    MANY_SEEDS,
+    (seed) => {
+      if (seed % SEEDS !== 0 && seed % SEEDS !== SEEDS - 1) return
+      globalThis.gc?.() // once before the measured seed too, so that finalizers have run
+      heapMb.set(seed, process.memoryUsage().heapUsed / 1e6)
+    },
+    system,
+  )
   const [early = 0, late = 0] = [heapMb.get(SEEDS), heapMb.get(MANY_SEEDS)]
   const besides = {
     'MB at seed 100': early,
@@ -48,6 +52,19 @@ async function memory(): Promise<Measured> {
     'simulated s per CPU s': simulatedSeconds / cpuSeconds,
   }
   return { figure: late - early, besides }
+}
+
+function processMemory(): Promise<Measured> {
+  const entry = new URL('express-service.cjs', import.meta.url) // next to the bundle
+  writeFileSync(entry, "require('express')().get('/', (_, response) => response.json('ok')).listen(80)")
+  return memory((sim) => {
+    sim.process('shop', entry)
+    sim.client('ada', () =>
+      fetch('http://shop')
+        .then((response) => response.text())
+        .catch(() => {}),
+    )
+  })
 }
 
 async function bug(): Promise<Measured> {
@@ -67,4 +84,4 @@ async function bug(): Promise<Measured> {
   return { figure: (1_000 * seconds) / BUG_SEEDS, besides }
 }
 
-console.log(JSON.stringify(await Reflect.get({ speed, memory, bug }, process.argv[2] ?? '')()))
+console.log(JSON.stringify(await Reflect.get({ speed, memory, processMemory, bug }, process.argv[2] ?? '')()))

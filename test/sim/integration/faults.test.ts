@@ -8,7 +8,9 @@ import { describe, expect, test } from 'vitest'
 import { CALM, failureOf, inClient } from '../support.ts'
 
 const listen = (onRequest: (socket: net.Socket, request: string) => unknown) =>
-  net.createServer((socket) => socket.on('error', () => {}).on('data', (data) => onRequest(socket, String(data)))).listen(7)
+  net
+    .createServer((socket) => socket.on('error', () => {}).on('data', (data) => onRequest(socket, String(data))))
+    .listen(7)
 
 /** Returns the reply, or the error's code. */
 function ask(request = 'order'): Promise<string> {
@@ -48,25 +50,30 @@ describe('a scripted fault', { timeout: 60_000 }, () => {
   })
 
   test("leaves a paused process's connections open for as long as the pause lasts", async () => {
-    const reply = await inClient(() => ask(), (sim) => {
-      sim.server('shop', () => listen((socket) => socket.end('done')))
-      sim.at(1, () => sim.pause('shop'))
-      sim.at(40_000, () => sim.resume('shop'))
-    })
+    const reply = await inClient(
+      () => ask(),
+      (sim) => {
+        sim.server('shop', () => listen((socket) => socket.end('done')))
+        sim.at(1, () => sim.pause('shop'))
+        sim.at(40_000, () => sim.resume('shop'))
+      },
+    )
     expect(reply).toBe('done')
   })
 
   test('leaves a connection half-open, unless it has keep-alive', async () => {
-    const subscribing = (keepsAlive: boolean): Setup => (sim) => {
-      sim.server('shop', () => listen(() => {}))
-      sim.client('ada', () => once(net.connect(7, 'shop').setKeepAlive(keepsAlive, 10_000).resume(), 'error'))
-      sim.at(100, () => [sim.partition('shop'), sim.restart('shop'), sim.heal()])
-    }
+    const subscribing =
+      (keepsAlive: boolean): Setup =>
+      (sim) => {
+        sim.server('shop', () => listen(() => {}))
+        sim.client('ada', () => once(net.connect(7, 'shop').setKeepAlive(keepsAlive, 10_000).resume(), 'error'))
+        sim.at(100, () => [sim.partition('shop'), sim.restart('shop'), sim.heal()])
+      }
     expect((await failureOf({ ...CALM, timeLimitMs: 60_000 }, subscribing(false))).kind).toBe('stuck')
     expect((await simulate(CALM, subscribing(true))).faults).toEqual({ partition: 1, crash: 1 })
   })
 
-  test.each(['crash', 'pause', 'partition'] as const)("makes an idle cluster replace its leader: %s", async (fault) => {
+  test.each(['crash', 'pause', 'partition'] as const)('makes an idle cluster replace its leader: %s', async (fault) => {
     const leaders: unknown[] = []
     await simulate(CALM, (sim) => {
       const db = sim.kv('db')
@@ -100,7 +107,9 @@ describe('the random faults', { timeout: 60_000 }, () => {
     const message = `${'x'.repeat(500)}é${'y'.repeat(500)}`
     const { invariant } = await failureOf({ seeds: 30, faults: ['split'] }, (sim) => {
       const chunks: Buffer[] = []
-      sim.server('shop', () => net.createServer((socket) => socket.on('data', (chunk: Buffer) => chunks.push(chunk))).listen(7))
+      sim.server('shop', () =>
+        net.createServer((socket) => socket.on('data', (chunk: Buffer) => chunks.push(chunk))).listen(7),
+      )
       sim.client('ada', () => text(net.connect(7, 'shop').end(message)))
       sim.atEnd('the bytes arrive', () => String(Buffer.concat(chunks)) === message)
       sim.atEnd('each chunk can be decoded', () => chunks.join('') === message)
@@ -111,8 +120,13 @@ describe('the random faults', { timeout: 60_000 }, () => {
   /** Each returns whether its assumption has held during half a second of a server's background work. */
   const ASSUMPTIONS: Readonly<Record<string, (sim: Sim) => Promise<boolean>>> = {
     'is paused': async (sim) => -sim.nowMs + (await setTimeout(500).then(() => sim.nowMs)) < 30_000,
-    'the clock of shop': () => setTimeout(500).then(() => Math.abs(Date.now() - Date.UTC(2030, 0) - performance.now()) < 2),
-    'gets SIGTERM': () => Promise.race([setTimeout(500, true), new Promise<boolean>((resolve) => process.on('SIGTERM', () => resolve(false)))]),
+    'the clock of shop': () =>
+      setTimeout(500).then(() => Math.abs(Date.now() - Date.UTC(2030, 0) - performance.now()) < 2),
+    'gets SIGTERM': () =>
+      Promise.race([
+        setTimeout(500, true),
+        new Promise<boolean>((resolve) => process.on('SIGTERM', () => resolve(false))),
+      ]),
   }
 
   test.each(Object.entries(ASSUMPTIONS))('include "%s" only if the test asks for all', async (fault, holds) => {

@@ -7,26 +7,37 @@ import { type Allowance, type Setup, type Sim, simulate } from 'quorum/sim'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { application, CALM, failureOf } from '../support.ts'
 
-const get = (url: string) => fetch(url).then((response) => response.text()).catch(() => undefined)
+const get = (url: string) =>
+  fetch(url)
+    .then((response) => response.text())
+    .catch(() => undefined)
 
 function shop(sim: Sim, answer = async (): Promise<string | undefined> => 'ok', url = 'http://shop'): void {
   sim.server('shop', () =>
-    http.createServer(async (_, response) => {
-      const text = await answer()
-      response.writeHead(text === undefined ? 503 : 200).end(text)
-    }).listen(80),
+    http
+      .createServer(async (_, response) => {
+        const text = await answer()
+        response.writeHead(text === undefined ? 503 : 200).end(text)
+      })
+      .listen(80),
   )
   sim.client('ada', () => get(url))
 }
 
-const sending = (command: string, ...args: string[]): Setup => (sim) => {
-  sim.kv('db', { nodes: 1 })
-  sim.client('ada', () => new Redis('db:6379').call(command, ...args).catch(() => {}))
-}
+const sending =
+  (command: string, ...args: string[]): Setup =>
+  (sim) => {
+    sim.kv('db', { nodes: 1 })
+    sim.client('ada', () => new Redis('db:6379').call(command, ...args).catch(() => {}))
+  }
 
 describe('a simulation', { timeout: 60_000 }, () => {
   test.each<[string, Allowance, Setup]>([
-    ['ada never reached shop:80', 'unreached-hosts', (sim) => [sim.server('shop', () => {}), sim.client('ada', () => get('http://shop'))]],
+    [
+      'ada never reached shop:80',
+      'unreached-hosts',
+      (sim) => [sim.server('shop', () => {}), sim.client('ada', () => get('http://shop'))],
+    ],
     ['shop listens on port 80', 'unreached-hosts', (sim) => shop(sim, undefined, 'http://shop:3000')],
     ['localhost is ada itself', 'unreached-hosts', (sim) => shop(sim, undefined, 'http://localhost')],
     ['shop never reached bank.invalid:80', 'unreached-hosts', (sim) => shop(sim, () => get('http://bank.invalid'))],
@@ -47,7 +58,10 @@ describe('a simulation', { timeout: 60_000 }, () => {
   })
 
   test('fails if its first run changes what all later runs do', async () => {
-    const selling = (replies = ['sold']): Setup => (sim) => shop(sim, async () => replies.pop() ?? 'sold out')
+    const selling =
+      (replies = ['sold']): Setup =>
+      (sim) =>
+        shop(sim, async () => replies.pop() ?? 'sold out')
     expect((await failureOf(CALM, selling())).message).toContain('Only the first run differs')
     expect((await simulate({ ...CALM, allow: ['warm-up'] }, selling())).runs).toBe(1)
   })
@@ -55,7 +69,10 @@ describe('a simulation', { timeout: 60_000 }, () => {
   test('holds its clients back until a slow process listens', async () => {
     const source = "setTimeout(() => require('http').createServer((_, response) => response.end()).listen(80), 5000)"
     const entry = join(application({ 'main.js': source }), 'main.js')
-    const { answered } = await simulate(CALM, (sim) => [sim.process('shop', entry), sim.client('ada', () => fetch('http://shop'))])
+    const { answered } = await simulate(CALM, (sim) => [
+      sim.process('shop', entry),
+      sim.client('ada', () => fetch('http://shop')),
+    ])
     expect(answered).toEqual({ shop: 1 })
   })
 
