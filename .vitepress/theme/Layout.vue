@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The page layout: the header, the table of contents at the side, and the text. */
 import { Content, useData, useRoute } from 'vitepress'
-import { onMounted, ref, watch } from 'vue'
+import { defineAsyncComponent, onMounted, provide, ref, watch } from 'vue'
 import { usePageContext } from './book.ts'
 import BookRail from './components/BookRail.vue'
 import PageFooter from './components/PageFooter.vue'
@@ -10,12 +10,17 @@ import SiteHeader from './components/SiteHeader.vue'
 import { useLive } from './live.ts'
 import NotFound from './NotFound.vue'
 import { registerServiceWorker } from './offline.ts'
+import { type ReplayRequest, replayRequestKey } from './replay/link.ts'
+
+const ReplayDialog = defineAsyncComponent(() => import('./replay/ReplayDialog.vue'))
 
 const { page, frontmatter, site } = useData()
 const route = useRoute()
 const place = usePageContext()
 const railOpen = ref(false)
 const live = useLive()
+const replay = ref<ReplayRequest>()
+provide(replayRequestKey, replay)
 
 onMounted(() => {
   live.recall()
@@ -26,6 +31,7 @@ watch(
   () => route.path,
   () => {
     railOpen.value = false
+    replay.value = undefined
   },
 )
 </script>
@@ -45,4 +51,5 @@ watch(
       <PageFooter :place="place" />
     </main>
   </div>
+  <ReplayDialog v-if="replay" :request="replay" />
 </template>

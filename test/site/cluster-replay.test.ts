@@ -42,7 +42,7 @@ test('the replay of a Raft run shows the cluster at the cursor’s event', async
   await expect.poll(() => page.locator('svg.cluster').count(), { timeout: 30_000 }).toBe(1)
   await expect.poll(() => classesOf(page, 'a')).toContain('is-down')
   expect(await page.locator('svg.cluster').getAttribute('aria-label')).toContain('a: down')
-  await page.getByRole('button', { name: 'To the beginning' }).click()
+  await page.getByRole('listbox', { name: 'Events' }).press('Home')
   await expect.poll(() => classesOf(page, 'a')).toContain('is-up')
   expect(await page.locator('.cluster-server[role=button]').count()).toBe(0) // a replay is read-only
 })

@@ -36,7 +36,7 @@ async function open(query = '', options: BrowserContextOptions = {}): Promise<Pa
 async function openWatched(query: string, options: BrowserContextOptions = {}): Promise<WatchedPage> {
   const watched = await local.open(options)
   await watched.page.goto(`${local.site.address}/replay.html${query}`)
-  await watched.page.locator('svg.space-time').first().waitFor()
+  await watched.page.locator('.replay-list').first().waitFor()
   return watched
 }
 
@@ -46,11 +46,11 @@ const press = (page: Page, name: string) => page.getByRole('button', { name, exa
 const trouble = (page: Page) => page.getByRole('alert').textContent()
 
 describe('the replay page', () => {
-  test('starts with an example, at its violation', async () => {
+  test('starts with an example, at its first fault, beside collapsed chapters', async () => {
     const page = await open()
     expect(await page.locator('.figure-title').textContent()).toBe('An example')
-    expect(await sentence(page)).toContain('invariant violated: no request is counted twice')
-    expect(await page.locator('.st-broken').count()).toBe(1)
+    expect(await sentence(page)).toContain('server is paused')
+    expect(await page.locator('.rail-pages').count()).toBe(0)
   })
 
   test('lists the runs of failed checks, and shows the selected one', async () => {
@@ -71,9 +71,7 @@ describe('the replay page', () => {
     local.site.write('.data/replays/lock.jsonl', failure.trace.toJsonLines({ rule, seen, ...failure.scenario }))
     const page = await open('?run=lock')
     await expect.poll(() => page.locator('.replay-rule').textContent()).toBe('no two clients hold the lock at once')
-    expect(await sentence(page)).toContain('invariant violated: no two clients hold the lock at once')
-    await press(page, 'Back')
-    expect(await sentence(page)).not.toContain('invariant violated')
+    expect(await sentence(page)).toContain('is paused')
     await press(page, 'To the violation')
     expect(await sentence(page)).toContain('invariant violated')
   })
@@ -86,7 +84,7 @@ describe('the replay page', () => {
     expect(await sentence(page)).not.toContain('broken')
     await press(page, 'Forward')
     expect(await shown(page)).toBe('400 of 400')
-    await press(page, 'To the beginning')
+    await page.keyboard.press('Home')
     expect(await shown(page)).toBe('1 of 400')
     await press(page, 'To the violation')
     expect(await shown(page)).toBe('400 of 400')
@@ -96,14 +94,20 @@ describe('the replay page', () => {
     const page = await open('?run=5.2-no-two-leaders')
     await expect.poll(() => shown(page)).toBe('400 of 400')
     await page.getByRole('slider', { name: 'Event' }).fill('2')
-    const hosts = page.getByRole('region', { name: 'Hosts at this moment' })
-    expect(await hosts.locator('li').count()).toBe(5)
-    expect(await hosts.locator('li.is-acting').textContent()).toContain('role')
-    expect(await hosts.getByText('has reported no state').count()).toBe(4)
-    await page.locator('.st-dot').nth(1).click()
+    expect(await page.locator('.replay-host.is-acting').textContent()).toContain('follower')
+    await page.getByRole('listbox').getByRole('option').nth(1).click()
     expect(await shown(page)).toBe('2 of 400')
-    await page.getByRole('region', { name: 'Events around' }).getByRole('button').first().click()
-    expect(await shown(page)).toBe('1 of 400')
+  })
+
+  test('filters by host and by type', async () => {
+    const page = await open()
+    await page.getByText('Hosts: all').click()
+    await page.getByRole('checkbox', { name: 'server' }).check()
+    await page.getByText('Types: all').click()
+    await page.getByRole('checkbox', { name: 'done' }).check()
+    expect(new Set(await page.locator('.is-send .replay-label, .is-receive .replay-label').allTextContents())).toEqual(
+      new Set(['to client: done']),
+    )
   })
 
   test('can be navigated by keyboard alone', async () => {
@@ -118,7 +122,13 @@ describe('the replay page', () => {
     expect(await after('PageUp')).toBe('379 of 400')
     expect(await after('Home')).toBe('1 of 400')
     expect(await after('ArrowRight')).toBe('2 of 400')
+    expect(await after('c')).toBe('2 of 2')
+    expect(await after('m')).toBe('1 of 2')
     expect(await after('b')).toBe('400 of 400')
+    await page.keyboard.type('fappend entry:7\n')
+    expect(await after('Home')).toBe('1 of 3')
+    expect(await after('x')).toBe('19 of 400')
+    expect(await after('n')).toBe('400 of 400')
   })
 })
 
@@ -139,7 +149,7 @@ describe('a file', () => {
       dropped.items.add(new File([text], 'dropped.jsonl'))
       return dropped
     }, longTrace(30))
-    await page.locator('svg.space-time').dispatchEvent('drop', { dataTransfer: transfer })
+    await page.locator('.replay-list').dispatchEvent('drop', { dataTransfer: transfer })
     await expect.poll(() => page.locator('.figure-title').textContent()).toBe('dropped')
   })
 
@@ -170,11 +180,11 @@ describe('a run of 100,000 events', () => {
       port2.postMessage(null)
     })
     await page.getByLabel('Runs of failed checks').selectOption('long.jsonl')
-    await expect.poll(() => shown(page), { timeout: 30_000 }).toBe('100,000 of 100,000')
+    await expect.poll(() => shown(page), { timeout: 30_000 }).toBe('1,501 of 100,000')
     expect(await page.evaluate(() => Reflect.get(window, 'turns'))).toBeGreaterThan(80)
     for (const index of ['0', '51234', '99999']) {
       await page.getByRole('slider', { name: 'Event' }).fill(index)
-      expect(await page.locator('svg.space-time *').count()).toBeLessThan(1_500)
+      expect(await page.locator('.replay-list *').count()).toBeLessThan(300)
     }
     await page.locator('.figure').focus()
     for (let n = 0; n < 20; n++) await page.keyboard.press('ArrowLeft')

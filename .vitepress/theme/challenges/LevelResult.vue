@@ -8,6 +8,7 @@ import FailureText from '../components/FailureText.vue'
 import StateDot from '../components/StateDot.vue'
 import { useLive } from '../live.ts'
 import { plural } from '../plural.ts'
+import { useReplayLink } from '../replay/link.ts'
 import type { DesignResult } from './attempt.ts'
 import BudgetPlot from './BudgetPlot.vue'
 import type { LevelOutcome } from './messages.ts'
@@ -20,6 +21,7 @@ const { level, outcome } = defineProps<{
 }>()
 
 const { served } = useLive()
+const linkTo = useReplayLink()
 const place = usePageContext()
 
 const lesson = computed(() => {
@@ -42,7 +44,7 @@ const isPlotted = computed(() => level.budget.length > 0 && outcome.figures !== 
     <template v-if="outcome.failure">
       <pre class="checks-problem" tabindex="0"><FailureText :message="isPlotted ? `${outcome.failure.rule}\n  but ${outcome.failure.seen}` : outcome.failure.text" /></pre>
       <p class="checks-actions">
-        <a v-if="outcome.failure.replay" :href="withBase(`/replay.html?run=${outcome.failure.replay}`)">Step through this run</a>
+        <a v-if="outcome.failure.replay" v-bind="linkTo(outcome.failure.replay)">Step through this run</a>
         <a v-if="lesson" :href="lesson.address">Read {{ lesson.title }}</a>
         <code v-if="served">{{ outcome.failure.command }}</code>
       </p>

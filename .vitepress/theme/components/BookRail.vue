@@ -15,12 +15,10 @@ const place = usePageContext()
 const live = useLive()
 const sections = computed(() => page.value.headers.filter((header) => header.level === 2))
 
-/** In the appendix, the table of contents lists every page. */
-const isInAppendix = computed(() => place.value.appendix.some((entry) => entry === place.value.page))
-/** Outside the handbook and the appendix, only the handbook's index is listed. */
+/** Outside the handbook, only its index is listed. */
 const handbookEntries = computed(() => {
   const { handbook, isInHandbook } = place.value
-  return isInHandbook || isInAppendix.value ? handbook : handbook.slice(0, 1)
+  return isInHandbook ? handbook : handbook.slice(0, 1)
 })
 const hasSidePaths = computed(() => place.value.chapter?.pages.some(({ way }) => way === 'side'))
 
@@ -50,7 +48,7 @@ function closeAfterLink({ target }: MouseEvent): void {
         <a v-if="chapter.pages[0]" class="rail-chapter" :href="withBase(pageUrl(chapter.pages[0].link))">
           <span class="rail-number">{{ chapter.number }}</span>{{ chapter.title }}
         </a>
-        <ol v-if="chapter === place.chapter || isInAppendix && chapter.pages.length > 0" class="rail-pages">
+        <ol v-if="chapter === place.chapter" class="rail-pages">
           <li v-for="entry in chapter.pages" :key="entry.link">
             <a :href="withBase(pageUrl(entry.link))" :aria-current="entry === place.page ? 'page' : undefined">
               <span class="rail-number">{{ entry.exercise }}</span>
@@ -79,7 +77,7 @@ function closeAfterLink({ target }: MouseEvent): void {
         <a class="rail-chapter" :href="withBase(pageUrl(place.challenges[0].link))" :aria-current="place.challenges[0] === place.page ? 'page' : undefined">
           <span class="rail-number"></span>{{ place.challenges[0].title }}
         </a>
-        <ol v-if="place.isInChallenges || isInAppendix" class="rail-pages">
+        <ol v-if="place.isInChallenges" class="rail-pages">
           <li v-for="entry in place.challenges.slice(1)" :key="entry.link">
             <a :href="withBase(pageUrl(entry.link))" :aria-current="entry === place.page ? 'page' : undefined">
               <span class="rail-number"></span>

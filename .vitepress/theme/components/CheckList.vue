@@ -3,9 +3,10 @@
  * The report of one run: a link to the replay if a simulation violated an invariant, the failures, the parts that are
  * not written yet, and the checks that pass.
  */
-import { withBase } from 'vitepress'
+
 import { computed } from 'vue'
 import { type CheckReport, isUnwritten } from '../../../chapters/commands/exercise-runner/report.ts'
+import { useReplayLink } from '../replay/link.ts'
 import CheckOutput from './CheckOutput.vue'
 import FailedCheck from './FailedCheck.vue'
 import FailureText from './FailureText.vue'
@@ -24,6 +25,7 @@ const others = computed(() => report.checks.filter((check) => check.state !== 'f
 const otherOutput = computed(() =>
   report.printed.filter(({ check }) => !failed.value.some(({ name }) => name === check)),
 )
+const linkTo = useReplayLink()
 const replay = computed(() => failed.value.map(({ failure }) => replayOf(failure)).find((each) => each !== undefined))
 
 /** The unwritten parts, each with its location and the number of checks that need it. */
@@ -50,7 +52,7 @@ const othersTitle = computed(() => {
 </script>
 
 <template>
-  <a v-if="replay" class="checks-replay" :href="withBase(replay.address)">
+  <a v-if="replay" class="checks-replay" v-bind="linkTo(replay.run)">
     <span class="label">Your cluster violated an invariant</span>
     <strong>{{ replay.rule }}</strong>
     <span>{{ replay.seen }}</span>

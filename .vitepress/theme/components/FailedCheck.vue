@@ -1,8 +1,9 @@
 <script setup lang="ts">
 /** A failed check: its name, which unfolds to the failure message, its console output and a link to its source. */
-import { withBase } from 'vitepress'
+
 import { computed, inject } from 'vue'
 import type { CheckReport, CheckResult } from '../../../chapters/commands/exercise-runner/report.ts'
+import { useReplayLink } from '../replay/link.ts'
 import CheckOutput from './CheckOutput.vue'
 import FailureText from './FailureText.vue'
 import { openSourceKey } from './failure-links.ts'
@@ -15,6 +16,7 @@ const { check, report } = defineProps<{
 }>()
 
 const openSource = inject(openSourceKey)
+const linkTo = useReplayLink()
 const replay = computed(() => replayOf(check.failure))
 const output = computed(() => report.printed.find((each) => each.check === check.name))
 </script>
@@ -26,7 +28,7 @@ const output = computed(() => report.printed.find((each) => each.check === check
     <CheckOutput v-if="output" :output="output" title="Console output of this check" />
     <p class="checks-actions">
       <button v-if="check.source" type="button" class="checks-link" @click="openSource?.(check.source)">Show the check’s source</button>
-      <a v-if="replay" :href="withBase(replay.address)">Step through this run</a>
+      <a v-if="replay" v-bind="linkTo(replay.run)">Step through this run</a>
     </p>
   </details>
 </template>

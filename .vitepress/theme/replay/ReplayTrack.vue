@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** A timeline of the whole run, scaled by event index. It shows the faults and the violation. */
+/** A timeline of the whole run, scaled by event index. It shows the faults, the cited events and the violation. */
 import { computed } from 'vue'
 import { OUTSIDE } from '../figures/space-time/diagram.ts'
 import { formatTime } from './describe-event.ts'
 import type { Run } from './run.ts'
 
 const { run, cursor } = defineProps<{ run: Run; cursor: number }>()
-const emit = defineEmits<{ go: [index: number] }>()
+const emit = defineEmits<{ go: [index: number]; step: [by: number] }>()
 
 /** The maximum number of faults drawn. `UNITS` is the timeline's width in SVG units. */
 const FAULTS_MAX = 400
@@ -21,9 +21,8 @@ const faults = computed(() =>
     return { key: index, kind: fault.kind, x: from, width: Math.max(2, to - from), row: 'lane' in fault ? 0 : 1 }
   }),
 )
-const moment = computed(
-  () => `event ${cursor + 1} of ${run.events.length}, at ${formatTime(run.events[cursor]?.atMs ?? 0)}`,
-)
+const cited = computed(() => run.landmarks.filter(({ event }) => event.cited !== undefined).slice(0, FAULTS_MAX))
+const moment = computed(() => `at ${formatTime(run.events[cursor]?.atMs ?? 0)}`)
 
 function onScrub({ target }: Event): void {
   if (target instanceof HTMLInputElement) emit('go', target.valueAsNumber)
@@ -34,8 +33,12 @@ function onScrub({ target }: Event): void {
   <div class="replay-track">
     <svg :viewBox="`0 0 ${UNITS} 20`" preserveAspectRatio="none" aria-hidden="true">
       <rect v-for="fault in faults" :key="fault.key" :class="`is-${fault.kind}`" :x="fault.x" :y="fault.row * 7 + 1" :width="fault.width" height="5" />
+      <rect v-for="{ index } in cited" :key="index" class="is-cited" :x="unitOf(index)" y="8" width="3" height="12" />
       <rect v-if="run.broken !== undefined" class="is-broken" :x="Math.min(unitOf(run.broken), UNITS - 3)" y="0" width="3" height="20" />
     </svg>
-    <input type="range" min="0" :max="last" step="1" aria-label="Event" :aria-valuetext="moment" :value="cursor" @input="onScrub">
+    <input
+      type="range" min="0" :max="last" step="1" aria-label="Event" :aria-valuetext="moment" :value="cursor" @input="onScrub"
+      @keydown.left.down.prevent="emit('step', -1)" @keydown.right.up.prevent="emit('step', 1)"
+    >
   </div>
 </template>

@@ -1,15 +1,14 @@
 /** Describes each event of a trace in one line. */
 
+import { NO_HOST } from '#message-passing/simulation/replay'
 import { labelOf, type TraceEvent } from '#message-passing/simulation/trace'
 
 const CHARS_MAX = 160
 
 /** Formats a time as *12.5 ms* or, in a long run, as *12.345 s*. */
 export function formatTime(atMs: number): string {
-  const isLong = Math.abs(atMs) >= 10_000
-  const amount = isLong ? Math.round(atMs) / 1_000 : Math.round(atMs * 100) / 100
-  const digits = { minimumFractionDigits: isLong ? 3 : 0, maximumFractionDigits: 3 }
-  return `${amount.toLocaleString('en-GB', digits)} ${isLong ? 's' : 'ms'}`
+  if (Math.abs(atMs) >= 10_000) return `${(atMs / 1_000).toFixed(3)} s`
+  return `${Math.round(atMs * 10) / 10} ms`
 }
 
 /** Describes an event, for example *client sends ‘increment’ to server*. */
@@ -46,7 +45,7 @@ export function describeEvent(event: TraceEvent): string {
     case 'jump':
       return `${event.host}'s wall clock jumps by ${event.byMs} ms`
     case 'note':
-      return `${event.host}: ${cut(event.text, CHARS_MAX)}`
+      return `${event.host === NO_HOST ? '' : `${event.host}: `}${cut(event.text, CHARS_MAX)}`
     case 'state':
       return `${event.host} reports ${short(event.state)}`
     case 'broken':

@@ -1,114 +1,124 @@
-/** Each host's status and last reported state at any event of a trace, with the fields that changed. */
-import { formatMembers, labelOf, type TraceEvent } from '#message-passing/simulation/trace'
+/** Each host's status, state, disk and log at any event of a run, with what the event's step changed. */
+import { type DiskEntry, isFault, type ReplayEvent } from '#message-passing/simulation/replay'
+import { changesOf, fieldsOf, formatValue } from './changes.ts'
+import { countUpTo, lastUpTo } from './sorted.ts'
 
-export type HostStatus = 'up' | 'down' | 'paused'
+type Indexed<T> = T & { readonly index: number }
+type Condition = 'up' | 'down' | 'paused'
 
 export interface HostSnapshot {
   readonly host: string
-  readonly condition: HostStatus
+  readonly condition: Condition
+  /** The hosts to which its link is cut. */
+  readonly cutFrom: readonly string[]
   /** The last state that the host reported since it started. */
-  readonly state: readonly Member[]
-  /** When it reported that state. */
-  readonly sinceMs: number | undefined
-}
-
-export interface Member {
-  readonly name: string
-  readonly value: string
-  /** Whether the value differs from the previous state. */
-  readonly isNew: boolean
+  readonly state: readonly { readonly name: string; readonly value: string; readonly isNew: boolean }[]
+  readonly changes: readonly string[]
+  /** Unsynced keys first, and then the most recently changed. */
+  readonly disk: readonly (DiskEntry & { readonly isNew: boolean })[]
+  readonly log: readonly Indexed<{ readonly atMs: number; readonly text: string }>[]
 }
 
 interface History {
-  readonly conditions: { readonly index: number; readonly condition: HostStatus }[]
-  readonly starts: number[]
-  readonly states: number[]
+  readonly conditions: Indexed<{ readonly condition: Condition }>[]
+  readonly states: Indexed<{ readonly state: unknown }>[]
+  readonly links: Map<string, Indexed<{ readonly isCut: boolean }>[]>
+  readonly disk: Map<string, Indexed<DiskEntry>[]>
+  readonly log: HostSnapshot['log'][number][]
 }
 
-const VALUE_CHARS_MAX = 400
-
-export class HostTimeline {
-  readonly #events: readonly TraceEvent[]
-  readonly #hosts: ReadonlyMap<string, History>
-  #read = 0
-
-  /** `events` may grow. Call `read` to index the new events. */
-  constructor(events: readonly TraceEvent[], hosts: readonly string[]) {
-    this.#events = events
-    this.#hosts = new Map(hosts.map((host) => [host, { conditions: [], starts: [], states: [] }]))
-  }
-
-  read(): void {
-    for (; this.#read < this.#events.length; this.#read++) {
-      const event = this.#events[this.#read]
-      if (event === undefined || event.kind === 'broken') continue
-      const history = this.#hosts.get(event.host)
-      if (event.kind === 'state') history?.states.push(this.#read)
-      const condition = conditionAfter[event.kind]
-      if (condition !== undefined) history?.conditions.push({ index: this.#read, condition })
-      if (event.kind === 'crash' || event.kind === 'restart') history?.starts.push(this.#read)
-    }
-  }
-
-  /** Returns the hosts' state after the event at `index`. */
-  at(index: number): readonly HostSnapshot[] {
-    return [...this.#hosts].map(([host, history]) => this.#snapshotOf(host, history, index))
-  }
-
-  #snapshotOf(host: string, { conditions, starts, states }: History, index: number): HostSnapshot {
-    const condition = lastUpTo(conditions, (each) => each.index, index)?.condition ?? 'up'
-    const start = lastUpTo(starts, itself, index) ?? -1
-    const now = lastUpTo(states, itself, index) ?? -1
-    if (now < start || now < 0) return { host, condition, state: [], sinceMs: undefined }
-    const before = lastUpTo(states, itself, now - 1) ?? -1
-    const earlier = before > start ? this.#stateAt(before) : undefined
-    return { host, condition, state: membersOf(this.#stateAt(now), earlier), sinceMs: this.#events[now]?.atMs }
-  }
-
-  #stateAt(index: number): unknown {
-    const event = this.#events[index]
-    return event?.kind === 'state' ? event.state : undefined
-  }
-}
-
-const conditionAfter: Readonly<Partial<Record<TraceEvent['kind'], HostStatus>>> = {
+const LOG_LINES_MAX = 3
+const CONDITION_AFTER: Readonly<Partial<Record<ReplayEvent['kind'], Condition>>> = {
   crash: 'down',
   restart: 'up',
   pause: 'paused',
   resume: 'up',
 }
 
-function itself(index: number): number {
-  return index
-}
+export class HostTimeline {
+  readonly #hosts: ReadonlyMap<string, History>
+  /** The first event of each step: a message, a timer, a sync or a fault, with all that the host does at once in response. */
+  readonly #steps: Indexed<object>[] = []
+  #previous: ReplayEvent | undefined
 
-/** Finds the last element of a sorted list whose index is at most `limit`, by binary search. */
-function lastUpTo<T>(list: readonly T[], indexOf: (each: T) => number, limit: number): T | undefined {
-  let low = 0
-  let high = list.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    const each = list[middle]
-    if (each !== undefined && indexOf(each) <= limit) low = middle + 1
-    else high = middle
+  constructor(hosts: readonly string[]) {
+    this.#hosts = new Map(
+      hosts.map((host) => [host, { conditions: [], states: [], links: new Map(), disk: new Map(), log: [] }]),
+    )
   }
-  return list[low - 1]
+
+  /** Whether any host ever reports its state. */
+  get hasState(): boolean {
+    return [...this.#hosts.values()].some(({ states }) => states.some(({ state }) => state !== undefined))
+  }
+
+  /** Indexes the next event. */
+  add(event: ReplayEvent, index: number): void {
+    if (startsStep(event, this.#previous)) this.#steps.push({ index })
+    this.#previous = event
+    const history = event.kind === 'broken' ? undefined : this.#hosts.get(event.host)
+    if (history === undefined) return
+    const condition = CONDITION_AFTER[event.kind]
+    const isDown = history.conditions.at(-1)?.condition === 'down'
+    if (condition !== undefined && (!isDown || event.kind === 'restart')) history.conditions.push({ index, condition })
+    if (event.kind === 'crash') history.states.push({ index, state: undefined })
+    if (event.kind === 'state' && !isDown) history.states.push({ index, state: event.state })
+    if (event.kind === 'note' && event.topic === undefined)
+      history.log.push({ index, atMs: event.atMs, text: event.text })
+    if (event.kind === 'cut' || event.kind === 'repair')
+      append(history.links, event.to, { index, isCut: event.kind === 'cut' })
+    for (const entry of event.disk ?? []) append(history.disk, entry.key, { ...entry, index })
+  }
+
+  /** Returns the state that a host had after the event at `index`. */
+  stateAt(host: string, index: number): unknown {
+    return lastUpTo(this.#hosts.get(host)?.states ?? [], index)?.state
+  }
+
+  /** Returns the hosts after the step that contains the event at `index`. */
+  at(index: number): readonly HostSnapshot[] {
+    const step = countUpTo(this.#steps, index)
+    const [first, last] = [this.#steps[step - 1]?.index ?? 0, (this.#steps[step]?.index ?? Infinity) - 1]
+    return [...this.#hosts].map(([host, { conditions, links, disk, log }]) => {
+      const [before, after] = [this.stateAt(host, first - 1), this.stateAt(host, last)]
+      const earlier = fieldsOf(before)
+      const logged = countUpTo(log, last)
+      return {
+        host,
+        condition: lastUpTo(conditions, last)?.condition ?? 'up',
+        cutFrom: [...links].filter(([, changes]) => lastUpTo(changes, last)?.isCut).map(([to]) => to),
+        state: [...fieldsOf(after)].map(([name, value]) => ({
+          name,
+          value: formatValue(value),
+          isNew: changesOf(earlier.get(name), value).length > 0,
+        })),
+        changes: before === undefined || after === undefined ? [] : changesOf(before, after),
+        disk: [...disk.values()]
+          .flatMap((entries) => lastUpTo(entries, last) ?? [])
+          .filter((entry) => entry.value !== undefined || entry.unsynced !== undefined || entry.index >= first)
+          .sort((one, other) => Number(!one.unsynced) - Number(!other.unsynced) || other.index - one.index)
+          .map(({ index, ...entry }) => ({ ...entry, isNew: index >= first })),
+        log: log.slice(Math.max(0, logged - LOG_LINES_MAX), logged),
+      }
+    })
+  }
 }
 
-function membersOf(state: unknown, before: unknown): readonly Member[] {
-  const earlier = new Map(entriesOf(before))
-  return entriesOf(state).map(([name, value]) => ({
-    name,
-    value,
-    isNew: before !== undefined && earlier.get(name) !== value,
-  }))
+/** Whether two consecutive events are the same change to different links, as in a partition. */
+export function isSameFault(event: ReplayEvent, previous: ReplayEvent | undefined): boolean {
+  return isFault(event) && 'to' in event && event.kind === previous?.kind && event.atMs === previous.atMs
 }
 
-function entriesOf(state: unknown): readonly (readonly [string, string])[] {
-  if (typeof state !== 'object' || state === null || Array.isArray(state)) return [['', shortened(labelOf(state))]]
-  return formatMembers(state).map(([name, value]) => [name, shortened(value)])
+function startsStep(event: ReplayEvent, previous: ReplayEvent | undefined): boolean {
+  if (previous === undefined || previous.kind === 'broken' || event.kind === 'broken') return true
+  if (isFault(event)) return !isSameFault(event, previous)
+  return (
+    event.kind === 'receive' || event.topic === 'sync' || event.host !== previous.host || event.atMs !== previous.atMs
+  )
 }
 
-function shortened(text: string): string {
-  return text.length <= VALUE_CHARS_MAX ? text : `${text.slice(0, VALUE_CHARS_MAX)}…`
+function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  const list = lists.get(key) ?? []
+  list.push(item)
+  lists.set(key, list)
 }

@@ -2,7 +2,9 @@
  * Parses a replay file in slices with the book's `readJsonLines`. It yields to the event loop between slices, so that
  * even 100,000 events don't freeze the page.
  */
+
 import { readJsonLines, type TraceEvent } from '#message-passing/simulation/trace'
+import { isRecord } from './changes.ts'
 
 export type Header = Readonly<Record<string, unknown>>
 
@@ -20,6 +22,16 @@ export interface Pace {
 
 const SLICE_CHARS = 128 * 1024
 
+/** The fields that must be strings, by the kind of event. */
+const TEXT_FIELDS = new Map<unknown, readonly string[]>([
+  ...['crash', 'restart', 'pause', 'resume', 'end', 'drift', 'jump', 'state'].map((kind) => [kind, ['host']] as const),
+  ...['send', 'cut', 'repair', 'hold', 'release'].map((kind) => [kind, ['host', 'to']] as const),
+  ['receive', ['host', 'from']],
+  ['lose', ['host', 'to', 'why']],
+  ['note', ['host', 'text']],
+  ['broken', ['rule', 'seen']],
+])
+
 export async function readEvents(text: string, { pause, progress }: Pace): Promise<ReadEvents> {
   const first = text.slice(0, text.indexOf('\n') + 1)
   const header = parsed(first)
@@ -31,10 +43,11 @@ export async function readEvents(text: string, { pause, progress }: Pace): Promi
     const lines = cutAt < 0 ? text.slice(start) : text.slice(start, cutAt + 1)
     const read = readJsonLines(slice(header, lines))
     if (!read.ok) return { ...read, line: events.length + read.line }
-    const strange = read.events.findIndex((event) => !namesHosts(event))
-    if (strange >= 0)
-      return { ok: false, line: events.length + strange + 2, problem: 'an event does not name its host' }
-    for (const event of read.events) events.push(event)
+    for (const event of read.events) {
+      const problem = problemWith(event)
+      if (problem !== undefined) return { ok: false, line: events.length + 2, problem }
+      events.push(event)
+    }
     start += lines.length
     progress?.(start / text.length)
     await pause()
@@ -59,16 +72,26 @@ function countOf(letter: string, text: string): number {
 }
 
 /** Validates the fields that drawing needs and that `readJsonLines` doesn't check. */
-function namesHosts(event: TraceEvent): boolean {
-  if (event.kind === 'broken') return typeof event.rule === 'string'
-  const ends = [event.host, 'to' in event ? event.to : '', 'from' in event ? event.from : '']
-  return ends.every((end) => typeof end === 'string')
+function problemWith(event: Header): string | undefined {
+  const required = TEXT_FIELDS.get(event.kind)
+  if (required === undefined) return `unknown kind of event: ${event.kind}`
+  const present = ['to', 'from', 'cited', 'topic'].filter((field) => field in event)
+  const wrong = [...required, ...present].find((field) => typeof event[field] !== 'string')
+  if (wrong !== undefined) return `the field "${wrong}" of a ${event.kind} event must be a string`
+  const { disk = [] } = event
+  return Array.isArray(disk) && disk.every(isDiskEntry) ? undefined : 'the field "disk" must list keys and their values'
+}
+
+function isDiskEntry(entry: unknown): boolean {
+  if (!isRecord(entry)) return false
+  const { key, value = '', unsynced = {} } = entry
+  return isRecord(unsynced) && [key, value, ...Object.values(unsynced)].every((text) => typeof text === 'string')
 }
 
 function parsed(line: string): Header | undefined {
   try {
     const value: unknown = JSON.parse(line)
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : undefined
+    return isRecord(value) ? value : undefined
   } catch {
     return undefined
   }

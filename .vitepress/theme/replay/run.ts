@@ -1,18 +1,26 @@
 /** Loads a recorded run and indexes it for drawing, yielding to the event loop between slices. */
 
+import { NO_HOST, type ReplayEvent } from '#message-passing/simulation/replay'
 import { readJsonLines, type TraceEvent } from '#message-passing/simulation/trace'
 import { Diagram } from '../figures/space-time/diagram.ts'
 import { plural } from '../plural.ts'
+import { isRecord } from './changes.ts'
 import { formatTime } from './describe-event.ts'
 import { HostTimeline } from './hosts.ts'
 import { type Header, type Pace, readEvents } from './read.ts'
-import { Spacing } from './spacing.ts'
+import { isLandmark, type Row, RowList } from './rows.ts'
 
 export interface Run {
   readonly name: string
   readonly events: readonly TraceEvent[]
   readonly diagram: Diagram
-  readonly spacing: Spacing
+  /** The names of the hosts, in the order of their lanes. */
+  readonly names: readonly string[]
+  readonly rows: readonly Row[]
+  /** The faults, the events that the report cites, and the violation. */
+  readonly landmarks: readonly Row[]
+  /** The index of the first cited event, or else of the first fault, or else of the violation. */
+  readonly start: number
   readonly hosts: HostTimeline
   /** The name of the failed check, if the file has it. */
   readonly check: string | undefined
@@ -21,8 +29,6 @@ export interface Run {
   readonly seed: string | undefined
   /** The command that reproduces the run. */
   readonly command: string | undefined
-  /** Descriptions of the faults that were injected into hosts and links. */
-  readonly faults: readonly string[]
   /** The number of events that were dropped from the start of the run. */
   readonly dropped: number
   /** The index of the event at which the violation was detected. */
@@ -34,7 +40,7 @@ export type Opened = { readonly ok: true; readonly run: Run } | { readonly ok: f
 /** Larger files are rejected, because loading needs several times the file's size in memory. */
 export const RUN_CHARS_MAX = 64 * 1024 * 1024
 
-const SLICE_EVENTS = 4_000
+const SLICE_EVENTS = 1_000
 
 export async function openRun(name: string, text: string, pace: Pace): Promise<Opened> {
   if (text.length > RUN_CHARS_MAX) return refused(name, `it is larger than ${RUN_CHARS_MAX / 1024 / 1024} MB`)
@@ -73,44 +79,53 @@ class Draft {
   readonly #header: Header
   readonly #events: readonly TraceEvent[]
   readonly #diagram: Diagram
-  readonly #spacing = new Spacing()
+  readonly #names: readonly string[]
+  readonly #rows: RowList
   readonly #hosts: HostTimeline
   #added = 0
 
   constructor(header: Header, events: readonly TraceEvent[]) {
     this.#header = header
-    this.#events = events
-    this.#diagram = new Diagram(namesOf(header, events))
-    this.#hosts = new HostTimeline(this.#diagram.events, this.#diagram.lanes)
+    this.#events = withNetworkFaults(header, events)
+    this.#names = namesOf(header, events).filter((name) => name !== NO_HOST)
+    this.#diagram = new Diagram(this.#names)
+    this.#hosts = new HostTimeline(this.#names)
+    this.#rows = new RowList(this.#events, this.#hosts)
   }
 
   /** Indexes the next slice. Returns whether there are more. */
   add(): boolean {
     const slice = this.#events.slice(this.#added, this.#added + SLICE_EVENTS)
-    this.#added += slice.length
     this.#diagram.add(slice)
-    this.#spacing.add(slice)
-    this.#hosts.read()
+    for (const event of slice) {
+      this.#hosts.add(event, this.#added)
+      this.#rows.add(event, this.#added++)
+    }
     return this.#added < this.#events.length
   }
 
   finish(name: string): Run {
-    const { rule, seen, seed, check, command, faults, dropped } = this.#header
+    const { rule, seen, seed, check, command, dropped } = this.#header
     const last = this.#events.findLastIndex((event) => event.kind === 'broken')
     const event = this.#events[last]
     const broken = event?.kind === 'broken' ? event : undefined
+    const { rows } = this.#rows
+    const landmarks = rows.filter(isLandmark)
+    const start = landmarks.find((row) => row.event.cited !== undefined) ?? landmarks[0]
     return {
       name,
       events: this.#diagram.events,
       diagram: this.#diagram,
-      spacing: this.#spacing,
+      names: this.#names,
+      rows,
+      landmarks,
+      start: start?.index ?? (rule === undefined ? 0 : this.#events.length - 1),
       hosts: this.#hosts,
       check: textOf(check),
       rule: broken?.rule ?? textOf(rule),
       seen: broken?.seen ?? textOf(seen),
       seed: textOf(seed),
       command: textOf(command) ?? commandFor(name, textOf(seed)),
-      faults: Array.isArray(faults) ? faults.flatMap((fault: unknown) => faultText(fault) ?? []) : [],
       dropped: typeof dropped === 'number' ? dropped : 0,
       broken: broken !== undefined ? last : rule !== undefined ? this.#events.length - 1 : undefined,
     }
@@ -140,8 +155,20 @@ function commandFor(name: string, seed: string | undefined): string | undefined 
   return exercise === undefined || seed === undefined ? undefined : `npm run check ${exercise} -- --seed ${seed}`
 }
 
-function faultText(fault: unknown): string | undefined {
-  return typeof fault === 'object' && fault !== null && 'text' in fault ? textOf(fault.text) : undefined
+/** Loss, duplication and delay leave no event in a trace, so their start and end are taken from the header. */
+function withNetworkFaults({ faults }: Header, events: readonly ReplayEvent[]): readonly ReplayEvent[] {
+  const isRecorded = events.some((event) => event.kind === 'note' && event.topic === 'fault' && event.host === NO_HOST)
+  if (!Array.isArray(faults) || isRecorded) return events
+  const noteAt = (atMs: unknown, text: string): ReplayEvent[] =>
+    typeof atMs === 'number' && atMs <= (events.at(-1)?.atMs ?? 0)
+      ? [{ atMs, kind: 'note', host: NO_HOST, topic: 'fault', text }]
+      : []
+  const notes = faults.filter(isRecord).flatMap(({ kind, atMs, untilMs, text }) => {
+    if (kind !== 'loss' && kind !== 'duplication' && kind !== 'delay') return []
+    const start = textOf(text)?.replace(/^at \S+ ms /, '') ?? `the ${kind} of messages begins`
+    return [...noteAt(atMs, start), ...noteAt(untilMs, `the ${kind} of messages ends`)]
+  })
+  return notes.length === 0 ? events : [...notes, ...events].sort((one, other) => one.atMs - other.atMs)
 }
 
 function textOf(value: unknown): string | undefined {

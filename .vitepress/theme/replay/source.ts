@@ -24,7 +24,7 @@ export async function fetchRun(name: string): Promise<Fetched> {
   if (isFromPage(name)) return fetchFromPage(name.replace(/\.jsonl$/, ''))
   try {
     const response = await fetch(replayAddress + name)
-    if (response.ok) return { ok: true, text: await response.text() }
+    if (response.ok) return { ok: true, text: await decode(response) }
     const isMissing = response.status === 404
     const sentence = isMissing
       ? `There is no run named ${name} in .data/replays any more: run its check again.`
@@ -33,6 +33,12 @@ export async function fetchRun(name: string): Promise<Fetched> {
   } catch {
     return { ok: false, sentence: `${name} could not be fetched: check that npm start is still running.` }
   }
+}
+
+/** Reads UTF-8, or the UTF-16 that a redirection in Windows PowerShell writes. */
+async function decode(source: Blob | Response): Promise<string> {
+  const bytes = new Uint8Array(await source.arrayBuffer())
+  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes)
 }
 
 /** Loads a run that an in-page check stored in this browser. */
@@ -50,7 +56,7 @@ export async function readFile(file: File): Promise<Fetched> {
     }
   }
   try {
-    return { ok: true, text: await file.text() }
+    return { ok: true, text: await decode(file) }
   } catch {
     return { ok: false, sentence: `${file.name} could not be read.` }
   }

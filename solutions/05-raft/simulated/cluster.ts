@@ -14,6 +14,7 @@ import type { RaftState } from '#raft/core/state'
 import type { RaftOptions } from '#raft/core/step-context'
 import type { Saved, Storage } from '#raft/disk/storage'
 import { Driver, type Outcome } from '#raft/driver/driver'
+import { watchDisk } from '#raft/simulated/disk-summary'
 import { InvariantBroken, Invariants } from '#raft/simulated/invariants'
 import { Replica } from '#raft/simulated/replica'
 import { SimulatedSnapshots } from '#raft/simulated/snapshots'
@@ -127,6 +128,7 @@ export class Cluster {
     const checkSnapshot = () => this.#check(() => this.invariants.observeSnapshot(id, replica.entries))
     checkSnapshot()
     let isStart = true
+    const diskChanges = watchDisk(() => this.#disks.get(id)?.saved)
     const driver = new Driver({
       ...options,
       id,
@@ -161,7 +163,17 @@ export class Cluster {
       },
       onStep: (state: RaftState, effects: readonly Effect[]) => {
         // Record the state first, so that the trace of a violation ends with the state that caused it.
-        if (this.simulation.trace !== undefined) host.state(summarizeState(state))
+        const { trace, nowMs: atMs } = this.simulation
+        if (trace !== undefined && this.simulation.isUp(id)) {
+          const disk = diskChanges(effects)
+          trace.record({
+            atMs,
+            kind: 'state',
+            host: id,
+            state: summarizeState(state),
+            ...(disk.length > 0 && { disk }),
+          })
+        }
         this.#check(() => this.invariants.observe(state, effects, isStart))
         isStart = false
         void replica.takeAfter(snapshotEvery, state.start, (index) => driver.compact(index))

@@ -62,6 +62,27 @@ describe('a failure report', { timeout: 60_000 }, () => {
     })
   })
 
+  test('has a replay with a server’s state, which a crash erases, and with the cluster’s keys', async () => {
+    const { replayFile = '' } = await failureOf(CALM, (sim) => {
+      expect(() => sim.inspect(() => 0)).toThrow('outside a host')
+      sim.kv('db', { nodes: 1 })
+      sim.server('shop', async () => {
+        const sold = new Set<number>()
+        sim.inspect(() => ({ sold }))
+        await new Redis('redis://db:6379').set('seat', 'ada')
+        sold.add(12)
+      })
+      sim.at(500, () => sim.crash('shop'))
+      sim.always('the run is short', () => sim.nowMs < 600)
+    })
+    const { hosts, start } = openShortRun('run', readFileSync(replayFile, 'utf8'))
+    expect(hosts.stateAt('shop', start - 1)).toEqual({ sold: [12] })
+    expect(hosts.at(start)).toMatchObject([
+      { host: 'shop', condition: 'down', state: [] },
+      { host: 'db-1', state: [{ value: 'leader in term 1' }], disk: [{ key: 'seat', value: 'ada' }] },
+    ])
+  })
+
   test('stops at the event that breaks an invariant, and shows scripted faults, notes and console output', async () => {
     const failure = await failureOf(CALM, (sim) => {
       let leaders = 0

@@ -10,7 +10,7 @@ import { replaysMiddleware } from '../../../.vitepress/dev-server/replays.ts'
 import { countToTen, progressAt } from '../../../.vitepress/theme/figures/space-time/count-to-ten.ts'
 import type { Input } from '../../../.vitepress/theme/figures/space-time/setups.ts'
 import { describeEvent } from '../../../.vitepress/theme/replay/describe-event.ts'
-import { pictureAt, replayFrame, windowAt } from '../../../.vitepress/theme/replay/picture.ts'
+import { lanesOf, pictureOf } from '../../../.vitepress/theme/replay/picture.ts'
 import { openRun, openShortRun, type Run, summarizeRun } from '../../../.vitepress/theme/replay/run.ts'
 import { longTrace } from '../../site/long-trace.ts'
 
@@ -59,7 +59,7 @@ describe('parsing a run', () => {
     const whole = openShortRun('a run', text)
     expect(sliced.events).toEqual(whole.events)
     expect(sliced.diagram.passages).toEqual(whole.diagram.passages)
-    expect(sliced.spacing.length).toBe(whole.spacing.length)
+    expect(sliced.rows.length).toBe(whole.rows.length)
   })
 
   test('rejects an invalid file with an explanation', async () => {
@@ -81,34 +81,25 @@ describe('parsing a run', () => {
   })
 })
 
-describe('the picture of a run', () => {
-  test('contains only what fits in the window, however long the run is', async () => {
-    const run = await opened(longTrace(100_000))
-    const frame = replayFrame('wide', run, 900)
-    for (const cursor of [0, 3, 50_000, 99_999]) {
-      const offset = windowAt(run, cursor, frame.length, 0)
-      const { dots, arrows, cursor: along } = pictureAt(run, cursor, frame, offset)
-      expect(dots.length).toBeGreaterThan(5)
-      expect(dots.length + arrows.length).toBeLessThan(400)
-      expect(along).toBeGreaterThan(0)
-      expect(along).toBeLessThan(frame.length)
+test.each([340, 900])('a picture %i px wide has only the visible rows, and a label for every arrow', (width) => {
+  const run = openShortRun('a run', longTrace(2_000))
+  for (const first of [0, 1_000, 1_980]) {
+    const { rows, arrows } = pictureOf(run, run.rows, lanesOf(run, run.rows, width), first, 20)
+    expect(rows).toHaveLength(20)
+    expect(arrows).toHaveLength(new Set(rows.flatMap(({ row: { event } }) => ('id' in event ? event.id : []))).size)
+    for (const { from, to } of arrows) {
+      const end = rows.find(({ row }) => row === from || row === to)
+      expect(end?.label).toContain('append')
+      expect(end?.box.width).toBeGreaterThan(100)
     }
-  })
-
-  test('does not scroll while the cursor moves near its middle', async () => {
-    const run = await opened(longTrace(2_000))
-    const { length } = replayFrame('wide', run, 900)
-    const there = windowAt(run, 1_000, length, 0)
-    expect(windowAt(run, 1_003, length, there)).toBe(there)
-    expect(windowAt(run, 1_200, length, there)).not.toBe(there)
-  })
+  }
 })
 
 describe('the state of a host', () => {
   test('is the last one that it reported, with the changed values marked', () => {
     const { hosts } = openShortRun('a run', fileOf(short))
     const a = (index: number) => hosts.at(index)[0]
-    expect(a(1)?.state.map(({ name, value }) => `${name}: ${value}`)).toEqual(['term: 1', 'votes: a'])
+    expect(a(1)?.state.map(({ name, value }) => `${name}: ${value}`)).toEqual(['term: 1', 'votes: ["a"]'])
     expect(a(3)?.state.map(({ isNew }) => isNew)).toEqual([false, true])
   })
 
