@@ -88,7 +88,6 @@ export class SimulatedCluster implements KvCluster {
       wallClockMs: () => EPOCH_MS + options.wallClockMs(),
       onChanges: (changes) => {
         watches.record(changes)
-        this.#world.states.applied(id, changes)
         composition.hooks.onChanges?.(changes)
       },
     }

@@ -29,6 +29,7 @@ test('a replay starts at the cited request, and has the state, the disk and the 
   expect(landmarks.map(({ type }) => type)).toEqual(['broadcast', 'broadcast_ok', 'read', 'read_ok', '(violation)'])
   const [request, reply] = landmarks
   expect(start).toBe(request?.index)
+  expect(reply?.request).toBe(request)
   const nodeAt = (index = 0) => hosts.at(index).find(({ host }) => host === request?.peer)
   expect(nodeAt(request?.ends[0]?.index)).toMatchObject({
     state: [{ name: 'seen', value: '[]' }],

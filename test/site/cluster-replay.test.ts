@@ -39,7 +39,7 @@ async function open(path: string): Promise<WatchedPage> {
 
 test('the replay of a Raft run shows the cluster at the cursor’s event', async () => {
   const { page } = await open('/replay.html?run=5.1-one-leader')
-  await expect.poll(() => page.locator('svg.cluster').count(), { timeout: 30_000 }).toBe(1)
+  await expect.poll(() => page.locator('svg.cluster').isVisible(), { timeout: 30_000 }).toBe(true)
   await expect.poll(() => classesOf(page, 'a')).toContain('is-down')
   expect(await page.locator('svg.cluster').getAttribute('aria-label')).toContain('a: down')
   await page.getByRole('listbox', { name: 'Events' }).press('Home')

@@ -66,10 +66,10 @@ defineExpose({ focus: () => list.value?.focus({ preventScroll: true }) })
         <div
           v-for="{ row, position: at, x, label, box } in picture.rows" :id="`${id}-${at}`" :key="row.index" role="option"
           class="replay-row" :class="[`is-${row.role}`, `is-${row.event.kind}`, { 'is-cited': row.event.cited }]" :style="{ top: `${at * ROW_PX}px` }"
-          :title="row.sentence" :aria-label="`${formatTime(row.event.atMs)}: ${row.sentence}`"
-          :aria-selected="at === position" :aria-posinset="at + 1" :aria-setsize="rows.length" @click="emit('go', row)"
+          :title="row.sentence" :aria-selected="at === position" :aria-posinset="at + 1" :aria-setsize="rows.length" @click="emit('go', row)"
         >
           <span v-if="at === first || rows[at - 1]?.event.atMs !== row.event.atMs" class="replay-moment">{{ formatTime(row.event.atMs) }}</span>
+          <span class="visually-hidden">{{ row.host }}</span>
           <i v-if="x !== undefined" :style="{ left: `${x}px` }" />
           <span class="replay-label" :style="{ left: `${box.left}px`, width: `${box.width}px`, textAlign: box.isBefore ? 'right' : 'left' }"><span>{{ label }}</span></span>
         </div>

@@ -136,6 +136,7 @@ const keys = actions.map((action) => ({
         </p>
         <p>{{ sentence }}</p>
         <p v-if="row && !row.sentence.includes(row.detail)" class="replay-detail">{{ cut(row.detail, 4_000) }}</p>
+        <button v-if="row?.request" type="button" class="replay-landmark" @click="go(row.request)">In reply to <u>{{ row.request.label }}</u></button>
       </section>
       <ReplayHosts v-if="row" :run="run" :row="row" />
       <ReplayedCluster v-if="isRaft && row" :events="run.events" :at-ms="row.event.atMs" arrangement="narrow" />

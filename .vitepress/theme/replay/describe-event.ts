@@ -5,9 +5,8 @@ import { labelOf, type TraceEvent } from '#message-passing/simulation/trace'
 
 const CHARS_MAX = 160
 
-/** Formats a time as *12.5 ms* or, in a long run, as *12.345 s*. */
+/** Formats a time as *12.5 ms*, in the unit that reports use. */
 export function formatTime(atMs: number): string {
-  if (Math.abs(atMs) >= 10_000) return `${(atMs / 1_000).toFixed(3)} s`
   return `${Math.round(atMs * 10) / 10} ms`
 }
 

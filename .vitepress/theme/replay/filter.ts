@@ -21,17 +21,12 @@ export function filterRows(rows: readonly Row[], { text, hosts, types, pastOf }:
     .map(matcherOf)
   const isOnHosts = ({ host, peer, event }: Row) =>
     hosts.includes(host) || (event.kind === 'lose' && hosts.includes(peer ?? ''))
-  const hasWords = (row: Row) => {
-    const searched = `${row.sentence} ${row.detail}`.replaceAll(/"(?:msg_id|in_reply_to)":\d+|"/g, '')
-    return words.every((matches) => matches(searched))
-  }
+  const hasWords = (row: Row) => words.every((matches) => matches(row.searchable))
   return (pastOf === undefined ? rows : causalPast(rows, pastOf)).filter(
     (row) =>
       isLandmark(row) ||
       row.role === 'gap' ||
-      ((hosts.length === 0 || isOnHosts(row)) &&
-        (types.length === 0 || types.includes(row.type)) &&
-        (words.length === 0 || hasWords(row))),
+      ((hosts.length === 0 || isOnHosts(row)) && (types.length === 0 || types.includes(row.type)) && hasWords(row)),
   )
 }
 

@@ -92,7 +92,10 @@ export class HostTimeline {
           value: formatValue(value),
           isNew: changesOf(earlier.get(name), value).length > 0,
         })),
-        changes: before === undefined || after === undefined ? [] : changesOf(before, after),
+        changes: [
+          ...(before === undefined || after === undefined ? [] : changesOf(before, after)),
+          ...diskChanges(disk, first, last),
+        ],
         disk: [...disk.values()]
           .flatMap((entries) => lastUpTo(entries, last) ?? [])
           .filter((entry) => entry.value !== undefined || entry.unsynced !== undefined || entry.index >= first)
@@ -101,6 +104,24 @@ export class HostTimeline {
         log: log.slice(Math.max(0, logged - LOG_LINES_MAX), logged),
       }
     })
+  }
+}
+
+/** Describes how the events from `first` to `last` changed the values of existing keys. */
+function diskChanges(disk: History['disk'], first: number, last: number): readonly string[] {
+  return [...disk].flatMap(([key, entries]) => {
+    const [before, after] = [lastUpTo(entries, first - 1)?.value, lastUpTo(entries, last)?.value]
+    return before === undefined || before === after
+      ? []
+      : changesOf(parsed(before), after && parsed(after), `disk ${key}`)
+  })
+}
+
+function parsed(value: string): unknown {
+  try {
+    return JSON.parse(value)
+  } catch {
+    return value // abridged, or plain text
   }
 }
 

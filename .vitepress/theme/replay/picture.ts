@@ -115,13 +115,13 @@ function drawRow(row: Row, position: number, { xOf, width }: Lanes): DrawnRow {
     `${route !== '' && CLIENT.test(row.host) ? `${row.host} ` : ''}${route}${row.label}`.replaceAll(/"(\w+)":/g, '$1:'),
     200,
   )
-  const [before, after] = [(x ?? TIME_PX) - TIME_PX - 9, width - (x ?? TIME_PX) - 11]
+  const [before, after] = [(x ?? TIME_PX) - TIME_PX - 14, width - (x ?? TIME_PX) - 16]
   const isBefore = label.length * LETTER_PX > after && before > after
   return {
     row,
     position,
     x,
     label,
-    box: { left: isBefore ? TIME_PX : (x ?? TIME_PX) + 9, width: isBefore ? before : after, isBefore },
+    box: { left: isBefore ? TIME_PX : (x ?? TIME_PX) + 14, width: isBefore ? before : after, isBefore },
   }
 }

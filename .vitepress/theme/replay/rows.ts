@@ -23,8 +23,12 @@ export interface Row {
   readonly sentence: string
   /** All of the message or text. */
   readonly detail: string
+  /** What the text filter searches. It has no quotes or message IDs, and includes a reply's request. */
+  readonly searchable: string
   /** For the arrival or loss of a message, the row that sent it. */
   readonly sent: Row | undefined
+  /** For a reply in Maelstrom's protocol, the row that sent the request. */
+  readonly request?: Row | undefined
   /** For a send, the rows in which its copies arrive or are lost. */
   readonly ends: Row[]
 }
@@ -36,6 +40,8 @@ export class RowList {
   readonly #events: readonly ReplayEvent[]
   readonly #hosts: HostTimeline
   readonly #sends = new Map<number, Row>()
+  /** By sender and `msg_id`. */
+  readonly #requests = new Map<string, Row>()
 
   constructor(events: readonly ReplayEvent[], hosts: HostTimeline) {
     this.#events = events
@@ -51,11 +57,26 @@ export class RowList {
     const label = event.kind === 'note' ? event.text : sentence
     const detail = event.disk?.map(({ key, value = 'nothing' }) => `${key} = ${value}`).join('\n') ?? label
     const plain = { index, event, host, peer: undefined, role, type: `(${role})`, label, sentence, detail }
-    const row: Row = { ...plain, sent: undefined, ends: [], ...this.#specifics(event, index) }
+    const parts = {
+      ...plain,
+      sent: undefined,
+      ends: [],
+      request: this.#requestOf(event),
+      ...this.#specifics(event, index),
+    }
+    const text = `${parts.sentence} ${parts.detail} ${parts.request?.detail ?? ''}`
+    const row: Row = { ...parts, searchable: text.replaceAll(/"(?:msg_id|in_reply_to)":\d+|"/g, '') }
     if (role === 'state' && row.label === '' && index > 0) return
     if (event.kind === 'send') this.#sends.set(event.id, row)
+    if (event.kind === 'send' && isRecord(event.message) && 'msg_id' in event.message)
+      this.#requests.set(`${host} ${event.message.msg_id}`, row)
     row.sent?.ends.push(row)
     this.rows.push(row)
+  }
+
+  #requestOf(event: ReplayEvent): Row | undefined {
+    if (event.kind !== 'send') return 'id' in event ? this.#sends.get(event.id)?.request : undefined
+    return isRecord(event.message) ? this.#requests.get(`${event.to} ${event.message.in_reply_to}`) : undefined
   }
 
   #specifics(event: ReplayEvent, index: number): Partial<Row> {

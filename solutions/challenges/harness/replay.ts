@@ -49,7 +49,8 @@ export function replayEventsOf(
     if (!('message' in event)) return event.kind === 'end' ? [] : [event] // a node's `start` returns at once
     const json = String(event.message)
     const body: Fields = JSON.parse(json)
-    const shown = json.length <= MESSAGE_CHARACTERS_MAX ? body : { type: body.type, abridged: abridge(json) }
+    const { type, msg_id, in_reply_to } = body
+    const shown = json.length <= MESSAGE_CHARACTERS_MAX ? body : { type, msg_id, in_reply_to, abridged: abridge(json) }
     const cited = cite(event, body)
     return [{ ...event, message: { ...shown, inWords: formatBody(body) }, ...(cited && { cited }) }]
   })

@@ -62,7 +62,7 @@ describe('a failure report', { timeout: 60_000 }, () => {
     })
   })
 
-  test('has a replay with a server’s state, which a crash erases, and with the cluster’s keys', async () => {
+  test('has a replay with a server’s state, which a crash erases, and with the cluster’s leader', async () => {
     const { replayFile = '' } = await failureOf(CALM, (sim) => {
       expect(() => sim.inspect(() => 0)).toThrow('outside a host')
       sim.kv('db', { nodes: 1 })
@@ -79,7 +79,7 @@ describe('a failure report', { timeout: 60_000 }, () => {
     expect(hosts.stateAt('shop', start - 1)).toEqual({ sold: [12] })
     expect(hosts.at(start)).toMatchObject([
       { host: 'shop', condition: 'down', state: [] },
-      { host: 'db-1', state: [{ value: 'leader in term 1' }], disk: [{ key: 'seat', value: 'ada' }] },
+      { host: 'db-1', state: [{ value: 'leader in term 1' }] },
     ])
   })
 

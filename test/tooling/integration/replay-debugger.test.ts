@@ -3,9 +3,11 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { shallowRef } from 'vue'
 import { Random } from '#message-passing/random'
+import { Simulation } from '#message-passing/simulation'
 import type { ReplayEvent } from '#message-passing/simulation/replay'
 import { replayLines } from '#message-passing/simulation/replay-excerpt'
-import { simulate } from '../../../.vitepress/theme/figures/cluster/simulate.ts'
+import { Trace } from '#message-passing/simulation/trace'
+import { Cluster } from '#raft/simulated/cluster'
 import { changesOf } from '../../../.vitepress/theme/replay/changes.ts'
 import { causalPast, type Filter, filterRows, NO_FILTER } from '../../../.vitepress/theme/replay/filter.ts'
 import { useNavigation } from '../../../.vitepress/theme/replay/navigation.ts'
@@ -80,13 +82,9 @@ test.each([
 })
 
 test('the replay of a Raft run shows a vote as unsynced until it is durable', async () => {
-  const recorded: ReplayEvent[] = []
-  await simulate(
-    { seed: 5, servers: 3, lossPercent: 0, mistake: undefined },
-    [],
-    500,
-    (more) => recorded.push(...more) >= 0,
-  )
+  const trace = new Trace()
+  await new Cluster(new Simulation({ seed: 5, trace }), ['a', 'b', 'c']).simulation.run(500)
+  const recorded = trace.events()
   const { rows, hosts } = openShortRun('a run', replayLines(recorded, {}))
   const voted = rows.find(({ label }) => label.includes('writes votedFor'))
   const voteAt = (index = 0) =>
@@ -95,6 +93,7 @@ test('the replay of a Raft run shows a vote as unsynced until it is durable', as
       .find(({ host }) => host === voted?.host)
       ?.disk.find(({ key }) => key === 'votedFor')
   expect(voteAt(voted?.index)).toMatchObject({ value: voted?.host, unsynced: { durable: 'nobody' } })
+  expect(hosts.at(voted?.index ?? 0).flatMap(({ changes }) => changes)).toContain('disk term: 0 → 1')
   expect(voteAt(recorded.length)).toEqual({ key: 'votedFor', value: voted?.host, isNew: false })
 })
 
