@@ -6,20 +6,20 @@ import { readText } from '../chapters/commands/text-file.ts'
 import { exerciseChecks } from './checks/plugin.ts'
 import { challengeProgress } from './dev-server/challenge-progress.ts'
 import { readerFiles } from './dev-server/files.ts'
+import { loadingPage } from './dev-server/loading-page.ts'
 import { liveChecks } from './dev-server/plugin.ts'
 import { replayFiles } from './dev-server/replays.ts'
 import { dottedRoutesPlugin } from './dotted-routes.ts'
 import { editorAssets } from './editor-assets/plugin.ts'
 import { estimateFor, formatMinutes, readCosts, readingMinutesOf } from './estimates.ts'
-import { continuedLines, literalInlineCode, noHighlightTimeout } from './markdown/code.ts'
+import { continuedLines, literalInlineCode, noHighlightTimeout, unstyledBlocks } from './markdown/code.ts'
 import { diagramFences } from './markdown/diagrams/fence.ts'
 import { quotingFences } from './markdown/fences.ts'
 import { numberedTitles } from './markdown/heading.ts'
 import { outageCards } from './markdown/outages.ts'
 import { quizContainer } from './markdown/quiz.ts'
 import { runItNotes } from './markdown/run-it.ts'
-import { searchOptions } from './markdown/search.ts'
-import { dark, light } from './markdown/syntax-theme.ts'
+import { syntaxTheme } from './markdown/syntax-theme.ts'
 import { emptyCorners, unbrokenEquations } from './markdown/tables.ts'
 import { mutantsPlugin } from './mutant-workers.ts'
 import { type BookTheme, readChapters, readOthers } from './navigation.ts'
@@ -28,9 +28,9 @@ import { writeOfflineWorker } from './offline/build.ts'
 import { openGraphTags, pageDescription, siteOrigin } from './open-graph.ts'
 import { waysFromOutage } from './outages.ts'
 import { writeRedirectPages } from './redirect-pages.ts'
+import { searchIndex } from './search-index.ts'
 import { stubFiles } from './stub-files.ts'
 
-const icon = { rel: 'icon', href: '/favicon.svg', type: 'image/svg+xml' }
 const origin = siteOrigin(process.argv.slice(2)) // `npm run site -- --origin https://example.com`
 const costs = readCosts(root)
 
@@ -46,8 +46,8 @@ export default defineConfigWithTheme<BookTheme>({
   router: { prefetchLinks: false }, // a page downloads only what it shows
   head: [['meta', { name: 'color-scheme', content: 'light dark' }]],
   markdown: {
-    theme: { light, dark },
-    codeTransformers: [noHighlightTimeout, continuedLines],
+    theme: syntaxTheme,
+    codeTransformers: [noHighlightTimeout, unstyledBlocks, continuedLines],
     emoji: false,
     headers: { level: [2] },
     config(md) {
@@ -79,7 +79,7 @@ export default defineConfigWithTheme<BookTheme>({
   transformHtml(html, _file, { page, siteConfig }) {
     const { base } = siteConfig.site // `npm run site -- --base /my-book/`
     // If the icon were listed in `head`, each navigation would add its link again, without the base.
-    const placed = html.replace('</head>', `<link rel="icon" href="${base}favicon.svg" type="${icon.type}"></head>`)
+    const placed = html.replace('</head>', `<link rel="icon" href="${base}favicon.svg" type="image/svg+xml"></head>`)
     return page === '404.md' ? readableWithoutScripts(placed, base) : placed
   },
   buildEnd({ outDir }) {
@@ -89,7 +89,6 @@ export default defineConfigWithTheme<BookTheme>({
   themeConfig: {
     chapters: readChapters(root),
     ...readOthers(root),
-    search: { provider: 'local', options: searchOptions },
   },
   vue: { features: { optionsAPI: false } }, // all components use `setup`
   vite: {
@@ -103,11 +102,11 @@ export default defineConfigWithTheme<BookTheme>({
       replayFiles(root),
       stubFiles(root),
       mutantsPlugin(root),
-      // Adds the icon under `npm start`, where `transformHtml` doesn't run.
-      { name: 'quorum:icon', transformIndexHtml: () => [{ tag: 'link', attrs: icon, injectTo: 'head' }] },
+      searchIndex(),
+      loadingPage(),
     ],
     resolve: { preserveSymlinks: isLinked },
-    server: { host: '127.0.0.1', cors: false },
-    optimizeDeps: { include: ['minisearch'] },
+    server: { host: '127.0.0.1', cors: false, warmup: { clientFiles: ['../.vitepress/theme/index.ts'] } },
+    optimizeDeps: { holdUntilCrawlEnd: false }, // the plugins list every package
   },
 })

@@ -1,17 +1,19 @@
 /** Counts lines of code. Blank lines and comments are excluded. */
 import { join } from 'node:path'
-import ts from 'typescript'
 import type { Exercise } from '../chapters/commands/exercises.ts'
-import { taggedParts } from '../chapters/commands/stub.ts'
 import { readText } from '../chapters/commands/text-file.ts'
+
+/**
+ * Matches the body of a function with an `@exercise` tag by its indentation, which the formatter guarantees. Parsing
+ * every solution would delay the start of the dev server by seconds.
+ */
+const TAGGED_BODY = /^( *)(?:\/\*| )\* @exercise\b[\s\S]*?^\1\S.*\{\n(?<body>(?:\1 .*\n|\n)*)\1\}$/gm
 
 /** Returns the number of lines in the reference solution's bodies of the functions that a reader writes. */
 export function linesToWrite(root: string, { modules }: Exercise): number {
-  const bodies = modules.flatMap(({ reference }) => {
-    const text = readText(join(root, reference))
-    const file = ts.createSourceFile(reference, text, ts.ScriptTarget.Latest, true)
-    return taggedParts(file).map(({ body }) => body.getText(file).slice(1, -1)) // without its braces
-  })
+  const bodies = modules.flatMap(({ reference }) =>
+    Array.from(readText(join(root, reference)).matchAll(TAGGED_BODY), ({ groups }) => groups?.body ?? ''),
+  )
   return bodies.reduce((sum, body) => sum + linesOfCode(body), 0)
 }
 

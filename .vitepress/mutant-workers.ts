@@ -8,12 +8,12 @@
  * A mistake that can't be applied fails the build. Under `npm start`, its worker reports the reason instead, and the
  * figure shows that beside its controls.
  */
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { normalizePath, type Plugin, runnerImport } from 'vite'
+import { normalizePath, type Plugin } from 'vite'
 import type { Mutant } from '../chapters/commands/exercise-runner/mutant.ts'
-import { isLinked } from '../chapters/commands/root.ts'
 import { readText } from '../chapters/commands/text-file.ts'
+import { readMutants } from './mutant-lists.ts'
 import { MISTAKES } from './theme/figures/cluster/mistakes.ts'
 import type { RunChunk } from './theme/figures/recorder.ts'
 
@@ -41,7 +41,7 @@ export function mutatedModulesPlugin(root: string): Plugin {
   let isServed = false
   let mutants: Promise<readonly Mutant[]> | undefined
   const mutant = async (mistake: string) => {
-    mutants ??= mutantsOf(root)
+    mutants ??= readMutants(join(root, MUTANTS))
     return mutantOf(mistake, await mutants)
   }
   return {
@@ -119,17 +119,6 @@ function mutantOf(id: string, mutants: readonly Mutant[]): Mutant {
   const mutant = mutants.find(({ name }) => name === mistake?.label)
   if (mutant === undefined) throw new Error(`there is no mistake ${mistake?.label ?? id} in ${MUTANTS}`)
   return mutant
-}
-
-async function mutantsOf(root: string): Promise<readonly Mutant[]> {
-  const files = readdirSync(join(root, MUTANTS)).filter((name) => name.endsWith('.ts'))
-  const lists = files.sort().map(async (name) => {
-    const { module } = await runnerImport<{ readonly mutants: readonly Mutant[] }>(join(root, MUTANTS, name), {
-      resolve: { preserveSymlinks: isLinked },
-    })
-    return module.mutants
-  })
-  return (await Promise.all(lists)).flat()
 }
 
 /** Returns the mistake in an entry's file name, or `undefined` if a real file has that name. */

@@ -26,6 +26,8 @@ export interface ChapterEntry {
   readonly pages: readonly PageEntry[]
   /** Empty for a chapter that has no exercises. */
   readonly exercises: readonly ExerciseEntry[]
+  /** The essay on the chapter's closing page. Its URL has the extension and the anchor. */
+  readonly designNote?: { readonly title: string; readonly url: string }
 }
 
 /** An exercise, with the files that the reader edits. */
@@ -49,7 +51,6 @@ export interface BookTheme {
   readonly handbook: readonly PageEntry[]
   /** Pages that belong to no chapter. */
   readonly appendix: readonly PageEntry[]
-  readonly search: { readonly provider: 'local'; readonly options: object }
 }
 
 const beforePages = ['start', 'foundations']
@@ -78,7 +79,16 @@ export function readChapters(root: string): readonly ChapterEntry[] {
       files: modules.map((module) => basename(module.mine)),
     })),
     pages: pagesOf(root, chapter),
+    ...designNoteOf(root, chapter),
   }))
+}
+
+function designNoteOf(root: string, { folder }: Chapter): Pick<ChapterEntry, 'designNote'> {
+  const file = join(root, 'docs', folder, 'in-production.md')
+  const [, title, id] = (existsSync(file) && /^## Design note: (.+?)(?: \{#(.+)\})?$/m.exec(readText(file))) || []
+  if (title === undefined) return {}
+  const anchor = id ?? `design-note-${title.toLowerCase().match(/\w+/g)?.join('-')}`
+  return { designNote: { title, url: `/${folder}/in-production.html#${anchor}` } }
 }
 
 /** Returns the pages outside the chapters. */
@@ -141,5 +151,5 @@ function positionOf(folder: string, name: string): number {
 }
 
 function headingOf(file: string): string {
-  return /^# (.+?)(?: \{#[\w-]+\})?$/m.exec(readText(file))?.[1]?.trim() ?? file
+  return /^# (.+?)(?: \{#[\w-]+\})?$/m.exec(readText(file))?.[1]?.replaceAll('`', '').trim() ?? file
 }

@@ -9,6 +9,7 @@ import { forShell } from '../chapters/commands/for-shell.ts'
 import { readProgress } from '../chapters/commands/progress.ts'
 import { root } from '../chapters/commands/root.ts'
 import { loopback } from './dev-server/loopback.ts'
+import { ReaderModules } from './dev-server/reader-modules.ts'
 
 const defaultPort = 5173
 const portsTriedMax = 20
@@ -16,6 +17,9 @@ const portsTriedMax = 20
 const usage = `npm start                   serve the book at http://${loopback}:${defaultPort}
 npm start -- mine           also print which of your modules the figures run: those whose checks have passed
 npm start -- --port 8080    use another port`
+
+/** A module that `start.mjs` has loaded with Vite can't use `import()` itself. */
+type LoadVitePress = () => Promise<typeof import('vitepress')>
 
 interface Options {
   readonly mine: boolean
@@ -85,12 +89,12 @@ export async function listenOnFree(
   }
 }
 
-/** Loads VitePress, which takes a few seconds, starts the server, and returns its port. */
-async function serve(requested: number | undefined): Promise<number> {
-  const { createServer } = await import('vitepress')
+/** Loads VitePress, starts the server, and returns its port. */
+async function serve(requested: number | undefined, load: LoadVitePress): Promise<number> {
+  const { createServer } = await load()
   let restarted: Promise<unknown> | undefined
   const restart = async () => {
-    restarted ??= server.close().then(() => serve(port).catch(end))
+    restarted ??= server.close().then(() => serve(port, load).catch(end))
     await restarted // VitePress calls this once for each changed file
   }
   const server = await createServer(root, { host: loopback, strictPort: true }, restart)
@@ -98,17 +102,16 @@ async function serve(requested: number | undefined): Promise<number> {
   return port
 }
 
-async function start(args: readonly string[]): Promise<void> {
+async function start(args: readonly string[], load: LoadVitePress): Promise<void> {
   const options = readOptions(args)
   if (options.help) return console.log(forShell(usage))
   await choosePort(options.port) // report a port that is in use before the slow start
   console.log('Starting the book. This takes a few seconds, and longer the first time.')
-  const port = await serve(options.port)
+  const port = await serve(options.port, load)
   if (options.port === undefined && port !== defaultPort)
     console.log(`Port ${defaultPort} is in use, so the book uses port ${port}.`)
   console.log(`Quorum is open at ${pc.bold(`http://${loopback}:${port}/`)}. Press Ctrl+C to stop.`)
   if (!options.mine) return
-  const { ReaderModules } = await import('./dev-server/reader-modules.ts')
   const modules = new ReaderModules(root)
   modules.follow({ progress: readProgress(root), running: [] })
   const mine = modules.exercises
@@ -130,4 +133,7 @@ function end(error: unknown): void {
   process.exit(1)
 }
 
-if (process.argv[1] === import.meta.filename) start(process.argv.slice(2)).catch(end)
+/** Runs the command. */
+export function main(args: readonly string[], load: LoadVitePress): void {
+  start(args, load).catch(end)
+}

@@ -3,8 +3,8 @@
  * generated, so a published site starts with empty stubs, whatever its publisher has written in `chapters/`.
  */
 import { join } from 'node:path'
-import ts from 'typescript'
 import type { Plugin } from 'vite'
+import { ts } from '../chapters/commands/compiler.mjs'
 import { type Exercise, findExercise, readBook } from '../chapters/commands/exercises.ts'
 import { readStarters, type Starter } from '../chapters/commands/starters.ts'
 import { makeStub, taggedParts } from '../chapters/commands/stub.ts'
@@ -53,7 +53,7 @@ export function stubFiles(root: string): Plugin {
 /** The packages to bundle at startup. If Vite discovers one later, it reloads the page while the reader is typing. */
 function editorPackages(root: string): readonly string[] {
   const { dependencies } = JSON.parse(readText(join(root, 'package.json'))) as { readonly dependencies: object } // npm's shape
-  return Object.keys(dependencies).filter((name) => /^@(?:codemirror|lezer)\//.test(name))
+  return Object.keys(dependencies).filter((name) => /^@(?:codemirror|lezer)\/|^fflate$/.test(name))
 }
 
 function stubOfStarter({ mine, text }: Starter): StubFile {

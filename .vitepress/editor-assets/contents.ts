@@ -4,8 +4,8 @@
  */
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
-import ts from 'typescript'
 import { minifySync } from 'vite'
+import { ts } from '../../chapters/commands/compiler.mjs'
 import type { Exercise } from '../../chapters/commands/exercises.ts'
 import { taggedParts } from '../../chapters/commands/stub.ts'
 import { readText } from '../../chapters/commands/text-file.ts'

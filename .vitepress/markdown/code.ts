@@ -16,6 +16,14 @@ export const noHighlightTimeout: CodeTransformer = {
   },
 }
 
+/** Leaves the colours of a whole block to the stylesheet. */
+export const unstyledBlocks: CodeTransformer = {
+  name: 'unstyled-blocks',
+  pre(node) {
+    delete node.properties.style
+  },
+}
+
 /** Marks the continuation lines of a command, because only its first line has a prompt. */
 export const continuedLines: CodeTransformer = {
   name: 'continued-lines',

@@ -6,9 +6,8 @@ declare module '*.vue' {
   export default component
 }
 
-declare module '@localSearchIndex' {
-  const index: Readonly<Record<string, () => Promise<{ readonly default: string }>>>
-  export default index
+declare module 'virtual:search-index' {
+  export const indexUrl: string
 }
 
 declare module 'virtual:exercise-checks' {

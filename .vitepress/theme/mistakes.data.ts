@@ -1,11 +1,11 @@
 /** Reads, at build time, the planted mistakes of all chapters and the checks that caught them. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { runnerImport } from 'vite'
 import type { Mutant } from '../../chapters/commands/exercise-runner/mutant.ts'
 import { type MutantResult, readResults } from '../../chapters/commands/exercise-runner/mutant-results.ts'
 import { readBook } from '../../chapters/commands/exercises.ts'
-import { isLinked, root } from '../../chapters/commands/root.ts'
+import { root } from '../../chapters/commands/root.ts'
+import { readMutants } from '../mutant-lists.ts'
 
 /** The planted mistakes of one chapter. */
 export interface ChapterMistakes {
@@ -41,16 +41,9 @@ export default {
 
 /** Reads a chapter's mistakes from all files in its folder. */
 async function read(folder: string, title: string, results: readonly MutantResult[]): Promise<ChapterMistakes> {
-  const files = readdirSync(join(root, 'test/mutants', folder)).sort()
-  const lists = await Promise.all(files.map((file) => readList(join(root, 'test/mutants', folder, file))))
+  const mutants = await readMutants(join(root, 'test/mutants', folder))
   const known = new Map(results.map((result) => [result.name, result]))
-  return { folder, title, mistakes: lists.flat().map((mutant) => mistakeOf(mutant, known.get(mutant.name))) }
-}
-
-async function readList(file: string): Promise<readonly Mutant[]> {
-  const settings = { resolve: { preserveSymlinks: isLinked } }
-  const { module } = await runnerImport<{ readonly mutants: readonly Mutant[] }>(file, settings)
-  return module.mutants
+  return { folder, title, mistakes: mutants.map((mutant) => mistakeOf(mutant, known.get(mutant.name))) }
 }
 
 function mistakeOf({ name, file, caughtBy }: Mutant, result: MutantResult | undefined): Mistake {

@@ -26,20 +26,20 @@ export function pageLinksAt(order: readonly PageEntry[], index: number): PageLin
 /** The pages of the short path, in order. `docs/short-path.md` describes the steps. */
 export const SHORT_PATH: readonly string[] = [
   '/short-path',
-  '/07-key-value-service/',
-  '/07-key-value-service/7.1-store',
-  '/01-message-passing/1.5-simulation',
   '/05-raft/',
   '/05-raft/5.1-election',
+  '/01-message-passing/1.5-simulation',
   '/05-raft/5.2-replication',
   '/05-raft/5.3-commit',
   '/05-raft/5.4-persistence',
+  '/07-key-value-service/',
+  '/07-key-value-service/7.1-store',
   '/07-key-value-service/7.2-session',
   '/short-path-end',
 ]
 
 /** The exercises that a reader writes on the short path. They only read its other pages. */
-export const SHORT_PATH_EXERCISES: readonly string[] = ['7.1', '5.1', '5.2', '5.3', '7.2']
+export const SHORT_PATH_EXERCISES: readonly string[] = ['5.1', '5.2', '5.3', '7.1', '7.2']
 
 /** Returns the page after `page` on the short path, if `page` is on that path. */
 export function nextOnShortPath(order: readonly PageEntry[], page: PageEntry | undefined): PageEntry | undefined {

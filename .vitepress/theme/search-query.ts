@@ -35,7 +35,14 @@ const PREFIX_LENGTH_MIN = 4
 const FUZZY_LENGTH_MIN = 7
 
 /** A query ignores these words, unless it has no others. */
-const STOP_WORDS = new Set(['a', 'an', 'the', 'how', 'to', 'do', 'i'])
+const STOP_WORDS = new Set(['a', 'an', 'the', 'how', 'to', 'do', 'i', 'my'])
+
+/** The words that turn a term into a question. */
+const QUESTION =
+  /^\s*(?:what(?:['’]s| is| are| does)|(?:how|where|why|when) (?:can|should|does|do|is|are)) (.+?)(?: mean| work)?[?\s]*$/i
+
+/** A query for an exercise or a chapter by its number. */
+const NUMBER = /^\s*(?:exercise |chapter )?(\d+(?:\.\d+)?)[a-z]?\s*$/i
 
 interface Section {
   readonly link: string
@@ -70,7 +77,16 @@ export function loadSearch(json: string): Search {
     if (word.length < FUZZY_LENGTH_MIN || index.search(stemOf(word), { prefix: true }).length > 0) return word
     return index.search(word, { fuzzy: 1 })[0]?.terms[0] ?? word
   }
-  return (query) => {
+  const findNumbered = (number: string) =>
+    index
+      .search(number, { fields: ['title'] })
+      .map(sectionOf)
+      .filter(({ title, above }) => above.length === 0 && title.startsWith(`${number} `))
+      .map((section) => resultOf(section, [], []))
+  return (typed) => {
+    const query = QUESTION.exec(typed)?.[1] ?? typed
+    const numbered = findNumbered(NUMBER.exec(query)?.[1] ?? '')
+    if (numbered.length > 0) return numbered
     const words = wordsOf(query)
     const results = find(query, words, PREFIX_LENGTH_MIN)
     // Otherwise, the reader may still be typing the last word, or a long word may have one typing error.
@@ -94,9 +110,9 @@ function singularOf(word: string): string {
   return word.replace(/(?<=..[^s])s$/, '')
 }
 
-/** Removes common English endings, so that `replace` matches `replacing`, and `retry` matches `retries`. */
+/** Removes common English endings, so that `reset` matches `resetting`, and `retry` matches `retries`. */
 function stemOf(word: string): string {
-  return singularOf(word).replace(/(?<=....)(?:ing|i?ed?|y)$/, '')
+  return singularOf(word).replace(/(?<=..([gmnpt]))\1(?:ing|ed)$|(?<=....)(?:ing|i?ed?|y)$/, '')
 }
 
 function matcherFor(word: string, mayBeIncomplete: boolean): WordMatcher {

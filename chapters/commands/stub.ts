@@ -4,7 +4,7 @@
  * The body of each function with an `@exercise` tag is replaced, and everything else is copied exactly. The stub
  * therefore compiles whenever the reference does, and has the same API.
  */
-import ts from 'typescript'
+import { ts } from './compiler.mjs'
 import type { Exercise, ExerciseModule } from './exercises.ts'
 import { withFingerprint } from './fingerprint.ts'
 import { withLineFeeds } from './text-file.ts'

@@ -30,16 +30,11 @@ export function builtSite(): BuiltSite {
     address,
     pathOf,
     pages: pages.sort().map((name) => `/${name.replaceAll('\\', '/').replace(/(^|\/)index\.html$/, '$1')}`),
-    compressedSize: (url) => compressedSize(folder, pathOf(url) ?? ''),
+    compressedSize: (url) => gzipSync(readFileSync(join(folder, pathOf(url) ?? ''))).length,
   }
 }
 
 /** Returns the site in `figure-page`, which has a page for each figure and one that runs checks. */
-export function builtFigures(): Pick<BuiltSite, 'address' | 'compressedSize'> {
-  const { address, folder } = inject('builtFigures')
-  return { address, compressedSize: (url) => compressedSize(folder, new URL(url).pathname) }
-}
-
-function compressedSize(folder: string, path: string): number {
-  return gzipSync(readFileSync(join(folder, path))).length
+export function builtFigures(): Pick<BuiltSite, 'address'> {
+  return inject('builtFigures')
 }

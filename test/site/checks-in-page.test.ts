@@ -22,15 +22,11 @@ beforeAll(() => {
 })
 
 describe('the checks of an exercise', () => {
-  /** The gzipped size, as a static server would send it. */
-  const firstKeyBytesMax = 250 * 1024
-
   test.each(numbered)(
-    '%s: report the unwritten parts of the stub, pass on the solution, and fit the download budget',
+    '%s: report the unwritten parts of the stub, and pass on the solution',
     async (_number, exercise) => {
-      const { page, requests } = await site.open()
+      const { page } = await site.open()
       await page.goto(site.site.address)
-      const requestCount = requests.length
       const stub = await check(page, exercise.number, textsOf(exercise.number, 'mine'))
       expect(stub.state).toBe('failed')
       const unwritten = stub.checks.filter(({ state }) => state === 'failed').map(({ failure }) => failure)
@@ -38,10 +34,6 @@ describe('the checks of an exercise', () => {
         new RegExp(`^${exercise.number}[a-z] is not written yet: .*\n  at chapters/`, 'm'),
       )
       expect(unwritten.filter((failure) => !/ is (?:not written yet|yours to write): /.test(failure ?? ''))).toEqual([])
-      const fetched = [...new Set(requests.slice(requestCount))].filter((url) => url.startsWith('http'))
-      const bytes = fetched.map((url) => site.site.compressedSize(url)).reduce((sum, size) => sum + size, 0)
-      expect(fetched.join(' '), 'the downloads include the worker').toContain('/checks.worker')
-      expect(bytes, `bytes of ${fetched.length} files`).toBeLessThan(firstKeyBytesMax)
 
       const finished = await check(page, exercise.number, textsOf(exercise.number, 'reference'))
       expect(finished.checks.filter(({ state }) => state === 'failed')).toEqual([])

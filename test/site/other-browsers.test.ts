@@ -42,7 +42,6 @@ test.each([
     await browser.evaluate(`document.querySelector('.your-turn').scrollIntoView({ behavior: 'instant' })`)
     await shows(browser, '.editor-field:not(.is-closed) .cm-line', 'throw unimplemented')
     await clickLine(browser, 'throw unimplemented')
-    await shows(browser, '.has-editing-keys', /./)
 
     await browser.perform(typing('z', Key.control)) // loading the stub is not an undo step
     await shows(browser, '.cm-line', 'throw unimplemented')

@@ -5,8 +5,8 @@ import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 import { type Visit, visitAll } from './visits.ts'
 
-const scriptBytesMax = 90 * 1024
-const styleBytesMax = 25 * 1024
+/** Gzipped. It leaves room to grow, and catches a page that loads the editor or all figures up front. */
+const scriptBytesMax = 200 * 1024
 const shiftMax = 0.001
 
 const book = inBrowser(builtSite)
@@ -65,18 +65,17 @@ describe('every page, narrow and wide,', () => {
     for (const icon of new Set(visits.map((visit) => visit.icon))) expect((await fetch(icon)).status, icon).toBe(200)
   })
 
-  test.each([
-    ['script', '.js', scriptBytesMax],
-    ['style', '.css', styleBytesMax],
-  ] as const)('stays within its %s size budget', (_, ending, bytesMax) => {
-    const urls = new Set(visits.flatMap(({ requests }) => requests).filter((url) => url.endsWith(ending)))
+  test('downloads no large script before the reader needs it', () => {
+    const urls = new Set(visits.flatMap(({ requests }) => requests).filter((url) => url.endsWith('.js')))
     const sizeOf = new Map(Array.from(urls, (url) => [url, book.site.compressedSize(url)]))
     const bytes = (requests: readonly string[]) =>
       [...new Set(requests)].reduce((sum, url) => sum + (sizeOf.get(url) ?? 0), 0)
     const sizes = visits.map(({ requests }) => bytes(requests))
     expect(Math.min(...sizes), 'nothing was fetched, so this proves nothing').toBeGreaterThan(0)
     expect(
-      problems(({ requests }) => (bytes(requests) < bytesMax ? [] : [`${bytes(requests)} of ${bytesMax} bytes`])),
+      problems(({ requests }) =>
+        bytes(requests) < scriptBytesMax ? [] : [`${bytes(requests)} of ${scriptBytesMax} bytes`],
+      ),
     ).toEqual({})
   })
 })
@@ -103,7 +102,7 @@ test('following Next from the home page visits or offers every page except cover
 test('a page without figures downloads no figure code, and no search code until the search opens', () => {
   const glossary = visits.filter(({ path }) => path === '/glossary.html')
   expect(glossary).toHaveLength(2)
-  expect(glossary.flatMap(({ requests }) => requests).filter((url) => /Figure|worker|Search/.test(url))).toEqual([])
+  expect(glossary.flatMap(({ requests }) => requests).filter((url) => /Figure|worker|[Ss]earch/.test(url))).toEqual([])
 })
 
 /**

@@ -7,9 +7,8 @@ import { unpack } from '../../.vitepress/theme/editor/archive.ts'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
-import { openEditor, showEditor, tabToEditor, writeParts } from './typist.ts'
+import { openEditor, tabToEditor, writeParts } from './typist.ts'
 
-const editorBytesMax = 150 * 1024
 const path = '/01-message-passing/1.1-channel.html'
 const file = 'chapters/01-message-passing/channel.ts'
 const finished = (name: string) => readFileSync(join(import.meta.dirname, '../../solutions', name), 'utf8')
@@ -17,15 +16,19 @@ const solution = finished('01-message-passing/channel.ts')
 
 const book = inBrowser(builtSite)
 
-test('the editor loads when it scrolls into view, within its size budget', async () => {
+test('the editor loads when Tab reaches its place, and can undo without a further download', async () => {
   const { page, requests } = await book.open()
-  await settle(page, `${book.site.address}/01-message-passing/1.2-select.html`) // this page has no figure, whose download would be counted
-  const before = requests.length
-  await showEditor(page)
-  await page.waitForLoadState('networkidle')
-  const bytes = requests.slice(before).reduce((sum, url) => sum + book.site.compressedSize(url), 0)
-  expect(bytes).toBeGreaterThan(50_000)
-  expect(bytes).toBeLessThan(editorBytesMax)
+  await settle(page, `${book.site.address}/01-message-passing/1.2-select.html`)
+  expect(requests.filter((url) => url.includes('ExerciseWorkspace'))).toEqual([])
+  await page.locator('.editor-place[tabindex="0"]').focus()
+  await page.locator('.editor-field:not(.is-closed) .cm-line').first().waitFor()
+  expect(requests.join()).toContain('ExerciseWorkspace')
+  await page.route('**/*.js', () => {}) // from now on, no script arrives
+  await tabToEditor(page)
+  await page.keyboard.insertText('regretted')
+  await page.locator('.cm-line', { hasText: 'regretted' }).waitFor()
+  await page.keyboard.press('ControlOrMeta+z')
+  expect(await page.locator('.cm-content').textContent()).not.toContain('regretted')
 })
 
 test('a solution to 1.1 passes, survives a reload, and can be exported and imported', async () => {

@@ -102,6 +102,18 @@ test('on a narrow screen the table of contents opens and closes by keyboard, and
   await rail.waitFor({ state: 'hidden' })
 })
 
+test('the contents link the design notes by title, expand only the current chapter, and show no Markdown', async () => {
+  const { page } = await book.open()
+  await page.goto(book.site.address)
+  expect(await page.locator('.design-notes a').count()).toBe(12)
+  await page.getByRole('link', { name: 'Why Raft and not Paxos' }).click()
+  await page.locator('#rail').getByRole('link', { name: 'Why Raft and not Paxos design note' }).waitFor()
+  expect(await page.locator('.rail-pages').count()).toBe(1)
+  await page.goto(`${book.site.address}/glossary.html`)
+  expect(await page.locator('.rail-pages').count()).toBe(0)
+  expect(await page.locator('#rail').textContent()).not.toContain('`')
+})
+
 describe('program output', () => {
   const pages = ['/01-message-passing/', '/02-serialization/2.5-evolution.html', '/05-raft/']
 

@@ -9,7 +9,7 @@ import type { Browser } from 'playwright-core'
 import { ClusterCommand, freePort } from '../service/cluster-command.ts'
 import { launchBrowser, watchedPage } from './browser.ts'
 import { serveSite } from './served-site.ts'
-import { openEditor, showEditor } from './typist.ts'
+import { openEditor } from './typist.ts'
 
 const root = join(import.meta.dirname, '../..')
 const HEIGHT = 960
@@ -25,7 +25,7 @@ async function captureEditor(browser: Browser): Promise<Buffer> {
   try {
     const { page } = await watchedPage(browser, { viewport: { width: 800, height: HEIGHT }, deviceScaleFactor: 1.5 })
     await page.goto(`${site.address}/01-message-passing/1.1-channel`)
-    await showEditor(page)
+    await openEditor(page)
     site.write('chapters/01-message-passing/channel.ts', mistake)
     await page.locator('.checks-failed').first().waitFor({ timeout: WAIT_MS })
     await openEditor(page)

@@ -27,13 +27,7 @@ export async function serveSite({ words = [], prepare }: ServeOptions = {}): Pro
   const copy = copyProject()
   prepare?.(copy.root)
   const port = await freePort()
-  const started = [
-    join(copy.root, 'node_modules/tsx/dist/cli.mjs'),
-    '.vitepress/start.ts',
-    ...words,
-    '--port',
-    `${port}`,
-  ]
+  const started = ['chapters/commands/launch.mjs', '.vitepress/start.mjs', ...words, '--port', `${port}`]
   const env: NodeJS.ProcessEnv = { ...process.env, VITEST: '', NODE_ENV: '' }
   const server = spawn(process.execPath, started, { cwd: copy.root, env, stdio: ['ignore', 'pipe', 'pipe'] })
   await opened(server)

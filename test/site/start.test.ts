@@ -1,4 +1,5 @@
 /** The first page on the published site, from the home page's button to the choice of a route. */
+import type { Route } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
@@ -34,6 +35,7 @@ test('a new reader sells a seat twice, fixes the rule, attacks it, and chooses a
   await see('Ada and Ben both have a ticket for seat 12.')
 
   await run('while (true) {}')
+  await page.locator('.office-checks').getByRole('img', { name: 'running' }).first().waitFor()
   await see('Your code was stopped')
   await run('return group.length >= cluster.length / 2')
   await see("canDecide(['c', 'd'], ['a', 'b', 'c', 'd']) returned true")
@@ -41,8 +43,10 @@ test('a new reader sells a seat twice, fixes the rule, attacks it, and chooses a
   await see('Your rule passes every check.')
   await see('Seat 12 is Ben’s, and Ada waits for an answer.')
 
-  await settle(page, `${book.site.address}/start.html`) // the rule must survive a reload
+  await settle(page, `${book.site.address}/start.html`) // the rule and its results must survive a reload
   await (await figure(1)).locator('.cm-content', { hasText: 'length > cluster.length / 2' }).waitFor()
+  await see('Your rule passes every check.')
+  await see('Seat 12 is Ben’s, and Ada waits for an answer.')
   const hasTakenUpRule = page.waitForEvent('worker')
   await figure(2)
   await hasTakenUpRule
@@ -51,9 +55,26 @@ test('a new reader sells a seat twice, fixes the rule, attacks it, and chooses a
   await press('Both ask for seat 12')
   await see('1 seat sold, and no seat sold twice.')
   const stored = await page.evaluate(() => Object.keys(localStorage).filter((key) => key.startsWith('quorum')))
-  expect(stored, 'the page must store nothing but its own text').toEqual([expect.stringContaining('first page')])
+  expect(
+    stored.filter((key) => !key.includes('first page')),
+    'the page must store nothing but its own texts',
+  ).toEqual([])
 
   await page.locator('.routes').getByRole('link', { name: 'The short path' }).click()
   await page.getByRole('link', { name: 'Next on the short path' }).click()
   await see('for the chapter')
+  await page.getByRole('link', { name: 'Next on the short path' }).click()
+  await page.waitForURL(/5\.1-election/)
 }, 120_000)
+
+test('Tab stops at a figure that has not loaded, and continues to its editor', async () => {
+  const { page } = await book.open({ reducedMotion: 'reduce' })
+  await settle(page, `${book.site.address}/`)
+  const held = new Promise<Route>((resolve) => void page.route('**/RuleFigure*', resolve))
+  await page.getByRole('link', { name: 'Start here' }).click()
+  await page.locator('#fix-it a').focus()
+  await page.keyboard.press('Tab')
+  await page.locator('.figure-place:focus').waitFor()
+  await (await held).continue()
+  await page.locator('.figure:focus .cm-content').waitFor()
+})

@@ -4,17 +4,10 @@ import ts from 'typescript'
 import { taggedParts } from '../../chapters/commands/stub.ts'
 
 /** Scrolls to the editor, and waits until it shows the reader's file. */
-export async function showEditor(page: Page): Promise<void> {
+export async function openEditor(page: Page): Promise<void> {
   await page.locator('.your-turn').scrollIntoViewIfNeeded()
   const firstLine = page.locator('.editor-field:not(.is-closed) .cm-line').first()
   await firstLine.waitFor({ timeout: 120_000 }) // the dev server compiles the editor on first use
-}
-
-/** Shows the editor and points at it, which loads its undo history and key bindings. */
-export async function openEditor(page: Page): Promise<void> {
-  await showEditor(page)
-  await page.locator('.editor > header').hover()
-  await page.locator('.has-editing-keys').waitFor()
 }
 
 /** Presses Tab until the editor has the focus. */
@@ -24,7 +17,6 @@ export async function tabToEditor(page: Page): Promise<void> {
     if (presses > 200) throw new Error('200 presses of Tab did not focus the editor')
     await page.keyboard.press('Tab')
   }
-  await page.locator('.has-editing-keys').waitFor()
 }
 
 /** Returns whether the editor has the focus. */

@@ -10,8 +10,12 @@ import {
   readingMinutesOf,
   routeMinutesOf,
 } from '../../.vitepress/estimates.ts'
+import { linesOfCode, linesToWrite } from '../../.vitepress/line-counts.ts'
 import { nextOnShortPath, SHORT_PATH } from '../../.vitepress/theme/page-links.ts'
+import { ts } from '../../chapters/commands/compiler.mjs'
+import { readBook } from '../../chapters/commands/exercises.ts'
 import { root } from '../../chapters/commands/root.ts'
+import { taggedParts } from '../../chapters/commands/stub.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
 
 const book = readCosts(root)
@@ -79,6 +83,16 @@ test('every exercise and challenge of the book has lines to write', () => {
   const written = book.filter(({ exercise, challenge }) => exercise ?? challenge)
   expect(written.length).toBeGreaterThan(70)
   expect(written.filter(({ writingMinutes }) => !(writingMinutes > 0 && Number.isFinite(writingMinutes)))).toEqual([])
+})
+
+test('the lines to write are those of the bodies that the stubs leave out', () => {
+  for (const exercise of readBook(root).flatMap(({ exercises }) => exercises)) {
+    const bodies = exercise.modules.flatMap(({ reference }) => {
+      const file = ts.createSourceFile(reference, readText(join(root, reference)), ts.ScriptTarget.Latest, true)
+      return taggedParts(file).map(({ body }) => body.getText().slice(1, -1))
+    })
+    expect(linesToWrite(root, exercise), exercise.number).toBe(linesOfCode(bodies.join('\n')))
+  }
 })
 
 test('the first page takes the twenty minutes that the README promises', () => {

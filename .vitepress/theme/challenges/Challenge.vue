@@ -20,6 +20,7 @@ onBeforeUnmount(() => {
 </script>
 
 <template>
+  <p class="pinned-note">Write your design in the editor on the right. The results of its levels appear below the code.</p>
   <YourTurn :exercise="name" :check="session.settled" class="is-challenge">
     <ChallengeResults :challenge="challenge" :session="session" />
   </YourTurn>

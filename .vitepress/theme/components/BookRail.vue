@@ -63,6 +63,12 @@ function closeAfterLink({ target }: MouseEvent): void {
               <li v-for="section in sections" :key="section.slug"><a :href="`#${section.slug}`">{{ section.title }}</a></li>
             </ol>
           </li>
+          <li v-if="chapter.designNote">
+            <a :href="withBase(chapter.designNote.url)">
+              <span class="rail-number"></span>
+              <span>{{ chapter.designNote.title }} <small>design note</small></span>
+            </a>
+          </li>
         </ol>
         <p v-if="chapter === place.chapter && hasSidePaths" class="rail-note">
           Side paths are optional: no later exercise needs your solutions to them.

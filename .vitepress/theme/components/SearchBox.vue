@@ -13,11 +13,16 @@ const router = useRouter()
 const dialog = useTemplateRef<HTMLDialogElement>('dialog')
 const search = shallowRef<Search>()
 const query = ref('')
+const notice = ref('Loading the search index…')
 const results = computed(() => (query.value.trim() === '' ? [] : (search.value?.(query.value) ?? [])))
 
 onMounted(async () => {
   dialog.value?.showModal()
-  search.value = await openSearch()
+  try {
+    search.value = await openSearch()
+  } catch (error) {
+    notice.value = `The search index could not be loaded (${error instanceof Error ? error.message : error}). Open the search again to retry.`
+  }
 })
 
 function go(link: string): void {
@@ -71,7 +76,8 @@ function goToFirst(): void {
           </a>
         </li>
       </ul>
-      <p v-else-if="query.trim() && search" class="search-none">Nothing in the book matches “{{ query }}”.</p>
+      <p v-else-if="!search" class="search-none" role="status">{{ notice }}</p>
+      <p v-else-if="query.trim()" class="search-none">Nothing in the book matches “{{ query }}”.</p>
     </dialog>
   </Teleport>
 </template>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** An exercise's state as a small icon, with a label for screen readers. */
-defineProps<{ readonly state: 'passed' | 'failed' | undefined }>()
+defineProps<{ readonly state: 'passed' | 'failed' | 'running' | undefined }>()
 </script>
 
 <template>

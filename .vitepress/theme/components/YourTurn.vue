@@ -33,7 +33,8 @@ onBeforeUnmount(() => observer?.disconnect())
 
 <template>
   <div ref="container" class="your-turn">
-    <div class="editor-place"><ExerciseWorkspace v-if="wasVisible" :exercise="exercise" :check="check" :requested="requested" /></div>
+    <!-- A tab stop until the editor loads, so that Tab doesn't skip it. -->
+    <div class="editor-place" role="group" aria-label="Your code" :tabindex="wasVisible ? -1 : 0"><ExerciseWorkspace v-if="wasVisible" :exercise="exercise" :check="check" :requested="requested" /></div>
     <slot><Checks :exercise="exercise" /></slot>
   </div>
 </template>

@@ -35,7 +35,7 @@ const parent = ref<HTMLElement | null>(null)
 const drafts = useDrafts(files, exercise, stubs)
 watch(drafts.all, settled)
 const editor = useEditor(parent, drafts, stubs, help)
-const { shown, draft, isFolded, isCompared, loadEditing, toggleFolds, toggleComparison } = editor
+const { shown, draft, isFolded, isCompared, toggleFolds, toggleComparison } = editor
 if (isChallenge) toggleFolds()
 const { isPinned, toggle: togglePinning } = usePinning()
 const { status, session, load } = useTypeScript(editor, drafts, stubs, open)
@@ -80,7 +80,7 @@ watch(
 </script>
 
 <template>
-  <section ref="root" class="editor" :aria-label="`Editor for ${isChallenge ? 'challenge' : 'exercise'} ${exercise}`" @pointerenter="loadEditing" @focusin="loadEditing">
+  <section ref="root" class="editor" :aria-label="`Editor for ${isChallenge ? 'challenge' : 'exercise'} ${exercise}`">
     <header>
       <FileTabs :paths="paths" :shown="shown" :panel="`${help}-field`" @show="showFile" />
       <button v-if="!isChallenge" type="button" class="editor-action" :aria-pressed="!isFolded" @click="toggleFolds">Show all code</button>

@@ -1,4 +1,4 @@
-/** Packs text files into a ZIP archive and unpacks them. Load this module on demand: fflate exceeds the editor's size budget. */
+/** Packs text files into a ZIP archive and unpacks them. Few readers need it, so it loads on demand. */
 import { strToU8, type UnzipFileInfo, unzipSync, zipSync } from 'fflate'
 import type { NamedText } from './browser-files.ts'
 import { crc32 } from './fingerprint.ts'

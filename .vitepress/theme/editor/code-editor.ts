@@ -15,6 +15,7 @@ import { drawSelection, EditorView, highlightActiveLine, keymap, lineNumbers } f
 import type { StubFile } from '../../stub-files.ts'
 import { commentReflow } from './comment-reflow.ts'
 import type { TextSource } from './draft.ts'
+import { editing } from './editing.ts'
 import { findFoldRanges, namesBetween } from './fold-ranges.ts'
 import { multiLineInput } from './multi-line-input.ts'
 import { scrollOnlyTheEditor } from './navigation.ts'
@@ -58,9 +59,9 @@ export const display: Extension = [
   EditorView.contentAttributes.of({ tabindex: '0' }), // tells accessibility tools that the keyboard can scroll the text
 ]
 
-/** Creates the editor state for one file. */
-export function codeState(options: CodeOptions): EditorState {
-  return EditorState.create({ doc: linesOf(options.text), extensions: extensionsFor(options) })
+/** Creates the editor state for one file, with any further extensions. */
+export function codeState(options: CodeOptions, further: Extension = []): EditorState {
+  return EditorState.create({ doc: linesOf(options.text), extensions: [further, extensionsFor(options)] })
 }
 
 function extensionsFor({ label, describedBy, typed, save }: CodeOptions): readonly Extension[] {
@@ -69,7 +70,7 @@ function extensionsFor({ label, describedBy, typed, save }: CodeOptions): readon
     return true
   }
   return [
-    forEditing.of([]),
+    forEditing.of(editing),
     forComparison.of([]),
     codeFolding({
       preparePlaceholder: (state, { from, to }) => describeFold(state, from, to),
@@ -123,15 +124,9 @@ export function adoptText(view: EditorView, text: string, source: TextSource): v
   const changes = { from, to, insert: linesOf(insert) }
   if (source === 'reader') view.dispatch({ changes, userEvent: EXTERNAL_CHANGE })
   else {
-    const editing = forEditing.get(view.state) ?? []
     view.dispatch({ changes, userEvent: EXTERNAL_CHANGE, effects: forEditing.reconfigure([]) })
     view.dispatch({ effects: forEditing.reconfigure(editing) })
   }
-}
-
-/** Adds the extensions of `editing.ts` to the view's current state, unless it has them already. */
-export function enableEditing(view: EditorView, editing: Extension): void {
-  if (forEditing.get(view.state) !== editing) view.dispatch({ effects: forEditing.reconfigure(editing) })
 }
 
 /** Folds the code that the stub provides. */

@@ -1,16 +1,13 @@
-/**
- * Undo history, key bindings, indentation and bracket closing. They would exceed the editor's size budget, so they load
- * when the pointer or the focus enters the editor. Until then, the browser's own editing keys apply.
- */
+/** Undo history, key bindings, indentation and bracket closing. */
 import { closeBrackets, closeBracketsKeymap } from '@codemirror/autocomplete'
 import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } from '@codemirror/commands'
 import { foldKeymap, indentOnInput, indentService, indentUnit } from '@codemirror/language'
 import { EditorState, type Extension } from '@codemirror/state'
-import { EditorView, keymap } from '@codemirror/view'
+import { keymap } from '@codemirror/view'
 import { afterWholeStatement } from './indentation.ts'
 import { EXTERNAL_CHANGE } from './text-change.ts'
 
-/** The extensions. The class `has-editing-keys` shows that they are active. */
+/** The extensions that the read-only source view lacks. */
 export const editing: Extension = [
   history(),
   EditorState.transactionExtender.of((transaction) =>
@@ -21,5 +18,4 @@ export const editing: Extension = [
   indentUnit.of('  '),
   indentService.of(afterWholeStatement),
   keymap.of([...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap, ...foldKeymap, indentWithTab]),
-  EditorView.editorAttributes.of({ class: 'has-editing-keys' }),
 ]

@@ -1,9 +1,9 @@
 /** The CodeMirror view for an exercise's files. It shows one at a time, and each keeps its cursor, folds and history. */
-import type { EditorState, Extension, StateEffect } from '@codemirror/state'
+import type { EditorState, StateEffect } from '@codemirror/state'
 import { EditorView } from '@codemirror/view'
 import { onBeforeUnmount, onMounted, type Ref, ref, type ShallowRef, shallowRef, watch } from 'vue'
 import type { StubFile } from '../../stub-files.ts'
-import { adoptText, codeState, compare, enableEditing, foldGiven, unfold } from './code-editor.ts'
+import { adoptText, codeState, compare, foldGiven, unfold } from './code-editor.ts'
 import type { Draft } from './draft.ts'
 import { firstUnwrittenPart, goToFirstUnwrittenPart, goToLine } from './navigation.ts'
 import type { SourcePosition } from './source-files.ts'
@@ -22,8 +22,6 @@ export interface EditorHandle {
   show(index: number): void
   /** Shows a position in one of the reader's files, and focuses the editor. */
   goTo(position: SourcePosition): void
-  /** Loads the undo history and the key bindings, unless they are loaded already. */
-  loadEditing(): Promise<void>
   toggleFolds(): void
   toggleComparison(): void
 }
@@ -57,7 +55,6 @@ class FileEditor implements EditorHandle {
   #hasOpened = false
   /** A position that was requested before the files were read. */
   #pending: SourcePosition | undefined
-  #editing: Extension | undefined
 
   constructor(drafts: Drafts, stubs: readonly StubFile[], help: string) {
     this.#drafts = drafts
@@ -75,7 +72,6 @@ class FileEditor implements EditorHandle {
     this.isCompared.value = false
     const visited = this.#visited.get(next)
     view.setState(visited?.state ?? this.#createState(next))
-    if (this.#editing !== undefined) enableEditing(view, this.#editing)
     if (visited !== undefined) view.dispatch({ effects: visited.scroll })
     this.sync()
   }
@@ -85,11 +81,6 @@ class FileEditor implements EditorHandle {
     if (!this.#hasOpened || this.view.value === undefined) return
     this.show(this.#stubs.findIndex(({ path }) => path === position.path))
     goToLine(this.view.value, position)
-  }
-
-  readonly loadEditing = async (): Promise<void> => {
-    this.#editing ??= (await import('./editing.ts')).editing
-    if (this.view.value !== undefined) enableEditing(this.view.value, this.#editing)
   }
 
   readonly toggleComparison = async (): Promise<void> => {

@@ -10,6 +10,7 @@ import {
   defineComponent,
   getCurrentInstance,
   h,
+  nextTick,
   onMounted,
   shallowRef,
 } from 'vue'
@@ -20,6 +21,9 @@ type Load = () => Promise<{ readonly default: Component }>
 export type ReservedHeight = readonly [wide: number, phone: number]
 
 const USUAL: ReservedHeight = [640, 740]
+
+/** The placeholder is a tab stop, so that Tab doesn't skip a figure that hasn't loaded. */
+const PLACEHOLDER = { class: 'figure-place', tabindex: 0, role: 'group', 'aria-label': 'Figure, loading' }
 
 /** The distance from the viewport at which a figure starts loading. */
 const NEAR = '300px'
@@ -36,8 +40,9 @@ export function defineFigure(
     name: 'Figure',
     inheritAttrs: false,
     setup(_, { attrs }) {
+      const instance = getCurrentInstance()
       // The element exists before setup only while a server-rendered page is being hydrated.
-      const drawnElement: unknown = getCurrentInstance()?.vnode.el
+      const drawnElement: unknown = instance?.vnode.el
       if (import.meta.env.SSR) return () => h(drawn, attrs)
       if (drawnElement instanceof Element) {
         const woken = defineAsyncComponent(() => nearTo(drawnElement).then(load))
@@ -50,9 +55,13 @@ export function defineFigure(
       onMounted(async () => {
         if (frame.value !== undefined) await nearTo(frame.value)
         const found = await load().catch(() => undefined)
+        const hadFocus = document.activeElement === frame.value
         figure.value = found?.default ?? LostFrame
+        await nextTick()
+        const element: unknown = instance?.subTree.el
+        if (hadFocus && element instanceof HTMLElement) element.focus({ preventScroll: true })
       })
-      return () => (figure.value ? h(figure.value, attrs) : h('div', { ref: frame, class: 'figure-place', style }))
+      return () => (figure.value ? h(figure.value, attrs) : h('div', { ref: frame, style, ...PLACEHOLDER }))
     },
   })
 }

@@ -9,7 +9,7 @@ const cluster = defineFigure(
     return situation === undefined ? [913, 787] : [770, situation === 'log-repair' ? 696 : 782]
   },
 )
-/** A smaller variant for the home page, which has a tight download budget. */
+/** A smaller variant for the home page. */
 const compactCluster = defineFigure(() => import('./cluster/CompactCluster.vue'), [537, 452])
 
 export const figures: Readonly<Record<string, Component>> = {

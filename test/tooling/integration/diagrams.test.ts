@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { diagramFences } from '../../../.vitepress/markdown/diagrams/fence.ts'
 import { renderDiagram } from '../../../.vitepress/markdown/diagrams/render.ts'
 import { DiagramError } from '../../../.vitepress/markdown/diagrams/statement.ts'
-import { searchOptions } from '../../../.vitepress/markdown/search.ts'
+import { sectionsOf } from '../../../.vitepress/search-index.ts'
 import { checkProperty } from '../../harness/property.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -188,7 +188,8 @@ describe('the fence', () => {
 
   test('a diagram is on the page, but not in the search index', async () => {
     expect(await md.renderAsync(fence)).toMatch(/Diagram: Pears.*plums: 3.*Apples/)
-    expect((await searchOptions._render(fence, {}, md)).trim()).toBe('')
+    const sections = await sectionsOf(md, 'page.md', `# Fruit\n\n${fence}\n\nProse.`)
+    expect(sections.map(({ text }) => text.trim())).toEqual(['Prose.'])
   })
 
   test('every diagram of the book can be drawn', async () => {

@@ -1,10 +1,10 @@
-/** Searches the index that VitePress builds for the site, with the code that the search dialog uses. */
-import { rmSync } from 'node:fs'
-import { createServer, disposeMdItInstance, resolveConfig } from 'vitepress'
+/** Searches the site's index, with the code that the search dialog uses. */
+import { disposeMdItInstance, resolveConfig } from 'vitepress'
 import { beforeAll, expect, test } from 'vitest'
+import { buildIndex } from '../../../.vitepress/search-index.ts'
 import { loadSearch, type Search } from '../../../.vitepress/theme/search-query.ts'
+import { readBook } from '../../../chapters/commands/exercises.ts'
 import { root } from '../../../chapters/commands/root.ts'
-import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 /** Standard terms, each with the page or the section that must be its first result. */
 const FIRST_RESULTS: Readonly<Record<string, string>> = {
@@ -63,32 +63,21 @@ const FIRST_RESULTS: Readonly<Record<string, string>> = {
   'configuration reference': '/handbook/configuration',
   'lost disk': '/handbook/replacing-a-node',
   Kubernetes: '/handbook/deployment#kubernetes',
+  'what is a quorum': '/glossary#quorum',
+  'What does idempotent mean?': '/glossary#idempotent',
+  'how does Raft work': '/05-raft/',
+  'how do I reset an exercise': '/your-copy#resetting-an-exercise',
+  'exercise 5.2c': '/05-raft/5.2-replication',
+  'chapter 5': '/05-raft/',
 }
 
 let search: Search
 
 beforeAll(async () => {
-  search = loadSearch(await buildIndex())
-}, 300_000)
-
-/** Runs VitePress's search plugin with the site's configuration, but without the book's own Vite plugins. */
-async function buildIndex(): Promise<string> {
   disposeMdItInstance() // VitePress caches one Markdown renderer per process, and other tests configure theirs differently
-  const config = {
-    ...(await resolveConfig(root)),
-    cacheDir: temporaryFolder('search'),
-    vite: { optimizeDeps: { noDiscovery: true } },
-  }
-  const server = await createServer(root, { middlewareMode: true, ws: false, watch: null }, undefined, config)
-  try {
-    const module = await server.ssrLoadModule('/@localSearchIndexroot')
-    return String(module.default)
-  } finally {
-    await server.close()
-    rmSync(config.cacheDir, { recursive: true, force: true })
-    disposeMdItInstance()
-  }
-}
+  search = loadSearch(await buildIndex(await resolveConfig(root)))
+  return disposeMdItInstance
+}, 300_000)
 
 /** Returns the link of the first result without `.html`, and without the anchor if that is the page's title. */
 function firstResult(query: string): string | undefined {
@@ -106,6 +95,11 @@ test.each(['Bloom filter', 'blockchain', 'MapReduce', 'proof of stake', 'DHT', '
     expect(search(term)).toEqual([])
   },
 )
+
+test('the number of an exercise finds its page', () => {
+  for (const { number, page } of readBook(root).flatMap(({ exercises }) => exercises))
+    expect(`docs${firstResult(number)}.md`).toBe(page)
+})
 
 test('words that occur only far apart in a section do not match', () => {
   expect(firstResult('port-forward')).toBe('/handbook/deployment#kubernetes')

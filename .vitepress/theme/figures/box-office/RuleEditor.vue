@@ -1,10 +1,8 @@
 <script setup lang="ts">
 /** The book's editor, for the rule. Until it has loaded, and without scripts, a listing of the starter takes its place. */
-import { Prec } from '@codemirror/state'
 import { EditorView, keymap } from '@codemirror/view'
 import { onBeforeUnmount, onMounted, useId, useTemplateRef, watch } from 'vue'
-import { adoptText, codeState, enableEditing } from '../../editor/code-editor.ts'
-import { editing } from '../../editor/editing.ts'
+import { adoptText, codeState } from '../../editor/code-editor.ts'
 import { STARTER } from './rule.ts'
 
 const text = defineModel<string>({ required: true })
@@ -24,9 +22,9 @@ function typed(written: string): void {
 
 onMounted(() => {
   if (parent.value === null) return
-  const state = codeState({ text: text.value, label: 'Your rule', describedBy: help, typed, save: run })
+  const keys = keymap.of([{ key: 'Mod-Enter', run }])
+  const state = codeState({ text: text.value, label: 'Your rule', describedBy: help, typed, save: run }, keys)
   view = new EditorView({ state, parent: parent.value })
-  enableEditing(view, [editing, Prec.high(keymap.of([{ key: 'Mod-Enter', run }]))])
 })
 watch(text, (written) => view && adoptText(view, written, 'reader'))
 onBeforeUnmount(() => view?.destroy())

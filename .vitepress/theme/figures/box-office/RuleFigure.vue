@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** The editor for the reader's rule, the verdicts of the checks, and a replay of the cluster that ran the rule. */
-import { computed, nextTick, onBeforeUnmount, shallowRef, useTemplateRef } from 'vue'
+import { computed, nextTick, onBeforeUnmount, onMounted, shallowRef, useTemplateRef } from 'vue'
 import StateDot from '../../components/StateDot.vue'
 import { Recorder } from '../recorder.ts'
 import Stage, { type Key } from '../Stage.vue'
 import OfficePicture from './OfficePicture.vue'
 import RuleEditor from './RuleEditor.vue'
 import { STARTER } from './rule.ts'
-import { useRuleText } from './rule-text.ts'
+import { recallChecked, rememberChecked, useRuleText } from './rule-text.ts'
 import { CHECKS, CHECKS_MS, inputsOf, type Verdict } from './scenarios.ts'
 import { explainFailure, useOffice } from './use-office.ts'
 import { captionOf } from './view.ts'
@@ -24,6 +24,8 @@ const checkedText = shallowRef<string>()
 const verdicts = shallowRef<readonly Verdict[]>([])
 const failure = shallowRef<string>()
 const chosen = shallowRef<Verdict>()
+/** Whether the reader started the run. A run that restores earlier results must not scroll the page. */
+let isRequested = false
 
 const open = () => new Worker(new URL('./check-rule.worker.ts', import.meta.url), { type: 'module' })
 const recorder = new Recorder<string, never, Verdict>(open, (chunk) => {
@@ -31,9 +33,15 @@ const recorder = new Recorder<string, never, Verdict>(open, (chunk) => {
   else verdicts.value = [...verdicts.value, ...chunk.events]
   if (verdicts.value.length < CHECKS.length || chosen.value !== undefined) return
   replay(verdicts.value.find(({ isPassed }) => !isPassed) ?? verdicts.value[OPENING_CHECK])
+  if (!isRequested || checkedText.value === undefined) return
+  rememberChecked(checkedText.value)
   void nextTick(() =>
     controls.value?.closest('figure')?.querySelector('.figure-sentence')?.scrollIntoView({ block: 'nearest' }),
   )
+})
+onMounted(() => {
+  const earlier = recallChecked()
+  if (earlier !== undefined) check(earlier)
 })
 onBeforeUnmount(() => recorder.close())
 
@@ -52,13 +60,18 @@ const sentence = computed(() =>
 )
 
 function run(): void {
-  checkedText.value = text.value
+  isRequested = true
+  check(text.value)
+}
+
+function check(rule: string): void {
+  checkedText.value = rule
   verdicts.value = []
   failure.value = undefined
   chosen.value = undefined
   clear()
   recorder.close() // the previous text may still be looping
-  recorder.record(text.value, [], CHECKS_MS)
+  recorder.record(rule, [], CHECKS_MS)
 }
 
 function replay(verdict: Verdict | undefined): void {
@@ -68,8 +81,9 @@ function replay(verdict: Verdict | undefined): void {
   play({ setup: { text: checkedText.value, servers: scenario.servers }, inputs: inputsOf(scenario), endMs })
 }
 
-function stateOf(verdict: Verdict | undefined): 'passed' | 'failed' | undefined {
-  return verdict && (verdict.isPassed ? 'passed' : 'failed')
+function stateOf(verdict: Verdict | undefined): 'passed' | 'failed' | 'running' | undefined {
+  if (verdict !== undefined) return verdict.isPassed ? 'passed' : 'failed'
+  return checkedText.value !== undefined && failure.value === undefined ? 'running' : undefined
 }
 
 const keys: readonly Key[] = [

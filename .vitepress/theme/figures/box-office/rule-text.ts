@@ -4,6 +4,7 @@ import { STARTER } from './rule.ts'
 
 /** The base separates copies of the book on one host. */
 const STORED = `quorum first page ${import.meta.env.BASE_URL}`
+const CHECKED = `${STORED} checked`
 
 const textKey: InjectionKey<Ref<string>> = Symbol('the text of the rule')
 
@@ -12,19 +13,19 @@ export function provideRuleText(): void {
   const text = ref(STARTER)
   provide(textKey, text)
   onMounted(() => {
-    try {
-      text.value = localStorage.getItem(STORED) ?? STARTER
-    } catch {
-      // Storage is disabled, so the reader starts from the starter.
-    }
+    text.value = read(STORED) ?? STARTER
   })
-  watch(text, (written) => {
-    try {
-      localStorage.setItem(STORED, written)
-    } catch {
-      // Storage is full or disabled. The text lasts until the reader leaves the page.
-    }
-  })
+  watch(text, (written) => write(STORED, written))
+}
+
+/** Returns the last text that the checks judged. They are deterministic, so running it again restores their results. */
+export function recallChecked(): string | undefined {
+  return read(CHECKED)
+}
+
+/** Stores the text for `recallChecked`. */
+export function rememberChecked(text: string): void {
+  write(CHECKED, text)
 }
 
 /** Returns the text that the page provides. */
@@ -32,4 +33,20 @@ export function useRuleText(): Ref<string> {
   const text = inject(textKey)
   if (text === undefined) throw new Error('this figure needs a page that calls provideRuleText()')
   return text
+}
+
+function read(key: string): string | undefined {
+  try {
+    return localStorage.getItem(key) ?? undefined
+  } catch {
+    return undefined // storage is disabled
+  }
+}
+
+function write(key: string, text: string): void {
+  try {
+    localStorage.setItem(key, text)
+  } catch {
+    // Storage is full or disabled. The text lasts until the reader leaves the page.
+  }
 }

@@ -1,0 +1,99 @@
+/**
+ * The search index, which holds the prose of each section, without code listings, program output and diagrams.
+ *
+ * VitePress's own search plugin is not used, because it renders every page while the dev server starts, and serves the
+ * index as a module with a source map of several times its size.
+ */
+import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
+import MiniSearch from 'minisearch'
+import type { Plugin } from 'vite'
+import { createMarkdownRenderer, type MarkdownRenderer, type SiteConfig } from 'vitepress'
+import { readText } from '../chapters/commands/text-file.ts'
+import { indexOptions } from './theme/search-query.ts'
+
+const VIRTUAL = 'virtual:search-index'
+const DEV_URL = '/@search-index.json'
+
+const FENCE = /^(`{3,}).*?^\1$/gms
+/** Captures the level, the title and the anchor. */
+const HEADING = /<h(\d)[^>]*>(.*?)<a class="header-anchor" href="#(.*?)".*?<\/h\1>/g
+
+/** The text from one heading to the next. */
+export interface IndexedSection {
+  /** The section's link. */
+  readonly id: string
+  readonly title: string
+  /** The enclosing headings. */
+  readonly titles: readonly string[]
+  readonly text: string
+}
+
+/** Provides the index's URL as `virtual:search-index`. The dev server builds the index at the first search. */
+export function searchIndex(): Plugin {
+  let site: SiteConfig
+  let served: Promise<string> | undefined
+  return {
+    name: 'quorum:search-index',
+    config: () => ({ optimizeDeps: { include: ['minisearch'] } }),
+    configResolved(config) {
+      site = Reflect.get(config, 'vitepress')
+    },
+    resolveId: { filter: { id: /^virtual:search-index$/ }, handler: () => `\0${VIRTUAL}` },
+    load: {
+      filter: { id: /virtual:search-index$/ },
+      async handler(_id, options) {
+        if (this.environment.mode === 'dev' || options?.ssr === true) return `export const indexUrl = '${DEV_URL}'`
+        const file = this.emitFile({ type: 'asset', name: 'search-index.json', source: await buildIndex(site) })
+        return `export const indexUrl = import.meta.env.BASE_URL + '${this.getFileName(file)}'`
+      },
+    },
+    hotUpdate({ file }) {
+      if (file.endsWith('.md')) served = undefined
+    },
+    configureServer(server) {
+      server.middlewares.use(DEV_URL, (_request, response, next) => {
+        served ??= buildIndex(site)
+        served.then((index) => response.setHeader('content-type', 'application/json').end(index), next)
+      })
+    },
+  }
+}
+
+/** Returns the serialized index of all pages. */
+export async function buildIndex({ srcDir, pages, markdown, site }: SiteConfig): Promise<string> {
+  const md = await createMarkdownRenderer(srcDir, markdown, site.base)
+  const index = new MiniSearch<IndexedSection>(indexOptions)
+  for (const page of pages) {
+    index.addAll(await sectionsOf(md, page, readText(join(srcDir, page))))
+    await setImmediate() // the dev server also has to save the reader's files
+  }
+  return JSON.stringify(index)
+}
+
+/** Splits a page's Markdown into sections. A page with `search: false` in its front matter has none. */
+export async function sectionsOf(md: MarkdownRenderer, page: string, source: string): Promise<IndexedSection[]> {
+  const environment: { relativePath: string; frontmatter?: { search?: boolean } } = { relativePath: page }
+  // Fences go first, because quoting, highlighting and drawing them is most of the work of rendering a page.
+  const html = await md.renderAsync(source.replace(FENCE, ''), environment)
+  if (environment.frontmatter?.search === false) return []
+  const link = `/${page}`.replace(/\/index\.md$/, '/').replace(/\.md$/, '.html')
+  const headings = [...html.matchAll(HEADING)]
+  const enclosing: string[] = []
+  return headings.map(({ 0: whole, 1: level, 2: heading = '', 3: anchor, index }, at) => {
+    enclosing.length = Number(level) - 1
+    const [title, titles] = [proseOf(heading).trim(), enclosing.filter(Boolean)]
+    enclosing.push(title)
+    const text = proseOf(html.slice(index + whole.length, headings[at + 1]?.index))
+    return { id: `${link}#${anchor}`, title, titles, text }
+  })
+}
+
+function proseOf(html: string): string {
+  return html
+    .replace(/<figure class="(?:quoted|printed|diagram)">.*?<\/figure>|<div class="language-.*?<\/pre>/gs, '') // in a list
+    .replace(/<p class="outage-idea">.*?<\/p>/g, '')
+    .replaceAll('</template>', '\n') // separates a quiz's answers
+    .replace(/<\/t[dh]>\n(?=<t[dh])/g, ' · ') // a query can match words in several cells of a row
+    .replace(/<[^>]*>/g, '')
+}

@@ -1,0 +1,2 @@
+/** The types of `compiler.mjs`. */
+export { default as ts } from 'typescript'
