@@ -64,6 +64,7 @@ export default defineConfig({
           name: 'site',
           include: ['test/site/**/*.test.ts'],
           globalSetup: 'test/site/builds.ts',
+          isolate: false,
           testTimeout: 60_000,
           retry: process.env.CI === undefined ? 0 : 1, // a real bug fails twice, a flaky browser only once
           expect: { poll: { timeout: 15_000 } }, // pages respond slowly on a busy machine

@@ -15,14 +15,20 @@ export interface AxeOptions {
   readonly within?: string
   /** The rules to apply. The default is axe's default set. */
   readonly rules?: readonly string[]
+  /** Rules to leave out of the default set. */
+  readonly except?: readonly string[]
 }
 
 /**
  * Returns each violated rule with its elements. The rest of axe's report stays in the page, because copying it is slow.
  */
-export async function violations(page: Page, { within, rules }: AxeOptions = {}): Promise<readonly string[]> {
+export async function violations(
+  page: Page,
+  { within, rules, except = [] }: AxeOptions = {},
+): Promise<readonly string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(source)
-  const options: RunOptions = { resultTypes: ['violations'], ...(rules && { runOnly: [...rules] }) }
+  const disabled = Object.fromEntries(except.map((rule) => [rule, { enabled: false }]))
+  const options: RunOptions = { resultTypes: ['violations'], rules: disabled, ...(rules && { runOnly: [...rules] }) }
   const found = await page.evaluate<Pick<AxeResults, 'violations'>>(
     `axe.run(${JSON.stringify(within) ?? 'document'}, ${JSON.stringify(options)}).then(({ violations }) => ({ violations }))`,
   )

@@ -67,6 +67,14 @@ export async function settle(page: Page, url: string): Promise<void> {
   await page.evaluate(() => new Promise((resolve) => requestIdleCallback(resolve)))
 }
 
+/** Waits until the page's first figure is hydrated. Vue then keeps its listeners under a symbol. */
+export async function figureIsLive(page: Page): Promise<void> {
+  await page.waitForFunction(() => {
+    const figure = document.querySelector('.figure') ?? {}
+    return Object.getOwnPropertySymbols(figure).some(({ description }) => description === '_vei')
+  })
+}
+
 /** Returns the page's cumulative layout shift so far. */
 export function layoutShift(page: Page): Promise<number> {
   return page.evaluate(

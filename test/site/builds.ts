@@ -1,13 +1,15 @@
 /**
  * Builds the book and the figures' test site once for all browser tests, and serves both during the run. The book is
- * served under a base path, as published sites often are.
+ * served under a base path, as published sites often are. `SITE_BUILDS` names a folder that keeps the builds for later
+ * runs.
  */
 import { execFile } from 'node:child_process'
-import { join } from 'node:path'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import type { TestProject } from 'vitest/node'
-import { copyFigurePage, vitepress } from './figure-page.ts'
-import { copyProject } from './project-copy.ts'
+import { copyFigurePage, copyProject, type ProjectCopy } from './project-copy.ts'
 import { serveFolder } from './static-server.ts'
 
 declare module 'vitest' {
@@ -19,14 +21,16 @@ declare module 'vitest' {
 }
 
 const base = '/shelf/quorum'
+const launcher = join(import.meta.dirname, '../../chapters/commands/launch.mjs')
 
 /** Vitest's global setup. Returns the teardown function. */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
-  const [copy, page] = [copyProject(), await copyFigurePage()]
-  const [site, figures] = [join(copy.root, '.vitepress/dist'), join(page.root, 'built')]
+  const kept = process.env.SITE_BUILDS
+  const folder = kept ? resolve(kept) : mkdtempSync(join(tmpdir(), 'quorum-builds-'))
+  const [site, figures] = [join(folder, 'book'), join(folder, 'figures')]
   await Promise.all([
-    build(copy.root, site, '--base', `${base}/`, '--origin', 'https://book.example'),
-    build(page.root, figures),
+    build(copyProject, site, '--base', `${base}/`, '--origin', 'https://book.example'),
+    build(copyFigurePage, figures),
   ])
   const servers = await Promise.all([serveFolder(site, base), serveFolder(figures)])
   const [siteServer, figureServer] = servers
@@ -34,16 +38,14 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   project.provide('builtFigures', { address: figureServer.address, folder: figures })
   return async () => {
     await Promise.all(servers.map((server) => server.close()))
-    copy.remove()
-    await page.remove()
+    if (!kept) rmSync(folder, { recursive: true, force: true })
   }
 }
 
-/** Rejects with VitePress's output if the build fails. */
-async function build(root: string, folder: string, ...flags: readonly string[]): Promise<void> {
-  const env = { ...process.env, NODE_ENV: '', VITEST: '' }
-  await promisify(execFile)(process.execPath, [vitepress, 'build', root, '--outDir', folder, ...flags], {
-    cwd: root,
-    env,
-  })
+/** Builds a copy as `npm run site` does, unless the folder has a build. Rejects with VitePress's output. */
+async function build(makeCopy: () => ProjectCopy, folder: string, ...flags: readonly string[]): Promise<void> {
+  if (existsSync(join(folder, 'hashmap.json'))) return // VitePress writes it after the pages
+  const { root, remove } = makeCopy()
+  const args = [launcher, 'node_modules/vitepress/bin/vitepress.js', 'build', root, '--outDir', folder, ...flags]
+  await promisify(execFile)(process.execPath, args, { cwd: root, env: { ...process.env, VITEST: '' } }).finally(remove)
 }

@@ -1,9 +1,8 @@
-/** Browser tests for the channel figure's resource use, accessibility, and handling of faulty reader code. */
+/** Browser tests for the channel figure's resource use and accessibility. */
 import type { BrowserContextOptions, Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
 import { violations } from './axe.ts'
 import { builtFigures } from './built-sites.ts'
-import { type Fault, serveFaultyFigures } from './figure-page.ts'
 import { button, framesAsked, framesStop, goToFigure, openPage, seconds } from './figure-reader.ts'
 import { inBrowser } from './in-browser.ts'
 
@@ -45,41 +44,5 @@ describe('the channel figure', () => {
     const page = await openFigure({ viewport: { width: 390, height: 800 } })
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
     expect(await page.locator('svg.channel').getAttribute('class')).toContain('channel-narrow')
-  })
-})
-
-describe('the figure shows an error message if the reader’s channel has', () => {
-  const room = 'if (this.#buffer.size >= this.capacity) return false'
-  const faults: readonly [string, Fault, RegExp][] = [
-    [
-      'an invariant violation',
-      { find: room, replace: '' },
-      /channel invariant is violated: the buffer holds 1 message,/,
-    ],
-    [
-      'an error',
-      { find: room, replace: "throw new Error('1.1a is yours to write')" },
-      /stopped at .* s\. 1\.1a is yours to write/,
-    ],
-    [
-      'an infinite loop',
-      { find: room, replace: 'while (this.#buffer.size >= this.capacity) {}' },
-      /it ran for 3 s without yielding/,
-    ],
-    ['a syntax error', { find: room, replace: 'if (' }, /could not be run/],
-  ]
-  test.each(faults)('%s', async (_, fault, sentence) => {
-    const faulty = await serveFaultyFigures(fault)
-    const { page, complaints } = await openPage(book)
-    try {
-      await page.goto(`${faulty.address}/other.html`)
-      const trouble = page.getByRole('alert')
-      await expect.poll(() => trouble.textContent(), { timeout: 20_000 }).toMatch(sentence)
-      await page.getByRole('slider', { name: 'Capacity' }).fill('7') // the page is still responsive
-    } finally {
-      await page.context().close()
-      await faulty.close()
-      complaints.length = 0 // the development server also reports a syntax error itself
-    }
   })
 })

@@ -1,5 +1,6 @@
 /** How a reader causes each outage. The test of the first screen and the preview images both follow these steps. */
 import type { Page } from 'playwright-core'
+import { figureIsLive } from './browser.ts'
 
 interface Cause {
   /** The buttons to click, in order. */
@@ -30,11 +31,7 @@ const CAUSES: Readonly<Record<string, Cause>> = {
 export async function causeOutage(page: Page, slug: string): Promise<void> {
   const cause = CAUSES[slug]
   if (cause === undefined) throw new Error(`add the steps that cause the outage "${slug}" to outage-causes.ts`)
-  // Vue keeps an element's listeners under a symbol, which it adds during hydration.
-  await page.waitForFunction(() => {
-    const figure = document.querySelector('.figure') ?? {}
-    return Object.getOwnPropertySymbols(figure).some(({ description }) => description === '_vei')
-  })
+  await figureIsLive(page)
   const figure = page.locator('.figure')
   const effect = figure.locator('.figure-sentence, .cluster-status').filter({ hasText: cause.effect })
   if ((await effect.count()) > 0) throw new Error(`${slug} shows ${cause.effect} before its outage`)

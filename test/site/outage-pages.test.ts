@@ -11,26 +11,25 @@ import { causeOutage } from './outage-causes.ts'
 const book = inBrowser(builtSite)
 const slugs = readOutages(root).map(({ link }) => basename(link))
 
-test.each(slugs)('%s shows its instructions, its buttons and their effect on the first screen', async (slug) => {
-  const { page } = await book.open({ viewport: { width: 1_280, height: 800 }, reducedMotion: 'reduce' })
-  await page.goto(`${book.site.address}/outages/${slug}.html`)
-  expect(await page.locator('.outage-exercise > p > strong').allTextContents()).toEqual(['Cause it.', 'Fix it.'])
-  expect(await belowFirstScreen(page)).toEqual([])
-  await causeOutage(page, slug)
-  expect(await belowFirstScreen(page)).toEqual([])
-})
+test.each(slugs)(
+  '%s fits on the first screen, and names a preview image that visitors don’t download',
+  async (slug) => {
+    const { page, requests } = await book.open({ viewport: { width: 1_280, height: 800 }, reducedMotion: 'reduce' })
+    await page.goto(`${book.site.address}/outages/${slug}.html`)
+    expect(await page.locator('.outage-exercise > p > strong').allTextContents()).toEqual(['Cause it.', 'Fix it.'])
+    expect(await belowFirstScreen(page)).toEqual([])
+    await causeOutage(page, slug)
+    expect(await belowFirstScreen(page)).toEqual([])
 
-test.each(slugs)('%s names a preview image that exists, and that visitors don’t download', async (slug) => {
-  const { page, requests } = await book.open()
-  await page.goto(`${book.site.address}/outages/${slug}.html`)
-  const image = new URL((await page.locator('meta[property="og:image"]').getAttribute('content')) ?? '')
-  expect(image.origin).toBe('https://book.example')
-  expect((await fetch(new URL(image.pathname, book.site.address))).status).toBe(200)
-  expect(await page.locator('meta[name="twitter:card"]').getAttribute('content')).toBe('summary_large_image')
-  const offlineWorker = await (await fetch(`${book.site.address}/offline.js`)).text()
-  expect(offlineWorker).toContain(`${slug}.html`)
-  expect([offlineWorker, ...requests].filter((text) => text.includes(basename(image.pathname)))).toEqual([])
-})
+    const image = new URL((await page.locator('meta[property="og:image"]').getAttribute('content')) ?? '')
+    expect(image.origin).toBe('https://book.example')
+    expect((await fetch(new URL(image.pathname, book.site.address))).status).toBe(200)
+    expect(await page.locator('meta[name="twitter:card"]').getAttribute('content')).toBe('summary_large_image')
+    const offlineWorker = await (await fetch(`${book.site.address}/offline.js`)).text()
+    expect(offlineWorker).toContain(`${slug}.html`)
+    expect([offlineWorker, ...requests].filter((text) => text.includes(basename(image.pathname)))).toEqual([])
+  },
+)
 
 /** Returns the text of each instruction, picture, caption and control that a reader would have to scroll to. */
 function belowFirstScreen(page: Page): Promise<readonly string[]> {

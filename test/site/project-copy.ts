@@ -1,5 +1,5 @@
 /** A copy of the project in a temporary folder, for tests that write into it. The installed packages are shared. */
-import { cpSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
@@ -25,5 +25,14 @@ export function copyProject(): ProjectCopy {
     })
   }
   symlinkSync(realpathSync(join(root, 'node_modules')), join(copy, 'node_modules'), 'dir')
+  return { root: copy, remove: () => rmSync(copy, { recursive: true, force: true }) }
+}
+
+/** Copies the figures' test site, because VitePress writes into its source folder. The same depth keeps imports valid. */
+export function copyFigurePage(): ProjectCopy {
+  const cache = join(root, '.vitepress/cache')
+  mkdirSync(cache, { recursive: true })
+  const copy = mkdtempSync(join(cache, 'figure-'))
+  cpSync(join(import.meta.dirname, 'figure-page'), copy, { recursive: true })
   return { root: copy, remove: () => rmSync(copy, { recursive: true, force: true }) }
 }

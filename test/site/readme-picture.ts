@@ -28,7 +28,6 @@ async function captureEditor(browser: Browser): Promise<Buffer> {
     await openEditor(page)
     site.write('chapters/01-message-passing/channel.ts', mistake)
     await page.locator('.checks-failed').first().waitFor({ timeout: WAIT_MS })
-    await openEditor(page)
     await page.locator('.cm-content').press('Control+f')
     await page.locator('.cm-search input[name=search]').pressSequentially(MISTAKE)
     for (const key of ['Enter', 'Escape']) await page.keyboard.press(key)

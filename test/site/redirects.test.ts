@@ -1,39 +1,10 @@
-/** Released URLs lead to their content in a browser: on a static host under a base path, offline, and under `npm start`. */
-import type { Page } from 'playwright-core'
+/** Released URLs lead to their content in a browser: on a static host under a base path, and offline. */
 import { describe, expect, test } from 'vitest'
 import { redirectFor } from '../../.vitepress/redirects.ts'
 import { releasedPages } from '../released/urls.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
-import { serveSite } from './served-site.ts'
-
-/** One example of each kind of redirect: the released URL, the current URL, and the heading that must be visible. */
-const examples = [
-  ['/10-production/encryption.html', '/handbook/tls.html', 'TLS'],
-  ['/07-key-value-service/commands.html#time', '/handbook/redis-commands.html#time', 'Expiration (TTL)'],
-  [
-    '/10-production/rollouts.html#a-new-authority',
-    '/handbook/certificate-rotation.html#a-new-authority',
-    'Rotate the CA',
-  ],
-  [
-    '/07-key-value-service/recovery.html#clients-of-a-lost-cluster',
-    '/handbook/disaster-recovery.html#clients-of-a-lost-cluster',
-    'What clients see after a restore',
-  ],
-] as const
-
-/** Opens each example, with or without `.html`, and waits until its heading is in the viewport. */
-async function followExamples(page: Page, address: string, extension = '.html'): Promise<void> {
-  for (const [released, current, name] of examples) {
-    await page.goto(address + released.replace('.html', extension), { waitUntil: 'commit' })
-    const heading = page.getByRole('heading', { name }).first()
-    await expect.poll(() => page.url(), { timeout: 120_000 }).toBe(address + current)
-    await heading.waitFor({ timeout: 120_000 })
-    const isInViewport = () => heading.evaluate((each) => Math.abs(each.getBoundingClientRect().top) < innerHeight)
-    await expect.poll(isInViewport, { message: `${released} does not scroll to its section` }).toBe(true)
-  }
-}
+import { examples, followExamples } from './redirect-examples.ts'
 
 describe('on a static host', () => {
   const book = inBrowser(builtSite)
@@ -87,17 +58,4 @@ describe('on a static host', () => {
     await page.getByRole('link', { name: 'a new address' }).click()
     await page.waitForURL(book.site.address + examples[0][1])
   })
-})
-
-describe('under npm start', () => {
-  const book = inBrowser(serveSite)
-
-  test.each(['.html', ''])(
-    'moved pages and sections redirect, with the extension "%s"',
-    async (extension) => {
-      const { page } = await book.open()
-      await followExamples(page, book.site.address, extension)
-    },
-    240_000,
-  )
 })

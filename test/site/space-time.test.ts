@@ -2,20 +2,20 @@
 import type { BrowserContextOptions, Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
 import { violations } from './axe.ts'
-import { builtFigures } from './built-sites.ts'
+import { figureIsLive } from './browser.ts'
+import { builtFigures, builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
-import { serveSite } from './served-site.ts'
 
 const clocksPath = '/01-message-passing/1.6-logical-clocks.html'
 const faultsPath = '/01-message-passing/1.5-simulation.html'
 
-const local = inBrowser(serveSite)
+const book = inBrowser(builtSite)
 
 async function openFigure(path: string, options: BrowserContextOptions = {}): Promise<Page> {
-  const { page } = await local.open(options)
-  await page.goto(local.site.address + path)
-  await page.locator('.figure, .figure-place').first().scrollIntoViewIfNeeded()
-  await page.locator('svg.space-time').first().waitFor()
+  const { page } = await book.open(options)
+  await page.goto(book.site.address + path)
+  await page.locator('.figure').first().scrollIntoViewIfNeeded()
+  await figureIsLive(page)
   await expect.poll(() => page.locator('svg.space-time').count()).toBe(1)
   return page
 }
@@ -39,7 +39,7 @@ async function dragEnd(page: Page, description: string, byX: number, byY: number
 
 describe('the built figures', () => {
   test.each([390, 1280])('show a static picture and a caption without scripts, at %d pixels', async (width) => {
-    const { page } = await local.open({ javaScriptEnabled: false, viewport: { width, height: 900 } })
+    const { page } = await book.open({ javaScriptEnabled: false, viewport: { width, height: 900 } })
     await page.goto(`${builtFigures().address}/space-time.html`)
     const pictures = page.locator('svg.space-time').filter({ visible: true })
     expect(await pictures.count()).toBe(2)
@@ -53,7 +53,7 @@ describe('the built figures', () => {
   })
 
   test('start a worker only after the first change', async () => {
-    const { page } = await local.open()
+    const { page } = await book.open()
     await page.goto(`${builtFigures().address}/space-time.html`)
     await expect.poll(() => page.locator('svg.space-time').count()).toBe(2)
     expect(page.workers()).toHaveLength(0)

@@ -4,8 +4,8 @@
  */
 import { availableParallelism } from 'node:os'
 import type { Browser, Page } from 'playwright-core'
-import { colourRules, violations } from './axe.ts'
-import { layoutShift, settle, watchedPage } from './browser.ts'
+import { type AxeOptions, colourRules, violations } from './axe.ts'
+import { layoutShift, settle, type WatchedPage, watchedPage } from './browser.ts'
 import type { BuiltSite } from './built-sites.ts'
 
 type ColourScheme = 'light' | 'dark'
@@ -15,6 +15,8 @@ export interface Appearance {
   readonly width: number
   readonly first: ColourScheme
   readonly second?: ColourScheme
+  /** Whether axe checks the whole page's structure at this width. */
+  readonly hasStructureChecked?: true
 }
 
 /**
@@ -23,7 +25,7 @@ export interface Appearance {
  */
 const appearances: readonly Appearance[] = [
   { width: 390, first: 'light' },
-  { width: 1280, first: 'dark', second: 'light' },
+  { width: 1280, first: 'dark', second: 'light', hasStructureChecked: true },
 ]
 
 /** What was observed on one page at one width. */
@@ -43,24 +45,34 @@ export interface Visit {
   readonly icon: string
 }
 
-/** Visits all pages, several at a time, so that the CPUs stay busy while one page waits. */
+/** Visits all pages in several tabs, so that the CPUs stay busy while one page waits. */
 export async function visitAll(browser: Browser, site: BuiltSite): Promise<readonly Visit[]> {
-  const left = appearances.flatMap((appearance) => site.pages.map((path) => ({ path, appearance })))
   const visits: Visit[] = []
-  const work = async () => {
-    for (let next = left.shift(); next !== undefined; next = left.shift()) {
-      visits.push(await visit(browser, site.address, next.path, next.appearance))
+  for (const appearance of appearances) {
+    const left = [...site.pages]
+    const checked = new Set<string>()
+    const work = async () => {
+      const tab = await watchedPage(browser, { viewport: { width: appearance.width, height: 900 } })
+      for (let path = left.shift(); path !== undefined; path = left.shift()) {
+        visits.push({ path, ...(await visit(tab, site.address + path, appearance, checked)) })
+      }
+      await tab.page.context().close()
     }
+    await Promise.all(Array.from({ length: availableParallelism() + 1 }, work))
   }
-  await Promise.all(Array.from({ length: availableParallelism() + 1 }, work))
   return visits
 }
 
-async function visit(browser: Browser, address: string, path: string, appearance: Appearance): Promise<Visit> {
-  const { width, first, second } = appearance
-  const watched = await watchedPage(browser, { viewport: { width, height: 900 }, colorScheme: first })
+async function visit(
+  watched: WatchedPage,
+  url: string,
+  appearance: Appearance,
+  checked: Set<string>,
+): Promise<Omit<Visit, 'path'>> {
   const { page } = watched
-  await settle(page, address + path)
+  await page.emulateMedia({ colorScheme: appearance.first })
+  watched.requests.length = 0
+  await settle(page, url)
   const requests = [...watched.requests]
   const shift = await layoutShift(page)
   const seen = await page.evaluate(() => ({
@@ -72,13 +84,72 @@ async function visit(browser: Browser, address: string, path: string, appearance
   await page.locator('details').evaluateAll((all) => {
     for (const fold of all) fold.setAttribute('open', '')
   })
+  const axe = await checkAccessibility(page, appearance, checked)
+  return { appearance, complaints: watched.complaints.splice(0), requests, axe, ...seen, shift, ids: new Set(seen.ids) }
+}
+
+/**
+ * The rules about a page's structure run on all of it, once. Colours and what a narrow screen changes depend on the
+ * styles, which pages share, so those rules run only on the kinds of element that aren't in `checked` yet.
+ */
+async function checkAccessibility(
+  page: Page,
+  { first, second, hasStructureChecked }: Appearance,
+  checked: Set<string>,
+): Promise<readonly string[]> {
+  const found: string[] = []
+  const check = async (label: string, options: AxeOptions) => {
+    for (const violation of await violations(page, options)) found.push(`${label}: ${violation}`)
+  }
   await page.evaluate(mergeTokens)
-  const inFirst = await violations(page)
-  const inSecond = second === undefined ? [] : await violationsIn(page, second)
-  const complaints = [...watched.complaints]
-  await page.context().close()
-  const axe = [...inFirst.map((found) => `${first}: ${found}`), ...inSecond.map((found) => `${second}: ${found}`)]
-  return { path, appearance, complaints, requests, axe, ...seen, shift, ids: new Set(seen.ids) }
+  if (hasStructureChecked) await check('structure', { except: colourRules })
+  const fresh = (await page.evaluate(labelKinds)).flatMap((kind, index) => {
+    if (checked.has(kind)) return []
+    checked.add(kind)
+    return [`[data-kind="${index}"]`]
+  })
+  if (fresh.length === 0) return found
+  const within = fresh.join()
+  await check(first, hasStructureChecked ? { within, rules: colourRules } : { within })
+  if (second === undefined) return found
+  await changeScheme(page, second)
+  await check(second, { within, rules: colourRules })
+  return found
+}
+
+/**
+ * Returns the kinds of the visible texts, controls and scrolling boxes, and labels one element of each with its index.
+ * A kind consists of the tags, classes, colours and fonts of an element and its ancestors. Each figure is its own kind.
+ */
+function labelKinds(): readonly string[] {
+  const kinds = new Set<string>()
+  const walk = (element: Element, above: string) => {
+    const { color, backgroundColor, opacity, font, overflow } = getComputedStyle(element)
+    const isFigure = element.matches('.figure')
+    const scrolls =
+      /auto|scroll/.test(overflow) &&
+      (element.scrollWidth > element.clientWidth || element.scrollHeight > element.clientHeight)
+    const traits = [
+      element.tagName,
+      element.getAttribute('class'),
+      color,
+      backgroundColor,
+      opacity,
+      font,
+      scrolls,
+      element.getAttribute('tabindex'),
+    ]
+    const kind = isFigure ? `${location.pathname} ${kinds.size}` : `${above} > ${traits}`
+    const hasText = [...element.childNodes].some((node) => node instanceof Text && node.data.trim() !== '')
+    const matters = isFigure || scrolls || hasText || element.matches('a, button, input, svg')
+    if (matters && !kinds.has(kind) && element.checkVisibility({ visibilityProperty: true })) {
+      element.setAttribute('data-kind', `${kinds.size}`)
+      kinds.add(kind)
+    }
+    if (!isFigure) for (const child of element.children) walk(child, kind)
+  }
+  walk(document.body, '')
+  return [...kinds]
 }
 
 /**
@@ -96,11 +167,6 @@ function mergeTokens(): void {
       seen.add(kind)
     }
   }
-}
-
-async function violationsIn(page: Page, scheme: ColourScheme): Promise<readonly string[]> {
-  await changeScheme(page, scheme)
-  return violations(page, { rules: colourRules })
 }
 
 /** Changes the system's colour scheme, and waits until all colour transitions have finished. */

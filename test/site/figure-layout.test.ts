@@ -1,4 +1,4 @@
-/** Checks that `figures/index.ts` reserves the right height for each figure, so that loading it shifts no text. */
+/** Checks that `figures/index.ts` reserves the right height for each figure, and that each is usable on a phone. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
@@ -12,6 +12,9 @@ import { inBrowser } from './in-browser.ts'
 const book = inBrowser(builtSite)
 /** Less than half a line of text. */
 const movedPxMax = 8
+const phone = { width: 390, height: 844 }
+/** The phone's height without the fixed navigation bar. */
+const screenPx = phone.height - 56
 
 const paths = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.md') && /^<\w+Figure\b/m.test(readText(join(root, 'docs', name))))
@@ -19,24 +22,62 @@ const paths = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8
   .sort()
 
 test.each([
-  ['on a phone', { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true }],
+  ['on a phone, where each must also fit and be legible', { viewport: phone, hasTouch: true, isMobile: true }],
   ['on a wide screen', { viewport: { width: 1280, height: 800 } }],
 ])(
   'no figure moves the text below it when it loads, %s',
   async (_, options) => {
     const { page } = await book.open({ ...options, reducedMotion: 'reduce' })
     await settle(page, `${book.site.address}/glossary.html`)
-    const moved: string[] = []
+    const problems: string[] = []
     for (const path of paths) {
       const { roomPx, heightPx } = await followLink(page, book.site.address + path)
       if (Math.abs(heightPx - roomPx) > movedPxMax)
-        moved.push(`${path}: the figure is ${heightPx} px high, but ${roomPx} px are reserved`)
+        problems.push(`${path}: the figure is ${heightPx} px high, but ${roomPx} px are reserved`)
+      if (options.viewport !== phone || path === '/replay.html') continue // a replay scrolls
+      if (heightPx > screenPx) problems.push(`${path}: the figure's ${heightPx} px don't fit on the screen`)
+      const widthPx = await page.evaluate(() => document.documentElement.scrollWidth)
+      if (widthPx !== phone.width) problems.push(`${path}: the page is ${widthPx} px wide`)
+      for (const text of await smallTexts(page)) problems.push(`${path}: a text is smaller than 12 px: ${text}`)
     }
     expect(paths.length, 'too few pages with a figure were found').toBeGreaterThan(20)
-    expect(moved).toEqual([])
+    expect(problems).toEqual([])
   },
   120_000,
 )
+
+test('a click draws no focus outline', async () => {
+  const { page } = await book.open()
+  await page.goto(`${book.site.address}/05-raft/5.1-election.html`)
+  const server = page.locator('.cluster-wide [data-server="b"]')
+  await server.scrollIntoViewIfNeeded()
+  await expect
+    .poll(async () => {
+      await server.click()
+      return page.evaluate(() => document.activeElement?.getAttribute('data-server'))
+    })
+    .toBe('b')
+  expect(await server.evaluate((element) => getComputedStyle(element).outlineStyle)).toBe('none')
+})
+
+/** Returns the first figure's texts whose rendered size is too small. */
+function smallTexts(page: Page): Promise<readonly string[]> {
+  return page.evaluate(() => {
+    const figure = document.querySelector('.figure')
+    const small: string[] = []
+    for (const element of figure?.querySelectorAll('*') ?? []) {
+      const text = [...element.childNodes]
+        .map((node) => (node.nodeType === Node.TEXT_NODE ? node.textContent : ''))
+        .join('')
+      const box = element.getBoundingClientRect()
+      if (text.trim() === '' || box.width < 2 || element.closest('.visually-hidden') !== null) continue
+      const scale = element instanceof SVGGraphicsElement ? (element.getScreenCTM()?.a ?? 1) : 1
+      const px = scale * Number.parseFloat(getComputedStyle(element).fontSize)
+      if (px < 11.95) small.push(`${text.trim()}: ${px.toFixed(1)}`)
+    }
+    return small
+  })
+}
 
 /** Navigates client-side to a page. Returns the reserved and the actual height of its first figure. */
 function followLink(page: Page, address: string): Promise<{ readonly roomPx: number; readonly heightPx: number }> {

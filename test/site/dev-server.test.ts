@@ -1,0 +1,92 @@
+/** What differs under `npm start`: the first load, the search, redirects, faulty modules, and a challenge's files. */
+import type { Route } from 'playwright-core'
+import { expect, test } from 'vitest'
+import { readProgress } from '../../chapters/commands/progress.ts'
+import { resetChallenge } from '../../chapters/commands/reset.ts'
+import { starterOf } from '../../chapters/commands/starters.ts'
+import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from './challenge-page.ts'
+import { inBrowser } from './in-browser.ts'
+import { followExamples } from './redirect-examples.ts'
+import { serveSite } from './served-site.ts'
+
+const starter = starterOf('echo')
+
+const local = inBrowser(serveSite)
+
+test('a page says that it is being compiled, until its text replaces the notice', async () => {
+  const { page } = await local.open()
+  const held = new Promise<Route>((resolve) => void page.route('**/editor.md*', resolve))
+  await page.goto(`${local.site.address}/editor.html`, { waitUntil: 'commit' })
+  const notice = page.getByText('Quorum is compiling this page.')
+  await notice.waitFor()
+  await (await held).continue()
+  await page.locator('h1').waitFor()
+  expect(await notice.count()).toBe(0)
+})
+
+test('the search reports a failed download, and works at the next attempt', async () => {
+  const { page, complaints } = await local.open()
+  await page.route('**/@search-index.json', (route) => route.fulfill({ status: 503 }), { times: 1 })
+  await page.goto(`${local.site.address}/editor.html`)
+  await page.getByRole('button', { name: 'Search' }).click()
+  await page.getByText('could not be loaded (the server responded with 503)').waitFor()
+  await page.keyboard.press('Escape')
+  await page.getByRole('button', { name: 'Search' }).click()
+  await page.getByRole('searchbox').fill('5.1')
+  expect(await page.locator('.search-results a').first().getAttribute('href')).toContain('/5.1-election')
+  expect(complaints.splice(0)).toEqual([expect.stringContaining('503')])
+})
+
+test.each(['.html', ''])(
+  'moved pages and sections redirect, with the extension "%s"',
+  async (extension) => {
+    const { page } = await local.open()
+    await followExamples(page, local.site.address, extension)
+  },
+  240_000,
+)
+
+test.each([
+  ['an invariant violation', '', /channel invariant is violated: the buffer holds 1 message,/],
+  ['an error', "throw new Error('1.1a is yours to write')", /stopped at .* s\. 1\.1a is yours to write/],
+  ['an infinite loop', 'while (this.#buffer.size >= this.capacity) {}', /it ran for \d+ s without yielding/],
+  ['a syntax error', 'if (', /could not be run/],
+])('the figure shows a message if its channel has %s', async (_, fault, sentence) => {
+  const { page, complaints } = await local.open()
+  await page.context().route('**/01-message-passing/channel.ts*', async (route) => {
+    const response = await route.fetch()
+    const body = (await response.text()).replace('if (this.#buffer.size >= this.capacity) return false', fault)
+    await route.fulfill({ response, body })
+  })
+  await page.goto(`${local.site.address}/01-message-passing/1.1-channel.html`)
+  await page.locator('.figure, .figure-place').evaluate((place) => place.scrollIntoView())
+  await page.getByRole('alert').filter({ hasText: sentence }).waitFor()
+  await page.getByRole('slider', { name: 'Capacity' }).fill('7') // the page is still responsive
+  await page.context().unrouteAll({ behavior: 'ignoreErrors' })
+  await page.close()
+  complaints.length = 0 // the browser also logs a syntax error
+})
+
+test('the levels follow saves from the page and from another editor, until the challenge is reset', async () => {
+  const { site } = local
+  const { page } = await local.open()
+  await openChallenge(page, site.address, 'echo')
+  await page.getByText('Write your design in the editor on the right.').waitFor()
+  const wrong = solutionWith("node.on('echo', () => ({ echo: 'wrong' }))")
+  await paste(page, wrong)
+  await problemIs(page, 'wrong')
+  expect(site.read(starter.mine)).toBe(wrong)
+  await expect.poll(() => readProgress(site.root).echo).toMatchObject({ state: 'failed', passed: 0 })
+
+  site.write('chapters/challenges/handlers.ts', design('echo/direct'))
+  site.write(starter.mine, "export { start } from './handlers.ts'\n")
+  await summaryIs(page, /^All \d+ levels pass$/)
+  await page.locator('.page-standing .dot.passed').waitFor()
+  expect(readProgress(site.root).echo?.state).toBe('passed')
+  await page.getByText('Earlier versions').click()
+  await page.locator('.editor-own li').first().waitFor()
+
+  resetChallenge(site.root, starter)
+  await summaryIs(page, 'Not started')
+  expect(readProgress(site.root)).toEqual({})
+}, 300_000)
