@@ -37,7 +37,7 @@ export function searchIndex(): Plugin {
     name: 'quorum:search-index',
     config: () => ({ optimizeDeps: { include: ['minisearch'] } }),
     configResolved(config) {
-      site = Reflect.get(config, 'vitepress')
+      if (config.vitepress !== undefined) site = config.vitepress
     },
     resolveId: { filter: { id: /^virtual:search-index$/ }, handler: () => `\0${VIRTUAL}` },
     load: {
