@@ -18,7 +18,7 @@ export function provideRuleText(): void {
   watch(text, (written) => write(STORED, written))
 }
 
-/** Returns the last text that the checks judged. They are deterministic, so running it again restores their results. */
+/** Returns the last text that was checked. The checks are deterministic, so another run restores their results. */
 export function recallChecked(): string | undefined {
   return read(CHECKED)
 }
