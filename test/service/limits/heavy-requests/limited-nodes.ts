@@ -11,9 +11,9 @@ import { call } from './wire.ts'
 
 const MIB = 1_024 ** 2
 
-/** The memory that the handbook says a node needs if its clients send large requests. */
+/** The memory that the handbook says a node needs with one shard. */
 export function sizingRule(quotaBytes: number): number {
-  return Math.max(4 * quotaBytes + 256 * MIB, 512 * MIB)
+  return 4 * quotaBytes + 512 * MIB
 }
 
 /** The hard limit is higher than the rule, because `ulimit -d` also counts memory that V8 reserves and never uses. */
@@ -25,6 +25,9 @@ function reservedAtStartBytes(): number {
   const kibibytes = (field: string) => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1])
   return 1_024 * Math.max(0, kibibytes('VmData') - kibibytes('VmRSS'))
 }
+
+/** The heap limit that Node chooses on a large machine. The rule must hold although this limit is far away. */
+const HEAP_FLAG = '--max-old-space-size=4096'
 
 const PAUSE_REPORTER = join(import.meta.dirname, 'pause-reporter.mjs')
 
@@ -68,8 +71,6 @@ export class LimitedNodes {
   async start(): Promise<void> {
     const members = this.#addresses.map(([, , peers], at) => `n${at}=${peers}`).join()
     const limitKibibytes = (sizingRule(this.#quotaBytes) + RESERVED_BYTES + reservedAtStartBytes()) / 1_024
-    // In a container, Node limits its heap to half of the container's memory.
-    const heapFlag = `--max-old-space-size=${Math.floor(sizingRule(this.#quotaBytes) / 2 / MIB)}`
     this.#processes = this.#addresses.map(([listen = '', http = ''], at) => {
       const data = join(this.#folder, `n${at}`)
       const flags = flagsOf({
@@ -81,7 +82,7 @@ export class LimitedNodes {
         http,
         'max-memory': this.#quotaBytes,
       })
-      const command = [process.execPath, ...V8_FLAGS, heapFlag, '--import', PAUSE_REPORTER, this.#program, ...flags]
+      const command = [process.execPath, ...V8_FLAGS, HEAP_FLAG, '--import', PAUSE_REPORTER, this.#program, ...flags]
       return this.#run(['-c', `ulimit -d ${limitKibibytes} && exec "$@"`, 'sh', ...command])
     })
     await Promise.all(this.#processes.map(({ isListening }) => isListening))
@@ -101,6 +102,14 @@ export class LimitedNodes {
       void closed.then(() => reject(new Error(`a node exited while it was starting:\n${this.log}`)))
     })
     return { child, closed, isListening }
+  }
+
+  /** Suspends the last node's process during `work`. Returns that node's Redis port. */
+  async withLastFrozen(work: () => Promise<void>): Promise<number> {
+    const child = this.#processes.at(-1)?.child
+    child?.kill('SIGSTOP')
+    await work().finally(() => child?.kill('SIGCONT'))
+    return Number(this.#addresses.at(-1)?.[0]?.split(':')[1])
   }
 
   /** Returns the highest resident memory that any node has had since it started. Throws if a node has exited. */
