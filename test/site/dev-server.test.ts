@@ -24,7 +24,7 @@ test('a page says that it is being compiled, until its text replaces the notice'
   expect(await notice.count()).toBe(0)
 })
 
-test('the search reports a failed download, and works at the next attempt', async () => {
+test('the search reports a failed download, and retries when it reopens', async () => {
   const { page, complaints } = await local.open()
   await page.route('**/@search-index.json', (route) => route.fulfill({ status: 503 }), { times: 1 })
   await page.goto(`${local.site.address}/editor.html`)
