@@ -1,5 +1,5 @@
 /** What the locks and the sagas of `quorum/client` share: the validation of their names, and their view of a client. */
-import type { Client } from '#production/client/api'
+import type { BasicClient } from '#production/client/api'
 import { describeType, invalid, requireKnown, requireSignal, requireString } from '#production/client/arguments'
 import type { Store } from '#transactions/store'
 
@@ -17,7 +17,7 @@ export function parseAbortOptions(options: AbortOptions, names: readonly string[
 }
 
 /** Throws unless the value is a connected client. */
-export function requireClient(client: Client): void {
+export function requireClient(client: BasicClient): void {
   if (typeof client?.get !== 'function')
     throw invalid(`the first argument must be the client that connect returns, got ${describeType(client)}`)
 }
@@ -35,7 +35,7 @@ export function requireUnicode(name: string): void {
 }
 
 /** Returns a store whose requests end when the signal is aborted. */
-export function abortableStore(client: Client, signal: AbortSignal | undefined): Store {
+export function abortableStore(client: BasicClient, signal: AbortSignal | undefined): Store {
   return {
     get: (key) => client.get(key, { signal }),
     compareAndSwap: (key, ifRevision, value) => client.set(key, value, { ifRevision, signal }),

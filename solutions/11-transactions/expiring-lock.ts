@@ -1,9 +1,15 @@
 /**
- * The lock that `quorum/client` exports. It differs from the lock of exercise 11.1 in two ways. The lock's key has a
- * TTL, so a dead holder's lock becomes free even if no client waits for a whole lease. And a holder is recognized by
+ * The lock that `quorum/client` exports. It differs from the lock of exercise 11.1 in two ways. The store times the
+ * lease, so a dead holder's lock becomes free even if no client waits for a whole lease. And a holder is recognized by
  * its token, so any of its leases can renew or release the lock.
+ *
+ * Normally, the lease is the TTL of the lock's key. If the holder may renew late, the key has to outlive the lease, to
+ * show that nobody else has held the lock since. Two more keys then time the lease: the timer, whose TTL is the lease,
+ * and the sighting, which is written after it. A client that finds the sighting of the lock's revision but not its timer
+ * knows that the lease has ended. A holder of release 0.1.0 writes neither, so a client that fails to acquire does.
  */
 import { type Clock, sleep } from '#message-passing/clock'
+import { within } from '#networking/deadline'
 import type { Client } from '#production/client/api'
 import { throwIfAborted } from '#production/client/translate-error'
 import { parseDocument } from '#transactions/documents'
@@ -20,6 +26,7 @@ export interface Grant {
 
 /** What the lock's key holds. Release 0.1.0 reads and writes only `leaseMs`. */
 interface LockRecord extends LockState {
+  /** Whether the key expires when the lease ends. */
   readonly hasTtl?: true
   /** The holder's token. Until the first renewal it is absent, and the token is the key's revision. */
   readonly token?: number
@@ -37,12 +44,21 @@ export class ExpiringLock {
   readonly #client: LockClient
   readonly #clock: Clock
   readonly #key: string
+  readonly #graceMs: number
+  #isTaking = false
 
-  constructor(client: LockClient, clock: Clock, name: string) {
+  /** For `graceMs` after a lease has ended, its holder can still renew or release a lock that nobody else has taken. */
+  constructor(client: LockClient, clock: Clock, name: string, graceMs = 0) {
+    this.#graceMs = graceMs
     this.name = name
     this.#client = client
     this.#clock = clock
     this.#key = `lock:${name}`
+  }
+
+  /** Whether `acquire` has sent a write that may have taken the lock. */
+  get isTaking(): boolean {
+    return this.#isTaking
   }
 
   /**
@@ -58,11 +74,13 @@ export class ExpiringLock {
       const isLastAttempt = this.#clock.now() >= deadlineMs
       const isFree =
         this.#clock.now() - seen.sinceMs >= record.leaseMs ||
-        (isLastAttempt && !record.hasTtl && (await this.#hasOutlivedLease(record, revision, signal)))
+        (!record.hasTtl && (await this.#hasOutlivedLease(record, revision, isLastAttempt, signal)))
       if (isFree) {
         throwIfAborted(signal)
         const sentMs = this.#clock.now()
+        this.#isTaking = true
         const token = await this.#write({ leaseMs }, revision)
+        this.#isTaking = token !== undefined
         if (token !== undefined) return { lease: { token, revision: token, leaseMs }, sentMs }
       }
       if (isLastAttempt) return undefined
@@ -70,17 +88,20 @@ export class ExpiringLock {
     }
   }
 
-  /** Restarts the lease period. Returns `undefined` if the lease has expired or the lock was released. */
+  /** Restarts the lease period. Returns `undefined` if the lock has expired, was taken over or was released. */
   async renew({ token, revision, leaseMs }: Lease, signal?: AbortSignal): Promise<Lease | undefined> {
     const write = (ifRevision: number) => this.#write({ leaseMs, token }, ifRevision, signal)
     const written = await this.#asHolder(token, revision, write, signal)
     return written === undefined ? undefined : { token, revision: written, leaseMs }
   }
 
-  /** Deletes the lock's key, which a full store allows. Returns false if the lease has expired or was released. */
+  /** Deletes the lock's key, which a full store allows. Returns false where `renew` returns `undefined`. */
   async release({ token, revision }: Lease, signal?: AbortSignal): Promise<boolean> {
-    const remove = async (ifRevision: number) =>
-      (await this.#client.delete(this.#key, { ifRevision, signal })) || undefined
+    const remove = async (ifRevision: number) => {
+      if (!(await this.#client.delete(this.#key, { ifRevision, signal }))) return undefined
+      if (this.#graceMs > 0) await this.#stopTimer(ifRevision, signal).catch(() => {}) // both keys also expire
+      return true
+    }
     return (await this.#asHolder(token, revision, remove, signal)) ?? false
   }
 
@@ -102,18 +123,30 @@ export class ExpiringLock {
     throw new Error(`too many concurrent renewals of lock ${JSON.stringify(this.name)}; renew it from one place`)
   }
 
-  /**
-   * Whether a lease without a TTL, which release 0.1.0 wrote, has ended. The first client to see the lease starts a
-   * timer, which is a key with the lease's duration as its TTL, and then records the sighting. A later client that finds
-   * the sighting but not the timer knows that the revision has stayed the same for a whole lease.
-   */
-  async #hasOutlivedLease({ leaseMs }: LockState, revision: number, signal: AbortSignal | undefined): Promise<boolean> {
-    const [sighting, timer] = [`${this.#key}\0seen`, `${this.#key}\0timer:${revision}`]
+  /** Returns whether the timer of a lease has expired. If there is no timer yet, and `mayStart`, starts it. */
+  async #hasOutlivedLease({ leaseMs }: LockState, revision: number, mayStart: boolean, signal?: AbortSignal) {
+    const { sighting, timer } = this.#timerKeys(revision)
     if ((await this.#client.get(sighting, { signal }))?.value === String(revision))
       return (await this.#client.get(timer, { signal })) === undefined
-    await this.#client.set(timer, '', { ifRevision: 0, ttlMs: ttlOf(leaseMs), signal })
-    await this.#client.set(sighting, String(revision), { ttlMs: ttlOf(leaseMs + SIGHTING_TTL_MS), signal })
+    if (mayStart) await this.#startTimer(revision, leaseMs, SIGHTING_TTL_MS, signal)
     return false
+  }
+
+  async #startTimer(revision: number, leaseMs: number, keepMs: number, signal?: AbortSignal): Promise<void> {
+    const { sighting, timer } = this.#timerKeys(revision)
+    await this.#client.set(timer, '', { ifRevision: 0, ttlMs: ttlOf(leaseMs), signal })
+    await this.#client.set(sighting, String(revision), { ttlMs: ttlOf(leaseMs + keepMs), signal })
+  }
+
+  /** Deletes the timer of a revision that the lock no longer has, and its sighting, unless that has been replaced. */
+  async #stopTimer(revision: number, signal?: AbortSignal): Promise<void> {
+    const { sighting, timer } = this.#timerKeys(revision)
+    const [seen] = await Promise.all([this.#client.get(sighting, { signal }), this.#client.delete(timer, { signal })])
+    if (seen?.value === String(revision)) await this.#client.delete(sighting, { ifRevision: seen.revision, signal })
+  }
+
+  #timerKeys(revision: number): { readonly sighting: string; readonly timer: string } {
+    return { sighting: `${this.#key}\0seen`, timer: `${this.#key}\0timer:${revision}` }
   }
 
   async #read(signal: AbortSignal | undefined): Promise<{ readonly record: LockRecord; readonly revision: number }> {
@@ -122,9 +155,19 @@ export class ExpiringLock {
     return { record: parseDocument<LockRecord>(this.#key, entry.value), revision: entry.revision }
   }
 
-  #write(record: LockRecord, ifRevision: number, signal?: AbortSignal): Promise<number | undefined> {
-    const value = JSON.stringify({ format: 1, document: { ...record, hasTtl: true } })
-    return this.#client.set(this.#key, value, { ifRevision, ttlMs: ttlOf(record.leaseMs), signal })
+  async #write(record: LockRecord, ifRevision: number, signal?: AbortSignal): Promise<number | undefined> {
+    const [{ leaseMs }, graceMs] = [record, this.#graceMs]
+    const value = JSON.stringify({ format: 1, document: graceMs > 0 ? record : { ...record, hasTtl: true } })
+    const revision = await this.#client.set(this.#key, value, { ifRevision, ttlMs: ttlOf(leaseMs + graceMs), signal })
+    if (revision === undefined || graceMs === 0) return revision
+    const replaceTimer = () =>
+      Promise.all([
+        this.#startTimer(revision, leaseMs, graceMs, signal),
+        ifRevision > 0 && this.#client.delete(this.#timerKeys(ifRevision).timer, { signal }),
+      ])
+    // The lock is held even if this fails. Without a timer, the next client only has to wait longer.
+    await within(this.#clock, { timeoutMs: leaseMs / 2 }, replaceTimer).catch(() => {})
+    return revision
   }
 }
 

@@ -3,7 +3,10 @@ import { type CancelTimer, type Clock, sleep } from '#message-passing/clock'
 import { errorMessage } from '#message-passing/error-message'
 import { within } from '#networking/deadline'
 import { QuorumError } from '#production/client/quorum-error'
+import { combineSignals } from '#production/client/signals'
+import { afterEffects } from '#production/client/translate-error'
 import type { ExpiringLock, Grant } from '#transactions/expiring-lock'
+import { LAST_RELEASE_MS, RENEWAL_SHARE, RETRY_SHARE, reliableMsOf } from '#transactions/lease-timing'
 import type { Lease } from '#transactions/lock'
 
 /** What the work under a lock receives. */
@@ -13,12 +16,6 @@ export interface HeldLock {
   /** Aborted when the work should stop. Its reason is a `QuorumError`: `LOCK_LOST`, `ABORTED` or `CLOSED`. */
   readonly signal: AbortSignal
 }
-
-/** The holder renews when this share of the lease has passed, which leaves the rest for a failover. */
-const RENEWAL_SHARE = 1 / 3
-
-/** The delay after a failed renewal, as a share of the lease. */
-const RETRY_SHARE = 1 / 10
 
 /** One client's hold on a lock, from the grant to the release. */
 export class LockHolder {
@@ -45,11 +42,12 @@ export class LockHolder {
    * until it does. Rejects with `LOCK_LOST` unless the lock was held from the start of the work to its end.
    */
   async run<T>(work: (lock: HeldLock) => T | Promise<T>, stop: AbortSignal): Promise<T> {
-    const signal = AbortSignal.any([this.#lost.signal, stop])
+    const signal = combineSignals([this.#lost.signal, stop], () => {
+      if (!this.#ended.signal.aborted && this.#remainingMs(1) <= 0) this.#expire()
+    })
     let result: T
     try {
       if (this.#remainingMs(RENEWAL_SHARE) <= 0) await this.#renew() // the grant was slow to arrive
-      if (this.#remainingMs(1) <= 0) this.#expire()
       signal.throwIfAborted()
       this.#hasStarted = true
       void this.#keepRenewing()
@@ -57,7 +55,8 @@ export class LockHolder {
     } catch (error) {
       const isEcho = signal.aborted && error instanceof Error && error.cause === signal.reason
       await this.#release()
-      throw isEcho ? signal.reason : error // a call that the signal ended wraps the signal's reason
+      if (isEcho) throw signal.reason // a call that the signal ended wraps the signal's reason
+      throw this.#hasStarted ? afterEffects(error) : error
     }
     const endedInTime = this.#remainingMs(1) > 0
     const wasHeld = await this.#release()
@@ -67,9 +66,9 @@ export class LockHolder {
     return result
   }
 
-  /** Returns the time until this share of the lease has passed. */
+  /** Returns the time until this share of the lease's reliable part has passed. */
   #remainingMs(share: number): number {
-    return this.#sentMs + share * this.#lease.leaseMs - this.#clock.now()
+    return this.#sentMs + share * reliableMsOf(this.#lease.leaseMs) - this.#clock.now()
   }
 
   async #keepRenewing(): Promise<void> {
@@ -102,7 +101,8 @@ export class LockHolder {
   #release(): Promise<boolean | undefined> {
     this.#ended.abort()
     this.#cancelExpiry()
-    const limits = { timeoutMs: this.#lease.leaseMs }
+    // Even after the lease has ended, a renewal whose response was lost may have kept the lock.
+    const limits = { timeoutMs: Math.max(this.#remainingMs(1), LAST_RELEASE_MS) }
     return within(this.#clock, limits, ({ signal }) => this.#lock.release(this.#lease, signal)).catch(() => undefined)
   }
 

@@ -2,10 +2,11 @@
 import { setMaxListeners } from 'node:events'
 import { RealClock } from '#message-passing/clock.node'
 import { within } from '#networking/deadline'
-import type { Client } from '#production/client/api'
+import type { BasicClient } from '#production/client/api'
 import { describeType, invalid, requireFunction, requireString } from '#production/client/arguments'
 import { QuorumError } from '#production/client/quorum-error'
 import { abortedBy, throwIfAborted } from '#production/client/translate-error'
+import { keepOpen } from '#production/client/wrapped-client'
 import {
   type AbortOptions,
   abortableStore,
@@ -17,10 +18,11 @@ import {
 import { ExpiringLock, type Grant } from '#transactions/expiring-lock'
 import { FencedValue as FencedKey } from '#transactions/fencing'
 import { type HeldLock, LockHolder } from '#transactions/held-lock'
+import { DEFAULT_LEASE_MS } from '#transactions/lease-timing'
 import type { Lease as BareLease } from '#transactions/lock'
 
-/** Long enough to outlast the election of a new leader. */
-const DEFAULT_LEASE_MS = 10_000
+/** How long after its lease has ended the holder of a `distributedLock` can still renew or release it. */
+const GRACE_MS = 3_600_000
 
 /** The options of `withLock`. */
 export interface LockOptions {
@@ -42,9 +44,9 @@ export interface Lease extends BareLease {
 export interface DistributedLock {
   /** Acquires the lock for `leaseMs`. Returns `undefined` if another client still holds it after `waitMs`. */
   acquire(leaseMs: number, waitMs: number, options?: AbortOptions): Promise<Lease | undefined>
-  /** Restarts the lease period. Returns `undefined` if the lease has expired or the lock was released. */
+  /** Restarts the lease period. Returns `undefined` if the lock was released or taken over, or expired an hour ago. */
   renew(lease: Lease, options?: AbortOptions): Promise<Lease | undefined>
-  /** Frees the lock. Returns false, and changes nothing, if the lease has expired or the lock was released. */
+  /** Frees the lock. Returns false, and changes nothing, where `renew` returns `undefined`. */
   release(lease: Lease, options?: AbortOptions): Promise<boolean>
 }
 
@@ -60,7 +62,7 @@ export interface FencedValue {
  * lock isn't free within `waitMs`, and with `LOCK_LOST` if the lock was lost before `work` ended.
  */
 export async function withLock<T>(
-  client: Client,
+  client: BasicClient,
   name: string,
   options: LockOptions,
   work: (lock: HeldLock) => T | Promise<T>,
@@ -74,7 +76,7 @@ export async function withLock<T>(
   if (problem !== undefined) throw invalid(problem)
   throwIfAborted(signal)
   if (signal) setMaxListeners(0, signal)
-  return client.keepOpen(async (kept, closing) => {
+  return keepOpen(client, async (kept, closing) => {
     const stop = new AbortController()
     let mayHaveHappened = false
     const onAbort = () => stop.abort(signal && abortedBy(signal, mayHaveHappened))
@@ -83,9 +85,11 @@ export async function withLock<T>(
     closing.addEventListener('abort', onClose)
     if (closing.aborted) onClose()
     try {
-      const grant = await acquire(kept, lockName, leaseMs, waitMs, stop.signal).catch((error: unknown) => {
-        throw stop.signal.aborted ? stop.signal.reason : error
-      })
+      const grant = await acquire(kept, lockName, { leaseMs, waitMs, graceMs: 0 }, stop.signal).catch(
+        (error: unknown) => {
+          throw stop.signal.aborted ? stop.signal.reason : error
+        },
+      )
       if (grant === undefined)
         throw new QuorumError(
           'LOCK_HELD',
@@ -95,7 +99,7 @@ export async function withLock<T>(
         mayHaveHappened = true
         return work(held)
       }
-      return await new LockHolder(lockOf(kept, lockName), new RealClock(), grant).run(start, stop.signal)
+      return await new LockHolder(lockOf(kept, lockName, 0), new RealClock(), grant).run(start, stop.signal)
     } finally {
       signal?.removeEventListener('abort', onAbort)
       closing.removeEventListener('abort', onClose)
@@ -104,31 +108,31 @@ export async function withLock<T>(
 }
 
 /** Returns the lock with this name. It is the same lock that `withLock` takes. */
-export function distributedLock(client: Client, name: string): DistributedLock {
+export function distributedLock(client: BasicClient, name: string): DistributedLock {
   requireClient(client)
   const lockName = nameOf(name, 'the name of a lock')
   return {
     async acquire(leaseMs, waitMs, options = {}) {
       const problem = problemWith(leaseMs, waitMs)
       if (problem !== undefined) throw new RangeError(problem)
-      const grant = await acquire(client, lockName, leaseMs, waitMs, parseAbortOptions(options))
+      const grant = await acquire(client, lockName, { leaseMs, waitMs, graceMs: GRACE_MS }, parseAbortOptions(options))
       return grant && { ...grant.lease, name: lockName }
     },
     async renew(lease, options = {}) {
       requireLease(lease, lockName)
-      const renewed = await lockOf(client, lockName).renew(lease, parseAbortOptions(options))
+      const renewed = await lockOf(client, lockName, GRACE_MS).renew(lease, parseAbortOptions(options))
       return renewed && { ...renewed, name: lockName }
     },
     async release(lease, options = {}) {
       requireLease(lease, lockName)
       const signal = parseAbortOptions(options)
-      return client.keepOpen((kept) => lockOf(kept, lockName).release(lease, signal))
+      return keepOpen(client, (kept) => lockOf(kept, lockName, GRACE_MS).release(lease, signal))
     },
   }
 }
 
 /** Returns the value with this name, which rejects stale fencing tokens. */
-export function fencedValue(client: Client, name: string): FencedValue {
+export function fencedValue(client: BasicClient, name: string): FencedValue {
   requireClient(client)
   const valueName = nameOf(name, 'the name of a fenced value')
   const open = (token: number, options: AbortOptions) => {
@@ -148,31 +152,31 @@ export function fencedValue(client: Client, name: string): FencedValue {
 
 /** Rejects as soon as the signal is aborted. If the lock is granted after that, releases it in the background. */
 async function acquire(
-  client: Client,
+  client: BasicClient,
   name: string,
-  leaseMs: number,
-  waitMs: number,
+  { leaseMs, waitMs, graceMs }: Readonly<Record<'leaseMs' | 'waitMs' | 'graceMs', number>>,
   signal: AbortSignal | undefined,
 ): Promise<Grant | undefined> {
   throwIfAborted(signal)
   if (signal) setMaxListeners(0, signal)
-  const granted = lockOf(client, name).acquire(leaseMs, waitMs, signal)
+  const lock = lockOf(client, name, graceMs)
+  const granted = lock.acquire(leaseMs, waitMs, signal)
   try {
     return await within(new RealClock(), { signal }, () => granted)
   } catch (error) {
     if (!signal?.aborted) throw error
-    const release = async (kept: Client) => {
+    const release = async (kept: BasicClient) => {
       const grant = await granted
-      if (grant !== undefined) await lockOf(kept, name).release(grant.lease)
+      if (grant !== undefined) await lockOf(kept, name, graceMs).release(grant.lease)
     }
-    client.keepOpen(release).catch(() => {}) // the lease then expires by itself
-    throw abortedBy(signal)
+    keepOpen(client, release).catch(() => {}) // the lease then expires by itself
+    throw abortedBy(signal, lock.isTaking)
   }
 }
 
-function lockOf(client: Client, name: string): ExpiringLock {
+function lockOf(client: BasicClient, name: string, graceMs: number): ExpiringLock {
   requireUnicode(name)
-  return new ExpiringLock(client, new RealClock(), name)
+  return new ExpiringLock(client, new RealClock(), name, graceMs)
 }
 
 function problemWith(leaseMs: number, waitMs: number): string | undefined {

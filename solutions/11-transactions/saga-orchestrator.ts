@@ -1,11 +1,13 @@
 /**
  * The orchestrator that `quorum/client` exports. It extends that of exercise 11.5 with a point of no return, records
- * why a saga is compensated, and stops if the saga's log is deleted or goes backwards.
+ * why a saga is compensated, lets one run at a time call the steps, and stops if the saga's log is deleted or goes
+ * backwards.
  */
 import { QuorumError } from '#production/client/quorum-error'
-import { throwIfAborted } from '#production/client/translate-error'
-import { type SagaContext, type SagaOutcome, withRetries } from '#transactions/saga'
-import { decodeSaga, encodeSaga, SAGA_PREFIX, type SagaRecord } from '#transactions/saga-records'
+import { afterEffects, throwIfAborted } from '#production/client/translate-error'
+import { LeasedSagaLog, type RunContext } from '#transactions/leased-saga-log'
+import { type SagaOutcome, withRetries } from '#transactions/saga'
+import type { SagaRecord } from '#transactions/saga-records'
 
 /** A `SagaStep`, or a step that can't be undone. Both methods must be idempotent for the same idempotency key. */
 export interface StepDefinition {
@@ -40,19 +42,14 @@ export function afterFailure(index: number, isRejected: boolean, pointOfNoReturn
   return 'retry'
 }
 
-/** Runs one saga. Several orchestrators may run the same saga at once. */
+/** Runs one saga. If another orchestrator holds the saga's lease, waits for the outcome or for the lease to end. */
 export class Orchestrator {
-  readonly #context: SagaContext & { readonly signal?: AbortSignal | undefined }
+  readonly #context: RunContext
   readonly #id: string
   readonly #steps: readonly StepDefinition[]
-  #record: SagaRecord
-  #revision = 0
+  readonly #initial: SagaRecord
 
-  constructor(
-    context: SagaContext & { readonly signal?: AbortSignal | undefined },
-    id: string,
-    steps: readonly StepDefinition[],
-  ) {
+  constructor(context: RunContext, id: string, steps: readonly StepDefinition[]) {
     this.#context = context
     this.#id = id
     this.#steps = steps
@@ -61,115 +58,89 @@ export class Orchestrator {
       throw new RangeError(
         `a saga needs at least one step, and a different name for each, got ${JSON.stringify(names)}`,
       )
-    this.#record = { steps: names, state: { phase: 'running', step: 0 }, pointOfNoReturn: findPointOfNoReturn(steps) }
+    this.#initial = { steps: names, state: { phase: 'running', step: 0 }, pointOfNoReturn: findPointOfNoReturn(steps) }
   }
 
   /** Starts or resumes the saga. If this method rejects, a later call continues from the log. */
   async run(): Promise<SagaOutcome> {
-    const { pointOfNoReturn } = this.#record
-    if (!(await this.#load())) await this.#store(this.#record)
-    for (;;) {
-      const { state } = this.#record
-      if (!('step' in state)) return state.phase
-      if (state.phase === 'compensating') await this.#store(await this.#compensate(state.step))
-      else if (this.#record.pointOfNoReturn === pointOfNoReturn) await this.#store(await this.#runStep(state.step))
-      else await this.#store({ ...this.#record, pointOfNoReturn }) // the saga was started without one
+    const { pointOfNoReturn } = this.#initial
+    const log = new LeasedSagaLog(this.#context, this.#id, this.#initial)
+    try {
+      for (;;) {
+        const record = await log.acquire()
+        const { state } = record
+        if (!('step' in state)) return state.phase
+        if (state.phase === 'compensating') await this.#compensate(log, record, state.step)
+        else if (record.pointOfNoReturn === pointOfNoReturn) await this.#runStep(log, record, state.step)
+        else await log.advance(record, { ...record, pointOfNoReturn }) // the saga was started without one
+      }
+    } catch (error) {
+      throw log.hasStarted ? afterEffects(error) : error
+    } finally {
+      await log.release()
     }
   }
 
-  async #runStep(index: number): Promise<SagaRecord> {
-    const step = this.#stepAt(index)
+  async #runStep(log: LeasedSagaLog, record: SagaRecord, index: number): Promise<void> {
+    const step = this.#stepAt(log, index)
+    const called = await this.#call(log, record, () => step.run(`${this.#id}/${index}`))
+    if (called === undefined) return
     let cause: unknown
-    try {
-      const result = await this.#call(() => step.run(`${this.#id}/${index}`))
-      if (result === 'done') return this.#runningAt(index + 1)
-      if (result !== 'rejected') cause = new TypeError(`run must return 'done' or 'rejected', got ${textOf(result)}`)
-    } catch (error) {
-      cause = error ?? new Error(`run threw ${error}`)
-    }
+    if ('error' in called) cause = called.error ?? new Error(`run threw ${called.error}`)
+    else if (called.result === 'done') return log.advance(record, runningAt(record, index + 1))
+    else if (called.result !== 'rejected')
+      cause = new TypeError(`run must return 'done' or 'rejected', got ${textOf(called.result)}`)
     throwIfAborted(this.#context.signal) // the step may have failed only because its caller gave up
     const reason = cause === undefined ? 'rejected' : textOf(cause)
-    const next = afterFailure(index, cause === undefined, this.#record.pointOfNoReturn)
-    if (next !== 'retry') return { ...this.#compensatingAt(next), cause: { step: step.name, reason } }
-    const problem = `${this.#name} can no longer be compensated, and step ${JSON.stringify(step.name)} failed (${reason})`
-    throw new QuorumError('SAGA_STALLED', `${problem}; resume the saga to retry the step`, {
-      cause,
-      mayHaveHappened: true,
-    })
+    const next = afterFailure(index, cause === undefined, record.pointOfNoReturn)
+    if (next !== 'retry')
+      return log.advance(record, { ...compensatingAt(record, next), cause: { step: step.name, reason } })
+    const problem = `${log.name} can no longer be compensated, and step ${JSON.stringify(step.name)} failed (${reason})`
+    throw new QuorumError('SAGA_STALLED', `${problem}; resume the saga to retry the step`, { cause })
   }
 
-  async #compensate(index: number): Promise<SagaRecord> {
-    const step = this.#stepAt(index)
-    await this.#call(async () => step.compensate?.(`${this.#id}/${index}`))
-    return this.#compensatingAt(index - 1)
+  async #compensate(log: LeasedSagaLog, record: SagaRecord, index: number): Promise<void> {
+    const step = this.#stepAt(log, index)
+    const called = await this.#call(log, record, async () => step.compensate?.(`${this.#id}/${index}`))
+    if (called === undefined) return
+    if ('error' in called) throw called.error
+    await log.advance(record, compensatingAt(record, index - 1))
   }
 
-  #call<T>(call: () => Promise<T>): Promise<T> {
-    return withRetries(this.#context.clock, async () => {
-      throwIfAborted(this.#context.signal)
-      return call()
-    })
+  /**
+   * Calls a step with retries, and returns its result or its last error. Returns `undefined` if another run has taken
+   * over. Rejects after an abort or a failure of the store, neither of which may count as a failure of the step.
+   */
+  async #call(
+    log: LeasedSagaLog,
+    record: SagaRecord,
+    call: () => Promise<unknown>,
+  ): Promise<{ readonly result: unknown } | { readonly error: unknown } | undefined> {
+    const { clock, signal } = this.#context
+    let holding = Promise.resolve(true)
+    const called = await withRetries(clock, async () => {
+      holding = log.holds(record)
+      const mayCall = (await holding.catch(() => false)) && !signal?.aborted
+      return mayCall ? { result: await call() } : undefined
+    }).catch((error: unknown) => ({ error }))
+    await holding
+    if (called === undefined) throwIfAborted(signal)
+    return called
   }
 
-  #runningAt(step: number): SagaRecord {
-    return { ...this.#record, state: step < this.#steps.length ? { phase: 'running', step } : { phase: 'completed' } }
-  }
-
-  #compensatingAt(step: number): SagaRecord {
-    return { ...this.#record, state: step >= 0 ? { phase: 'compensating', step } : { phase: 'compensated' } }
-  }
-
-  #stepAt(index: number): StepDefinition {
+  #stepAt(log: LeasedSagaLog, index: number): StepDefinition {
     const step = this.#steps[index]
-    if (step === undefined) throw new RangeError(`the log of ${this.#name} names step ${index}, which doesn't exist`)
+    if (step === undefined) throw new RangeError(`the log of ${log.name} names step ${index}, which doesn't exist`)
     return step
-  }
-
-  /** Stores the record. If another orchestrator has written the log in the meantime, loads its record instead. */
-  async #store(record: SagaRecord): Promise<void> {
-    const written = await this.#context.store.compareAndSwap(this.#key, this.#revision, encodeSaga(record))
-    if (written !== undefined) {
-      this.#record = record
-      this.#revision = written
-      return
-    }
-    const progress = progressOf(this.#record)
-    if ((await this.#load()) && progressOf(this.#record) >= progress) return
-    const problem = `the log of ${this.#name} was deleted or went backwards while the saga was running`
-    const message = `${problem}, for example by forgetSaga, FLUSHALL or a restore; check which steps took effect`
-    throw new QuorumError('FAILED_PRECONDITION', message, { mayHaveHappened: true })
-  }
-
-  /** Returns whether the log exists. Rejects if the saga was started with other steps. */
-  async #load(): Promise<boolean> {
-    const stored = await this.#context.store.get(this.#key)
-    if (stored === undefined) return false
-    const record = decodeSaga(this.#key, stored.value)
-    const [started, given] = [JSON.stringify(record.steps), JSON.stringify(this.#record.steps)]
-    if (started !== given)
-      throw new Error(`${this.#name} was started with steps ${started}, not ${given}; resume it with those`)
-    if (record.pointOfNoReturn !== undefined && record.pointOfNoReturn !== findPointOfNoReturn(this.#steps)) {
-      const step = JSON.stringify(record.steps[record.pointOfNoReturn])
-      throw new Error(`${this.#name} was started with step ${step} as its point of no return; resume it with that`)
-    }
-    this.#record = record
-    this.#revision = stored.revision
-    return true
-  }
-
-  get #key(): string {
-    return SAGA_PREFIX + this.#id
-  }
-
-  get #name(): string {
-    return `saga ${JSON.stringify(this.#id)}`
   }
 }
 
-/** Returns a number that grows with every transition of a saga. */
-function progressOf({ steps, state }: SagaRecord): number {
-  if (!('step' in state)) return Infinity
-  return state.phase === 'running' ? state.step : 2 * steps.length - state.step
+function runningAt(record: SagaRecord, step: number): SagaRecord {
+  return { ...record, state: step < record.steps.length ? { phase: 'running', step } : { phase: 'completed' } }
+}
+
+function compensatingAt(record: SagaRecord, step: number): SagaRecord {
+  return { ...record, state: step >= 0 ? { phase: 'compensating', step } : { phase: 'compensated' } }
 }
 
 /** Describes anything that a step can throw or return. */

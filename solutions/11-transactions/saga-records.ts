@@ -16,6 +16,14 @@ export interface SagaCause {
   readonly reason: string
 }
 
+/** The run that may call a saga's steps. Clients before release 0.3.0 ignore it. See `saga-runners.ts`. */
+export interface SagaLease {
+  readonly client: string
+  readonly run: number
+  /** When the lease began, on the client's monotonic clock. */
+  readonly atMs: number
+}
+
 /** What a saga's key holds. */
 export interface SagaRecord {
   readonly steps: readonly string[]
@@ -23,6 +31,7 @@ export interface SagaRecord {
   /** The index of the step that can't be undone. */
   readonly pointOfNoReturn?: number | undefined
   readonly cause?: SagaCause | undefined
+  readonly lease?: SagaLease | undefined
 }
 
 /** Returns the value to store. */

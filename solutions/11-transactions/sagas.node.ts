@@ -1,11 +1,13 @@
 /** The sagas that `quorum/client` exports. These functions validate their arguments, and use the real clock. */
+import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { RealClock } from '#message-passing/clock.node'
 import { within } from '#networking/deadline'
-import type { Client, Entry } from '#production/client/api'
+import type { BasicClient, Entry } from '#production/client/api'
 import { describeType, invalid, requireFunction, requireString } from '#production/client/arguments'
 import { QuorumError } from '#production/client/quorum-error'
 import { abortedBy, throwIfAborted } from '#production/client/translate-error'
+import { scan } from '#production/client/wrapped-client'
 import {
   type AbortOptions,
   abortableStore,
@@ -17,6 +19,10 @@ import {
 import type { SagaOutcome } from '#transactions/saga'
 import { findPointOfNoReturn, Orchestrator, type StepDefinition } from '#transactions/saga-orchestrator'
 import { decodeSaga, SAGA_PREFIX, type SagaCause } from '#transactions/saga-records'
+import { SagaRunners } from '#transactions/saga-runners'
+
+/** The state that all calls of `saga` with one client share. It lives as long as that client. */
+const runnersByClient = new WeakMap<BasicClient, SagaRunners>()
 
 /** What the log of a saga says. */
 export interface SagaStatus {
@@ -36,9 +42,12 @@ export interface ListSagasOptions extends AbortOptions {
   readonly prefix?: string | undefined
 }
 
-/** Starts or resumes the saga with this ID. If this function rejects, a later call continues from the saga's log. */
+/**
+ * Starts or resumes the saga with this ID. While another call runs the saga, this one waits for its outcome. If this
+ * function rejects, a later call continues from the saga's log.
+ */
 export async function saga(
-  client: Client,
+  client: BasicClient,
   id: string,
   steps: readonly StepDefinition[],
   options: AbortOptions = {},
@@ -49,7 +58,11 @@ export async function saga(
   throwIfAborted(signal)
   if (signal) setMaxListeners(0, signal)
   const clock = new RealClock()
-  const orchestrator = new Orchestrator({ store: abortableStore(client, signal), clock, signal }, sagaId, [...steps])
+  const runners = runnersByClient.get(client) ?? new SagaRunners(clock, randomUUID())
+  runnersByClient.set(client, runners)
+  const leases = { runners, store: abortableStore(client, undefined) }
+  const context = { store: abortableStore(client, signal), clock, signal, leases }
+  const orchestrator = new Orchestrator(context, sagaId, [...steps])
   return within(clock, { signal }, () => orchestrator.run()).catch((error: unknown) => {
     throw signal?.aborted ? abortedBy(signal, true) : error
   })
@@ -57,7 +70,7 @@ export async function saga(
 
 /** Returns the status of a saga, or `undefined` if it was never started or has been forgotten. */
 export async function sagaStatus(
-  client: Client,
+  client: BasicClient,
   id: string,
   options: AbortOptions = {},
 ): Promise<SagaStatus | undefined> {
@@ -67,19 +80,22 @@ export async function sagaStatus(
 }
 
 /** Yields the status of every saga, finished or not, in the order of their IDs. */
-export async function* listSagas(client: Client, options: ListSagasOptions = {}): AsyncGenerator<SagaStatus, void> {
+export async function* listSagas(
+  client: BasicClient,
+  options: ListSagasOptions = {},
+): AsyncGenerator<SagaStatus, void> {
   const signal = parseAbortOptions(options, ['prefix'])
   const { prefix = '' } = options
   requireString(prefix, 'prefix')
   const start = SAGA_PREFIX + idOf(client, prefix)
-  for await (const entry of client.scan(start, { signal })) yield statusOf(entry)
+  for await (const entry of scan(client, start, { signal })) yield statusOf(entry)
 }
 
 /**
  * Deletes the log of a saga that has ended, and returns whether there was one. A later call of `saga` with this ID
  * starts from the first step.
  */
-export async function forgetSaga(client: Client, id: string, options: AbortOptions = {}): Promise<boolean> {
+export async function forgetSaga(client: BasicClient, id: string, options: AbortOptions = {}): Promise<boolean> {
   const key = SAGA_PREFIX + idOf(client, id)
   const signal = parseAbortOptions(options)
   const entry = await client.get(key, { signal })
@@ -98,7 +114,7 @@ function statusOf({ key, value }: Entry): SagaStatus {
   return { id: key.slice(SAGA_PREFIX.length), phase: state.phase, steps, step, cause }
 }
 
-function idOf(client: Client, id: string): string {
+function idOf(client: BasicClient, id: string): string {
   requireClient(client)
   const text = nameOf(id, 'the ID of a saga')
   requireUnicode(text)

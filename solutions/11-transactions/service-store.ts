@@ -2,11 +2,11 @@
  * Lets locks, transactions and sagas use the key-value service as their store. The service can have one shard or many,
  * or run on etcd.
  */
-import type { Client } from '#production/client/api'
+import type { BasicClient } from '#production/client/api'
 import type { Store } from '#transactions/store'
 
 /** Returns a store that sends its requests through the client, whose session keeps a retry from being applied twice. */
-export function serviceStore(client: Client): Store {
+export function serviceStore(client: BasicClient): Store {
   return {
     get: async (key) => client.get(requireUnicode(key)),
     compareAndSwap: async (key, ifRevision, value) => client.set(requireUnicode(key), value, { ifRevision }),

@@ -176,6 +176,11 @@ export interface Client {
   close(): Promise<void>
 }
 
+/** What transactions, locks and sagas need from a client. Use it as the type of your own wrapper or mock. */
+export interface BasicClient
+  extends Omit<Client, 'getMany' | 'scan' | 'keepOpen'>,
+    Partial<Pick<Client, 'getMany' | 'scan' | 'keepOpen'>> {}
+
 /** Certificates and keys in PEM format. These are the contents of the files, not their paths. */
 export interface TlsOptions {
   /** The CA that issued the nodes' certificates. */

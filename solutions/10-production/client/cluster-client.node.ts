@@ -46,6 +46,7 @@ import {
 import { type Connection, closedError } from '#production/client/connection.node'
 import { decodePage, encodeTransaction, entryOf, textOf } from '#production/client/json-format'
 import { QuorumError } from '#production/client/quorum-error'
+import { combineSignals } from '#production/client/signals'
 import { abortedBy, throwIfAborted, translateError } from '#production/client/translate-error'
 
 /** The largest page that `GET /keys` allows. */
@@ -177,7 +178,7 @@ export class ClusterClient implements Client {
     const { endpoint, closing } = this.#connection
     const closed = new AbortController()
     const end = () => closed.abort()
-    const signal = options.signal ? AbortSignal.any([options.signal, closed.signal]) : closed.signal
+    const signal = options.signal ? combineSignals([options.signal, closed.signal]) : closed.signal
     const batches = watchKeys(endpoint.addresses, {
       prefix: toBytes(prefix, 'prefix'),
       pass: endpoint.credentials,

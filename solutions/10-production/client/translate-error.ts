@@ -32,6 +32,15 @@ export function throwIfAborted(signal: AbortSignal | undefined): void {
   if (signal?.aborted) throw abortedBy(signal)
 }
 
+/**
+ * Corrects the error of one request for the call that it ends, whose earlier steps may have taken effect. The error
+ * stays the same object, because it can be one that the application has thrown.
+ */
+export function afterEffects(error: unknown): unknown {
+  if (error instanceof QuorumError) Reflect.set(error, 'mayHaveHappened', true)
+  return error
+}
+
 function codeOf(error: unknown): QuorumErrorCode {
   if (error instanceof RequestRejected) return STATUS_CODES[error.status] ?? 'INVALID_ARGUMENT'
   if (error instanceof QuotaExceeded) return 'QUOTA_EXCEEDED'

@@ -8,8 +8,9 @@
  * - `horizon` holds the oldest snapshot that may take a missing record for a missing key. See `garbage.ts`.
  * - `origin` and `checked` reveal a restore. See `restore.ts`.
  */
-import type { CallOptions, Client, Entry } from '#production/client/api'
+import type { BasicClient, CallOptions, Entry } from '#production/client/api'
 import { QuorumError, type QuorumErrorCode } from '#production/client/quorum-error'
+import { keepOpen, scan } from '#production/client/wrapped-client'
 import { decodeRecord, encodeRecord, NO_RECORD, type StoredRecord } from '#transactions/cluster/record-format'
 import { TransactionAborted } from '#transactions/errors'
 import { requireUnicode, serviceStore } from '#transactions/service-store'
@@ -57,10 +58,10 @@ export class Namespace {
   readonly prefix: string
   /** Whether one of this object's writes has found the store full. */
   wasFull = false
-  readonly #client: Client
+  readonly #client: BasicClient
   readonly #call: CallOptions
 
-  constructor(client: Client, prefix: string, call: CallOptions = {}) {
+  constructor(client: BasicClient, prefix: string, call: CallOptions = {}) {
     this.#client = client
     this.prefix = prefix
     this.#call = call
@@ -73,7 +74,7 @@ export class Namespace {
 
   /** Calls `work` with requests that neither a signal nor `close` interrupts. */
   uninterrupted<T>(work: (namespace: Namespace) => Promise<T>): Promise<T> {
-    return this.#client.keepOpen((client) => work(new Namespace(client, this.prefix, { headers: this.#call.headers })))
+    return keepOpen(this.#client, (client) => work(new Namespace(client, this.prefix, { headers: this.#call.headers })))
   }
 
   /** Begins the first epoch. `nonce` tells it from the epoch of an unrelated cluster, which can have the same revision. */
@@ -143,7 +144,7 @@ export class Namespace {
   /** Yields every record with its key. */
   async *loadAll(): AsyncGenerator<readonly [string, LoadedRecord], void> {
     const prefix = this.prefix + nameOf('')
-    for await (const entry of this.#client.scan(prefix, this.#call))
+    for await (const entry of scan(this.#client, prefix, this.#call))
       yield [entry.key.slice(prefix.length), loadedFrom(entry)]
   }
 

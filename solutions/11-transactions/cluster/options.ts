@@ -1,6 +1,7 @@
 /** The options of the client library's transactions, with their defaults and validation. */
 import type { CallOptions } from '#production/client/api'
 import { invalid, requireCallOptions, requireInteger, requireString } from '#production/client/arguments'
+import { combineSignals } from '#production/client/signals'
 import { requireRetrySettings } from '#transactions/transaction'
 
 /** With a lock and decisions, a record of this size stays below the service's limit of 1 MiB per value. */
@@ -52,5 +53,5 @@ export function combineOptions(shared: CallOptions, own: BeginOptions, names: re
   if (own.readOnly !== undefined && typeof own.readOnly !== 'boolean')
     throw invalid(`readOnly must be true or false, got ${typeof own.readOnly}`)
   const signals = [shared.signal, own.signal].filter((signal) => signal !== undefined)
-  return { signal: signals.length > 1 ? AbortSignal.any(signals) : signals[0], headers: own.headers ?? shared.headers }
+  return { signal: signals.length > 1 ? combineSignals(signals) : signals[0], headers: own.headers ?? shared.headers }
 }

@@ -1,7 +1,7 @@
 /** The transactions that `quorum/client` exports: the chapter's protocol, with what a real cluster needs around it. */
 import { type Clock, sleep } from '#message-passing/clock'
 import type { Random } from '#message-passing/random'
-import type { CallOptions, Client } from '#production/client/api'
+import type { BasicClient, CallOptions } from '#production/client/api'
 import { requireFunction } from '#production/client/arguments'
 import { throwIfAborted } from '#production/client/translate-error'
 import { finishCommit } from '#transactions/cleanup'
@@ -45,13 +45,13 @@ export interface GarbageReport {
 
 /** Starts transactions in one namespace. Share one object, because it queues the retries that conflict. */
 export class ClusterTransactions {
-  readonly #client: Client
+  readonly #client: BasicClient
   readonly #settings: Environment & ReturnType<typeof settingsFrom>
   readonly #retries: RetryQueue
   readonly #snapshots: SnapshotSource
   readonly #tombstones = new Tombstones()
 
-  constructor(client: Client, environment: Environment, options: TransactionsOptions = {}) {
+  constructor(client: BasicClient, environment: Environment, options: TransactionsOptions = {}) {
     this.#client = client
     this.#settings = { ...environment, ...settingsFrom(options) }
     this.#snapshots = new SnapshotSource(this.#settings, environment.random)

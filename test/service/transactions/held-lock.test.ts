@@ -1,9 +1,11 @@
 /** The lock of `quorum/client` in virtual time, on a store that can fail and delay requests. */
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Data, Entry } from '#production/client/api'
 import { entryOf } from '#production/client/json-format'
+import { QuorumError } from '#production/client/quorum-error'
+import { combineSignals } from '#production/client/signals'
 import { ExpiringLock, type LockClient } from '#transactions/expiring-lock'
 import { type HeldLock, LockHolder } from '#transactions/held-lock'
 
@@ -108,13 +110,13 @@ test('the signal aborts before the store ends the lease, however late the respon
     return 'done'
   })
   expect(await finish(result)).toMatchObject({ ...lost(/no majority/), mayHaveHappened: true })
-  expect(marginMs).toBeGreaterThanOrEqual(0)
+  expect(marginMs).toBeGreaterThan(LEASE_MS / 100) // cluster time may run fast
 })
 
 test('an outage that ends within the lease goes unnoticed', async () => {
   const { clock, network, hold, finish } = setUp()
   clock.schedule(100, () => Object.assign(network, { isDown: true }))
-  clock.schedule(LEASE_MS - 100, () => Object.assign(network, { isDown: false }))
+  clock.schedule(LEASE_MS - 200, () => Object.assign(network, { isDown: false }))
   expect(await finish(hold(({ signal }) => sleep(clock, 5_000, signal).then(() => 'done')))).toBe('done')
 })
 
@@ -148,4 +150,51 @@ test('work that is asked to stop keeps the lock until it ends, and its own error
 test('the result of the work is returned even if the release fails', async () => {
   const { network, hold, finish } = setUp()
   expect(await finish(hold(async () => Object.assign(network, { isDown: true }).isDown))).toBe(true)
+})
+
+test('after a blocked event loop, the signal has aborted although its timer has not fired', async () => {
+  const { clock, hold, finish } = setUp()
+  const seen: boolean[] = []
+  const result = hold(async ({ signal }) => {
+    const ofTransaction = combineSignals([signal, new AbortController().signal])
+    seen.push(ofTransaction.aborted)
+    const blocked = vi.spyOn(clock, 'now').mockReturnValue(LEASE_MS)
+    seen.push(ofTransaction.aborted)
+    blocked.mockRestore()
+    signal.throwIfAborted()
+  })
+  expect([await finish(result), seen]).toMatchObject([lost(/paused/), [false, true]])
+})
+
+test('a holder that is cut off reports the loss within a second, however long its lease is', async () => {
+  const { clock, network, lock, finish } = setUp()
+  const grant = (await lock.acquire(60_000, 0)) ?? expect.fail('the lock is free')
+  network.respond = () => new Promise(() => {})
+  const holder = new LockHolder(lock, clock, grant)
+  const holding = holder.run(({ signal }) => sleep(clock, 1e6, signal), new AbortController().signal)
+  expect(await finish(holding.catch(() => clock.now()))).toBeLessThan(61_000)
+})
+
+test('a definite failure inside the work does not deny what the work did before it', async () => {
+  const { hold, finish } = setUp()
+  const error = new QuorumError('QUOTA_EXCEEDED', 'the second write failed')
+  expect(await finish(hold(() => Promise.reject(error)))).toBe(error)
+  expect(error.mayHaveHappened).toBe(true)
+})
+
+test('a late renewal succeeds unless another client has held the lock, and a release leaves no key', async () => {
+  const { clock, client, entries, lock: other } = setUp()
+  const lock = new ExpiringLock(client, clock, 'job', 100 * LEASE_MS)
+  const take = async (from: ExpiringLock) => (await from.acquire(LEASE_MS, 0))?.lease ?? expect.fail('the lock is free')
+  const first = await take(lock)
+  await clock.advance(5 * LEASE_MS)
+  expect(await lock.renew(first)).toMatchObject({ token: first.token })
+  await clock.advance(LEASE_MS - 1)
+  expect(await other.acquire(1, 0)).toBeUndefined()
+  await clock.advance(5 * LEASE_MS)
+  expect([await lock.release(first), entries.size]).toEqual([true, 0])
+  const second = await take(lock)
+  await clock.advance(LEASE_MS)
+  await other.release(await take(other))
+  expect([await lock.renew(second), await lock.release(second)]).toEqual([undefined, false])
 })

@@ -1,10 +1,13 @@
 /** The orchestrator of `quorum/client` in virtual time. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { sleep } from '#message-passing/clock'
 import { VirtualClock } from '#message-passing/virtual-clock'
+import { QuorumError } from '#production/client/quorum-error'
 import { runSaga } from '#transactions/saga'
 import { Orchestrator, type StepDefinition } from '#transactions/saga-orchestrator'
 import { decodeSaga } from '#transactions/saga-records'
+import { SagaRunners } from '#transactions/saga-runners'
 import { crashAfter } from '#transactions/simulated/faults'
 import { MemoryStore } from '#transactions/simulated/memory-store'
 import { Participant } from '#transactions/simulated/participant'
@@ -13,13 +16,28 @@ import type { Store } from '#transactions/store'
 function setUp() {
   const [clock, store] = [new VirtualClock(), new MemoryStore()]
   const [seat, email, survey] = [new Participant('seat'), new Participant('email'), new Participant('survey')]
+  let clients = 0
+  /** Returns the function `saga` of a new client, whose clock differs by hours from those of the others. */
+  function connect(via: Store = store) {
+    const offsetMs = ++clients * 1e7
+    const own = { now: () => clock.now() + offsetMs, schedule: clock.schedule.bind(clock) }
+    const leases = { runners: new SagaRunners(own, `client ${clients}`), store: via }
+    return (id: string, steps: readonly StepDefinition[], signal?: AbortSignal): Promise<unknown> =>
+      new Orchestrator({ store: via, clock: own, signal, leases }, id, steps).run().catch((error) => error)
+  }
+  /** Returns a store whose writes go through `send`. */
+  const writingWith = (send: (write: () => Promise<number | undefined>) => Promise<number | undefined>): Store => ({
+    get: (key) => store.get(key),
+    increment: (key) => store.increment(key),
+    compareAndSwap: (...args) => send(() => store.compareAndSwap(...args)),
+  })
   async function run(steps: readonly StepDefinition[], via: Store = store, signal?: AbortSignal): Promise<unknown> {
-    const outcome = new Orchestrator({ store: via, clock, signal }, 'order', steps).run().catch((error) => error)
+    const outcome = connect(via)('order', steps, signal)
     await clock.runUntilIdle()
     return outcome
   }
   const record = () => decodeSaga('saga:order', store.peek('saga:order')?.value ?? '')
-  return { clock, store, seat, email, survey, run, record }
+  return { clock, store, seat, email, survey, run, record, connect, writingWith }
 }
 
 const irreversible = (step: Participant): StepDefinition => ({
@@ -36,7 +54,7 @@ const failing = (name: string, run: () => unknown) => ({
 test('competing orchestrators with lost responses and failed writes end with all steps or none', async () => {
   const faults = fc.array(fc.boolean(), { maxLength: 60, size: 'max' })
   const property = fc.asyncProperty(faults, fc.nat(3), fc.nat(6), async (losses, point, rejecting) => {
-    const { store, run } = setUp()
+    const { run, writingWith } = setUp()
     const participants = ['a', 'b', 'c', 'd'].map((name) => new Participant(name))
     for (const [at, each] of participants.entries()) each.isRejecting = at === rejecting && at <= point
     const left = [...losses]
@@ -48,12 +66,7 @@ test('competing orchestrators with lost responses and failed writes end with all
       run: (key: string) => lossy(each.run(key)),
       ...(at < point && { compensate: (key: string) => lossy(each.compensate(key)) }),
     }))
-    const flaky: Store = {
-      get: (key) => store.get(key),
-      increment: (key) => store.increment(key),
-      compareAndSwap: (...args) =>
-        left.length % 4 === 1 ? lossy(store.compareAndSwap(...args)) : store.compareAndSwap(...args),
-    }
+    const flaky = writingWith((write) => (left.length % 4 === 1 ? lossy(write()) : write()))
     for (let round = 0; round < 30; round++) await Promise.all([run(steps, flaky), run(steps, flaky)])
     left.length = 0
     const outcome = await run(steps)
@@ -124,4 +137,62 @@ test('an orchestrator stops if its log goes backwards', async () => {
     return 'done'
   }
   expect(await run([seat, failing('charge', restore)])).toMatchObject({ code: 'FAILED_PRECONDITION' })
+})
+
+test('other calls wait for a slow step, even if the responses to its renewals are lost', async () => {
+  const { clock, connect, writingWith } = setUp()
+  let calls = 0
+  const steps = [failing('charge', () => sleep(clock, 100_000 * ++calls).then(() => 'done'))]
+  const isLost = () => clock.now() > 0 && clock.now() < 30_000
+  const owner = connect(
+    writingWith((write) => write().then((at) => (at && isLost() ? Promise.reject(new Error()) : at))),
+  )
+  const outcomes = Promise.all([owner, owner, connect()].map((saga) => saga('order', steps)))
+  await clock.runUntilIdle()
+  expect([await outcomes, calls]).toEqual([['completed', 'completed', 'completed'], 1])
+})
+
+test('resuming fifty sagas of a crashed client, one after another, takes about one lease', async () => {
+  const { clock, seat, connect, writingWith } = setUp()
+  const never = () => new Promise<never>(() => {})
+  const crashed = connect(writingWith((write) => (clock.now() < 1_000 ? write() : never())))
+  const ids = Array.from({ length: 50 }, (_, index) => `order:${index}`)
+  for (const id of ids) {
+    void crashed(id, [failing('seat', never)])
+    await clock.advance(20)
+  }
+  const resume = async (saga = connect()) => {
+    for (const id of ids) expect(await saga(id, [seat])).toBe('completed')
+  }
+  await Promise.all([resume(), clock.runUntilIdle()])
+  expect(clock.now()).toSatisfy((ms: number) => ms > 11_000 && ms < 13_000)
+})
+
+test('a runner that was cut off neither retries nor compensates a step that another one has finished', async () => {
+  const { clock, seat, connect, run, writingWith } = setUp()
+  const isCut = () => clock.now() > 0 && clock.now() < 20_100
+  const cutOff = connect(writingWith((write) => (isCut() ? Promise.reject(new Error('no majority')) : write())))
+  let calls = 0
+  const first = cutOff('order', [failing('seat', () => sleep(clock, 20_000).then(() => Promise.reject(++calls)))])
+  expect([await run([seat]), await first, calls]).toEqual(['completed', 'completed', 1])
+})
+
+test('another client can resume a stalled saga at once, and an aborted one whose step hangs after a lease', async () => {
+  const { clock, email, connect, run } = setUp()
+  await run([{ ...failing('email', () => undefined), pointOfNoReturn: true }])
+  const controller = new AbortController()
+  const hang = failing('email', () => new Promise(() => controller.abort(clock.now())))
+  void connect()('order', [{ ...hang, pointOfNoReturn: true }], controller.signal)
+  expect([await run([irreversible(email)]), controller.signal.reason]).toEqual(['completed', 0])
+  expect(clock.now()).toBeGreaterThan(10_000)
+})
+
+test.each([0, 1, 2])('after %i writes, a rejected write denies effects only if there were none', async (count) => {
+  const { seat, email, run, writingWith } = setUp()
+  let writes = 0
+  const full = writingWith((write) =>
+    writes++ < count ? write() : Promise.reject(new QuorumError('QUOTA_EXCEEDED', '')),
+  )
+  expect(await run([seat, email], full)).toMatchObject({ code: 'QUOTA_EXCEEDED', mayHaveHappened: count > 0 })
+  expect(seat.effects + email.effects).toBe(count)
 })

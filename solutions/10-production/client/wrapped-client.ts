@@ -1,0 +1,49 @@
+/** Lets transactions, locks and sagas use a client that an application has wrapped, for example to count its calls. */
+import type { BasicClient, CallOptions, Entry } from '#production/client/api'
+import { QuorumError } from '#production/client/quorum-error'
+
+const PAGE_KEYS = 1_000
+
+/**
+ * Calls `work` within the client's `keepOpen`, if it has one. The client that `keepOpen` hands out would bypass a
+ * wrapper, so it gets only the calls that the wrapper rejects because it is closing.
+ */
+export function keepOpen<T>(
+  client: BasicClient,
+  work: (client: BasicClient, closing: AbortSignal) => Promise<T>,
+): Promise<T> {
+  if (client.keepOpen === undefined) return work(client, new AbortController().signal)
+  return client.keepOpen((kept, closing) => {
+    async function send<R>(call: (via: BasicClient) => Promise<R>): Promise<R> {
+      try {
+        return await call(client)
+      } catch (error) {
+        if (error instanceof QuorumError && error.code === 'CLOSED') return call(kept)
+        throw error
+      }
+    }
+    const open: BasicClient = {
+      get: (...args) => send((via) => via.get(...args)),
+      set: (...args) => send((via) => via.set(...args)),
+      delete: (...args) => send((via) => via.delete(...args)),
+      increment: (...args) => send((via) => via.increment(...args)),
+      list: (...args) => send((via) => via.list(...args)),
+      transaction: (...args) => send((via) => via.transaction(...args)),
+      watch: (...args) => client.watch(...args),
+      close: () => client.close(),
+      keepOpen: (more) => kept.keepOpen(more),
+    }
+    return work(open, closing)
+  })
+}
+
+/** Calls the client's `scan`, or lists one page after another if it has none. */
+export async function* scan(client: BasicClient, prefix: string, call: CallOptions): AsyncGenerator<Entry, void> {
+  if (client.scan !== undefined) return yield* client.scan(prefix, call)
+  let from: Uint8Array | undefined
+  do {
+    const page = await client.list(prefix, { ...call, from, limit: PAGE_KEYS })
+    yield* page.entries
+    from = page.next
+  } while (from !== undefined)
+}

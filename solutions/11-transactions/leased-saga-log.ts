@@ -1,0 +1,178 @@
+/** One run's access to the log of a saga. Only the run that holds the log's lease calls steps and advances the log. */
+import { type CancelTimer, sleep } from '#message-passing/clock'
+import { within } from '#networking/deadline'
+import { QuorumError } from '#production/client/quorum-error'
+import { throwIfAborted } from '#production/client/translate-error'
+import { DEFAULT_LEASE_MS, LAST_RELEASE_MS, RENEWAL_SHARE, RETRY_SHARE, reliableMsOf } from '#transactions/lease-timing'
+import type { SagaContext } from '#transactions/saga'
+import { decodeSaga, encodeSaga, SAGA_PREFIX, type SagaRecord } from '#transactions/saga-records'
+import type { SagaRunners } from '#transactions/saga-runners'
+import type { Store } from '#transactions/store'
+
+/** A run that waits for another one reads the log at this interval. */
+const POLL_MS = 200
+
+/** What a run needs. */
+export interface RunContext extends SagaContext {
+  readonly signal?: AbortSignal | undefined
+  /** Without it, the run neither takes a lease nor waits for one, like the orchestrator of exercise 11.5. */
+  readonly leases?: {
+    readonly runners: SagaRunners
+    /** Releases the lease, so the signal must not end its requests. */
+    readonly store: Store
+  }
+}
+
+/** Every write renews the lease, and so does a timer while a step takes long. */
+export class LeasedSagaLog {
+  /** The saga's name in messages. */
+  readonly name: string
+  readonly #context: RunContext
+  readonly #key: string
+  readonly #initial: SagaRecord
+  readonly #run: number
+  #record: SagaRecord
+  #revision = 0
+  /** The last write. Each write waits for it, because each needs the latest revision. */
+  #writing: Promise<unknown> = Promise.resolve()
+  #cancelRenewal: CancelTimer = () => {}
+  #isStopped = false
+
+  constructor(context: RunContext, id: string, initial: SagaRecord) {
+    this.name = `saga ${JSON.stringify(id)}`
+    this.#context = context
+    this.#key = SAGA_PREFIX + id
+    this.#initial = initial
+    this.#record = initial
+    this.#run = context.leases?.runners.begin() ?? 0
+    context.signal?.addEventListener('abort', this.#stopRenewing) // a step that hangs must not block the saga forever
+  }
+
+  /** Whether the log is known to have existed. */
+  get hasStarted(): boolean {
+    return this.#revision > 0
+  }
+
+  /** Returns the record as soon as this run holds the lease, or the saga has ended. Creates the log if there is none. */
+  async acquire(): Promise<SagaRecord> {
+    const { clock, signal, leases } = this.#context
+    if (!this.hasStarted && !(await this.#load())) await this.#store(this.#initial)
+    while ('step' in this.#record.state && !this.#isOwner) {
+      const { lease } = this.#record
+      if (lease === undefined || leases?.runners.hasEnded(lease)) await this.#store(this.#record)
+      else {
+        await sleep(clock, POLL_MS, signal).catch(() => throwIfAborted(signal))
+        await this.#reload()
+      }
+    }
+    return this.#record
+  }
+
+  /** Returns whether this run may call the step that `record` names. Renews a lease that may have ended. */
+  async holds(record: SagaRecord): Promise<boolean> {
+    const { clock, leases } = this.#context
+    const ageMs = () => clock.now() - (this.#record.lease?.atMs ?? 0)
+    if (leases !== undefined && ageMs() >= reliableMsOf(DEFAULT_LEASE_MS)) await this.advance(record, record)
+    return this.#isAt(record)
+  }
+
+  /** Replaces `from` with `to`. Does nothing if another run has taken the lease or advanced the log. */
+  advance(from: SagaRecord, to: SagaRecord): Promise<void> {
+    return this.#enqueue(async () => {
+      while (this.#isAt(from)) if (await this.#store(to)) return
+    })
+  }
+
+  /** Ends the run, and frees the lease for other clients. Never rejects, because a lease also ends by itself. */
+  async release(): Promise<void> {
+    const { clock, signal, leases } = this.#context
+    signal?.removeEventListener('abort', this.#stopRenewing)
+    this.#stopRenewing()
+    leases?.runners.end(this.#run)
+    if (leases === undefined || !this.#isOwner) return
+    const write = async () => {
+      const released = encodeSaga({ ...this.#record, lease: undefined })
+      if (this.#isOwner) await leases.store.compareAndSwap(this.#key, this.#revision, released)
+    }
+    await within(clock, { timeoutMs: LAST_RELEASE_MS }, () => this.#enqueue(write)).catch(() => {})
+  }
+
+  get #isOwner(): boolean {
+    return this.#context.leases?.runners.isOwn(this.#record.lease, this.#run) ?? true
+  }
+
+  #isAt(record: SagaRecord): boolean {
+    const isSame = progressOf(record) === progressOf(this.#record)
+    return this.#isOwner && isSame && record.pointOfNoReturn === this.#record.pointOfNoReturn
+  }
+
+  #enqueue(write: () => Promise<void>): Promise<void> {
+    const written = this.#writing.then(write)
+    this.#writing = written.catch(() => {})
+    return written
+  }
+
+  readonly #stopRenewing = (): void => {
+    this.#isStopped = true
+    this.#cancelRenewal()
+  }
+
+  #renewAfter(delayMs: number): void {
+    this.#cancelRenewal()
+    if (this.#isStopped) return
+    this.#cancelRenewal = this.#context.clock.schedule(Math.max(0, delayMs), () => {
+      this.#enqueue(async () => {
+        while (this.#isOwner && !this.#isStopped) if (await this.#store(this.#record)) return
+      }).catch((error: unknown) => {
+        if (!(error instanceof QuorumError && error.code === 'CLOSED')) this.#renewAfter(RETRY_SHARE * DEFAULT_LEASE_MS)
+      })
+    })
+  }
+
+  /** Stores the record with a new lease. If the log has changed in the meantime, loads it instead, and returns false. */
+  async #store(next: SagaRecord): Promise<boolean> {
+    const { store, clock, leases } = this.#context
+    const lease = 'step' in next.state ? leases?.runners.leaseFor(this.#run) : undefined
+    const record = { ...next, lease }
+    const written = await store.compareAndSwap(this.#key, this.#revision, encodeSaga(record))
+    if (written === undefined) {
+      await this.#reload()
+      return false
+    }
+    this.#record = record
+    this.#revision = written
+    if (lease !== undefined) this.#renewAfter(lease.atMs + RENEWAL_SHARE * DEFAULT_LEASE_MS - clock.now())
+    return true
+  }
+
+  async #reload(): Promise<void> {
+    if (await this.#load()) return
+    const problem = `the log of ${this.name} was deleted or went backwards while the saga was running`
+    const message = `${problem}, for example by forgetSaga, FLUSHALL or a restore; check which steps took effect`
+    throw new QuorumError('FAILED_PRECONDITION', message, { mayHaveHappened: true })
+  }
+
+  /** Returns false if the log is missing or has gone backwards. Rejects if the saga was started with other steps. */
+  async #load(): Promise<boolean> {
+    const stored = await this.#context.store.get(this.#key)
+    if (stored === undefined) return false
+    const record = decodeSaga(this.#key, stored.value)
+    const [started, given] = [JSON.stringify(record.steps), JSON.stringify(this.#initial.steps)]
+    if (started !== given)
+      throw new Error(`${this.name} was started with steps ${started}, not ${given}; resume it with those`)
+    if (record.pointOfNoReturn !== undefined && record.pointOfNoReturn !== this.#initial.pointOfNoReturn) {
+      const step = JSON.stringify(record.steps[record.pointOfNoReturn])
+      throw new Error(`${this.name} was started with step ${step} as its point of no return; resume it with that`)
+    }
+    if (progressOf(record) < progressOf(this.#record)) return false
+    this.#record = record
+    this.#revision = stored.revision
+    return true
+  }
+}
+
+/** Returns a number that grows with every transition of a saga. */
+function progressOf({ steps, state }: SagaRecord): number {
+  if (!('step' in state)) return Infinity
+  return state.phase === 'running' ? state.step : 2 * steps.length - state.step
+}
