@@ -1,12 +1,27 @@
 /** The transactions that `quorum/client` exports. They use a connected client and the real clock. */
+import { randomUUID } from 'node:crypto'
+import type { Clock } from '#message-passing/clock'
 import { RealClock } from '#message-passing/clock.node'
 import { Random } from '#message-passing/random'
 import type { BasicClient } from '#production/client/api'
 import { requireClient } from '#transactions/client-keys'
 import type { TransactionsOptions } from '#transactions/cluster/options'
+import { SlowTransactions } from '#transactions/cluster/slow-transactions'
 import { ClusterTransactions } from '#transactions/cluster/transactions'
 import { distributedLock, fencedValue } from '#transactions/locks.node'
 import { saga } from '#transactions/sagas.node'
+
+/** A clock whose timers don't keep the process alive. */
+const BACKGROUND_CLOCK: Clock = {
+  now: () => performance.now(),
+  schedule(delayMs, wake) {
+    const timer = setTimeout(wake, delayMs).unref()
+    return () => clearTimeout(timer)
+  },
+}
+
+/** A client makes one announcement for each namespace, even if the application calls `transactions` for every request. */
+const slowByClient = new WeakMap<BasicClient, Map<string, SlowTransactions>>()
 
 /**
  * Returns an object that starts transactions with snapshot isolation. A transaction's keys can be in different shards.
@@ -14,7 +29,15 @@ import { saga } from '#transactions/sagas.node'
 export function transactions(client: BasicClient, options: TransactionsOptions = {}): ClusterTransactions {
   requireClient(client)
   const random = new Random(Math.floor(Math.random() * 2 ** 32))
-  return new ClusterTransactions(client, { clock: new RealClock(), random, wallClockMs: Date.now }, options)
+  const slowIn = (prefix: string) => {
+    const byPrefix = slowByClient.get(client) ?? new Map<string, SlowTransactions>()
+    const slow =
+      byPrefix.get(prefix) ??
+      new SlowTransactions({ client, prefix, id: randomUUID(), clock: BACKGROUND_CLOCK, wallClockMs: Date.now })
+    slowByClient.set(client, byPrefix.set(prefix, slow))
+    return slow
+  }
+  return new ClusterTransactions(client, { clock: new RealClock(), random, wallClockMs: Date.now, slowIn }, options)
 }
 
 export {

@@ -12,7 +12,7 @@ import { newestTimestampOf, type StoredRecord } from '#transactions/cluster/reco
 export const BATCH_MAX = 100
 
 /** The maximum number of deleted keys that a client remembers. `collectGarbage` finds the others. */
-const TOMBSTONES_MAX = 10_000
+const TOMBSTONES_MAX = 100_000
 
 /** Returns whether the record holds no value, lock or decision, and was last changed at or before `untilMs`. */
 export function isDead({ history, lock, decisions, atMs }: StoredRecord, untilMs: number): boolean {
@@ -22,7 +22,7 @@ export function isDead({ history, lock, decisions, atMs }: StoredRecord, untilMs
 
 /** Removes dead records, unless they have changed since they were loaded. Returns how many it removed. */
 export async function removeRecords(namespace: Namespace, dead: ReadonlyMap<string, LoadedRecord>): Promise<number> {
-  if (dead.size === 0) return 0
+  if (dead.size === 0 || (await namespace.epoch()) === '') return 0 // clients of version 0.1.0 ignore the horizon
   const records = [...dead.values()].map(({ record }) => record)
   try {
     await namespace.nextTimestamp() // so that even a read-only transaction begins after every fence
@@ -45,6 +45,11 @@ export class Tombstones {
   /** The time of the oldest deletion, or `Infinity`. */
   get oldestMs(): number {
     return this.#deletedAtMs.values().next().value ?? Infinity
+  }
+
+  /** Whether so many keys are waiting that their removal must not be postponed. */
+  get isCrowded(): boolean {
+    return this.#deletedAtMs.size >= TOMBSTONES_MAX / 2
   }
 
   /** Remembers deleted keys. */

@@ -7,6 +7,10 @@
  *   in the epoch in which it began.
  * - `horizon` holds the oldest snapshot that may take a missing record for a missing key. See `garbage.ts`.
  * - `origin` and `checked` reveal a restore. See `restore.ts`.
+ * - `running:ID` announces a client's slow transactions. See `slow-transactions.ts`.
+ *
+ * Clients of version 0.1.0 know only `timestamp`, and use its value as a counter. A namespace that they have used has no
+ * epoch, and keeps its counter and format 1 until the application migrates it.
  */
 import type { BasicClient, CallOptions, Entry } from '#production/client/api'
 import { QuorumError, type QuorumErrorCode } from '#production/client/quorum-error'
@@ -25,16 +29,19 @@ const NEVER_MS = 253_402_300_799_000
 /** How often an update starts over because another client wrote first. */
 export const UPDATE_ATTEMPTS_MAX = 100
 
-/** The way out of a full store whose records only clients of version 0.1.0 have written. */
-export const FIRST_WRITE_ADVICE = 'Raise the quota, or delete keys that transactions did not write'
+/** The way out of a full store whose namespace has not been migrated. */
+export const FIRST_WRITE_ADVICE =
+  'Raise the quota, or stop all clients of version 0.1.0 and pass migrate: true to transactions'
 
 /** Where a transaction begins. */
 export interface Snapshot {
   readonly startTs: number
   /** The revision and the value of the key `epoch`, or the empty string if that key doesn't exist. */
   readonly epoch: string
-  /** Whether the timestamp is the oracle's value, because at most clients of version 0.1.0 have written so far. */
+  /** Whether the timestamp is the oracle's value, as for clients of version 0.1.0. */
   readonly isCounted: boolean
+  /** Whether the namespace had neither an epoch nor a record. Such a snapshot joins the first epoch that it sees. */
+  readonly isEmpty?: boolean
 }
 
 /** A record, and its revision in the store. The revision is 0 if the record doesn't exist. */
@@ -89,6 +96,29 @@ export class Namespace {
     const revision = await this.set('timestamp', ORACLE_VALUE, undefined)
     if (revision === undefined) throw new Error('an unconditional write returned no revision')
     return revision
+  }
+
+  /** Like `nextTimestamp`, for a namespace with a counter. Returns `undefined` if the namespace has been migrated. */
+  async nextCount(): Promise<number | undefined> {
+    try {
+      return Number(await this.#client.increment(`${this.prefix}timestamp`, 1, this.#call))
+    } catch (error) {
+      if (hasCode(error, 'FAILED_PRECONDITION')) return undefined
+      throw error
+    }
+  }
+
+  /**
+   * Like `nextTimestamp`, but leaves a counter at 0, which clients of every version can continue from. Returns
+   * `undefined` if one of them already has.
+   */
+  async nextUnusedTimestamp(): Promise<number | undefined> {
+    const zero = { key: `${this.prefix}timestamp`, value: '0' }
+    const created = await this.set('timestamp', zero.value, 0)
+    if (created !== undefined) return created
+    const rewrite = { guards: [zero], steps: [{ kind: 'set', ...zero }] } as const
+    const { succeeded, revision } = await this.#client.transaction(rewrite, this.#call)
+    return succeeded ? revision : undefined
   }
 
   /** Returns a snapshot whose timestamp is at least as high as all earlier ones, and lower than all later ones. */

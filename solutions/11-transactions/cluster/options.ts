@@ -22,6 +22,8 @@ export interface TransactionsOptions extends CallOptions {
   readonly retentionMs?: number | undefined
   /** How many bytes of versions a key keeps for that time (default: 65,536). */
   readonly retentionBytes?: number | undefined
+  /** Converts data that clients of version 0.1.0 have written. Those clients fail from then on (default: false). */
+  readonly migrate?: boolean | undefined
 }
 
 /** The options of `begin` and `run`. A signal doesn't interrupt a commit that has started. */
@@ -32,7 +34,8 @@ export interface BeginOptions extends CallOptions {
 
 /** Validates the options, and fills in the defaults. */
 export function settingsFrom(options: TransactionsOptions) {
-  requireCallOptions(options, ['namespace', 'lockTimeoutMs', 'attemptsMax', 'retentionMs', 'retentionBytes'])
+  requireCallOptions(options, ['namespace', 'lockTimeoutMs', 'attemptsMax', 'retentionMs', 'retentionBytes', 'migrate'])
+  requireBoolean(options.migrate, 'migrate')
   const { namespace, lockTimeoutMs = 3_000, attemptsMax = 50, retentionMs = 5_000, retentionBytes = 65_536 } = options
   requireRetrySettings(lockTimeoutMs, attemptsMax)
   requireInteger(retentionMs, 'retentionMs', 0)
@@ -44,14 +47,19 @@ export function settingsFrom(options: TransactionsOptions) {
     throw invalid(`namespace must be 1 to 64 ASCII letters, digits or _ . - { }, got ${JSON.stringify(namespace)}`)
   const prefix = namespace === undefined ? 'txn:' : `${namespace}:txn:`
   const call = { signal: options.signal, headers: options.headers }
-  return { prefix, lockTimeoutMs, attemptsMax, retentionMs, retentionBytes, call }
+  const migrate = options.migrate === true || namespace !== undefined // version 0.1.0 has no namespaces
+  return { prefix, migrate, lockTimeoutMs, attemptsMax, retentionMs, retentionBytes, call }
 }
 
 /** Validates one call's options, and combines them with those of all calls. */
 export function combineOptions(shared: CallOptions, own: BeginOptions, names: readonly string[]): CallOptions {
   requireCallOptions(own, names)
-  if (own.readOnly !== undefined && typeof own.readOnly !== 'boolean')
-    throw invalid(`readOnly must be true or false, got ${typeof own.readOnly}`)
+  requireBoolean(own.readOnly, 'readOnly')
   const signals = [shared.signal, own.signal].filter((signal) => signal !== undefined)
   return { signal: signals.length > 1 ? combineSignals(signals) : signals[0], headers: own.headers ?? shared.headers }
+}
+
+function requireBoolean(value: boolean | undefined, name: string): void {
+  if (value !== undefined && typeof value !== 'boolean')
+    throw invalid(`${name} must be true or false, got ${typeof value}`)
 }

@@ -24,7 +24,7 @@ export class SnapshotRecords extends Records {
   writtenKeys: readonly string[] = []
   /** Whether the commit sets any value. If it only deletes, its locks may use the headroom of a full store. */
   setsValues = false
-  readonly snapshot: Snapshot
+  snapshot: Snapshot
   readonly #settings: RecordSettings
   readonly #isReadOnly: boolean
   /** The last known state of each record, which saves the read before a write. */
@@ -54,7 +54,9 @@ export class SnapshotRecords extends Records {
 
   /** Returns the commit timestamp. The snapshot is checked again, because a prewrite may have created a record. */
   override async nextTimestamp(): Promise<number> {
-    const [commitTs] = await Promise.all([this.namespace.nextTimestamp(), this.#requireValid(this.#hasSeenGap)])
+    const next = this.snapshot.isCounted ? this.namespace.nextCount() : this.namespace.nextTimestamp()
+    const [commitTs] = await Promise.all([next, this.#requireValid(this.#hasSeenGap)])
+    if (commitTs === undefined || commitTs <= this.snapshot.startTs) throw this.#oracleReplaced()
     this.#phase = 'at the commit point'
     this.#newestTs = commitTs
     return commitTs
@@ -78,6 +80,11 @@ export class SnapshotRecords extends Records {
     throw new TransactionAborted(`too much contention on ${JSON.stringify(key)}; retry the transaction`)
   }
 
+  /** Lets the snapshot of an empty namespace join the first epoch. Does nothing to any other snapshot. */
+  join(epoch: string): void {
+    if (this.snapshot.isEmpty && this.snapshot.epoch === '') this.snapshot = { ...this.snapshot, epoch }
+  }
+
   /** Makes later reads of the key show the outcome of a lock, instead of the lock. */
   assume(key: string, startTs: number, status: Status): void {
     this.#assumed.set(key, { startTs, status })
@@ -92,6 +99,7 @@ export class SnapshotRecords extends Records {
     const { versions, horizonTs } = record.history
     const [oldestTs, newest] = [versions[0]?.commitTs ?? Infinity, versions.at(-1)]
     const hasGap = oldestTs > this.snapshot.startTs && horizonTs === 0
+    if (this.snapshot.isEmpty && (found.isFormat1 || oldestTs <= this.snapshot.startTs)) throw this.#oracleReplaced()
     this.#hasSeenGap ||= hasGap
     await Promise.all([this.#requireValid(hasGap), this.#requireIssued(key, newestTimestampOf(found))])
     if (hasGap && seenTs !== undefined && seenTs < oldestTs)
@@ -102,8 +110,9 @@ export class SnapshotRecords extends Records {
   }
 
   #stored(key: string, before: StoredRecord, after: KeyRecord): StoredRecord {
-    const stored = storedChange(before, after, this.#settings.wallClockMs(), this.#settings)
-    if (stored.lock === null || stored.lock === before.lock) return stored
+    const isFormat1 = this.snapshot.isCounted
+    const stored = { ...storedChange(before, after, this.#settings.wallClockMs(), this.#settings), isFormat1 }
+    if (isFormat1 || stored.lock === null || stored.lock === before.lock) return stored
     const keys = this.writtenKeys
     const next = keys.length > 1 ? keys[(keys.indexOf(key) + 1) % keys.length] : undefined
     return { ...stored, lock: { ...stored.lock, epoch: this.snapshot.epoch, next } }
@@ -126,12 +135,13 @@ export class SnapshotRecords extends Records {
   }
 
   async #requireValid(needsHorizon: boolean): Promise<void> {
-    const { startTs } = this.snapshot
+    const { startTs, epoch: epochBefore } = this.snapshot
     const [epoch, horizonTs = 0] = await Promise.all([
       this.namespace.epoch(),
       needsHorizon ? this.namespace.horizon() : 0,
     ])
-    if (epoch !== this.snapshot.epoch)
+    this.join(epoch)
+    if (epoch !== this.snapshot.epoch && epoch !== epochBefore)
       throw new TransactionAborted(
         `${this.namespace.prefix}epoch has changed since transaction ${startTs} began, because the cluster was ` +
           'restored, flushed or full, or because this is the first use of the namespace; retry the transaction',
@@ -139,19 +149,22 @@ export class SnapshotRecords extends Records {
     if (startTs < horizonTs) throw new SnapshotTooOld(startTs, horizonTs)
   }
 
+  #oracleReplaced(): TransactionAborted {
+    return new TransactionAborted(`${this.namespace.prefix}timestamp was replaced; retry the transaction`)
+  }
+
   /** A record from the oracle's future would be invisible to every snapshot, as if its commits had not happened. */
   async #requireIssued(key: string, timestamp: number): Promise<void> {
     if (timestamp <= this.#newestTs) return
     const { startTs: lastTs, isCounted } = await this.namespace.latest(this.snapshot.epoch)
-    if (isCounted !== this.snapshot.isCounted)
-      throw new TransactionAborted(`${this.namespace.prefix}timestamp was replaced; retry the transaction`)
+    if (isCounted !== this.snapshot.isCounted) throw this.#oracleReplaced()
     this.#newestTs = Math.max(this.#newestTs, lastTs)
     if (timestamp <= lastTs) return
     throw new QuorumError(
       'FAILED_PRECONDITION',
       `the record of ${JSON.stringify(key)} has timestamp ${timestamp}, but ${this.namespace.prefix}timestamp is only ` +
-        `at ${lastTs}. Run a read-write transaction, which repairs a lost counter. If the error remains, the record ` +
-        'was copied from another cluster: move data with kv backup and kv restore instead',
+        `at ${lastTs}. Run a transaction with migrate: true, which repairs a lost counter. If the error remains, ` +
+        'the record was copied from another cluster: move data with kv backup and kv restore instead',
     )
   }
 }

@@ -5,7 +5,7 @@ import { QuorumError } from '#production/client/quorum-error'
 import { throwIfAborted } from '#production/client/translate-error'
 import { releaseLocks } from '#transactions/cleanup'
 import { removeIfDead } from '#transactions/cluster/garbage'
-import { explained, FIRST_WRITE_ADVICE, hasCode } from '#transactions/cluster/namespace'
+import { explained, FIRST_WRITE_ADVICE, hasCode, type Namespace } from '#transactions/cluster/namespace'
 import type { StoredLock } from '#transactions/cluster/record-format'
 import { applyStatus, type SnapshotRecords } from '#transactions/cluster/snapshot-records'
 import { CommitUnknown, TransactionAborted, WriteConflict } from '#transactions/errors'
@@ -22,6 +22,10 @@ export interface TransactionContext {
   readonly isReadOnly: boolean
   /** Why the transaction got no timestamp of its own, without which it can't lock a key. */
   readonly refusal: QuorumError | undefined
+  /** Called before the commit of a transaction that began in an empty namespace. Returns the epoch. */
+  prepareFirstCommit(namespace: Namespace): Promise<string>
+  /** Called when `commit` ends, whatever its outcome. */
+  onEnded(): void
   /** Called after a commit that has left tombstones. */
   onDeleted(keys: readonly string[]): void
 }
@@ -35,6 +39,10 @@ export class ClusterTransaction extends Transaction {
     super({ records, clock: context.clock, lockTimeoutMs: context.lockTimeoutMs }, records.snapshot.startTs)
     this.#records = records
     this.#context = context
+  }
+
+  override commit(): Promise<void> {
+    return super.commit().finally(this.#context.onEnded)
   }
 
   protected override write(key: string, value: string | null): void {
@@ -76,8 +84,17 @@ export class ClusterTransaction extends Transaction {
     records.assume(key, lock.startTs, status)
   }
 
+  async #joinFirstEpoch(): Promise<void> {
+    try {
+      this.#records.join(await this.#context.prepareFirstCommit(this.#records.namespace))
+    } catch (error) {
+      throw hasCode(error, 'UNAVAILABLE') ? abortedBy(error) : error
+    }
+  }
+
   async #commitInTwoPhases(writes: Writes): Promise<void> {
     if (this.#context.refusal !== undefined) throw this.#context.refusal
+    if (this.#records.snapshot.isEmpty) await this.#joinFirstEpoch()
     this.#records.writtenKeys = [...writes.keys()]
     this.#records.setsValues = [...writes.values()].some((value) => value !== null)
     try {

@@ -3,7 +3,7 @@ import { type Clock, sleep } from '#message-passing/clock'
 import type { Random } from '#message-passing/random'
 import type { BasicClient, CallOptions } from '#production/client/api'
 import { requireFunction } from '#production/client/arguments'
-import { throwIfAborted } from '#production/client/translate-error'
+import { afterEffects, throwIfAborted } from '#production/client/translate-error'
 import { finishCommit } from '#transactions/cleanup'
 import { BATCH_MAX, isDead, removeRecords, Tombstones } from '#transactions/cluster/garbage'
 import { hasCode, type LoadedRecord, Namespace } from '#transactions/cluster/namespace'
@@ -15,6 +15,7 @@ import {
 } from '#transactions/cluster/options'
 import { dropOldVersions } from '#transactions/cluster/record-format'
 import { RetryQueue } from '#transactions/cluster/retry-queue'
+import type { SlowTransactions } from '#transactions/cluster/slow-transactions'
 import { SnapshotRecords } from '#transactions/cluster/snapshot-records'
 import { SnapshotSource } from '#transactions/cluster/snapshot-source'
 import { ClusterTransaction } from '#transactions/cluster/transaction'
@@ -33,6 +34,8 @@ export interface Environment {
   readonly random: Random
   /** Returns the time in whole milliseconds since 1970. */
   readonly wallClockMs: () => number
+  /** Returns the object that announces the client's slow transactions in the namespace with this prefix. */
+  readonly slowIn?: (prefix: string) => SlowTransactions
 }
 
 /** What `collectGarbage` did. */
@@ -49,19 +52,25 @@ export class ClusterTransactions {
   readonly #settings: Environment & ReturnType<typeof settingsFrom>
   readonly #retries: RetryQueue
   readonly #snapshots: SnapshotSource
+  readonly #slow: SlowTransactions | undefined
   readonly #tombstones = new Tombstones()
 
   constructor(client: BasicClient, environment: Environment, options: TransactionsOptions = {}) {
     this.#client = client
     this.#settings = { ...environment, ...settingsFrom(options) }
     this.#snapshots = new SnapshotSource(this.#settings, environment.random)
+    this.#slow = environment.slowIn?.(this.#settings.prefix)
     this.#retries = new RetryQueue(environment.clock)
   }
 
   /** Starts a transaction. It holds no locks until you call `commit`, so you can abort it by no longer using it. */
   async begin(options: BeginOptions = {}): Promise<Transaction> {
     const call = combineOptions(this.#settings.call, options, ['readOnly'])
-    return this.#begin(call, options.readOnly ?? false)
+    const onEnded = options.readOnly ? undefined : this.#slow?.add()
+    return this.#begin(call, options.readOnly ?? false, onEnded).catch((error: unknown) => {
+      onEnded?.()
+      throw error
+    })
   }
 
   /**
@@ -73,14 +82,17 @@ export class ClusterTransactions {
     const call = combineOptions(this.#settings.call, options, ['readOnly'])
     const { readOnly = false } = options
     const result = await this.#retry(call, async () => {
-      const transaction = await this.#begin(call, readOnly)
-      const value = await work(transaction)
-      await transaction.commit()
-      return value
+      const onEnded = readOnly ? undefined : this.#slow?.add()
+      try {
+        const transaction = await this.#begin(call, readOnly)
+        const value = await work(transaction)
+        await transaction.commit()
+        return value
+      } finally {
+        onEnded?.()
+      }
     })
-    const untilMs = this.#settings.wallClockMs() - this.#settings.retentionMs
-    if (!readOnly && this.#tombstones.oldestMs <= untilMs - SWEEP_DELAY_MS)
-      await this.#tombstones.sweep(this.#namespace(call), untilMs)
+    if (!readOnly) await this.#sweep(call)
     return result
   }
 
@@ -92,6 +104,10 @@ export class ClusterTransactions {
     const call = combineOptions(this.#settings.call, options, [])
     const [namespace, nowMs] = [this.#namespace(call), this.#settings.wallClockMs()]
     await this.#snapshots.take(namespace, false) // after a restore, the repair must come first
+    return this.#collect(namespace, call, nowMs).catch((error: unknown) => Promise.reject(afterEffects(error)))
+  }
+
+  async #collect(namespace: Namespace, call: CallOptions, nowMs: number): Promise<GarbageReport> {
     const dead = new Map<string, LoadedRecord>()
     let [removed, pruned] = [0, 0]
     for await (const [key, found] of namespace.loadAll()) {
@@ -105,6 +121,14 @@ export class ClusterTransactions {
       dead.clear()
     }
     return { removed: removed + (await removeRecords(namespace, dead)), pruned }
+  }
+
+  /** Removes a batch of the keys that this object has deleted, unless a slow transaction may still need them. */
+  async #sweep(call: CallOptions): Promise<void> {
+    const { wallClockMs, retentionMs } = this.#settings
+    if (this.#tombstones.oldestMs > wallClockMs() - retentionMs - SWEEP_DELAY_MS) return
+    const neededMs = this.#tombstones.isCrowded ? undefined : await this.#slow?.oldestMs(call)
+    await this.#tombstones.sweep(this.#namespace(call), Math.min(wallClockMs(), neededMs ?? Infinity) - retentionMs)
   }
 
   async #retry<T>(call: CallOptions, attempt: () => Promise<T>): Promise<T> {
@@ -125,7 +149,7 @@ export class ClusterTransactions {
     }
   }
 
-  async #begin(call: CallOptions, isReadOnly: boolean): Promise<Transaction> {
+  async #begin(call: CallOptions, isReadOnly: boolean, onEnded = (): void => {}): Promise<Transaction> {
     const { records, refusal } = await this.#openRecords(call, isReadOnly)
     const { clock, lockTimeoutMs, wallClockMs } = this.#settings
     const onDeleted = (keys: readonly string[]) => this.#tombstones.add(keys, wallClockMs())
@@ -135,6 +159,8 @@ export class ClusterTransactions {
       signal: call.signal,
       isReadOnly,
       refusal,
+      prepareFirstCommit: (namespace) => this.#snapshots.prepareFirstCommit(namespace),
+      onEnded,
       onDeleted,
     })
   }

@@ -7,6 +7,7 @@ import { entryOf } from '#production/client/json-format'
 import { QuorumError } from '#production/client/quorum-error'
 import { throwIfAborted } from '#production/client/translate-error'
 import type { TransactionsOptions } from '#transactions/cluster/options'
+import { SlowTransactions } from '#transactions/cluster/slow-transactions'
 import { ClusterTransactions } from '#transactions/cluster/transactions'
 
 export const SHARDS = 3
@@ -17,7 +18,7 @@ const encoder = new TextEncoder()
 export const shardOf = (key: string): number => [...encoder.encode(key)].reduce((sum, byte) => sum + byte, 0) % SHARDS
 
 /** The client's methods that transactions call, with the arguments that they pass. */
-type Calls = Pick<Client, 'get' | 'set' | 'delete' | 'scan' | 'transaction' | 'keepOpen'>
+type Calls = Pick<Client, 'get' | 'set' | 'delete' | 'increment' | 'scan' | 'transaction' | 'keepOpen'>
 
 export class MemoryCluster {
   readonly clock = new VirtualClock()
@@ -31,6 +32,7 @@ export class MemoryCluster {
   faultRate = 0
   requests = 0
   writes = 0
+  #clients = 0
   readonly #revisions = Array.from({ length: SHARDS }, () => 0)
 
   constructor(seed = 1) {
@@ -39,11 +41,10 @@ export class MemoryCluster {
 
   transactions(options: TransactionsOptions = {}, client = this.client()): ClusterTransactions {
     const { clock, random } = this
-    return new ClusterTransactions(
-      client,
-      { clock, random, wallClockMs: () => 1e12 + Math.floor(clock.now()) },
-      options,
-    )
+    const wallClockMs = () => 1e12 + Math.floor(clock.now())
+    const slowIn = (prefix: string) =>
+      new SlowTransactions({ client, prefix, id: `${++this.#clients}`, clock, wallClockMs })
+    return new ClusterTransactions(client, { clock, random, wallClockMs, slowIn }, options)
   }
 
   /** Advances the clock until no timer is left, and returns the result of `work`. */
@@ -105,6 +106,13 @@ export class MemoryCluster {
           const current = revisionOf(String(key))
           return (options?.ifRevision ?? current) === current && this.entries.delete(String(key))
         }),
+      increment: (key, _, options) =>
+        write(options, () => {
+          const sum = Number(this.entries.get(String(key))?.value ?? 0) + 1
+          if (Number.isNaN(sum)) throw new QuorumError('FAILED_PRECONDITION', 'not an integer')
+          this.put(String(key), String(sum))
+          return BigInt(sum)
+        }),
       async *scan(prefix, options) {
         yield* await send(options, false, () => list(String(prefix)))
       },
@@ -119,6 +127,7 @@ export class MemoryCluster {
         return write(options, () => {
           const entry = this.entries.get(key)
           if (entry === undefined || ('revision' in guard && guard.revision !== entry.revision)) return result(false)
+          if ('value' in guard && guard.value !== entry.value) return result(false)
           return result(this.put(key, entry.value) > 0)
         })
       },

@@ -76,10 +76,10 @@ test.each(['', 'null', '{"format":3,"document":{}}', '{"format":1,"document":{}}
   (value) => expect(() => decodeRecord('k', value)).toThrow('does not hold a record of format 1 or 2'),
 )
 
-scenario('a transfer takes the eight reads and seven writes that the book states', async (cluster, bank) => {
+scenario('a transfer takes the six reads and seven writes that the book states', async (cluster, bank) => {
   const { requests, writes } = cluster
   await bank.run((each) => transfer(each, 'a', 'b', 30))
-  expect([cluster.requests - requests, cluster.writes - writes]).toEqual([8 + 7, 7])
+  expect([cluster.requests - requests, cluster.writes - writes]).toEqual([6 + 7, 7])
 })
 
 describe('a read-only transaction', () => {
@@ -185,6 +185,30 @@ describe('the record of a deleted key', () => {
     await sleep(cluster.clock, 6_000)
     await bank.run((each) => each.get('b'))
     expect(recordKeys(cluster)).toEqual(['txn:key:b'])
+  })
+
+  scenario('stays while a slow transaction of another client runs', async (cluster, bank) => {
+    const slow = await cluster.transactions().begin()
+    const workFor = async (seconds: number) => {
+      for (let count = 0; count < seconds; count++) await bank.run(() => sleep(cluster.clock, 1_000))
+    }
+    await bank.run((each) => each.delete('a'))
+    await workFor(60)
+    slow.set('report', `${await slow.get('a')} ${await slow.get('report')}`)
+    await slow.commit()
+    await workFor(10)
+    expect([await read(bank, 'report'), recordKeys(cluster)]).toEqual([
+      '100 undefined',
+      ['txn:key:b', 'txn:key:report'],
+    ])
+  })
+
+  scenario('stays for only ten minutes if a transaction was abandoned', async (cluster, bank) => {
+    await bank.begin()
+    await bank.run((each) => each.delete('a'))
+    await sleep(cluster.clock, 602_000)
+    await bank.run((each) => each.get('b'))
+    expect([...cluster.entries.keys()].filter((key) => /key:|running:/.test(key))).toEqual(['txn:key:b'])
   })
 
   scenario('is collected after the retention, and older transactions then fail', async (cluster, bank) => {

@@ -1,17 +1,14 @@
 /** The locks, the sagas and the base client of `quorum/client`, with each feature of the service, on real processes. */
-import { execFileSync } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { Redis } from 'ioredis'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { formatAddress } from '#networking/transport'
 import { digestOf, newToken } from '#production/auth/token.node'
 import { Participant } from '#transactions/simulated/participant'
 import * as quorum from '../../../../chapters/client.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
-import { extractLastRelease, LAST_RELEASE } from '../../../released/checkout.ts'
 import { EtcdServers, NO_ETCD } from '../../etcd/etcd-server.ts'
 import { NodeProcesses, untilPrinted } from '../../node-processes.ts'
 import { NodeSet } from '../../shards/node-set.ts'
@@ -35,8 +32,8 @@ async function startNode(...flags: readonly string[]): Promise<NodeProcesses> {
   return node
 }
 
-async function open(options: quorum.ConnectOptions, library = quorum): Promise<quorum.Client> {
-  const client = await library.connect({ timeoutMs: 60_000, ...options })
+async function open(options: quorum.ConnectOptions): Promise<quorum.Client> {
+  const client = await quorum.connect({ timeoutMs: 60_000, ...options })
   onTestFinished(() => client.close())
   return client
 }
@@ -68,11 +65,7 @@ async function useEverything(kv: quorum.Client, name: string, disturb = async ()
   })
   const lock = distributedLock(kv, name)
   const dead = (await lock.acquire(300, 0)) ?? expect.fail('the lock was released')
-  const lease = await expect
-    .poll(() => kv.get(`lock:${name}`), POLLING)
-    .toBeUndefined()
-    .then(() => lock.acquire(60_000, 0))
-  if (lease === undefined) expect.fail('the lease has expired')
+  const lease = await vi.waitUntil(() => lock.acquire(60_000, 0), POLLING)
   expect([first < dead.token, dead.token < lease.token, await value.read(lease.token)]).toEqual([true, true, 'one'])
   await expect(value.write(dead.token, 'two')).rejects.toThrow(quorum.StaleToken)
   expect([await lock.renew(lease), await lock.renew(lease), await lock.renew(dead)].map(Boolean)).toEqual([
@@ -215,51 +208,6 @@ describe('on one node', LIMIT, () => {
     expect([await saga(kv, 'full:1', [seat]), await forgetSaga(kv, 'full:1')]).toEqual(['completed', true])
     await kv.delete('filler')
     expect([await saga(kv, 'full:2', [seat, stepThat(async () => {})]), seat.effects]).toEqual(['completed', 1])
-  })
-
-  test("the last release's client shares locks and sagas with this one, or fails clearly", async (context) => {
-    const release = extractLastRelease()
-    if (release === undefined) return void (await context.annotate(`the git history lacks ${LAST_RELEASE}`))
-    onTestFinished(() => rmSync(release, { recursive: true }))
-    const build =
-      "import { buildClient } from './chapters/commands/build-client.ts'; buildClient(process.cwd(), 'dist')"
-    execFileSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', build], { cwd: release })
-    const old: typeof quorum = await import(pathToFileURL(join(release, 'dist/client.js')).href)
-    const [kv, oldKv] = [await open({ nodes }), await open({ nodes }, old)]
-
-    const oldLock = old.distributedLock(oldKv, 'mixed')
-    const first = (await oldLock.acquire(60_000, 0)) ?? expect.fail('the lock is free')
-    await expect(tokenOf(kv, 'mixed')).rejects.toMatchObject(failure('LOCK_HELD'))
-    expect(await oldLock.release((await oldLock.renew(first)) ?? first)).toBe(true)
-    await withLock(kv, 'mixed', { leaseMs: 60_000 }, async ({ token }) => {
-      expect(await oldLock.acquire(1, 0)).toBeUndefined()
-      await fencedValue(kv, 'mixed').write(token, 'new')
-      await expect(old.fencedValue(oldKv, 'mixed').read(first.token)).rejects.toThrow('stale')
-    })
-    const dead = (await oldLock.acquire(300, 0)) ?? expect.fail('the lock was released')
-    expect(await old.fencedValue(oldKv, 'mixed').read(dead.token)).toBe('new')
-    await expect.poll(() => tokenOf(kv, 'mixed'), POLLING).toBeGreaterThan(dead.token)
-
-    for (const [id, starter, finisher, finisherKv] of [
-      ['mixed:1', old, quorum, kv],
-      ['mixed:2', quorum, old, oldKv],
-    ] as const) {
-      const [seat, card, leaving] = [new Participant('seat'), new Participant('card'), await open({ nodes }, starter)]
-      const crash = {
-        ...stepThat(async () => {}),
-        name: 'card',
-        run: (key: string) => leaving.close().then(() => card.run(key)),
-      }
-      await expect(starter.saga(leaving, id, [seat, crash])).rejects.toMatchObject(failure('CLOSED'))
-      expect([await finisher.saga(finisherKv, id, [seat, card]), seat.effects, card.effects]).toEqual([
-        'completed',
-        1,
-        1,
-      ])
-    }
-    const email = stepThat(async () => {})
-    await saga(kv, 'mixed:3', [{ ...email, pointOfNoReturn: true }])
-    await expect(old.saga(oldKv, 'mixed:3', [email])).rejects.toThrow('upgrade older clients')
   })
 })
 

@@ -10,7 +10,7 @@ import { digestOf, newToken } from '#production/auth/token.node'
 import { balancesOf, OPENING_BALANCE, openAccounts, totalOf, transfer } from '#transactions/simulated/bank'
 import * as quorum from '../../../../chapters/client.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
-import { extractLastRelease, LAST_RELEASE } from '../../../released/checkout.ts'
+import { extractRelease } from '../../../released/checkout.ts'
 import { EtcdServers, NO_ETCD } from '../../etcd/etcd-server.ts'
 import { askUntil, NodeProcesses, untilPrinted } from '../../node-processes.ts'
 import { beforeEachSet } from '../intercepted-client.ts'
@@ -24,7 +24,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 const audit = async (bank: quorum.Transactions) => totalOf(await bank.run((t) => balancesOf(t, ACCOUNTS), READ_ONLY))
 
-/** A program for the last release. It leaves a committed transaction unfinished, and transfers until it fails. */
+/** A program for release 0.1.0. It leaves a committed transaction unfinished, and transfers until it fails. */
 const OLD_CLIENT = `
 import { connect, transactions } from './chapters/client.ts'
 import { openAccounts, transfer } from '#transactions/simulated/bank'
@@ -201,9 +201,9 @@ describe('transactions', { timeout: 180_000 }, () => {
     expect(await audit(bank)).toBe(TOTAL + 200)
   })
 
-  test(`take over the records of release ${LAST_RELEASE}, whose client then fails`, async (context) => {
-    const release = extractLastRelease()
-    if (release === undefined) return void (await context.annotate(`the git history lacks ${LAST_RELEASE}`))
+  test('share the records of release 0.1.0, whose client fails only after a migration', async (context) => {
+    const release = extractRelease('3b4708c6')
+    if (release === undefined) return void (await context.annotate('the git history lacks release 0.1.0'))
     onTestFinished(() => rmSync(release, { recursive: true }))
     const { kv, nodes, cluster } = await startNode(SHARDED)
     writeFileSync(join(release, 'old-client.ts'), OLD_CLIENT)
@@ -212,9 +212,12 @@ describe('transactions', { timeout: 180_000 }, () => {
     const old = runOld('transfer')
     await untilPrinted(old, 'running')
     const bank = quorum.transactions(kv, { lockTimeoutMs: 500 })
-    for (let count = 0; count < 10; count++) expect(await audit(bank)).toBe(TOTAL)
-    expect(old.child.exitCode, 'a read-only client does not disturb the old one').toBeNull()
-    await underLoad(bank, () => old.exitCode)
+    await underLoad(bank, async () => {
+      for (let count = 0; count < 10; count++) expect(await audit(bank)).toBe(TOTAL)
+      expect(old.child.exitCode, 'a new client does not disturb the old one').toBeNull()
+      await quorum.transactions(kv, { migrate: true }).run(() => {})
+      await old.exitCode
+    })
     expect(old.output).toContain('cannot increment "txn:timestamp"')
     await bank.run((each) => each.getForUpdate('ada'))
     await kv.delete('txn:timestamp')
