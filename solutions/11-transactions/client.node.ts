@@ -4,6 +4,7 @@ import type { Clock } from '#message-passing/clock'
 import { RealClock } from '#message-passing/clock.node'
 import { Random } from '#message-passing/random'
 import type { BasicClient } from '#production/client/api'
+import { sharedState } from '#production/client/wrapped-client'
 import { requireClient } from '#transactions/client-keys'
 import type { TransactionsOptions } from '#transactions/cluster/options'
 import { SlowTransactions } from '#transactions/cluster/slow-transactions'
@@ -21,7 +22,7 @@ const BACKGROUND_CLOCK: Clock = {
 }
 
 /** A client makes one announcement for each namespace, even if the application calls `transactions` for every request. */
-const slowByClient = new WeakMap<BasicClient, Map<string, SlowTransactions>>()
+const SLOW_TRANSACTIONS = Symbol('slow transactions')
 
 /**
  * Returns an object that starts transactions with snapshot isolation. A transaction's keys can be in different shards.
@@ -30,11 +31,11 @@ export function transactions(client: BasicClient, options: TransactionsOptions =
   requireClient(client)
   const random = new Random(Math.floor(Math.random() * 2 ** 32))
   const slowIn = (prefix: string) => {
-    const byPrefix = slowByClient.get(client) ?? new Map<string, SlowTransactions>()
+    const byPrefix = sharedState(client, SLOW_TRANSACTIONS, () => new Map<string, SlowTransactions>())
     const slow =
       byPrefix.get(prefix) ??
       new SlowTransactions({ client, prefix, id: randomUUID(), clock: BACKGROUND_CLOCK, wallClockMs: Date.now })
-    slowByClient.set(client, byPrefix.set(prefix, slow))
+    byPrefix.set(prefix, slow)
     return slow
   }
   return new ClusterTransactions(client, { clock: new RealClock(), random, wallClockMs: Date.now, slowIn }, options)

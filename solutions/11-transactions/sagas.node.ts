@@ -7,7 +7,7 @@ import type { BasicClient, Entry } from '#production/client/api'
 import { describeType, invalid, requireFunction, requireString } from '#production/client/arguments'
 import { QuorumError } from '#production/client/quorum-error'
 import { abortedBy, throwIfAborted } from '#production/client/translate-error'
-import { scan } from '#production/client/wrapped-client'
+import { scan, sharedState } from '#production/client/wrapped-client'
 import {
   type AbortOptions,
   abortableStore,
@@ -21,8 +21,8 @@ import { findPointOfNoReturn, Orchestrator, type StepDefinition } from '#transac
 import { decodeSaga, SAGA_PREFIX, type SagaCause } from '#transactions/saga-records'
 import { SagaRunners } from '#transactions/saga-runners'
 
-/** The state that all calls of `saga` with one client share. It lives as long as that client. */
-const runnersByClient = new WeakMap<BasicClient, SagaRunners>()
+/** Names the state that all calls of `saga` with one client share. It lives as long as that client. */
+const RUNNERS = Symbol('saga runners')
 
 /** What the log of a saga says. */
 export interface SagaStatus {
@@ -58,8 +58,7 @@ export async function saga(
   throwIfAborted(signal)
   if (signal) setMaxListeners(0, signal)
   const clock = new RealClock()
-  const runners = runnersByClient.get(client) ?? new SagaRunners(clock, randomUUID())
-  runnersByClient.set(client, runners)
+  const runners = sharedState(client, RUNNERS, () => new SagaRunners(clock, randomUUID()))
   const leases = { runners, store: abortableStore(client, undefined) }
   const context = { store: abortableStore(client, signal), clock, signal, leases }
   const orchestrator = new Orchestrator(context, sagaId, [...steps])

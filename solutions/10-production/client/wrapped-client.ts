@@ -47,3 +47,13 @@ export async function* scan(client: BasicClient, prefix: string, call: CallOptio
     from = page.next
   } while (from !== undefined)
 }
+
+/**
+ * Returns state that all calls with this client share. It is a hidden property, because the client can be the
+ * application's own object. A frozen client gets new state for each call, so correctness must not depend on the sharing.
+ */
+export function sharedState<T>(client: BasicClient, key: symbol, create: () => T): T {
+  const value: T = Object.getOwnPropertyDescriptor(client, key)?.value ?? create()
+  Reflect.defineProperty(client, key, { value, configurable: true })
+  return value
+}

@@ -43,13 +43,16 @@ const job = quorum.withLock(leaving, 'reminders', { waitMs: 0, leaseMs: 60_000 }
 console.log('first job:', await job.catch(codeOf), await quorum.withLock(kv, 'reminders', { waitMs: 0 }, () => 'free'))
 
 // The mail server is down after a payment, and the resume loop sends the receipt.
-let [charges, isMailUp] = [0, false]
-const steps: quorum.StepDefinition[] = [
-  { name: 'charge', pointOfNoReturn: true, run: async () => (++charges > 1 ? 'rejected' : 'done') },
-  { name: 'mail', run: async () => (isMailUp ? 'done' : 'rejected') },
-]
-console.log('payment:', await quorum.saga(kv, 'pay:1', steps).catch(codeOf))
-isMailUp = true
-for await (const { id, phase, step } of quorum.listSagas(kv, { prefix: 'pay:' }))
-  console.log('resumed:', phase, step, await quorum.saga(kv, id, steps), await quorum.forgetSaga(kv, id))
+async function pay(): Promise<void> {
+  let [charges, isMailUp] = [0, false]
+  const steps: quorum.StepDefinition[] = [
+    { name: 'charge', pointOfNoReturn: true, run: async () => (++charges > 1 ? 'rejected' : 'done') },
+    { name: 'mail', run: async () => (isMailUp ? 'done' : 'rejected') },
+  ]
+  console.log('payment:', await quorum.saga(kv, 'pay:1', steps).catch(codeOf))
+  isMailUp = true
+  for await (const { id, phase, step } of quorum.listSagas(kv, { prefix: 'pay:' }))
+    console.log('resumed:', phase, step, await quorum.saga(kv, id, steps), await quorum.forgetSaga(kv, id))
+}
+await pay()
 await kv.close()

@@ -3,13 +3,12 @@ import { setTimeout as work } from 'node:timers/promises'
 import { connect, distributedLock, fencedValue, type SagaStep, saga, transactions } from 'quorum/client'
 
 const connection = await connect({ nodes: process.argv.slice(2), timeoutMs: 60_000 })
-const written = new Set<string>()
 
-/** The application's own client, which records writes for an audit. */
+/** The application's own client, which logs the writes to seats. */
 const kv: Parameters<typeof transactions>[0] = {
   get: (key, options) => connection.get(key, options),
   set(key, value, options) {
-    written.add(String(key))
+    if (String(key).includes('seat:')) console.log('audit:', key)
     return connection.set(key, value, options)
   },
   delete: (key, options) => connection.delete(key, options),
@@ -27,7 +26,7 @@ const [ada, ben] = [await db.begin(), await db.begin()]
 ada.set('seat:12', (await ada.get('seat:12')) ?? 'ada')
 await ada.commit()
 ben.set('seat:12', (await ben.get('seat:12')) ?? 'ben')
-console.log('second buyer:', await ben.commit().catch(nameOf), 'audited:', written.has('txn:key:seat:12'))
+console.log('second buyer:', await ben.commit().catch(nameOf))
 
 // The nightly report outlasts its lease, while carts come and go.
 const [lock, status] = [distributedLock(kv, 'nightly'), fencedValue(kv, 'nightly')]
@@ -48,19 +47,22 @@ await status.write((await lock.acquire(1_000, 0))?.token ?? 0, 'next night')
 console.log('earlier holder:', await lock.renew(lease), await status.read(lease.token).catch(nameOf))
 
 // A buyer submits an order twice, and another buyer's card is declined.
-const effects = new Set<string>()
-const step = (name: string, result: 'done' | 'rejected'): SagaStep => ({
-  name,
-  async run(key) {
-    if (result === 'done') effects.add(key)
-    return result
-  },
-  compensate: async (key) => void effects.delete(key),
-})
-const order = (id: string, card: 'done' | 'rejected') => saga(kv, id, [step('seat', 'done'), step('card', card)])
-console.log(
-  'orders:',
-  ...(await Promise.all([order('1', 'done'), order('1', 'done'), order('2', 'rejected')])),
-  ...effects,
-)
+async function takeOrders(): Promise<void> {
+  const effects = new Set<string>()
+  const step = (name: string, result: 'done' | 'rejected'): SagaStep => ({
+    name,
+    async run(key) {
+      if (result === 'done') effects.add(key)
+      return result
+    },
+    compensate: async (key) => void effects.delete(key),
+  })
+  const order = (id: string, card: 'done' | 'rejected') => saga(kv, id, [step('seat', 'done'), step('card', card)])
+  console.log(
+    'orders:',
+    ...(await Promise.all([order('1', 'done'), order('1', 'done'), order('2', 'rejected')])),
+    ...effects,
+  )
+}
+await takeOrders()
 await kv.close()

@@ -94,7 +94,7 @@ describe.each(CLIENT_RELEASES)('release $version', { timeout: 180_000 }, ({ vers
   )
 
   test(
-    "shares transactions with today's client, and still works after a rollback",
+    "shares transactions with today's client, and reads what it wrote",
     withRelease(async (old, oldKv, kv) => {
       const [oldBank, bank] = [old.transactions(oldKv, { attemptsMax: 50 }), quorum.transactions(kv)]
       await bank.run((each) => each.get('a'))

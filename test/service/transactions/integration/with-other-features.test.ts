@@ -98,7 +98,7 @@ async function backUpFlushAndRestore(flags: readonly string[]): Promise<void> {
     expect(await bank.run((each) => each.get('ada'), READ_ONLY)).toBeUndefined()
     await expect(early.get('cleo')).rejects.toThrow('restored, flushed or full')
     await restoreFromFile(admin, file)
-    await expect(late.commit()).rejects.toThrow(quorum.TransactionAborted)
+    for (const each of [early, late]) await expect(each.commit()).rejects.toThrow(quorum.TransactionAborted)
     await underLoad(bank, async () => expect(await audit(bank)).toBe(TOTAL))
     expect(await audit(bank)).toBe(TOTAL)
   }
