@@ -15,7 +15,7 @@ export interface Calibration {
 
 /** Repeats the calm run until it is clear which servers the clients have to wait for, and whether the run repeats. */
 export async function calibrate(experiment: Experiment, run: () => Promise<Outcome>): Promise<Calibration> {
-  const first = await withSlowStarters(experiment, run)
+  const first = await findWorkers(experiment, run)
   const second = usedSharedConnection(first) ? first : await run()
   if (usedSharedConnection(second)) return { outcome: second }
   const warmUp = findDivergence(first, second)
@@ -32,37 +32,13 @@ export function usedSharedConnection({ violation }: Outcome): boolean {
   return violation?.cause instanceof SharedConnection
 }
 
-/** Nothing tells a server that is about to listen from a worker that never will, except trying. */
-async function withSlowStarters({ slowStarters }: Experiment, run: () => Promise<Outcome>): Promise<Outcome> {
-  const tried = new Set<string>()
-  let first: Outcome | undefined
-  for (;;) {
-    const outcome = await run()
-    first ??= outcome
-    const late = outcome.topology.servers.filter((name) => !tried.has(name) && mayBeLate(name, outcome))
-    const silent = [...slowStarters].filter(
-      (name) => outcome.violation?.kind !== 'exception' && !outcome.listenedMs.has(name),
-    )
-    if (late.length + silent.length === 0 || usedSharedConnection(outcome)) return outcome
-    for (const name of silent) slowStarters.delete(name)
-    for (const name of late) {
-      tried.add(name)
-      slowStarters.add(name)
-    }
-    if (slowStarters.size === 0) return first
-  }
-}
-
-/** The clients don't wait for a `sim.server` that they reach in the end, because its test may count on their starting time. */
-function mayBeLate(name: string, { listenedMs, clientsStartMs, attempts, topology }: Outcome): boolean {
-  if ((listenedMs.get(name) ?? Infinity) <= clientsStartMs) return false
-  const isProcess = topology.processes.includes(name)
-  const tries = attempts.filter(
-    ({ host, peer }) => peer === name && host !== name && (isProcess || topology.clients.includes(host)),
-  )
-  return (
-    (isProcess && listenedMs.has(name)) || (tries.length > 0 && tries.every(({ problem }) => problem !== undefined))
-  )
+/** Only waiting tells a process that is about to listen from a worker that never will. Returns a run without that wait. */
+async function findWorkers({ workers }: Experiment, run: () => Promise<Outcome>): Promise<Outcome> {
+  const outcome = await run()
+  const hasFailedToStart = outcome.violation?.kind === 'exception' && outcome.clientsStartMs === outcome.endMs
+  if (hasFailedToStart || usedSharedConnection(outcome)) return outcome
+  for (const name of outcome.topology.processes) if (!outcome.listeners.has(name)) workers.add(name)
+  return workers.size === 0 ? outcome : run()
 }
 
 /**

@@ -163,7 +163,7 @@ function findUnreached({ attempts, topology }: Outcome, messages: readonly Sent[
       rule: `${host} reaches ${nameOf(attempt)}`,
       problem: `${host} never reached ${nameOf(attempt)}, even without faults: ${problem}`,
       remedy: isServer
-        ? `Check that ${peer} listens on that port in every run. If its entry file listens when it is loaded, start it with sim.process.`
+        ? `Check that ${peer} listens on that port in every run, by the time its start function has finished. Or start its entry file with sim.process, which waits for it.`
         : `Declare that host, or use one of ${[...servers, ...nodes].join(', ')}. In a simulation, localhost is ${host} itself.`,
       isFatal: isMissed || (isIdle && servers.length + nodes.length > 0),
       allowance: 'unreached-hosts',

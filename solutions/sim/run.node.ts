@@ -22,8 +22,8 @@ import { World } from '#sim/world.node'
 
 /** How long the clients wait for a server that neither listens nor finishes starting, such as a background worker. */
 const STARTUP_MS_MAX = 1_000
-/** How long they wait for a server that is known to be slow to listen. */
-const SLOW_STARTUP_MS_MAX = 60_000
+/** How long they wait for a program of `sim.process` to listen. */
+const LISTEN_MS_MAX = 30_000
 /** How long the servers run if there is no client. */
 const NO_CLIENT_MS = 10_000
 /** How long a run waits, in real time, for a file operation or the like. */
@@ -42,8 +42,8 @@ export interface Experiment extends SharedState {
   readonly settings: Settings
   /** The hosts that were found to wait for something other than a module when they start. */
   readonly notImporting: Set<string>
-  /** The servers that were found to listen only some time after they start. */
-  readonly slowStarters: Set<string>
+  /** The programs of `sim.process` that were found never to listen. */
+  readonly workers: Set<string>
 }
 
 /** The result of a run. Its times are the simulator's, and `originMs` is zero on the clock that the test sees. */
@@ -56,7 +56,8 @@ export interface Outcome {
   readonly hits: readonly Hit[]
   /** The attempts to connect, except for those that failed during a fault. */
   readonly attempts: readonly Attempt[]
-  readonly listenedMs: ReadonlyMap<string, number>
+  /** The hosts that have listened on a port. */
+  readonly listeners: ReadonlySet<string>
   readonly scripted: readonly ScriptedAction[]
   /** Whether each condition of `sim.sometimes` has held. */
   readonly sometimes: ReadonlyMap<string, boolean>
@@ -128,7 +129,7 @@ class Run {
       topology: declared.topology,
       hits: this.#injector.hits,
       attempts: this.#attempts,
-      listenedMs: world.tcp.listenedMs,
+      listeners: world.tcp.listeners,
       scripted: declared.scripted,
       sometimes: new Map(declared.sometimes.map(([condition]) => [condition, this.#held.has(condition)])),
       nextRandom: [TEST_HOST, ...declared.hosts].map((name) => world.process(name)?.random.uniform()).join(),
@@ -188,8 +189,8 @@ class Run {
     const world = this.#world
     const isStarted = ([name]: Named<unknown>) => !this.#busy.has(name) || world.tcp.isListening(name)
     await this.#advance(() => this.#declared.servers.every(isStarted), STARTUP_MS_MAX)
-    const slow = this.#declared.servers.filter(([name]) => this.#experiment.slowStarters.has(name))
-    await this.#advance(() => slow.every(([name]) => world.tcp.listenedMs.has(name)), SLOW_STARTUP_MS_MAX)
+    const awaited = [...this.#declared.processes].filter((name) => !this.#experiment.workers.has(name))
+    await this.#advance(() => awaited.every((name) => world.tcp.listeners.has(name)), LISTEN_MS_MAX)
     await this.#advance(() => false, Math.floor(this.#sinceOriginMs) + 1 - this.#sinceOriginMs) // to a whole millisecond
   }
 

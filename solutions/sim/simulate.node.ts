@@ -36,7 +36,7 @@ export async function simulate(options: SimulateOptions, setup: Setup): Promise<
   requireFunction(setup, 'the second argument of simulate')
   if (currentProcess.getStore()?.os !== undefined) throw new TypeError('simulate was called inside a simulation')
   const summary = await interception.during((shared) =>
-    judge({ setup, settings, ...shared, notImporting: new Set(), slowStarters: new Set() }),
+    judge({ setup, settings, ...shared, notImporting: new Set(), workers: new Set() }),
   )
   print(settings, formatSummary(summary))
   return summary as Passed // see the type

@@ -65,8 +65,8 @@ export class TcpNetwork {
   isSplitting = false
   onMessage = (_message: SentMessage): void => {}
   onAttempt = (_attempt: Attempt): void => {}
-  /** When each host first listened. */
-  readonly listenedMs = new Map<string, number>()
+  /** The hosts that have listened on a port. */
+  readonly listeners = new Set<string>()
   readonly #world: Environment
   readonly #random: Random
   readonly #addresses = new Map<string, string>()
@@ -141,7 +141,7 @@ export class TcpNetwork {
       const dialogue = this.#dialogues.get(socket.peer)
       return dialogue === undefined ? onConnection(socket) : this.#record(stack, socket, dialogue, onConnection)
     })
-    if (!this.listenedMs.has(host)) this.listenedMs.set(host, this.#world.nowMs)
+    this.listeners.add(host)
     stack.ports.add(listener.address.port)
     const close = () => {
       stack.ports.delete(listener.address.port)

@@ -89,13 +89,14 @@ export class FaultPlanner {
     this.#targets = this.#findTargets(calm).toSorted((left, right) => right.weight - left.weight)
   }
 
-  /** Returns the faults for a seed. The first seeds have few and early ones, and seed 1 has the likeliest. */
+  /** Returns the faults for a seed. The first seeds have few and early ones, which makes for short reports. Seed 1 loses a reply. */
   plan(seed: number): readonly Fault[] {
     const { kinds: all, faultsMax } = this.#settings
     if (faultsMax === 0) return []
     const random = new Random(seed).fork('faults')
     const isTimed = seed % TIMED_EVERY === 0
-    const first = isTimed ? undefined : choose(this.#targets, ((seed - 1) * GOLDEN_RATIO) % 1)
+    const opening = seed === 1 ? this.#targets.find(({ aim }) => aim[0] === 'lost-reply') : undefined
+    const first = isTimed ? undefined : (opening ?? choose(this.#targets, ((seed - 1) * GOLDEN_RATIO) % 1))
     // Each seed uses only some kinds of fault, as in `simulation/scenario`.
     const usable: readonly FaultKind[] = all.filter((kind) => kind !== 'split')
     const some = usable.filter((kind) => kind === first?.aim[0] || random.chance(0.5))
