@@ -154,10 +154,11 @@ function findUnreached({ attempts, topology }: Outcome, messages: readonly Sent[
   const gaps = new Map<string, Gap>()
   for (const attempt of attempts) {
     const { host, peer, problem } = attempt
-    if (problem === undefined || reachedNames.has(nameOf(attempt))) continue
+    if (problem === undefined || !(clients.includes(host) || servers.includes(host))) continue
     const isServer = peer !== undefined && peer !== host
     const isMissed =
       isServer && clients.includes(host) && !reached.some((each) => each.peer === peer && clients.includes(each.host))
+    if (!isMissed && reachedNames.has(nameOf(attempt))) continue
     const isIdle = attempts.some((each) => clients.includes(each.host)) ? isUnserved : isServer
     gaps.set(`${host} ${nameOf(attempt)}`, {
       rule: `${host} reaches ${nameOf(attempt)}`,
