@@ -39,7 +39,7 @@ export default defineConfig({
           name: 'reference',
           include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,sim,challenges,smoke}/**/*.test.ts'],
           isolate: false,
-          testTimeout: 10_000,
+          testTimeout: 60_000, // for the slowest checks of exercises, which can't set their own
           setupFiles: [
             'chapters/commands/exercise-runner/random-cases.ts',
             'chapters/commands/exercise-runner/replays.ts',

@@ -69,7 +69,7 @@ describe('the Protobuf decoder accepts', () => {
   ])
 })
 
-test('half a million packed items are decoded without a stack overflow', { timeout: 20_000 }, () => {
+test('half a million packed items are decoded without a stack overflow', () => {
   const count = 520_000 // more than an engine accepts as the arguments of one call
   const writer = new Writer()
   writer.raw(Uint8Array.of(0x0a))

@@ -56,7 +56,7 @@ describe.each(formats)('in the %s format', (_name, format) => {
       ENTRY_COUNT,
     ])
   })
-  test('a long list and a long map are decoded without recursion', { timeout: 20_000 }, () => {
+  test('a long list and a long map are decoded without recursion', () => {
     const codec = format(struct({ texts: list(string), flags: map(u32, bool) }))
     const flags = new Map(Array.from({ length: LONG }, (_, key) => [key, true] as const))
     for (const value of [

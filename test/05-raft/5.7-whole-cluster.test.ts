@@ -29,37 +29,33 @@ describe('a read', () => {
     ['', {}],
     [', with leases and clock drift', { isStable: true, leases: true, clockDriftMax: DRIFT_MAX }],
     [', with frequent log compaction', { snapshotEvery: 10 }],
-  ])(
-    'at any server sees every entry committed before it started, despite any faults%s',
-    async (_, options) => {
-      let served = 0
-      await simulated<Message>(world, async (simulation, hosts) => {
-        const cluster = new Cluster(simulation, hosts, options)
-        const random = simulation.random.fork('reads')
-        for (const host of hosts) simulation.drift(host, 1 + DRIFT_MAX * (2 * random.uniform() - 1))
-        const readAt = (atMs: number) => {
-          const reader = hosts[random.integer(0, hosts.length)] ?? ''
-          for (const leader of cluster.leaders()) {
-            cluster.propose(leader, Uint8Array.of(atMs % 256))
-            if (!cluster.isServing(reader)) continue
-            const { committedCount } = cluster.invariants
-            cluster.read(reader, leader, ({ length }) => {
-              served += 1
-              const request = `${reader} reads through ${leader}, starting at ${atMs} ms`
-              expect(length, `${request}, when ${committedCount} entries were committed`).toBeGreaterThanOrEqual(
-                committedCount,
-              )
-            })
-          }
+  ])('at any server sees every entry committed before it started, despite any faults%s', async (_, options) => {
+    let served = 0
+    await simulated<Message>(world, async (simulation, hosts) => {
+      const cluster = new Cluster(simulation, hosts, options)
+      const random = simulation.random.fork('reads')
+      for (const host of hosts) simulation.drift(host, 1 + DRIFT_MAX * (2 * random.uniform() - 1))
+      const readAt = (atMs: number) => {
+        const reader = hosts[random.integer(0, hosts.length)] ?? ''
+        for (const leader of cluster.leaders()) {
+          cluster.propose(leader, Uint8Array.of(atMs % 256))
+          if (!cluster.isServing(reader)) continue
+          const { committedCount } = cluster.invariants
+          cluster.read(reader, leader, ({ length }) => {
+            served += 1
+            const request = `${reader} reads through ${leader}, starting at ${atMs} ms`
+            expect(length, `${request}, when ${committedCount} entries were committed`).toBeGreaterThanOrEqual(
+              committedCount,
+            )
+          })
         }
-        for (let atMs = 200; atMs < DURATION_MS; atMs += 10) simulation.at(atMs, () => readAt(atMs))
-        await simulation.run(DURATION_MS)
-      })
-      if (inject('seed') !== undefined) return // faults may prevent almost all reads in a single run
-      expect(served, 'reads served in all runs').toBeGreaterThan(20 * SEEDS)
-    },
-    SEEDS * 1_000 + 10_000,
-  )
+      }
+      for (let atMs = 200; atMs < DURATION_MS; atMs += 10) simulation.at(atMs, () => readAt(atMs))
+      await simulation.run(DURATION_MS)
+    })
+    if (inject('seed') !== undefined) return // faults may prevent almost all reads in a single run
+    expect(served, 'reads served in all runs').toBeGreaterThan(20 * SEEDS)
+  })
 
   test('is not served by a partitioned leader, but is served by the new leader', () =>
     runScriptedScenario({ servers: 5 }, async (stage) => {

@@ -27,4 +27,4 @@ test('the key-value service is linearizable under crashes, partitions, pauses an
     await simulation.run(DURATION_MS)
     expectLinearizable(clients.history)
   })
-}, 60_000)
+})

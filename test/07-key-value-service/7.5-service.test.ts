@@ -55,4 +55,4 @@ test('each increment is counted once, despite lost requests, lost responses and 
     expect(latest, 'an acknowledged increment was lost').toBeGreaterThanOrEqual(counted.done)
     expect(latest, 'an increment was counted twice').toBeLessThanOrEqual(counted.done + counted.perhaps)
   })
-}, 60_000)
+})

@@ -8,14 +8,11 @@ import { type Answer, SimulatedShard } from '#streams-and-shards/simulated/shard
 import { simulated } from '../harness/simulated.ts'
 import { moving, movingWorld } from './shard-move-simulation.ts'
 
-/** `SEEDS=10` runs ten times as many seeds. */
+/** `SEEDS=10` runs ten times as many seeds. A long run also needs `--testTimeout 0`. */
 const SEEDS = 8 * Number(process.env.SEEDS ?? 1)
 
-test(
-  'a shard moves while clients write, and nodes and controllers fail',
-  () => simulated<Message>({ ...movingWorld, seeds: SEEDS }, moving),
-  SEEDS * 3_000,
-)
+test('a shard moves while clients write, and nodes and controllers fail', () =>
+  simulated<Message>({ ...movingWorld, seeds: SEEDS }, moving))
 
 test('no client loses a response during a move', () => {
   const world = {

@@ -1,6 +1,7 @@
 /** All lint rules, in the order in which they are reported. */
 
 import { noDeprecatedImports, noShimImports } from './aliases.ts'
+import { checksSetNoTimeout } from './check-timeouts.ts'
 import { castsGiveReasons, noModuleState } from './code.ts'
 import { exportsAreDocumented, filesOpenWithAParagraph } from './comments.ts'
 import {
@@ -56,6 +57,7 @@ export function rulesFor(root: string): readonly Rule[] {
     allTestsRun,
     testsDoNotSleep,
     checksRunAnywhere,
+    checksSetNoTimeout,
     testNamesAreSentences,
     exercisesAreWhole,
     pagesAreWhole,

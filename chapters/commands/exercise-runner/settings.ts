@@ -41,6 +41,7 @@ export function onReadersFiles(root: string, exercise: Exercise): TestProjectInl
       pool: 'threads',
       include: [...exercise.checks],
       testTimeout: 0, // the runner limits CPU time and idle time instead
+      hookTimeout: 60_000, // elapsed time, as in the page
       runner: join(root, 'chapters/commands/exercise-runner/bounded-runner.ts'),
       isolate: false,
       maxWorkers: 1,
