@@ -3,7 +3,7 @@
  * proposed when the pause ends.
  *
  * The pause exists only in the leader's memory, so it can end early: it times out, or another server becomes the leader.
- * The caller therefore doesn't trust it, and verifies afterwards that the log has stood still. That check uses no clock.
+ * The caller therefore doesn't trust it, and verifies afterwards that nothing was committed. That check uses no clock.
  */
 import type { Revision } from '#key-value-service/operation'
 import type { StateMachine } from '#key-value-service/replica/state-machine'
