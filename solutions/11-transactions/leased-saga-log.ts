@@ -72,7 +72,9 @@ export class LeasedSagaLog {
   async holds(record: SagaRecord): Promise<boolean> {
     const { clock, leases } = this.#context
     const ageMs = () => clock.now() - (this.#record.lease?.atMs ?? 0)
-    if (leases !== undefined && ageMs() >= reliableMsOf(DEFAULT_LEASE_MS)) await this.advance(record, record)
+    // The response to a renewal can itself arrive after the new lease has ended.
+    while (leases !== undefined && this.#isAt(record) && ageMs() >= reliableMsOf(DEFAULT_LEASE_MS))
+      await this.advance(record, record)
     return this.#isAt(record)
   }
 

@@ -196,3 +196,16 @@ test.each([0, 1, 2])('after %i writes, a rejected write denies effects only if t
   expect(await run([seat, email], full)).toMatchObject({ code: 'QUOTA_EXCEEDED', mayHaveHappened: count > 0 })
   expect(seat.effects + email.effects).toBe(count)
 })
+
+test('a runner starts no step on a renewal whose response took longer than the lease', async () => {
+  const { clock, seat, connect, run, writingWith } = setUp()
+  let [writes, calls] = [0, 0]
+  const delayed = writingWith(async (write) => {
+    const revision = await write()
+    if (++writes <= 2) await sleep(clock, 12_000 * writes)
+    return revision
+  })
+  const first = connect(delayed)('order', [failing('seat', () => ++calls && 'done')])
+  await clock.advance(13_000)
+  expect([await run([seat]), await first, calls]).toEqual(['completed', 'completed', 0])
+})
