@@ -21,8 +21,9 @@ export async function calibrate(experiment: Experiment, run: () => Promise<Outco
   const warmUp = findDivergence(first, second)
   if (warmUp === undefined) return { outcome: second }
   const divergence = findDivergence(second, await run())
-  if (divergence !== undefined || experiment.settings.allow.includes('warm-up') || isHarmless(first, second))
-    return { outcome: second, divergence }
+  if (divergence !== undefined || isHarmless(first, second)) return { outcome: second, divergence }
+  // The allowance excuses a first run that differs, but not one that fails.
+  if (experiment.settings.allow.includes('warm-up')) return { outcome: first.violation === undefined ? second : first }
   const violation = { ...warmUp.violation, seen: `${warmUp.violation.seen}\n${WARM_UP_ADVICE}` }
   return { outcome: first, divergence: { ...warmUp, violation } }
 }

@@ -38,6 +38,8 @@ export class Coverage {
   /** The source texts of the actions of `sim.at` that have run, and of those that were skipped in some run. */
   readonly #ranActions = new Set<string>()
   readonly #skippedActions = new Map<string, Gap>()
+  /** The hosts that have listened or tried to connect in some run. */
+  readonly #networked = new Set<string>()
   readonly #unreached: readonly Gap[]
   #runs = 0
 
@@ -76,6 +78,7 @@ export class Coverage {
         (text.includes('subcommand') ? answers : answers.split(' ')[0])
       this.#unsupported.add(`${to} sent ${command}`)
     }
+    for (const host of [...outcome.listeners, ...outcome.attempts.map(({ host }) => host)]) this.#networked.add(host)
     for (const action of outcome.scripted) {
       if (action.hasRun) this.#ranActions.add(action.source)
       const gap = action.hasRun ? undefined : skipped(action, outcome)
@@ -108,7 +111,8 @@ export class Coverage {
         remedy: 'Try more seeds, give the clients more to do, or script the fault that leads to it.',
         isFatal: this.#settings.seed === undefined, // one seed is a replay, not a search
       }))
-    return [...this.certainGaps, ...this.#unintended(actions), ...conditions]
+    const idle = this.#calm.topology.processes.filter((name) => !this.#networked.has(name)).map(idleProcess)
+    return [...this.certainGaps, ...this.#unintended([...actions, ...idle]), ...conditions]
   }
 
   get summary(): SimulationSummary {
@@ -139,7 +143,7 @@ export function vacuousPass(gaps: readonly Gap[]): Violation | undefined {
  * It is fatal if the clients never reach a server that they try. Any other address may be optional, as that of a metrics
  * collector is, so it is fatal only if no client gets served.
  */
-function findUnreached({ attempts, topology }: Outcome, messages: readonly Sent[]): readonly Gap[] {
+function findUnreached({ attempts, topology, hits }: Outcome, messages: readonly Sent[]): readonly Gap[] {
   const { servers, nodes, clients } = topology
   const nameOf = ({ address }: Attempt) => `${address.host}:${address.port}`
   const reached = attempts.filter(
@@ -171,8 +175,21 @@ function findUnreached({ attempts, topology }: Outcome, messages: readonly Sent[
     })
   }
   const problem = `the clients got only server errors, even without faults, such as "${replies[0]?.text.slice(0, 80)}"`
-  const errors = { rule: 'a request succeeds', problem, remedy: '', isFatal: false }
+  const errors: Gap = {
+    rule: 'a request succeeds',
+    problem,
+    remedy: "The service's output is in the timeline. Does it lack a variable in env, or data in its store?",
+    // A `sim.server` may be a fake that always fails, and a scripted fault may explain the errors.
+    isFatal: hits.length === 0 && replies.some(({ from }) => topology.processes.includes(from)),
+    allowance: 'unreached-hosts',
+  }
   return [...gaps.values(), ...(replies.length > 0 && !isServed ? [errors] : [])]
+}
+
+/** No client tries a worker, so nothing else shows that it never started. It may also have had no work. */
+function idleProcess(name: string): Gap {
+  const problem = `${name} neither listened nor connected in any run. Does its entry file start the service?`
+  return { rule: `${name} uses the network`, problem, remedy: '', isFatal: false, allowance: 'unreached-hosts' }
 }
 
 /** Returns undefined for an action that only ends a fault, because all faults heal anyway. */

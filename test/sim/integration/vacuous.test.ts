@@ -66,6 +66,33 @@ describe('a simulation', { timeout: 60_000 }, () => {
     expect((await simulate({ ...CALM, allow: ['warm-up'] }, selling())).runs).toBe(1)
   })
 
+  test('reports a violation in its first run, even if it allows a warm-up', async () => {
+    const replies = ['sold twice']
+    const { invariant } = await failureOf({ ...CALM, allow: ['warm-up'] }, (sim) => {
+      let reply: string | undefined
+      shop(sim, async () => {
+        reply = replies.pop()
+        return reply ?? 'sold out'
+      })
+      sim.atEnd('no seat is sold twice', () => reply === undefined)
+    })
+    expect(invariant).toBe('no seat is sold twice')
+  })
+
+  test('fails if a process answers only with server errors', async () => {
+    const source = "require('http').createServer((_, response) => response.writeHead(500).end()).listen(80)"
+    const entry = join(application({ 'main.js': source }), 'main.js')
+    const setup: Setup = (sim) => [sim.process('shop', entry), sim.client('ada', () => get('http://shop'))]
+    expect(await failureOf(CALM, setup)).toMatchObject({ kind: 'vacuous', invariant: 'a request succeeds' })
+    expect((await simulate({ ...CALM, allow: ['unreached-hosts'] }, setup)).runs).toBe(1)
+  })
+
+  test('warns of a worker whose entry file starts nothing', async () => {
+    const entry = join(application({ 'main.js': 'exports.start = () => {}' }), 'main.js')
+    const { warnings } = await simulate(CALM, (sim) => [shop(sim), sim.process('mailer', entry)])
+    expect(warnings).toEqual([expect.stringContaining('mailer neither listened nor connected')])
+  })
+
   test('holds its clients back until a slow process listens', async () => {
     const source = "setTimeout(() => require('http').createServer((_, response) => response.end()).listen(80), 5000)"
     const entry = join(application({ 'main.js': source }), 'main.js')
