@@ -48,8 +48,11 @@ export interface MemoryUsers {
   readonly replicaBytes: number
 }
 
-/** Reserved for Node.js itself, the program, the requests in flight and the garbage that the largest ones leave. */
-const RUNTIME_BYTES = 416 * MIB
+/**
+ * Reserved for Node.js itself, the program and the requests in flight. A higher value would lower the default quota, so
+ * an upgrade could leave a store full, and its backup too large to restore.
+ */
+const RUNTIME_BYTES = 160 * MIB
 
 /**
  * Peak memory as a multiple of the stored data. The factor allows for four things: the store, a log that grows as large

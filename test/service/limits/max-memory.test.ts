@@ -32,10 +32,10 @@ test('a node reads the limit from its environment, and npm run kv passes its fla
 })
 
 test.each([
-  ['a container of 1 GiB', { sharedBytes: GIB }, {}, 128],
-  ['three nodes on a machine of 3 GiB', { sharedBytes: 3 * GIB }, { nodeCount: 3 }, 128],
-  ['a resource limit, which nodes do not share', { processBytes: GIB }, { nodeCount: 3 }, 128],
-  ['four shards in 2 GiB', { sharedBytes: 2 * GIB }, { shardCount: 4 }, 312],
+  ['a container of 1 GiB', { sharedBytes: GIB }, {}, 192],
+  ['three nodes on a machine of 3 GiB', { sharedBytes: 3 * GIB }, { nodeCount: 3 }, 192],
+  ['a resource limit, which nodes do not share', { processBytes: GIB }, { nodeCount: 3 }, 192],
+  ['four shards in 1 GiB', { sharedBytes: GIB }, { shardCount: 4 }, 120],
   ['a container smaller than the reserves', { sharedBytes: 256 * MIB }, {}, 16],
   ['a large machine with a heap of 4 GiB', {}, {}, 2_048],
 ])('the default for %s', (_, limits, users, mebibytes) => {
