@@ -36,7 +36,7 @@ function unknownFlags(words: Words, known: Words): Words {
 function optionsOf(path: string): Words {
   const imported = Array.from(read(path).matchAll(/from '(\.\.?\/.*)'/g), ([, file = '']) => join(dirname(path), file))
   const text = [path, ...imported].map(read).join('\n')
-  return Array.from(text.matchAll(/([a-z-]+)'?: \{ (?:type|meaning): /g), ([, name = '']) => name)
+  return Array.from(text.matchAll(/([a-z-]+)'?: (?:\{ (?:type|meaning): |TEXT\b)/g), ([, name = '']) => name)
 }
 
 /** Parses the arguments with the real table of commands, and runs nothing. */
