@@ -14,10 +14,21 @@ export const CLIENT_DEPENDENCIES: readonly string[] = ['undici', 'ws']
 /** The package that is compiled into the simulator, so that an application that uses only the client doesn't install it. */
 const PARSER = 'node_modules/@babel/parser/'
 
+/** Loads the simulator with Node's own `require`. Jest's would put it in a sandbox, from where it can't patch the real process. */
+const SIM_LOADER = `const real = require('node:vm').runInThisContext('process')
+const { createRequire } = real.getBuiltinModule?.('node:module') ?? require('node:module')
+module.exports = createRequire(__filename)('./simulator.cjs')
+`
+
 /** Replaces `folder` with the bundles and the declarations. It always compiles the solutions, never a reader's files. */
 export function buildClient(root: string, folder: string): void {
-  const bundles = ENTRY_POINTS.map((name) => [`${name}.js`, bundle(root, `chapters/${name}.ts`)] as const)
-  const files = new Map([...bundles, ...declarations(root)])
+  const files = new Map([
+    ['client.js', bundle(root, 'chapters/client.ts')],
+    ['simulator.cjs', bundle(root, 'chapters/sim.ts', 'cjs')],
+    ['sim.cjs', SIM_LOADER],
+    ['sim.js', "import sim from './sim.cjs'\nexport const { simulate, SimulationFailure } = sim\n"],
+    ...declarations(root),
+  ])
   files.set('babel-parser-license.txt', readFileSync(join(root, PARSER, 'LICENSE'), 'utf8'))
   rmSync(folder, { recursive: true, force: true })
   for (const [name, text] of files) {
@@ -41,7 +52,7 @@ interface Manifest {
 }
 
 /** Returns an entry point and its imports as one JavaScript module. */
-export function bundle(root: string, entry: string): string {
+export function bundle(root: string, entry: string, format: 'esm' | 'cjs' = 'esm'): string {
   const tsx = createRequire(join(root, 'package.json')).resolve('tsx')
   const esbuild = createRequire(tsx)('esbuild') as typeof Esbuild // installed with tsx; `require` is untyped
   const { outputFiles, metafile } = esbuild.buildSync({
@@ -51,7 +62,8 @@ export function bundle(root: string, entry: string): string {
     write: false,
     metafile: true,
     platform: 'node',
-    format: 'esm',
+    format,
+    logOverride: { 'empty-import-meta': 'error' },
     target: 'node20',
     external: [...CLIENT_DEPENDENCIES],
   })

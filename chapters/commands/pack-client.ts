@@ -31,6 +31,10 @@ function packClient(): string {
     description:
       'The client library for the Quorum key-value service, and a deterministic simulator for Node services.',
     exports: Object.fromEntries(ENTRY_POINTS.map((each) => [`./${each}`, exports[`./${each}`]])),
+    // For projects with `"module": "commonjs"`, in which TypeScript and ts-jest ignore `exports`.
+    typesVersions: {
+      '*': Object.fromEntries(ENTRY_POINTS.map((each) => [each, [`dist/types/chapters/${each}.d.ts`]])),
+    },
     dependencies: Object.fromEntries(CLIENT_DEPENDENCIES.map((each) => [each, dependencies[each]])),
   }
   const staging = mkdtempSync(join(tmpdir(), 'quorum-client-'))

@@ -63,6 +63,13 @@ export class HostProcess {
   onExit = (code: number): void => this.#os?.fail(new Error(`${this.name} called process.exit(${code})`))
   /** Called for an exception or a rejection that the program doesn't handle. */
   onError = (error: unknown): void => this.#os?.fail(error)
+  /** For each timer and socket, whether it keeps the process alive. */
+  readonly handles = new Set<() => boolean>()
+  /** Whether the process exits when no handle keeps it alive, as a program does. A test's function just stays idle. */
+  exitsWhenIdle = false
+  /** How many servers keep the process alive. While one does, there is no need to look at the other handles. */
+  listeners = 0
+  #isIdleCheckDue = false
   #isExiting = false
   #os: OperatingSystem | undefined
   #endedMs = 0
@@ -109,6 +116,25 @@ export class HostProcess {
    */
   dispatch(task: () => void): void {
     process.nextTick(() => this.run(task))
+    this.checkIdle()
+  }
+
+  /** Once the current event has settled, emits `beforeExit` if the process has nothing left to wait for, and then exits. */
+  checkIdle(hasWarned = false): void {
+    if (!this.exitsWhenIdle || this.listeners > 0 || this.#isIdleCheckDue) return
+    this.#isIdleCheckDue = true
+    this.#os?.clock.schedule(0, () => {
+      this.#isIdleCheckDue = false
+      if (this.listeners > 0) return
+      for (const isActive of this.handles) if (isActive()) return
+      if (hasWarned) return this.exit()
+      this.checkIdle(true)
+      this.dispatch(() => this.events.emit('beforeExit', this.#exitCode))
+    })
+  }
+
+  get #exitCode(): number {
+    return Object(this.copies.get(process)).exitCode ?? 0
   }
 
   /** Passes an error to the program's handlers, as Node does, or to `onError` if there is none. */
@@ -132,21 +158,31 @@ export class HostProcess {
   /** Delivers a signal, once the host is not paused. Without a handler, the signal ends the process. */
   signal(name: NodeJS.Signals): void {
     const number = constants.signals[name]
-    this.schedule(0, () => this.dispatch(() => this.events.emit(name, name, number) || this.onExit(128 + number)))
+    this.exitsWhenIdle ||= name === 'SIGTERM'
+    this.schedule(0, () => this.events.emit(name, name, number) || this.onExit(128 + number))
   }
 
   /** Runs the program's `exit` handlers, and then `onExit`. */
-  exit(code: number = Object(this.copies.get(process)).exitCode ?? 0): void {
+  exit(code: number = this.#exitCode): void {
     if (this.#os === undefined || this.#isExiting) return
     this.#isExiting = true
     this.run(() => this.events.emit('exit', code))
     this.onExit(Number(code))
   }
 
-  /** Runs `task` in this process after a delay, unless the process has ended by then. */
-  schedule(delayMs: number, task: () => void): CancelTimer {
+  /** Runs `task` in this process after a delay, unless the process has ended by then. `isActive` is the timer's handle. */
+  schedule(delayMs: number, task: () => void, isActive = () => true): CancelTimer {
     this.hasActed = true
-    return this.#os?.clock.schedule(delayMs, task) ?? (() => {})
+    if (this.#os === undefined) return () => {}
+    this.handles.add(isActive)
+    const cancel = this.#os.clock.schedule(delayMs, () => {
+      this.handles.delete(isActive)
+      this.dispatch(task)
+    })
+    return () => {
+      this.handles.delete(isActive)
+      cancel()
+    }
   }
 
   /** Returns the process's own copy of a shared object, and creates it on first use. */
@@ -163,6 +199,7 @@ export class HostProcess {
     this.cleanups.clear()
     this.copies.clear()
     this.servers.clear()
+    this.handles.clear()
     this.events.removeAllListeners()
     this.onExit = this.onError = () => {}
   }

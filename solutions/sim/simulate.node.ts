@@ -35,7 +35,7 @@ export async function simulate(options: SimulateOptions, setup: Setup): Promise<
   const settings = settingsOf(options, process.env.SIM_SEED)
   requireFunction(setup, 'the second argument of simulate')
   if (currentProcess.getStore()?.os !== undefined) throw new TypeError('simulate was called inside a simulation')
-  const summary = await interception.during((shared) =>
+  const summary = await interception.during(setup, (shared) =>
     judge({ setup, settings, ...shared, notImporting: new Set(), workers: new Set() }),
   )
   print(settings, formatSummary(summary))

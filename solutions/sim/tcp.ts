@@ -18,6 +18,7 @@ export type Death = 'exit' | 'kill' | 'power failure'
 
 /** An application's connection. */
 export interface AppConnection extends Connection {
+  readonly localPort?: number
   setKeepAlive?(idleMs: number | undefined): void
   /** Records that the application has closed its socket, so that whatever still arrives counts as lost. */
   markClosed?(): void
@@ -222,6 +223,7 @@ export class TcpNetwork {
         if (type !== undefined) this.onMessage({ type, flow: sent, socket: connection })
         return hasRoom
       },
+      localPort: Number(connection.peer.remote.split(':').at(-1)),
       setKeepAlive: (idleMs) => connection.setKeepAlive(idleMs),
       markClosed: () => void world.recording.push({ atMs: world.nowMs, kind: 'close', flow: received }),
       end: () => connection.end(),

@@ -1,11 +1,36 @@
 /** Gives a process the simulated time. */
+
 import { ServerResponse } from 'node:http'
+import type { ServerHttp2Stream } from 'node:http2'
+import type { Server } from 'node:net'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
+import type { Realm } from '#sim/intercept/realm.node'
 
 /** Replaces `Date`, `performance.now`, `process.hrtime` and the other ways to read the time. */
-export function patchClock(patches: Patches): void {
-  const RealDate = Date
+export function patchClock(patches: Patches, realms: readonly Realm[]): void {
+  for (const realm of realms) patchRealm(patches, realm)
+  patches.inHosts(performance, 'now', ({ nowMs }) => nowMs)
+  const { timeOrigin } = performance
+  patches.accessor(performance, 'timeOrigin', {
+    get: () => {
+      const host = currentProcess.getStore()
+      return host === undefined ? timeOrigin : host.wallMs - Math.floor(host.nowMs)
+    },
+  })
+  // Node keeps its own timeout signals in memory until they fire, and those of a crashed process never do.
+  patches.inHosts<[delayMs: number]>(AbortSignal, 'timeout', (host, [delayMs], _, real) => {
+    if (!Number.isInteger(delayMs) || delayMs < 0) return real(delayMs)
+    const controller = new AbortController()
+    const abort = () => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
+    host.schedule(Math.max(1, delayMs), abort, () => false)
+    return controller.signal
+  })
+  patchDateHeader(patches)
+}
+
+function patchRealm(patches: Patches, realm: Realm): void {
+  const { Date: RealDate, process } = realm
   const wallMs = (host: HostProcess) => host.wallMs
   const nanoseconds = ({ nowMs }: HostProcess) => Math.round(nowMs * 1e6)
   patches.inHosts(RealDate, 'now', wallMs)
@@ -16,33 +41,44 @@ export function patchClock(patches: Patches): void {
       return Reflect.construct(target, host === undefined ? args : [wallMs(host)], newTarget)
     },
   })
-  patches.set(globalThis, 'Date', SimulatedDate)
+  patches.set(realm, 'Date', SimulatedDate)
   patches.set(RealDate.prototype, 'constructor', SimulatedDate)
-  patches.inHosts(performance, 'now', ({ nowMs }) => nowMs)
   patches.inHosts(process, 'uptime', ({ nowMs }) => nowMs / 1_000)
   patches.inHosts(process.hrtime, 'bigint', (host) => BigInt(nanoseconds(host)))
   patches.inHosts<[since?: [number, number]]>(process, 'hrtime', (host, [[seconds, rest] = [0, 0]]) => {
     const elapsed = nanoseconds(host) - seconds * 1e9 - rest
     return [Math.floor(elapsed / 1e9), elapsed % 1e9]
   })
-  // Node keeps its own timeout signals in memory until they fire, and those of a crashed process never do.
-  patches.inHosts<[delayMs: number]>(AbortSignal, 'timeout', (host, [delayMs], _, real) => {
-    if (!Number.isInteger(delayMs) || delayMs < 0) return real(delayMs)
-    const controller = new AbortController()
-    host.schedule(Math.max(1, delayMs), () =>
-      controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
-    )
-    return controller.signal
+  const formats = realm.Intl.DateTimeFormat.prototype
+  const boundFormat = Object.getOwnPropertyDescriptor(formats, 'format')?.get
+  patches.inHosts(formats, 'formatToParts', (host, [date = host.wallMs], _, real) => real(date))
+  patches.accessor(formats, 'format', {
+    get() {
+      const format = boundFormat?.call(this)
+      return (date = currentProcess.getStore()?.wallMs) => format(date)
+    },
   })
-  patchDateHeader(patches)
 }
 
-/** Node's HTTP server reads the real clock for its `Date` header. */
+/** Node's HTTP servers read the real clock for their `Date` header. */
 function patchDateHeader(patches: Patches): void {
   type Response = ServerResponse & { _header: string }
   patches.inHosts<unknown[], Response>(ServerResponse.prototype, '_storeHeader', (_, args, response, real) => {
     real(...args)
     if (response.sendDate && !response.hasHeader('date'))
       response._header = response._header.replace(/\r\nDate: [^\r]*/, `\r\nDate: ${new Date().toUTCString()}`)
+  })
+}
+
+/** Does the same for an HTTP/2 server. Node doesn't export the class of its streams, so each stream is patched. */
+export function dateHttp2Responses(server: Server): void {
+  if (!('updateSettings' in server)) return
+  server.prependListener('stream', (stream: ServerHttp2Stream) => {
+    const respond = stream.respond.bind(stream)
+    stream.respond = (headers = {}, options = {}) => {
+      const isDated = Array.isArray(headers) || Object.keys(headers ?? {}).some((name) => /^date$/i.test(name))
+      const isUnchanged = isDated || Object(options).sendDate === false
+      respond(isUnchanged ? headers : { ...headers, date: new Date().toUTCString() }, options)
+    }
   })
 }

@@ -2,8 +2,8 @@
 import dgram from 'node:dgram'
 import dns from 'node:dns'
 import type { HostProcess } from '#sim/host-process.node'
+import { nodeError } from '#sim/intercept/errors.node'
 import { findCallback, type Patches } from '#sim/intercept/patches.node'
-import { systemError } from '#sim/tcp'
 
 const LOOKUP_MS = 1
 const QUERY = /^(?:lookup|resolve|reverse)/
@@ -47,7 +47,7 @@ function answer(
     (method === 'resolve' && (typeof option !== 'string' || option === 'A'))
   const address = isForAddress ? os?.lookUp(String(name)) : undefined
   if (address === undefined)
-    return Object.assign(systemError('getaddrinfo', 'ENOTFOUND', String(name)), { hostname: name })
+    return Object.assign(nodeError('getaddrinfo', 'ENOTFOUND', String(name)), { hostname: name })
   const { all, ttl }: { all?: boolean; ttl?: boolean } = Object(option)
   if (method !== 'lookup') return [ttl ? { address, ttl: 0 } : address]
   return all ? [{ address, family: 4 }] : { address, family: 4 }

@@ -5,6 +5,7 @@
 import { createHook } from 'node:async_hooks'
 import { syncBuiltinESMExports } from 'node:module'
 import timers from 'node:timers'
+import type { Setup } from '#sim/api'
 import { currentProcess } from '#sim/host-process.node'
 import { patchAgents } from '#sim/intercept/agents.node'
 import { patchClock } from '#sim/intercept/clock.node'
@@ -14,7 +15,8 @@ import { patchNet } from '#sim/intercept/net.node'
 import { Patches } from '#sim/intercept/patches.node'
 import { patchProcess } from '#sim/intercept/process.node'
 import { patchCryptoRandom, patchGlobalRandom } from '#sim/intercept/random.node'
-import { RealIo } from '#sim/intercept/real-io.node'
+import { patchWebAssembly, RealIo } from '#sim/intercept/real-io.node'
+import { type Realm, realmsOf } from '#sim/intercept/realm.node'
 import { SharedTimers } from '#sim/intercept/shared-timers.node'
 import { adoptImmediate, adoptTimeout, type Immediate, type Timeout } from '#sim/intercept/timers.node'
 import { Compiler } from '#sim/process/compiler.node'
@@ -37,7 +39,6 @@ class Interception {
       if (type !== 'PROMISE' && type !== 'TickObject') this.#onResource(id, type, resource)
     },
   })
-  readonly #realSetImmediate = timers.setImmediate
   readonly #compiler = new Compiler()
   #globals: Globals | undefined
   #queue: Promise<unknown> = Promise.resolve()
@@ -50,11 +51,9 @@ class Interception {
   }
 
   /** Runs `simulation` after all earlier ones have finished, because they would share undici's timer. */
-  during<T>(simulation: (shared: SharedState) => Promise<T>): Promise<T> {
+  during<T>(setup: Setup, simulation: (shared: SharedState) => Promise<T>): Promise<T> {
     const result = this.#queue.then(async () => {
-      if (globalThis.setImmediate !== this.#realSetImmediate || 'clock' in globalThis.setTimeout)
-        throw new TypeError('simulate cannot run while fake timers are installed; it brings its own clock')
-      this.#install()
+      this.#install(realmsOf(setup))
       try {
         return await simulation({ sharedTimers: this.#sharedTimers, dispatchers: this.#dispatchers })
       } finally {
@@ -84,11 +83,11 @@ class Interception {
     return { compiler: this.#compiler, globals: this.#globals }
   }
 
-  #install(): void {
+  #install(realms: readonly Realm[]): void {
     this.#networkPatches.restore()
     for (const patch of [patchNet, patchAgents, patchDns, patchUdp]) patch(this.#networkPatches)
     this.#dispatchers.patch(this.#networkPatches)
-    for (const patch of [patchClock, patchGlobalRandom, patchProcess]) patch(this.#patches)
+    for (const patch of [patchClock, patchGlobalRandom, patchProcess, patchWebAssembly]) patch(this.#patches, realms)
     this.#patchRefresh()
     syncBuiltinESMExports()
     this.#sharedTimers.adoptKnown()

@@ -1,12 +1,14 @@
 /** Sends a process's TCP and TLS connections through the simulated network. TLS connections are not encrypted. */
+import { AsyncResource } from 'node:async_hooks'
 import net from 'node:net'
 import tls from 'node:tls'
 import type { Connection, ConnectionEvents, Listener } from '#networking/transport'
 import { SharedConnection } from '#sim/failure'
 import type { HostProcess } from '#sim/host-process.node'
+import { dateHttp2Responses } from '#sim/intercept/clock.node'
+import { nodeError, withErrno } from '#sim/intercept/errors.node'
 import { findCallback, type Patches } from '#sim/intercept/patches.node'
 import { type NodeSocket, SocketHandle } from '#sim/intercept/socket-handle.node'
-import { systemError } from '#sim/tcp'
 
 const PORT_MAX = 65_535
 
@@ -24,6 +26,7 @@ interface Options {
 interface NodeServer extends net.Server {
   _handle: unknown
   _connections: number
+  readonly _unref: boolean
   readonly allowHalfOpen: boolean
   readonly pauseOnConnect: boolean
   readonly keepAlive: boolean
@@ -78,9 +81,13 @@ function connect(process: HostProcess, socket: NodeSocket, { host, port, path }:
   socket.connecting = true
   socket._unrefTimer()
   // Failures take a millisecond, so that a loop that reconnects at once still lets time pass.
-  const fail = (error: Error) => void process.schedule(1, () => socket._handle === handle && socket.destroy(error))
+  const fail = (error: NodeJS.ErrnoException) => {
+    if (error.syscall === 'connect')
+      Object.assign(error, path ? { address: path } : { address: process.os?.lookUp(address.host), port: address.port })
+    process.schedule(1, () => handle.dispatch(() => socket._handle === handle && socket.destroy(withErrno(error))))
+  }
   const onConnection = (connection: Connection) => {
-    process.schedule(0, () => {
+    handle.dispatch(() => {
       if (socket._handle !== handle) return
       socket.connecting = false
       socket._unrefTimer()
@@ -91,7 +98,7 @@ function connect(process: HostProcess, socket: NodeSocket, { host, port, path }:
     })
     return handle.attach(connection)
   }
-  if (path) fail(systemError('connect', 'ENOENT', path))
+  if (path) fail(nodeError('connect', 'ENOENT', path))
   else process.os?.connect(address, isTls, onConnection).catch(fail)
   return socket
 }
@@ -136,41 +143,62 @@ function listen(process: HostProcess, args: readonly unknown[], server: NodeServ
   const port = portOf(wanted ?? 0)
   let listener: Listener | undefined
   const address = host !== undefined && net.isIPv4(host) ? host : host === 'localhost' ? '127.0.0.1' : '0.0.0.0'
+  let [hasRef, isOpen] = [false, true]
+  const setRef = (wanted: boolean) => {
+    process.listeners += Number(wanted && isOpen) - Number(hasRef)
+    hasRef = wanted && isOpen
+    process.checkIdle()
+  }
   const handle = {
-    close: () =>
-      void listening?.then(
-        (each) => each.close(),
-        () => {},
-      ),
+    close: () => {
+      isOpen = false
+      setRef(false)
+      void listener?.close()
+    },
     getsockname: (result: object) =>
       void Object.assign(result, { address, family: 'IPv4', port: listener?.address.port ?? port }),
-    ref: () => {},
-    unref: () => {},
+    ref: () => setRef(true),
+    unref: () => setRef(false),
   }
   server._handle = handle
   process.hasActed = true
+  setRef(!server._unref)
+  if (!process.servers.has(server)) dateHttp2Responses(server)
   process.servers.add(server)
   signal?.addEventListener('abort', () => server.close())
-  const listening = process.os?.listen(port, (connection) =>
-    accept(process, server, connection, listener?.address.port),
-  )
+  const context = new AsyncResource('SimulatedServer')
+  const listening = process.os?.listen(port, (connection) => accept(process, server, connection, context))
   listening?.then(
     (opened) => {
       listener = opened
-      if (server._handle === handle) process.run(() => server.emit('listening'))
+      if (isOpen) process.dispatch(() => isOpen && server.emit('listening'))
+      else void opened.close()
     },
     () => {
       server._handle = null
-      process.run(() => server.emit('error', systemError('listen', 'EADDRINUSE', `${address}:${port}`)))
+      handle.close()
+      const message = `listen EADDRINUSE: address already in use ${address}:${port}`
+      process.dispatch(() =>
+        server.emit('error', Object.assign(nodeError('listen', 'EADDRINUSE'), { message, address, port })),
+      )
     },
   )
   return server
 }
 
-function accept(process: HostProcess, server: NodeServer, connection: Connection, port?: number): ConnectionEvents {
+function accept(
+  process: HostProcess,
+  server: NodeServer,
+  connection: Connection,
+  context: AsyncResource,
+): ConnectionEvents {
   const socket = new net.Socket({ allowHalfOpen: server.allowHalfOpen }) as NodeSocket // every socket has these members
-  const events = new SocketHandle(process, socket, port).attach(connection)
+  const events = new SocketHandle(process, socket).attach(connection)
+  const emit = (event: string, value: object) =>
+    process.dispatch(() => context.runInAsyncScope(() => server.emit(event, value)))
   if (server._connections >= server.maxConnections) {
+    const { localAddress, localPort, localFamily, remoteAddress, remotePort, remoteFamily } = socket
+    emit('drop', { localAddress, localPort, localFamily, remoteAddress, remotePort, remoteFamily })
     socket.destroy()
     return events
   }
@@ -178,9 +206,7 @@ function accept(process: HostProcess, server: NodeServer, connection: Connection
   Object.assign(socket, { server, _server: server })
   if (server.keepAlive) socket.setKeepAlive(true, 1_000 * server.keepAliveInitialDelay)
   if (server.pauseOnConnect) socket.pause()
-  process.run(() => {
-    if (server instanceof tls.Server) server.emit('secureConnection', markEncrypted(socket))
-    else (server as net.Server).emit('connection', socket) // the check above narrows the type too far
-  })
+  if (server instanceof tls.Server) emit('secureConnection', markEncrypted(socket))
+  else emit('connection', socket)
   return events
 }

@@ -1,10 +1,14 @@
 /** Keeps a simulated process's output, exceptions, signal handlers and exit away from the real process. */
+
 import { AsyncResource } from 'node:async_hooks'
+import fs from 'node:fs'
 import { constants } from 'node:os'
-import { format } from 'node:util'
+import { format, stripVTControlCharacters } from 'node:util'
+import { isUint8Array } from 'node:util/types'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
+import { nodeError } from '#sim/intercept/errors.node'
 import { findCallback, type NodeFunction, type Patches } from '#sim/intercept/patches.node'
-import { systemError } from '#sim/tcp'
+import type { Realm } from '#sim/intercept/realm.node'
 
 /** The events that concern the life of a process. A simulated process has its own. */
 const LIFECYCLE_EVENT = /^(?:SIG[A-Z0-9]+|exit|beforeExit|uncaughtException(?:Monitor)?|unhandledRejection)$/
@@ -14,15 +18,17 @@ const LISTENER_METHODS = [
 ]
 
 /** Replaces the console, and the parts of `process` that concern the life of a process. */
-export function patchProcess(patches: Patches): void {
-  for (const method of ['log', 'info', 'debug', 'warn', 'error'])
-    patches.inHosts(console, method, ({ os }, args) => os?.log(format(...args)))
-  for (const stream of [process.stdout, process.stderr]) patches.inHosts(stream, 'write', write)
-  patchLifecycle(patches)
-  // An exception in a microtask reaches `process` without its async context.
-  patches.inHosts<[NodeFunction]>(globalThis, 'queueMicrotask', (host, [task], _, real) =>
-    real(typeof task === 'function' ? () => host.run(task) : task),
-  )
+export function patchProcess(patches: Patches, realms: readonly Realm[]): void {
+  for (const realm of realms) {
+    for (const method of ['log', 'info', 'debug', 'warn', 'error'])
+      patches.inHosts(realm.console, method, ({ os }, args) => os?.log(stripVTControlCharacters(format(...args))))
+    patchLifecycle(patches, realm.process)
+    // An exception in a microtask reaches `process` without its async context.
+    patches.inHosts<[NodeFunction]>(realm, 'queueMicrotask', (host, [task], _, real) =>
+      real(typeof task === 'function' ? () => host.run(task) : task),
+    )
+  }
+  patchOutput(patches)
   // A library may leave its caller's async context on purpose, as node-redis does for its timers. It's still the same process.
   patches.inHosts<[NodeFunction, ...unknown[]]>(
     AsyncResource.prototype,
@@ -42,7 +48,25 @@ export function patchProcess(patches: Patches): void {
   }
 }
 
-function patchLifecycle(patches: Patches): void {
+function patchOutput(patches: Patches): void {
+  // The console's streams are not the process's under Vitest. winston writes to them.
+  const streams = [process.stdout, process.stderr, Reflect.get(console, '_stdout'), Reflect.get(console, '_stderr')]
+  for (const stream of new Set(streams.filter(Boolean))) {
+    patches.inHosts(stream, 'write', write)
+    patches.inHosts(stream, 'on', (_, __, self) => self) // a listener would keep the process in memory
+  }
+  // pino writes to the file descriptors.
+  for (const method of ['write', 'writeSync']) {
+    patches.inHosts<[number, string | Uint8Array]>(fs, method, (host, args, _, real) => {
+      const [descriptor, chunk] = args
+      if (descriptor !== 1 && descriptor !== 2) return real(...args)
+      write(host, [chunk, () => findCallback(args)?.(null, Buffer.byteLength(chunk), chunk)])
+      return Buffer.byteLength(chunk)
+    })
+  }
+}
+
+function patchLifecycle(patches: Patches, process: NodeJS.Process): void {
   // Test runners listen for uncaught errors, and would report each run's exception as an error of the test file.
   patches.inHosts<[string, ...unknown[]]>(process, 'emit', (host, [event, ...args], self, real) => {
     if (event === 'uncaughtException') host.uncaught(args[0])
@@ -71,7 +95,7 @@ function patchLifecycle(patches: Patches): void {
     const own: { readonly pid?: number } = host.copies.get(process) ?? process
     if (pid !== own.pid && pid !== process.pid) {
       if (own === process && host.os !== undefined) return real(pid, signal)
-      throw systemError('kill', 'ESRCH')
+      throw nodeError('kill', 'ESRCH')
     }
     const [name] = Object.entries(constants.signals).find((entry) => entry.includes(signal)) ?? []
     if (name !== undefined) host.signal(name as NodeJS.Signals) // a key of `constants.signals`
@@ -81,7 +105,7 @@ function patchLifecycle(patches: Patches): void {
 
 function write({ os }: HostProcess, args: readonly unknown[]): boolean {
   const [chunk] = args
-  os?.log((chunk instanceof Uint8Array ? new TextDecoder().decode(chunk) : String(chunk)).trimEnd())
+  os?.log(stripVTControlCharacters(isUint8Array(chunk) ? new TextDecoder().decode(chunk) : String(chunk)).trimEnd())
   const callback = findCallback(args)
   if (callback !== undefined) process.nextTick(callback)
   return true

@@ -1,13 +1,15 @@
 /** Gives a process random numbers that depend only on the seed. They are predictable, so they are no use as secrets. */
+
 import crypto from 'node:crypto'
 import type { HostProcess } from '#sim/host-process.node'
 import { findCallback, type Patches } from '#sim/intercept/patches.node'
+import type { Realm } from '#sim/intercept/realm.node'
 
 type Bytes = ArrayBufferView | ArrayBuffer
 
 /** Replaces `Math.random` and the Web Crypto functions. */
-export function patchGlobalRandom(patches: Patches): void {
-  patches.inHosts(Math, 'random', ({ random }) => random.uniform())
+export function patchGlobalRandom(patches: Patches, realms: readonly Realm[]): void {
+  for (const realm of realms) patches.inHosts(realm.Math, 'random', ({ random }) => random.uniform())
   const webCrypto: object = Object.getPrototypeOf(crypto.webcrypto)
   patches.inHosts(webCrypto, 'randomUUID', uuid)
   patches.inHosts<[Bytes]>(webCrypto, 'getRandomValues', (process, [array], _, real) => {

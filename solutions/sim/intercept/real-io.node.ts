@@ -2,12 +2,17 @@
  * Work that is not simulated. Files, compression and cryptography finish on their own, so simulated time waits for them, and
  * they seem to take no time. Everything else is only remembered, as the likely cause if a run doesn't repeat.
  */
-import { createHook } from 'node:async_hooks'
+
+import { AsyncResource, createHook } from 'node:async_hooks'
 import type { HostProcess } from '#sim/host-process.node'
+import type { Patches } from '#sim/intercept/patches.node'
+import type { Realm } from '#sim/intercept/realm.node'
 
 /** Node's names for the kinds of async resource, by what a report calls them. */
 const FILES = /^(?:FSREQCALLBACK|FSREQPROMISE|FILEHANDLECLOSEREQ)$/
 const CRYPTO = /REQUEST$/
+/** The tasks of add-ons such as bcrypt and argon2. */
+const ADD_ON = /:\w*Worker$|async_work$/
 const UNTRACKED: Readonly<Record<string, string>> = {
   PROCESSWRAP: 'a child process',
   WORKER: 'a worker thread',
@@ -16,6 +21,21 @@ const UNTRACKED: Readonly<Record<string, string>> = {
   STATWATCHER: 'a file watcher',
   GETADDRINFOREQWRAP: 'the real name resolver',
   QUERYWRAP: 'the real name resolver',
+}
+
+/** V8 compiles WebAssembly in another thread, and creates no async resource for that. */
+export function patchWebAssembly(patches: Patches, realms: readonly Realm[]): void {
+  for (const realm of realms) {
+    for (const method of ['compile', 'instantiate']) {
+      patches.inHosts(realm.WebAssembly, method, ({ os }, args, _, real) => {
+        let isPending = true
+        os?.waitFor('WebAssembly', () => isPending)
+        return Promise.resolve(real(...args)).finally(() => {
+          isPending = false
+        })
+      })
+    }
+  }
 }
 
 export class RealIo {
@@ -29,7 +49,11 @@ export class RealIo {
     if (FILES.test(type)) this.#begin(process, id, 'the file system')
     else if (type === 'ZLIB') this.#trackWrites(process, id, resource)
     else if (CRYPTO.test(type) && !type.startsWith('HTTP')) this.#trackJob(process, id, resource)
-    else if (UNTRACKED[type] !== undefined) process.os?.suspect(UNTRACKED[type])
+    else if (ADD_ON.test(type) && !(resource instanceof AsyncResource)) this.#begin(process, id, 'a native add-on')
+    else if (UNTRACKED[type] !== undefined) {
+      process.os?.suspect(UNTRACKED[type])
+      if (type !== 'MESSAGEPORT') process.handles.add(() => true)
+    }
   }
 
   stop(): void {

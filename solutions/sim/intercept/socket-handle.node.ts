@@ -4,14 +4,18 @@
  * A socket delegates to a native *handle*. This class takes the handle's place, so applications get Node's own socket, with
  * its timeouts, half-close and backpressure. Only writing bypasses the handle, because Node's code for it is native.
  */
+import { AsyncResource } from 'node:async_hooks'
 import type { Socket } from 'node:net'
 import { errorMessage } from '#message-passing/error-message'
 import type { Connection, ConnectionEvents } from '#networking/transport'
 import { SharedConnection } from '#sim/failure'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
-import { type AppConnection, systemError } from '#sim/tcp'
+import { nodeError } from '#sim/intercept/errors.node'
+import type { AppConnection } from '#sim/tcp'
 
 type Callback = (error?: Error | null) => void
+/** The callback of the option `onread`. */
+type OnRead = (length: number, buffer: Uint8Array) => unknown
 
 /** The undocumented members of a socket that this module uses. */
 export interface NodeSocket extends Socket {
@@ -26,8 +30,7 @@ export interface NodeSocket extends Socket {
 
 /** Linux's default for `tcp_keepalive_time`. */
 const KEEP_ALIVE_SECONDS = 7_200
-const EPHEMERAL_PORT_MIN = 32_768
-const EPHEMERAL_PORTS = 16_384
+const LOOPBACK = '127.0.0.1'
 
 /** Sockets that close in the same instant do so in the order of their creation, whichever was closed first. */
 const CLOSE_STEP_MS = 1e-9
@@ -40,23 +43,28 @@ export class SocketHandle {
   readonly #process: HostProcess
   readonly #socket: NodeSocket
   readonly #id: number
-  readonly #localPort: number
   #connection: AppConnection | undefined
   #keepAliveMs: number | undefined
   #onDrain: Callback | undefined
   #isClosed = false
+  #onRead: OnRead | false | undefined
+  #hasRef = true
+  #hasPeerEnded = false
+  /** Whether the connection was reset after the peer had ended it. Nobody reads any more, so only a write finds out. */
+  #isBroken = false
+  /** The stores of the application's `AsyncLocalStorage` instances when it created the socket. */
+  readonly #context = new AsyncResource('SimulatedSocket')
+  readonly #isActive = () => this.#hasRef && (!this.#hasPeerEnded || this.#onDrain !== undefined)
 
-  constructor(process: HostProcess, socket: NodeSocket, localPort?: number) {
+  constructor(process: HostProcess, socket: NodeSocket) {
     this.#process = process
     this.#socket = socket
     this.#id = process.nextId()
-    this.#localPort = localPort ?? EPHEMERAL_PORT_MIN + (this.#id % EPHEMERAL_PORTS)
     process.hasActed = true
     process.cleanups.add(this.#freeParser)
     // Node keeps what was set before the socket had a handle.
-    const option = (name: string) =>
-      Reflect.get(socket, Object.getOwnPropertySymbols(socket).find(({ description }) => description === name) ?? name)
-    if (option('kSetKeepAlive')) this.setKeepAlive(true, option('kSetKeepAliveInitialDelay'))
+    if (this.#option('kSetKeepAlive')) this.setKeepAlive(true, this.#option('kSetKeepAliveInitialDelay'))
+    process.handles.add(this.#isActive)
     Object.assign(socket, {
       _handle: this,
       _write: (chunk: Uint8Array | string, encoding: BufferEncoding, done: Callback) =>
@@ -72,30 +80,61 @@ export class SocketHandle {
 
   /** Attaches the established connection, and returns the callbacks for its events. */
   attach(connection: Connection): ConnectionEvents {
-    const socket = this.#socket
     this.#connection = connection
     if (this.#keepAliveMs !== undefined) this.#connection.setKeepAlive?.(this.#keepAliveMs)
     if (this.#isClosed) connection.end()
     return {
       onBytes: (bytes) => {
-        if (this.#isClosed) return connection.abort(new Error('the socket is closed'))
-        this.bytesRead += bytes.length
-        socket._unrefTimer()
-        if (socket.push(Buffer.from(bytes))) return
-        this.reading = false
-        this.readStop()
+        if (this.#isClosed) connection.abort(new Error('the socket is closed'))
+        else this.dispatch(() => this.#read(Buffer.from(bytes)))
       },
-      onEnd: () => {
-        if (this.#isClosed) return
-        socket.push(null)
-        socket.read(0)
-      },
-      onDrain: () => this.#finishWrite(),
-      onClose: (reason) => {
-        if (reason === undefined || this.#isClosed) return
-        socket.destroy(systemError('read', errorMessage(reason).endsWith('timed out') ? 'ETIMEDOUT' : 'ECONNRESET'))
-      },
+      onEnd: () =>
+        this.dispatch(() => {
+          this.#hasPeerEnded = true
+          this.#socket.push(null)
+          this.#socket.read(0)
+        }),
+      onDrain: () => this.dispatch(() => this.#finishWrite()),
+      onClose: (reason) => reason && this.dispatch(() => this.#fail(reason)),
     }
+  }
+
+  /** Runs an event of the socket, unless the socket has been closed. */
+  dispatch(task: () => void): void {
+    this.#process.dispatch(() => this.#isClosed || this.#context.runInAsyncScope(task))
+  }
+
+  #read(bytes: Buffer): void {
+    this.bytesRead += bytes.length
+    this.#socket._unrefTimer()
+    this.#onRead ??= this.#option('kBufferCb') ?? false
+    if (this.#onRead ? this.#readIntoBuffer(bytes, this.#onRead) : this.#socket.push(bytes)) return
+    this.reading = false
+    this.readStop()
+  }
+
+  #readIntoBuffer(bytes: Buffer, onRead: OnRead): boolean {
+    let wantsMore = true
+    for (let at = 0; at < bytes.length; ) {
+      const buffer: Uint8Array = this.#option('kBufferGen')?.() ?? this.#option('kBuffer')
+      const length = bytes.copy(buffer, 0, at)
+      wantsMore = onRead.call(this.#socket, length, buffer) !== false && wantsMore
+      at += length || bytes.length
+    }
+    return wantsMore
+  }
+
+  #fail(reason: Error): void {
+    const code = errorMessage(reason).endsWith('timed out') ? 'ETIMEDOUT' : 'ECONNRESET'
+    this.#isBroken = this.#hasPeerEnded
+    if (this.#isBroken) this.#finishWrite(nodeError('write', 'EPIPE'))
+    else this.#socket.destroy(nodeError('read', code))
+  }
+
+  /** Reads a setting that Node keeps under a private symbol. */
+  #option(name: string) {
+    const symbol = Object.getOwnPropertySymbols(this.#socket).find(({ description }) => description === name)
+    return Reflect.get(this.#socket, symbol ?? name)
   }
 
   setKeepAlive(isEnabled: boolean, idleSeconds: number): number {
@@ -117,39 +156,48 @@ export class SocketHandle {
   /** Like the system call, this still delivers what was written. If the peer sends more, it gets a reset. */
   close(onClosed?: () => void): void {
     this.#isClosed = true
+    this.#process.handles.delete(this.#isActive)
     this.#process.schedule(this.#id * CLOSE_STEP_MS, () => {
       this.#connection?.markClosed?.()
       this.#connection?.end()
       this.#connection?.resume()
-      this.#finishWrite(systemError('write', 'ECANCELED'))
+      this.#finishWrite(nodeError('write', 'ECANCELED'))
       this.#process.cleanups.delete(this.#freeParser)
-      onClosed?.()
+      if (onClosed !== undefined) this.#context.runInAsyncScope(onClosed)
     })
   }
 
   getsockname(result: object): number {
-    Object.assign(result, {
-      address: this.#process.os?.lookUp(this.#process.name),
-      family: 'IPv4',
-      port: this.#localPort,
-    })
+    const address = this.#isLoopback ? LOOPBACK : this.#address
+    Object.assign(result, { address, family: 'IPv4', port: this.#connection?.localPort })
     return 0
   }
 
   getpeername(result: object): number {
-    const [address, end] = this.#connection?.remote.split(':') ?? []
-    const port = Number(end) < 2 ** 16 ? Number(end) : EPHEMERAL_PORT_MIN + (Number(end) % EPHEMERAL_PORTS)
-    Object.assign(result, { address, family: 'IPv4', port })
+    const [address, port] = this.#connection?.remote.split(':') ?? []
+    Object.assign(result, { address: this.#isLoopback ? LOOPBACK : address, family: 'IPv4', port: Number(port) })
     return 0
+  }
+
+  get #address(): string | undefined {
+    return this.#process.os?.lookUp(this.#process.name)
+  }
+
+  get #isLoopback(): boolean {
+    return this.#connection?.remote.startsWith(`${this.#address}:`) ?? false
   }
 
   getAsyncId(): undefined {
     return undefined
   }
 
-  ref(): void {}
+  ref(): void {
+    this.#hasRef = true
+  }
 
-  unref(): void {}
+  unref(): void {
+    this.#hasRef = false
+  }
 
   #write(chunks: readonly Chunk[], done: Callback): void {
     const caller = currentProcess.getStore()
@@ -158,6 +206,7 @@ export class SocketHandle {
       return caller?.os?.fail(new SharedConnection(problem))
     }
     this.#process.hasActed = true
+    if (this.#isBroken) return done(nodeError('write', 'EPIPE'))
     this.#whenConnected(done, (connection) => {
       const bytes = Buffer.concat(
         chunks.map(({ chunk, encoding }) => (typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk)),
@@ -178,7 +227,13 @@ export class SocketHandle {
   #whenConnected(fail: Callback, use: (connection: Connection) => void): void {
     const socket = this.#socket
     if (!socket.connecting && this.#connection !== undefined) return use(this.#connection)
-    this.#onDrain = fail // called if the socket closes first
+    // Called if the socket closes first.
+    this.#onDrain = () =>
+      fail(
+        Object.assign(new Error('Socket closed before the connection was established'), {
+          code: 'ERR_SOCKET_CLOSED_BEFORE_CONNECTION',
+        }),
+      )
     socket.once('connect', () => {
       this.#onDrain = undefined
       if (this.#connection !== undefined) use(this.#connection)

@@ -12,6 +12,7 @@ import type { HostProcess } from '#sim/host-process.node'
 export interface Timeout {
   refresh(): unknown
   unref(): Timeout
+  hasRef(): boolean
   _onTimeout: ((...args: unknown[]) => void) | null | undefined
   _idleTimeout: number
   readonly _timerArgs: readonly unknown[] | undefined
@@ -37,7 +38,7 @@ export function adoptTimeout(process: HostProcess, timeout: Timeout): void {
   let cancel = () => {}
   const start = () => {
     cancel()
-    cancel = process.schedule(delayMs, fire)
+    cancel = process.schedule(delayMs, fire, () => Boolean(timeout._onTimeout) && timeout.hasRef())
     return timeout
   }
   // Each callback keeps the context of other `AsyncLocalStorage` instances, such as a request's trace.

@@ -22,6 +22,9 @@ export const IMPORT = '$mport'
 export const META = '$mport_meta'
 const DEFAULT = '$efault'
 
+/** Many files mention `import()` only in such comments, and parsing them all would take seconds. */
+const JSDOC_TYPE = /@\w+ \{import\(/g
+
 /** A name that comes from another module. Without `imported`, it stands for that module's namespace. */
 export interface Binding {
   readonly specifier: string
@@ -52,7 +55,7 @@ export function rewriteModule(source: string): { readonly code: string; readonly
 
 /** Redirects the `import()` calls of a CommonJS module. */
 export function rewriteScript(source: string): string {
-  if (!/(?<![{\w$.])import\s*\(|\{import\([^)]*\)\.then/.test(source)) return source // `{import(…)}` is a JSDoc type
+  if (!/(?<![\w$.])import\s*\(/.test(source.replace(JSDOC_TYPE, ''))) return source
   const rewriter = new Rewriter(source)
   rewriter.rewriteExpressions(parse(source, { allowReturnOutsideFunction: true, attachComment: false }).program)
   return rewriter.result()

@@ -7,6 +7,7 @@ import type { Compiler } from '#sim/process/compiler.node'
 import { overlay, type ProcessGlobals } from '#sim/process/globals.node'
 import { EsModule, type ModuleRecord, type Namespace, requiredModule } from '#sim/process/module-record'
 import { packageNameOf } from '#sim/process/resolve.node'
+import { TYPESCRIPT_FILE } from '#sim/process/typescript.node'
 
 /**
  * Packages that attach themselves to the real process for good, so that each fresh copy would leak. None of them keeps state
@@ -48,6 +49,11 @@ export class Loader {
     this.#entry = entry
     this.#globals = globals
     this.#shared = new Set([...ALWAYS_SHARED, ...shared])
+  }
+
+  /** Links the entry file. A module with top-level `await` is ready to start one microtask later. */
+  linkMain(): void {
+    this.#recordOf(this.#entry).link()
   }
 
   /** Runs the entry file. Returns a promise if it uses top-level `await`. */
@@ -142,6 +148,7 @@ export class Loader {
         ? requiredModule(() => this.#require(file, specifier))
         : new EsModule({
             links,
+            checksImports: !TYPESCRIPT_FILE.test(file),
             find: (each) => this.#find(each, file),
             instantiate: (imports, onExports) => this.#instantiate(file, imports)(onExports),
           })
@@ -152,9 +159,9 @@ export class Loader {
 
   #instantiate(file: string, imports?: Namespace) {
     const dynamicImport = async (specifier: unknown) => {
-      await undefined // the importer finishes first
       const record = this.#find(String(specifier), file)
-      await evaluate(record)
+      await record.link() // the importer finishes first
+      await record.evaluate()
       return record.namespace
     }
     const { process, global } = this.#globals

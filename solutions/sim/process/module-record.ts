@@ -16,6 +16,8 @@ export interface ModuleRecord {
 /** What an ES module needs from its loader. */
 export interface ModuleSource {
   readonly links: Links
+  /** Whether an imported name must exist. In TypeScript, it may be a type. */
+  readonly checksImports: boolean
   find(specifier: string): ModuleRecord
   /** Calls the module's generator function. */
   instantiate(imports: Namespace, onExports: (getters: Getters) => void): Iterator<unknown> | AsyncIterator<unknown>
@@ -27,6 +29,7 @@ export class EsModule implements ModuleRecord {
   readonly #dependencies = new Map<string, ModuleRecord>()
   #body: Iterator<unknown> | AsyncIterator<unknown> | undefined
   #hasStarted = false
+  #hasAllExports = false
   #pending: Promise<unknown> | undefined
   #failure: { readonly error: unknown } | undefined
 
@@ -63,8 +66,23 @@ export class EsModule implements ModuleRecord {
 
   #run(): Promise<unknown> | undefined {
     this.#exportStars() // the names of a CommonJS module are known only now
+    if (this.#source.checksImports) this.#checkImports()
+    this.#hasAllExports = true
     const step = this.#body?.next()
     return step instanceof Promise ? step : undefined
+  }
+
+  #checkImports(): void {
+    for (const { specifier, imported } of this.#source.links.imports) {
+      const module = this.#dependencies.get(specifier)
+      if (
+        imported !== undefined &&
+        module instanceof EsModule &&
+        module.#hasAllExports &&
+        !(imported in module.namespace)
+      )
+        throw new SyntaxError(`The requested module '${specifier}' does not provide an export named '${imported}'`)
+    }
   }
 
   #bind(owner: Namespace, bindings: readonly Binding[]): void {

@@ -17,9 +17,13 @@ export function prepareProgram(entry: string | URL, options: ProcessOptions): (h
   return (host) =>
     new Promise((done) => {
       host.hasActed = true
+      host.exitsWhenIdle = true
+      host.checkIdle()
       const own = globals.create(host, [file, ...args], env)
+      const loader = new Loader(compiler, file, own, share)
+      loader.linkMain()
       const main = () => {
-        const pending = globals.claimingVariables(own, () => new Loader(compiler, file, own, share).runMain())
+        const pending = globals.claimingVariables(own, () => loader.runMain())
         done(pending?.catch((error) => host.uncaught(error)))
       }
       // Node runs an ES module in a microtask, so only there do promises precede `process.nextTick`.

@@ -1,4 +1,4 @@
-/** `sim.process`: what a process has to itself, how it ends, and its errors. `modules.test.ts` covers the module system. */
+/** `sim.process`: what a process has to itself, how it ends, and its errors. `fidelity.test.ts` covers the module system. */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { type ProcessOptions, type Setup, simulate } from 'quorum/sim'
