@@ -15,7 +15,7 @@ const FIXED = EXAMPLE.replace(
   "redis = new Redis('db:6379', { maxRetriesPerRequest: 0 })",
 ).replace('seeds: 100', 'seeds: 25')
 
-/** A program with top-level state, and a test that loads it anew at each start. The first test must fail. */
+/** A program with top-level state, and a test that loads it anew at each start, as 0.2.0 advised. The first test must fail. */
 const SERVER = `import { createServer } from 'node:http'
 let visits = 0
 createServer((request, response) => {
@@ -32,6 +32,21 @@ const visiting = (path) => (sim) => {
 }
 test('broken', () => simulate({ seeds: 2, faults: [] }, visiting('/broken')))
 test('sound', () => simulate({ seeds: 2, faults: [] }, visiting('/')))`
+
+/** Runs a test as Jest does: in a context with its own `Date`, `Math` and `Error`, and a copy of `process`. */
+const SANDBOX_TEST = `const test = async () => {
+  const { simulate } = module.exports
+  const seen = new Set()
+  await simulate({ seed: 0, quiet: true }, (sim) => {
+    sim.process('site', 'server.mjs')
+    sim.client('ada', async () => seen.add([await (await fetch('http://site')).text(), new Date().getUTCFullYear(), Math.random()].join()))
+  })
+  setImmediate = undefined
+  console.log(...seen, await simulate({}, () => {}).catch(({ message }) => message))
+}
+const file = require.resolve('quorum/sim')
+const sandbox = { require, fetch, console, setTimeout, setImmediate, process: { ...process }, module: {}, __filename: file }
+require('vm').runInNewContext(require('fs').readFileSync(file) + ';(' + test + ')()', sandbox)`
 
 function node(args: readonly string[], variables: Readonly<Record<string, string>> = {}) {
   const env = { ...process.env, NODE_OPTIONS: '', ...variables }
@@ -78,6 +93,12 @@ describe('an application with the installed package', { timeout: 180_000 }, () =
     const { output } = node(['--test', '--test-reporter', 'tap', 'site.test.mjs'])
     expect(output).toMatch(/not ok 1 - broken.*site threw an exception.*node --test site.test.mjs.*\nok 2 - sound/s)
     expect(output).toContain('# pass 1\n# fail 1')
+  })
+
+  test("runs in a sandbox like Jest's, and says what to do if it lacks Node's timers", () => {
+    writeFileSync(join(folder, 'server.mjs'), SERVER)
+    writeFileSync(join(folder, 'sandbox.cjs'), SANDBOX_TEST)
+    expect(node(['sandbox.cjs']).output).toMatch(/^1,2030,0\.\d+ simulate needs .* @jest-environment node/)
   })
 
   test("doesn't load the simulator with the client", () => {
