@@ -3,7 +3,7 @@
 import { AsyncResource } from 'node:async_hooks'
 import fs from 'node:fs'
 import { constants } from 'node:os'
-import { format, stripVTControlCharacters } from 'node:util'
+import { format } from 'node:util'
 import { isUint8Array } from 'node:util/types'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
 import { nodeError } from '#sim/intercept/errors.node'
@@ -21,7 +21,7 @@ const LISTENER_METHODS = [
 export function patchProcess(patches: Patches, realms: readonly Realm[]): void {
   for (const realm of realms) {
     for (const method of ['log', 'info', 'debug', 'warn', 'error'])
-      patches.inHosts(realm.console, method, ({ os }, args) => os?.log(stripVTControlCharacters(format(...args))))
+      patches.inHosts(realm.console, method, ({ os }, args) => os?.log(withoutColours(format(...args))))
     patchLifecycle(patches, realm.process)
     // An exception in a microtask reaches `process` without its async context.
     patches.inHosts<[NodeFunction]>(realm, 'queueMicrotask', (host, [task], _, real) =>
@@ -105,8 +105,14 @@ function patchLifecycle(patches: Patches, process: NodeJS.Process): void {
 
 function write({ os }: HostProcess, args: readonly unknown[]): boolean {
   const [chunk] = args
-  os?.log(stripVTControlCharacters(isUint8Array(chunk) ? new TextDecoder().decode(chunk) : String(chunk)).trimEnd())
+  os?.log(withoutColours(isUint8Array(chunk) ? new TextDecoder().decode(chunk) : String(chunk)).trimEnd())
   const callback = findCallback(args)
   if (callback !== undefined) process.nextTick(callback)
   return true
+}
+
+/** The report escapes control characters, which would make a coloured log unreadable. */
+function withoutColours(text: string): string {
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: a colour code starts with the escape character
+  return text.replace(/\x1b\[[\d;]*m/g, '')
 }
