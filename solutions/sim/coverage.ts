@@ -14,7 +14,7 @@ const UNSUPPORTED = /^ERR (?:unknown (?:sub)?command '|.* is not supported here)
 /** Libraries send these to find out what a server can do, and cope with an error. Timelines omit the handshake's commands. */
 const PROBE = /^(?:CONFIG|CLUSTER|MODULE|ROLE|READONLY|READWRITE|MEMORY|SCRIPT)\b/
 const SERVER_ERROR = /^5\d\d\b/
-/** An action that never ran can be judged only by its source text. */
+/** An action that never ran can be classified only by its source text. */
 const FAULT_CALL = /\b(?:crash|pause|partition|reset|deploy|skew)\(/
 const REPAIR_CALL = /\b(?:heal|resume|restart)\(/
 

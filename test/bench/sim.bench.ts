@@ -78,7 +78,7 @@ export function tables(profiles?: string): readonly Table[] {
     },
     {
       title: 'Memory retained by sim.process from seed 100 to seed 1,000',
-      note: 'An Express service, whose modules are loaded anew at each start.',
+      note: 'An Express service, whose modules are loaded again at each start.',
       unit: 'MB',
       digits: 1,
       cases: [simulated('processMemory', profiles)],

@@ -145,7 +145,7 @@ export class FaultPlanner {
     return weight * (isStep ? 1.5 : 1) * (isMasked ? 0.2 : 1) * (isHarmless ? 0.25 : 1) * (REFUSAL.test(type) ? 0.4 : 1)
   }
 
-  /** The groups of hosts that a kind of fault may hit. Next to real processes, a `sim.server` is a fake that nobody deploys. */
+  /** The groups of hosts that a kind of fault may hit. Next to real processes, a `sim.server` is a fake, which is not deployed. */
   #victims(kind: FaultKind): readonly (readonly string[])[] {
     const { servers, processes, nodes } = this.#topology
     const own = processes.length > 0 ? processes : servers
