@@ -36,6 +36,11 @@ export interface Node {
   wallClockMs(): number
   readonly random: Random
   readonly disk: Disk
+  /**
+   * States an invariant: every node that calls this with `name`, now or after a
+   * restart, passes the same JSON value. `node.agree('entry 8', entry)`
+   */
+  agree(name: string, value: unknown): void
   /** Writes a line into the replay. `console.log` does the same. */
   log(text: string): void
   /**

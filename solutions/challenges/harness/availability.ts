@@ -1,6 +1,6 @@
 /** Checks progress. Without this check, a node that rejects every request would pass every test of safety. */
 import { isServed } from '#challenges/harness/clients'
-import { stoppedHost } from '#challenges/harness/plan'
+import { stoppedHost } from '#challenges/harness/faults'
 import type { RunSettings } from '#challenges/harness/settings'
 import {
   formatBody,
@@ -12,9 +12,16 @@ import {
 } from '#challenges/harness/workload'
 
 const EXAMPLES_MAX = 3
+/** Fewer requests of one type may all have met a fault. */
+const REQUESTS_MIN = 5
 
 /** Returns a violation if too few requests were served, in total or of one type. */
 export function checkAvailability(history: History, settings: RunSettings, workload: Workload): Violation | undefined {
+  const violation = findUnserved(history, settings, workload) ?? findNoSuccess(history, settings, workload)
+  return violation && { ...violation, isLiveness: true }
+}
+
+function findUnserved(history: History, settings: RunSettings, workload: Workload): Violation | undefined {
   const { availability, availableWhen, timeoutMs } = settings
   const unserved = (operations: readonly Operation[]): Operation[] =>
     operations.filter((each) => !isServed(each, workload))
@@ -46,13 +53,30 @@ export function checkAvailability(history: History, settings: RunSettings, workl
     const seen = `${stuck.node} still did not, after several attempts. ${describeUnserved(stuck, timeoutMs)}`
     return { rule: 'every node serves requests once the faults have healed', seen, operations: [stuck] }
   }
-  const [first] = history.operations
+  return undefined
+}
+
+/** As in Maelstrom, each type of request must succeed once. An adversary or a storm may prevent that in any design. */
+function findNoSuccess({ operations, faults }: History, settings: RunSettings, workload: Workload): Violation | undefined {
+  if (settings.isAdversarial) return undefined
   // With faults, no write may have succeeded, and then *key does not exist* is all that a node can answer.
-  const isSuccess = (each: Operation): boolean =>
-    history.faults.length === 0 ? each.outcome === 'ok' : isServed(each, workload)
-  if (first === undefined || history.operations.some(isSuccess)) return undefined
-  const seen = `none of ${history.operations.length} did. ${describeUnserved(first, timeoutMs)}`
-  return { rule: 'some requests succeed', seen, operations: [first], isStatistical: true }
+  const isSuccess = (each: Operation): boolean => (faults.length === 0 ? each.outcome === 'ok' : isServed(each, workload))
+  const violationOf = (rule: string, failed: readonly Operation[]): Violation | undefined =>
+    failed[0] && {
+      rule,
+      seen: `none of ${failed.length} did. ${describeUnserved(failed[0], settings.timeoutMs)}`,
+      operations: [failed[0]],
+      isStatistical: true,
+    }
+  if (!operations.some(isSuccess)) return violationOf('some requests succeed', operations)
+  if (settings.faults['restart storm'] || settings.availability > 0) return undefined
+  for (const type of new Set(operations.map(({ request }) => request.type))) {
+    const ofType = operations.filter(({ request }) => request.type === type)
+    // An answer such as *another value* may be right a few times in a row, but not every time.
+    const least = ofType.some((each) => isServed(each, workload)) ? 6 * REQUESTS_MIN : REQUESTS_MIN
+    if (ofType.length >= least && !ofType.some(({ outcome }) => outcome === 'ok')) return violationOf(`some ${type} requests succeed`, ofType)
+  }
+  return undefined
 }
 
 function counts({ node, startMs, endMs }: Operation, { faults }: History, settings: RunSettings): boolean {

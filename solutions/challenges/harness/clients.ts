@@ -15,12 +15,17 @@ const FINAL_RETRY_MS = 200
 interface Connection {
   readonly host: Host<string>
   readonly waiting: Map<unknown, (reply: Body) => void>
+  /** As in Maelstrom, every client counts from 1. */
+  nextMessageId: number
 }
 
 /** Whether a request got the answer that it asked for. */
 export function isServed({ outcome, reply }: Operation, { answerCodes = [] }: Workload): boolean {
   return outcome === 'ok' || answerCodes.includes(Number(reply?.code))
 }
+
+/** Ends a client's final phase, because its node has not served a request in any attempt. */
+export class NodeUnavailable extends Error {}
 
 /** Creates clients, and keeps their history. */
 export class Clients {
@@ -29,7 +34,7 @@ export class Clients {
   readonly #settings: RunSettings
   readonly #operations: Operation[] = []
   #position = 0
-  #nextMessageId = 1
+  readonly #pending = new Set<Omit<Operation, 'reply' | 'outcome' | 'endMs' | 'end'>>()
 
   constructor(cluster: Cluster, workload: Workload, settings: RunSettings) {
     this.#cluster = cluster
@@ -37,9 +42,10 @@ export class Clients {
     this.#settings = settings
   }
 
-  /** The finished operations, in the order in which they started. */
+  /** The operations, in the order in which they started. */
   get history(): readonly Operation[] {
-    return this.#operations.toSorted((left, right) => left.start - right.start)
+    const unfinished = { reply: undefined, outcome: 'unknown', endMs: this.#cluster.simulation.nowMs, end: this.#position, isPending: true } as const
+    return [...this.#operations, ...[...this.#pending].map((began) => ({ ...began, ...unfinished }))].sort((left, right) => left.start - right.start)
   }
 
   /** Adds a client of a node. */
@@ -48,7 +54,8 @@ export class Clients {
     const call = async (request: Body): Promise<Operation> => {
       for (let attempt = 1; ; attempt++) {
         const operation = await this.#record(connection, node, request, isFinal)
-        if (!isFinal || attempt === FINAL_ATTEMPTS_MAX || isServed(operation, this.#workload)) return operation
+        if (!isFinal || isServed(operation, this.#workload)) return operation
+        if (attempt === FINAL_ATTEMPTS_MAX) throw new NodeUnavailable()
         await sleep(connection.host.clock, FINAL_RETRY_MS)
       }
     }
@@ -68,14 +75,15 @@ export class Clients {
           simulation.network.link(id, node).change({ latencyMs: constant(0) })
           simulation.network.link(node, id).change({ latencyMs: constant(0) })
         }
-        resolve({ host, waiting })
+        resolve({ host, waiting, nextMessageId: 1 })
       })
     })
   }
 
   /** Sends a request that is not part of the history. Returns undefined after a timeout. */
-  request({ host, waiting }: Connection, node: string, request: Body, timeoutMs: number): Promise<Body | undefined> {
-    const id = this.#nextMessageId++
+  request(connection: Connection, node: string, request: Body, timeoutMs: number): Promise<Body | undefined> {
+    const { host, waiting } = connection
+    const id = connection.nextMessageId++
     return new Promise((resolve) => {
       const finish = (reply?: Body): void => {
         cancel()
@@ -84,13 +92,13 @@ export class Clients {
       }
       const cancel = host.clock.schedule(timeoutMs, finish)
       waiting.set(id, finish)
-      host.send(node, JSON.stringify({ ...request, msg_id: id }))
+      host.send(node, JSON.stringify(Object.assign({}, request, { msg_id: id })))
     })
   }
 
   #receive(waiting: Connection['waiting'], from: string, client: string, body: Body): void {
     const { msg_id: _id, in_reply_to: id, ...reply } = body
-    if (Number.isSafeInteger(id)) return waiting.get(id)?.({ ...reply, type: body.type }) // unless it is late, or a duplicate
+    if (Number.isSafeInteger(id)) return waiting.get(id)?.(reply) // unless it is late, or a duplicate
     const seen = `${from} sent ${formatBody(body)} to the client ${client}, with in_reply_to ${formatValue(id)}`
     this.#cluster.fail({ rule: "a message to a client has the request's msg_id in in_reply_to", seen })
   }
@@ -105,14 +113,16 @@ export class Clients {
       startMs: simulation.nowMs,
       start: this.#position++,
     }
+    this.#pending.add(began)
     const reply = await this.request(connection, node, request, this.#settings.timeoutMs)
+    this.#pending.delete(began)
     const problem = reply && this.#problemWith(request, reply)
     const outcome = problem === undefined ? outcomeOf(reply) : 'unknown'
-    const operation: Operation = { ...began, reply, outcome, endMs: simulation.nowMs, end: this.#position++ }
+    const operation: Operation = Object.assign(began, { reply, outcome, endMs: simulation.nowMs, end: this.#position++ })
     this.#operations.push(operation)
     if (problem !== undefined) {
       const seen = `${node} answered ${request.type}, and ${problem}`
-      this.#cluster.fail({ rule: 'replies have the documented form', seen, operations: [operation] })
+      this.#cluster.fail({ rule: 'replies have the documented form', seen, operations: [operation], lesson: '/challenges/reference#messages', provesCause: true })
     }
     return operation
   }

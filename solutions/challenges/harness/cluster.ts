@@ -1,4 +1,5 @@
 /** The simulated network of a run, with its limits, and the interface through which nodes are attached to it. */
+import { Agreements } from '#challenges/harness/agreement'
 import { SimulatedStorage } from '#challenges/harness/disk'
 import { MessagingNode, toJson } from '#challenges/harness/messaging'
 import { NodeRecorder } from '#challenges/harness/node-recorder'
@@ -46,6 +47,11 @@ export class Cluster {
   readonly clients = new Set<string>()
   /** Messages between nodes, from nodes to services, and from services to nodes. `characters` counts all three. */
   readonly sent = { betweenNodes: 0, toServices: 0, fromServices: 0, characters: 0 }
+  /** Called when a simulated program has sent a message. */
+  onSend?: (from: string, to: string, body: Body, hasUnsyncedWrites: boolean) => void
+  /** Receives the simulated programs' logs, with the time and the node. */
+  onLog?: ((line: string) => void) | undefined
+  readonly #agreements = new Agreements()
   readonly #machines = new Map<string, { readonly storage: SimulatedStorage; starts: number }>()
   readonly #recorder: NodeRecorder | undefined
   #second = { index: 0, messages: 0, characters: 0 }
@@ -94,7 +100,7 @@ export class Cluster {
   failWith(host: string, error: unknown): void {
     const what = error instanceof Error ? `${error.name}: ${error.message}` : errorMessage(error)
     const seen = `at ${formatMs(this.simulation.nowMs)}, ${host} threw ${what}${ownFrames(error)}`
-    this.fail({ rule: 'no node throws an error', seen })
+    this.fail({ rule: 'no node throws an error', seen, lesson: '/challenges/reference#errors', provesCause: true })
   }
 
   /** Sends a message from a node or a service. Returns false if it breaks a rule, which fails the run. */
@@ -105,7 +111,7 @@ export class Cluster {
     else if (!this.clients.has(to)) {
       const known = [...this.nodes, ...this.services].join(', ')
       const seen = `${host.name} sent ${formatValue(type)} to ${formatValue(to)}, but this run has only ${known} and clients`
-      this.fail({ rule: 'messages go to nodes or services that exist', seen })
+      this.fail({ rule: 'messages go to nodes or services that exist', seen, lesson: '/challenges/reference#services', provesCause: true })
     }
     if (!this.clients.has(to)) this.sent.characters += json.length
     this.#limitTraffic(host.name, type, json.length)
@@ -134,9 +140,18 @@ export class Cluster {
       ),
       firstMessageId: machine.starts++ * MESSAGE_IDS_PER_START + 1,
       wallClockMs: () => Math.floor(EPOCH_MS + host.wallClockMs()),
-      log: (text) => host.note(text.slice(0, NOTE_CHARACTERS_MAX)),
+      log: (text) => {
+        host.note(text.slice(0, NOTE_CHARACTERS_MAX))
+        this.onLog?.(`${formatMs(simulation.nowMs).padStart(9)}  ${host.name}: ${text.slice(0, NOTE_CHARACTERS_MAX)}`)
+      },
+      agree: (name, json) => {
+        const violation = this.#agreements.add(name, { node: host.name, atMs: simulation.nowMs, json })
+        if (violation !== undefined) this.fail(violation)
+      },
+      tracesCalls: simulation.trace !== undefined,
       send: (to, body) => {
         if (!this.send(host, to, body.type, toJson(body))) throw new RunAborted('the run has already failed')
+        this.onSend?.(host.name, to, body, machine.storage.hasUnsyncedWrites)
       },
       fail: (error) => this.failWith(host.name, error),
       rejectsUnknownTypes: this.services.includes(host.name),
@@ -162,7 +177,7 @@ export class Cluster {
         ? 'Do nodes forward a message in a circle, or retry without waiting?'
         : 'Do nodes keep resending all that they know?'
     const seen = `${excess}. The last message was ${formatValue(type)} from ${from}. ${question}`
-    this.fail({ rule: 'nodes do not flood the network', seen, isStatistical: true })
+    this.fail({ rule: 'nodes do not flood the network', seen, lesson: '/06-resilience/6.1-retry', isStatistical: true })
   }
 }
 
@@ -180,7 +195,7 @@ const FRAMES_MAX = 3
 /** Returns the frames of an error's stack that are in a solution's files, each on a new line. */
 function ownFrames(error: unknown): string {
   const places = (error instanceof Error ? (error.stack ?? '') : '').match(/[^\s(@]+\.ts:\d+/g) ?? []
-  const own = places.filter((place) => !/solutions\/(?:\d|challenges\/harness)|node_modules/.test(place))
+  const own = places.filter((place) => !/solutions[\\/](?:\d|challenges[\\/](?!designs))|chapters[\\/]commands|node_modules/.test(place))
   return own
     .slice(0, FRAMES_MAX)
     .map((place) => `\n    at ${place}`)

@@ -61,6 +61,10 @@ export class SimulatedStorage {
     this.#random = random
   }
 
+  get hasUnsyncedWrites(): boolean {
+    return this.#unsynced.length > 0
+  }
+
   /** Opens the disk for a new start. Of the writes that were not synced, some of the oldest may have survived. */
   open(clock: Clock, onLoss?: (keys: readonly string[]) => void): Disk {
     const survivors = this.#random.chance(0.25) ? this.#random.integer(0, this.#unsynced.length + 1) : 0

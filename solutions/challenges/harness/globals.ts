@@ -26,7 +26,6 @@ type Globals = Record<(typeof GLOBAL_NAMES)[number], unknown>
 
 /** Returns the globals for one start of a node. */
 export function simulatedGlobals(node: Node): Globals {
-  const log = (...values: unknown[]): void => node.log(values.map(formatLogged).join(' '))
   const own = Object.create(realGlobals)
   const globals: Globals = {
     ...timers(node),
@@ -37,7 +36,7 @@ export function simulatedGlobals(node: Node): Globals {
     AbortSignal: new Proxy(AbortSignal, {
       get: (real, name) => (name === 'timeout' ? (ms: number) => abortAfter(node, ms) : Reflect.get(real, name)),
     }),
-    console: { log, info: log, warn: log, error: log, debug: log },
+    console: simulatedConsole(node),
     fetch: unavailable('fetch', 'use node.rpc'),
     process: new Proxy({}, { get: unavailable('process', 'use the methods of `node`') }),
     globalThis: own,
@@ -46,6 +45,24 @@ export function simulatedGlobals(node: Node): Globals {
   }
   for (const name of GLOBAL_NAMES) Object.defineProperty(own, name, { value: globals[name] })
   return globals
+}
+
+/** Every method of the real console exists. Those without a meaning of their own here log their arguments. */
+function simulatedConsole(node: Node): object {
+  const log = (...values: unknown[]): void => node.log(values.map(formatLogged).join(' '))
+  const counts = new Map<string, number>()
+  const startsMs = new Map<string, number>()
+  const timeLog = (label = 'default'): void => log(`${label}: ${node.clock.now() - (startsMs.get(label) ?? 0)} ms`)
+  return {
+    ...Object.fromEntries(Object.keys(console).map((name) => [name, log])),
+    assert: (holds: unknown, ...values: unknown[]) => (holds ? undefined : log('Assertion failed:', ...values)),
+    count: (label = 'default') => log(`${label}: ${counts.set(label, (counts.get(label) ?? 0) + 1).get(label)}`),
+    countReset: (label = 'default') => void counts.delete(label),
+    time: (label = 'default') => void startsMs.set(label, node.clock.now()),
+    timeLog,
+    timeEnd: timeLog,
+    groupEnd: () => {},
+  }
 }
 
 function unavailable(name: string, advice: string): () => never {

@@ -2,15 +2,16 @@
 
 import type { Challenge, Level } from '#challenges/harness/challenge'
 import { simulatedNodes } from '#challenges/harness/cluster'
-import { planRun, stallMsOf, withStall } from '#challenges/harness/plan'
+import { Coverage } from '#challenges/harness/coverage'
+import { lessonOf } from '#challenges/harness/lesson'
+import { type Plan, planSeed } from '#challenges/harness/plan'
+import { reductions } from '#challenges/harness/reductions'
 import { ReplayTrace } from '#challenges/harness/replay'
 import { type Failure, failureOf } from '#challenges/harness/report'
-import { type RunResult, runScenario, type Test } from '#challenges/harness/run'
-import type { Figures } from '#challenges/harness/settings'
-import { DEFAULT_SETTINGS, type RunSettings } from '#challenges/harness/settings'
+import { type RecordedRun, type RunResult, runPlan, type Test } from '#challenges/harness/run'
+import { DEFAULT_SETTINGS, type Figures, type RunSettings } from '#challenges/harness/settings'
 import type { NodeProgram } from '#challenges/node'
-import type { Scenario } from '#message-passing/simulation/scenario'
-import { shrink } from '#message-passing/simulation/shrink'
+import { explore, minimize } from '#message-passing/simulation/explore'
 
 /** How far a level has come. */
 export interface LevelProgress {
@@ -30,6 +31,8 @@ export interface LevelOptions {
   readonly shrinks?: boolean
   /** Called for every 100 ms of simulated time, so a long silence means that a node is in an endless loop. */
   readonly onProgress?: (progress: LevelProgress) => void
+  /** Receives each line that the nodes log in the first run. */
+  readonly onLog?: (line: string) => void
 }
 
 /** The verdict on a level. */
@@ -38,14 +41,18 @@ export interface LevelResult {
   readonly level: number
   /** Undefined if the level is passed. */
   readonly failure: Failure | undefined
-  /** The highest value of each figure in any run. */
+  /** The highest value of each figure in any run without an adversary. */
   readonly figures: Figures
   readonly runs: number
   readonly simulatedMs: number
+  /** The runs, requests and faults that the verdict rests on, as lines of text. */
+  readonly tried?: readonly string[]
 }
 
 /** Shrinking stops after this many runs or events, which bounds its time without making it depend on the machine. */
 const SHRINK_MAX = { runs: 400, events: 250_000 } as const
+/** How many further seeds may look for a violation of safety. */
+const SAFETY_SEEDS_MAX = 60
 
 /** Returns a level, counting from 1. Throws a `RangeError` if the challenge has no such level. */
 export function levelOf({ name, levels }: Challenge, number: number): Level & RunSettings {
@@ -64,77 +71,68 @@ export async function runLevel(
 ): Promise<LevelResult> {
   const level = levelOf(challenge, number)
   const test: Test = { workload: challenge.workload, settings: level, runtime: simulatedNodes(program) }
-  const seeds =
-    options.seed === undefined
-      ? Array.from({ length: options.seeds ?? level.seeds }, (_, index) => index + 1)
-      : [options.seed]
+  const count = options.seed === undefined ? (options.seeds ?? level.seeds) : 1
+  const coverage = new Coverage()
   const figures: Record<string, number> = {}
   let simulatedMs = 0
-  for (const [index, seed] of seeds.entries()) {
-    const onTime = (nowMs: number): void =>
-      options.onProgress?.({
-        phase: 'running',
-        seed,
-        share: (index + Math.min(1, nowMs / level.durationMs)) / seeds.length,
-      })
-    const found = await runScenario({ ...test, onTime }, planRun(level, seed))
-    simulatedMs += found.simulatedMs
-    for (const [name, value] of Object.entries(found.figures)) figures[name] = Math.max(figures[name] ?? 0, value)
-    if (found.violation === undefined) continue
-    const onShrink = (share: number): void => options.onProgress?.({ phase: 'shrinking', seed, share })
-    const trace = new ReplayTrace()
-    const smallest = await runScenario(
-      { ...test, onTime: () => onShrink(1) },
-      options.shrinks === false ? found.scenario : await smallestFailing(test, found, onShrink),
-      trace,
-    )
-    const failure = failureOf(repeated(smallest, found), trace, {
-      name: `${challenge.name}-level-${number}`,
-      check: `${challenge.name}, level ${number}: ${level.title}`,
-      command: `npm run challenge ${challenge.name} -- --level ${number} --seed ${seed}`,
-      found: found.scenario,
-      lesson: level.lesson,
-    })
-    return { level: number, failure, figures, runs: index + 1, simulatedMs }
-  }
-  return { level: number, failure: undefined, figures, runs: seeds.length, simulatedMs }
+  let found: RecordedRun | undefined
+  const { runs } = await explore<Plan, RecordedRun>({
+    seeds: options.seed === undefined ? count : [options.seed],
+    plan: (seed) => planSeed(level, seed),
+    async run(plan, { seed, share }) {
+      const onTime = (nowMs: number): void =>
+        options.onProgress?.({ phase: 'running', seed, share: share + Math.min(1, nowMs / level.durationMs) / count })
+      const result = await runPlan({ ...test, onTime, onLog: share === 0 ? options.onLog : undefined }, plan)
+      coverage.add(result)
+      simulatedMs += result.simulatedMs
+      for (const [name, value] of Object.entries(plan.isAdversarial ? {} : result.figures)) figures[name] = Math.max(figures[name] ?? 0, value)
+      if (result.violation !== undefined && (found === undefined || isAboutSafety(result))) found = result
+      return result
+    },
+    // After a lack of progress under faults, the search goes on for a while, for a run that shows the cause.
+    violation({ scenario: { seed } }) {
+      const { violation, scenario } = found ?? {}
+      const mayImprove = violation?.isLiveness && scenario?.faults.length && seed < scenario.seed + SAFETY_SEEDS_MAX
+      return mayImprove ? undefined : violation?.rule
+    },
+    smaller: [],
+  })
+  const verdict = { level: number, figures, runs, simulatedMs, tried: [coverage.describeRuns(), coverage.describeFaults()] }
+  if (found === undefined) return { ...verdict, failure: undefined }
+  const trace = new ReplayTrace()
+  const failure = failureOf(await recordSmallest(test, found, options, trace), trace, {
+    name: `${challenge.name}-level-${number}`,
+    check: `${challenge.name}, level ${number}: ${level.title}`,
+    command: `npm run challenge ${challenge.name} -- --level ${number} --seed ${found.scenario.seed}`,
+    found: found.scenario,
+    lesson: level.lesson,
+  })
+  return { ...verdict, failure }
 }
 
-/** Cuts off what follows the evidence. Then removes faults and nodes, which are few, and last the clients' actions. */
-async function smallestFailing(test: Test, found: RunResult, onProgress: (share: number) => void): Promise<Scenario> {
-  if (found.violation?.isStatistical) return found.scenario
-  const spent = { runs: 0, events: 0 }
-  const share = (): number => Math.min(1, Math.max(spent.runs / SHRINK_MAX.runs, spent.events / SHRINK_MAX.events))
-  const fails = async (scenario: Scenario): Promise<boolean> => {
-    if (share() === 1) return false
-    const { violation, events } = await runScenario({ ...test, onTime: () => onProgress(share()) }, scenario)
-    spent.runs += 1
-    spent.events += events
-    return violation?.rule === found.violation?.rule
-  }
-  const unstalled = {
-    ...found.scenario,
-    faults: found.scenario.faults.map((fault) => (stallMsOf(fault) > 0 ? withStall(fault, 0) : fault)),
-  }
-  const whole = found.scenario.faults.some(stallMsOf) && (await fails(unstalled)) ? unstalled : found.scenario
-  const evidenceMs = (found.violation?.operations ?? [])
-    .filter(({ isFinal }) => !isFinal)
-    .map(({ endMs }) => Math.ceil(endMs))
-  const cut = { ...whole, durationMs: Math.min(whole.durationMs, Math.max(1, ...evidenceMs)) }
-  const { actions = [], ...withoutActions } = evidenceMs.length > 0 && (await fails(cut)) ? cut : whole
-  const options = {
-    runsMax: SHRINK_MAX.runs,
-    hostsMin: Math.min(test.settings.nodeCountMin, withoutActions.hosts.length),
-  }
-  const coarse = await shrink(withoutActions, (smaller) => fails({ ...smaller, actions }), options)
-  const plain = { ...coarse.scenario, actions: actions.filter(({ atMs }) => atMs <= coarse.scenario.durationMs) }
-  // Which messages a random fault hits changes with every removal, so a fault that hits all of them shrinks further.
-  const certain = {
-    ...plain,
-    faults: plain.faults.map((fault) => ('probability' in fault ? { ...fault, probability: 1 } : fault)),
-  }
-  const isRandom = plain.faults.some((fault) => 'probability' in fault)
-  return (await shrink(isRandom && (await fails(certain)) ? certain : plain, fails, options)).scenario
+function isAboutSafety({ violation }: RunResult): boolean {
+  return !violation?.isLiveness && !violation?.isStatistical
+}
+
+/** Shrinks a failed run, and repeats the result into `trace`. */
+async function recordSmallest(test: Test, found: RecordedRun, options: LevelOptions, trace: ReplayTrace): Promise<RunResult> {
+  const { seed } = found.scenario
+  const reporting = (share: number): Test => ({ ...test, onTime: () => options.onProgress?.({ phase: 'shrinking', seed, share }) })
+  const shrinks = options.shrinks !== false && !found.violation?.isStatistical
+  const { smallest } = await minimize<Plan, RunResult>(
+    {
+      run: (plan, { share }) => runPlan(reporting(share), plan),
+      violation: ({ violation }) => violation?.rule,
+      smaller: shrinks ? reductions(test.settings.nodeCountMin) : [],
+      shrinkRunsMax: SHRINK_MAX.runs,
+      shrinkCost: ({ events }) => events / SHRINK_MAX.events,
+    },
+    seed,
+    { plan: found.scenario, outcome: found },
+  )
+  const result = repeated(await runPlan(reporting(1), smallest.plan, trace), found)
+  const lesson = shrinks ? lessonOf(result) : undefined
+  return lesson === undefined || result.violation === undefined ? result : { ...result, violation: { ...result.violation, lesson } }
 }
 
 /** A failing scenario fails again, unless the program has a source of nondeterminism that the simulator doesn't control. */

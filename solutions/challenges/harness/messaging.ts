@@ -11,6 +11,10 @@ export interface Platform extends Pick<Node, 'id' | 'ids' | 'clock' | 'random' |
   send(to: string, body: Body): void
   /** Whether a message without a handler is its sender's mistake, as it is for a service. */
   readonly rejectsUnknownTypes?: boolean
+  /** Compares a value with those of other nodes. Only the simulator can. */
+  agree?(name: string, json: string): void
+  /** Whether an `RpcError` gets the stack of its `rpc` call, which is too slow for every run. */
+  readonly tracesCalls?: boolean
   /** Reports a bug in the node's program. */
   fail(error: unknown): void
 }
@@ -47,6 +51,11 @@ export class MessagingNode implements Node {
   readonly log = (text: string): void => this.#platform.log(String(text))
   readonly sleep = (delayMs: number): Promise<void> => sleep(this.clock, delayMs)
 
+  readonly agree = (name: string, value: unknown): void => {
+    if (typeof name !== 'string') throw new TypeError(`node.agree needs a string as the name, not ${formatValue(name)}`)
+    this.#platform.agree?.(name, toJson(value ?? null))
+  }
+
   readonly on = <T extends object>(type: string, handler: Handler<T>): void => {
     if (typeof handler !== 'function') throw new TypeError(`node.on(${formatValue(type)}) needs a handler function`)
     if (this.#handlers.has(type)) throw new RangeError(`there is already a handler for ${formatValue(type)}`)
@@ -54,15 +63,15 @@ export class MessagingNode implements Node {
   }
 
   readonly send = (to: string, body: Body): void => {
-    const { msg_id: _id, in_reply_to: _to, ...fields } = requireBody(body) // a forwarded request still has its ID
-    this.#platform.send(to, { ...fields, type: body.type })
+    this.#platform.send(to, withoutIds(requireBody(body)))
   }
 
   readonly rpc = <T extends object>(to: string, body: Body, timeoutMs: number = RPC_TIMEOUT_MS): Promise<T> => {
     const id = this.#nextMessageId++
-    const { in_reply_to: _to, ...fields } = requireBody(body)
-    this.#platform.send(to, { ...fields, type: body.type, msg_id: id })
-    const reply = new Promise<T>((resolve, reject) => {
+    this.#platform.send(to, merge(withoutIds(requireBody(body)), { msg_id: id }))
+    const stack = this.#platform.tracesCalls ? new Error('rpc').stack : undefined
+    const reply = new Promise<T>((resolve, fail) => {
+      const reject = (error: RpcError): void => fail(stack === undefined ? error : Object.assign(error, { stack }))
       const cancel = this.clock.schedule(timeoutMs, () => {
         this.#waiting.delete(id)
         reject(new RpcError(ErrorCode.timeout, `${to} did not answer ${body.type} within ${timeoutMs} ms`))
@@ -108,7 +117,7 @@ export class MessagingNode implements Node {
     if (body.in_reply_to !== undefined) return this.#waiting.get(body.in_reply_to)?.(body)
     const { type, msg_id: id } = body
     const reply = (fields: Fields, replyType: string): void => {
-      if (id !== undefined) this.#platform.send(from, { ...fields, type: replyType, in_reply_to: id })
+      if (id !== undefined) this.#platform.send(from, merge(fields, { type: replyType, in_reply_to: id }))
     }
     const handler = this.#handlers.get(type)
     if (handler === undefined) {
@@ -139,6 +148,18 @@ function settle(work: () => unknown, done: (result: unknown) => void, failed: (e
   } catch (error) {
     failed(error)
   }
+}
+
+/** A forwarded message still has its IDs. */
+function withoutIds(body: Body): Body {
+  if (body.msg_id === undefined && body.in_reply_to === undefined) return body
+  const { msg_id: _id, in_reply_to: _to, ...fields } = body
+  return fields
+}
+
+/** Equals `{ ...fields, ...more }`, which is slow in Node 20 when it adds a field. */
+function merge<A extends object, B extends object>(fields: A, more: B): A & B {
+  return Object.assign({}, fields, more)
 }
 
 function requireBody(body: Body): Body {

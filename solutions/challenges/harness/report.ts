@@ -1,8 +1,8 @@
 /** Explains a failed run, as text and as a file for the replay page. */
-import { stallMsOf, stoppedHost } from '#challenges/harness/plan'
+import { type Fault, stoppedHost } from '#challenges/harness/faults'
 import { replayEventsOf } from '#challenges/harness/replay'
 import type { RunResult } from '#challenges/harness/run'
-import { formatBody, formatMs, type Operation, type Violation } from '#challenges/harness/workload'
+import { counted, formatBody, formatMs, type Operation, type Violation } from '#challenges/harness/workload'
 import { describeFault } from '#message-passing/simulation/fault'
 import { REPLAY_MAX, replayLines } from '#message-passing/simulation/replay-excerpt'
 import type { Scenario } from '#message-passing/simulation/scenario'
@@ -48,12 +48,13 @@ export function failureOf(result: RunResult, trace: Trace, context: FailureConte
   const text = [
     rule,
     `  but ${seen}`,
+    ...(result.violation?.note === undefined ? [] : [`  ${result.violation.note}`]),
     '',
     describeRun(result, context.found),
     ...timeline(result),
     ...(seen.includes('its standard error:') ? [] : logLines(trace)),
   ].join('\n')
-  const faults = scenario.faults.map((fault) => ({ ...fault, text: `at ${fault.atMs} ms ${describeFault(fault)}` }))
+  const faults = scenario.faults.map((fault) => ({ ...fault, text: `at ${formatMs(fault.atMs)} ${describeFault(rounded(fault))}` }))
   const { seed, hosts, durationMs } = scenario
   const events = replayEventsOf(trace, result.history.operations, result.violation)
   const lines = replayLines(events, { check, rule, seen, command, seed, hosts, durationMs, faults })
@@ -67,23 +68,24 @@ function describeRun({ scenario, history }: RunResult, found: Scenario): string 
   return size(found) === size(scenario) ? `${run}.` : `${run} (shrunk from ${size(found)}).`
 }
 
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`
+/** An adversary's times have fractions, which would only distract. */
+function rounded(fault: Fault): Fault {
+  return { ...fault, atMs: Math.round(fault.atMs), untilMs: Math.round(fault.untilMs) }
 }
 
 /** Lists faults and operations by time. In a complete history, a `>` marks the violation's operations. */
 function timeline({ scenario, history, violation, simulatedMs }: RunResult): string[] {
-  const involved = violation?.operations ?? []
+  const involved = violation?.operations ?? (violation?.events ? [] : history.operations.filter(({ isPending }) => isPending))
   const isComplete = history.operations.length <= OPERATIONS_MAX
   const operations = isComplete ? history.operations : involved.slice(0, OPERATIONS_MAX)
   const faults = scenario.faults.filter(({ atMs }) => atMs <= simulatedMs)
   const rows = [
-    ...faults.slice(0, FAULTS_MAX).map((fault) => ({ atMs: fault.atMs, mark: ' ', text: describeFault(fault) })),
+    ...faults.slice(0, FAULTS_MAX).map((fault) => ({ atMs: fault.atMs, mark: ' ', text: describeFault(rounded(fault)) })),
     ...faults.slice(0, FAULTS_MAX).flatMap((fault) =>
-      stallMsOf(fault) > 0
+      fault.stallAtMs !== undefined
         ? [
             {
-              atMs: fault.atMs - stallMsOf(fault),
+              atMs: fault.stallAtMs,
               mark: ' ',
               text: `the disk of ${stoppedHost(fault)} stalls: no sync completes until the crash`,
             },
@@ -104,7 +106,8 @@ function timeline({ scenario, history, violation, simulatedMs }: RunResult): str
   ]
 }
 
-function describeOperation({ client, node, request, reply, endMs, startMs }: Operation): string {
+function describeOperation({ client, node, request, reply, endMs, startMs, isPending }: Operation): string {
+  if (isPending) return `${client} to ${node}: ${formatBody(request)} → no reply yet`
   const end = Math.round(endMs) === Math.round(startMs) ? '' : ` at ${formatMs(endMs)}`
   return `${client} to ${node}: ${formatBody(request)} → ${reply === undefined ? 'timeout' : formatBody(reply)}${end}`
 }

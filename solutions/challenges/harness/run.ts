@@ -2,11 +2,14 @@
  * One run of a workload: the nodes start, the clients send requests while faults strike, the faults heal, and the
  * clients send their final requests. Then the history is checked.
  */
+import { Adversary } from '#challenges/adversary/adversary'
+import { attack } from '#challenges/adversary/tactics'
+import { type Fault, FaultInjector } from '#challenges/harness/faults'
 import { checkAvailability } from '#challenges/harness/availability'
-import { Clients } from '#challenges/harness/clients'
+import { Clients, NodeUnavailable } from '#challenges/harness/clients'
 import { Cluster, type NodeRuntime } from '#challenges/harness/cluster'
 import { checkBudget, measure } from '#challenges/harness/figures'
-import { stallMsOf } from '#challenges/harness/plan'
+import type { Plan, PlannedRequest } from '#challenges/harness/plan'
 import { catchRejections } from '#challenges/harness/realm'
 import { SERVICES } from '#challenges/harness/services'
 import type { Figures, RunSettings } from '#challenges/harness/settings'
@@ -21,9 +24,8 @@ import {
 } from '#challenges/harness/workload'
 import type { Body } from '#challenges/node'
 import { Random } from '#message-passing/random'
-import { injectFault } from '#message-passing/simulation/fault'
 import { HostFailed, RunStuck } from '#message-passing/simulation/run-failures'
-import type { Action, Scenario } from '#message-passing/simulation/scenario'
+import type { Scenario } from '#message-passing/simulation/scenario'
 import type { Trace } from '#message-passing/simulation/trace'
 
 /** What is tested, and how. */
@@ -33,11 +35,12 @@ export interface Test {
   readonly runtime: NodeRuntime
   /** Called as the run's time advances. */
   readonly onTime?: (nowMs: number) => void
+  readonly onLog?: ((line: string) => void) | undefined
 }
 
 /** The outcome of a run. */
 export interface RunResult {
-  readonly scenario: Scenario
+  readonly scenario: Omit<Scenario, 'faults'> & { readonly faults: readonly Fault[] }
   readonly history: History
   readonly violation: Violation | undefined
   /** Empty if a node misbehaved, which ends a run early. */
@@ -46,57 +49,78 @@ export interface RunResult {
   readonly events: number
 }
 
+/** The outcome of a run, with a plan that repeats it: the faults that were injected, and the requests that were sent. */
+export interface RecordedRun extends RunResult {
+  readonly scenario: Plan
+}
+
 /** The run reports its progress, and notices its end, at this interval. */
 const STEP_MS = 100
 
-/** Runs a scenario. A node's misbehaviour is part of the result, and never a rejection. */
-export function runScenario(test: Test, scenario: Scenario, trace?: Trace): Promise<RunResult> {
-  return new Run(test, scenario, trace).complete()
+/** Runs a plan. A node's misbehaviour is part of the result, and never a rejection. */
+export function runPlan(test: Test, plan: Plan, trace?: Trace): Promise<RecordedRun> {
+  return new Run(plan.isAdversarial ? { ...test, settings: underAdversary(test.settings) } : test, plan, trace).complete()
+}
+
+/** An adversary leaves no healthy period to measure, and a budget holds only for the level's own size and rate. */
+function underAdversary(settings: RunSettings): RunSettings {
+  const availability = settings.availableWhen === 'always' && settings.availability === 1 ? 1 : 0
+  return { ...settings, isAdversarial: true, budget: {}, availability }
 }
 
 class Run {
   readonly #test: Test
-  readonly #scenario: Scenario
+  readonly #plan: Plan
   readonly #workload: Workload
   readonly #cluster: Cluster
   readonly #clients: Clients
   /** For each node: how often it has started, whether it is ready for requests, and its clients. */
   readonly #nodes = new Map<string, { starts: number; isReady: boolean; readonly idle: Client[]; clients: number }>()
   readonly #inProgress = new Set<Promise<unknown>>()
+  readonly #injector: FaultInjector
+  readonly #sent: PlannedRequest[] = []
+  readonly #silenced = new Set<string>()
   #isFinished = false
   #harnessError: { readonly error: unknown } | undefined
 
-  constructor(test: Test, scenario: Scenario, trace: Trace | undefined) {
+  constructor(test: Test, plan: Plan, trace: Trace | undefined) {
     const { settings, runtime } = test
     this.#test = test
-    this.#scenario = scenario
-    this.#workload = test.workload(settings, scenario.hosts, new Random(scenario.seed).fork('workload'))
+    this.#plan = plan
+    this.#workload = test.workload(settings, plan.hosts, new Random(plan.seed).fork('workload'))
     const standard = Object.entries(SERVICES).filter(([id]) => settings.services.includes(id))
     const services = { ...Object.fromEntries(standard), ...this.#workload.services }
     const cluster = new Cluster(
       settings,
-      { nodes: scenario.hosts, services: Object.keys(services) },
-      scenario.seed,
+      { nodes: plan.hosts, services: Object.keys(services) },
+      plan.seed,
       trace,
     )
     this.#cluster = cluster
+    cluster.onLog = test.onLog
     this.#clients = new Clients(cluster, this.#workload, settings)
     // The programs are async functions, so that the simulation lets promises settle after each event.
     for (const [id, program] of Object.entries(services))
       cluster.simulation.host(id, async (host) => cluster.runProgram(host, program))
     const initializer = this.#clients.connect()
-    for (const id of scenario.hosts) {
+    for (const id of plan.hosts) {
       this.#nodes.set(id, { starts: 0, isReady: false, idle: [], clients: 0 })
       cluster.simulation.host(id, async (host) => {
         runtime.start(host, cluster)
         this.#track(this.#initialize(initializer, id))
       })
     }
-    this.#scheduleFaults()
+    this.#injector = new FaultInjector(cluster, (id, fault) => {
+      runtime.onFault?.(id, fault)
+      const node = this.#nodes.get(id)
+      if (fault === 'crash' && node !== undefined) Object.assign(node, { isReady: false, starts: node.starts + 1 })
+    })
+    for (const fault of plan.faults) this.#injector.schedule(fault)
     this.#scheduleClients()
+    this.#startAdversary()
   }
 
-  async complete(): Promise<RunResult> {
+  async complete(): Promise<RecordedRun> {
     const cluster = this.#cluster
     const { simulation } = cluster
     const { runtime, settings, onTime } = this.#test
@@ -116,9 +140,10 @@ class Run {
       stopCatching()
     }
     if (this.#harnessError !== undefined) throw this.#harnessError.error
-    const faults = this.#scenario.faults.map((fault) => ({ ...fault, atMs: fault.atMs - stallMsOf(fault) }))
+    const scenario = { ...this.#plan, tactic: undefined, faults: this.#injector.faults, requests: this.#sent }
+    const faults = scenario.faults.map((fault) => ({ ...fault, atMs: fault.stallAtMs ?? fault.atMs }))
     const history = { operations: this.#clients.history, nodes: cluster.nodes, faults }
-    const result = { scenario: this.#scenario, history, simulatedMs: simulation.nowMs, events: simulation.happened }
+    const result = { scenario, history, simulatedMs: simulation.nowMs, events: simulation.happened }
     if (cluster.violation !== undefined) return { ...result, violation: cluster.violation, figures: {} }
     const figures = { ...measure(history, cluster), ...this.#workload.measure?.(history) }
     const violation =
@@ -151,41 +176,30 @@ class Run {
     node.isReady = true
   }
 
-  /** Services are never partitioned, and their messages are never duplicated. */
-  #scheduleFaults(): void {
-    const { simulation, nodes, services } = this.#cluster
-    const { runtime } = this.#test
-    for (const fault of this.#scenario.faults) {
-      if (fault.kind === 'crash' && stallMsOf(fault) > 0)
-        simulation.at(fault.atMs - stallMsOf(fault), () => this.#cluster.stallDisk(fault.host))
-      simulation.at(fault.atMs, () => {
-        const heal = injectFault(simulation, fault.kind === 'duplication' ? nodes : [...nodes, ...services], fault)
-        if (fault.kind === 'crash' || fault.kind === 'pause') runtime.onFault?.(fault.host, fault.kind)
-        const crashed = fault.kind === 'crash' ? this.#nodes.get(fault.host) : undefined
-        if (crashed !== undefined) Object.assign(crashed, { isReady: false, starts: crashed.starts + 1 })
-        simulation.at(fault.untilMs, () => {
-          if (fault.kind === 'pause') runtime.onFault?.(fault.host, 'resume')
-          heal()
-        })
-      })
-    }
+  #startAdversary(): void {
+    const { tactic, seed } = this.#plan
+    if (tactic === undefined) return
+    const cluster = this.#cluster
+    const request = (node: string, atMs: number): void => cluster.simulation.at(atMs, () => this.#act({ node, atMs }))
+    const controls = { cluster, injector: this.#injector, request, silenced: this.#silenced }
+    this.#track(attack(new Adversary(controls, this.#test.settings, new Random(seed).fork(tactic)), tactic))
   }
 
   /** The schedule runs on a host of its own, so that the simulation lets its promises settle. */
   #scheduleClients(): void {
-    const { actions = [], faults, durationMs } = this.#scenario
+    const { requests, faults, durationMs } = this.#plan
     const { simulation, nodes } = this.#cluster
     const workload = this.#workload
     simulation.host('schedule', async ({ clock }) => {
       const sleep = (delayMs: number): Promise<void> => new Promise((wake) => clock.schedule(delayMs, wake))
-      for (const action of actions) if (action.atMs <= durationMs) clock.schedule(action.atMs, () => this.#act(action))
+      for (const request of requests) clock.schedule(request.atMs, () => this.#silenced.has(request.node) || this.#act(request))
       const finish = async (): Promise<void> => {
         await sleep(Math.max(durationMs, ...faults.map(({ untilMs }) => untilMs)) + 1)
         while (this.#inProgress.size > 0 || [...this.#nodes.values()].some(({ isReady }) => !isReady))
           await sleep(STEP_MS)
         if (workload.finish !== undefined) {
           await sleep(this.#test.settings.recoveryMs)
-          await Promise.all(nodes.map(async (node) => workload.finish?.(await this.#clients.open(node, true))))
+          await Promise.all(nodes.flatMap((node) => Array.from({ length: workload.finalClients ?? 1 }, () => this.#finishOn(node))))
         }
         this.#isFinished = true
       }
@@ -193,15 +207,25 @@ class Run {
     })
   }
 
-  #act({ kind, chance: number }: Action): void {
-    const { nodes } = this.#cluster
-    const id = nodes.includes(kind) ? kind : (nodes[number % nodes.length] ?? '') // the shrinker removed the node
+  async #finishOn(node: string): Promise<void> {
+    try {
+      await this.#workload.finish?.(await this.#clients.open(node, true))
+    } catch (error) {
+      if (!(error instanceof NodeUnavailable)) throw error // the check of availability reports that one
+    }
+  }
+
+  #act({ atMs, node: id, number = this.#sent.length + 1 }: PlannedRequest): void {
+    const { nodes, violation } = this.#cluster
+    const { clientsPerNode, clientCount = clientsPerNode * nodes.length } = this.#test.settings
+    const clientsMax = Math.ceil((clientCount - nodes.indexOf(id)) / nodes.length)
     const node = this.#nodes.get(id)
-    if (!node?.isReady || (node.idle.length === 0 && node.clients === this.#test.settings.clientsPerNode)) return
+    if (violation !== undefined || !node?.isReady || (node.idle.length === 0 && node.clients >= clientsMax)) return
+    this.#sent.push({ atMs, node: id, number })
     const act = async (): Promise<void> => {
       if (node.idle.length === 0) node.clients += 1
       const client = node.idle.shift() ?? (await this.#clients.open(id, false))
-      await this.#workload.act(client, number, new Random(this.#scenario.seed).fork(`action ${number}`))
+      await this.#workload.act(client, number, new Random(this.#plan.seed).fork(`action ${number}`))
       node.idle.push(client)
       this.#inProgress.delete(action)
     }

@@ -7,6 +7,22 @@ import type { FaultKind } from '#message-passing/simulation/fault'
  */
 export type Nemesis = FaultKind | 'blackout' | 'rolling outage' | 'restart storm'
 
+/** A way to time faults by what the nodes do. `adversary/tactics.ts` describes each. */
+export type Tactic =
+  | 'depose leaders' | 'reboot voters' | 'reboot senders' | 'lose a copy' | 'lose writes' | 'interrupt senders' | 'degrade the network' | 'repeat the time'
+
+/** The runs of a level in which an adversary injects the faults. */
+export interface AdversarySettings {
+  /** The seeds up to this one have planned faults instead. */
+  readonly afterSeed: number
+  /** The seeds take these in turn. */
+  readonly tactics: readonly Tactic[]
+  /** The sizes of the cluster to draw from. Default: `nodeCount`. */
+  readonly nodeCounts?: readonly number[]
+  /** How often a node may restart in one run. Default: no limit. */
+  readonly restartsMax?: number
+}
+
 /** Figures of a run, by name. `FIGURES` in `figures.ts` has their labels. */
 export type Figures = Readonly<Record<string, number>>
 
@@ -23,14 +39,17 @@ export interface RunSettings {
   readonly rate: number
   /** An action is skipped if its node is down, or if this many of the node's clients are waiting for replies. */
   readonly clientsPerNode: number
+  /** Limits the clients of the whole cluster too. As in Maelstrom, the nodes get one each in turn. */
+  readonly clientCount?: number | undefined
   /** How long a client waits for a reply. */
   readonly timeoutMs: number
   /** The mean latency between nodes, and between nodes and services. Clients have none, and lose no messages. */
   readonly latencyMs: number
   /** `uniform` is from 0 to twice the mean. */
   readonly latencyDistribution: 'constant' | 'uniform' | 'exponential'
-  /** The most faults of each kind in one run. */
+  /** The most planned faults of each kind in one run. An adversary uses the same kinds. */
   readonly faults: Readonly<Partial<Record<Nemesis, number>>>
+  readonly adversary?: AdversarySettings
   /** Which of Maelstrom's services the nodes may use. */
   readonly services: readonly string[]
   /** The share of requests that must be served, from 0 to 1. One request at least must always be served. */
@@ -43,6 +62,8 @@ export interface RunSettings {
   readonly settleMs: number
   /** Upper limits for the run's figures. */
   readonly budget: Figures
+  /** Set in an adversary's run, whose workload then draws its keys and its mix of requests from the seed. */
+  readonly isAdversarial?: boolean
   /** Options that only one workload reads, such as `topology`. */
   readonly options: Readonly<Record<string, string | number | boolean>>
 }

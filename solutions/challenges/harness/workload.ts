@@ -2,6 +2,7 @@
  * A workload is the part of a test that knows what the messages mean: which requests the clients send, and which
  * histories are valid. The same workload runs against simulated nodes and against processes.
  */
+import { unquoteLongIntegers } from '#challenges/harness/long-integers'
 import type { Figures, RunSettings } from '#challenges/harness/settings'
 import type { Body, Fields, NodeProgram } from '#challenges/node'
 import type { Random } from '#message-passing/random'
@@ -24,6 +25,8 @@ export interface Operation {
   readonly end: number
   /** Whether the request was sent after the faults had healed and the nodes had had time to recover. */
   readonly isFinal: boolean
+  /** Set if a node's misbehaviour ended the run while the client was waiting. */
+  readonly isPending?: true
 }
 
 /** A simulated client. */
@@ -48,6 +51,12 @@ export interface Violation {
   readonly lesson?: string
   /** Set if the rule is about the run as a whole, as a budget is, so that a smaller run would prove nothing. */
   readonly isStatistical?: true
+  /** Set if the rule is about progress. Broken safety often stops progress too, and explains more. */
+  readonly isLiveness?: true
+  /** Set if `lesson` holds whichever faults the run needs. */
+  readonly provesCause?: boolean
+  /** A remark that the report adds, such as that Maelstrom lacks the rule. */
+  readonly note?: string | undefined
 }
 
 /** A finished run, as a checker sees it. */
@@ -73,12 +82,14 @@ export interface Workload {
   /** A request that each node receives after `init`, at every start. */
   readonly setup?: Body
   /**
-   * Performs one action of a client. `number` is unique in the run. Neither it nor `random` changes when the shrinker
+   * Performs one action of a client. `number` counts the run's actions from 1. Neither it nor `random` changes when the shrinker
    * removes other actions.
    */
   act(client: Client, number: number, random: Random): Promise<unknown>
   /** The final phase, which runs with one new client for each node. */
   finish?(client: Client): Promise<unknown>
+  /** How many clients of each node run `finish` concurrently, instead of one. */
+  readonly finalClients?: number
   check(history: History): Violation | undefined
   /** Figures beyond those that the harness measures. */
   measure?(history: History): Figures
@@ -99,7 +110,7 @@ const VALUE_CHARACTERS_MAX = 120
 
 /** Formats a JSON value for a report, and shortens a long one. */
 export function formatValue(value: unknown): string {
-  const text = JSON.stringify(value) ?? 'nothing'
+  const text = unquoteLongIntegers(JSON.stringify(value) ?? 'nothing')
   return text.length > VALUE_CHARACTERS_MAX ? `${text.slice(0, VALUE_CHARACTERS_MAX - 1)}…` : text
 }
 
@@ -107,6 +118,11 @@ export function formatValue(value: unknown): string {
 export function formatBody({ type, msg_id: _id, in_reply_to: _to, ...fields }: Fields): string {
   const name = formatValue(type).replaceAll('"', '')
   return Object.keys(fields).length === 0 ? name : `${name} ${formatValue(fields)}`
+}
+
+/** Formats a count with its noun: `3 nodes`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
 
 /** Formats a time of the run: `1204 ms`. */

@@ -1,5 +1,6 @@
 /** The levels of the `broadcast` challenge. The two budgets are those of Fly.io's Gossip Glomers. */
 import type { Challenge } from '#challenges/harness/challenge'
+import { MACHINE_TACTICS, NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { broadcastWorkload } from '#challenges/workloads/broadcast'
 
 const SMALL = { nodeCount: 5, durationMs: 6_000, rate: 15 } as const
@@ -14,8 +15,8 @@ export const broadcast: Challenge = {
   workload: broadcastWorkload,
   levels: [
     { ...SMALL, title: 'a healthy network', seeds: 3 },
-    { ...SMALL, title: 'partitions, and lost and duplicated messages', seeds: 20, faults: UNRELIABLE },
-    { ...SMALL, title: 'crashes', seeds: 60, faults: { ...UNRELIABLE, crash: 3, blackout: 1, jump: 2 } },
+    { ...SMALL, title: 'partitions, and lost and duplicated messages', seeds:  40, adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, nodeCounts: [3, 5, 7] }, faults: UNRELIABLE },
+    { ...SMALL, title: 'crashes', seeds:  120, adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, nodeCounts: [3, 5] }, faults: { ...UNRELIABLE, crash: 3, blackout: 1, jump: 2 } },
     {
       ...LARGE,
       title: 'a budget for latency',

@@ -1,5 +1,6 @@
 /** The levels of the `cache` challenge. */
 import type { Challenge } from '#challenges/harness/challenge'
+import { NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { cacheWorkload } from '#challenges/workloads/cache'
 
 const BASE = {
@@ -22,11 +23,11 @@ export const cache: Challenge = {
   workload: cacheWorkload,
   levels: [
     { ...CACHING, title: 'a healthy network', seeds: 8 },
-    { ...CACHING, title: 'partitions, and lost and slow messages', seeds: 12, faults: NETWORK },
+    { ...CACHING, title: 'partitions, and lost and slow messages', seeds:  40, adversary: { afterSeed: 12, tactics: NETWORK_TACTICS }, faults: NETWORK },
     {
       ...CACHING,
       title: 'crashes, pauses and wrong clocks',
-      seeds: 25,
+      seeds:  55, adversary: { afterSeed: 25, tactics: ['interrupt senders', 'degrade the network', 'interrupt senders', 'reboot senders'] },
       faults: { ...NETWORK, crash: 2, pause: 2, jump: 3, drift: 4 },
     },
     {

@@ -5,6 +5,9 @@ import { linKvWorkload } from '#challenges/workloads/lin-kv'
 
 /** Consensus needs a majority, so the shrinker keeps three nodes. */
 const BASE = { ...REPLICATED, nodeCountMin: 3, lesson: '/05-raft/5.1-election' } as const
+const DEPOSE = 'depose leaders'
+/** Most bugs show sooner on three nodes, but a vote that is counted twice needs five. */
+const SIZES = [3, 3, 3, 5] as const
 
 /** A linearizable store that needs no service. */
 export const linKv: Challenge = {
@@ -14,13 +17,13 @@ export const linKv: Challenge = {
   workload: linKvWorkload,
   levels: [
     { ...BASE, title: 'a healthy network', seeds: 3 },
-    { ...BASE, title: 'partitions, and lost and duplicated messages', seeds: 20, faults: UNRELIABLE },
-    { ...BASE, title: 'crashes, pauses and wrong clocks', seeds: 25, faults: CRASHING },
+    { ...BASE, title: 'partitions, and lost and duplicated messages', seeds:  100, adversary: { afterSeed: 20, tactics: [DEPOSE, DEPOSE, DEPOSE, 'degrade the network', DEPOSE, DEPOSE, 'degrade the network', 'interrupt senders'], nodeCounts: SIZES }, faults: UNRELIABLE },
+    { ...BASE, title: 'crashes, pauses and wrong clocks', seeds:  100, adversary: { afterSeed: 25, tactics: [DEPOSE, 'lose a copy', DEPOSE, 'reboot senders', DEPOSE, 'interrupt senders'], nodeCounts: SIZES }, faults: CRASHING },
     { ...BASE, ...OUTAGES },
     {
       ...BASE,
       title: 'a storm of restarts',
-      seeds: 30,
+      seeds:  90, adversary: { afterSeed: 30, tactics: ['reboot voters', 'reboot senders'] },
       availability: 0,
       faults: { 'restart storm': 1 },
       lesson: '/05-raft/5.4-persistence',

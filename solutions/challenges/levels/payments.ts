@@ -1,5 +1,6 @@
 /** The levels of the `payments` challenge. */
 import type { Challenge } from '#challenges/harness/challenge'
+import { MACHINE_TACTICS, NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { paymentsWorkload } from '#challenges/workloads/payments'
 
 const BASE = {
@@ -20,11 +21,11 @@ export const payments: Challenge = {
   workload: paymentsWorkload,
   levels: [
     { ...BASE, title: 'a reliable provider', seeds: 5 },
-    { ...UNRELIABLE, title: 'an unreliable provider and network', seeds: 60, faults: NETWORK },
+    { ...UNRELIABLE, title: 'an unreliable provider and network', seeds:  120, adversary: { afterSeed: 60, tactics: NETWORK_TACTICS }, faults: NETWORK },
     {
       ...UNRELIABLE,
       title: 'crashes and wrong clocks',
-      seeds: 120,
+      seeds:  220, adversary: { afterSeed: 120, tactics: MACHINE_TACTICS },
       faults: { ...NETWORK, crash: 4, blackout: 1, jump: 3 },
     },
     {

@@ -1,5 +1,6 @@
 /** The levels of the `pn-counter` challenge. */
 import type { Challenge } from '#challenges/harness/challenge'
+import { MACHINE_TACTICS, NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { pnCounterWorkload } from '#challenges/workloads/counters'
 
 const BASE = {
@@ -18,8 +19,8 @@ export const pnCounter: Challenge = {
   workload: pnCounterWorkload,
   levels: [
     { ...BASE, title: 'a healthy network', seeds: 3 },
-    { ...BASE, title: 'partitions, and lost and duplicated messages', seeds: 20, faults: NETWORK },
-    { ...BASE, title: 'crashes and wrong clocks', seeds: 60, faults: { ...NETWORK, crash: 3, blackout: 1, jump: 2 } },
+    { ...BASE, title: 'partitions, and lost and duplicated messages', seeds:  50, adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, nodeCounts: [3, 4, 5] }, faults: NETWORK },
+    { ...BASE, title: 'crashes and wrong clocks', seeds:  140, adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, nodeCounts: [3, 4] }, faults: { ...NETWORK, crash: 3, blackout: 1, jump: 2 } },
     {
       ...BASE,
       title: 'twenty nodes on a budget',

@@ -1,5 +1,6 @@
 /** The levels of the `txn-list-append` challenge. */
 import type { Challenge } from '#challenges/harness/challenge'
+import { NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { CRASHING, OUTAGES, REPLICATED, UNRELIABLE } from '#challenges/levels/replicated'
 import { listAppendWorkload } from '#challenges/workloads/txn/workload'
 
@@ -20,8 +21,8 @@ export const txnListAppend: Challenge = {
   workload: listAppendWorkload,
   levels: [
     { ...BASE, title: 'a healthy network', seeds: 5 },
-    { ...BASE, title: 'partitions, and lost and duplicated messages', seeds: 15, faults: UNRELIABLE },
-    { ...BASE, title: 'crashes, pauses and wrong clocks', seeds: 15, faults: CRASHING },
+    { ...BASE, title: 'partitions, and lost and duplicated messages', seeds:  40, adversary: { afterSeed: 15, tactics: NETWORK_TACTICS }, faults: UNRELIABLE },
+    { ...BASE, title: 'crashes, pauses and wrong clocks', seeds:  50, adversary: { afterSeed: 15, tactics: ['interrupt senders', 'reboot senders', 'interrupt senders', 'lose a copy'] }, faults: CRASHING },
     { ...BASE, ...OUTAGES },
     {
       ...BASE,

@@ -1,9 +1,12 @@
 /** Maelstrom's wire format: one JSON object per line, with `src`, `dest` and `body`. */
+import { quoteLongIntegers, unquoteLongIntegers } from '#challenges/harness/long-integers'
 import { formatValue } from '#challenges/harness/workload'
 import type { Body } from '#challenges/node'
 
 /** A message with its addresses. */
 export interface Envelope {
+  /** Maelstrom numbers the messages that it delivers, and a strictly typed program may require the field. */
+  readonly id?: number
   readonly src: string
   readonly dest: string
   readonly body: Body
@@ -31,15 +34,7 @@ export function parseEnvelope(line: string): Envelope | string {
 
 /** Serializes a message, with its long integers as they were parsed. */
 export function formatEnvelope(envelope: Envelope): string {
-  return JSON.stringify(envelope).replaceAll(/(?<!\\)"\(integer\) (-?\d{16,})"/g, '$1')
-}
-
-/** Programs in other languages use 64-bit integers, which a JavaScript number would round. They travel as strings. */
-function quoteLongIntegers(json: string): string {
-  if (!/\d{16}/.test(json)) return json
-  return json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g, (token) =>
-    /^-?[1-9]\d*$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"(integer) ${token}"` : token,
-  )
+  return unquoteLongIntegers(JSON.stringify(envelope))
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {

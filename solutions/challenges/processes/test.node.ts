@@ -1,8 +1,8 @@
 /** Tests a program in any language, once and in real time. */
-import { planRun, withStall } from '#challenges/harness/plan'
+import { nodeNames, planRun } from '#challenges/harness/plan'
 import { ReplayTrace } from '#challenges/harness/replay'
 import { type Failure, failureOf } from '#challenges/harness/report'
-import { type RunResult, runScenario, type Test } from '#challenges/harness/run'
+import { type RunResult, runPlan, type Test } from '#challenges/harness/run'
 import type { RunSettings } from '#challenges/harness/settings'
 import { ProcessNodes, type ProcessOptions } from '#challenges/processes/runtime.node'
 import { Random } from '#message-passing/random'
@@ -14,6 +14,8 @@ export interface ProcessTest extends Omit<Test, 'runtime'>, ProcessOptions {
   /** The workload's name. */
   readonly name: string
   readonly seed: number
+  /** The nodes' names. Default: `n0`, `n1` and so on. */
+  readonly nodes?: readonly string[] | undefined
   /** The mean duration of a fault, and of the time between two faults of one kind. */
   readonly faultIntervalMs: number
   /** The command that runs the test again. */
@@ -32,11 +34,12 @@ export async function testProcesses(test: ProcessTest): Promise<RunResult & { re
   process.on('exit', close)
   try {
     const trace = new ReplayTrace()
+    const { nodes = nodeNames(test.settings.nodeCount, FIRST_NODE_NUMBER) } = test
     const found = {
-      ...planRun({ ...test.settings, faults: {} }, test.seed, FIRST_NODE_NUMBER),
-      faults: recurringFaults(test),
+      ...planRun({ ...test.settings, faults: {} }, test.seed, nodes),
+      faults: recurringFaults(test, nodes),
     }
-    const result = await runScenario({ ...test, runtime }, found, trace)
+    const result = await runPlan({ ...test, runtime }, found, trace)
     const context = {
       name: `${test.name}-processes`,
       check: `${test.name}, as processes`,
@@ -55,7 +58,7 @@ export async function testProcesses(test: ProcessTest): Promise<RunResult & { re
  * There is only one run, so every kind of fault must occur in it: each kind starts and stops in turn. Faults that stop
  * machines share one sequence. The clocks and disks of processes can't be changed, and they start too slowly for a restart storm.
  */
-function recurringFaults({ settings, seed, faultIntervalMs }: ProcessTest): Scenario['faults'] {
+function recurringFaults({ settings, seed, faultIntervalMs }: ProcessTest, nodes: readonly string[]): Scenario['faults'] {
   const random = new Random(seed).fork('recurring faults')
   const kinds = Object.keys(settings.faults).filter(
     (kind) => !['drift', 'jump', 'restart storm', 'rolling outage'].includes(kind),
@@ -66,25 +69,25 @@ function recurringFaults({ settings, seed, faultIntervalMs }: ProcessTest): Scen
     sequences.set(target, [...(sequences.get(target) ?? []), kind])
   }
   const outage = { 'rolling outage': settings.faults['rolling outage'] ?? 0 } // it has a schedule of its own
-  const faults: InjectedFault[] = [...planRun({ ...settings, faults: outage }, seed, FIRST_NODE_NUMBER).faults]
+  const faults: InjectedFault[] = [...planRun({ ...settings, faults: outage }, seed, nodes).faults]
   const intervalMs = (): number => Math.ceil(faultIntervalMs * (0.5 + random.uniform()))
   for (const sequence of sequences.values()) {
     for (let turn = 0, atMs = intervalMs(); atMs < settings.durationMs; turn++) {
       const untilMs = Math.min(atMs + intervalMs(), settings.durationMs)
-      const drawn = drawFaults(settings, sequence[turn % sequence.length] ?? '', random)
-      faults.push(...drawn.map((fault) => ({ ...withStall(fault, 0), atMs, untilMs })))
+      const drawn = drawFaults(settings, nodes, sequence[turn % sequence.length] ?? '', random)
+      faults.push(...drawn.map((fault) => ({ ...fault, stallAtMs: undefined, atMs, untilMs })))
       atMs = untilMs + intervalMs()
     }
   }
   return faults.sort((left, right) => left.atMs - right.atMs)
 }
 
-function drawFaults(settings: RunSettings, kind: string, random: Random): Scenario['faults'] {
+function drawFaults(settings: RunSettings, nodes: readonly string[], kind: string, random: Random): Scenario['faults'] {
   for (let draw = 0; draw < DRAWS_MAX; draw++) {
     const { faults } = planRun(
       { ...settings, durationMs: 2_000, rate: 10, faults: { [kind]: 1 } },
       random.integer(0, 2 ** 32),
-      FIRST_NODE_NUMBER,
+      nodes,
     )
     if (faults.length > 0) return faults
   }

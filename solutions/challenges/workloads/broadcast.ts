@@ -6,7 +6,6 @@ import { median } from '#challenges/harness/figures'
 import type { Figures } from '#challenges/harness/settings'
 import {
   canonicalJson,
-  FIELD,
   formatMs,
   formatValue,
   type History,
@@ -43,7 +42,7 @@ export const growOnlySetWorkload: WorkloadFactory = (_settings, _nodes, random) 
   setWorkload({ add: 'add', element: 'element', elements: 'value' }, random)
 
 function setWorkload(names: Names, runRandom: Random): Workload {
-  const offset = runRandom.integer(0, 1_000)
+  const mask = runRandom.integer(1, 128) // elements are unique, come in no order, and may be 0
   let reads: readonly Read[] | undefined
   const readsOf = ({ operations }: History): readonly Read[] => {
     reads ??= operations
@@ -52,9 +51,9 @@ function setWorkload(names: Names, runRandom: Random): Workload {
     return reads
   }
   return {
-    replies: { read: { [names.elements]: FIELD.array } },
+    replies: { read: { [names.elements]: ['an array', (value) => value === null || Array.isArray(value)] } }, // Go's empty slice is null
     act: (client, number, random) =>
-      client.call(random.chance(0.5) ? { type: 'read' } : { type: names.add, [names.element]: offset + number }),
+      client.call(random.chance(0.5) ? { type: 'read' } : { type: names.add, [names.element]: number ^ mask }),
     finish: (client) => client.call({ type: 'read' }),
     check: (history) => findInvented(history, readsOf(history), names) ?? findLost(history, readsOf(history), names),
     measure: (history) => measureLatency(history, readsOf(history), names),
@@ -80,7 +79,7 @@ function findInvented(history: History, reads: readonly Read[], names: Names): V
         operations: [operation, ...(source ? [source] : [])],
       }
     }
-    const list = operation.reply?.[names.elements] as unknown[] // see `replies`
+    const list = (operation.reply?.[names.elements] ?? []) as unknown[] // see `replies`
     if (list.length === elements.size) continue
     const twice = list.find((element, index) => list.indexOf(element) !== index)
     const seen = `${returned()} ${canonicalJson(twice)} more than once`

@@ -19,6 +19,8 @@ export const STALENESS_MS_MAX = 1_000
 
 const KEYS = ['stalls', 'circle', 'balcony'] as const
 const WRITE_PROBABILITY = 0.04
+/** A race between a write and a read, or between two writes, needs more writes than a cache usually sees. */
+const RACING_WRITE_PROBABILITY = 0.25
 
 /** A write that the store has applied. */
 interface Version {
@@ -28,7 +30,9 @@ interface Version {
 }
 
 /** Creates the workload. */
-export const cacheWorkload: WorkloadFactory = () => {
+export const cacheWorkload: WorkloadFactory = ({ isAdversarial }, _nodes, runRandom) => {
+  const writeProbability = isAdversarial && runRandom.chance(0.5) ? RACING_WRITE_PROBABILITY : WRITE_PROBABILITY
+  const mask = runRandom.integer(1, 128) // values are unique, and a higher one need not be newer
   const versions: Version[] = []
   const store = (node: Node): void =>
     linearizableStore(node, (key, value) => versions.push({ key, value, atMs: node.clock.now() }))
@@ -38,9 +42,15 @@ export const cacheWorkload: WorkloadFactory = () => {
     services: { 'lin-kv': store },
     act(client, number, random) {
       const key = KEYS[Math.floor(KEYS.length * random.uniform() ** 2)] // the first key is the most popular
-      const isWrite = random.chance(WRITE_PROBABILITY)
-      return client.call(isWrite ? { type: 'write', key, value: number } : { type: 'read', key })
+      const isWrite = random.chance(writeProbability)
+      return client.call(isWrite ? { type: 'write', key, value: number ^ mask } : { type: 'read', key })
     },
+    // A fault may have left an entry that never loads, and an adversary's run has no healthy period to show that.
+    ...(isAdversarial && {
+      async finish(client) {
+        for (const key of KEYS) await client.call({ type: 'read', key })
+      },
+    }),
     check: (history) => findUnstoredWrite(history, versions) ?? findStaleRead(history, versions),
   }
 }
@@ -53,7 +63,7 @@ function findUnstoredWrite({ operations }: History, versions: readonly Version[]
     const rule = 'the store receives only what clients are writing'
     if (source === undefined) return { rule, seen: `${stored}, which no client had written` }
     if (source.outcome === 'failed')
-      return { rule, seen: `${stored}, although ${source.node} rejected that write`, operations: [source] }
+      return { rule, seen: `${stored}, although ${source.node} rejected that write`, operations: [source], lesson: '/07-key-value-service/7.5-client', provesCause: true }
   }
   const missing = writes.find(
     ({ outcome, request, endMs }) =>

@@ -9,23 +9,35 @@ import {
   type WorkloadFactory,
 } from '#challenges/harness/workload'
 
-const DELTA_MAX = 5
+/**
+ * Among small deltas, some additions with an unknown outcome can make up for any lost one, so most deltas are large.
+ * Processes get smaller ones, whose sum fits into 32 bits.
+ */
+const DELTA_MAX = { small: 5, processes: 1_000, levels: 100_000 } as const
+/** If the deltas with an unknown outcome add up to more than this, they explain nearly every sum in their range. */
+const DOUBT_MAX = 2 ** 22
 
 /**
  * Creates the `pn-counter` workload, whose deltas may be negative. With the option `converges`, all nodes must also end
  * with the same value, which Maelstrom doesn't require.
  */
-export const pnCounterWorkload: WorkloadFactory = ({ options }) =>
-  counterWorkload(-DELTA_MAX, options.converges === true)
+export const pnCounterWorkload: WorkloadFactory = ({ options, budget }) => {
+  const converges = options.converges === true
+  const size = 'bytesPerOperation' in budget ? 'small' : converges ? 'levels' : 'processes'
+  return counterWorkload(DELTA_MAX[size], true, converges)
+}
 
 /** Creates the `g-counter` workload, whose deltas are never negative. */
-export const growOnlyCounterWorkload: WorkloadFactory = () => counterWorkload(0, false)
+export const growOnlyCounterWorkload: WorkloadFactory = () => counterWorkload(DELTA_MAX.processes, false, false)
 
-function counterWorkload(deltaMin: number, converges: boolean): Workload {
+function counterWorkload(deltaMax: number, isSigned: boolean, converges: boolean): Workload {
   return {
     replies: { read: { value: FIELD.integer } },
-    act: (client, _number, random) =>
-      client.call(random.chance(0.5) ? { type: 'read' } : { type: 'add', delta: random.integer(deltaMin, DELTA_MAX) }),
+    act(client, _number, random) {
+      if (random.chance(0.5)) return client.call({ type: 'read' })
+      const most = deltaMax === DELTA_MAX.small || random.chance(0.2) ? DELTA_MAX.small : deltaMax // small ones repeat, and include 0
+      return client.call({ type: 'add', delta: random.integer(isSigned ? -most : 0, most) })
+    },
     finish: (client) => client.call({ type: 'read' }),
     check: (history) => findWrongSum(history) ?? (converges ? findDivergence(history) : undefined),
   }
@@ -42,9 +54,8 @@ function findWrongSum(history: History): Violation | undefined {
     additions.filter((each) => each.outcome === outcome).map(({ request }) => Number(request.delta))
   const acknowledged = deltas('ok').reduce((sum, delta) => sum + delta, 0)
   const unknown = deltas('unknown')
-  const sums = new Set([acknowledged])
-  for (const delta of unknown) for (const sum of [...sums]) sums.add(sum + delta)
-  const wrong = finalReads(history).find(({ reply }) => !sums.has(Number(reply?.value)))
+  const isSum = subsetSums(unknown)
+  const wrong = finalReads(history).find(({ reply }) => !isSum(Number(reply?.value) - acknowledged))
   if (wrong === undefined) return undefined
   const doubt =
     unknown.length === 0
@@ -52,6 +63,14 @@ function findWrongSum(history: History): Violation | undefined {
       : `, and no choice among the ${unknown.length} with an unknown outcome makes up the difference`
   const seen = `${wrong.node} returned ${wrong.reply?.value} at ${formatMs(wrong.startMs)}. The acknowledged additions sum to ${acknowledged}${doubt}`
   return { rule: 'at the end, every node counts each addition exactly once', seen, operations: [wrong, ...additions] }
+}
+
+/** Returns a test for whether some of the deltas add up to a number. Bit n of `sums` stands for `least + n`. */
+function subsetSums(deltas: readonly number[]): (sum: number) => boolean {
+  const least = deltas.reduce((sum, delta) => sum + Math.min(0, delta), 0)
+  const range = deltas.reduce((sum, delta) => sum + Math.abs(delta), 0)
+  const sums = range > DOUBT_MAX ? -1n : deltas.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n)
+  return (sum) => sum >= least && sum <= least + range && ((sums >> BigInt(sum - least)) & 1n) === 1n
 }
 
 function findDivergence(history: History): Violation | undefined {

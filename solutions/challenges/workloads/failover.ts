@@ -1,5 +1,5 @@
 /** Checks that a majority keeps serving requests while the other nodes are down or cut off. */
-import { stoppedHost } from '#challenges/harness/plan'
+import { stoppedHost } from '#challenges/harness/faults'
 import type { RunSettings } from '#challenges/harness/settings'
 import { formatMs, type History, type Operation, type Violation } from '#challenges/harness/workload'
 import { describeFault, type InjectedFault } from '#message-passing/simulation/fault'
@@ -43,6 +43,7 @@ export function checkFailover(
       operations: unserved.slice(0, 3),
       lesson: '/05-raft/5.1-election',
       isStatistical: true,
+      isLiveness: true,
     }
   }
   return undefined

@@ -21,7 +21,7 @@ export class KeyPool {
 
   constructor(settings: RunSettings, random: Random) {
     this.#random = random
-    this.#count = countOption(settings, 'key-count', 5)
+    this.#count = countOption(settings, 'key-count', settings.isAdversarial ? random.integer(2, 6) : 5)
     this.#writesMax = countOption(settings, 'max-writes-per-key', 16)
     this.#nextKey = random.integer(0, 50)
   }
@@ -39,7 +39,7 @@ export class KeyPool {
 
 /**
  * Returns a function that finds the plan of an action by its number. Plans are generated in order, including those of
- * actions that never run, so that an action stays the same when the shrinker removes others.
+ * actions that the shrinker has removed, so that the others stay the same.
  */
 export function planned<T extends object>(next: () => T): (number: number) => T {
   const plans: T[] = []

@@ -10,39 +10,49 @@ import { ErrorCode } from '#challenges/node'
 import { checkFailover } from '#challenges/workloads/failover'
 import { checkRegisters } from '#challenges/workloads/registers'
 
-const ACTIVE_KEYS = 2
 /** The search for an order takes exponential time in the worst case, so each key gets few requests. */
-const REQUESTS_PER_KEY = 32
+const CONTENDED = { activeKeys: 2, requestsPerKey: 32, finalClients: 1 } as const
+/** On a contended key, the next write hides a lost one. Here most writes are their key's last, so a loss stays visible. */
+const SPREAD = { activeKeys: 2, requestsPerKey: 2, finalClients: 3 } as const
 
 /** Creates the workload. */
-export const linKvWorkload: WorkloadFactory = (settings, _nodes, runRandom) => {
+export const linKvWorkload: WorkloadFactory = (settings, nodes, runRandom) => {
   const isStrict = settings.options.strict === true
   const answerCodes = [ErrorCode.keyDoesNotExist, ErrorCode.preconditionFailed]
   const firstKey = runRandom.integer(0, 50)
-  const firstValue = runRandom.integer(0, 500)
+  const mask = runRandom.integer(1, 128)
+  const isSpread = settings.isAdversarial === true && runRandom.chance(0.7)
+  const { activeKeys, requestsPerKey, finalClients } = isSpread ? SPREAD : CONTENDED
   /** The values that each key has had, as far as the clients know. A `cas` needs a good guess to succeed. */
   const known = new Map<number, number[]>()
+  let lastWritten: number | undefined
+  const unread = new Map<string, number[]>()
   const readAll = async (client: Client): Promise<void> => {
-    for (const key of known.keys()) await client.call({ type: 'read', key })
+    const keys = unread.get(client.node) ?? [...known.keys()]
+    // The nodes begin at different keys, so that they don't compete for each.
+    if (!unread.has(client.node)) keys.push(...keys.splice(0, Math.floor((unread.size * keys.length) / nodes.length)))
+    unread.set(client.node, keys)
+    while (keys.length > 0) await client.call({ type: 'read', key: keys.shift() })
   }
   return {
     replies: { read: { value: FIELD.any } },
     answerCodes,
     async act(client, number, random) {
-      const key =
-        firstKey + Math.floor(number / (ACTIVE_KEYS * REQUESTS_PER_KEY)) * ACTIVE_KEYS + (number % ACTIVE_KEYS)
+      const choice = random.uniform()
+      const type = choice < 0.45 ? 'read' : choice < (isSpread ? 0.9 : 0.7) ? 'write' : 'cas'
+      const active = firstKey + Math.floor(number / (activeKeys * requestsPerKey)) * activeKeys + (number % activeKeys)
+      const key = isSpread && type !== 'write' ? (lastWritten ?? active) : active // a stale copy lacks the last write
       const values = known.get(key) ?? []
       known.set(key, values)
-      const choice = random.uniform()
-      if (choice < 0.45) return client.call({ type: 'read', key })
-      const value = firstValue + number
-      const from = values.at(random.chance(0.75) ? -1 : -2) ?? firstValue
-      const { outcome } = await client.call(
-        choice < 0.7 ? { type: 'write', key, value } : { type: 'cas', key, from, to: value },
-      )
-      return outcome === 'ok' && values.push(value)
+      if (type === 'read') return client.call({ type, key })
+      const value = number ^ mask // unique, in no order, and sometimes 0
+      const from = values.at(random.chance(0.75) ? -1 : -2) ?? mask
+      const { outcome } = await client.call(type === 'write' ? { type, key, value } : { type, key, from, to: value })
+      if (outcome !== 'ok') return undefined
+      lastWritten = key
+      return values.push(value)
     },
-    ...(isStrict && { finish: readAll }),
+    ...(isStrict && { finish: readAll, finalClients }),
     check: (history) => checkRegisters(history, isStrict) ?? checkFailover(history, settings, answerCodes),
   }
 }

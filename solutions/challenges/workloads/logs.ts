@@ -5,6 +5,7 @@
  * skips nothing, that polls are at most `POLL_LAG_MS` stale, that every node returns every message in the end, and that
  * committed offsets are kept.
  */
+import { toBigInt } from '#challenges/harness/long-integers'
 import {
   canonicalJson,
   formatMs,
@@ -20,13 +21,13 @@ export interface Polled {
   readonly operation: Operation
   readonly key: string
   /** The requested offset, unless the poll didn't ask for the key. */
-  readonly from: number | undefined
-  readonly pairs: readonly (readonly [offset: number, message: unknown])[]
+  readonly from: bigint | undefined
+  readonly pairs: readonly (readonly [offset: bigint, message: unknown])[]
 }
 
 /** A reply's claim that a message has an offset. */
 interface Placement {
-  readonly offset: number
+  readonly offset: bigint
   readonly message: string
   readonly operation: Operation
 }
@@ -48,23 +49,26 @@ const LESSONS = {
 } as const
 
 /** Returns the field `offsets` of a request, or of a validated reply. */
-export function offsetsOf(body: Fields | undefined): ReadonlyMap<string, number> {
-  return new Map(Object.entries(body?.offsets ?? {}))
+export function offsetsOf(body: Fields | undefined): ReadonlyMap<string, bigint> {
+  return new Map(Object.entries(body?.offsets ?? {}).map(([key, offset]) => [key, toBigInt(offset)]))
 }
 
 /** Returns what a successful poll returned for each key, including the keys that it omitted. */
 export function polledBy(operation: Operation): readonly Polled[] {
   if (operation.request.type !== 'poll' || operation.outcome !== 'ok') return []
   const requested = offsetsOf(operation.request)
-  const returned = new Map<string, Polled['pairs'] | null>(Object.entries(operation.reply?.msgs ?? {}))
+  const returned = new Map<string, readonly (readonly unknown[])[] | null>(Object.entries(operation.reply?.msgs ?? {}))
   const keys = new Set([...requested.keys(), ...returned.keys()])
-  return [...keys].map((key) => ({ operation, key, from: requested.get(key), pairs: returned.get(key) ?? [] }))
+  return [...keys].map((key) => ({ operation, key, from: requested.get(key), pairs: (returned.get(key) ?? []).map(([offset, message]) => [toBigInt(offset), message]) }))
 }
 
 /** Returns the first violation, in the order from causes to consequences. */
 export function checkLogs(history: History, isStrict: boolean): Violation | undefined {
   const logs = logsOf(history)
-  const checks = [findInvented, findConflict, findDisorder, findSkip, findReorderedSend, findLost, findStalePoll]
+  // If a client gave up on its final polls, no message is known to be lost. The check of availability reports that.
+  const lastOutcomes = new Map(history.operations.filter(({ isFinal }) => isFinal).map(({ client, outcome }) => [client, outcome]))
+  const isPolled = [...lastOutcomes.values()].every((outcome) => outcome === 'ok')
+  const checks = [findInvented, findConflict, findDisorder, findSkip, findReorderedSend, ...(isPolled ? [findLost] : []), findStalePoll]
   for (const check of checks) {
     for (const log of logs) {
       const violation = check(log, isStrict, history)
@@ -87,7 +91,7 @@ function logsOf({ operations }: History): readonly Log[] {
       const { sends, placements } = logOf(request.key)
       sends.push(operation)
       if (outcome === 'ok')
-        placements.push({ offset: Number(reply?.offset), message: canonicalJson(request.msg), operation })
+        placements.push({ offset: toBigInt(reply?.offset), message: canonicalJson(request.msg), operation })
     }
     for (const polled of polledBy(operation)) {
       const { polls, placements } = logOf(polled.key)
@@ -121,13 +125,14 @@ function findInvented({ sends, placements }: Log): Violation | undefined {
       seen: `${claim(placement)}, although ${why}`,
       operations: [...(isSent ? [source] : []), placement.operation],
       lesson: isSent ? LESSONS.errors : LESSONS.stream,
+      provesCause: isSent,
     }
   }
   return undefined
 }
 
 function findConflict({ placements }: Log, _isStrict: boolean, { faults }: History): Violation | undefined {
-  const byOffset = new Map<number, Placement>()
+  const byOffset = new Map<bigint, Placement>()
   const byMessage = new Map<string, Placement>()
   for (const placement of placements) {
     const { offset, message } = placement
@@ -154,7 +159,7 @@ function findDisorder({ polls }: Log): Violation | undefined {
   for (const { operation, from = 0, pairs } of polls) {
     for (const [index, [offset]] of pairs.entries()) {
       const before = pairs[index - 1]?.[0]
-      if (offset >= (before === undefined ? from : before + 1)) continue
+      if (offset >= (before === undefined ? from : before + 1n)) continue
       const context = before === undefined ? `when asked for offsets from ${from}` : `after offset ${before}`
       return {
         rule: 'a poll returns increasing offsets, from the requested one on',
@@ -172,7 +177,7 @@ function findSkip({ polls, placements }: Log, isStrict: boolean): Violation | un
   for (const { operation, from, pairs } of polls) {
     const offsets = new Set(pairs.map(([offset]) => offset))
     const [first = Infinity] = offsets
-    const least = from === undefined || (from === 0 && !isStrict) ? first : from
+    const least = from === undefined || (from === 0n && !isStrict) ? first : from
     const last = pairs.at(-1)?.[0] ?? -Infinity
     const skipped = known.find(({ offset }) => least <= offset && offset < last && !offsets.has(offset))
     if (skipped === undefined) continue
@@ -205,7 +210,6 @@ function findReorderedSend({ placements }: Log, isStrict: boolean): Violation | 
   return undefined
 }
 
-/** A node that answered no final poll is left to the check of availability. */
 function findLost({ polls, placements }: Log, isStrict: boolean, { nodes }: History): Violation | undefined {
   const finalPolls = (node: string): Polled[] =>
     polls.filter(({ operation }) => operation.isFinal && operation.node === node)
@@ -243,7 +247,7 @@ function findStalePoll({ polls, placements }: Log, isStrict: boolean, { faults }
 
 /** A committed offset is one that a client has committed, and is at least every offset whose commit was acknowledged. */
 function checkCommits({ operations }: History): Violation | undefined {
-  const commits = new Map<string, { readonly operation: Operation; readonly offset: number }[]>()
+  const commits = new Map<string, { readonly operation: Operation; readonly offset: bigint }[]>()
   for (const operation of operations) {
     if (operation.request.type !== 'commit_offsets') continue
     for (const [key, offset] of offsetsOf(operation.request))

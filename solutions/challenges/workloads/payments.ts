@@ -40,16 +40,17 @@ interface Charge {
 }
 
 /** Creates the workload. With the option `unreliable`, the provider is slow at times, fails, limits its rate and forgets keys. */
-export const paymentsWorkload: WorkloadFactory = ({ options }, _nodes, random) => {
+export const paymentsWorkload: WorkloadFactory = ({ options, isAdversarial }, _nodes, random) => {
   const provider = new Provider(options.unreliable === true)
   const amountOf = (order: number): number => 5 * random.fork(`order ${order}`).integer(2, 20)
   return {
     replies: {},
     services: { provider: (node) => provider.start(node) },
     act(client, number, own) {
-      const order = own.chance(REPEAT_PROBABILITY)
-        ? Math.max(1, number - own.integer(1, REPEAT_DISTANCE_MAX + 1))
-        : number
+      // An adversary's clients repeat more orders: at once, and long after the provider has forgotten their keys.
+      const distanceMax = !isAdversarial ? REPEAT_DISTANCE_MAX : own.chance(0.5) ? 1 : number
+      const isRepeat = own.chance(isAdversarial ? 0.5 : REPEAT_PROBABILITY)
+      const order = isRepeat ? Math.max(1, number - own.integer(1, distanceMax + 1)) : number
       return client.call({ type: 'pay', order: `order-${order}`, amount: amountOf(order) })
     },
     finish: async () => {}, // the nodes get time to recover, and the ledger is the evidence

@@ -31,6 +31,7 @@ const LESSONS = {
   duplicates: '/07-key-value-service/7.2-session',
   errors: '/07-key-value-service/7.5-client',
   persistence: '/05-raft/5.4-persistence',
+  commit: '/05-raft/5.3-commit',
   reads: '/05-raft/5.7-reads',
 } as const
 
@@ -50,6 +51,7 @@ export function checkRegisters(history: History, isStrict: boolean): Violation |
       seen: `on key ${formatValue(key)}, ${describe(culprit.operation)}, ${why}`,
       operations: [...new Set([...evidence, culprit.operation])],
       lesson,
+      provesCause: lesson === LESSONS.errors,
     }
   }
   return undefined
@@ -159,11 +161,7 @@ function explain(
       return { why, evidence: [source], lesson: LESSONS.errors }
     }
   }
-  const cause = faults.some(({ kind, atMs }) => kind === 'crash' && atMs < operation.endMs)
-    ? LESSONS.persistence
-    : faults.some(({ kind }) => kind === 'duplication')
-      ? LESSONS.duplicates
-      : undefined
+  const cause = lessonFor(faults)
   const others = accesses.filter((each) => each.isCertain && each !== culprit && each.operation.end < operation.end)
   const rival = others.find((each) => found !== undefined && each.found === found && each.written !== undefined)
   if (rival !== undefined && culprit.written !== undefined) {
@@ -175,7 +173,10 @@ function explain(
     const why = `although ${describe(newer)} before that, at ${formatMs(newer.endMs)}, so ${found === MISSING ? 'the key existed' : `${found} had been replaced`}`
     const causes =
       source === undefined ? '' : `. Either a node used an old copy, or the write of ${found} took effect twice`
-    return { why: why + causes, evidence: [...(source ? [source] : []), newer], lesson: cause ?? LESSONS.reads }
+    // If no node ends with the old state, the read was stale, and no write was lost.
+    const later = accesses.filter((each) => each.isCertain && each.found !== undefined && each.operation.start > operation.end)
+    const isStale = operation.request.type === 'read' && !operation.isFinal && later.every((each) => !each.operation.isFinal || each.found !== found)
+    return { why: why + causes, evidence: [...(source ? [source] : []), newer], lesson: isStale ? LESSONS.reads : (cause ?? LESSONS.order) }
   }
   const evidence = contradictionOf(prefixOf(accesses, operation.end), culprit)
   const why = `which no order can reconcile with these results: ${evidence.slice(-EVIDENCE_MAX).map(describe).join('; ')}`
@@ -184,6 +185,13 @@ function explain(
     evidence: [...(source ? [source] : []), ...evidence],
     lesson: cause ?? LESSONS.order,
   }
+}
+
+/** Returns the lesson on what these faults test: a disk, a change of leader, or a request that arrives twice. */
+function lessonFor(faults: History['faults']): string | undefined {
+  if (faults.length === 0) return undefined
+  if (faults.every(({ kind }) => kind === 'crash')) return LESSONS.persistence
+  return faults.some(({ kind }) => /partition|crash|pause/.test(kind)) ? LESSONS.commit : LESSONS.duplicates
 }
 
 /** Forgets one result after another while the history stays invalid. Returns those that contradict the culprit. */

@@ -79,8 +79,10 @@ function startRaft(node: Node, apply: (command: string) => void): Driver {
       const entries = message.kind === 'append' ? message.entries.map(toText) : undefined
       node.send(to, { type: 'raft', message: { ...message, entries } })
     },
-    apply(_index, { command }) {
-      if (command !== undefined) apply(new TextDecoder().decode(command))
+    apply(index, entry) {
+      const { term, command } = toText(entry)
+      node.agree(`entry ${index}`, { term, command })
+      if (command !== undefined) apply(command)
     },
   })
   node.on<{ message: Message & { entries?: TextEntry[] } }>('raft', ({ message }, from) => {

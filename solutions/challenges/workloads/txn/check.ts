@@ -7,6 +7,8 @@ import {
   findDirtyRead,
   findFutureRead,
   findIncompatibleOrder,
+  findInterleavedWrite,
+  findNothingStored,
   findInternal,
   findLostUpdate,
   type KeyCheck,
@@ -35,6 +37,7 @@ export type ConsistencyModel = (typeof CONSISTENCY_MODELS)[number]
 /** Each check, with the weakest model that needs it. */
 const KEY_CHECKS: readonly (readonly [ConsistencyModel, KeyCheck])[] = [
   ['read-uncommitted', findCorruption],
+  ['read-uncommitted', findInterleavedWrite],
   ['read-committed', findDirtyRead],
   ['read-committed', findFutureRead],
   ['snapshot-isolation', findInternal],
@@ -80,6 +83,7 @@ export function checkTransactions(
     seen: `${anomaly.text} (${anomaly.name}${meaning === undefined ? '' : `: ${meaning}`})`,
     operations: [...new Set(anomaly.transactions.map(({ operation }) => operation))],
     lesson,
+    note: anomaly.note,
   }
 }
 
@@ -133,7 +137,7 @@ function findAnomaly(
     (includes('strict-serializable')
       ? forbiddenCycle([...dependencies, ...realtimeDependencies(transactions)], includes)
       : undefined)
-  return cycle && describeCycle(cycle)
+  return cycle === undefined ? findNothingStored(keys, writeType) : describeCycle(cycle)
 }
 
 /** Looks for the most severe kind of cycle first. */

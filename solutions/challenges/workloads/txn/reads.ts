@@ -5,6 +5,8 @@ import { type Anomaly, type KeyHistory, nameOf, type Read, type WriteType } from
 /** Looks for one kind of anomaly. */
 export type KeyCheck = (history: KeyHistory, writeType: WriteType) => Anomaly | undefined
 
+const STRICTER = 'This check is stricter than Maelstrom, which may accept this history.'
+
 /** Whether `list` begins with `prefix`. */
 export function startsWith(list: readonly unknown[], prefix: readonly unknown[]): boolean {
   return prefix.length <= list.length && prefix.every((value, index) => value === list[index])
@@ -41,7 +43,7 @@ export const findCorruption: KeyCheck = ({ key, reads, writes }, writeType) => {
       const start = `${describe(read, key, writeType)}, although`
       if (writer === undefined) {
         const text = `${start} no transaction wrote ${formatValue(value)} to that key`
-        return { name: 'garbage read', text, transactions: [read.transaction] }
+        return { name: 'garbage read', text, transactions: [read.transaction], ...(value === 0 && { note: 'A key that does not exist must read as null, not as 0.' }) }
       }
       const text = `${start} ${nameOf(writer)} appended ${value} only once`
       return { name: 'duplicate elements', text, transactions: [writer, read.transaction] }
@@ -124,4 +126,38 @@ export const findIncompatibleOrder: KeyCheck = (history, writeType) => {
   if (other === undefined) return undefined
   const text = `${describe(other, history.key, writeType)} and ${nameOf(longest.transaction)} read ${formatValue(longest.values)}, and neither list begins with the other`
   return { name: 'incompatible order', text, transactions: [other.transaction, longest.transaction] }
+}
+
+/** Finds a write of a register between two writes of another transaction, whose own read proves the order (G0). */
+export const findInterleavedWrite: KeyCheck = ({ key, reads, writes }, writeType) => {
+  for (const read of writeType === 'w' ? reads : []) {
+    const [own, other] = [writes.get(read.ownWrites.at(-1)), writes.get(read.values[0])]
+    if (own === undefined || own.isLast || other === undefined || other.transaction === read.transaction) continue
+    const { outcome, end } = other.transaction.operation
+    if (outcome !== 'ok' || end < read.transaction.operation.start) continue // an old value proves no interleaving
+    const text = `${describe(read, key, writeType)} after it wrote ${own.value} and before it wrote that key again, so ${nameOf(other.transaction)} overwrote an uncommitted value`
+    return { name: 'G0', text, transactions: [read.transaction, other.transaction], note: STRICTER }
+  }
+  return undefined
+}
+
+/** A store has kept nothing if this many reads came after a write of their key on their node, and none saw any. */
+const MISSED_READS_MAX = 20
+
+/** Finds a store that keeps nothing. Models without real time allow any one read to be stale, so they would accept it. */
+export function findNothingStored(keys: readonly KeyHistory[], writeType: WriteType): Anomaly | undefined {
+  if (keys.some(({ reads }) => reads.some(({ external }) => external?.length))) return undefined
+  let missed = 0
+  for (const { key, reads, writes } of keys) {
+    const committed = [...writes.values()].filter(({ transaction }) => transaction.operation.outcome === 'ok')
+    const firstByNode = new Map(committed.reverse().map(({ transaction }) => [transaction.operation.node, transaction]))
+    for (const read of reads) {
+      const { node, start } = read.transaction.operation
+      const writer = firstByNode.get(node)
+      if (read.external === undefined || writer === undefined || writer.operation.end > start || ++missed < MISSED_READS_MAX) continue
+      const text = `no transaction ever read another one's write: ${describe(read, key, writeType)} after ${nameOf(writer)} had written it`
+      return { name: 'nothing stored', text, transactions: [writer, read.transaction], note: STRICTER }
+    }
+  }
+  return undefined
 }

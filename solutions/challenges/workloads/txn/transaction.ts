@@ -59,6 +59,7 @@ export interface Dependency {
 export interface Anomaly {
   readonly name: string
   readonly text: string
+  readonly note?: string
   readonly transactions: readonly Transaction[]
 }
 
