@@ -1,6 +1,7 @@
 /** `npm run challenge broadcast` tests the reader's solution to a challenge, or with `--bin` a program in any language. */
 import { CHALLENGES, WORKLOADS } from '#challenges/catalog'
 import { parseArguments, USAGE } from './challenge/arguments.ts'
+import { describeInterface, describeLevels } from './challenge/describe.ts'
 import { testAsProcesses } from './challenge/processes.ts'
 import { testInSimulator } from './challenge/simulated.ts'
 import { CommandLineError, runMain } from './command-line.ts'
@@ -19,6 +20,11 @@ async function main(): Promise<number> {
   const cwd = process.env.INIT_CWD ?? process.cwd() // npm runs a script in the book's folder
   const challenge = CHALLENGES.find((each) => each.name === name)
   const workload = name !== undefined && Object.hasOwn(WORKLOADS, name) ? WORKLOADS[name] : undefined
+  if (flags.interface || (flags.levels && challenge !== undefined)) {
+    if (flags.levels && challenge !== undefined) console.log(describeLevels(challenge))
+    if (flags.interface) console.log(describeInterface())
+    return 0
+  }
   const { bin } = flags
   if (bin !== undefined && name !== undefined && workload !== undefined)
     return (await testAsProcesses({ name, workload, challenge }, { ...flags, bin }, cwd)) ? 0 : 1
@@ -35,7 +41,7 @@ function list(): string {
   const lines = CHALLENGES.map(
     ({ name, levels }) => `  ${name.padEnd(16)} ${progress[name]?.passed ?? 0} of ${levels.length} levels passed`,
   )
-  return `${lines.join('\n')}\n\nRead docs/challenges/echo.md, and start with npm run challenge echo\nFor the flags, run npm run challenge -- --help`
+  return `${lines.join('\n')}\n\nRead docs/challenges/echo.md, and start with npm run challenge echo\nFor its levels and the Node interface, run npm run challenge echo -- --levels --interface\nFor the flags, run npm run challenge -- --help`
 }
 
 runMain(() =>

@@ -42,6 +42,21 @@ describe('a solution', () => {
 
   test.each([
     ['throws', `${ECHO}\nnode.every(100, () => null.length)`, /n\d threw TypeError.*\n\s+at mine.ts:5/],
+    [
+      'throws in a handler',
+      `node.on('echo', ({ body }) => body.echo)`,
+      /> +\d+ ms +c\d to n\d: echo {"echo".* → no reply yet/,
+    ],
+    [
+      'catches no timeout of an rpc',
+      `${ECHO}; node.on('ping', () => new Promise(() => {}))\nsetTimeout(async () => { await node.rpc('n1', { type: 'ping' }) })`,
+      /did not answer ping.*\n\s+at mine.ts:5/,
+    ],
+    [
+      'breaks its own invariant',
+      `${ECHO}; node.agree('leader', node.id)`,
+      /diverge on "leader":\n.*n1 has "n1"\n.*n2 has "n2"/,
+    ],
     ['sends a Set', `${ECHO}; node.send('n1', { type: 'x', seats: new Set([1]) })`, /"seats" is a Set/],
     [
       'sends to nowhere',
@@ -64,6 +79,11 @@ describe('a solution', () => {
     expect(await reportOf(body)).toMatch(report)
   })
 
+  test('can use every method of the console, and agree on objects whose keys differ in order', async () => {
+    const body = `${ECHO}; console.assert(true); console.table([1]); node.agree('x', node.id === 'n1' ? { a: 1, b: 2 } : { b: 2, a: 1 })`
+    expect(await reportOf(body)).toBe('passed')
+  })
+
   test("can import files of its own and the book's modules, but not Node's", async () => {
     const files = (main: string) => (file: string) =>
       file.endsWith('main.ts') ? main : 'export const same = (value: unknown) => value'
@@ -78,6 +98,17 @@ describe('a solution', () => {
 })
 
 describe('a failure', () => {
+  test('of safety is preferred to a timeout with an earlier seed', async () => {
+    const level = { title: 'a test', seeds: 30, durationMs: 500, faults: { jump: 9 } }
+    const solution = await solutionOf(
+      program(`const lies = Math.random() < 0.05; node.on('echo', () => lies ? { echo: '' } : new Promise(() => {}))`),
+    )
+    const ruleOf = async (seeds: number) =>
+      (await runLevel({ ...echo, levels: [level] }, 1, solution, { seeds, shrinks: false })).failure?.rule
+    expect(await ruleOf(1)).toMatch(/every request is served/)
+    expect(await ruleOf(30)).toBe("a reply contains the request's text")
+  })
+
   test('is shrunk, repeats from its seed, and has a replay', async () => {
     const solution = await solutionOf(FORWARD_ONCE)
     const { failure } = await runLevel(broadcast, 2, solution)

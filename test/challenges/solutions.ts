@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Challenge } from '#challenges/harness/challenge'
 import { loadSolutionFile } from '#challenges/harness/files.node'
-import { type LevelResult, runLevel } from '#challenges/harness/level'
+import { type LevelResult, levelOf, runLevel } from '#challenges/harness/level'
 import type { NodeProgram } from '#challenges/node'
 
 const root = join(import.meta.dirname, '../..')
@@ -56,8 +56,14 @@ export function testChecker(
   test.each(cases)(
     'the design %s passes level %i',
     async (design, level) => {
-      const { failure } = await runLevel(challenge, level, await loadSolutionFile(root, `${folder}/${design}.ts`))
-      expect(failure?.text).toBeUndefined()
+      const solution = await loadSolutionFile(root, `${folder}/${design}.ts`)
+      const { adversary } = levelOf(challenge, level)
+      // One design runs every seed. To save time, the other runs a few planned ones, and each tactic once.
+      const isComplete = adversary === undefined || design === designs.findLast((each) => passes[each] === undefined)
+      const seeds = isComplete
+        ? [undefined]
+        : [1, 2, 3, ...adversary.tactics.map((_, index) => adversary.afterSeed + index + 1)]
+      for (const seed of seeds) expect(textOf(await runLevel(challenge, level, solution, { seed }))).toBe('passed')
     },
     TIMEOUT_MS,
   )

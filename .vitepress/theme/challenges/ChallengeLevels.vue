@@ -19,6 +19,7 @@ const singular = (label: string): string => label.replace(/(?<=\w\w)s\b/, '')
       <tr><th scope="row">load</th><td>{{ level.load }}</td></tr>
       <tr><th scope="row">faults</th><td>{{ level.faults }}</td></tr>
       <tr><th scope="row">must serve</th><td>{{ level.availability }}</td></tr>
+      <tr v-if="level.adversary"><th scope="row">adversary</th><td>{{ level.adversary }}</td></tr>
       <tr v-if="level.budget.length > 0">
         <th scope="row">budget</th>
         <td><div v-for="{ figure, limit, label } in level.budget" :key="figure">at most {{ formatValue(limit) }} {{ limit === 1 ? singular(label) : label }}</div></td>

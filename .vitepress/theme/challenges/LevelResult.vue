@@ -50,6 +50,6 @@ const isPlotted = computed(() => level.budget.length > 0 && outcome.figures !== 
       </p>
     </template>
     <BudgetPlot v-if="isPlotted && outcome.figures" :budget="level.budget" :figures="outcome.figures" :designs="designs" />
-    <p class="level-cost">{{ plural(outcome.runs, 'run') }}: {{ seconds(outcome.simulatedMs) }} of simulated time in {{ seconds(outcome.durationMs) }}</p>
+    <p class="level-cost">{{ outcome.tried?.join('; ') ?? plural(outcome.runs, 'run') }}; {{ seconds(outcome.simulatedMs) }} of simulated time in {{ seconds(outcome.durationMs) }}</p>
   </details>
 </template>

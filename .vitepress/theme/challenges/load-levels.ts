@@ -40,11 +40,18 @@ export async function loadLevels(setup: Setup): Promise<RunLevel> {
   const program = await harness.loadSolution(setup.path, loaderOf(setup, linker))
   return async (level, onProgress) => {
     const startedMs = performance.now()
-    const { failure, figures, runs, simulatedMs } = await harness.runLevel(challenge, level, program, { onProgress })
+    const {
+      failure,
+      figures,
+      runs,
+      simulatedMs,
+      tried = [],
+    } = await harness.runLevel(challenge, level, program, { onProgress })
     const overBudget = harness.checkBudget(figures, harness.levelOf(challenge, level).budget)
     return {
       failure: failure && { ...failure, replay: setup.keepsReplays ? await keepReplay(failure) : undefined },
       figures: failure?.rule === overBudget?.rule ? figures : undefined,
+      tried,
       runs,
       simulatedMs,
       durationMs: performance.now() - startedMs,

@@ -25,6 +25,8 @@ export interface LevelOutcome {
   readonly failure: (Omit<Failure, 'replay'> & { readonly replay: string | undefined }) | undefined
   /** Absent if the solution broke a rule other than the budget, because an incorrect solution can be very cheap. */
   readonly figures: Figures | undefined
+  /** The runs, requests and faults that the verdict rests on. */
+  readonly tried?: readonly string[]
   readonly runs: number
   readonly simulatedMs: number
   readonly durationMs: number

@@ -17,7 +17,9 @@ export class ProgressLine {
   show(text: string, share: number): void {
     if (!process.stdout.isTTY || performance.now() - this.#drawnMs < REDRAW_MS) return
     this.#drawnMs = performance.now()
-    process.stdout.write(`\r\u001b[K${pc.dim(`${Math.round(share * 100)}% ${text}`.slice(0, (process.stdout.columns || 80) - 1))}`)
+    process.stdout.write(
+      `\r\u001b[K${pc.dim(`${Math.round(share * 100)}% ${text}`.slice(0, (process.stdout.columns || 80) - 1))}`,
+    )
   }
 
   clear(): void {
@@ -31,9 +33,24 @@ export function printable(text: string): string {
 }
 
 /** Prints a verdict, and the named figures below it. */
-export function printVerdict(title: string, isPassed: boolean, figures: Figures, names: readonly string[], budget: Figures = {}): void {
+export function printVerdict(
+  title: string,
+  isPassed: boolean,
+  figures: Figures,
+  names: readonly string[],
+  budget: Figures = {},
+): void {
   console.log(`${isPassed ? pc.green('✓') : pc.red('✗')} ${title}`)
-  for (const name of names) if (name in figures) console.log(pc.dim(`    ${formatFigure(name, figures[name] ?? 0)}${name in budget ? ` (limit: ${budget[name]})` : ''}`))
+  for (const name of names)
+    if (name in figures)
+      console.log(
+        pc.dim(`    ${formatFigure(name, figures[name] ?? 0)}${name in budget ? ` (limit: ${budget[name]})` : ''}`),
+      )
+}
+
+/** Prints further lines below a verdict. */
+export function printDetails(lines: readonly string[]): void {
+  for (const line of lines) console.log(pc.dim(`    ${printable(line)}`))
 }
 
 /** Prints a failure, and saves its replay where the replay page finds it. */

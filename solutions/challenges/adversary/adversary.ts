@@ -50,7 +50,8 @@ export class Adversary {
     this.#observer = new Observer(cluster.nodes, cluster.services)
     this.#endMs = settings.durationMs * FAULTY_SHARE
     cluster.onSend = (from, to, body, hasUnsyncedWrites) => {
-      if (!this.isActive || from === to || !this.nodes.includes(from) || /^(?:init|topology)_ok$/.test(body.type)) return
+      if (!this.isActive || from === to || !this.nodes.includes(from) || /^(?:init|topology)_ok$/.test(body.type))
+        return
       const seen = this.#observer.observe(this.nowMs, from, to, body, hasUnsyncedWrites)
       for (const offer of this.#waiting) offer(seen)
     }

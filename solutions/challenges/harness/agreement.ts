@@ -16,7 +16,8 @@ export class Agreements {
   add(name: string, claim: Claim): Violation | undefined {
     const first = this.#first.get(name) ?? claim
     this.#first.set(name, first)
-    if (first.json === claim.json || canonicalJson(JSON.parse(first.json)) === canonicalJson(JSON.parse(claim.json))) return undefined
+    if (first.json === claim.json || canonicalJson(JSON.parse(first.json)) === canonicalJson(JSON.parse(claim.json)))
+      return undefined
     const has = ({ node, json }: Claim): string => `${node} has ${formatValue(JSON.parse(json))}`
     return {
       rule: 'the nodes agree on each value that they pass to node.agree',

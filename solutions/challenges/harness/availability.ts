@@ -40,6 +40,7 @@ function findUnserved(history: History, settings: RunSettings, workload: Workloa
       rule: `${share} served ${when}`,
       seen: `${failed.length} of ${ofType.length} ${type} requests were not. ${describeUnserved(first, timeoutMs)}`,
       operations: failed.slice(0, EXAMPLES_MAX),
+      ...(availableWhen === 'always' && (first.reply?.code ?? 0) === 0 && { lesson: '/03-networking/3.4-deadlines' }),
       ...(availability < 1 && { isStatistical: true }),
     }
   }
@@ -51,16 +52,26 @@ function findUnserved(history: History, settings: RunSettings, workload: Workloa
   const [stuck] = unserved([...lastFinal.values()])
   if (stuck !== undefined) {
     const seen = `${stuck.node} still did not, after several attempts. ${describeUnserved(stuck, timeoutMs)}`
-    return { rule: 'every node serves requests once the faults have healed', seen, operations: [stuck] }
+    return {
+      rule: 'every node serves requests once the faults have healed',
+      seen,
+      operations: [stuck],
+      ...(history.faults.length > 0 && workload.whenStuck),
+    }
   }
   return undefined
 }
 
 /** As in Maelstrom, each type of request must succeed once. An adversary or a storm may prevent that in any design. */
-function findNoSuccess({ operations, faults }: History, settings: RunSettings, workload: Workload): Violation | undefined {
+function findNoSuccess(
+  { operations, faults }: History,
+  settings: RunSettings,
+  workload: Workload,
+): Violation | undefined {
   if (settings.isAdversarial) return undefined
   // With faults, no write may have succeeded, and then *key does not exist* is all that a node can answer.
-  const isSuccess = (each: Operation): boolean => (faults.length === 0 ? each.outcome === 'ok' : isServed(each, workload))
+  const isSuccess = (each: Operation): boolean =>
+    faults.length === 0 ? each.outcome === 'ok' : isServed(each, workload)
   const violationOf = (rule: string, failed: readonly Operation[]): Violation | undefined =>
     failed[0] && {
       rule,
@@ -74,7 +85,8 @@ function findNoSuccess({ operations, faults }: History, settings: RunSettings, w
     const ofType = operations.filter(({ request }) => request.type === type)
     // An answer such as *another value* may be right a few times in a row, but not every time.
     const least = ofType.some((each) => isServed(each, workload)) ? 6 * REQUESTS_MIN : REQUESTS_MIN
-    if (ofType.length >= least && !ofType.some(({ outcome }) => outcome === 'ok')) return violationOf(`some ${type} requests succeed`, ofType)
+    if (ofType.length >= least && !ofType.some(({ outcome }) => outcome === 'ok'))
+      return violationOf(`some ${type} requests succeed`, ofType)
   }
   return undefined
 }

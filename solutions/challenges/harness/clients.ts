@@ -44,8 +44,16 @@ export class Clients {
 
   /** The operations, in the order in which they started. */
   get history(): readonly Operation[] {
-    const unfinished = { reply: undefined, outcome: 'unknown', endMs: this.#cluster.simulation.nowMs, end: this.#position, isPending: true } as const
-    return [...this.#operations, ...[...this.#pending].map((began) => ({ ...began, ...unfinished }))].sort((left, right) => left.start - right.start)
+    const unfinished = {
+      reply: undefined,
+      outcome: 'unknown',
+      endMs: this.#cluster.simulation.nowMs,
+      end: this.#position,
+      isPending: true,
+    } as const
+    return [...this.#operations, ...[...this.#pending].map((began) => ({ ...began, ...unfinished }))].sort(
+      (left, right) => left.start - right.start,
+    )
   }
 
   /** Adds a client of a node. */
@@ -118,11 +126,22 @@ export class Clients {
     this.#pending.delete(began)
     const problem = reply && this.#problemWith(request, reply)
     const outcome = problem === undefined ? outcomeOf(reply) : 'unknown'
-    const operation: Operation = Object.assign(began, { reply, outcome, endMs: simulation.nowMs, end: this.#position++ })
+    const operation: Operation = Object.assign(began, {
+      reply,
+      outcome,
+      endMs: simulation.nowMs,
+      end: this.#position++,
+    })
     this.#operations.push(operation)
     if (problem !== undefined) {
       const seen = `${node} answered ${request.type}, and ${problem}`
-      this.#cluster.fail({ rule: 'replies have the documented form', seen, operations: [operation], lesson: '/challenges/reference#messages', provesCause: true })
+      this.#cluster.fail({
+        rule: 'replies have the documented form',
+        seen,
+        operations: [operation],
+        lesson: '/challenges/reference#messages',
+        provesCause: true,
+      })
     }
     return operation
   }

@@ -111,7 +111,12 @@ export class Cluster {
     else if (!this.clients.has(to)) {
       const known = [...this.nodes, ...this.services].join(', ')
       const seen = `${host.name} sent ${formatValue(type)} to ${formatValue(to)}, but this run has only ${known} and clients`
-      this.fail({ rule: 'messages go to nodes or services that exist', seen, lesson: '/challenges/reference#services', provesCause: true })
+      this.fail({
+        rule: 'messages go to nodes or services that exist',
+        seen,
+        lesson: '/challenges/reference#services',
+        provesCause: true,
+      })
     }
     if (!this.clients.has(to)) this.sent.characters += json.length
     this.#limitTraffic(host.name, type, json.length)
@@ -195,7 +200,9 @@ const FRAMES_MAX = 3
 /** Returns the frames of an error's stack that are in a solution's files, each on a new line. */
 function ownFrames(error: unknown): string {
   const places = (error instanceof Error ? (error.stack ?? '') : '').match(/[^\s(@]+\.ts:\d+/g) ?? []
-  const own = places.filter((place) => !/solutions[\\/](?:\d|challenges[\\/](?!designs))|chapters[\\/]commands|node_modules/.test(place))
+  const own = places.filter(
+    (place) => !/solutions[\\/](?:\d|challenges[\\/](?!designs))|chapters[\\/]commands|node_modules/.test(place),
+  )
   return own
     .slice(0, FRAMES_MAX)
     .map((place) => `\n    at ${place}`)

@@ -1,24 +1,6 @@
 /** Counts what the runs of a test have tried, so that a pass says how much it means. */
 import type { RunResult } from '#challenges/harness/run'
-import type { Nemesis } from '#challenges/harness/settings'
 import { counted } from '#challenges/harness/workload'
-
-/** The name of each kind of fault, in the plural. */
-export const FAULT_NAMES: Readonly<Record<string, string>> = {
-  partition: 'partitions',
-  'one-way partition': 'one-way partitions',
-  loss: 'lost messages',
-  duplication: 'duplicated messages',
-  delay: 'delayed messages',
-  crash: 'crashes',
-  blackout: 'blackouts',
-  'rolling outage': 'rolling outages',
-  'restart storm': 'restart storms',
-  pause: 'pauses',
-  hold: 'held messages',
-  jump: 'clock jumps',
-  drift: 'clock drift',
-} satisfies Record<Nemesis, string>
 
 /** The totals of some runs. */
 export class Coverage {
@@ -33,7 +15,8 @@ export class Coverage {
     this.#sizes.add(nodes.length)
     this.#requests += operations.length
     this.#answered += operations.filter(({ outcome }) => outcome !== 'unknown').length
-    for (const { kind, atMs } of faults) if (atMs <= simulatedMs) this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1)
+    for (const { kind, atMs } of faults)
+      if (atMs <= simulatedMs) this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1)
   }
 
   /** Such as `20 runs on 3 or 5 nodes, 3600 requests (3112 with a known outcome)`. */

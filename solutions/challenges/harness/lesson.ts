@@ -14,7 +14,7 @@ export function lessonOf({ violation, scenario: { faults } }: RunResult): string
   const hasOnly = (...kinds: readonly string[]): boolean =>
     faults.length > 0 && faults.every(({ kind }) => kinds.includes(kind))
   if (has('jump')) return '/01-message-passing/1.6-logical-clocks' // it affects only code that reads the wall clock
-  if (violation.isLiveness) return violation.lesson ?? (faults.length > 0 ? '/03-networking/3.4-deadlines' : undefined)
+  if (violation.isLiveness) return violation.lesson
   if (hasOnly('duplication')) return '/07-key-value-service/7.2-session'
   const needsStall = faults.some(({ stallAtMs }) => stallAtMs !== undefined)
   const isAboutDisks = needsStall ? faults.length <= TELLING_FAULTS_MAX : hasOnly('crash') && !violation.lesson

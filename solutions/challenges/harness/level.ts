@@ -85,7 +85,8 @@ export async function runLevel(
       const result = await runPlan({ ...test, onTime, onLog: share === 0 ? options.onLog : undefined }, plan)
       coverage.add(result)
       simulatedMs += result.simulatedMs
-      for (const [name, value] of Object.entries(plan.isAdversarial ? {} : result.figures)) figures[name] = Math.max(figures[name] ?? 0, value)
+      for (const [name, value] of Object.entries(plan.isAdversarial ? {} : result.figures))
+        figures[name] = Math.max(figures[name] ?? 0, value)
       if (result.violation !== undefined && (found === undefined || isAboutSafety(result))) found = result
       return result
     },
@@ -97,7 +98,13 @@ export async function runLevel(
     },
     smaller: [],
   })
-  const verdict = { level: number, figures, runs, simulatedMs, tried: [coverage.describeRuns(), coverage.describeFaults()] }
+  const verdict = {
+    level: number,
+    figures,
+    runs,
+    simulatedMs,
+    tried: [coverage.describeRuns(), coverage.describeFaults()],
+  }
   if (found === undefined) return { ...verdict, failure: undefined }
   const trace = new ReplayTrace()
   const failure = failureOf(await recordSmallest(test, found, options, trace), trace, {
@@ -115,9 +122,17 @@ function isAboutSafety({ violation }: RunResult): boolean {
 }
 
 /** Shrinks a failed run, and repeats the result into `trace`. */
-async function recordSmallest(test: Test, found: RecordedRun, options: LevelOptions, trace: ReplayTrace): Promise<RunResult> {
+async function recordSmallest(
+  test: Test,
+  found: RecordedRun,
+  options: LevelOptions,
+  trace: ReplayTrace,
+): Promise<RunResult> {
   const { seed } = found.scenario
-  const reporting = (share: number): Test => ({ ...test, onTime: () => options.onProgress?.({ phase: 'shrinking', seed, share }) })
+  const reporting = (share: number): Test => ({
+    ...test,
+    onTime: () => options.onProgress?.({ phase: 'shrinking', seed, share }),
+  })
   const shrinks = options.shrinks !== false && !found.violation?.isStatistical
   const { smallest } = await minimize<Plan, RunResult>(
     {
@@ -132,7 +147,9 @@ async function recordSmallest(test: Test, found: RecordedRun, options: LevelOpti
   )
   const result = repeated(await runPlan(reporting(1), smallest.plan, trace), found)
   const lesson = shrinks ? lessonOf(result) : undefined
-  return lesson === undefined || result.violation === undefined ? result : { ...result, violation: { ...result.violation, lesson } }
+  return lesson === undefined || result.violation === undefined
+    ? result
+    : { ...result, violation: { ...result.violation, lesson } }
 }
 
 /** A failing scenario fails again, unless the program has a source of nondeterminism that the simulator doesn't control. */

@@ -21,6 +21,7 @@ export interface Plan extends Omit<Scenario, 'actions'> {
   readonly tactic?: Tactic | undefined
   /** Whether the faults are an adversary's, live or recorded. */
   readonly isAdversarial?: boolean
+  readonly isContended?: boolean
 }
 
 /** Faults end within this share of the run. */
@@ -33,20 +34,35 @@ export const STALL_MS_MAX = 1_500
 const STORM = { uptimeMsMax: 150, downtimeMs: 2, delayMsMax: 400 } as const
 /** An adversary's run has this multiple of the level's rate. Some bugs need contention, and others need idle nodes. */
 const RATE_FACTORS = [0.2, 0.5, 1, 1.5] as const
+/** The tactics that need the smallest or the largest cluster. */
+const SIZE_FOR: Partial<Record<Tactic, typeof Math.min>> = {
+  'alternate leaders': Math.min,
+  'split the cluster': Math.max,
+}
+/** The tactics that look for races between requests, with the share of their runs that is busy on few keys. */
+const CONTENDED_SHARE: Partial<Record<Tactic, number>> = {
+  'reboot a bridge': 1,
+  'reboot senders': 0.6,
+  'degrade the network': 0.6,
+  'interrupt senders': 0.5,
+}
 /** Beyond a level's own seeds, one in this many has planned faults. */
-const PLANNED_EVERY = 7
+const PLANNED_EVERY = 11
 
 /** Returns the plan for a seed of a level. */
 export function planSeed(level: RunSettings & { readonly seeds: number }, seed: number): Plan {
   const { adversary, durationMs } = level
   if (adversary === undefined || seed <= adversary.afterSeed || (seed > level.seeds && seed % PLANNED_EVERY === 0))
     return planRun(level, seed)
-  const { tactics, nodeCounts = [level.nodeCount] } = adversary
+  const { tactics, rateMax = Infinity, nodeCounts = [level.nodeCount] } = adversary
   const random = new Random(seed).fork(`adversary with ${Object.keys(level.faults)}`)
-  const hosts = nodeNames(nodeCounts[random.integer(0, nodeCounts.length)] ?? level.nodeCount, 1)
-  const rate = level.rate * (RATE_FACTORS[random.integer(0, RATE_FACTORS.length)] ?? 1)
-  const requests = planActions({ ...level, rate }, hosts, random)
-  return { seed, hosts, durationMs, requests, faults: [], tactic: tactics[seed % tactics.length], isAdversarial: true }
+  const tactic = tactics[seed % tactics.length]
+  const drawn = nodeCounts[random.integer(0, nodeCounts.length)] ?? level.nodeCount
+  const hosts = nodeNames((tactic && SIZE_FOR[tactic]?.(...nodeCounts)) ?? drawn, 1)
+  const isContended = random.chance((tactic && CONTENDED_SHARE[tactic]) ?? 0.2)
+  const rate = level.rate * (RATE_FACTORS[random.integer(isContended ? 2 : 0, RATE_FACTORS.length)] ?? 1)
+  const requests = planActions({ ...level, rate: Math.min(rate, rateMax) }, hosts, random)
+  return { seed, hosts, durationMs, requests, faults: [], tactic, isAdversarial: true, isContended }
 }
 
 /** Returns names such as `n1`, `n2` and `n3`. */
@@ -55,7 +71,11 @@ export function nodeNames(count: number, firstNumber: number): readonly string[]
 }
 
 /** Returns a plan whose faults are all drawn in advance. */
-export function planRun(settings: RunSettings, seed: number, hosts: readonly string[] = nodeNames(settings.nodeCount, 1)): Plan {
+export function planRun(
+  settings: RunSettings,
+  seed: number,
+  hosts: readonly string[] = nodeNames(settings.nodeCount, 1),
+): Plan {
   const { nodeCount, durationMs } = settings
   const random = new Random(seed).fork('plan')
   const actions = planActions(settings, hosts.slice(0, settings.clientCount), random.fork('actions'))
@@ -79,7 +99,11 @@ export function planRun(settings: RunSettings, seed: number, hosts: readonly str
 }
 
 /** Requests arrive as a Poisson process, each at a random node. */
-function planActions({ rate, durationMs }: RunSettings, hosts: readonly string[], random: Random): readonly PlannedRequest[] {
+function planActions(
+  { rate, durationMs }: RunSettings,
+  hosts: readonly string[],
+  random: Random,
+): readonly PlannedRequest[] {
   const gapMs = exponential(1_000 / rate)
   const actions: PlannedRequest[] = []
   for (let atMs = 1 + gapMs(random); atMs < durationMs; atMs += gapMs(random)) {
@@ -121,7 +145,8 @@ function afterRequest(
  * without waiting for a sync is lost. A clock drifts from the start, because a short drift adds up to nothing.
  */
 function harsher(fault: Fault, { durationMs }: RunSettings, random: Random): Fault {
-  if (fault.kind === 'crash' && random.chance(0.7)) return { ...fault, stallAtMs: Math.max(1, fault.atMs - random.integer(1, STALL_MS_MAX)) }
+  if (fault.kind === 'crash' && random.chance(0.7))
+    return { ...fault, stallAtMs: Math.max(1, fault.atMs - random.integer(1, STALL_MS_MAX)) }
   if (fault.kind !== 'drift') return fault
   return { ...fault, atMs: 1, untilMs: Math.floor(durationMs * FAULTY_SHARE), rate: random.chance(0.7) ? 0.9 : 1.1 }
 }

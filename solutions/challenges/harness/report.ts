@@ -54,7 +54,10 @@ export function failureOf(result: RunResult, trace: Trace, context: FailureConte
     ...timeline(result),
     ...(seen.includes('its standard error:') ? [] : logLines(trace)),
   ].join('\n')
-  const faults = scenario.faults.map((fault) => ({ ...fault, text: `at ${formatMs(fault.atMs)} ${describeFault(rounded(fault))}` }))
+  const faults = scenario.faults.map((fault) => ({
+    ...fault,
+    text: `at ${formatMs(fault.atMs)} ${describeFault(rounded(fault))}`,
+  }))
   const { seed, hosts, durationMs } = scenario
   const events = replayEventsOf(trace, result.history.operations, result.violation)
   const lines = replayLines(events, { check, rule, seen, command, seed, hosts, durationMs, faults })
@@ -75,12 +78,15 @@ function rounded(fault: Fault): Fault {
 
 /** Lists faults and operations by time. In a complete history, a `>` marks the violation's operations. */
 function timeline({ scenario, history, violation, simulatedMs }: RunResult): string[] {
-  const involved = violation?.operations ?? (violation?.events ? [] : history.operations.filter(({ isPending }) => isPending))
+  const involved =
+    violation?.operations ?? (violation?.events ? [] : history.operations.filter(({ isPending }) => isPending))
   const isComplete = history.operations.length <= OPERATIONS_MAX
   const operations = isComplete ? history.operations : involved.slice(0, OPERATIONS_MAX)
   const faults = scenario.faults.filter(({ atMs }) => atMs <= simulatedMs)
   const rows = [
-    ...faults.slice(0, FAULTS_MAX).map((fault) => ({ atMs: fault.atMs, mark: ' ', text: describeFault(rounded(fault)) })),
+    ...faults
+      .slice(0, FAULTS_MAX)
+      .map((fault) => ({ atMs: fault.atMs, mark: ' ', text: describeFault(rounded(fault)) })),
     ...faults.slice(0, FAULTS_MAX).flatMap((fault) =>
       fault.stallAtMs !== undefined
         ? [

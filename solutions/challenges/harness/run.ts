@@ -4,10 +4,10 @@
  */
 import { Adversary } from '#challenges/adversary/adversary'
 import { attack } from '#challenges/adversary/tactics'
-import { type Fault, FaultInjector } from '#challenges/harness/faults'
 import { checkAvailability } from '#challenges/harness/availability'
 import { Clients, NodeUnavailable } from '#challenges/harness/clients'
 import { Cluster, type NodeRuntime } from '#challenges/harness/cluster'
+import { type Fault, FaultInjector } from '#challenges/harness/faults'
 import { checkBudget, measure } from '#challenges/harness/figures'
 import type { Plan, PlannedRequest } from '#challenges/harness/plan'
 import { catchRejections } from '#challenges/harness/realm'
@@ -59,13 +59,17 @@ const STEP_MS = 100
 
 /** Runs a plan. A node's misbehaviour is part of the result, and never a rejection. */
 export function runPlan(test: Test, plan: Plan, trace?: Trace): Promise<RecordedRun> {
-  return new Run(plan.isAdversarial ? { ...test, settings: underAdversary(test.settings) } : test, plan, trace).complete()
+  return new Run(
+    plan.isAdversarial ? { ...test, settings: underAdversary(test.settings, plan) } : test,
+    plan,
+    trace,
+  ).complete()
 }
 
 /** An adversary leaves no healthy period to measure, and a budget holds only for the level's own size and rate. */
-function underAdversary(settings: RunSettings): RunSettings {
+function underAdversary(settings: RunSettings, { isContended = false }: Plan): RunSettings {
   const availability = settings.availableWhen === 'always' && settings.availability === 1 ? 1 : 0
-  return { ...settings, isAdversarial: true, budget: {}, availability }
+  return { ...settings, isAdversarial: true, isContended, budget: {}, availability }
 }
 
 class Run {
@@ -90,12 +94,7 @@ class Run {
     this.#workload = test.workload(settings, plan.hosts, new Random(plan.seed).fork('workload'))
     const standard = Object.entries(SERVICES).filter(([id]) => settings.services.includes(id))
     const services = { ...Object.fromEntries(standard), ...this.#workload.services }
-    const cluster = new Cluster(
-      settings,
-      { nodes: plan.hosts, services: Object.keys(services) },
-      plan.seed,
-      trace,
-    )
+    const cluster = new Cluster(settings, { nodes: plan.hosts, services: Object.keys(services) }, plan.seed, trace)
     this.#cluster = cluster
     cluster.onLog = test.onLog
     this.#clients = new Clients(cluster, this.#workload, settings)
@@ -192,14 +191,17 @@ class Run {
     const workload = this.#workload
     simulation.host('schedule', async ({ clock }) => {
       const sleep = (delayMs: number): Promise<void> => new Promise((wake) => clock.schedule(delayMs, wake))
-      for (const request of requests) clock.schedule(request.atMs, () => this.#silenced.has(request.node) || this.#act(request))
+      for (const request of requests)
+        clock.schedule(request.atMs, () => this.#silenced.has(request.node) || this.#act(request))
       const finish = async (): Promise<void> => {
         await sleep(Math.max(durationMs, ...faults.map(({ untilMs }) => untilMs)) + 1)
         while (this.#inProgress.size > 0 || [...this.#nodes.values()].some(({ isReady }) => !isReady))
           await sleep(STEP_MS)
         if (workload.finish !== undefined) {
           await sleep(this.#test.settings.recoveryMs)
-          await Promise.all(nodes.flatMap((node) => Array.from({ length: workload.finalClients ?? 1 }, () => this.#finishOn(node))))
+          await Promise.all(
+            nodes.flatMap((node) => Array.from({ length: workload.finalClients ?? 1 }, () => this.#finishOn(node))),
+          )
         }
         this.#isFinished = true
       }

@@ -7,9 +7,20 @@ import type { FaultKind } from '#message-passing/simulation/fault'
  */
 export type Nemesis = FaultKind | 'blackout' | 'rolling outage' | 'restart storm'
 
-/** A way to time faults by what the nodes do. `adversary/tactics.ts` describes each. */
+/** A way to time faults by what the nodes do. `adversary/tactics.ts` lists their functions. */
 export type Tactic =
-  | 'depose leaders' | 'reboot voters' | 'reboot senders' | 'lose a copy' | 'lose writes' | 'interrupt senders' | 'degrade the network' | 'repeat the time'
+  | 'depose leaders'
+  | 'delay votes'
+  | 'reboot a bridge'
+  | 'alternate leaders'
+  | 'split the cluster'
+  | 'reboot voters'
+  | 'reboot senders'
+  | 'lose a copy'
+  | 'lose writes'
+  | 'interrupt senders'
+  | 'degrade the network'
+  | 'repeat the time'
 
 /** The runs of a level in which an adversary injects the faults. */
 export interface AdversarySettings {
@@ -19,6 +30,8 @@ export interface AdversarySettings {
   readonly tactics: readonly Tactic[]
   /** The sizes of the cluster to draw from. Default: `nodeCount`. */
   readonly nodeCounts?: readonly number[]
+  /** The highest rate of requests, if the page promises one. */
+  readonly rateMax?: number
   /** How often a node may restart in one run. Default: no limit. */
   readonly restartsMax?: number
 }
@@ -64,6 +77,8 @@ export interface RunSettings {
   readonly budget: Figures
   /** Set in an adversary's run, whose workload then draws its keys and its mix of requests from the seed. */
   readonly isAdversarial?: boolean
+  /** Set in an adversary's run whose requests should compete for the same keys. */
+  readonly isContended?: boolean
   /** Options that only one workload reads, such as `topology`. */
   readonly options: Readonly<Record<string, string | number | boolean>>
 }

@@ -90,6 +90,8 @@ export interface Workload {
   finish?(client: Client): Promise<unknown>
   /** How many clients of each node run `finish` concurrently, instead of one. */
   readonly finalClients?: number
+  /** What to tell a reader whose nodes never recover from the faults. */
+  readonly whenStuck?: Pick<Violation, 'lesson' | 'note'>
   check(history: History): Violation | undefined
   /** Figures beyond those that the harness measures. */
   measure?(history: History): Figures

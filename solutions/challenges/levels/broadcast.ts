@@ -15,8 +15,20 @@ export const broadcast: Challenge = {
   workload: broadcastWorkload,
   levels: [
     { ...SMALL, title: 'a healthy network', seeds: 3 },
-    { ...SMALL, title: 'partitions, and lost and duplicated messages', seeds:  40, adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, nodeCounts: [3, 5, 7] }, faults: UNRELIABLE },
-    { ...SMALL, title: 'crashes', seeds:  120, adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, nodeCounts: [3, 5] }, faults: { ...UNRELIABLE, crash: 3, blackout: 1, jump: 2 } },
+    {
+      ...SMALL,
+      title: 'partitions, and lost and duplicated messages',
+      seeds: 40,
+      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, nodeCounts: [3, 5, 7] },
+      faults: UNRELIABLE,
+    },
+    {
+      ...SMALL,
+      title: 'crashes',
+      seeds: 120,
+      adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, nodeCounts: [3, 5] },
+      faults: { ...UNRELIABLE, crash: 3, blackout: 1, jump: 2 },
+    },
     {
       ...LARGE,
       title: 'a budget for latency',

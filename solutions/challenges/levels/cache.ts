@@ -23,11 +23,21 @@ export const cache: Challenge = {
   workload: cacheWorkload,
   levels: [
     { ...CACHING, title: 'a healthy network', seeds: 8 },
-    { ...CACHING, title: 'partitions, and lost and slow messages', seeds:  40, adversary: { afterSeed: 12, tactics: NETWORK_TACTICS }, faults: NETWORK },
+    {
+      ...CACHING,
+      title: 'partitions, and lost and slow messages',
+      seeds: 40,
+      adversary: { afterSeed: 12, tactics: NETWORK_TACTICS },
+      faults: NETWORK,
+    },
     {
       ...CACHING,
       title: 'crashes, pauses and wrong clocks',
-      seeds:  55, adversary: { afterSeed: 25, tactics: ['interrupt senders', 'degrade the network', 'interrupt senders', 'reboot senders'] },
+      seeds: 55,
+      adversary: {
+        afterSeed: 25,
+        tactics: ['interrupt senders', 'degrade the network', 'interrupt senders', 'reboot senders'],
+      },
       faults: { ...NETWORK, crash: 2, pause: 2, jump: 3, drift: 4 },
     },
     {

@@ -1,7 +1,7 @@
 /** The levels of the `kafka` challenge. */
 import type { Challenge } from '#challenges/harness/challenge'
-import { MACHINE_TACTICS, NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { CRASHING, OUTAGES, REPLICATED, UNRELIABLE } from '#challenges/levels/replicated'
+import { MACHINE_TACTICS, NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { kafkaWorkload } from '#challenges/workloads/kafka'
 
 const BASE = { ...REPLICATED, services: ['lin-kv', 'seq-kv'], lesson: '/09-streams-and-shards/9.2-stream' } as const
@@ -14,8 +14,20 @@ export const kafka: Challenge = {
   workload: kafkaWorkload,
   levels: [
     { ...BASE, title: 'a healthy network', seeds: 5 },
-    { ...BASE, title: 'partitions, and lost and duplicated messages', seeds:  50, adversary: { afterSeed: 20, tactics: NETWORK_TACTICS }, faults: UNRELIABLE },
-    { ...BASE, title: 'crashes, pauses and wrong clocks', seeds:  65, adversary: { afterSeed: 20, tactics: [...MACHINE_TACTICS, 'lose a copy'] }, faults: CRASHING },
+    {
+      ...BASE,
+      title: 'partitions, and lost and duplicated messages',
+      seeds: 50,
+      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS },
+      faults: UNRELIABLE,
+    },
+    {
+      ...BASE,
+      title: 'crashes, pauses and wrong clocks',
+      seeds: 65,
+      adversary: { afterSeed: 20, tactics: [...MACHINE_TACTICS, 'lose a copy'] },
+      faults: CRASHING,
+    },
     { ...BASE, ...OUTAGES, lesson: '/09-streams-and-shards/9.4-handover' },
     {
       ...BASE,

@@ -21,11 +21,18 @@ export const payments: Challenge = {
   workload: paymentsWorkload,
   levels: [
     { ...BASE, title: 'a reliable provider', seeds: 5 },
-    { ...UNRELIABLE, title: 'an unreliable provider and network', seeds:  120, adversary: { afterSeed: 60, tactics: NETWORK_TACTICS }, faults: NETWORK },
+    {
+      ...UNRELIABLE,
+      title: 'an unreliable provider and network',
+      seeds: 120,
+      adversary: { afterSeed: 60, tactics: NETWORK_TACTICS },
+      faults: NETWORK,
+    },
     {
       ...UNRELIABLE,
       title: 'crashes and wrong clocks',
-      seeds:  220, adversary: { afterSeed: 120, tactics: MACHINE_TACTICS },
+      seeds: 220,
+      adversary: { afterSeed: 120, tactics: MACHINE_TACTICS },
       faults: { ...NETWORK, crash: 4, blackout: 1, jump: 3 },
     },
     {

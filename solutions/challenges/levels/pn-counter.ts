@@ -19,8 +19,20 @@ export const pnCounter: Challenge = {
   workload: pnCounterWorkload,
   levels: [
     { ...BASE, title: 'a healthy network', seeds: 3 },
-    { ...BASE, title: 'partitions, and lost and duplicated messages', seeds:  50, adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, nodeCounts: [3, 4, 5] }, faults: NETWORK },
-    { ...BASE, title: 'crashes and wrong clocks', seeds:  140, adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, nodeCounts: [3, 4] }, faults: { ...NETWORK, crash: 3, blackout: 1, jump: 2 } },
+    {
+      ...BASE,
+      title: 'partitions, and lost and duplicated messages',
+      seeds: 50,
+      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, nodeCounts: [3, 4, 5] },
+      faults: NETWORK,
+    },
+    {
+      ...BASE,
+      title: 'crashes and wrong clocks',
+      seeds: 140,
+      adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, nodeCounts: [3, 4] },
+      faults: { ...NETWORK, crash: 3, blackout: 1, jump: 2 },
+    },
     {
       ...BASE,
       title: 'twenty nodes on a budget',

@@ -4,4 +4,10 @@
 export const NETWORK_TACTICS = ['interrupt senders', 'degrade the network'] as const
 
 /** For a level with crashes. */
-export const MACHINE_TACTICS = ['lose writes', 'reboot senders', 'interrupt senders', 'lose writes', 'interrupt senders'] as const
+export const MACHINE_TACTICS = [
+  'lose writes',
+  'reboot senders',
+  'interrupt senders',
+  'lose writes',
+  'interrupt senders',
+] as const

@@ -1,7 +1,7 @@
 /** The levels of the `txn-list-append` challenge. */
 import type { Challenge } from '#challenges/harness/challenge'
-import { NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { CRASHING, OUTAGES, REPLICATED, UNRELIABLE } from '#challenges/levels/replicated'
+import { NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { listAppendWorkload } from '#challenges/workloads/txn/workload'
 
 /** An optimistic design aborts some transactions, so fewer need to be served than in the other challenges. */
@@ -21,8 +21,23 @@ export const txnListAppend: Challenge = {
   workload: listAppendWorkload,
   levels: [
     { ...BASE, title: 'a healthy network', seeds: 5 },
-    { ...BASE, title: 'partitions, and lost and duplicated messages', seeds:  40, adversary: { afterSeed: 15, tactics: NETWORK_TACTICS }, faults: UNRELIABLE },
-    { ...BASE, title: 'crashes, pauses and wrong clocks', seeds:  50, adversary: { afterSeed: 15, tactics: ['interrupt senders', 'reboot senders', 'interrupt senders', 'lose a copy'] }, faults: CRASHING },
+    {
+      ...BASE,
+      title: 'partitions, and lost and duplicated messages',
+      seeds: 40,
+      adversary: { afterSeed: 15, tactics: NETWORK_TACTICS },
+      faults: UNRELIABLE,
+    },
+    {
+      ...BASE,
+      title: 'crashes, pauses and wrong clocks',
+      seeds: 50,
+      adversary: {
+        afterSeed: 15,
+        tactics: ['interrupt senders', 'reboot senders', 'interrupt senders', 'lose a copy'],
+      },
+      faults: CRASHING,
+    },
     { ...BASE, ...OUTAGES },
     {
       ...BASE,

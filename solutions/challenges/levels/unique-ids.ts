@@ -5,7 +5,16 @@ import { uniqueIdsWorkload } from '#challenges/workloads/unique-ids'
 const LOAD = { durationMs: 2_000, rate: 500, clientsPerNode: 8 } as const
 const NETWORK = { partition: 3, loss: 2, duplication: 1 } as const
 const MACHINES = { ...NETWORK, crash: 3, blackout: 1, jump: 4 } as const
-const CRASHING = { seeds: 35, faults: MACHINES, adversary: { afterSeed: 15, tactics: ['lose writes', 'reboot senders', 'lose writes', 'repeat the time'], restartsMax: 4 } } as const
+const CRASHING = {
+  seeds: 35,
+  faults: MACHINES,
+  adversary: {
+    afterSeed: 15,
+    tactics: ['lose writes', 'reboot senders', 'lose writes', 'repeat the time'],
+    restartsMax: 4,
+    rateMax: LOAD.rate,
+  },
+} as const
 const SHORT = { ...LOAD, options: { digits: 6 } } as const
 
 /** Ticket numbers without coordination. */

@@ -20,6 +20,8 @@ export interface ProcessOptions {
   /** How long a node may take to answer `init` (default: 10,000). */
   readonly initTimeoutMs?: number
   readonly onStderr?: (node: string, text: string) => void
+  /** Called with each line that a node sends or receives. */
+  readonly onMessage?: (direction: 'send' | 'recv', line: string) => void
 }
 
 interface Started {
@@ -27,6 +29,8 @@ interface Started {
   readonly host: Host<string>
   /** The messages that wait for the answer to `init`. Undefined once the node has answered. */
   held: string[] | undefined
+  /** A node may call a service before it answers `init`. So once it has sent something, replies are not held. */
+  hasSent: boolean
   /** The lines that the node has printed in the current second of the run. */
   second: { readonly index: number; lines: number }
 }
@@ -48,6 +52,9 @@ export class ProcessNodes implements NodeRuntime {
   readonly #createdMs = performance.now()
   /** The real time at which the run's time was 0. The run's time is paused until all nodes have answered `init`. */
   #originMs: number | undefined
+  #nextMessageId = 0
+  /** Restores the latency of the links to services, which have none while the run's time is paused. */
+  readonly #restoreLinks: (() => void)[] = []
   #output: (() => void)[] = []
   #wake: () => void = () => {}
 
@@ -72,14 +79,24 @@ export class ProcessNodes implements NodeRuntime {
       onProblem: (rule, seen) =>
         this.#queue(node, () => cluster.fail({ rule, seen: `${host.name} ${seen}${this.evidence(host.name)}` })),
     })
-    const node: Started = { process, host, held: [], second: { index: 0, lines: 0 } }
+    const node: Started = { process, host, held: [], hasSent: false, second: { index: 0, lines: 0 } }
     this.#nodes.set(host.name, node)
     host.onMessage((from, json) => {
       const { [ORIGIN_FIELD]: src = from, ...body } = JSON.parse(json)
-      const line = formatEnvelope({ src, dest: host.name, body })
-      if (node.held === undefined || body.type === 'init') process.write(line)
+      const line = formatEnvelope({ id: this.#nextMessageId++, src, dest: host.name, body })
+      this.#options.onMessage?.('recv', line)
+      if (node.held === undefined || body.type === 'init' || (node.hasSent && body.in_reply_to !== undefined))
+        process.write(line)
       else node.held.push(line)
     })
+    const { network } = cluster.simulation
+    for (const service of this.#originMs === undefined ? cluster.services : []) {
+      for (const link of [network.link(host.name, service), network.link(service, host.name)]) {
+        const { latencyMs } = link.settings
+        link.change({ latencyMs: () => 0 })
+        this.#restoreLinks.push(() => link.change({ latencyMs }))
+      }
+    }
   }
 
   onFault(node: string, fault: 'crash' | 'pause' | 'resume'): void {
@@ -130,8 +147,10 @@ export class ProcessNodes implements NodeRuntime {
 
   #awaitInit(cluster: Cluster): void {
     const [silent] = [...this.#nodes.values()].filter(({ held }) => held !== undefined).map(({ host }) => host.name)
-    if (silent === undefined) this.#originMs = performance.now()
-    else if (performance.now() - this.#createdMs > this.initTimeoutMs) {
+    if (silent === undefined) {
+      this.#originMs = performance.now()
+      for (const restore of this.#restoreLinks) restore()
+    } else if (performance.now() - this.#createdMs > this.initTimeoutMs) {
       const seen = `${silent} did not answer within ${formatMs(this.initTimeoutMs)}. Does it flush its standard output after each message?`
       cluster.fail({ rule: 'a node answers init with init_ok', seen: seen + this.evidence(silent) })
     }
@@ -152,6 +171,8 @@ export class ProcessNodes implements NodeRuntime {
         seen: seen + this.evidence(host.name),
       })
     }
+    this.#options.onMessage?.('send', line)
+    node.hasSent = true
     const { src, dest, body } = message
     const index = Math.floor(cluster.simulation.nowMs / 1_000)
     if (index !== node.second.index) node.second = { index, lines: 0 }

@@ -54,17 +54,58 @@ export async function testProcesses(test: ProcessTest): Promise<RunResult & { re
   }
 }
 
+/** Returns what the settings ask for, and a run of processes has not done. */
+export function skippedBy(
+  { faults, adversary, budget, rate, durationMs }: RunSettings,
+  { history }: RunResult,
+): readonly string[] {
+  const absent = recurringKinds(faults).filter((kind) =>
+    kind === 'blackout'
+      ? !history.faults.some(
+          ({ kind, atMs }, _, all) =>
+            kind === 'crash' && all.filter((each) => each.atMs === atMs).length >= history.nodes.length,
+        )
+      : !history.faults.some((fault) => fault.kind === kind),
+  )
+  const simulated = [
+    adversary && 'the adversary',
+    (faults.drift || faults.jump) && 'clock faults',
+    (faults.crash || faults['restart storm']) && 'the loss of unsynced writes',
+    faults['restart storm'] && 'restarts at the pace of a storm',
+    'syncsPerOperation' in budget && 'the budget for syncs',
+  ].filter(Boolean)
+  const [planned, sent] = [
+    Math.round((rate * durationMs) / 1_000),
+    history.operations.filter(({ isFinal }) => !isFinal).length,
+  ]
+  return [
+    ...(simulated.length > 0 ? [`${simulated.join(', ')} (only in the simulator)`] : []),
+    ...(absent.length > 0 ? [`${absent.join(', ')} (the run was too short, or had too few nodes)`] : []),
+    // The number of requests is random, so only a shortfall of four standard deviations counts.
+    ...(sent < planned - 4 * Math.sqrt(planned)
+      ? [`about ${planned - sent} of ${planned} requests (their node was down, or all of its clients were waiting)`]
+      : []),
+  ]
+}
+
+/** The clocks of processes can't be changed. They start too slowly for a storm, so they get its faults at the usual pace. */
+function recurringKinds(faults: RunSettings['faults']): readonly string[] {
+  return Object.keys(faults)
+    .flatMap((kind) => (kind === 'restart storm' ? ['crash', 'partition', 'delay'] : [kind]))
+    .filter((kind) => !['drift', 'jump', 'rolling outage'].includes(kind))
+}
+
 /**
  * There is only one run, so every kind of fault must occur in it: each kind starts and stops in turn. Faults that stop
- * machines share one sequence. The clocks and disks of processes can't be changed, and they start too slowly for a restart storm.
+ * machines share one sequence.
  */
-function recurringFaults({ settings, seed, faultIntervalMs }: ProcessTest, nodes: readonly string[]): Scenario['faults'] {
+function recurringFaults(
+  { settings, seed, faultIntervalMs }: ProcessTest,
+  nodes: readonly string[],
+): Scenario['faults'] {
   const random = new Random(seed).fork('recurring faults')
-  const kinds = Object.keys(settings.faults).filter(
-    (kind) => !['drift', 'jump', 'restart storm', 'rolling outage'].includes(kind),
-  )
   const sequences = new Map<string, string[]>()
-  for (const kind of kinds) {
+  for (const kind of recurringKinds(settings.faults)) {
     const target = /crash|pause|blackout/.test(kind) ? 'machines' : kind.replace('one-way ', '')
     sequences.set(target, [...(sequences.get(target) ?? []), kind])
   }

@@ -30,8 +30,8 @@ interface Version {
 }
 
 /** Creates the workload. */
-export const cacheWorkload: WorkloadFactory = ({ isAdversarial }, _nodes, runRandom) => {
-  const writeProbability = isAdversarial && runRandom.chance(0.5) ? RACING_WRITE_PROBABILITY : WRITE_PROBABILITY
+export const cacheWorkload: WorkloadFactory = ({ isAdversarial, isContended }, _nodes, runRandom) => {
+  const writeProbability = isContended ? RACING_WRITE_PROBABILITY : WRITE_PROBABILITY
   const mask = runRandom.integer(1, 128) // values are unique, and a higher one need not be newer
   const versions: Version[] = []
   const store = (node: Node): void =>
@@ -63,7 +63,13 @@ function findUnstoredWrite({ operations }: History, versions: readonly Version[]
     const rule = 'the store receives only what clients are writing'
     if (source === undefined) return { rule, seen: `${stored}, which no client had written` }
     if (source.outcome === 'failed')
-      return { rule, seen: `${stored}, although ${source.node} rejected that write`, operations: [source], lesson: '/07-key-value-service/7.5-client', provesCause: true }
+      return {
+        rule,
+        seen: `${stored}, although ${source.node} rejected that write`,
+        operations: [source],
+        lesson: '/07-key-value-service/7.5-client',
+        provesCause: true,
+      }
   }
   const missing = writes.find(
     ({ outcome, request, endMs }) =>

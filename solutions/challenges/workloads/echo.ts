@@ -7,7 +7,8 @@ const ENDINGS = ['', '', '', ' ', ' It is for "Zoë".'] as const
 /** Creates the workload. */
 export const echoWorkload: WorkloadFactory = () => ({
   replies: { echo: { echo: FIELD.any } },
-  act: (client, number, random) => client.call({ type: 'echo', echo: `Is seat ${random.integer(1, 1_000)} free?${ENDINGS[number % ENDINGS.length]}` }),
+  act: (client, number, random) =>
+    client.call({ type: 'echo', echo: `Is seat ${random.integer(1, 1_000)} free?${ENDINGS[number % ENDINGS.length]}` }),
   check({ operations }) {
     const wrong = operations.find(
       ({ outcome, request, reply }) => outcome === 'ok' && canonicalJson(reply?.echo) !== canonicalJson(request.echo),

@@ -3,7 +3,7 @@
  * The option `strict` adds the rules that Maelstrom doesn't check (see `logs.ts`).
  */
 import { fromBigInt, isInteger, toBigInt } from '#challenges/harness/long-integers'
-import { type Client, type FieldType, type WorkloadFactory } from '#challenges/harness/workload'
+import type { Client, FieldType, WorkloadFactory } from '#challenges/harness/workload'
 import { checkFailover } from '#challenges/workloads/failover'
 import { KeyPool, planned } from '#challenges/workloads/key-pool'
 import { checkLogs, offsetsOf, polledBy } from '#challenges/workloads/logs'

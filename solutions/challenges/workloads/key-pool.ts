@@ -21,7 +21,7 @@ export class KeyPool {
 
   constructor(settings: RunSettings, random: Random) {
     this.#random = random
-    this.#count = countOption(settings, 'key-count', settings.isAdversarial ? random.integer(2, 6) : 5)
+    this.#count = countOption(settings, 'key-count', settings.isContended ? random.integer(2, 4) : 5)
     this.#writesMax = countOption(settings, 'max-writes-per-key', 16)
     this.#nextKey = random.integer(0, 50)
   }

@@ -11,7 +11,8 @@ import { checkFailover } from '#challenges/workloads/failover'
 import { checkRegisters } from '#challenges/workloads/registers'
 
 /** The search for an order takes exponential time in the worst case, so each key gets few requests. */
-const CONTENDED = { activeKeys: 2, requestsPerKey: 32, finalClients: 1 } as const
+const USUAL = { activeKeys: 2, requestsPerKey: 32, finalClients: 1 } as const
+const CONTENDED = { activeKeys: 1, requestsPerKey: 16, finalClients: 1 } as const
 /** On a contended key, the next write hides a lost one. Here most writes are their key's last, so a loss stays visible. */
 const SPREAD = { activeKeys: 2, requestsPerKey: 2, finalClients: 3 } as const
 
@@ -21,8 +22,8 @@ export const linKvWorkload: WorkloadFactory = (settings, nodes, runRandom) => {
   const answerCodes = [ErrorCode.keyDoesNotExist, ErrorCode.preconditionFailed]
   const firstKey = runRandom.integer(0, 50)
   const mask = runRandom.integer(1, 128)
-  const isSpread = settings.isAdversarial === true && runRandom.chance(0.7)
-  const { activeKeys, requestsPerKey, finalClients } = isSpread ? SPREAD : CONTENDED
+  const isSpread = settings.isAdversarial && !settings.isContended
+  const { activeKeys, requestsPerKey, finalClients } = isSpread ? SPREAD : settings.isContended ? CONTENDED : USUAL
   /** The values that each key has had, as far as the clients know. A `cas` needs a good guess to succeed. */
   const known = new Map<number, number[]>()
   let lastWritten: number | undefined
@@ -37,6 +38,10 @@ export const linKvWorkload: WorkloadFactory = (settings, nodes, runRandom) => {
   return {
     replies: { read: { value: FIELD.any } },
     answerCodes,
+    whenStuck: {
+      lesson: '/05-raft/5.3-commit',
+      note: 'A cluster that never recovers has often lost a committed entry. To find out, state your invariants with node.agree.',
+    },
     async act(client, number, random) {
       const choice = random.uniform()
       const type = choice < 0.45 ? 'read' : choice < (isSpread ? 0.9 : 0.7) ? 'write' : 'cas'

@@ -59,16 +59,31 @@ export function polledBy(operation: Operation): readonly Polled[] {
   const requested = offsetsOf(operation.request)
   const returned = new Map<string, readonly (readonly unknown[])[] | null>(Object.entries(operation.reply?.msgs ?? {}))
   const keys = new Set([...requested.keys(), ...returned.keys()])
-  return [...keys].map((key) => ({ operation, key, from: requested.get(key), pairs: (returned.get(key) ?? []).map(([offset, message]) => [toBigInt(offset), message]) }))
+  return [...keys].map((key) => ({
+    operation,
+    key,
+    from: requested.get(key),
+    pairs: (returned.get(key) ?? []).map(([offset, message]) => [toBigInt(offset), message]),
+  }))
 }
 
 /** Returns the first violation, in the order from causes to consequences. */
 export function checkLogs(history: History, isStrict: boolean): Violation | undefined {
   const logs = logsOf(history)
   // If a client gave up on its final polls, no message is known to be lost. The check of availability reports that.
-  const lastOutcomes = new Map(history.operations.filter(({ isFinal }) => isFinal).map(({ client, outcome }) => [client, outcome]))
+  const lastOutcomes = new Map(
+    history.operations.filter(({ isFinal }) => isFinal).map(({ client, outcome }) => [client, outcome]),
+  )
   const isPolled = [...lastOutcomes.values()].every((outcome) => outcome === 'ok')
-  const checks = [findInvented, findConflict, findDisorder, findSkip, findReorderedSend, ...(isPolled ? [findLost] : []), findStalePoll]
+  const checks = [
+    findInvented,
+    findConflict,
+    findDisorder,
+    findSkip,
+    findReorderedSend,
+    ...(isPolled ? [findLost] : []),
+    findStalePoll,
+  ]
   for (const check of checks) {
     for (const log of logs) {
       const violation = check(log, isStrict, history)

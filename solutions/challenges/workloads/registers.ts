@@ -174,9 +174,18 @@ function explain(
     const causes =
       source === undefined ? '' : `. Either a node used an old copy, or the write of ${found} took effect twice`
     // If no node ends with the old state, the read was stale, and no write was lost.
-    const later = accesses.filter((each) => each.isCertain && each.found !== undefined && each.operation.start > operation.end)
-    const isStale = operation.request.type === 'read' && !operation.isFinal && later.every((each) => !each.operation.isFinal || each.found !== found)
-    return { why: why + causes, evidence: [...(source ? [source] : []), newer], lesson: isStale ? LESSONS.reads : (cause ?? LESSONS.order) }
+    const later = accesses.filter(
+      (each) => each.isCertain && each.found !== undefined && each.operation.start > operation.end,
+    )
+    const isStale =
+      operation.request.type === 'read' &&
+      !operation.isFinal &&
+      later.every((each) => !each.operation.isFinal || each.found !== found)
+    return {
+      why: why + causes,
+      evidence: [...(source ? [source] : []), newer],
+      lesson: isStale ? LESSONS.reads : (cause ?? LESSONS.order),
+    }
   }
   const evidence = contradictionOf(prefixOf(accesses, operation.end), culprit)
   const why = `which no order can reconcile with these results: ${evidence.slice(-EVIDENCE_MAX).map(describe).join('; ')}`

@@ -74,6 +74,7 @@ test.each([
 test.each([
   ['x+1 x+2 x=2; x=2 x+3; x=3', 'valid'],
   ['x+1 y+3 | x+2 y+4; x=1 y=4', 'valid'], // as in Maelstrom, blind writes reveal no order
+  ['x+1 x=2 x+3 | x+2', 'read-uncommitted G0'],
   ['x=1 x+2 y+3 | y=3 y+4 x+1', 'read-uncommitted G0'],
   ['x+1 !; x=1', 'read-committed G1a'],
   ['x+1 x+2 | x=1', 'read-committed G1b'],

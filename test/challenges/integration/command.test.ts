@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { testProcesses } from '#challenges/processes/test.node'
 import { echoWorkload } from '#challenges/workloads/echo'
@@ -42,7 +42,29 @@ describe('in the simulator', TIMEOUT, () => {
 
   test('a correct file passes, also with CRLF and a byte-order mark', async () => {
     const { result } = start(['echo', '--file', 'a b.ts'], { 'a b.ts': `\uFEFF${ECHO.replaceAll('\n', '\r\n')}` })
-    expect(await result).toEqual({ code: 0, output: expect.stringMatching(/✓ level 1.*\n✓ level 2/) })
+    expect(await result).toEqual({
+      code: 0,
+      output: expect.stringMatching(/✓ level 1.*✓ level 2.*10 runs on 3 nodes.*crash ×\d/s),
+    })
+  })
+
+  test('--thorough finds a bug that the usual seeds miss, and a pass shows the log', async () => {
+    const rare = program(
+      `console.log('up'); const lies = Math.random() < 0.05; node.on('echo', ({ echo }) => ({ echo: lies || echo }))`,
+    )
+    const { result } = start(['echo', '--file', 'a.ts', '--thorough', '--level', '1'], { 'a.ts': rare })
+    expect(await result).toEqual({
+      code: 1,
+      output: expect.stringMatching(/✓ level 1.*n1: up.*seed (\d+) failed.*--seed \1 /s),
+    })
+  })
+
+  test('the levels, their budgets and the interface can be printed', async () => {
+    const { result } = start(['broadcast', '--levels', '--interface'])
+    expect(await result).toEqual({
+      code: 0,
+      output: expect.stringMatching(/Level 4.*median latency: at most 400 ms.*interface Node/s),
+    })
   })
 
   test('a file in UTF-16 is rejected with the remedy', async () => {
@@ -67,6 +89,31 @@ test.each([
 })
 
 describe('as processes', TIMEOUT, () => {
+  test("Maelstrom's command runs a node that calls a service during init, and keeps the run's files", async () => {
+    const node = `let init; require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
+      const { id, src, dest, body } = JSON.parse(line)
+      const send = (to, body) => console.log(JSON.stringify({ src: dest, dest: to, body }))
+      console.error(typeof id, body.type)
+      if (body.type === 'init') { init = [src, { type: 'init_ok', in_reply_to: body.msg_id }]; send('lin-tso', { type: 'ts', msg_id: 1 }) }
+      else if (body.type === 'ts_ok') send(...init)
+      else send(src, { type: 'echo_ok', echo: body.echo, in_reply_to: body.msg_id })
+    })`
+    const pasted =
+      './maelstrom test -w echo --nodes n4,n7 --concurrency 1 --latency 9 --rate 30 --time-limit 1 \u2013-nemesis partition'
+    const { result, folder } = start([...pasted.split(' '), '--bin', 'node node.cjs'], { 'node.cjs': node })
+    const { code, output } = await result
+    expect(code, output).toBe(0)
+    const read = (file: string) => readFileSync(resolve(folder, /and plot: (.*)/.exec(output)?.[1] ?? '', file), 'utf8')
+    const history = read('history.jsonl')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+    expect(new Set(history.map(({ client, node }) => `${client} ${node}`))).toEqual(new Set(['c1 n4']))
+    expect(JSON.parse(read('results.json'))).toMatchObject({ valid: true, requests: { ok: history.length } })
+    expect(read('node-logs/n7.log')).toBe('number init\nnumber ts_ok\n')
+    expect(read('latency.svg')).toContain(`ok: ${history.length}`)
+  })
+
   test('a TypeScript solution keeps its disk through kills', async () => {
     const bin = `node "${join(root, 'chapters/commands/challenge-node.mjs')}" "${join(root, 'solutions/challenges/designs/unique-ids/blocks.ts')}"`
     const flags = [

@@ -101,6 +101,16 @@ const WRONG: readonly WrongSolution[] = [
     source: singlePrimary(primary),
   })),
   {
+    name: 'forgets its vote in a restart',
+    level: 5,
+    report: /diverge on "entry \d+"/,
+    design: 'raft',
+    edits: [
+      ['isStable: true', 'isStable: false'],
+      ['votedFor: last.votedFor', 'votedFor: undefined'],
+    ],
+  },
+  {
     name: 'gives each request its own log entry',
     level: 6,
     report: /messages between nodes per operation, where 6 is the limit/,

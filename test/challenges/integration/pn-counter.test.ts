@@ -45,6 +45,13 @@ testChecker(pnCounter, [
     edits: [['await node.disk.sync()', 'node.disk.sync()']],
   },
   {
+    name: 'gossips a subtotal before it is synced',
+    level: 3,
+    report: /at the end[\s\S]*the crash undid its unsynced writes/,
+    design: 'state-gossip',
+    edits: [['await node.disk.sync()', 'merge({ [node.id]: subtotal }); await node.disk.sync()']],
+  },
+  {
     name: 'restarts its versions after a crash',
     level: 3,
     report: WRONG_SUM,

@@ -20,6 +20,20 @@ testChecker(
       source: program(`node.on('generate', () => ({ id: (globalThis.next = (globalThis.next ?? 0) + 1) }))`),
     },
     {
+      name: "returns the request's msg_id",
+      level: 1,
+      report: TWICE,
+      source: program(`node.on('generate', ({ msg_id }) => ({ id: msg_id }))`),
+    },
+    {
+      name: 'tells its starts apart by the wall clock',
+      level: 3,
+      report: /twice[\s\S]*jumps \d+ ms back/,
+      source: program(
+        `let next = 0; const boot = Date.now(); node.on('generate', () => ({ id: [node.id, boot, next++] }))`,
+      ),
+    },
+    {
       name: 'asks one node for every ID',
       level: 2,
       report: /every request is served/,

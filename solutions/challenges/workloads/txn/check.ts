@@ -8,9 +8,9 @@ import {
   findFutureRead,
   findIncompatibleOrder,
   findInterleavedWrite,
-  findNothingStored,
   findInternal,
   findLostUpdate,
+  findNothingStored,
   type KeyCheck,
 } from '#challenges/workloads/txn/reads'
 import {

@@ -43,7 +43,12 @@ export const findCorruption: KeyCheck = ({ key, reads, writes }, writeType) => {
       const start = `${describe(read, key, writeType)}, although`
       if (writer === undefined) {
         const text = `${start} no transaction wrote ${formatValue(value)} to that key`
-        return { name: 'garbage read', text, transactions: [read.transaction], ...(value === 0 && { note: 'A key that does not exist must read as null, not as 0.' }) }
+        return {
+          name: 'garbage read',
+          text,
+          transactions: [read.transaction],
+          ...(value === 0 && { note: 'A key that does not exist must read as null, not as 0.' }),
+        }
       }
       const text = `${start} ${nameOf(writer)} appended ${value} only once`
       return { name: 'duplicate elements', text, transactions: [writer, read.transaction] }
@@ -154,7 +159,13 @@ export function findNothingStored(keys: readonly KeyHistory[], writeType: WriteT
     for (const read of reads) {
       const { node, start } = read.transaction.operation
       const writer = firstByNode.get(node)
-      if (read.external === undefined || writer === undefined || writer.operation.end > start || ++missed < MISSED_READS_MAX) continue
+      if (
+        read.external === undefined ||
+        writer === undefined ||
+        writer.operation.end > start ||
+        ++missed < MISSED_READS_MAX
+      )
+        continue
       const text = `no transaction ever read another one's write: ${describe(read, key, writeType)} after ${nameOf(writer)} had written it`
       return { name: 'nothing stored', text, transactions: [writer, read.transaction], note: STRICTER }
     }

@@ -1,0 +1,20 @@
+/** A process that runs seeds for `--thorough`. It ends when its parent disconnects or ends. */
+import { CHALLENGES } from '#challenges/catalog'
+import { runLevel } from '#challenges/harness/level'
+import { loadFile, startLoopWatchdog } from './simulated.ts'
+import type { Job } from './thorough.ts'
+
+process.on('disconnect', () => process.exit(0))
+const [name = '', path] = process.argv.slice(2)
+const challenge = CHALLENGES.find((each) => each.name === name)
+if (challenge === undefined) throw new Error(`there is no challenge ${name}`)
+const program = await loadFile(name, path)
+const onProgress = startLoopWatchdog()
+const reply = (message: boolean | 'ready'): void =>
+  void process.send?.(message, (error: unknown) => error && process.exit(0))
+
+process.on('message', async ({ level, seed }: Job) => {
+  const { failure } = await runLevel(challenge, level, program, { seed, shrinks: false, onProgress })
+  reply(failure === undefined)
+})
+reply('ready')
