@@ -146,7 +146,7 @@ class Run {
     if (cluster.violation !== undefined) return { ...result, violation: cluster.violation, figures: {} }
     const figures = { ...measure(history, cluster), ...this.#workload.measure?.(history) }
     const violation =
-      this.#workload.check(history) ??
+      this.#workload.check(history, () => onTime?.(simulation.nowMs)) ??
       checkAvailability(history, settings, this.#workload) ??
       checkBudget(figures, settings.budget)
     if (violation !== undefined) cluster.fail(violation)
