@@ -5,7 +5,7 @@ import { MessagingNode, toJson } from '#challenges/harness/messaging'
 import { NodeRecorder } from '#challenges/harness/node-recorder'
 import type { RunSettings } from '#challenges/harness/settings'
 import { formatMs, formatValue, type Violation } from '#challenges/harness/workload'
-import type { Body, NodeProgram } from '#challenges/node'
+import { type Body, type NodeProgram, RpcError } from '#challenges/node'
 import { constant, exponential, uniform } from '#message-passing/distributions'
 import { errorMessage } from '#message-passing/error-message'
 import { Simulation } from '#message-passing/simulation'
@@ -199,6 +199,7 @@ const FRAMES_MAX = 3
 
 /** Returns the frames of an error's stack that are in a solution's files, each on a new line. */
 function ownFrames(error: unknown): string {
+  if (error instanceof RpcError && error.cause !== undefined) return ownFrames(error.cause)
   const places = (error instanceof Error ? (error.stack ?? '') : '').match(/[^\s(@]+\.ts:\d+/g) ?? []
   const own = places.filter(
     (place) => !/solutions[\\/](?:\d|challenges[\\/](?!designs))|chapters[\\/]commands|node_modules/.test(place),

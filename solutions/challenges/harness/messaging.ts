@@ -13,7 +13,7 @@ export interface Platform extends Pick<Node, 'id' | 'ids' | 'clock' | 'random' |
   readonly rejectsUnknownTypes?: boolean
   /** Compares a value with those of other nodes. Only the simulator can. */
   agree?(name: string, json: string): void
-  /** Whether an `RpcError` gets the stack of its `rpc` call, which is too slow for every run. */
+  /** Whether an `RpcError` has the place of its `rpc` call as its cause, which is too slow for every run. */
   readonly tracesCalls?: boolean
   /** Reports a bug in the node's program. */
   fail(error: unknown): void
@@ -69,9 +69,9 @@ export class MessagingNode implements Node {
   readonly rpc = <T extends object>(to: string, body: Body, timeoutMs: number = RPC_TIMEOUT_MS): Promise<T> => {
     const id = this.#nextMessageId++
     this.#platform.send(to, merge(withoutIds(requireBody(body)), { msg_id: id }))
-    const stack = this.#platform.tracesCalls ? new Error('rpc').stack : undefined
+    const call = this.#platform.tracesCalls ? new Error('rpc') : undefined
     const reply = new Promise<T>((resolve, fail) => {
-      const reject = (error: RpcError): void => fail(stack === undefined ? error : Object.assign(error, { stack }))
+      const reject = (error: RpcError): void => fail(call === undefined ? error : Object.assign(error, { cause: call }))
       const cancel = this.clock.schedule(timeoutMs, () => {
         this.#waiting.delete(id)
         reject(new RpcError(ErrorCode.timeout, `${to} did not answer ${body.type} within ${timeoutMs} ms`))
