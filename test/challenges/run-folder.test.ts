@@ -21,6 +21,13 @@ test.each([
   expect(readdirSync(parent).sort()).toEqual([...kept, basename(folder.path), 'my-best'])
 })
 
+test('a run whose name has gained a suffix remains', () => {
+  const parent = temporaryFolder('runs')
+  mkdirSync(join(parent, '20200101T000000000Z-echo-best'))
+  new RunFolder(parent, 'echo', ['n0'], { ...LIMITS, runs: 1 }).close()
+  expect(readdirSync(parent)).toContain('20200101T000000000Z-echo-best')
+})
+
 test('a log that outgrows its share keeps its end', () => {
   const folder = new RunFolder(temporaryFolder('runs'), 'echo', ['n0'], LIMITS)
   for (let line = 1; line <= 30_000; line++) folder.log('n0', `line ${line}\n`)

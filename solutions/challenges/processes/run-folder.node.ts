@@ -1,6 +1,7 @@
 /** The files that a run of processes leaves behind, because it can't be repeated. */
 import { appendFileSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { WORKLOADS } from '#challenges/catalog'
 import { unquoteLongIntegers } from '#challenges/harness/long-integers'
 import { formatValue, type History } from '#challenges/harness/workload'
 import { latencyPlot } from '#challenges/processes/latency-plot'
@@ -20,7 +21,7 @@ export interface FolderLimits {
 const MIB = 2 ** 20
 const LIMITS: FolderLimits = { runs: 20, totalBytes: 512 * MIB, logBytes: 128 * MIB, historyBytes: 256 * MIB }
 const BUFFER_CHARACTERS = 16_384
-const RUN_NAME = /^\d{8}T\d{9}Z-[a-z-]+$/
+const RUN_NAME = /^\d{8}T\d{9}Z-(.+)$/
 
 /** One run's folder. A disk that fails doesn't change the verdict: `problem` says what happened. */
 export class RunFolder {
@@ -70,7 +71,7 @@ export class RunFolder {
     for (const [node, log] of this.#logs) this.#flush(node, log)
     this.#attempt(() => {
       const newestFirst = readdirSync(this.#parent)
-        .filter((name) => RUN_NAME.test(name))
+        .filter((name) => Object.hasOwn(WORKLOADS, RUN_NAME.exec(name)?.[1] ?? ''))
         .sort()
         .reverse()
       let bytes = 0
