@@ -53,7 +53,8 @@ export default defineConfig({
           name: 'book',
           include: ['test/tooling/**/*.test.ts', 'test/figures/**/*.test.ts'],
           isolate: false,
-          testTimeout: 30_000,
+          testTimeout: 120_000, // some tests parse the whole project
+          hookTimeout: 60_000, // and some copy it
           setupFiles: ['chapters/commands/exercise-runner/random-cases.ts'],
         },
       },

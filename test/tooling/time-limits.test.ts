@@ -6,20 +6,23 @@ import { checkProperty } from '../harness/property.ts'
 import { simulated } from '../harness/simulated.ts'
 
 let cpuMs = 0
+let poll = () => {}
 
 beforeEach(() => {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  vi.stubGlobal('setInterval', (callback: () => void) => {
+    poll = callback
+  })
   vi.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: cpuMs * 1_000, system: 0 }))
 })
 
 afterEach(() => {
-  vi.useRealTimers()
+  vi.unstubAllGlobals()
   vi.restoreAllMocks()
 })
 
 async function compute(ms: number): Promise<void> {
   cpuMs += ms
-  vi.advanceTimersToNextTimer()
+  poll()
 }
 
 function limited(context: TestContext, run: () => Promise<void>): Promise<void> {

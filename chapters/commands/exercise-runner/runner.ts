@@ -31,6 +31,7 @@ export interface CheckRunnerOptions {
 const silenceMsMax = 60_000
 /** The number of consecutive pulses for which the process may use almost no CPU time. */
 const idlePulsesMax = 240
+const pulseGapMsMin = 50
 const idleWorkMsMax = 10
 /** Loading and compiling files before the first check may use this multiple of the watchdog's CPU time. */
 const loadingFactor = 4
@@ -139,6 +140,7 @@ class Run {
   #workMsBefore: number | undefined
   #workMs = 0
   #idlePulseCount = 0
+  #pulseAtMs = 0
   #stderr = ''
 
   constructor(request: CheckRequest) {
@@ -179,6 +181,9 @@ class Run {
 
   /** Whether the child has computed, or been idle, for too long since its last heartbeat. */
   #isStuck(workMs: number): boolean {
+    // Pulses queue up while this process is blocked. Counted one by one, those from before the run would look idle.
+    if (performance.now() - this.#pulseAtMs < pulseGapMsMin) return false
+    this.#pulseAtMs = performance.now()
     this.#workMsBefore ??= workMs
     this.#idlePulseCount = workMs - this.#workMs < idleWorkMsMax ? this.#idlePulseCount + 1 : 0
     this.#workMs = workMs

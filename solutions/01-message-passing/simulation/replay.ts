@@ -70,7 +70,7 @@ function snapshot(value: unknown, parents: readonly object[], budget: { values: 
   if (typeof value === 'function') return '(function)'
   if (typeof value !== 'object' || value instanceof Error) return abridge(String(value))
   if (value instanceof Promise) return '(promise)'
-  if (value instanceof Date) return value.toJSON()
+  if (Object.prototype.toString.call(value) === '[object Date]') return JSON.parse(JSON.stringify(value))
   if (parents.includes(value)) return '(circular)'
   if (parents.length >= SNAPSHOT_MAX.depth || budget.values < 0) return OMITTED
   const path = [...parents, value]

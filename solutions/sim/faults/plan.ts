@@ -76,6 +76,7 @@ interface Target {
   readonly weight: number
 }
 
+/** Plans each seed's faults from the hosts, messages and duration of the calm run. */
 export class FaultPlanner {
   readonly #topology: Topology
   readonly #settings: FaultSettings

@@ -28,6 +28,6 @@ export function replyType(bytes: Uint8Array, request: string): string {
   return `${request}: ${/^(?:HTTP\/1\.\d \d+|[$*]-1|\*0|:0|_|-)/.exec(headOf(bytes))?.[0] ?? 'reply'}`
 }
 
-function headOf({ buffer, byteOffset, length }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, Math.min(length, HEAD_BYTES)).toString('latin1')
+function headOf(bytes: Uint8Array): string {
+  return String.fromCharCode(...bytes.subarray(0, HEAD_BYTES))
 }

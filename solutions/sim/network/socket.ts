@@ -169,7 +169,7 @@ export class KernelSocket implements Connection {
     else if (!this.isOpen) return typeof packet === 'string' || this.#sendReset(this.pipe.lastArrivalMs)
     else if (packet === 'end' || typeof packet !== 'string') {
       this.#heardAtMs = this.#machines.nowMs
-      this.#received.add(packet === 'end' ? packet : Buffer.concat(packet))
+      this.#received.add(packet === 'end' ? packet : concatenate(packet))
       this.#requestTurn(true)
     }
     return true
@@ -241,4 +241,14 @@ export class KernelSocket implements Connection {
   get #isDrained(): boolean {
     return this.#owesDrain && !this.#hasEnded && this.unsentBytes <= UNSENT_BYTES_MAX
   }
+}
+
+function concatenate(writes: readonly Uint8Array[]): Uint8Array {
+  const bytes = new Uint8Array(writes.reduce((sum, { length }) => sum + length, 0))
+  let offset = 0
+  for (const write of writes) {
+    bytes.set(write, offset)
+    offset += write.length
+  }
+  return bytes
 }

@@ -7,7 +7,7 @@ import { compileFunction } from 'node:vm'
 import { errorMessage } from '#message-passing/error-message'
 import { outsideHosts } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
-import { IMPORT, type Links, META, rewriteModule, rewriteScript } from '#sim/process/esm'
+import { IMPORT, type Links, META, rewriteModule, rewriteScript } from '#sim/process/esm.node'
 import { findUp, type LoadKind, packageOf, readText, resolveModule } from '#sim/process/resolve.node'
 import {
   type CompilerOptions,
@@ -26,7 +26,7 @@ const PARAMETERS = ['process', 'globalThis', 'global', IMPORT, META, '$mports']
 
 /** A file as a function. `links` is undefined for CommonJS. */
 export interface Compiled {
-  /** Takes the values of `PARAMETERS`, and returns Node's CommonJS wrapper or the generator that `esm.ts` describes. */
+  /** Takes the values of `PARAMETERS`, and returns Node's CommonJS wrapper or the generator that `esm.node.ts` describes. */
   readonly instantiate: (...scope: unknown[]) => (...args: unknown[]) => Iterator<unknown> | AsyncIterator<unknown>
   readonly links: Links | undefined
 }

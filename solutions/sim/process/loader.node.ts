@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { outsideHosts } from '#sim/host-process.node'
 import type { Compiler } from '#sim/process/compiler.node'
 import { overlay, type ProcessGlobals } from '#sim/process/globals.node'
-import { EsModule, type ModuleRecord, type Namespace, requiredModule } from '#sim/process/module-record'
+import { EsModule, type ModuleRecord, type Namespace, requiredModule } from '#sim/process/module-record.node'
 import { packageNameOf } from '#sim/process/resolve.node'
 import { TYPESCRIPT_FILE } from '#sim/process/typescript.node'
 

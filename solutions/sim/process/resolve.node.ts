@@ -7,6 +7,7 @@ import { createRequire, isBuiltin } from 'node:module'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
+/** How a module is loaded, which selects the condition in a package's `exports`. */
 export type LoadKind = 'import' | 'require'
 
 /** A value in `exports` or `imports`. */

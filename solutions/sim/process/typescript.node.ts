@@ -9,6 +9,7 @@ import type * as Esbuild from 'esbuild'
 import type TypeScript from 'typescript'
 import { findSource, readText } from '#sim/process/resolve.node'
 
+/** Matches the paths of files that need the TypeScript compiler. */
 export const TYPESCRIPT_FILE = /\.[cm]?tsx?$/
 const EXTENDS_DEPTH_MAX = 20
 

@@ -1,11 +1,9 @@
 /**
- * Takes the place of the lesson's `testing.ts`, and measures a service's simulation instead of reporting on it. The
+ * Replaces `check` in the lesson's `testing.ts`, and measures a service's simulation instead of reporting on it. The
  * program's argument selects the measurement, which it prints as JSON on its last line.
  */
 import { type CheckResult, type Setup, type SimulateOptions, simulate } from 'quorum/sim'
 import type { Measured } from '../measure.ts'
-
-export { send } from '../../../chapters/examples/services/testing.ts'
 
 const SEEDS = 100
 const BUG_SEEDS = 200

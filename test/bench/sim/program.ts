@@ -12,6 +12,10 @@ const root = join(import.meta.dirname, '../../..')
 /** Two levels below the root, like `test/sim/box-office.ts`, which finds the example by a relative path. */
 const BUNDLE = join(root, '.data/bench/sim.mjs')
 
+/** The lesson's `testing.ts`, with a `check` that measures. */
+const TESTING = `export * from './chapters/examples/services/testing.ts'
+export { check } from './test/bench/sim/lesson-check.ts'`
+
 /** A program that prints a `Measured` on its last line. */
 export interface Program {
   readonly entry: string
@@ -34,7 +38,8 @@ export async function runProgram({
   const esbuild = createRequire(createRequire(import.meta.url).resolve('tsx'))('esbuild') as typeof Esbuild // tsx installs it
   const setup = (build: Esbuild.PluginBuild) => {
     build.onResolve({ filter: /^quorum\/sim$/ }, () => ({ path: join(checkout, 'chapters/sim.ts') }))
-    build.onResolve({ filter: /^\.\/testing\.ts$/ }, () => ({ path: join(import.meta.dirname, 'lesson-check.ts') }))
+    build.onResolve({ filter: /^\.\/testing\.ts$/ }, () => ({ path: 'testing', namespace: 'lesson' }))
+    build.onLoad({ filter: /^testing$/, namespace: 'lesson' }, () => ({ contents: TESTING, resolveDir: root }))
     build.onLoad({ filter: /examples.services/ }, ({ path }) => ({
       contents: edits.reduce((text, [before, after]) => text.replace(before, () => after), readFileSync(path, 'utf8')),
       loader: 'ts',

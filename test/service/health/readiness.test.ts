@@ -53,7 +53,7 @@ test('a leader whose log is stuck is not ready, although its lease still serves 
 test('a full store is ready, because clients must be able to read and delete', async () => {
   const cluster = await ConfiguredCluster.start(NODES.map(() => ({ maxMemoryBytes: 1_000 })))
   for (let count = 0; count < 3; count++) await cluster.update(SET)
-  expect(await cluster.update(SET)).toEqual({ kind: 'refused', reason: 'out of memory' })
+  expect(await cluster.update({ ...SET, key: fromText('new') })).toEqual({ kind: 'refused', reason: 'out of memory' })
   expect(await probe(cluster)).toEqual(['', '', ''])
 })
 

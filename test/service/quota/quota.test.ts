@@ -119,7 +119,7 @@ test('the headroom ends 10 MiB above a small quota, and shrinking writes do not 
 
 test("a user's write reveals the length of a value only if the write needs read permission", () => {
   const store = fullStore(set('k', 100))
-  const asUser = (write: Write) => guarded(write, fromText('quorum:users:{0}'), 0) as Write
+  const asUser = (write: Write) => guarded(write, fromText('quorum:users:{0}'), 0) as Write // it wraps a write
   expect(exceedsQuota(store, asUser(set('k')))).toBe(true)
   const guards = [{ key, condition: { kind: 'present' } }] as const
   expect(exceedsQuota(store, asUser({ ...transaction(set('k')), guards }))).toBe(false)

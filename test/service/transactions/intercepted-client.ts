@@ -5,7 +5,7 @@ import type { Client } from '#production/client/api'
 export function beforeEachSet(client: Client, action: (key: string) => unknown): Client {
   const overrides: Pick<Client, 'set' | 'keepOpen'> = {
     async set(key, ...rest) {
-      await action(String(key))
+      if (!String(key).includes(':running:')) await action(String(key)) // a timer announces a slow transaction
       return client.set(key, ...rest)
     },
     keepOpen: (work) => client.keepOpen((kept, closing) => work(beforeEachSet(kept, action), closing)),

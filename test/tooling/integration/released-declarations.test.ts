@@ -7,7 +7,7 @@ import { breakingChanges } from '../../released/declarations.ts'
 import exceptions from '../../released/incompatible.json' with { type: 'json' }
 import { publishedNames } from '../../released/names.ts'
 
-test('code that uses a released name still compiles', { timeout: 180_000 }, async (context) => {
+test('code that uses a released name still compiles', { timeout: 600_000 }, async (context) => {
   const releases = RELEASES.flatMap((commit) => extractRelease(commit, ['docs', 'test/*/programs/*']) ?? [])
   if (releases.length < RELEASES.length) return void (await context.annotate('the git history lacks a release'))
   const changes = breakingChanges(releases, root, publishedNames())

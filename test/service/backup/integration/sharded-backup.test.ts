@@ -37,7 +37,7 @@ function request(cluster: ObservedShards, id: string): Promise<HttpResponse> {
 /** Returns the values in a backup. Lets `delayMs` pass after each piece. */
 async function download(cluster: ObservedShards, { body }: HttpResponse, delayMs = 0): Promise<readonly string[]> {
   if (typeof body !== 'object' || !('pieces' in body)) expect.fail(decodeBody(body))
-  const pieces = (body.pieces as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]()
+  const pieces = (body.pieces as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]() // a backup is streamed
   async function* slowly() {
     for (let next = await finish(cluster, pieces.next()); !next.done; next = await finish(cluster, pieces.next())) {
       yield next.value

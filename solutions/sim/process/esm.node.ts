@@ -17,9 +17,11 @@ interface SyntaxNode {
   readonly end?: number | null
 }
 
-/** The variables that take the place of `import()`, `import.meta` and a default export without a name. */
+/** The variable that takes the place of `import()`. */
 export const IMPORT = '$mport'
+/** The variable that takes the place of `import.meta`. */
 export const META = '$mport_meta'
+/** The variable that holds a default export without a name. */
 const DEFAULT = '$efault'
 
 /** Many files mention `import()` only in such comments, and parsing them all would take seconds. */

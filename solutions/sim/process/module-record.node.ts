@@ -1,7 +1,8 @@
 /** Links and evaluates the modules that one process imports, in the order that the language specifies. */
-import type { Binding, Links } from '#sim/process/esm'
+import type { Binding, Links } from '#sim/process/esm.node'
 
 type Getters = readonly (readonly [name: string, get: () => unknown])[]
+/** A module's exports, by name. */
 export type Namespace = Record<string, unknown>
 
 /** A module as `import` sees it. */
@@ -23,6 +24,7 @@ export interface ModuleSource {
   instantiate(imports: Namespace, onExports: (getters: Getters) => void): Iterator<unknown> | AsyncIterator<unknown>
 }
 
+/** One process's instance of an ES module. */
 export class EsModule implements ModuleRecord {
   readonly namespace = createNamespace()
   readonly #source: ModuleSource
