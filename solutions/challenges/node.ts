@@ -38,9 +38,9 @@ export interface Node {
   readonly disk: Disk
   /**
    * States an invariant: every node that calls this with `name`, now or after a
-   * restart, passes the same JSON value. `node.agree('entry 8', entry)`
+   * restart, passes the same JSON value. `node.agree?.('entry 8', entry)`
    */
-  agree(name: string, value: unknown): void
+  agree?(name: string, value: unknown): void
   /** Writes a line into the replay. `console.log` does the same. */
   log(text: string): void
   /**

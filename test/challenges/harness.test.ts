@@ -9,6 +9,7 @@ import { planRun } from '#challenges/harness/plan'
 import { DEFAULT_SETTINGS } from '#challenges/harness/settings'
 import { broadcast } from '#challenges/levels/broadcast'
 import { echo } from '#challenges/levels/echo'
+import type { NodeProgram } from '#challenges/node'
 import { formatEnvelope, parseEnvelope } from '#challenges/processes/envelope'
 import { Random } from '#message-passing/random'
 import { readJsonLines } from '#message-passing/simulation/trace'
@@ -82,6 +83,33 @@ describe('a solution', () => {
   test('can use every method of the console, and agree on objects whose keys differ in order', async () => {
     const body = `${ECHO}; console.assert(true); console.table([1]); node.agree('x', node.id === 'n1' ? { a: 1, b: 2 } : { b: 2, a: 1 })`
     expect(await reportOf(body)).toBe('passed')
+  })
+
+  test('is timed by the loop watchdog whenever it runs, but its checker and its report are not', async () => {
+    let isChecking: boolean | undefined
+    const seen = { node: new Set<unknown>(), checker: new Set<unknown>() }
+    const workload: typeof echo.workload = (...args) => ({
+      ...echo.workload(...args),
+      check() {
+        seen.checker.add(isChecking)
+        return { rule: 'a rule', seen: 'a violation' }
+      },
+    })
+    const start: NodeProgram = (node) => {
+      seen.node.add(isChecking)
+      node.on('echo', ({ echo }) => {
+        seen.node.add(isChecking)
+        return { echo }
+      })
+    }
+    await runLevel({ ...echo, workload }, 1, start, {
+      shrinks: false,
+      onProgress(progress) {
+        isChecking = progress.isChecking
+      },
+    })
+    expect(seen).toEqual({ node: new Set([false]), checker: new Set([true]) })
+    expect(isChecking).toBe(true)
   })
 
   test("can import files of its own and the book's modules, but not Node's", async () => {

@@ -9,6 +9,8 @@ import type { LevelMessage, LevelOutcome, Setup, Solution } from './messages.ts'
 
 /** How long the nodes may compute before simulated time has to advance. */
 const SILENCE_MS_MAX = 5_000
+/** How long the book's code may take between two runs, to check a history or to store a replay. */
+const CHECK_MS_MAX = 60_000
 /** How long the worker may take to start, which includes downloading its script. */
 const LOAD_MS_MAX = 60_000
 
@@ -44,15 +46,17 @@ export class LevelRunner {
     const ended = new AbortController()
     let silence: SilenceTimer | undefined
     let hasStarted = false
+    let limitMs = LOAD_MS_MAX
     try {
       return await new Promise((resolve, reject) => {
         silence = new SilenceTimer(
-          () => (hasStarted ? SILENCE_MS_MAX : LOAD_MS_MAX),
+          () => limitMs,
           () => reject(new Error(hasStarted ? endlessLoop(level) : 'the worker that runs the levels did not start')),
         )
         this.#worker.onmessage = ({ data: message }: MessageEvent<LevelMessage>) => {
           silence?.reset()
           hasStarted = true
+          limitMs = message.kind === 'progress' && message.progress.isChecking ? CHECK_MS_MAX : SILENCE_MS_MAX
           if (message.kind === 'progress') onProgress(message.progress)
           else if (message.kind === 'outcome') resolve(message.outcome)
           else if (message.kind === 'problem') reject(new Error(message.text))

@@ -15,8 +15,10 @@ self.onmessage = ({ data: setup }: MessageEvent<Setup>) => {
       loaded ??= loadLevels(setup)
       const run = await loaded
       post({ kind: 'started' })
+      let wasChecking: boolean | undefined
       const outcome = await run(level, (progress) => {
-        if (performance.now() - postedMs < PROGRESS_INTERVAL_MS) return
+        if (progress.isChecking === wasChecking && performance.now() - postedMs < PROGRESS_INTERVAL_MS) return
+        wasChecking = progress.isChecking
         postedMs = performance.now()
         post({ kind: 'progress', progress })
       })

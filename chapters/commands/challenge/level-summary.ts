@@ -65,12 +65,12 @@ export function summarizeLevel(level: Level & RunSettings, number: number): Leve
   }
 }
 
-function describeAdversary({ adversary, seeds, nodeCount }: Level & RunSettings): string | undefined {
+function describeAdversary({ adversary, seeds }: Level & RunSettings): string | undefined {
   if (adversary === undefined) return undefined
-  const sizes = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
-    new Set((adversary.nodeCounts ?? [nodeCount]).map(String)),
-  )
-  return `${seeds - adversary.afterSeed} more runs, on ${sizes} nodes, with faults timed by the nodes' messages`
+  const runs = `${seeds - adversary.afterSeed} more runs, with faults timed by the nodes' messages`
+  if (adversary.nodeCounts === undefined) return runs
+  const sizes = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(new Set(adversary.nodeCounts.map(String)))
+  return `${runs}; with --thorough, on ${sizes} nodes`
 }
 
 function describeAvailability(level: RunSettings, hasFaults: boolean): string {

@@ -9,6 +9,8 @@ import { Session } from 'node:inspector'
 import { workerData as beats } from 'node:worker_threads'
 
 const WORK_MS_MAX = 5_000
+/** Between two runs, the book's code checks a history or writes a replay, which can take seconds. */
+const CHECK_MS_MAX = 60_000
 /** An endless loop that allocates would exhaust the heap before its time is up. */
 const GROWTH_BYTES_MAX = 2 ** 30
 const POLL_MS = 100
@@ -20,9 +22,10 @@ const workMs = () => (process.cpuUsage().user + process.cpuUsage().system) / 1_0
 let last = { beats: -1, workMs: 0, bytes: 0 }
 
 const poll = setInterval(() => {
+  const workMsMax = Atomics.load(beats, 1) === 1 ? CHECK_MS_MAX : WORK_MS_MAX
   const now = { beats: Atomics.load(beats, 0), workMs: workMs(), bytes: process.memoryUsage.rss() }
   if (now.beats !== last.beats) last = now
-  if (now.workMs - last.workMs <= WORK_MS_MAX && now.bytes - last.bytes <= GROWTH_BYTES_MAX) return
+  if (now.workMs - last.workMs <= workMsMax && now.bytes - last.bytes <= GROWTH_BYTES_MAX) return
   clearInterval(poll)
   setInterval(() => {}, POLL_MS) // a debugging session doesn't keep the thread alive
   interrupt()

@@ -4,7 +4,7 @@ import { isAbsolute, relative, resolve } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import type { Challenge } from '#challenges/harness/challenge'
 import { loadSolutionFile } from '#challenges/harness/files.node'
-import { type LevelOptions, levelOf, runLevel } from '#challenges/harness/level'
+import { type LevelOptions, type LevelProgress, levelOf, runLevel } from '#challenges/harness/level'
 import type { NodeProgram } from '#challenges/node'
 import { CommandLineError } from '../command-line.ts'
 import type { LevelVerdict } from '../level-progress.ts'
@@ -74,7 +74,7 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
 interface Subject {
   readonly challenge: Challenge
   readonly program: NodeProgram
-  readonly heartbeat: () => void
+  readonly heartbeat: (progress: LevelProgress) => void
   /** What the command that repeats a run needs to find the file. */
   readonly fileFlag: string
 }
@@ -94,9 +94,9 @@ async function testLevel(
     runs,
     tried = [],
   } = await runLevel(challenge, level, program, {
-    onProgress({ phase, seed, share }) {
-      heartbeat()
-      progress.show(`level ${level}, ${phase} seed ${seed}`, share)
+    onProgress(now) {
+      heartbeat(now)
+      progress.show(`level ${level}, ${now.phase} seed ${now.seed}`, now.share)
     },
     onLog(line) {
       if (options.seed !== undefined) {
@@ -117,12 +117,15 @@ async function testLevel(
 }
 
 /** Starts a thread that ends this process if it computes for too long between two calls of the returned function. */
-export function startLoopWatchdog(): () => void {
-  const beats = new Int32Array(new SharedArrayBuffer(4))
+export function startLoopWatchdog(): (progress: LevelProgress) => void {
+  const beats = new Int32Array(new SharedArrayBuffer(8)) // the number of calls, and whether the checker is running
   new Worker(new URL('loop-watchdog.mjs', import.meta.url), {
     workerData: beats,
     execArgv: [],
     trackUnmanagedFds: false,
   }).unref()
-  return () => void Atomics.add(beats, 0, 1)
+  return ({ isChecking }) => {
+    Atomics.add(beats, 0, 1)
+    Atomics.store(beats, 1, isChecking ? 1 : 0)
+  }
 }

@@ -3,6 +3,7 @@ import { fork } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
+import { THOROUGH_SEED_MIN } from '#challenges/harness/plan'
 import { counted } from '#challenges/harness/workload'
 import { root } from '../root.ts'
 import { ProgressLine } from './output.ts'
@@ -20,7 +21,7 @@ export async function searchSeeds(
   levels: readonly number[],
   durationMs: number,
 ): Promise<Job | undefined> {
-  const firstSeed = randomInt(1_000_000, 2 ** 31)
+  const firstSeed = randomInt(THOROUGH_SEED_MIN, 2 ** 31)
   const startMs = performance.now()
   const progress = new ProgressLine()
   const passed = new Map(levels.map((level) => [level, 0]))

@@ -98,6 +98,7 @@ export class Cluster {
 
   /** Fails the run because a program threw. */
   failWith(host: string, error: unknown): void {
+    if (this.#violation !== undefined) return // a flood ends with thousands of errors, and stacks are slow to format
     const what = error instanceof Error ? `${error.name}: ${error.message}` : errorMessage(error)
     const seen = `at ${formatMs(this.simulation.nowMs)}, ${host} threw ${what}${ownFrames(error)}`
     this.fail({ rule: 'no node throws an error', seen, lesson: '/challenges/reference#errors', provesCause: true })

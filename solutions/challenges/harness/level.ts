@@ -19,6 +19,8 @@ export interface LevelProgress {
   readonly seed: number
   /** The finished share of the phase, from 0 to 1. */
   readonly share: number
+  /** Whether the time until the next call belongs to the checker and the report, and not to the nodes. */
+  readonly isChecking?: boolean
 }
 
 /** Options of `runLevel`. */
@@ -80,8 +82,13 @@ export async function runLevel(
     seeds: options.seed === undefined ? count : [options.seed],
     plan: (seed) => planSeed(level, seed),
     async run(plan, { seed, share }) {
-      const onTime = (nowMs: number): void =>
-        options.onProgress?.({ phase: 'running', seed, share: share + Math.min(1, nowMs / level.durationMs) / count })
+      const onTime = (nowMs: number, isChecking: boolean): void =>
+        options.onProgress?.({
+          phase: 'running',
+          seed,
+          share: share + Math.min(1, nowMs / level.durationMs) / count,
+          isChecking,
+        })
       const result = await runPlan({ ...test, onTime, onLog: share === 0 ? options.onLog : undefined }, plan)
       coverage.add(result)
       simulatedMs += result.simulatedMs
@@ -131,7 +138,7 @@ async function recordSmallest(
   const { seed } = found.scenario
   const reporting = (share: number): Test => ({
     ...test,
-    onTime: () => options.onProgress?.({ phase: 'shrinking', seed, share }),
+    onTime: (_nowMs, isChecking) => options.onProgress?.({ phase: 'shrinking', seed, share, isChecking }),
   })
   const shrinks = options.shrinks !== false && !found.violation?.isStatistical
   const { smallest } = await minimize<Plan, RunResult>(

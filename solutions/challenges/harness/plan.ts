@@ -48,13 +48,16 @@ const CONTENDED_SHARE: Partial<Record<Tactic, number>> = {
 }
 /** Beyond a level's own seeds, one in this many has planned faults. */
 const PLANNED_EVERY = 11
+/** A solution may rely on the size that a level states. Only the seeds of `--thorough`, from this one on, vary it. */
+export const THOROUGH_SEED_MIN = 1_000_001
 
 /** Returns the plan for a seed of a level. */
 export function planSeed(level: RunSettings & { readonly seeds: number }, seed: number): Plan {
   const { adversary, durationMs } = level
   if (adversary === undefined || seed <= adversary.afterSeed || (seed > level.seeds && seed % PLANNED_EVERY === 0))
     return planRun(level, seed)
-  const { tactics, rateMax = Infinity, nodeCounts = [level.nodeCount] } = adversary
+  const { tactics, rateMax = Infinity } = adversary
+  const nodeCounts = (seed >= THOROUGH_SEED_MIN ? adversary.nodeCounts : undefined) ?? [level.nodeCount]
   const random = new Random(seed).fork(`adversary with ${Object.keys(level.faults)}`)
   const tactic = tactics[seed % tactics.length]
   const drawn = nodeCounts[random.integer(0, nodeCounts.length)] ?? level.nodeCount

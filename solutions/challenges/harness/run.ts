@@ -33,8 +33,8 @@ export interface Test {
   readonly workload: WorkloadFactory
   readonly settings: RunSettings
   readonly runtime: NodeRuntime
-  /** Called as the run's time advances. */
-  readonly onTime?: (nowMs: number) => void
+  /** Called as the run's time advances. The last call has `isOver`, and the checker runs after it. */
+  readonly onTime?: (nowMs: number, isOver: boolean) => void
   readonly onLog?: ((line: string) => void) | undefined
 }
 
@@ -59,6 +59,7 @@ const STEP_MS = 100
 
 /** Runs a plan. A node's misbehaviour is part of the result, and never a rejection. */
 export function runPlan(test: Test, plan: Plan, trace?: Trace): Promise<RecordedRun> {
+  test.onTime?.(0, false)
   return new Run(
     plan.isAdversarial ? { ...test, settings: underAdversary(test.settings, plan) } : test,
     plan,
@@ -128,7 +129,7 @@ class Run {
       await simulation.run(0)
       while (!this.#isFinished && cluster.violation === undefined && this.#harnessError === undefined) {
         await simulation.run(await runtime.advance(cluster, simulation.nowMs + STEP_MS))
-        onTime?.(simulation.nowMs)
+        onTime?.(simulation.nowMs, false)
       }
     } catch (error) {
       if (error instanceof HostFailed) cluster.failWith(error.host, error.cause)
@@ -139,6 +140,7 @@ class Run {
       stopCatching()
     }
     if (this.#harnessError !== undefined) throw this.#harnessError.error
+    onTime?.(simulation.nowMs, true)
     const scenario = { ...this.#plan, tactic: undefined, faults: this.#injector.faults, requests: this.#sent }
     const faults = scenario.faults.map((fault) => ({ ...fault, atMs: fault.stallAtMs ?? fault.atMs }))
     const history = { operations: this.#clients.history, nodes: cluster.nodes, faults }
@@ -146,7 +148,7 @@ class Run {
     if (cluster.violation !== undefined) return { ...result, violation: cluster.violation, figures: {} }
     const figures = { ...measure(history, cluster), ...this.#workload.measure?.(history) }
     const violation =
-      this.#workload.check(history, () => onTime?.(simulation.nowMs)) ??
+      this.#workload.check(history) ??
       checkAvailability(history, settings, this.#workload) ??
       checkBudget(figures, settings.budget)
     if (violation !== undefined) cluster.fail(violation)

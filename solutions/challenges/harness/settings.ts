@@ -28,7 +28,7 @@ export interface AdversarySettings {
   readonly afterSeed: number
   /** The seeds take these in turn. */
   readonly tactics: readonly Tactic[]
-  /** The sizes of the cluster to draw from. Default: `nodeCount`. */
+  /** The sizes of the cluster that `--thorough` draws from. Default: `nodeCount`. */
   readonly nodeCounts?: readonly number[]
   /** The highest rate of requests, if the page promises one. */
   readonly rateMax?: number

@@ -92,8 +92,7 @@ export interface Workload {
   readonly finalClients?: number
   /** What to tell a reader whose nodes never recover from the faults. */
   readonly whenStuck?: Pick<Violation, 'lesson' | 'note'>
-  /** A slow checker calls `onProgress`, so that its time is not taken for a node's endless loop. */
-  check(history: History, onProgress?: () => void): Violation | undefined
+  check(history: History): Violation | undefined
   /** Figures beyond those that the harness measures. */
   measure?(history: History): Figures
 }

@@ -58,7 +58,6 @@ export const linKvWorkload: WorkloadFactory = (settings, nodes, runRandom) => {
       return values.push(value)
     },
     ...(isStrict && { finish: readAll, finalClients }),
-    check: (history, onProgress) =>
-      checkRegisters(history, isStrict, onProgress) ?? checkFailover(history, settings, answerCodes),
+    check: (history) => checkRegisters(history, isStrict) ?? checkFailover(history, settings, answerCodes),
   }
 }

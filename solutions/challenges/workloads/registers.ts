@@ -38,11 +38,10 @@ const LESSONS = {
 class SearchTooLong extends Error {}
 
 /** Returns a violation if the operations on some key are not linearizable. Written values must be unique. */
-export function checkRegisters(history: History, isStrict: boolean, onProgress?: () => void): Violation | undefined {
+export function checkRegisters(history: History, isStrict: boolean): Violation | undefined {
   const byKey = new Map<unknown, Operation[]>()
   for (const each of history.operations) byKey.set(each.request.key, [...(byKey.get(each.request.key) ?? []), each])
   for (const [key, operations] of byKey) {
-    onProgress?.()
     const accesses = operations.flatMap((each) => accessOf(each, isStrict) ?? [])
     if (isLinearizable(accesses)) continue
     const culprit = firstImpossible(accesses)

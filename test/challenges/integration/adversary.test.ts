@@ -4,7 +4,7 @@ import { CHALLENGES } from '#challenges/catalog'
 import { start } from '#challenges/designs/lin-kv/raft'
 import { simulatedNodes } from '#challenges/harness/cluster'
 import { levelOf } from '#challenges/harness/level'
-import { planSeed } from '#challenges/harness/plan'
+import { planSeed, THOROUGH_SEED_MIN } from '#challenges/harness/plan'
 import { runPlan } from '#challenges/harness/run'
 import { linKv } from '#challenges/levels/lin-kv'
 import type { Node } from '#challenges/node'
@@ -49,6 +49,13 @@ test.each(levels)(
     expect(count).toBeGreaterThan(tactics.length)
   },
 )
+
+test.each(levels)('in %s, level %i, only --thorough varies the size of the cluster', (_name, _number, level) => {
+  const sizesFrom = (seed: number): Set<number> =>
+    new Set(Array.from({ length: 30 }, (_, index) => planSeed({ ...level, rate: 1 }, seed + index).hosts.length))
+  expect(sizesFrom(level.seeds - 20)).toEqual(new Set([level.nodeCount]))
+  expect(sizesFrom(THOROUGH_SEED_MIN)).toEqual(new Set(level.adversary?.nodeCounts ?? [level.nodeCount]))
+})
 
 test.each([...new Set(levels.flatMap(([, , { adversary }]) => adversary?.tactics ?? []))])(
   'the recorded plan of the tactic "%s" repeats its history',

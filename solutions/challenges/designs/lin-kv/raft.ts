@@ -81,7 +81,7 @@ function startRaft(node: Node, apply: (command: string) => void): Driver {
     },
     apply(index, entry) {
       const { term, command } = toText(entry)
-      node.agree(`entry ${index}`, { term, command })
+      node.agree?.(`entry ${index}`, { term, command })
       if (command !== undefined) apply(command)
     },
   })
