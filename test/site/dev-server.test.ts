@@ -24,16 +24,20 @@ test('a page says that it is being compiled, until its text replaces the notice'
   expect(await notice.count()).toBe(0)
 })
 
-test('the search reports a failed download, and retries when it reopens', async () => {
-  const { page, complaints } = await local.open()
+test('the search reports a failed download, retries when it reopens, and then keeps the index', async () => {
+  const { page, complaints, requests } = await local.open()
   await page.route('**/@search-index.json', (route) => route.fulfill({ status: 503 }), { times: 1 })
   await page.goto(`${local.site.address}/editor.html`)
   await page.getByRole('button', { name: 'Search' }).click()
   await page.getByText('could not be loaded (the server responded with 503)').waitFor()
-  await page.keyboard.press('Escape')
-  await page.getByRole('button', { name: 'Search' }).click()
-  await page.getByRole('searchbox').fill('5.1')
-  expect(await page.locator('.search-results a').first().getAttribute('href')).toContain('/5.1-election')
+  for (const number of ['5.1', '7.1']) {
+    await page.keyboard.press('Escape')
+    await page.locator('dialog.search').waitFor({ state: 'detached' })
+    await page.getByRole('button', { name: 'Search' }).click()
+    await page.getByRole('searchbox').fill(number)
+    expect(await page.locator('.search-results a').first().getAttribute('href')).toContain(`/${number}-`)
+  }
+  expect(requests.filter((url) => url.endsWith('/@search-index.json'))).toHaveLength(2)
   expect(complaints.splice(0)).toEqual([expect.stringContaining('503')])
 })
 
@@ -47,9 +51,9 @@ test.each(['.html', ''])(
 )
 
 test.each([
-  ['an invariant violation', '', /channel invariant is violated: the buffer holds 1 message,/],
+  ['an invariant violation', '', /channel invariant is violated: the buffer holds 5 messages, and its capacity is 4/],
   ['an error', "throw new Error('1.1a is yours to write')", /stopped at .* s\. 1\.1a is yours to write/],
-  ['an infinite loop', 'while (this.#buffer.size >= this.capacity) {}', /it ran for \d+ s without yielding/],
+  ['an infinite loop', 'while (this.#buffer.size >= this.capacity) {}', /it ran for 3 s without yielding/],
   ['a syntax error', 'if (', /could not be run/],
 ])('the figure shows a message if its channel has %s', async (_, fault, sentence) => {
   const { page, complaints } = await local.open()
