@@ -28,6 +28,7 @@ export interface NodeRuntime {
 
 /** A run may send this many messages, and this many characters in them, for each of its seconds. */
 const PER_SECOND_MAX = { messages: 50_000, characters: 30_000_000 } as const
+const BURST_MESSAGES = 1_000
 /** The wall clocks start at 2026-01-01. */
 const EPOCH_MS = 1_767_225_600_000
 /** The message IDs of a node's starts are this far apart. */
@@ -51,6 +52,8 @@ export class Cluster {
   onSend?: (from: string, to: string, body: Body, hasUnsyncedWrites: boolean) => void
   /** Receives the simulated programs' logs, with the time and the node. */
   onLog?: ((line: string) => void) | undefined
+  /** Called during a burst of messages, until it exceeds the limit, so that a flood isn't taken for an endless loop. */
+  onBurst?: () => void
   readonly #agreements = new Agreements()
   readonly #machines = new Map<string, { readonly storage: SimulatedStorage; starts: number }>()
   readonly #recorder: NodeRecorder | undefined
@@ -176,7 +179,10 @@ export class Cluster {
     this.#second.messages += 1
     this.#second.characters += characters
     const unit = (['messages', 'characters'] as const).find((each) => this.#second[each] > PER_SECOND_MAX[each])
-    if (unit === undefined) return
+    if (unit === undefined) {
+      if (this.#second.messages % BURST_MESSAGES === 0) this.onBurst?.()
+      return
+    }
     const excess = `the nodes sent more than ${PER_SECOND_MAX[unit]} ${unit} in the second before ${formatMs(this.simulation.nowMs)}`
     const question =
       unit === 'messages'
