@@ -47,14 +47,16 @@ export function simulatedGlobals(node: Node): Globals {
   return globals
 }
 
-/** Every method of the real console exists. Those without a meaning of their own here log their arguments. */
+const LOGGING_METHODS = 'log info warn error debug trace dir dirxml table group groupCollapsed'.split(' ')
+
+/** Has every method of the Console standard. Those without a meaning of their own here log their arguments. */
 function simulatedConsole(node: Node): object {
   const log = (...values: unknown[]): void => node.log(values.map(formatLogged).join(' '))
   const counts = new Map<string, number>()
   const startsMs = new Map<string, number>()
   const timeLog = (label = 'default'): void => log(`${label}: ${node.clock.now() - (startsMs.get(label) ?? 0)} ms`)
   return {
-    ...Object.fromEntries(Object.keys(console).map((name) => [name, log])),
+    ...Object.fromEntries(LOGGING_METHODS.map((name) => [name, log])),
     assert: (holds: unknown, ...values: unknown[]) => (holds ? undefined : log('Assertion failed:', ...values)),
     count: (label = 'default') => log(`${label}: ${counts.set(label, (counts.get(label) ?? 0) + 1).get(label)}`),
     countReset: (label = 'default') => void counts.delete(label),
@@ -62,6 +64,7 @@ function simulatedConsole(node: Node): object {
     timeLog,
     timeEnd: timeLog,
     groupEnd: () => {},
+    clear: () => {},
   }
 }
 
