@@ -29,7 +29,8 @@ export function buildClient(root: string, folder: string): void {
     ['sim.js', "import sim from './sim.cjs'\nexport const { simulate, SimulationFailure } = sim\n"],
     ...declarations(root),
   ])
-  files.set('babel-parser-license.txt', readFileSync(join(root, PARSER, 'LICENSE'), 'utf8'))
+  const parser = dirname(createRequire(join(root, 'package.json')).resolve('@babel/parser/package.json')) // npm may hoist it
+  files.set('babel-parser-license.txt', readFileSync(join(parser, 'LICENSE'), 'utf8'))
   rmSync(folder, { recursive: true, force: true })
   for (const [name, text] of files) {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
