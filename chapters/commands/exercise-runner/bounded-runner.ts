@@ -1,7 +1,14 @@
 /** A Vitest runner that applies the limits of `time-limits.ts` to each check. */
 import { BroadcastChannel } from 'node:worker_threads'
 import { chai, inject, type RunnerTestCase, TestRunner } from 'vitest'
-import { HEARTBEAT_CHANNEL, type Heartbeat, type TimeLimits, IDLE_MS_MAX, VALUE_CHARACTERS_MAX, WORK_MS_MAX } from './messages.ts'
+import {
+  HEARTBEAT_CHANNEL,
+  type Heartbeat,
+  IDLE_MS_MAX,
+  type TimeLimits,
+  VALUE_CHARACTERS_MAX,
+  WORK_MS_MAX,
+} from './messages.ts'
 import { nameOf } from './names.ts'
 import { withTimeLimits } from './time-limits.ts'
 
@@ -22,7 +29,9 @@ class BoundedRunner extends TestRunner {
     const limits = inject('limits') ?? { idleMsMax: IDLE_MS_MAX, workMsMax: WORK_MS_MAX }
     const heartbeat: Heartbeat = { doing: 'checking', check: nameOf(check) }
     try {
-      await withTimeLimits(check.context, TestRunner.getTestFn(check), limits, () => this.#channel.postMessage(heartbeat))
+      await withTimeLimits(check.context, TestRunner.getTestFn(check), limits, () =>
+        this.#channel.postMessage(heartbeat),
+      )
     } catch (error) {
       removePackageFrames(error)
       throw error

@@ -12,7 +12,16 @@ import { fingerprintOf, textsOf } from '../progress.ts'
 import { isLinked } from '../root.ts'
 import { crashedReport, emptyReport, endedReport, type SeenRun } from './aborted-run.ts'
 import { ConsoleOutput } from './console-output.ts'
-import { type CheckMessage, type CheckRequest, type Heartbeat, IDLE_MS_MAX, type RunOptions, type Substitutes, type TimeLimits, WORK_MS_MAX } from './messages.ts'
+import {
+  type CheckMessage,
+  type CheckRequest,
+  type Heartbeat,
+  IDLE_MS_MAX,
+  type RunOptions,
+  type Substitutes,
+  type TimeLimits,
+  WORK_MS_MAX,
+} from './messages.ts'
 import type { CheckReport, CheckResult } from './report.ts'
 
 export type { CheckReport, CheckResult } from './report.ts'

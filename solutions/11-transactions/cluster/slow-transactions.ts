@@ -92,14 +92,14 @@ export class SlowTransactions {
     const [key, nowMs] = [`${prefix}running:${id}`, clock.now()]
     for (const sinceMs of this.#running.keys()) if (nowMs - sinceMs > AGE_MS_MAX) this.#running.delete(sinceMs)
     const [sinceMs = nowMs] = this.#running.keys()
-    if (nowMs - sinceMs < SLOW_MS) {
+    // Without an epoch, no record is removed. And a store that was flushed for a restore must be empty, so an
+    // announcement that raced with the flush is withdrawn.
+    if (nowMs - sinceMs < SLOW_MS || (await client.get(`${prefix}epoch`)) === undefined) {
       if (this.#announcedAtMs === -Infinity) return
       this.#announcedAtMs = -Infinity
       await client.delete(key)
     } else if (nowMs - this.#announcedAtMs >= ANNOUNCEMENT.renewalMs) {
       const value = String(Math.floor(wallClockMs() - (nowMs - sinceMs)))
-      // Without an epoch, no record is removed. And a store that was flushed for a restore must stay empty.
-      if ((await client.get(`${prefix}epoch`)) === undefined) return
       await client.set(key, value, { ttlMs: ANNOUNCEMENT.ttlMs })
       this.#announcedAtMs = nowMs
     }
