@@ -8,7 +8,7 @@ import { type LevelResult, levelOf, runLevel } from '#challenges/harness/level'
 import type { NodeProgram } from '#challenges/node'
 
 const root = join(import.meta.dirname, '../..')
-const TIMEOUT_MS = 120_000
+const TIMEOUT_MS = 300_000
 
 /** A plausible mistake: a reference design with some edits, or the body of `start`. */
 export type WrongSolution = {

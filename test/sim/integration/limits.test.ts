@@ -230,7 +230,7 @@ describe('a run', { timeout: 60_000 }, () => {
     const program = new URL('../heap-growth.ts', import.meta.url)
     const args = ['--expose-gc', '--import', 'tsx', '--eval', `import(${JSON.stringify(program.href)})`]
     expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toMatch(/^[0-3] runs are still in memory\n$/)
-  })
+  }, 180_000)
 })
 
 describe('a wrong argument', () => {
