@@ -48,7 +48,7 @@ interface NodeParts {
   devices?: Devices | undefined
   readonly servers: NodeServers
   fail(error: unknown): never
-  /** Answers the requests in flight, and stops the node without exiting. */
+  /** Finishes the requests in flight, and stops the node without exiting. */
   stop(): Promise<void>
 }
 

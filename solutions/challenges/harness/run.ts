@@ -98,7 +98,7 @@ class Run {
     const cluster = new Cluster(settings, { nodes: plan.hosts, services: Object.keys(services) }, plan.seed, trace)
     this.#cluster = cluster
     cluster.onLog = test.onLog
-    cluster.onBurst = () => test.onTime?.(cluster.simulation.nowMs)
+    cluster.onBurst = () => test.onTime?.(cluster.simulation.nowMs, false)
     this.#clients = new Clients(cluster, this.#workload, settings)
     // The programs are async functions, so that the simulation lets promises settle after each event.
     for (const [id, program] of Object.entries(services))
