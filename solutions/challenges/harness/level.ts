@@ -82,7 +82,7 @@ export async function runLevel(
     seeds: options.seed === undefined ? count : [options.seed],
     plan: (seed) => planSeed(level, seed),
     async run(plan, { seed, share }) {
-      const onTime = (nowMs: number, isChecking: boolean): void =>
+      const onTime = (nowMs: number, isChecking = false): void =>
         options.onProgress?.({
           phase: 'running',
           seed,

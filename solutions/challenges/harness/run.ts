@@ -34,7 +34,7 @@ export interface Test {
   readonly settings: RunSettings
   readonly runtime: NodeRuntime
   /** Called as the run's time advances. The last call has `isOver`, and the checker runs after it. */
-  readonly onTime?: (nowMs: number, isOver: boolean) => void
+  readonly onTime?: (nowMs: number, isOver?: boolean) => void
   readonly onLog?: ((line: string) => void) | undefined
 }
 
