@@ -95,6 +95,7 @@ test('undo reverts the reader’s own actions, but never a text that was loaded 
   await content.press('Control+End')
   await content.press('1')
   await expectOnDisk(`${stub}// mine1`)
+  await page.getByText('Saved to disk').waitFor() // a write during the save would be a conflict
 
   local.site.write(file, `${stub}// theirs`)
   await page.locator('.cm-line', { hasText: '// theirs' }).waitFor()
