@@ -138,7 +138,7 @@ async function recordSmallest(
   const { seed } = found.scenario
   const reporting = (share: number): Test => ({
     ...test,
-    onTime: (_nowMs, isChecking) => options.onProgress?.({ phase: 'shrinking', seed, share, isChecking }),
+    onTime: (_nowMs, isChecking = false) => options.onProgress?.({ phase: 'shrinking', seed, share, isChecking }),
   })
   const shrinks = options.shrinks !== false && !found.violation?.isStatistical
   const { smallest } = await minimize<Plan, RunResult>(
