@@ -2,13 +2,18 @@
 import { indexUrl } from 'virtual:search-index'
 import { loadSearch, type Search } from './search-query.ts'
 
-let loaded: Search | undefined
+class SearchIndex {
+  #loaded: Search | undefined
 
-/** Returns a function that searches the book. After one download has succeeded, later calls reuse it. */
-export async function openSearch(): Promise<Search> {
-  loaded ??= await download()
-  return loaded
+  /** Returns a function that searches the book. After one download has succeeded, later calls reuse it. */
+  async open(): Promise<Search> {
+    this.#loaded ??= await download()
+    return this.#loaded
+  }
 }
+
+/** The page's index, which outlives the search dialog. */
+export const searchIndex: SearchIndex = new SearchIndex()
 
 async function download(): Promise<Search> {
   const response = await fetch(indexUrl)

@@ -4,7 +4,7 @@
 import { useRouter, withBase } from 'vitepress'
 import { computed, onMounted, ref, shallowRef, useTemplateRef } from 'vue'
 import { plural } from '../plural.ts'
-import { openSearch } from '../search.ts'
+import { searchIndex } from '../search.ts'
 import type { Search } from '../search-query.ts'
 
 const emit = defineEmits<(event: 'close') => void>()
@@ -19,7 +19,7 @@ const results = computed(() => (query.value.trim() === '' ? [] : (search.value?.
 onMounted(async () => {
   dialog.value?.showModal()
   try {
-    search.value = await openSearch()
+    search.value = await searchIndex.open()
   } catch (error) {
     notice.value = `The search index could not be loaded (${error instanceof Error ? error.message : error}). Open the search again to retry.`
   }
