@@ -16,9 +16,11 @@ const MARGIN_PX = 3 * ROW_PX
 const id = useId()
 const list = useTemplateRef<HTMLElement>('list')
 const { width } = useScreen(list)
+/** The observed width arrives after the first paint, which would move the labels. */
+const mountedWidth = ref(0)
 const first = ref(0)
 const count = ref(24)
-const lanes = computed(() => lanesOf(run, rows, width.value || 340))
+const lanes = computed(() => lanesOf(run, rows, width.value || mountedWidth.value || 340))
 const picture = computed(() => pictureOf(run, rows, lanes.value, first.value, count.value))
 const current = computed(() => rows[position])
 
@@ -38,7 +40,10 @@ function reveal(): void {
   measure()
 }
 
-onMounted(reveal)
+onMounted(() => {
+  mountedWidth.value = list.value?.clientWidth ?? 0
+  reveal()
+})
 watch(() => [position, rows, width.value], reveal, { flush: 'post' })
 defineExpose({ focus: () => list.value?.focus({ preventScroll: true }) })
 </script>
