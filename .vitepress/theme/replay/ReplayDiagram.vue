@@ -54,7 +54,7 @@ defineExpose({ focus: () => list.value?.focus({ preventScroll: true }) })
       <span v-for="{ title, x } in lanes.titles" :key="title" :title="title" :style="{ left: `${x}px` }">{{ title }}</span>
     </div>
     <div
-      ref="list" class="replay-list" role="listbox" aria-label="Events" tabindex="0"
+      ref="list" :data-replay-measured="Boolean(width || mountedWidth)" class="replay-list" role="listbox" aria-label="Events" tabindex="0"
       :aria-activedescendant="picture.rows.some(({ row }) => row === current) ? `${id}-${position}` : undefined" @scroll.passive="measure"
     >
       <div :style="{ height: `${rows.length * ROW_PX}px` }">
