@@ -78,6 +78,18 @@ export interface KvCluster {
   leader(): string | undefined
 }
 
+/** Options for `sim.postgres`. */
+export interface PostgresOptions {
+  /** SQL, or a function that runs migrations on the database at `url`. It runs once, and each run starts from its result. */
+  readonly init?: string | ((url: string) => unknown) | undefined
+}
+
+/** A simulated PostgreSQL host. */
+export interface PostgresDatabase {
+  /** Such as `postgres://postgres:postgres@db:5432/db`. Any other user, password and database name works too. */
+  readonly url: string
+}
+
 /** Options for `sim.process`. */
 export interface ProcessOptions {
   /** The environment variables. The process inherits only a few of the test's, such as `PATH` and `HOME`. */
@@ -98,6 +110,8 @@ export interface Sim {
 
   /** Adds a Quorum cluster, with Redis on port 6379 and HTTP on port 8380. A connection to `name` reaches any running node. */
   kv(name: string, options?: { readonly nodes?: number }): KvCluster
+  /** Adds a PostgreSQL database on port 5432. It runs on a real, private server, so PostgreSQL must be installed. */
+  postgres(name: string, options?: PostgresOptions): PostgresDatabase
   /** Adds a server that runs a JavaScript or TypeScript file as `node` would. Each start loads all modules afresh. */
   process(name: string, entryFile: string | URL, options?: ProcessOptions): void
   /** Adds a host that faults may hit. `start` is called at the beginning, and again after each crash. */

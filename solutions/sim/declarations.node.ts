@@ -1,10 +1,11 @@
 /** The `Sim` that a test receives. It validates and collects what the test declares, and `run` executes it. */
-import type { CheckResult, KvCluster, ProcessOptions, Sim } from '#sim/api'
+import type { CheckResult, KvCluster, PostgresDatabase, PostgresOptions, ProcessOptions, Sim } from '#sim/api'
 import type { Topology } from '#sim/faults/fault'
 import type { FaultInjector } from '#sim/faults/injector'
 import { currentProcess } from '#sim/host-process.node'
 import { SimulatedCluster } from '#sim/kv-cluster.node'
 import { requireFunction, requireInteger, requireOptions, requireText, show } from '#sim/options'
+import { PostgresHost } from '#sim/postgres/host.node'
 import { prepareProgram } from '#sim/process/program.node'
 import { supervise } from '#sim/process/supervisor.node'
 import type { World } from '#sim/world.node'
@@ -28,7 +29,8 @@ export interface ScriptedAction {
 }
 
 export class Declarations {
-  readonly clusters: SimulatedCluster[] = []
+  readonly clusters: Pick<SimulatedCluster, 'nodes' | 'isReady'>[] = []
+  readonly databases: PostgresHost[] = []
   readonly servers: Named<unknown>[] = []
   /** The names of the servers that `sim.process` has added. */
   readonly processes = new Set<string>()
@@ -83,6 +85,7 @@ export class Declarations {
         return nowMs()
       },
       kv: (name, options = {}) => this.#addCluster(name, options),
+      postgres: (name, options = {}) => this.#addDatabase(name, options),
       process: (name, entryFile, options = {}) => this.#addProcess(name, entryFile, options),
       server: (name, start) => this.#addHost(this.servers, 'server', name, start),
       client: (name, run) => this.#addHost(this.clients, 'client', name, run),
@@ -147,6 +150,14 @@ export class Declarations {
     const cluster = new SimulatedCluster(this.#world, name, nodes)
     this.clusters.push(cluster)
     return { nodes, leader: () => cluster.leader() }
+  }
+
+  #addDatabase(name: string, options: PostgresOptions): PostgresDatabase {
+    this.#claim(name, 'postgres')
+    const database = new PostgresHost(this.#world, name, options)
+    this.databases.push(database)
+    this.clusters.push(database)
+    return database.address
   }
 
   #addProcess(name: string, entryFile: string | URL, options: ProcessOptions): void {

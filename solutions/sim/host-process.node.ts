@@ -39,7 +39,7 @@ export interface OperatingSystem {
   /** Fails the run. */
   fail(error: unknown): void
   /** Stops simulated time while `isPending` returns true, because the process waits for something real. */
-  waitFor(what: string, isPending: () => boolean): void
+  waitFor(what: string, isPending: () => boolean, done?: Promise<void>): void
   /** Stops simulated time until the process acts again, because it seems to be loading a module. */
   waitForImport(): void
   /** Records that the process used something that is not simulated. */
@@ -69,6 +69,8 @@ export class HostProcess {
   exitsWhenIdle = false
   /** How many servers keep the process alive. While one does, there is no need to look at the other handles. */
   listeners = 0
+  /** Whether `os.connect` also gets the connections to Unix sockets, with port 0. Otherwise they fail. */
+  hasUnixSockets = false
   #isIdleCheckDue = false
   #isExiting = false
   #os: OperatingSystem | undefined

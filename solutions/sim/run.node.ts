@@ -16,6 +16,7 @@ import type { HostStates } from '#sim/host-states'
 import type { SharedState } from '#sim/intercept/interception.node'
 import { TICK_MS } from '#sim/intercept/shared-timers.node'
 import { faultSettingsOf, type Settings, show } from '#sim/options'
+import { startDatabases } from '#sim/postgres/host.node'
 import type { Entry } from '#sim/recording'
 import type { Attempt } from '#sim/tcp'
 import { World } from '#sim/world.node'
@@ -69,7 +70,7 @@ export interface Outcome {
   readonly endMs: number
 }
 
-/** Runs the experiment once. Rejects only if the setup function throws. */
+/** Runs the experiment once. Rejects only if the setup function throws, or a database can't be set up. */
 export function runOnce(experiment: Experiment, seed: number, faults: readonly Fault[]): Promise<Outcome> {
   return new Run(experiment, seed).execute(faults)
 }
@@ -106,6 +107,7 @@ class Run {
     const [world, declared] = [this.#world, this.#declared]
     try {
       await this.#setUp()
+      await startDatabases(declared.databases, this.#experiment)
       await this.#until(() => declared.clusters.every(({ isReady }) => isReady), 'the clusters start')
       declared.begin()
       for (const server of declared.servers) this.#addHost(server)
@@ -343,7 +345,7 @@ class Run {
         deadlineMs ??= performance.now() + REAL_WAIT_MS_MAX
         if (performance.now() > deadlineMs)
           this.#stuck('time advances', `${wait.host} waited for ${wait.what} for ${REAL_WAIT_MS_MAX} ms of real time`)
-        await setTimeout(1)
+        await (wait.done ?? setTimeout(1))
       }
       world.states.markActive(wait.host)
       world.states.flush()

@@ -6,6 +6,8 @@ import { pick } from '#sim/faults/plan'
 import { Kernel } from '#sim/network/kernel'
 import { replyType, requestType } from '#sim/network/message-type'
 import type { KernelSocket, Machines } from '#sim/network/socket'
+import { PostgresMessageTypes } from '#sim/postgres/message-type'
+import { isOpening } from '#sim/postgres/wire'
 import type { Entry, Flow } from '#sim/recording'
 
 const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|::1?)$/
@@ -58,6 +60,7 @@ interface Dialogue {
   readonly requests: Flow
   readonly responses: Flow
   lastRequestType: string
+  postgres?: PostgresMessageTypes
 }
 
 /** The network of one run, as the applications see it. */
@@ -206,7 +209,6 @@ export class TcpNetwork {
     const [sent, received] = isClient
       ? [dialogue.requests, dialogue.responses]
       : [dialogue.responses, dialogue.requests]
-    const typeOf = (bytes: Uint8Array) => (isClient ? requestType(bytes) : replyType(bytes, dialogue.lastRequestType))
     let wroteMs: number | undefined
     stack.connections.set(connection, received)
     const events = onConnection({
@@ -215,7 +217,7 @@ export class TcpNetwork {
         return connection.unsentBytes
       },
       write: (bytes) => {
-        const type = wroteMs === world.nowMs ? undefined : typeOf(bytes)
+        const type = typeOf(dialogue, bytes, isClient, wroteMs !== world.nowMs)
         wroteMs = world.nowMs
         if (isClient) dialogue.lastRequestType = type ?? dialogue.lastRequestType
         world.recording.push({ atMs: world.nowMs, kind: 'write', flow: sent, bytes, type })
@@ -270,6 +272,15 @@ export class TcpNetwork {
   #note(host: string, text: string): void {
     this.#world.recording.push({ atMs: this.#world.nowMs, kind: 'note', host, text })
   }
+}
+
+/** Only the first write of an instant has a type. */
+function typeOf(dialogue: Dialogue, bytes: Uint8Array, isRequest: boolean, isFirst: boolean): string | undefined {
+  const { lastRequestType } = dialogue
+  if (lastRequestType === '' && isOpening(bytes)) dialogue.postgres = new PostgresMessageTypes()
+  const known = isRequest ? dialogue.postgres?.request(bytes) : dialogue.postgres?.reply(bytes, lastRequestType)
+  if (!isFirst) return undefined
+  return known ?? (isRequest ? requestType(bytes) : replyType(bytes, lastRequestType))
 }
 
 function normalize(name: string): string {

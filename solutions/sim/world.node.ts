@@ -19,6 +19,8 @@ export interface RealWait {
   readonly host: string
   readonly what: string
   isPending(): boolean
+  /** Resolves when the wait is over. Without it, the run polls. */
+  readonly done?: Promise<void> | undefined
 }
 
 export class World extends Simulation<Segment> {
@@ -142,7 +144,7 @@ export class World extends Simulation<Segment> {
       fail: (cause) => {
         this.violation ??= { kind: 'exception', rule: `${name} throws no exception`, seen: errorMessage(cause), cause }
       },
-      waitFor: (what, isPending) => void this.#waits.push({ host: name, what, isPending }),
+      waitFor: (what, isPending, done) => void this.#waits.push({ host: name, what, isPending, done }),
       waitForImport: () => this.onImport(name),
       suspect: (what) => void this.suspects.add(`${name} used ${what}`),
     })

@@ -27,7 +27,7 @@ const SPLIT_EVERY = 6
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2
 
 const HANDSHAKE = /^(?:HELLO|CLIENT|INFO|COMMAND|AUTH) /
-const READ = /^(?:GET|HEAD|MGET|HGET|HGETALL|EXISTS|PING|SELECT)\b/
+const READ = /^(?:GET|HEAD|MGET|HGET|HGETALL|EXISTS|PING|SELECT|BEGIN|ROLLBACK)\b/
 /** A reply such as 409 or nil, after which little has changed. */
 const REFUSAL = /: (?:HTTP\S+ [45]\d\d|[$*]-1|\*0|_|-)$/
 

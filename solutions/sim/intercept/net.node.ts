@@ -98,7 +98,7 @@ function connect(process: HostProcess, socket: NodeSocket, { host, port, path }:
     })
     return handle.attach(connection)
   }
-  if (path) fail(nodeError('connect', 'ENOENT', path))
+  if (path && !process.hasUnixSockets) fail(nodeError('connect', 'ENOENT', path))
   else process.os?.connect(address, isTls, onConnection).catch(fail)
   return socket
 }

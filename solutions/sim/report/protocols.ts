@@ -2,8 +2,10 @@
 import { CommandReader } from '#networking/resp/command-reader'
 import type { Reply } from '#networking/resp/reply'
 import { ReplyReader } from '#networking/resp/reply-reader'
+import { isOpening } from '#sim/postgres/wire'
 import { decodeHttp } from '#sim/report/http'
 import { type Message, type Messages, oneLine, printable } from '#sim/report/message'
+import { decodePostgres } from '#sim/report/postgres'
 
 /** What one side of a connection wrote, write by write. */
 type Writes = readonly Uint8Array[]
@@ -19,6 +21,7 @@ const HANDSHAKE = /^(?:HELLO|CLIENT|INFO|COMMAND|AUTH|SELECT)\b/i
 export function decodeConnection(requests: Writes, responses: Writes): Messages {
   const opening = printable(requests[0]?.subarray(0, 16) ?? new Uint8Array(), true)
   try {
+    if (isOpening(requests[0] ?? new Uint8Array())) return decodePostgres(requests, responses)
     if (/^\*\d/.test(opening)) return decodeRedis(requests, responses)
     if (/^[A-Z-]{3,11} (?:\/|\*|http)/.test(opening)) return decodeHttp(requests, responses)
   } catch {

@@ -1,0 +1,145 @@
+/**
+ * Replaces the private server's functions for time, randomness and process IDs. The originals remain as `real_…`.
+ *
+ * Only one backend runs at a time, so one file tells it the time. It talks back with notices that have `REQUEST_CODE`.
+ */
+import { TIMEOUTS } from '#sim/postgres/timeouts'
+
+/** In the data directory. */
+export const TURN_FILE = 'sim_turn'
+/** The SQLSTATE of a notice such as `sleep 1.5`, which is meant for the simulator. */
+export const REQUEST_CODE = 'QS001'
+
+const TURN_FIELDS = ['transactionMs', 'statementMs', 'clockMs', 'session', 'pid'] as const
+const FIELD_BYTES = 20
+
+/** Which backend may run, and its times since 1970. */
+export type Turn = Readonly<Record<(typeof TURN_FIELDS)[number], number>>
+
+/** Returns the content of `TURN_FILE`. */
+export function formatTurn(turn: Turn): string {
+  return TURN_FIELDS.map((name) => turn[name].toFixed(3).padStart(FIELD_BYTES, '0')).join('')
+}
+
+const field = (name: keyof Turn) => `sim_turn(${TURN_FIELDS.indexOf(name) * FIELD_BYTES})`
+const time = (name: keyof Turn) => `to_timestamp(${field(name)} / 1000)`
+const request = (text: string) => `raise info using errcode = '${REQUEST_CODE}', message = ${text};`
+
+function define(signature: string, result: string, body: string): string {
+  return `create or replace function pg_catalog.${signature} returns ${result} language plpgsql as $f$ begin ${body}; end $f$;`
+}
+
+/** The server calls a built-in function by its OID, whatever the catalog says, so the replacement has to be a new function. */
+function replace(signature: string, result: string, body: string): string {
+  const original = `pg_catalog.${signature.replace(/ = \w+/, '')}`
+  return `do $d$ begin if to_regprocedure('${original}') is not null then
+    alter function ${original} rename to real_${signature.split('(')[0]}; ${define(signature, result, body)}
+  end if; end $d$;`
+}
+
+/** `rewrite` turns each keyword into a call. */
+const KEYWORDS = Object.entries({
+  current_timestamp: 'timestamptz',
+  current_date: 'date',
+  current_time: 'timetz',
+  localtimestamp: 'timestamp',
+  localtime: 'time',
+}).map(([name, type]) =>
+  define(`"${name}"(int = 6)`, `${type} stable`, `return "timestamptz"(now(), least($1, 6))::${type}`),
+)
+
+const CLOCK = [
+  define('sim_turn(int)', 'float8 security definer', `return pg_read_file('${TURN_FILE}', $1, ${FIELD_BYTES})::float8`),
+  replace('now()', 'timestamptz stable', `return ${time('transactionMs')}`),
+  replace('transaction_timestamp()', 'timestamptz stable', 'return now()'),
+  replace('statement_timestamp()', 'timestamptz stable', `return ${time('statementMs')}`),
+  replace('clock_timestamp()', 'timestamptz', `return ${time('clockMs')}`),
+  replace('timeofday()', 'text', `return to_char(clock_timestamp(), 'Dy Mon DD HH24:MI:SS.US YYYY TZ')`),
+  ...['timestamp', 'timestamptz'].map((type) =>
+    replace(`age(${type})`, 'interval stable', `return age(now()::date::${type}, $1)`),
+  ),
+  replace(
+    'pg_sleep(float8)',
+    'void strict',
+    `declare since float8 := ${field('clockMs')}; begin
+      if $1 <= 0 or ${field('pid')} <> real_pg_backend_pid() then return; end if;
+      ${request(`'sleep ' || $1`)}
+      while ${field('pid')} <> real_pg_backend_pid() or ${field('clockMs')} = since loop perform real_pg_sleep(0.001); end loop;
+    end`,
+  ),
+  replace('pg_sleep_for(interval)', 'void strict', 'perform pg_sleep(extract(epoch from $1))'),
+  replace('pg_sleep_until(timestamptz)', 'void strict', 'perform pg_sleep_for($1 - clock_timestamp())'),
+  replace(
+    'set_config(text, text, boolean)',
+    'text',
+    `if lower($1) <> all ('{${Object.keys(TIMEOUTS)}}') then return real_set_config($1, $2, $3); end if;
+    $2 := real_set_config('sim.' || $1, $2, $3); ${request(`'set ' || lower($1) || ' ' || $2`)} return $2`,
+  ),
+]
+
+const SESSIONS = [
+  replace('pg_backend_pid()', 'int stable', `return ${field('session')}::int`),
+  replace('pg_cancel_backend(int)', 'boolean strict', `${request(`'cancel ' || $1`)} return true`),
+  replace('pg_terminate_backend(int, bigint = 0)', 'boolean strict', `${request(`'terminate ' || $1`)} return true`),
+]
+
+/** The functions of uuid-ossp and pgcrypto. A salt's prefix names its algorithm and cost. */
+const EXTENSION_FUNCTIONS = `
+  ('uuid_generate_v4', 'select pg_catalog.gen_random_uuid()'),
+  ('gen_random_uuid', 'select pg_catalog.gen_random_uuid()'),
+  ('gen_random_bytes', 'select sim_random_bytes($1)'),
+  ('gen_salt', 'select sim_salt(real_gen_salt(%s))')`
+
+/** Each session seeds `random()`, and all other randomness is derived from it. */
+const RANDOMNESS = [
+  replace(
+    'gen_random_uuid()',
+    'uuid',
+    `return overlay(overlay(md5(random()::text) placing '4' from 13) placing '8' from 17)::uuid`,
+  ),
+  replace('uuidv4()', 'uuid', 'return gen_random_uuid()'),
+  replace('uuidv7()', 'uuid', `return uuidv7(interval '0')`),
+  replace(
+    'uuidv7(interval)',
+    'uuid strict',
+    `declare us bigint := extract(epoch from clock_timestamp() + $1) * 1e6;
+      counter int := coalesce(nullif(current_setting('sim.uuids', true), ''), '0')::int + 1;
+    begin
+      perform real_set_config('sim.uuids', counter::text, true);
+      return (lpad(to_hex(us / 1000), 12, '0') || to_hex(28672 + us % 1000 * 4096 / 1000) || '8'
+        || lpad(to_hex(counter), 6, '0') || left(md5(random()::text), 9))::uuid;
+    end`,
+  ),
+  define(
+    'sim_random_bytes(int)',
+    'bytea',
+    `return (select substr(decode(string_agg(md5(random()::text), ''), 'hex'), 1, $1) from generate_series(0, $1 / 16))`,
+  ),
+  define(
+    'sim_salt(text)',
+    'text',
+    `return rpad(coalesce(substring($1 from '^.*[$]|^_....'), ''), length($1), md5(random()::text))`,
+  ),
+  define(
+    'sim_seed_extensions()',
+    'event_trigger security definer',
+    `declare f record; begin
+      for f in select p.*, body from (values ${EXTENSION_FUNCTIONS}) as v (name, body)
+        join pg_proc p on proname = name::name where probin ~ 'pgcrypto|uuid-ossp'
+      loop
+        if f.proname = 'gen_salt' then
+          execute format('create or replace function pg_catalog.real_gen_salt(%s) returns text strict language c as %L, %L',
+            pg_get_function_arguments(f.oid), f.probin, f.prosrc);
+        end if;
+        execute format('create or replace function %s.%I(%s) returns %s strict language sql as %L',
+          f.pronamespace::regnamespace, f.proname, pg_get_function_arguments(f.oid), f.prorettype::regtype,
+          format(f.body, case f.pronargs when 1 then '$1' else '$1, $2' end));
+      end loop;
+    end`,
+  ),
+  `create event trigger sim_seed_extensions on ddl_command_end when tag in ('CREATE EXTENSION')
+    execute function sim_seed_extensions();`,
+]
+
+/** Runs once, in the template of all databases. */
+export const CATALOG_SQL: string = [...CLOCK, ...KEYWORDS, ...SESSIONS, ...RANDOMNESS].join('\n')

@@ -1,0 +1,177 @@
+/** Runs the option `init` of `sim.postgres`, with a fixed time and seed, so that every process gets the same initial state. */
+import { errorMessage } from '#message-passing/error-message'
+import { Random } from '#message-passing/random'
+import type { Connection, ConnectionHandler } from '#networking/transport'
+import type { PostgresOptions } from '#sim/api'
+import { EPOCH_MS, HostProcess, type OperatingSystem, outsideHosts } from '#sim/host-process.node'
+import type { Backend } from '#sim/postgres/backend.node'
+import { Engine, unsupported } from '#sim/postgres/engine.node'
+import { splitStatements } from '#sim/postgres/lexer'
+import { rewrite } from '#sim/postgres/rewrite'
+import { POSTGRES_PORT, type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
+import { Session } from '#sim/postgres/session.node'
+import { findRelativeTime } from '#sim/postgres/time-literals.node'
+import { concatenate } from '#sim/postgres/wire'
+
+/** How long before the start of a run `init` seems to have run. */
+const AGE_MS = 1_000
+/** In real time. */
+const INIT_MS_MAX = 120_000
+/** The commands of psql that dumps and set-up scripts contain, and that make no difference here. */
+const IGNORED_COMMAND = /^\\(?:(?:un)?restrict|c|connect|echo|set on_error_stop)\b/
+
+/** The statements that define again whatever may contain a clock keyword. OIDs from 16384 are the user's. */
+const DEFINITIONS = `select definition from (
+  select oid, format('alter table only %s alter %I set default %s', adrelid::regclass, attname, pg_get_expr(adbin, adrelid))
+    from pg_attrdef join pg_attribute on (attrelid, attnum) = (adrelid, adnum)
+  union all select oid, pg_get_functiondef(oid) from pg_proc where prokind in ('f', 'p') and pronamespace <> 'pg_catalog'::regnamespace
+  union all select oid, format('create or replace view %s %s as %s', oid::regclass,
+    'with (' || array_to_string(reloptions, ',') || ')', pg_get_viewdef(oid)) from pg_class where relkind = 'v'
+  union all select oid, format('alter table %s drop constraint %I, add constraint %2$I %s', conrelid::regclass, conname,
+    pg_get_constraintdef(oid)) from pg_constraint where contype = 'c' and conrelid <> 0 and coninhcount = 0
+  union all select oid, format('alter policy %I on %s %s %s', polname, polrelid::regclass,
+    'using (' || pg_get_expr(polqual, polrelid) || ')', 'with check (' || pg_get_expr(polwithcheck, polrelid) || ')') from pg_policy
+  union all select oid, format('alter domain %s set default %s', oid::regtype, typdefault) from pg_type where typtype = 'd'
+  union all select oid, format('drop materialized view %s; create materialized view %1$s as %s %s', oid::regclass, pg_get_viewdef(oid),
+    (select string_agg(pg_get_indexdef(indexrelid), ';') from pg_index where indrelid = pg_class.oid)) from pg_class where relkind = 'm'
+) as objects (id, definition) where id >= 16384 order by id`
+
+/** Fills an empty database. */
+export async function initialize(server: PostgresServer, database: string, init: PostgresOptions['init'] = '') {
+  const atMs = EPOCH_MS - AGE_MS
+  server.setTurn({ transactionMs: atMs, statementMs: atMs, clockMs: atMs, session: 0, pid: 0 })
+  try {
+    if (typeof init !== 'string') await new InitHost(server, database).run(init)
+    await server.inDatabase(database, (backend) =>
+      typeof init === 'string'
+        ? runScript(server, database, backend, init.replace(/^\uFEFF/, ''))
+        : rewriteDefinitions(backend),
+    )
+  } catch (cause) {
+    throw new Error(`the init of sim.postgres("${database}") failed: ${errorMessage(cause)}`, { cause })
+  }
+}
+
+async function runScript(server: PostgresServer, database: string, backend: Backend, script: string): Promise<void> {
+  if (/[\0\uFFFD]/.test(script))
+    throw new Error('the SQL contains U+0000 or U+FFFD. If it comes from a file, save the file as UTF-8.')
+  await backend.query('set seed = 0')
+  for (const tokens of splitStatements(script)) {
+    const statement = script.slice(tokens[0]?.start, tokens.at(-1)?.end)
+    const [verb = '', noun, name] = tokens.map(({ value }) => value)
+    if (
+      IGNORED_COMMAND.test(verb) ||
+      (/^(?:create|drop) database$/.test(`${verb} ${noun}`) && [name, tokens[4]?.value].includes(database))
+    )
+      continue
+    try {
+      if (verb.startsWith('\\')) throw new Error(`${statement} is a command of psql, and init accepts only SQL`)
+      const found = rewrite(statement)
+      const problem = found.unsupported[0] ?? (await findRelativeTime(server, database, statement))
+      if (problem !== undefined) throw unsupported('it', problem)
+      await backend.query(found.sql)
+    } catch (cause) {
+      throw new Error(`line ${script.slice(0, tokens[0]?.start).split('\n').length}: ${errorMessage(cause)}`)
+    }
+  }
+  if (backend.isInTransaction) throw new Error('it begins a transaction, and does not commit it')
+}
+
+/** A child process talks to the server directly, so its SQL has not been rewritten. */
+async function rewriteDefinitions(backend: Backend): Promise<void> {
+  for (const [definition = ''] of await backend.query(DEFINITIONS)) {
+    const { sql } = rewrite(definition)
+    if (sql !== definition) await backend.query(sql)
+  }
+}
+
+/**
+ * The machine on which an `init` function runs. Its timers are real, because migration tools load modules and start child
+ * processes. Every connection that it opens leads to the private database.
+ */
+class InitHost {
+  readonly #engine: Engine
+  readonly #url: string
+  readonly #random = new Random(0).fork('init')
+  readonly #flushes = new Map<Session, () => void>()
+  readonly #process: HostProcess
+  #queue = Promise.resolve()
+  #fail = (_error: unknown): void => {}
+
+  constructor(server: PostgresServer, database: string) {
+    this.#engine = new Engine(server, database, { note() {}, suspect() {} })
+    // A child process that ignores the socket's folder must not find a real host instead.
+    this.#url = `postgres://${SUPERUSER}:${SUPERUSER}@${database}.invalid:${POSTGRES_PORT}/${database}?host=${server.folder}`
+    this.#process = new HostProcess('init', this.#random.fork(database), this.#operatingSystem())
+    this.#process.hasUnixSockets = true
+  }
+
+  async run(init: (url: string) => unknown): Promise<void> {
+    const timer = setTimeout(() => this.#fail(new Error(`it had not finished after ${INIT_MS_MAX} ms`)), INIT_MS_MAX)
+    try {
+      await new Promise((resolve, reject) => {
+        this.#fail = reject
+        this.#process.run(() => void Promise.resolve(init(this.#url)).then(resolve, reject))
+      })
+    } finally {
+      clearTimeout(timer)
+      this.#process.end()
+      await this.#queue
+      await this.#engine.shutDown()
+    }
+  }
+
+  #operatingSystem(): OperatingSystem {
+    const schedule = (delayMs: number, wake: () => void) => {
+      const timer = outsideHosts(() => setTimeout(wake, delayMs).unref())
+      return () => clearTimeout(timer)
+    }
+    return {
+      clock: { now: () => 0, schedule },
+      wallClockMs: () => -AGE_MS,
+      lookUp: () => '127.0.0.1',
+      connect: async (_address, _isTls, onConnection) => this.#connect(onConnection),
+      listen: () => Promise.reject(new Error('init cannot listen on a port')),
+      fail: (error) => this.#fail(error),
+      log() {},
+      waitFor() {},
+      waitForImport() {},
+      suspect() {},
+    }
+  }
+
+  #connect(onConnection: ConnectionHandler): Connection {
+    const session = new Session(this.#process.nextId(), 'init', this.#random.uniform())
+    const end = () => this.#step(() => this.#engine.disconnect(session))
+    const write = (bytes: Uint8Array) => {
+      this.#step(() => this.#engine.receive(session, bytes))
+      return true
+    }
+    const connection = {
+      remote: `127.0.0.1:${POSTGRES_PORT}`,
+      unsentBytes: 0,
+      write,
+      end,
+      abort: end,
+      pause() {},
+      resume() {},
+    }
+    const events = onConnection(connection)
+    this.#flushes.set(session, () => {
+      if (session.output.length > 0) events.onBytes(concatenate(session.output.splice(0)))
+      if (session.isEnded && this.#flushes.delete(session)) events.onEnd?.()
+    })
+    return connection
+  }
+
+  #step(work: () => unknown): void {
+    const step = async () => {
+      await work()
+      await this.#engine.settle(0, EPOCH_MS - AGE_MS)
+      while ([...this.#flushes.keys()].some(({ wait, isEnded }) => wait?.kind === 'sleep' && !isEnded))
+        await this.#engine.settle(this.#engine.deadlineMs, EPOCH_MS - AGE_MS)
+      for (const flush of this.#flushes.values()) flush()
+    }
+    this.#queue = outsideHosts(() => this.#queue.then(step).catch(this.#fail))
+  }
+}

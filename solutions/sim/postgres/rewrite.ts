@@ -1,0 +1,86 @@
+/** Adapts the SQL that `catalog` can't put on simulated time, because it is grammar or a setting and not a function. */
+import { splitStatements, syntaxOf, type Token } from '#sim/postgres/lexer'
+import { isTimeout, parseTimeoutMs } from '#sim/postgres/timeouts'
+
+/** Most statements contain none of these, and skip the lexer. */
+const RELEVANT =
+  /current_|localtime|_timeout|pg_|txid_|xm(?:in|ax)|uuid_generate_v1|pgp_|tablesample|system|prepare|dblink|_fdw|subscription/i
+const CLOCK_KEYWORD = /^(?:current_(?:timestamp|date|time)|localtime(?:stamp)?)$/
+const VARYING =
+  /^(?:txid_\w+|pg_current_(?:xact|snapshot|wal)\w*|xmin|xmax|pg_stat\w+|pg_locks|pg_postmaster_start_time|uuid_generate_v1\w*|pgp_\w+_encrypt\w*|tablesample)$/
+/** These outlive a run, or make the server open connections of its own. */
+const UNSUPPORTED_STATEMENT =
+  /^(?:alter system|prepare transaction|create subscription|create extension .*(?:dblink|_fdw))\b/
+const NESTING_MAX = 8
+
+/** SQL for the private server, and what the simulator has to know about it. */
+export interface Rewritten {
+  sql: string
+  /** The timeouts that it sets. They may apply before the server can be asked for them. */
+  readonly timeouts: [name: string, value: string][]
+  /** What it uses that differs from run to run. That matters only if a client sees the difference. */
+  readonly varying: string[]
+  /** What it uses that would give a wrong result. */
+  readonly unsupported: string[]
+}
+
+/** Leaves strings, quoted names and comments unchanged, except for the bodies of functions and `DO` blocks. */
+export function rewrite(sql: string): Rewritten {
+  const result: Rewritten = { sql, timeouts: [], varying: [], unsupported: [] }
+  if (RELEVANT.test(sql)) result.sql = rewriteCode(sql, result, 0)
+  return result
+}
+
+function rewriteCode(sql: string, found: Rewritten, depth: number): string {
+  let [result, copied] = ['', 0]
+  for (const tokens of splitStatements(sql)) {
+    const words = tokens.map(syntaxOf)
+    const head = tokens
+      .slice(0, 6)
+      .map(({ value }) => value)
+      .join(' ')
+    const hasBody = /^(?:do|create (?:or replace )?(?:function|procedure)) /.test(head)
+    const noted = /^(?:create|alter) /.test(head) ? { ...found, timeouts: [], unsupported: [] } : found
+    found.unsupported.push(...(UNSUPPORTED_STATEMENT.exec(head) ?? []).map((text) => text.toUpperCase()))
+    if (words.includes('pid') && words.some((word) => word === 'pg_stat_activity' || word === 'pg_locks'))
+      noted.unsupported.push('the column pid of pg_stat_activity or pg_locks')
+    for (const [index, token] of tokens.entries()) {
+      const before = words[index - 1] === '(' && words[index - 2] === 'format' ? words[index - 3] : words[index - 1]
+      const isCode = hasBody ? words[0] === 'do' || before === 'as' : depth > 0 && before === 'execute'
+      const replacement =
+        token.kind === 'string' && isCode && depth < NESTING_MAX
+          ? rewriteBody(sql.slice(token.start, token.end), token, (code) => rewriteCode(code, noted, depth + 1))
+          : (clockCall(words, index) ?? customSetting(tokens, words, index, noted))
+      if (VARYING.test(words[index] ?? '')) found.varying.push(token.value)
+      if (replacement === undefined) continue
+      result += sql.slice(copied, token.start) + replacement
+      copied = token.end
+    }
+  }
+  return result + sql.slice(copied)
+}
+
+function rewriteBody(source: string, { value }: Token, change: (code: string) => string): string | undefined {
+  if (source === `'${value}'`) return `'${change(value.replaceAll("''", "'")).replaceAll("'", "''")}'`
+  const tag = source.slice(0, source.indexOf('$', 1) + 1)
+  return source === tag + value + tag ? tag + change(value) + tag : undefined
+}
+
+/** A function with the keyword's name gives its column the same name as the keyword does. */
+function clockCall(words: readonly string[], index: number): string | undefined {
+  const word = words[index] ?? ''
+  if (!CLOCK_KEYWORD.test(word) || words[index - 1] === '.' || words[index - 1] === 'as') return undefined
+  return words[index + 1] === '(' ? `"${word}"` : `"${word}"()`
+}
+
+function customSetting(tokens: readonly Token[], words: readonly string[], index: number, found: Rewritten) {
+  const name = tokens[index]?.value.toLowerCase() ?? ''
+  if (!isTimeout(name)) return undefined
+  if (tokens[index]?.kind === 'string') return words[index - 2] === 'current_setting' ? `'sim.${name}'` : undefined
+  const isColumn = words.lastIndexOf('update', index) >= 0
+  if (isColumn || !/^(?:set|local|session|reset|show)$/.test(words[index - 1] ?? '')) return undefined
+  const value = tokens[index + 2]?.value ?? 'default'
+  if (parseTimeoutMs(value) !== undefined) found.timeouts.push([name, value])
+  else if (!['default', 'current', '%'].includes(value)) return undefined // the server rejects it
+  return `sim.${name}`
+}

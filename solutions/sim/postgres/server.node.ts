@@ -1,0 +1,139 @@
+/** A private PostgreSQL server, which listens only on a socket in its own temporary folder, and ends with this process. */
+import { execFileSync, spawn } from 'node:child_process'
+import { existsSync, fchmodSync, openSync, statfsSync, writeSync } from 'node:fs'
+import type { Socket } from 'node:net'
+import { join } from 'node:path'
+import { Backend } from '#sim/postgres/backend.node'
+import { CATALOG_SQL, formatTurn, TURN_FILE, type Turn } from '#sim/postgres/catalog'
+import { findPrograms, INSTALL_ADVICE } from '#sim/postgres/programs.node'
+import { TIMEOUTS } from '#sim/postgres/timeouts'
+
+export const POSTGRES_PORT = 5_432
+export const SUPERUSER = 'postgres'
+
+const VERSION_MIN = 14
+const MEMORY_FOLDER = '/dev/shm'
+const MEMORY_BYTES_MIN = 2 ** 30
+
+const SETTINGS = [
+  ...['listen_addresses=', `port=${POSTGRES_PORT}`, 'timezone=UTC', 'dynamic_shared_memory_type=mmap'],
+  // The data is thrown away.
+  ...['fsync=off', 'full_page_writes=off', 'wal_level=minimal', 'max_wal_senders=0', 'min_wal_size=2', 'jit=off'],
+  ...['shared_buffers=32MB', 'shared_preload_libraries=plpgsql', 'log_min_messages=log', 'log_checkpoints=off'],
+  // Nothing may happen in the background or in real time, because it could change a plan or the order of rows.
+  ...['autovacuum=off', 'bgwriter_lru_maxpages=0', 'checkpoint_timeout=1d', 'max_worker_processes=0'],
+  ...['max_logical_replication_workers=0', 'synchronize_seqscans=off', 'deadlock_timeout=1d'],
+  ...Object.entries(TIMEOUTS).map(([name, value]) => `sim.${name}=${value}`),
+]
+
+/**
+ * Owns the folder and the server. Its standard input closes when this process ends, even by `SIGKILL`, and it then cleans up.
+ * It runs in its own session, so Ctrl+C doesn't reach it.
+ */
+const WATCHDOG = `
+programs=$1 parent=$2 ctype=$3; shift 3
+trap '' PIPE
+trap exit HUP INT TERM
+folder=$(mktemp -d "$parent/quorum-sim-XXXXXX") || exit
+trap 'while [ -n "$server" ] && kill -QUIT $server; do sleep 0.05; done 2>/dev/null; rm -rf "$folder"' EXIT
+"$programs/initdb" -D "$folder" -U ${SUPERUSER} -A trust -E UTF8 --locale=C --lc-ctype="$ctype" --no-sync --wal-segsize=1 >/dev/null || exit
+echo "folder: $folder" >&2
+"$programs/postgres" -D "$folder" -k "$folder" "$@" &
+server=$!
+exec 2>/dev/null
+read -r line`
+
+export class PostgresServer {
+  readonly folder: string
+  /** The major version. */
+  readonly version: number
+  /** The simulator's own connection. It is to `template1`, so it holds no lock or snapshot in a test's database. */
+  readonly admin: Backend
+  readonly #turnFile: number
+
+  private constructor(folder: string, version: number) {
+    this.folder = folder
+    this.version = version
+    this.admin = this.connect()
+    this.#turnFile = openSync(join(folder, TURN_FILE), 'wx')
+    fchmodSync(this.#turnFile, 0o644) // the server may run as another user
+  }
+
+  static async start(): Promise<PostgresServer> {
+    const programs = findPrograms(process.env, process.platform)
+    const banner = execFileSync(join(programs, 'postgres'), ['--version'], { encoding: 'utf8' }).trim()
+    const version = Number(/\d+/.exec(banner)?.[0])
+    if (!(version >= VERSION_MIN)) throw new Error(`sim.postgres found "${banner}" in ${programs}. ${INSTALL_ADVICE}`)
+    const { folder, stop } = await launch(programs, SETTINGS)
+    const server = new PostgresServer(folder, version)
+    void server.admin.closed.then(stop)
+    await server.admin.start({ user: SUPERUSER, database: 'template1' })
+    await server.admin.query(CATALOG_SQL)
+    return server
+  }
+
+  connect(): Backend {
+    return new Backend(join(this.folder, `.s.PGSQL.${POSTGRES_PORT}`))
+  }
+
+  /** Calls `use` with a superuser's connection to a database. */
+  async inDatabase<T>(database: string, use: (backend: Backend) => Promise<T>): Promise<T> {
+    const backend = this.connect()
+    try {
+      await backend.start({ user: SUPERUSER, database })
+      return await use(backend)
+    } finally {
+      await backend.terminate()
+    }
+  }
+
+  setTurn(turn: Turn): void {
+    writeSync(this.#turnFile, formatTurn(turn), 0)
+  }
+}
+
+/** Starts a server on a new data directory. It doesn't keep this process alive once it is ready. */
+export function launch(programs: string, settings: readonly string[]): Promise<{ folder: string; stop(): void }> {
+  // PostgreSQL refuses to run as root. The user `postgres` would have access to the machine's real databases.
+  const idOf = (flag: string) => Number(execFileSync('id', [flag, 'nobody'], { encoding: 'utf8' })) | 0
+  const user = process.getuid?.() === 0 ? { uid: idOf('-u'), gid: idOf('-g') } : undefined
+  const ctype = process.platform === 'darwin' ? 'en_US.UTF-8' : 'C.UTF-8'
+  const args = [programs, parentFolder(), ctype, ...settings.flatMap((each) => ['-c', each])]
+  // Variables such as PGDATA and PGPORT describe another server.
+  const env = {
+    PATH: `${process.env.PATH}:/usr/bin:/bin`,
+    LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH,
+    LC_ALL: 'C',
+    TZ: 'UTC',
+  }
+  const watchdog = spawn('/bin/sh', ['-c', WATCHDOG, 'quorum-sim', ...args], {
+    ...user,
+    env,
+    cwd: '/',
+    detached: true,
+    stdio: ['pipe', 'ignore', 'pipe'],
+  })
+  const stop = () => void watchdog.stdin.destroy()
+  return new Promise((resolve, reject) => {
+    let log = ''
+    const onOutput = (chunk: Buffer) => {
+      log += chunk
+      if (!log.includes('ready to accept connections')) return
+      watchdog.stderr.off('data', onOutput).resume()
+      for (const handle of [watchdog, watchdog.stdin, watchdog.stderr]) (handle as Socket).unref() // pipes are sockets
+      resolve({ folder: /^folder: (.*)/m.exec(log)?.[1] ?? '', stop })
+    }
+    const fail = (error?: Error) => {
+      stop()
+      const who = user === undefined ? '' : ', as the user nobody'
+      reject(new Error(`sim.postgres cannot start PostgreSQL from ${programs}${who}:\n${error?.message ?? log}`))
+    }
+    watchdog.on('error', fail).stderr.on('data', onOutput).on('end', fail)
+  })
+}
+
+/** Each run copies a database, which is fastest in memory. `TMPDIR` may be too long for a socket, or closed to `nobody`. */
+function parentFolder(): string {
+  const { bavail = 0, bsize = 0 } = existsSync(MEMORY_FOLDER) ? statfsSync(MEMORY_FOLDER) : {}
+  return bavail * bsize >= MEMORY_BYTES_MIN ? MEMORY_FOLDER : '/tmp'
+}

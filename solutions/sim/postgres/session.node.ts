@@ -1,0 +1,144 @@
+/** One client's connection: its backend, its place in the protocol, and its timeouts. `engine` decides when it runs. */
+import type { Backend } from '#sim/postgres/backend.node'
+import { Exchange } from '#sim/postgres/exchange'
+import { type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
+import { isTimeout, parseTimeoutMs, TIMEOUTS, type Timeout } from '#sim/postgres/timeouts'
+import { Fields, type Frame, FrameReader, frame, noticeFields, rowsOf } from '#sim/postgres/wire'
+
+const UNKNOWN_ROLE = '28000'
+const OWN_NAME = 'quorum/sim'
+
+/** `SHOW` takes no snapshot, and a named statement leaves the client's unnamed one alone. */
+const SHOW_TIMEOUTS = Object.keys(TIMEOUTS).flatMap((name) => [
+  frame('P', OWN_NAME, `show sim.${name}`, new Uint8Array(2)),
+  frame('B', OWN_NAME, OWN_NAME, new Uint8Array(6)),
+  frame('E', OWN_NAME, 0),
+  frame('C', `P${OWN_NAME}`),
+  frame('C', `S${OWN_NAME}`),
+])
+
+/** Why a statement can't continue yet. */
+export type Wait =
+  | { readonly kind: 'lock'; readonly sinceMs: number; isChecked: boolean }
+  | { readonly kind: 'sleep'; readonly untilMs: number }
+
+/** When something is due, and what. */
+export type Deadline = readonly [atMs: number, what: Timeout | 'wake']
+
+export class Session {
+  /** The process ID that the client sees. */
+  readonly id: number
+  /** The client's host. */
+  readonly host: string
+  readonly reader: FrameReader = new FrameReader()
+  readonly exchange: Exchange = new Exchange()
+  /** The SQL of the prepared statements, by name. */
+  readonly statements = new Map<string, string>()
+  /** What is ready to be sent to the client. */
+  readonly output: Uint8Array[] = []
+  /** The replies to the current batch. How many of them arrive before it has to wait depends on real time. */
+  readonly held: Frame[] = []
+  backend: Backend | undefined
+  wait: Wait | undefined
+  /** Replaces the server's next error, which can say only that the statement was cancelled. */
+  cancelReason: Frame | undefined
+  isEnded = false
+  isListening = false
+  /** Whether the session has ever changed a timeout. From then on, a rollback or a reset may change it back. */
+  setsTimeouts = false
+  transactionMs = 0
+  statementMs = 0
+  idleSinceMs = 0
+  readonly #seed: number
+  readonly #timeoutsMs = new Map<string, number>()
+
+  /** `seed` is between 0 and 1. */
+  constructor(id: number, host: string, seed: number) {
+    this.id = id
+    this.host = host
+    this.#seed = seed
+  }
+
+  /** Connects to `database`, whichever the client names. A user for whom there is no role becomes the superuser. */
+  async start(server: PostgresServer, database: string, startup: readonly string[]): Promise<Backend> {
+    const parameters = { ...parametersOf(startup), database }
+    let backend = server.connect()
+    let greeting = await backend.start(parameters)
+    if (greeting.some((reply) => reply.type === 'E' && noticeFields(reply).C === UNKNOWN_ROLE)) {
+      backend = server.connect()
+      greeting = await backend.start({ ...parameters, user: SUPERUSER })
+    }
+    this.backend = backend
+    this.output.push(...greeting.map((reply) => (reply.type === 'K' ? frame('K', this.id, 0) : reply).bytes))
+    await backend.ask([frame('Q', `set seed = ${this.#seed}`)])
+    await this.readTimeouts()
+    return backend
+  }
+
+  async readTimeouts(): Promise<void> {
+    const values = rowsOf((await this.backend?.ask([...SHOW_TIMEOUTS, frame('S')])) ?? []).flat()
+    for (const [index, name] of Object.keys(TIMEOUTS).entries()) {
+      if (!this.configure(name, values[index] ?? '0'))
+        throw new RangeError(
+          `${this.host} set ${name} to "${values[index]}", which is not a duration such as 500 or 2s`,
+        )
+    }
+  }
+
+  /** Returns whether the value is valid. */
+  configure(name: string, value: string): boolean {
+    const lengthMs = parseTimeoutMs(value)
+    if (lengthMs !== undefined) this.#timeoutsMs.set(name, lengthMs)
+    return lengthMs !== undefined
+  }
+
+  /** Keeps a reply for the client, with the simulator's changes undone. */
+  hold(reply: Frame): void {
+    if (reply.type === 'C') {
+      const tag = new Fields(reply).text()
+      if (tag === 'COMMIT') this.transactionMs = this.statementMs
+      this.isListening ||= tag === 'LISTEN'
+    }
+    this.exchange.onReply(reply)
+    if (reply.type === 'T' && this.setsTimeouts) this.held.push(withoutPrefix(reply))
+    else this.held.push(reply.type === 'E' ? (this.cancelReason ?? reply) : reply)
+  }
+
+  /** A timeout that is disabled is due at `Infinity`. */
+  get deadlines(): readonly Deadline[] {
+    const { wait, exchange } = this
+    const after = (sinceMs: number, name: Timeout): Deadline => [
+      sinceMs + (this.#timeoutsMs.get(name) ?? Infinity),
+      name,
+    ]
+    if (exchange.isReady && exchange.status === 'I') return [after(this.idleSinceMs, 'idle_session_timeout')]
+    const deadlines = [after(this.transactionMs, 'transaction_timeout')]
+    if (exchange.isReady) deadlines.push(after(this.idleSinceMs, 'idle_in_transaction_session_timeout'))
+    if (wait !== undefined) deadlines.push(after(this.statementMs, 'statement_timeout'))
+    if (wait?.kind === 'sleep') deadlines.push([wait.untilMs, 'wake'])
+    if (wait?.kind === 'lock') deadlines.push(after(wait.sinceMs, 'lock_timeout'))
+    if (wait?.kind === 'lock' && !wait.isChecked) deadlines.push(after(wait.sinceMs, 'deadlock_timeout'))
+    return deadlines
+  }
+}
+
+function parametersOf(startup: readonly string[]): Readonly<Record<string, string>> {
+  const rename = (name: string) => {
+    const setting = name.toLowerCase().replaceAll('-', '_')
+    return isTimeout(setting) ? `sim.${setting}` : name
+  }
+  const parameters = new Map<string, string>()
+  for (let at = 0; at < startup.length; at += 2) {
+    const [name = '', value = ''] = startup.slice(at, at + 2)
+    parameters.set(rename(name), name === 'options' ? value.replace(/(?<=-c\s*|--)\w[\w-]*(?==)/g, rename) : value)
+  }
+  parameters.delete('host') // postgres.js passes it on from the URL that `init` receives
+  return Object.fromEntries(parameters)
+}
+
+/** `SHOW` names its column after the setting. */
+function withoutPrefix(description: Frame): Frame {
+  const fields = new Fields(description)
+  if (fields.int16() !== 1) return description
+  return frame('T', Uint8Array.of(0, 1), fields.text().replace(/^sim\.(?=\w+_timeout$)/, ''), fields.take())
+}

@@ -1,0 +1,39 @@
+/** Compares `sim.postgres` with a server that has PostgreSQL's own functions, timers and default settings. */
+import { beforeAll, describe, expect, test } from 'vitest'
+import { findPrograms } from '#sim/postgres/programs.node'
+import { launch } from '#sim/postgres/server.node'
+import { ANOMALIES, FEATURES, SCHEMA, transcripts } from '../interleavings.ts'
+import { connect, withDatabase } from '../support.ts'
+
+let plainUrl = ''
+
+beforeAll(async () => {
+  const { folder, stop } = await launch(findPrograms(process.env, process.platform), ['listen_addresses=', 'port=5432'])
+  plainUrl = `postgres://postgres@localhost:5432/postgres?host=${folder}`
+  const client = await connect(plainUrl)
+  await client.query(SCHEMA)
+  await client.end()
+  return stop
+}, 60_000)
+
+async function compare(level: string, scripts: typeof FEATURES) {
+  const simulated = await withDatabase(SCHEMA, () => transcripts('postgres://postgres@db/db', level, scripts))
+  expect(simulated).toEqual(await transcripts(plainUrl, level, scripts))
+  return simulated
+}
+
+describe('like a plain server, sim.postgres', { timeout: 60_000 }, () => {
+  test.each([
+    ['read committed', ['PMP', 'P4', 'G-single', 'G2-item', 'G2']],
+    ['repeatable read', ['G2-item', 'G2']],
+    ['serializable', []],
+  ])("allows the anomalies of Hermitage's table at %s", async (level, allowed) => {
+    const anomalies = Object.entries(ANOMALIES)
+    const seen = await compare(level, Object.fromEntries(anomalies.map(([name, { steps }]) => [name, steps])))
+    expect(anomalies.filter(([name, { sign }]) => sign.test(seen[name] ?? '')).map(([name]) => name)).toEqual(allowed)
+  })
+
+  test('grants locks, ends waits and evaluates the clock keywords', async () => {
+    expect(await compare('read committed', FEATURES)).toMatchInlineSnapshot()
+  })
+})

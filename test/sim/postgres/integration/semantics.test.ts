@@ -1,0 +1,175 @@
+/** What `sim.postgres` adds to the server: simulated time, seeded randomness, faults, `init` and reports. */
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { connect as connectSocket } from 'node:net'
+import { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { pipeline } from 'node:stream/promises'
+import { setTimeout } from 'node:timers/promises'
+import postgres from 'postgres'
+import { simulate } from 'quorum/sim'
+import { describe, expect, test } from 'vitest'
+import { CALM, failureOf } from '../../support.ts'
+import { connect, withDatabase } from '../support.ts'
+
+const INIT = `\uFEFF\\connect shop\r
+  create extension "uuid-ossp"; create extension pgcrypto;
+  create table orders (id serial primary key, item text, at timestamptz default current_timestamp);\r
+  create index concurrently on orders (item);
+  create unlogged table cache (item text);
+  create function today() returns date language plpgsql as $$ begin return current_date; end $$;
+  create role clerk login; alter role clerk set statement_timeout = '7s';
+  alter database db set search_path = public, shop;
+  insert into orders (item) values ('tea; milk')`
+
+describe('in sim.postgres', { timeout: 60_000 }, () => {
+  test('the clock is simulated, in defaults and functions too', async () => {
+    const seen = await withDatabase(INIT, async (sim) => {
+      const db = await connect()
+      await db.query(`select pg_sleep_for('2 minutes')`)
+      const minute = await db.ask(`insert into orders default values returning date_trunc('minute', at)`)
+      sim.skew('db', 86_400_000)
+      return [minute, await db.ask('select today(), at from orders where id = 1')]
+    })
+    expect(seen).toEqual(['2030-01-01 00:02:00+00', '2030-01-02,2029-12-31 23:59:59+00'])
+  })
+
+  test('each run starts from the state after init, and its random values depend only on its seed', async () => {
+    const values = new Set<string>()
+    await simulate(CALM, (sim) => {
+      const { url } = sim.postgres('db', { init: INIT })
+      sim.client('ada', async () => {
+        const db = await connect(url)
+        expect(await db.ask('insert into orders default values returning id; show search_path')).toBe('2; public, shop')
+        await db.query('create table added (); create role added; drop table cache')
+        const random = `random(), gen_random_uuid(), public.gen_random_uuid(), uuid_generate_v4(), gen_random_bytes(20), crypt('a', gen_salt('bf', 4))`
+        for (const value of (await db.ask(`select ${random}`)).split(',')) values.add(value)
+      })
+    })
+    expect(values.size, 'six values for each of two seeds').toBe(12)
+  })
+
+  test('timeouts from a role, the connection and SET expire on simulated time', async () => {
+    const seen = await withDatabase(INIT, async (sim) => {
+      const timed = async (result: Promise<unknown>) => `${await result} at ${Math.round(sim.nowMs / 1_000)} s`
+      const holder = await connect(undefined, { idle_in_transaction_session_timeout: 60_000 })
+      await holder.query('begin; select pg_advisory_xact_lock(1)')
+      const waiters = [
+        await connect('postgres://clerk@db/db'),
+        await connect(undefined, { options: '-c lock_timeout=9s' }),
+        await connect(),
+      ]
+      await waiters[2]?.query('begin; set statement_timeout = 100; rollback')
+      const results = waiters.map((each) => each.ask('select 1 from pg_advisory_lock(1)'))
+      return Promise.all([...results, once(holder, 'error').then(([{ code }]) => code)].map(timed))
+    })
+    expect(seen).toEqual(['error 57014 at 7 s', 'error 55P03 at 9 s', '1 at 60 s', '25P03 at 60 s'])
+  })
+
+  test('a crash keeps what was committed, and drops open transactions, waiting statements and unlogged rows', async () => {
+    const seen = await withDatabase(INIT, async (sim) => {
+      const [first, second] = [await connect(), await connect()]
+      await first.query(`update orders set item = 'kept'; insert into cache values ('lost')`)
+      await first.query(`begin; update orders set item = 'open'`)
+      const waiting = second.ask(`update orders set item = 'waiting'`)
+      await setTimeout(100)
+      sim.restart('db')
+      const third = await connect()
+      const rows = await third.ask('select item from orders union all select item from cache')
+      sim.deploy('db')
+      return [await waiting, rows, await third.ask('select pg_sleep(1)')]
+    })
+    expect(seen).toEqual(['error ECONNRESET', 'kept', 'error 57P01'])
+  })
+
+  test('LISTEN, COPY, cursors, cancelling and TLS work, under any user and database name', async () => {
+    const seen = await withDatabase(INIT, async () => {
+      const sql = postgres('postgres://shop:secret@db/production', { ssl: 'require' })
+      const events: unknown[] = []
+      await sql.listen('news', (payload) => events.push(payload))
+      const other = await connect(undefined, { ssl: true })
+      await other.query(`begin; notify news, 'undone'; rollback; notify news, 'sent'`)
+      await pipeline(Readable.from(['a\n', 'b\n']), await sql`copy cache from stdin`.writable())
+      events.push(await text(await sql`copy cache to stdout`.readable()))
+      for await (const [row] of sql`select item from cache`.cursor()) events.push(row?.item)
+      const slow = sql`select pg_sleep(${60})`.execute()
+      void setTimeout(100).then(() => slow.cancel())
+      events.push(await slow.catch(({ code }) => code))
+      const pid = await other.ask('select pg_backend_pid()')
+      const [ended] = await Promise.all([other.ask('select pg_sleep(60)'), sql`select pg_terminate_backend(${pid})`])
+      return [...events, ended]
+    })
+    expect(seen).toEqual(['sent', 'a\nb\n', 'a', 'b', '57014', 'error 57P01'])
+  })
+
+  test('a client that speaks another protocol gets an error', async () => {
+    const send = () => text(connectSocket(5_432, 'db').end('GET / HTTP/1.1\r\n\r\n'))
+    expect(await withDatabase(INIT, send)).toContain('invalid message length')
+  })
+
+  test('a report shows statements, parameters, rows, errors and waits', async () => {
+    const { message } = await failureOf(CALM, (sim) => {
+      sim.postgres('db', { init: INIT })
+      sim.client('ada', async () => {
+        const [first, second] = [await connect(), await connect()]
+        await first.ask('listen news; notify news')
+        await first.ask('select $1 from missing', [null])
+        await first.ask('begin; select id, item from orders -- all\n for update')
+        await second.ask('begin; select 1 from pg_advisory_xact_lock(7)')
+        const update = second.ask('update orders set item = $2 where id = $1', [1, "it's\n$1"])
+        await setTimeout(100)
+        await Promise.all([update, first.ask('select 1 from pg_advisory_xact_lock(7), pg_sleep(1)')])
+      })
+      sim.atEnd('the report is shown', () => false)
+    })
+    expect(message.match(/(?<= ms {2}).*#\d.*/g)?.join('\n')).toMatchInlineSnapshot()
+  })
+
+  test.each([
+    ['select txid_current()', [], /runs first differ.*db used txid_current/s],
+    ['update orders set item = $1, at = $2', ['today', 'NOW()'], /ada used the string 'NOW\(\)' as a time/],
+    ['select pid from pg_stat_activity', [], /ada used the column pid/],
+  ])('what cannot repeat fails, even if the client ignores errors: %s', async (sql, values, expected) => {
+    const { message } = await failureOf(CALM, (sim) => {
+      sim.postgres('db', { init: INIT })
+      sim.client('ada', async () => (await connect()).ask(sql, values))
+    })
+    expect(message).toMatch(expected)
+  })
+
+  test('an init function runs once, with any driver or a child process, and databases are separate', async () => {
+    let calls = 0
+    const init = async (url: string) => {
+      calls += 1
+      const schema = `create table a (at date default current_date check (at <= current_date)); create view v as select current_date as at;
+        create materialized view m as select current_date as at; create index on m (at)`
+      execFileSync('psql', ['-X', url, '-c', schema])
+      await (await connect(url)).query('select pg_sleep(0.1); create table b ()')
+      await postgres(url)`insert into b default values`
+    }
+    await simulate(CALM, (sim) => {
+      const [db, empty] = [sim.postgres('db', { init }), sim.postgres('postgres')]
+      sim.client('ada', async () => {
+        const sql = 'insert into a default values; select * from a, b, v, m'
+        expect(await (await connect(db.url)).ask(sql)).toBe('INSERT 1; 2030-01-01,2030-01-01,2029-12-31')
+        expect(await (await connect(empty.url)).ask(sql)).toBe('error 42P01')
+      })
+    })
+    expect(calls).toBe(1)
+  })
+
+  test.each([
+    [
+      'select 1;\n\ncreate tabel a ()',
+      'the init of sim.postgres("db") failed: line 3: syntax error at or near "tabel"',
+    ],
+    ['begin; create table a ()', 'does not commit'],
+    ['\\i other.sql', 'is a command of psql'],
+    ['create table a (b int); copy a from stdin;\n1\n\\.', 'pg_dump --inserts'],
+    [Buffer.from('select 1', 'utf16le').toString(), 'save the file as UTF-8'],
+    [Buffer.from('select 1') as never, "read the file with the encoding 'utf8'"],
+    [() => Promise.reject(new Error('no such migration')), 'failed: no such migration'],
+  ])('a bad init is rejected with its cause: %#', async (init, expected) => {
+    await expect(withDatabase(init, async () => {})).rejects.toThrow(expected)
+  })
+})
