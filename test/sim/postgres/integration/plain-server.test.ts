@@ -34,6 +34,19 @@ describe('like a plain server, sim.postgres', { timeout: 60_000 }, () => {
   })
 
   test('grants locks, ends waits and evaluates the clock keywords', async () => {
-    expect(await compare('read committed', FEATURES)).toMatchInlineSnapshot()
+    expect(await compare('read committed', FEATURES)).toMatchInlineSnapshot(`
+      {
+        "advisory locks": "a SELECT 1, b f, b waits, c waits, a COMMIT, b SELECT 1, b COMMIT, c SELECT 1",
+        "clock": "a t,t,t,time with time zone,time without time zone, a SELECT 1; t,t, a current_date,localtime,now,1,f",
+        "deadlock": "a SET; UPDATE 1, b SET; UPDATE 1, a waits, a UPDATE 1, b error 40P01",
+        "invalid timeout": "a error 22023",
+        "lock timeout": "a LOCK, b error 55P03, b ROLLBACK, b waits, a COMMIT, b 50 50",
+        "savepoint": "a SET; SAVEPOINT; SET, a ROLLBACK; 2s, a 2s",
+        "set_config": "a LOCK, b 5ms, b error 55P03",
+        "skip locked": "a 1, b 2, c SELECT 0, c error 55P03",
+        "statement timeout": "a error 57014",
+        "unique key": "a INSERT 1, b waits, a COMMIT, b error 23505",
+      }
+    `)
   })
 })
