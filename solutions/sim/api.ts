@@ -24,7 +24,7 @@ export interface SimulateOptions {
   readonly seed?: number | undefined
   /**
    * The kinds of fault to inject at random. `'all'` also enables long pauses, and faults after the clients have finished.
-   * Default: `'all'` if the test uses `sim.process`, and otherwise all kinds except `half-open`, `deploy` and `skew`.
+   * Default: `'all'` if the test uses `sim.process`, and otherwise all kinds except `split`, `half-open`, `deploy` and `skew`.
    */
   readonly faults?: readonly FaultKind[] | 'all' | undefined
   /** The maximum number of random faults in one run. Default: 5. */

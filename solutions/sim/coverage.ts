@@ -7,16 +7,21 @@ import type { ScriptedAction } from '#sim/declarations.node'
 import type { Violation } from '#sim/failure'
 import type { Settings } from '#sim/options'
 import { type Sent, timelineOf } from '#sim/report/timeline'
+import { type FailingRoute, Routes, SERVER_ERROR } from '#sim/routes'
 import type { Outcome } from '#sim/run.node'
 import type { Attempt } from '#sim/tcp'
 
 const UNSUPPORTED = /^ERR (?:unknown (?:sub)?command '|.* is not supported here)/
 /** Libraries send these to find out what a server can do, and cope with an error. Timelines omit the handshake's commands. */
 const PROBE = /^(?:CONFIG|CLUSTER|MODULE|ROLE|READONLY|READWRITE|MEMORY|SCRIPT)\b/
-const SERVER_ERROR = /^5\d\d\b/
+/** SQL Server, etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Quorum, Cassandra, Kafka, Elasticsearch, memcached and MongoDB. */
+const STORE_PORTS: readonly number[] = [1433, 2379, 3306, 4222, 5432, 5672, 6379, 8380, 9042, 9092, 9200, 11211, 27017]
 /** An action that never ran can be classified only by its source text. */
 const FAULT_CALL = /\b(?:crash|pause|partition|reset|deploy|skew)\(/
 const REPAIR_CALL = /\b(?:heal|resume|restart)\(/
+const ROUTE_WARNINGS_MAX = 3
+const ANY_SUCCESS = 'a request succeeds'
+const ERROR_REMEDY = "The service's output is in the timeline. Does it lack a variable in env, or data in its store?"
 
 /** A sign of a vacuous pass. */
 export interface Gap {
@@ -29,6 +34,8 @@ export interface Gap {
 }
 
 export class Coverage {
+  /** The only run, if a single seed was asked for. */
+  replay: { readonly seed: number; readonly outcome: Outcome } | undefined
   readonly #calm: Outcome
   readonly #settings: Settings
   readonly #faults = new Map<FaultKind, number>()
@@ -41,14 +48,20 @@ export class Coverage {
   /** The hosts that have listened or tried to connect in some run. */
   readonly #networked = new Set<string>()
   readonly #unreached: readonly Gap[]
+  readonly #routes: Routes
   #runs = 0
 
   constructor(calm: Outcome, settings: Settings) {
     this.#calm = calm
     this.#settings = settings
     const messages = messagesOf(calm)
-    this.#unreached = findUnreached(calm, messages)
+    const firstFaultMs = (calm.hits[0]?.atMs ?? Infinity) - calm.originMs
+    const isUndisturbed = ({ atMs, isUnanswered }: Sent) =>
+      isUnanswered ? calm.hits.length === 0 : atMs < firstFaultMs
+    this.#routes = new Routes(messages.filter(isUndisturbed), calm.topology.clients)
     this.#observe(calm, messages)
+    this.#unreached = findUnreached(calm, messages, this.#routes.failing)
+    if (settings.seed !== undefined) this.#ranActions.clear() // a replay is about its own seed
   }
 
   /** Adds the first run of a seed. */
@@ -56,6 +69,7 @@ export class Coverage {
     const { servers, nodes, clients } = outcome.topology
     const messages = messagesOf(outcome)
     this.#runs += 1
+    if (this.#settings.seed !== undefined) this.replay = { seed: this.#settings.seed, outcome }
     this.#observe(outcome, messages)
     for (const { kind } of outcome.hits) increase(this.#faults, kind)
     for (const [condition, hasHeld] of outcome.sometimes) increase(this.#sometimes, condition, Number(hasHeld))
@@ -71,6 +85,7 @@ export class Coverage {
   }
 
   #observe(outcome: Outcome, messages: readonly Sent[]): void {
+    this.#routes.add(messages)
     for (const { from, to, text, answers = '' } of messages) {
       if (!UNSUPPORTED.test(text) || PROBE.test(answers) || !outcome.topology.nodes.includes(from)) continue
       const command =
@@ -112,7 +127,10 @@ export class Coverage {
         isFatal: this.#settings.seed === undefined, // one seed is a replay, not a search
       }))
     const idle = this.#calm.topology.processes.filter((name) => !this.#networked.has(name)).map(idleProcess)
-    return [...this.certainGaps, ...this.#unintended([...actions, ...idle]), ...conditions]
+    const isExplained = this.#unreached.some(({ rule }) => rule === ANY_SUCCESS)
+    const routes = (isExplained ? [] : this.#routes.failing).map((route) => failingRoute(route, this.#calm))
+    const shown = routes.filter(({ isFatal }, index) => isFatal || index < ROUTE_WARNINGS_MAX)
+    return [...this.certainGaps, ...this.#unintended([...shown, ...actions, ...idle]), ...conditions]
   }
 
   get summary(): SimulationSummary {
@@ -140,10 +158,11 @@ export function vacuousPass(gaps: readonly Gap[]): Violation | undefined {
 }
 
 /**
- * It is fatal if the clients never reach a server that they try. Any other address may be optional, as that of a metrics
- * collector is, so it is fatal only if no client gets served.
+ * It is fatal if the clients never reach a server that they try, or a service never reaches its store. Any other address may be
+ * optional, as that of a metrics collector is, so it is fatal only if a route is broken, or no client gets served.
  */
-function findUnreached({ attempts, topology, hits }: Outcome, messages: readonly Sent[]): readonly Gap[] {
+function findUnreached(calm: Outcome, messages: readonly Sent[], failing: readonly FailingRoute[]): readonly Gap[] {
+  const { attempts, topology } = calm
   const { servers, nodes, clients } = topology
   const nameOf = ({ address }: Attempt) => `${address.host}:${address.port}`
   const reached = attempts.filter(
@@ -164,26 +183,51 @@ function findUnreached({ attempts, topology, hits }: Outcome, messages: readonly
       isServer && clients.includes(host) && !reached.some((each) => each.peer === peer && clients.includes(each.host))
     if (!isMissed && reachedNames.has(nameOf(attempt))) continue
     const isIdle = attempts.some((each) => clients.includes(each.host)) ? isUnserved : isServer
+    const isNeeded = isDependency(attempt, reached, calm) || failing.some((each) => each.host === host && each.isBroken)
     gaps.set(`${host} ${nameOf(attempt)}`, {
       rule: `${host} reaches ${nameOf(attempt)}`,
       problem: `${host} never reached ${nameOf(attempt)}, even without faults: ${problem}`,
       remedy: isServer
         ? `Check that ${peer} listens on that port in every run, by the time its start function has finished. Or start its entry file with sim.process, which waits for it.`
         : `Declare that host, or use one of ${[...servers, ...nodes].join(', ')}. In a simulation, localhost is ${host} itself.`,
-      isFatal: isMissed || (isIdle && servers.length + nodes.length > 0),
+      isFatal: isMissed || isNeeded || (isIdle && servers.length + nodes.length > 0),
       allowance: 'unreached-hosts',
     })
   }
   const problem = `the clients got only server errors, even without faults, such as "${replies[0]?.text.slice(0, 80)}"`
   const errors: Gap = {
-    rule: 'a request succeeds',
+    rule: ANY_SUCCESS,
     problem,
-    remedy: "The service's output is in the timeline. Does it lack a variable in env, or data in its store?",
+    remedy: ERROR_REMEDY,
     // A `sim.server` may be a fake that always fails, and a scripted fault may explain the errors.
-    isFatal: hits.length === 0 && replies.some(({ from }) => topology.processes.includes(from)),
+    isFatal: failing.some(({ host, isBroken }) => isBroken && topology.processes.includes(host)),
     allowance: 'unreached-hosts',
   }
   return [...gaps.values(), ...(replies.length > 0 && !isServed ? [errors] : [])]
+}
+
+/**
+ * Whether a failed attempt was meant for a store, or for a host that the test has declared. The test of a `sim.server` may leave
+ * a cache out on purpose, so there it takes a declared store that the server never reached.
+ */
+function isDependency({ host, peer, address }: Attempt, reached: readonly Attempt[], { topology }: Outcome): boolean {
+  const { processes, nodes } = topology
+  const hasReached = (peers: readonly unknown[]) =>
+    reached.some((each) => each.host === host && peers.includes(each.peer))
+  const isStore = STORE_PORTS.includes(address.port) || nodes.includes(peer ?? '')
+  if (!processes.includes(host)) return isStore && nodes.length > 0 && !hasReached(nodes)
+  return isStore || (peer !== undefined && peer !== host && !hasReached([peer]))
+}
+
+function failingRoute({ host, request, reply, isBroken }: FailingRoute, { topology }: Outcome): Gap {
+  const answer = reply === undefined ? 'sent no reply' : `replied "${reply.slice(0, 80)}"`
+  return {
+    rule: `${request} succeeds on ${host}`,
+    problem: `${request} succeeded in no run. Without faults, ${host} ${answer}`,
+    remedy: ERROR_REMEDY,
+    isFatal: isBroken && topology.processes.includes(host),
+    allowance: 'unreached-hosts',
+  }
 }
 
 /** No client tries a worker, so nothing else shows that it never started. It may also have had no work. */

@@ -11,6 +11,7 @@ export type Settings = {
 
 /** The bounds of the random faults. */
 export interface FaultSettings {
+  readonly isFullSet: boolean
   readonly kinds: readonly FaultKind[]
   readonly faultsMax: number
   readonly faultMsMax: number
@@ -20,8 +21,8 @@ export interface FaultSettings {
   readonly backgroundMs: number | undefined
 }
 
-const BASIC_KINDS: readonly FaultKind[] = ['crash', 'pause', 'partition', 'delay', 'reset', 'lost-reply', 'split']
-const FAULT_KINDS: readonly FaultKind[] = [...BASIC_KINDS, 'half-open', 'deploy', 'skew']
+const BASIC_KINDS: readonly FaultKind[] = ['crash', 'pause', 'partition', 'delay', 'reset', 'lost-reply']
+const FAULT_KINDS: readonly FaultKind[] = [...BASIC_KINDS, 'split', 'half-open', 'deploy', 'skew']
 const ALLOWANCES: readonly Allowance[] = ['unreached-hosts', 'warm-up', 'skipped-faults', 'unsupported-commands']
 const FAULT_MS_MAX = 8_000
 const SEED_MAX = 2 ** 32 - 1
@@ -68,8 +69,9 @@ export function settingsOf(options: SimulateOptions, seedVariable = ''): Setting
 }
 
 /**
- * A test without `sim.process` may rely on the bounds of version 0.2.0: no signals, true clocks, no fault longer than eight
- * seconds, and none after the clients. So it gets the other faults only if it asks for them.
+ * A test without `sim.process` may rely on the bounds of version 0.2.0: no signals, true clocks, whole writes, no fault longer
+ * than eight seconds, and none after the clients. So it gets the other faults only if it asks for them. A reset could always lose
+ * a reply.
  */
 export function faultSettingsOf(
   { faults, faultsMax, faultMsMax, settleMs }: Settings,
@@ -77,6 +79,7 @@ export function faultSettingsOf(
 ): FaultSettings {
   const isExtended = hasProcesses || faults === 'all'
   return {
+    isFullSet: isExtended,
     kinds: typeof faults === 'object' ? faults : isExtended ? FAULT_KINDS : BASIC_KINDS,
     faultsMax,
     faultMsMax: faultMsMax ?? FAULT_MS_MAX,

@@ -15,7 +15,7 @@ import { currentProcess } from '#sim/host-process.node'
 import type { HostStates } from '#sim/host-states'
 import type { SharedState } from '#sim/intercept/interception.node'
 import { TICK_MS } from '#sim/intercept/shared-timers.node'
-import { faultSettingsOf, type Settings, show } from '#sim/options'
+import { type FaultSettings, faultSettingsOf, type Settings, show } from '#sim/options'
 import { startDatabases } from '#sim/postgres/host.node'
 import type { Entry } from '#sim/recording'
 import type { Attempt } from '#sim/tcp'
@@ -33,6 +33,7 @@ const REAL_WAIT_MS_MAX = 30_000
 const IMPORT_MS_MAX = 5_000
 /** The maximum number of consecutive event loop turns in which `setImmediate` callbacks are pending. */
 const TURNS_MAX = 10_000
+const BASIC_KEEP_ALIVE_MS = 30_000
 
 /** Thrown from the simulator's check after an event, to leave its loop. */
 const INTERRUPT = new Error('interrupt')
@@ -97,7 +98,8 @@ class Run {
     this.#declared = new Declarations(this.#world, this.#injector)
     this.#world.onImport = (name) => this.#awaitImport(name)
     this.#world.tcp.onAttempt = (attempt) => {
-      const isDisturbed = ({ kind, host }: Hit) => kind === 'partition' || host === attempt.peer
+      const isDisturbed = ({ kind, host }: Hit) =>
+        host === attempt.peer || (kind === 'partition' && attempt.problem === 'ETIMEDOUT')
       if (attempt.problem === undefined || !this.#injector.isOngoing(isDisturbed)) this.#attempts.push(attempt)
     }
     this.#world.rules.always('the phase continues', () => this.#afterEvent())
@@ -108,6 +110,7 @@ class Run {
     try {
       await this.#setUp()
       await startDatabases(declared.databases, this.#experiment)
+      if (faults.length > 0 && !this.#faultSettings.isFullSet) this.#softenFaults()
       await this.#until(() => declared.clusters.every(({ isReady }) => isReady), 'the clusters start')
       declared.begin()
       for (const server of declared.servers) this.#addHost(server)
@@ -120,6 +123,17 @@ class Run {
     } finally {
       world.end()
     }
+  }
+
+  get #faultSettings(): FaultSettings {
+    return faultSettingsOf(this.#experiment.settings, this.#declared.processes.size > 0)
+  }
+
+  /** Outside the full set, a random fault neither refuses a connection nor leaves one half-open for good. */
+  #softenFaults(): void {
+    this.#world.tcp.keepAliveMsMax = BASIC_KEEP_ALIVE_MS
+    this.#world.ignoresConnects = (name) =>
+      this.#injector.isOngoing(({ kind, host, planned }) => kind === 'crash' && host === name && planned !== undefined)
   }
 
   #outcome(): Outcome {
@@ -216,8 +230,7 @@ class Run {
 
   /** Lets the random faults hit the servers' background work and take their course, if the settings say so. Then heals all. */
   async #endFaults(schedule: FaultSchedule): Promise<void> {
-    const [injector, { settings }] = [this.#injector, this.#experiment]
-    const { backgroundMs } = faultSettingsOf(settings, this.#declared.processes.size > 0)
+    const [injector, { backgroundMs }] = [this.#injector, this.#faultSettings]
     const outlast = (test: (hit: Hit) => boolean) =>
       this.#advance(() => !injector.isOngoing(test), Number.MAX_SAFE_INTEGER)
     this.#declared.isEnding = true

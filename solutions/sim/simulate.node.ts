@@ -63,7 +63,7 @@ async function judge(experiment: Experiment): Promise<SimulationSummary> {
     failOn(outcome.violation, details)
   }
   if (settings.seed === undefined) failOn(calm.violation)
-  failOn(vacuousPass(coverage.gaps))
+  failOn(vacuousPass(coverage.gaps), coverage.replay)
   return coverage.summary
 }
 

@@ -67,6 +67,8 @@ interface Dialogue {
 export class TcpNetwork {
   /** Whether writes are cut at random bytes, and merged with earlier ones. */
   isSplitting = false
+  /** Connections that have been idle for this long are probed, whatever their programs have set. */
+  keepAliveMsMax = Infinity
   onMessage = (_message: SentMessage): void => {}
   onAttempt = (_attempt: Attempt): void => {}
   /** The hosts that have listened on a port. */
@@ -164,6 +166,8 @@ export class TcpNetwork {
     const requests: Flow = { from: host, to: peer, requests: undefined }
     const dialogue: Dialogue = { requests, responses: { from: peer, to: host, requests }, lastRequestType: '' }
     if (!this.#world.isPowered(peer)) this.#note(host, `cannot connect to ${peer}:${port} yet: the host has no power`)
+    else if (this.#world.ignoresConnects(peer))
+      this.#note(host, `cannot connect to ${peer}:${port} yet: the host is down`)
     try {
       return await stack.kernel.connect({ host: peer, port }, (socket) => {
         this.#dialogues.set(socket, dialogue)
@@ -210,6 +214,8 @@ export class TcpNetwork {
       ? [dialogue.requests, dialogue.responses]
       : [dialogue.responses, dialogue.requests]
     let wroteMs: number | undefined
+    const setKeepAlive = (idleMs = Infinity) => connection.setKeepAlive(Math.min(idleMs, this.keepAliveMsMax))
+    setKeepAlive()
     stack.connections.set(connection, received)
     const events = onConnection({
       remote: `${this.#addresses.get(sent.to)}:${connection.remote.split(':').at(-1)}`,
@@ -226,7 +232,7 @@ export class TcpNetwork {
         return hasRoom
       },
       localPort: Number(connection.peer.remote.split(':').at(-1)),
-      setKeepAlive: (idleMs) => connection.setKeepAlive(idleMs),
+      setKeepAlive,
       markClosed: () => void world.recording.push({ atMs: world.nowMs, kind: 'close', flow: received }),
       end: () => connection.end(),
       abort: (reason) => connection.abort(reason),

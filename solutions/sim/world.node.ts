@@ -35,6 +35,7 @@ export class World extends Simulation<Segment> {
   latest: HostProcess | undefined
   /** Called when a process seems to be loading a module. */
   onImport = (_host: string): void => {}
+  ignoresConnects = (_host: string): boolean => false
   /** Called when a fault begins. */
   readonly faultListeners = new Set<() => void>()
   readonly #paused = new Set<string>()

@@ -133,6 +133,7 @@ export class FaultPlanner {
   }
 
   #weigh([kind, party, , weight]: Aim, type: string, flow: Flow): number {
+    if ([flow.from, flow.to].every((host) => this.#topology.clients.includes(host))) return 0
     const isOnConnection = kind === 'delay' || kind === 'lost-reply'
     if (!isOnConnection && !this.#victims(kind).flat().includes(flow[party])) return 0
     // A cluster hides the failure of a node, and a client has no state that a late message could corrupt.

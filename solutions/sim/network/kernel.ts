@@ -66,7 +66,8 @@ export class Kernel implements Transport {
         if (this.#kernelOf(from) === this) machines.wake(from, finish, true)
       }
       const deliver = () => {
-        const replyMs = machines.isPowered(to) ? machines.arrivalMs(to, from) : undefined
+        const responds = machines.isPowered(to) && !machines.ignoresConnects(to)
+        const replyMs = responds ? machines.arrivalMs(to, from) : undefined
         const isListening = this.#kernelOf(to)?.listensOn(port)
         if (replyMs !== undefined) machines.at(replyMs, () => settle(isListening ? undefined : 'connection refused'))
         return replyMs !== undefined

@@ -19,6 +19,8 @@ type Packet = Uint8Array[] | 'open' | 'end' | 'reset' | 'probe'
 export interface Machines extends Wire {
   /** Whether a machine has power, even if its process is dead. */
   isPowered(host: string): boolean
+  /** Whether attempts to connect to a host get no response, although it has power. */
+  ignoresConnects(host: string): boolean
   /** Runs `task` in a host's process: at once if `isUrgent` and the process is not paused, and otherwise as its next event. */
   wake(host: string, task: () => void, isUrgent: boolean): void
 }

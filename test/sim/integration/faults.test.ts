@@ -1,11 +1,12 @@
 /** Each kind of fault does to a program what it does in production. */
 import { once } from 'node:events'
 import net from 'node:net'
+import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { type Setup, type Sim, simulate } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
-import { CALM, failureOf, inClient } from '../support.ts'
+import { application, CALM, failureOf, inClient } from '../support.ts'
 
 const listen = (onRequest: (socket: net.Socket, request: string) => unknown) =>
   net
@@ -115,6 +116,41 @@ describe('the random faults', { timeout: 60_000 }, () => {
       sim.atEnd('each chunk can be decoded', () => chunks.join('') === message)
     })
     expect(invariant).toBe('each chunk can be decoded')
+  })
+
+  test.each<[string, string, () => Promise<boolean>]>([
+    ['splits a write', 'TCP splits', async () => !/^got (?!order$)/.test(await ask())],
+    ['refuses a connection', 'shop crashes', async () => ![await ask(), await ask()].includes('ECONNREFUSED')],
+    [
+      'leaves a connection half-open',
+      'shop loses power',
+      () => {
+        const socket = net.connect(7, 'shop', () => socket.write('order'))
+        return text(socket).then(
+          () => true,
+          () => true,
+        )
+      },
+    ],
+  ])('include one that %s only in the full set', async (_, fault, holds) => {
+    const source = `require('net').createServer((socket) => socket.on('error', () => {})
+      .once('data', (data) => setTimeout(() => socket.end('got ' + data), 50))).listen(7)`
+    const entry = join(application({ 'main.js': source }), 'main.js')
+    const client = (sim: Sim) => sim.client('ada', async () => expect(await holds()).toBe(true))
+    const faults = fault.startsWith('shop') ? (['crash'] as const) : undefined
+    const options = { seeds: 40, faults, timeLimitMs: 100_000, quiet: true }
+    const failure = await failureOf(options, (sim) => [sim.process('shop', entry), client(sim)])
+    expect(failure.faults.join()).toContain(fault)
+    const start = () => listen((socket, request) => setTimeout(50).then(() => socket.end(`got ${request}`)))
+    expect((await simulate(options, (sim) => [sim.server('shop', start), client(sim)])).faults.crash).toBeGreaterThan(0)
+  })
+
+  test('spare a connection between two clients', async () => {
+    const { faults } = await simulate({ seeds: 5, quiet: true }, (sim) => {
+      sim.client('shop', () => listen((socket) => socket.end('done')))
+      sim.client('ada', () => ask())
+    })
+    expect(faults).toEqual({})
   })
 
   /** Each returns whether its assumption has held during half a second of a server's background work. */

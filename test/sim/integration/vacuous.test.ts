@@ -87,6 +87,61 @@ describe('a simulation', { timeout: 60_000 }, () => {
     expect((await simulate({ ...CALM, allow: ['unreached-hosts'] }, setup)).runs).toBe(1)
   })
 
+  /** A process whose health check always works. `reply` is an expression for the status of any other request. */
+  function healthy(reply: string, start = ''): Setup {
+    const source = `${start}; require('http').createServer(({ url }, response) =>
+      response.writeHead(url === '/health' ? 200 : ${reply}).end()).listen(80)`
+    const entry = join(application({ 'main.js': source }), 'main.js')
+    return (sim) => {
+      sim.process('shop', entry, { env: { SEED: sim.seed } })
+      sim.server('bank', () => http.createServer().listen(80))
+      sim.client('ada', async () => {
+        for (const path of ['health', 'orders/ada', 'orders/ben']) await get(`http://shop/${path}`)
+        sim.restart('shop')
+      })
+    }
+  }
+  const connect = (port: number, host: string) => `require('net').connect(${port}, '${host}').on('error', () => {})`
+
+  test.each([
+    ['GET /orders/ada succeeds on shop', '503', ''],
+    ['GET /orders/ben succeeds on shop', "url.endsWith('ada') ? 200 : 500", ''],
+    ['shop reaches db.invalid:5432', '202', connect(5432, 'db.invalid')],
+    ['shop reaches bank:81', '202', connect(81, 'bank')],
+    ['shop reaches mail.invalid:25', '500', connect(25, 'mail.invalid')],
+  ])('expects that %s, although a health check works', async (invariant, reply, start) => {
+    const setup = healthy(reply, start)
+    expect(await failureOf(CALM, setup)).toMatchObject({ kind: 'vacuous', invariant })
+    expect((await simulate({ ...CALM, allow: ['unreached-hosts'] }, setup)).runs).toBe(1)
+  })
+
+  test.each([
+    ['sheds one request', 1, "url.endsWith('ada') ? 200 : 503"],
+    ['fails only in some runs', 0, "process.env.SEED === '1' ? 200 : 500"],
+    ['lacks one record', 0, "url.endsWith('ada') ? 200 : 404"],
+    ['rejects every request', 2, '401'],
+  ])('passes with a route that %s, with %i warnings', async (_, warnings, reply) => {
+    expect((await simulate(CALM, healthy(reply))).warnings).toHaveLength(warnings)
+  })
+
+  test('fails if a server looks for the declared store at another address', async () => {
+    const { invariant } = await failureOf(CALM, (sim) => {
+      sim.kv('db', { nodes: 1 })
+      shop(sim, () => get('http://db.invalid:8380').then(() => 'ok'))
+    })
+    expect(invariant).toBe('shop reaches db.invalid:8380')
+  })
+
+  test('replays a seed only if its scripted fault happens in that seed', async () => {
+    const setup: Setup = (sim) => {
+      shop(sim)
+      sim.client('ben', () => setTimeout(sim.seed === 2 ? 50 : 500))
+      sim.at(200, () => sim.crash('shop'))
+    }
+    expect((await simulate({ ...CALM, seed: 1 }, setup)).faults).toEqual({ crash: 1 })
+    expect(await failureOf({ ...CALM, seed: 2 }, setup)).toMatchObject({ kind: 'vacuous', seed: 2 })
+  })
+
   test('warns of a worker whose entry file starts nothing', async () => {
     const entry = join(application({ 'main.js': 'exports.start = () => {}' }), 'main.js')
     const { warnings } = await simulate(CALM, (sim) => [shop(sim), sim.process('mailer', entry)])
