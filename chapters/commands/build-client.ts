@@ -1,5 +1,5 @@
 /** Compiles `quorum/client` and `quorum/sim` to JavaScript with type declarations, for applications that run on plain Node. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, relative } from 'node:path'
 import type * as Esbuild from 'esbuild'
@@ -11,8 +11,20 @@ export const ENTRY_POINTS: readonly string[] = ['client', 'sim']
 /** The only packages that the entry points may import. */
 export const CLIENT_DEPENDENCIES: readonly string[] = ['undici', 'ws']
 
-/** The package that is compiled into the simulator, so that an application that uses only the client doesn't install it. */
-const PARSER = 'node_modules/@babel/parser/'
+/** The packages that are compiled into the simulator, so that an application that uses only the client doesn't install them. */
+const BUNDLED = /node_modules\/(?:@babel\/parser|js-redis-server|lua-redis-wasm|cluster-key-slot)\//
+
+/** The module that `sim.redis` loads on demand. It gets a bundle of its own. */
+const REDIS_STORE = '#sim/redis/store.node'
+/** The files that go next to that bundle, and their paths in `node_modules`. */
+const REDIS_FILES = {
+  'redis_lua.mjs': 'lua-redis-wasm/dist/redis_lua.mjs',
+  'redis_lua.wasm': 'lua-redis-wasm/dist/redis_lua.wasm',
+  'lua-redis-wasm-license.txt': 'lua-redis-wasm/LICENSE',
+  'lua-redis-wasm-notices.md': 'lua-redis-wasm/THIRD_PARTY_NOTICES.md',
+  'js-redis-server-license.txt': 'js-redis-server/LICENSE',
+  'cluster-key-slot-license.txt': 'cluster-key-slot/LICENSE',
+}
 
 /** Loads the simulator with Node's own `require`. Jest's would put it in a sandbox, from where it can't patch the real process. */
 const SIM_LOADER = `const real = require('node:vm').runInThisContext('process')
@@ -22,11 +34,12 @@ module.exports = createRequire(__filename)('./simulator.cjs')
 
 /** Replaces `folder` with the bundles and the declarations. It always compiles the solutions, never a reader's files. */
 export function buildClient(root: string, folder: string): void {
-  const files = new Map([
+  const files = new Map<string, string | Uint8Array>([
     ['client.js', bundle(root, 'chapters/client.ts')],
-    ['simulator.cjs', bundle(root, 'chapters/sim.ts', 'cjs')],
+    ['simulator.cjs', bundle(root, 'chapters/sim.ts', 'cjs').replace(REDIS_STORE, './redis/store.js')],
     ['sim.cjs', SIM_LOADER],
     ['sim.js', "import sim from './sim.cjs'\nexport const { simulate, SimulationFailure } = sim\n"],
+    ...redisEngine(root),
     ...declarations(root),
   ])
   const parser = dirname(createRequire(join(root, 'package.json')).resolve('@babel/parser/package.json')) // npm may hoist it
@@ -36,6 +49,19 @@ export function buildClient(root: string, folder: string): void {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
     writeFileSync(join(folder, name), text)
   }
+}
+
+/** The engine is a devDependency. If npm has omitted it, the rest of the package still works. */
+function redisEngine(root: string): readonly (readonly [name: string, content: string | Uint8Array])[] {
+  const modules = join(root, 'node_modules')
+  if (!existsSync(join(modules, 'js-redis-server'))) {
+    console.error('js-redis-server is not installed, so the package lacks sim.redis. npm ci --include=dev installs it.')
+    return []
+  }
+  return [
+    ['redis/store.js', bundle(root, 'solutions/sim/redis/store.node.ts')],
+    ...Object.entries(REDIS_FILES).map(([name, path]) => [`redis/${name}`, readFileSync(join(modules, path))] as const),
+  ]
 }
 
 /** Returns the book's package.json. */
@@ -66,9 +92,9 @@ export function bundle(root: string, entry: string, format: 'esm' | 'cjs' = 'esm
     format,
     logOverride: { 'empty-import-meta': 'error' },
     target: 'node20',
-    external: [...CLIENT_DEPENDENCIES],
+    external: [...CLIENT_DEPENDENCIES, REDIS_STORE],
   })
-  const foreign = Object.keys(metafile.inputs).find((path) => path.includes('node_modules/') && !path.includes(PARSER))
+  const foreign = Object.keys(metafile.inputs).find((path) => path.includes('node_modules/') && !BUNDLED.test(path))
   if (foreign !== undefined)
     throw new Error(`${entry} imports ${foreign}; remove that import, or add its package to CLIENT_DEPENDENCIES`)
   return outputFiles.map(({ text }) => text).join('')

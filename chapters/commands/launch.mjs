@@ -7,7 +7,7 @@
  *   path.
  * - `NODE_ENV` is unset, so that Vite and Vitest choose it. A value meant for other programs would make them load the
  *   wrong build of Vue.
- * - Missing packages are reported, with the command that installs them.
+ * - A Node that is too old is reported. So are missing packages, with the command that installs them.
  * - npm runs a script in a shell and forwards SIGTERM only to that shell. The launcher therefore sends itself SIGTERM
  *   when the shell exits. Windows has no such signal.
  *
@@ -23,7 +23,7 @@ import { createRequire } from 'node:module'
 import { constants, tmpdir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import { isatty } from 'node:tty'
-import { pathToFileURL } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 
 /** Characters that tsx or Vite interprets as the end of a path, a glob pattern, an escape or a quotation mark. */
 const SPECIAL_CHARACTER = /["#$%*?]/
@@ -34,13 +34,14 @@ const TYPE_CHECK_PACKAGES = ['typescript-7', '@types/node']
 /** The interval between checks that the parent shell is still running. */
 const SHELL_POLL_MS = 300
 
-const root = withUpperCaseDrive(join(import.meta.dirname, '../..'))
+const root = withUpperCaseDrive(join(fileURLToPath(import.meta.url), '../../..'))
 const words = process.argv.slice(2)
 const isForAuthors = words[0] === '--author'
 const [script = '', ...args] = isForAuthors ? words.slice(1) : words
 
 try {
   process.chdir(withUpperCaseDrive(process.cwd()))
+  requireNode()
   requirePackages()
   delete process.env.NODE_ENV
   if (process.env.npm_lifecycle_event !== undefined && process.platform !== 'win32') stopWithShell()
@@ -73,6 +74,12 @@ function stopWithShell() {
       if (process.listenerCount(signal) === 0) process.kill(process.pid, signal) // the default action
     })
   }
+}
+
+function requireNode() {
+  const oldest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).engines?.node.replace('>=', '') ?? '0'
+  if (process.versions.node.localeCompare(oldest, 'en', { numeric: true }) < 0)
+    throw new Error(`The book needs Node ${oldest} or later, but this is Node ${process.versions.node}.`)
 }
 
 function requirePackages() {

@@ -102,12 +102,20 @@ export interface ProcessOptions {
   readonly restartOnError?: boolean | undefined
 }
 
+/** A simulated Redis host. */
+export interface RedisServer {
+  /** Such as `redis://queue:6379`. Any user and password work too. */
+  readonly url: string
+}
+
 /** One run: its hosts, its invariants and its scripted faults. */
 export interface Sim {
   readonly seed: number
   /** Simulated milliseconds since the servers first started. */
   readonly nowMs: number
 
+  /** Adds a Redis server on port 6379, with Lua, blocking commands and Pub/Sub. Its data survives a crash. */
+  redis(name: string): RedisServer
   /** Adds a Quorum cluster, with Redis on port 6379 and HTTP on port 8380. A connection to `name` reaches any running node. */
   kv(name: string, options?: { readonly nodes?: number }): KvCluster
   /** Adds a PostgreSQL database on port 5432. It runs on a real, private server, so PostgreSQL must be installed. */

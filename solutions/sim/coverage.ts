@@ -11,7 +11,8 @@ import { type FailingRoute, Routes, SERVER_ERROR } from '#sim/routes'
 import type { Outcome } from '#sim/run.node'
 import type { Attempt } from '#sim/tcp'
 
-const UNSUPPORTED = /^ERR (?:unknown (?:sub)?command '|.* is not supported here)/
+const UNSUPPORTED =
+  /^ERR (?:unknown (?:sub)?command '|Unknown Redis command called from script|.* is not supported here)/
 /** Libraries send these to find out what a server can do, and cope with an error. Timelines omit the handshake's commands. */
 const PROBE = /^(?:CONFIG|CLUSTER|MODULE|ROLE|READONLY|READWRITE|MEMORY|SCRIPT)\b/
 /** SQL Server, etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Quorum, Cassandra, Kafka, Elasticsearch, memcached and MongoDB. */
@@ -90,7 +91,7 @@ export class Coverage {
       if (!UNSUPPORTED.test(text) || PROBE.test(answers) || !outcome.topology.nodes.includes(from)) continue
       const command =
         /^ERR (.*) is not supported here$/.exec(text)?.[1] ??
-        (text.includes('subcommand') ? answers : answers.split(' ')[0])
+        (/subcommand|from script/.test(text) ? answers : answers.split(' ')[0])
       this.#unsupported.add(`${to} sent ${command}`)
     }
     for (const host of [...outcome.listeners, ...outcome.attempts.map(({ host }) => host)]) this.#networked.add(host)
@@ -105,8 +106,9 @@ export class Coverage {
   get certainGaps(): readonly Gap[] {
     const unsupported: Gap = {
       rule: 'the store supports every command',
-      problem: `${[...this.#unsupported].join(', and ')}, which sim.kv does not support`,
-      remedy: 'Use other commands, or put a fake of the store into a sim.server.',
+      problem: `${[...this.#unsupported].join(', and ')}, which the simulated store does not support`,
+      remedy:
+        'sim.redis has more commands than sim.kv, such as those for Lua, lists and Pub/Sub. If both lack one, put a fake into a sim.server.',
       isFatal: true,
       allowance: 'unsupported-commands',
     }

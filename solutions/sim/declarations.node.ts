@@ -1,5 +1,13 @@
 /** The `Sim` that a test receives. It validates and collects what the test declares, and `run` executes it. */
-import type { CheckResult, KvCluster, PostgresDatabase, PostgresOptions, ProcessOptions, Sim } from '#sim/api'
+import type {
+  CheckResult,
+  KvCluster,
+  PostgresDatabase,
+  PostgresOptions,
+  ProcessOptions,
+  RedisServer,
+  Sim,
+} from '#sim/api'
 import type { Topology } from '#sim/faults/fault'
 import type { FaultInjector } from '#sim/faults/injector'
 import { currentProcess } from '#sim/host-process.node'
@@ -8,6 +16,7 @@ import { requireFunction, requireInteger, requireOptions, requireText, show } fr
 import { PostgresHost } from '#sim/postgres/host.node'
 import { prepareProgram } from '#sim/process/program.node'
 import { supervise } from '#sim/process/supervisor.node'
+import { RedisHost } from '#sim/redis/host.node'
 import type { World } from '#sim/world.node'
 
 /** The host on which the setup function, the checks and the scripted actions run. */
@@ -34,6 +43,7 @@ export class Declarations {
   readonly servers: Named<unknown>[] = []
   /** The names of the servers that `sim.process` has added. */
   readonly processes = new Set<string>()
+  readonly redisHosts: RedisHost[] = []
   readonly clients: Named<unknown>[] = []
   readonly always: Named<CheckResult>[] = []
   readonly atEnd: Named<CheckResult | Promise<CheckResult>>[] = []
@@ -84,6 +94,7 @@ export class Declarations {
       get nowMs() {
         return nowMs()
       },
+      redis: (name, ...rest) => this.#addRedis(name, rest),
       kv: (name, options = {}) => this.#addCluster(name, options),
       postgres: (name, options = {}) => this.#addDatabase(name, options),
       process: (name, entryFile, options = {}) => this.#addProcess(name, entryFile, options),
@@ -169,6 +180,15 @@ export class Declarations {
       return start(host)
     })
     this.processes.add(name)
+  }
+
+  #addRedis(name: string, rest: readonly unknown[]): RedisServer {
+    this.#claim(name, 'redis')
+    if (typeof rest[0] === 'object') throw new TypeError(`sim.redis has no options, got ${show(rest[0])}`)
+    const host = new RedisHost(this.#world, name)
+    this.redisHosts.push(host)
+    this.clusters.push(host)
+    return host.address
   }
 
   #addHost(list: Named<unknown>[], method: string, name: string, program: () => unknown): void {

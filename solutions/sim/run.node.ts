@@ -18,6 +18,7 @@ import { TICK_MS } from '#sim/intercept/shared-timers.node'
 import { type FaultSettings, faultSettingsOf, type Settings, show } from '#sim/options'
 import { startDatabases } from '#sim/postgres/host.node'
 import type { Entry } from '#sim/recording'
+import type { Scripts } from '#sim/report/redis-text'
 import type { Attempt } from '#sim/tcp'
 import { World } from '#sim/world.node'
 
@@ -52,6 +53,7 @@ export interface Experiment extends SharedState {
 export interface Outcome {
   readonly violation: Violation | undefined
   readonly recording: readonly Entry[]
+  readonly scripts: Scripts
   readonly states: HostStates
   readonly topology: Topology
   readonly suspects: readonly string[]
@@ -111,6 +113,7 @@ class Run {
       await this.#setUp()
       await startDatabases(declared.databases, this.#experiment)
       if (faults.length > 0 && !this.#faultSettings.isFullSet) this.#softenFaults()
+      for (const host of declared.redisHosts) await host.start()
       await this.#until(() => declared.clusters.every(({ isReady }) => isReady), 'the clusters start')
       declared.begin()
       for (const server of declared.servers) this.#addHost(server)
@@ -141,6 +144,7 @@ class Run {
     return {
       violation: world.violation,
       recording: world.recording,
+      scripts: new Map(declared.redisHosts.flatMap(({ scripts }) => [...scripts])),
       states: world.states,
       topology: declared.topology,
       hits: this.#injector.hits,

@@ -59,6 +59,9 @@ export const dependenciesAreUsed: Rule = {
   ],
 }
 
+/** Applications install the whole book for its client, so they must not get these folders' packages. See DEPENDENCIES.md. */
+const mayUseDevDependencies = /^(?:solutions\/sim\/redis|chapters\/examples\/services)\//
+
 /** npm does not install devDependencies when `NODE_ENV=production` is set. */
 export const readersNeedNoAuthorsPackages: Rule = {
   name: 'code that readers run imports no devDependencies',
@@ -67,7 +70,7 @@ export const readersNeedNoAuthorsPackages: Rule = {
     return [...runForReaders(tree)].flatMap((path) =>
       importsOf(tree, path).flatMap(({ specifier, line, typeOnly }): readonly Violation[] => {
         const name = forAuthors.find((each) => specifier === each || specifier.startsWith(`${each}/`))
-        if (name === undefined || typeOnly) return []
+        if (name === undefined || typeOnly || mayUseDevDependencies.test(path)) return []
         const problem = `${name} is a devDependency, which npm omits when NODE_ENV is production`
         return [{ file: path, line, problem, instead: `npm install --save-prod --save-exact ${name}` }]
       }),

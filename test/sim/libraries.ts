@@ -22,6 +22,7 @@ import type { Setup } from 'quorum/sim'
 import { createClient } from 'redis'
 import * as undici from 'undici'
 import { WebSocket, WebSocketServer } from 'ws'
+import { REDIS_LIBRARIES } from './redis-libraries.ts'
 import { retry } from './retry.ts'
 
 const WORDS = ['one', 'two', 'three']
@@ -180,4 +181,5 @@ export const LIBRARIES: Readonly<Record<string, Setup>> = {
     const store = new KeyvRedis(REDIS_URL, { throwOnErrors: true })
     return new Keyv({ store, throwOnErrors: true }).on('error', () => {})
   }),
+  ...REDIS_LIBRARIES,
 }

@@ -1,4 +1,4 @@
-/** The HTTP server that the five services share. None of their bugs is in this file. */
+/** The HTTP server that the services share. None of their bugs is in this file. */
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 

@@ -1,4 +1,4 @@
-/** What the five simulations share: a customer's browser, and the function that runs a simulation and prints its result. */
+/** What the simulations share: a customer's browser, and the function that runs a simulation and prints its result. */
 import { setTimeout } from 'node:timers/promises'
 import { type Setup, type SimulateOptions, SimulationFailure, simulate } from 'quorum/sim'
 import type { Reply } from './http.ts'

@@ -3,7 +3,8 @@
  * https://redis.io/docs/latest/develop/reference/protocol-spec/
  *
  * The first byte of a line gives the type. A set is returned as an array, and a verbatim string as its bytes. Types
- * that a server sends only on request are rejected: push messages, attributes and streamed strings.
+ * that a server sends only on request are rejected: push messages, attributes and streamed strings. With
+ * `acceptsPushes`, a push message is returned as an array.
  */
 
 import { ProtocolError } from '#networking/resp/protocol-error'
@@ -31,6 +32,7 @@ interface Unfinished {
 
 const ARRAY = 42 // *
 const SET = 126 // ~
+const PUSH = 62 // >
 const MAP = 37 // %
 const STRING = 36 // $
 const VERBATIM = 61 // =
@@ -57,6 +59,7 @@ const FORMAT_BYTES = 4
  */
 export class ReplyReader {
   readonly #limits: ReplyLimits
+  readonly #acceptsPushes: boolean
   readonly #input = new ReadBuffer()
   /** The unfinished aggregates that enclose the next element, outermost first. */
   readonly #enclosing: Unfinished[] = []
@@ -66,7 +69,8 @@ export class ReplyReader {
   #stringLength = -1
   #isVerbatim = false
 
-  constructor(limits: ReplyLimits) {
+  constructor(limits: ReplyLimits, { acceptsPushes = false } = {}) {
+    this.#acceptsPushes = acceptsPushes
     this.#limits = limits
     this.#itemsLeft = limits.itemsMax
     this.#bytesLeft = limits.replyBytesMax
@@ -110,6 +114,9 @@ export class ReplyReader {
       case SET:
       case MAP:
         return this.#beginItems(mark)
+      case PUSH:
+        if (this.#acceptsPushes) return this.#beginItems(mark)
+        break
       case SIMPLE:
         if (this.#input.skip(OK_LINE)) return OK
         break

@@ -3,6 +3,7 @@ import { abridge, NO_HOST, type ReplayEvent } from '#message-passing/simulation/
 import type { Entry, Flow } from '#sim/recording'
 import { type Message, oneLine } from '#sim/report/message'
 import { decodeConnection } from '#sim/report/protocols'
+import type { Scripts } from '#sim/report/redis-text'
 
 const CITED_LENGTH_MAX = 120
 const STACK_FRAME = /\n +at .*/g
@@ -41,11 +42,13 @@ interface Progress {
 export function timelineOf({
   recording,
   originMs,
+  scripts,
 }: {
   recording: readonly Entry[]
   originMs: number
+  scripts?: Scripts
 }): readonly Event[] {
-  const flows = decodeFlows(recording)
+  const flows = decodeFlows(recording, scripts)
   const events: Event[] = []
   for (const entry of recording) {
     const atMs = Math.max(0, entry.atMs - originMs)
@@ -87,7 +90,7 @@ export function timelineOf({
   return events
 }
 
-function decodeFlows(recording: readonly Entry[]): ReadonlyMap<Flow, Progress> {
+function decodeFlows(recording: readonly Entry[], scripts: Scripts | undefined): ReadonlyMap<Flow, Progress> {
   const flows = new Map<Flow, Progress>()
   const progressOf = (flow: Flow) => {
     const fresh = { writes: [], messages: [], sent: [], writtenBytes: 0, readBytes: 0, arrived: 0, isClosed: false }
@@ -105,7 +108,7 @@ function decodeFlows(recording: readonly Entry[]): ReadonlyMap<Flow, Progress> {
   }
   for (const [flow, responses] of responsesTo) {
     const requests = progressOf(flow)
-    const decoded = decodeConnection(requests.writes, responses?.writes ?? [])
+    const decoded = decodeConnection(requests.writes, responses?.writes ?? [], scripts)
     requests.messages = decoded.requests
     if (responses !== undefined) responses.messages = decoded.responses
   }

@@ -48,6 +48,10 @@ export class RedisServer {
     this.#socket = socket
   }
 
+  get port(): number {
+    return this.#socket.remotePort ?? 0
+  }
+
   /** Sends commands, and waits for `count` replies. */
   async ask(text: string, count: number): Promise<readonly Reply[]> {
     const replies: Reply[] = []

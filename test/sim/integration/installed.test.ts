@@ -101,6 +101,18 @@ describe('an application with the installed package', { timeout: 180_000 }, () =
     expect(node(['sandbox.cjs']).output).toMatch(/^1,2030,0\.\d+ simulate needs .* @jest-environment node/)
   })
 
+  test('runs Lua in sim.redis without installing another package', () => {
+    const program = `import { simulate } from 'quorum/sim'
+      import { Redis } from 'ioredis'
+      let answer
+      await simulate({ seed: 0, quiet: true }, (sim) => {
+        const { url } = sim.redis('cache')
+        sim.client('ada', async () => { answer = await new Redis(url).eval('return 6 * 7', 0) })
+      })
+      console.log(String(answer))`
+    expect(node(['--input-type=module', '--eval', program])).toEqual({ status: 0, output: '42\n' })
+  })
+
   test("doesn't load the simulator with the client", () => {
     expect(readFileSync(join(folder, 'node_modules/quorum/dist/client.js'), 'utf8')).not.toMatch(
       /solutions\/sim\/|sim\.js/,

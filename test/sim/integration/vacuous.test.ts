@@ -42,7 +42,11 @@ describe('a simulation', { timeout: 60_000 }, () => {
     ['localhost is ada itself', 'unreached-hosts', (sim) => shop(sim, undefined, 'http://localhost')],
     ['shop never reached bank.invalid:80', 'unreached-hosts', (sim) => shop(sim, () => get('http://bank.invalid'))],
     ['sim.at(200) did not run', 'skipped-faults', (sim) => [shop(sim), sim.at(200, () => sim.restart('shop'))]],
-    ['ada sent EVAL, which sim.kv does not support', 'unsupported-commands', sending('EVAL', 'return 1', '0')],
+    [
+      'ada sent EVAL, which the simulated store does not support',
+      'unsupported-commands',
+      sending('EVAL', 'return 1', '0'),
+    ],
   ])('fails with "%s", unless it allows %s', async (message, allowance, setup) => {
     expect(await failureOf(CALM, setup)).toMatchObject({ kind: 'vacuous', message: expect.stringContaining(message) })
     expect((await simulate({ ...CALM, allow: [allowance] }, setup)).runs).toBe(1)

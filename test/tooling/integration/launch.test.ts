@@ -97,3 +97,11 @@ test('missing packages are reported with the command that installs them', () => 
   )
   renameSync(aside, packages)
 })
+
+test('a Node that is too old is reported', () => {
+  const NODE_OPTIONS = `--import=data:text/javascript,Object.defineProperty(process.versions,'node',{value:'20.9.0'})`
+  expect(run('a', ['chapters/script.ts'], { NODE_OPTIONS })).toMatchObject({
+    status: 1,
+    stderr: 'The book needs Node 20.19 or later, but this is Node 20.9.0.\n',
+  })
+})

@@ -1,0 +1,111 @@
+/** Dialogues that must get the same replies from `sim.redis` as from redis-server, and the client that holds them. */
+import { on, once } from 'node:events'
+import { connect } from 'node:net'
+import { Random } from '#message-passing/random'
+import { ReplyReader } from '#networking/resp/reply-reader'
+import { formatReply } from '#sim/report/redis-text'
+import { encodeCommand } from '../service/redis/redis-server.ts'
+
+const LIMITS = { itemsMax: 10_000, replyBytesMax: 2 ** 20, lineBytesMax: 2 ** 16, depthMax: 16 }
+/** After this many round trips on another connection, the server has received a command, even on the simulated network. */
+const ROUND_TRIPS = 8
+
+/**
+ * Steps are separated by `|` or a line break. `b: GET k` uses the connection `b`, and `lua …` evaluates the rest of the step.
+ * A final `&` doesn't wait for the reply, `read` takes the next one, and `close` ends the connection. Commands with ` + `
+ * between them are sent in one write.
+ */
+export const CASES: Readonly<Record<string, string>> = {
+  'strings and expiry': `set k 1 exat 4000000000|incr k|expiretime k|set k 2 keepttl get|expire k 5 nx|rename k j|expiretime j|set j 3 nx|getdel j
+    set t 1 px 20|blpop none 0.05|get t|pttl t|set t 1 px 0|echo hi|incrbyfloat f 0.5|incrby n 9223372036854775807|incr n
+    setbit b 9 1|bitcount b|pfadd p a b|pfcount p|select 15|get n|select 16`,
+  'sorted sets': `zadd z 1 a 1 B 1 c 2.5 d 7755428659200001 e|zrange z 0 -1 withscores|zadd z gt ch 0 a
+    zrangebyscore z (1 +inf limit 0 1|zpopmin z|bzpopmin z 1|zscore z e|zadd z nan x|zremrangebyscore z -inf (9|zscan z 0`,
+  streams: `xadd s 1-1 a 1|xadd s 2-1 a 2|xadd s 2-1 a 3|xgroup create s g 0|xgroup create s g 0|xreadgroup group g c streams s >
+    xpending s g|xack s g 1-1|xautoclaim s g d 60000 0|blpop none 0.05|xautoclaim s g d 20 0|xreadgroup group g d streams s 0
+    b: xread block 0 streams s $ &|c: xreadgroup group g c block 0 streams s > &|xadd s 3-1 a 3|b: read|c: read
+    xtrim s maxlen 2|xrange s - +|xread block 10 streams s $`,
+  transactions: `watch k|b: set k 1|multi|incr k|exec|watch k|multi|incr k|lpush k x|blpop none 0|exec|multi|set k|incr k|exec
+    set t 1 px 300 + watch t|read|blpop none 0.35|multi|set t 2|exec|multi|set u 1|close|b: get u`,
+  'blocked clients, in the order of their arrival': `b: blpop q 0 &|c: blpop q 0 &|d: brpoplpush q done 0 &|rpush q 1|b: read
+    b: blpop q 0 &|rpush q 2 3 4|c: read|d: read|b: read|lrange done 0 -1|b: bzpopmin z 0 &|c: bzpopmin z 0 &
+    lua return redis.call('zadd', 'z', 1, 'x', 2, 'y')|b: read|c: read|b: blpop q 0 &|rpush q 5 + lpop q|read|b: read
+    b: blpop q 0 &|multi|rpush q 6|lpop q|exec|rpush q 7|b: read|brpoplpush none done 0.01`,
+  'a client that disconnects': 'b: blpop q 0 &|b: close|rpush q job|llen q|c: subscribe n|c: close|publish n x|quit',
+  'publish and subscribe': `b: subscribe x y + ping|b: read|b: read|b: get k|c: psubscribe x*|publish x 1|b: read|c: read
+    pubsub numsub x z|lua return redis.call('publish', 'y', 2)|b: read|b: unsubscribe x y|b: read|b: get k|publish y 3
+    b: ssubscribe s|spublish s 4|b: read`,
+  'keyspace notifications': `config set notify-keyspace-events Ex|b: subscribe __keyevent@0__:expired|set k 1 px 10|b: read`,
+  scripts: `hset h b 1 a 2|zadd z 2.5 d|lua return 3.9|lua return {1, false, 2, nil, 3}|lua return redis.call('hgetall', 'h')
+    lua return redis.call('get', 'none') == false and 1|lua return type(redis.call('zscore', 'z', 'd'))
+    lua return redis.call('zrange', 'z', 0, 0, 'withscores')|lua return redis.call('zpopmin', 'z')
+    lua return redis.pcall('incr', 'h').err|lua return redis.call('incr', 'h')|lua return cjson.encode({a = {}})
+    lua return cmsgpack.unpack(cmsgpack.pack({1, 'a', 1893456000123}))|lua return bit.band(7, 2)|lua return unknown
+    lua return redis.call('echo', 7755428659200001)|lua return redis.call('echo', 0.1)|lua return redis.call('type', 'h').ok
+    lua return #redis.call('time')|lua return redis.replicate_commands() and 1|lua return redis.error_reply('MINE no')
+    lua return redis.call('hmget', 'h', 'x', 'a')|lua redis.call('set', 'half', 1) error('stop')|get half|lua leak = 1
+    lua #!lua\\nreturn 1|lua #!lua flags=no-writes\\nreturn redis.pcall('del', 'h').err ~= nil and 1
+    script load return(1)|evalsha ffffffffffffffffffffffffffffffffffffffff 0|eval return{KEYS[1],ARGV[1]} 1 k v`,
+  'random commands': randomSteps(Number(process.env.REDIS_STEPS ?? 600)),
+}
+
+/** In a template, `K` is a key of any type, `N` a small integer and `V` a value. Other capitals are keys of one type. */
+function randomSteps(length: number): string {
+  const templates = `set S V|set S V nx|set K V xx get|get K|incrby S N|append S V|del K|exists K K|type K|mget K K|persist K
+    lpush L V V|rpush L V|lpop K|rpop L N|lrange L N N|lrem L N V|ltrim L N N|lindex L N|lset L N V|lpos L V|rpoplpush L K
+    linsert L before V V|lmove L L left right|hset H V V|hsetnx H V V|hdel H V|hincrby H V N|hgetall H|hmget K V V
+    sadd E V V|srem E V|scard K|sismember E V|smove E E V|zadd Z N V N V|zadd Z xx ch N V|zadd Z lt N V|zincrby Z N V|zrem Z V
+    zrange Z N N withscores|zrevrange Z N N|zrangebyscore Z N N limit 0 N|zrevrangebyscore Z +inf N withscores|zcount Z N N
+    zremrangebyrank Z N N|zremrangebyscore Z N N|zpopmin Z|zpopmax Z 2|zrank Z V|zscore K V|zunionstore Z 2 Z Z`
+  const random = new Random(1)
+  const pick = (choices: ArrayLike<string>) => choices[random.integer(0, choices.length)] ?? ''
+  const fill = (mark: string) => {
+    if (mark === 'N') return String(random.integer(-3, 5))
+    return mark === 'V' ? pick('12abc') : `${mark === 'K' ? pick('SLHEZ') : mark}${pick('12')}`
+  }
+  return Array.from({ length }, () => pick(stepsOf(templates)).replace(/[A-Z]/g, fill)).join('|')
+}
+
+function stepsOf(dialogue: string): readonly string[] {
+  return dialogue.split(/\||\n */)
+}
+
+/** Holds a dialogue with an emptied server, and returns each step with its reply. */
+export async function converse(host: string, port: number, protocol: number, dialogue: string): Promise<string[]> {
+  const control = await open(host, port, protocol)
+  const clients = new Map([['control', control]])
+  const transcript: string[] = []
+  for (const step of ['flushall', ...stepsOf(dialogue)]) {
+    const [, name = 'a', command = '', background] = /^(?:(\w): )?(.*?)( &)?$/.exec(step) ?? []
+    const client = clients.get(name) ?? (await open(host, port, protocol))
+    clients.set(name, client)
+    if (command === 'close') client.socket.end()
+    else if (command !== 'read') client.send(command)
+    if (command !== 'close' && background === undefined) transcript.push(`${step} → ${await client.read()}`)
+    else for (let trip = 0; trip < ROUND_TRIPS; trip++) await control.ask('ping')
+  }
+  for (const { socket } of clients.values()) socket.destroy()
+  return transcript
+}
+
+async function open(host: string, port: number, protocol: number) {
+  const socket = connect({ host, port, noDelay: true })
+  await once(socket, 'connect')
+  const [chunks, reader] = [on(socket, 'data'), new ReplyReader(LIMITS, { acceptsPushes: true })]
+  const wordsOf = (text: string) =>
+    text.startsWith('lua ') ? ['eval', text.slice(4).replace('\\n', '\n'), '0'] : text.split(' ')
+  const send = (commands: string) => socket.write(commands.split(' + ').map(wordsOf).map(encodeCommand).join(''))
+  const read = async () => {
+    for (;;) {
+      const reply = reader.next()
+      if (reply !== undefined) return formatReply(reply)
+      reader.push((await chunks.next()).value[0])
+    }
+  }
+  const ask = (command: string) => {
+    send(command)
+    return read()
+  }
+  await ask(`hello ${protocol}`)
+  return { socket, send, read, ask }
+}
