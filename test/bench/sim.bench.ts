@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { extractRelease } from '../released/checkout.ts'
 import { SERVICES } from '../sim/lesson-fixes.ts'
+import { BUGS } from '../sim/postgres/wallet.ts'
 import type { Case, Table } from './measure.ts'
 import { type Program, runProgram } from './sim/program.ts'
 import { measureRealProcesses } from './sim/real-processes.ts'
@@ -53,6 +54,23 @@ function lessonTables(profiles: string | undefined): readonly Table[] {
   })
 }
 
+function postgresTables(profiles: string | undefined): readonly Table[] {
+  const measured = (name: string, argument: string): Case => ({
+    name,
+    hasOwnProcesses: true,
+    measure: () => runProgram({ entry: 'test/bench/sim/postgres.ts', argument, profiles }),
+  })
+  const common = { note: 'Elapsed time in a new process, including the start of the server.', unit: 's', digits: 1 }
+  return [
+    { ...common, title: 'PostgreSQL: 100 seeds of two replicas', cases: [measured(SIMULATED, 'speed')] },
+    ...Object.keys(BUGS).map((bug) => ({
+      ...common,
+      title: `PostgreSQL: time to find the ${bug}`,
+      cases: [measured(SIMULATED, `simulated ${bug}`), measured(REAL, `real ${bug}`)],
+    })),
+  ]
+}
+
 export function tables(profiles?: string): readonly Table[] {
   const real = { name: REAL, hasOwnProcesses: true, measure: () => measureRealProcesses(root) }
   return [
@@ -84,5 +102,6 @@ export function tables(profiles?: string): readonly Table[] {
       cases: [simulated('processMemory', profiles)],
     },
     ...lessonTables(profiles),
+    ...postgresTables(profiles),
   ]
 }

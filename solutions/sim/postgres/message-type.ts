@@ -1,5 +1,5 @@
 /** Names a PostgreSQL connection's messages for the fault planner, as `network/message-type` does for other protocols. */
-import { syntaxOf, tokenize } from '#sim/postgres/lexer'
+import { splitStatements, syntaxOf, type Token } from '#sim/postgres/lexer'
 import { Fields, type Frame, FrameReader, ProtocolViolation, readBind } from '#sim/postgres/wire'
 
 /** The type of the messages that execute nothing, such as those of the handshake. The planner aims no fault at it. */
@@ -33,15 +33,20 @@ export class PostgresMessageTypes {
 
   #typeOf(request: Frame): string | undefined {
     const fields = new Fields(request)
-    if (request.type === 'Q') return statementType(fields.text())
-    if (request.type === 'P') this.#prepared.set(fields.text(), statementType(fields.text()))
+    if (request.type === 'Q') return queryType(fields.text())
+    if (request.type === 'P') this.#prepared.set(fields.text(), queryType(fields.text()))
     return request.type === 'B' ? this.#prepared.get(readBind(request).statement) : undefined
   }
 }
 
+/** Of several statements, the last one before `COMMIT` counts. */
+function queryType(sql: string): string {
+  const statements = splitStatements(sql)
+  return statementType(statements.findLast(([first]) => first?.value !== 'commit') ?? statements[0] ?? [])
+}
+
 /** Returns a statement's verb, and the table or function that it is about. */
-export function statementType(sql: string): string {
-  const tokens = tokenize(sql)
+export function statementType(tokens: readonly Token[]): string {
   const words = tokens.map(syntaxOf)
   const start = Math.max(
     0,

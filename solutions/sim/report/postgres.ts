@@ -1,5 +1,5 @@
 /** Decodes a PostgreSQL connection into statements with their parameters, and their results. */
-import { tokenize } from '#sim/postgres/lexer'
+import { type Token, splitStatements, tokenize } from '#sim/postgres/lexer'
 import { statementType } from '#sim/postgres/message-type'
 import { Fields, type Frame, FrameReader, noticeFields, OPENING, OPENING_CODES, readBind } from '#sim/postgres/wire'
 import { type Message, type Messages, oneLine, printable } from '#sim/report/message'
@@ -119,6 +119,7 @@ class Decoder implements Messages {
   /** Returns the type of the reply that it stopped at. */
   #readUntil(types: string, statement?: Statement): string | undefined {
     const rows: string[] = []
+    let parts: ArrayIterator<readonly Token[]> | undefined
     for (let reply = this.#replies[this.#read]; reply !== undefined; reply = this.#replies[this.#read]) {
       const { type, start, end } = reply
       this.#read += 1
@@ -126,7 +127,9 @@ class Decoder implements Messages {
       if (type === 'D') rows.push(formatRow(new Fields(reply).values(), statement))
       if (type === 'd') rows.push(printable(new Fields(reply).take()))
       if ('CsEA'.includes(type)) {
-        const answers = type === 'A' ? undefined : statement && oneLine(statementType(statement.sql))
+        parts ??= splitStatements(statement?.sql ?? '').values()
+        const part = type === 'A' ? undefined : parts.next().value
+        const answers = part && oneLine(statementType(part))
         this.responses.push({ start, end, text: oneLine(this.#prefix + formatReply(reply, rows.splice(0))), answers })
       }
       if (types.includes(type)) return type
