@@ -22,6 +22,7 @@ import type { Setup } from 'quorum/sim'
 import { createClient } from 'redis'
 import * as undici from 'undici'
 import { WebSocket, WebSocketServer } from 'ws'
+import { POSTGRES_LIBRARIES } from './postgres/libraries.ts'
 import { REDIS_LIBRARIES } from './redis-libraries.ts'
 import { retry } from './retry.ts'
 
@@ -170,6 +171,7 @@ export const LIBRARIES: Readonly<Record<string, Setup>> = {
     postWithWs,
     'ws',
   ),
+  ...POSTGRES_LIBRARIES,
   ioredis: storing(async () => new Redis('rediss://db:6379').on('error', () => {})),
   redis: storing(openNodeRedis),
   'quorum/client': storing(async () => {

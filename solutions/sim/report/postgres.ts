@@ -1,5 +1,5 @@
 /** Decodes a PostgreSQL connection into statements with their parameters, and their results. */
-import { type Token, splitStatements, tokenize } from '#sim/postgres/lexer'
+import { splitStatements, type Token, tokenize } from '#sim/postgres/lexer'
 import { statementType } from '#sim/postgres/message-type'
 import { Fields, type Frame, FrameReader, noticeFields, OPENING, OPENING_CODES, readBind } from '#sim/postgres/wire'
 import { type Message, type Messages, oneLine, printable } from '#sim/report/message'

@@ -24,7 +24,9 @@ async function speed(): Promise<Measured> {
 }
 
 async function simulated(): Promise<Measured> {
-  const failure = await simulate({ seeds: SEEDS, replayFolder: '.data/bench/replays' }, wallets(ENTRY)).catch((error) => error)
+  const failure = await simulate({ seeds: SEEDS, replayFolder: '.data/bench/replays' }, wallets(ENTRY)).catch(
+    (error) => error,
+  )
   if (!(failure instanceof SimulationFailure) || failure.kind !== 'invariant')
     throw new Error(`${SEEDS} seeds did not find the bug`, { cause: failure })
   return { figure: elapsedSeconds(), besides: { attempts: failure.seed } }
@@ -56,8 +58,12 @@ async function real(): Promise<Measured> {
     for (let attempts = 1, windowMs = 0; attempts <= ATTEMPTS_MAX; attempts++) {
       await db.query('delete from deposits; update accounts set balance = 0')
       const beforeMs = performance.now()
-      const fault = attempts > 2 && setTimeout(random.uniform() * windowMs, random.integer(0, replicas.length)).then(restart)
-      await Promise.all([fault, ...CUSTOMERS.map((name, index) => deposit(`http://127.0.0.1:${replicas[index]?.port}`, name))])
+      const fault =
+        attempts > 2 && setTimeout(random.uniform() * windowMs, random.integer(0, replicas.length)).then(restart)
+      await Promise.all([
+        fault,
+        ...CUSTOMERS.map((name, index) => deposit(`http://127.0.0.1:${replicas[index]?.port}`, name)),
+      ])
       if (!fault) windowMs = performance.now() - beforeMs
       if ((await checkBalance(url)) !== true) return { figure: elapsedSeconds(), besides: { attempts } }
     }

@@ -33,6 +33,17 @@ const visiting = (path) => (sim) => {
 test('broken', () => simulate({ seeds: 2, faults: [] }, visiting('/broken')))
 test('sound', () => simulate({ seeds: 2, faults: [] }, visiting('/')))`
 
+/** A shop for the test on the reference page. Without a constraint, two replicas can both find the seat free. */
+const SHOP = `import express from 'express'
+import pg from 'pg'
+const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })
+express().use(express.json()).post('/orders', async ({ body }, response) => {
+  if ((await pool.query('select from orders where seat = $1', [body.seat])).rowCount > 0) return response.sendStatus(409)
+  response.json((await pool.query('insert into orders values ($1, $2) returning *', [body.seat, body.buyer])).rows)
+}).listen(process.env.PORT)`
+const SCHEMA =
+  'create table orders (seat int, buyer text, id uuid default gen_random_uuid(), at timestamptz default now())'
+
 /** Runs a test as Jest does: in a context with its own `Date`, `Math` and `Error`, and a copy of `process`. */
 const SANDBOX_TEST = `const test = async () => {
   const { simulate } = module.exports
@@ -59,7 +70,7 @@ beforeAll(() => {
   const packed = execFileSync(process.execPath, pack, { encoding: 'utf8', env: { ...process.env, INIT_CWD: folder } })
   mkdirSync(join(folder, 'node_modules/quorum'), { recursive: true })
   execFileSync('tar', ['-xzf', packed.trim(), '-C', join(folder, 'node_modules/quorum'), '--strip-components=1'])
-  for (const name of ['undici', 'ws', 'ioredis', '@types/node']) {
+  for (const name of ['undici', 'ws', 'ioredis', 'pg', 'express', '@types/node']) {
     mkdirSync(dirname(join(folder, 'node_modules', name)), { recursive: true })
     symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
   }
@@ -81,6 +92,18 @@ describe('an application with the installed package', { timeout: 180_000 }, () =
     const [, SIM_SEED = '', file = ''] = /SIM_SEED=(\d+);? node (\S+)/.exec(output) ?? []
     expect(Number(SIM_SEED)).toBeLessThanOrEqual(25)
     expect(node([file], { SIM_SEED }).output).toBe(output)
+  })
+
+  test("finds a bug on PostgreSQL with the reference page's test, and repeats the seed in a new process", () => {
+    const page = readFileSync(join(root, 'docs/sim.md'), 'utf8')
+    mkdirSync(join(folder, 'src'))
+    writeFileSync(join(folder, 'src/server.js'), SHOP)
+    writeFileSync(join(folder, 'schema.sql'), SCHEMA)
+    writeFileSync(join(folder, 'shop.sim.mjs'), /\/\/ shop\.sim\.mjs.*?(?=```)/s.exec(page)?.[0] ?? '')
+    const { output } = node(['shop.sim.mjs'])
+    expect(output).toMatch(/seat 12 has 2 orders.*insert into orders values \(12, 'ada'\).*at: '2030-/s)
+    const [, SIM_SEED = 'missing'] = /SIM_SEED=(\d+)/.exec(output) ?? []
+    expect(node(['shop.sim.mjs'], { SIM_SEED })).toEqual({ status: 1, output })
   })
 
   test('passes the example once the bug is fixed, and exits by itself', () => {

@@ -42,7 +42,10 @@ const TIMEOUT_MS = 5_000
 export async function deposit(origin: string, customer: string): Promise<void> {
   for (let number = 1; number <= DEPOSITS; number++) {
     await retry(async () => {
-      const response = await fetch(`${origin}/deposits/${customer}-${number}`, { method: 'PUT', signal: AbortSignal.timeout(TIMEOUT_MS) })
+      const response = await fetch(`${origin}/deposits/${customer}-${number}`, {
+        method: 'PUT',
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+      })
       if (!response.ok) throw new Error(await response.text())
     })
   }

@@ -125,16 +125,16 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
     expect(message.match(/(?<= ms {2}).*#\d.*/g)?.join('\n')).toMatchInlineSnapshot(`
       "ada → db  #1 listen news; notify news
       db → ada  #1 LISTEN  (to LISTEN)
-      db → ada  #1 NOTIFY  (to LISTEN)
+      db → ada  #1 NOTIFY  (to NOTIFY)
       db → ada  #1 notification from #1 on news: ''
       ada → db  #1 select NULL from missing
       db → ada  #1 ERROR 42P01: relation "missing" does not exist  (to SELECT missing)
       ada → db  #1 begin; select id, item from orders for update
-      db → ada  #1 BEGIN  (to BEGIN orders)
-      db → ada  #1 1 row {id: 1, item: 'tea; milk'}  (to BEGIN orders)
+      db → ada  #1 BEGIN  (to BEGIN)
+      db → ada  #1 1 row {id: 1, item: 'tea; milk'}  (to SELECT orders)
       ada → db  #2 begin; select 1 from pg_advisory_xact_lock(7)
-      db → ada  #2 BEGIN  (to BEGIN pg_advisory_xact_lock)
-      db → ada  #2 1 row {?column?: 1}  (to BEGIN pg_advisory_xact_lock)
+      db → ada  #2 BEGIN  (to BEGIN)
+      db → ada  #2 1 row {?column?: 1}  (to SELECT pg_advisory_xact_lock)
       ada → db  #2 update orders set item = 'it''s\\n$1' where id = 1
       db        ada #2 waits for a row lock of ada #1
       ada → db  #1 select 1 from pg_advisory_xact_lock(7), pg_sleep(1)
