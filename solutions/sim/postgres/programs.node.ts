@@ -7,7 +7,6 @@ const VERSIONED: readonly (readonly [parent: string, name: RegExp])[] = [
   ['/usr/lib/postgresql', /^\d/],
   ['/opt/homebrew/opt', /^postgresql/],
   ['/usr/local/opt', /^postgresql/],
-  ['/home/linuxbrew/.linuxbrew/opt', /^postgresql/],
   ['/usr', /^pgsql-/],
   ['/Applications/Postgres.app/Contents/Versions', /^\d/],
 ]
@@ -23,15 +22,16 @@ export function findPrograms(env: NodeJS.ProcessEnv, platform: string): string {
       'sim.postgres needs Unix signals, which Windows lacks. Install WSL ("wsl --install"), install PostgreSQL in it ("apt install postgresql"), and run the test there.',
     )
   const { SIM_POSTGRES_BIN: configured, PATH = '' } = env
-  const folders = configured ? [configured] : [...PATH.split(delimiter).filter(Boolean), ...usualFolders()]
+  const folders = configured ? [configured] : [...PATH.split(delimiter).filter(Boolean), ...usualFolders(env)]
   const found = folders.find((folder) => ['initdb', 'postgres'].every((name) => existsSync(join(folder, name))))
   if (found !== undefined) return resolve(found)
   const where = configured ? `in SIM_POSTGRES_BIN, which is "${configured}"` : 'on the PATH or in the usual folders'
   throw new Error(`sim.postgres cannot find the programs initdb and postgres ${where}. ${INSTALL_ADVICE}`)
 }
 
-function usualFolders(): readonly string[] {
-  return VERSIONED.flatMap(([parent, pattern]) =>
+function usualFolders({ HOMEBREW_PREFIX }: NodeJS.ProcessEnv): readonly string[] {
+  const homebrew = HOMEBREW_PREFIX ? [[join(HOMEBREW_PREFIX, 'opt'), /^postgresql/] as const] : []
+  return [...homebrew, ...VERSIONED].flatMap(([parent, pattern]) =>
     (existsSync(parent) ? readdirSync(parent) : [])
       .filter((name) => pattern.test(name))
       .sort((left, right) => right.localeCompare(left, 'en', { numeric: true }))

@@ -8,7 +8,9 @@ import { CATALOG_SQL, formatTurn, TURN_FILE, type Turn } from '#sim/postgres/cat
 import { findPrograms, INSTALL_ADVICE } from '#sim/postgres/programs.node'
 import { TIMEOUTS } from '#sim/postgres/timeouts'
 
+/** The port of a simulated host. The real server uses it only in the name of its socket. */
 export const POSTGRES_PORT = 5_432
+/** The role that dumps and container images usually assume. */
 export const SUPERUSER = 'postgres'
 
 const VERSION_MIN = 14

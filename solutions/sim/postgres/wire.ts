@@ -3,6 +3,7 @@ import { ChunkBuffer } from '#networking/chunk-buffer'
 
 /** The type of a client's opening messages, which have no type byte. Their body starts with one of `OPENING_CODES`. */
 export const OPENING = '\0'
+/** `startup` is version 3.0 of the protocol. */
 export const OPENING_CODES = { startup: 196_608, cancel: 80_877_102, tls: 80_877_103, gss: 80_877_104 } as const
 
 const HEADER_BYTES = 5
