@@ -84,7 +84,7 @@ export function against(root: string, commit: string): readonly Table[] {
   const earlier = programOf(root, commit)
   const programs = new Map([
     ['this version', undefined],
-    [earlier.name, earlier.program],
+    [earlier.name, earlier],
   ])
   return [
     ...comparisonTables(earlier, AGAINST),

@@ -28,6 +28,12 @@ export function profilesOf(profiles: string, server: string): string {
   return join(profiles, `${server.split(':')[1]}`)
 }
 
+/** One version of the service: its bundled program, and the flags with which that version starts Node. */
+export interface Build {
+  readonly program: string
+  readonly v8Flags: readonly string[]
+}
+
 export interface ClusterOptions {
   /** The folder under which each server writes its CPU profiles on exit. */
   readonly profiles?: string | undefined
@@ -35,11 +41,11 @@ export interface ClusterOptions {
   readonly protocol?: 'resp' | 'http'
   /** An optimization to turn off. */
   readonly without?: Ablation
-  /** The bundled program to run. The default is the current version. */
-  readonly program?: string | undefined
+  /** The version to run. The default is the current one. */
+  readonly build?: Build | undefined
 }
 
-export async function startCluster({ profiles, protocol, without, program }: ClusterOptions = {}): Promise<Cluster> {
+export async function startCluster({ profiles, protocol, without, build }: ClusterOptions = {}): Promise<Cluster> {
   const peers = await freeAddresses(3 * IDS.length)
   const servers = peers.slice(IDS.length, 2 * IDS.length)
   const forHttp = peers.slice(2 * IDS.length)
@@ -50,8 +56,8 @@ export async function startCluster({ profiles, protocol, without, program }: Clu
     const profile = profiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profilesOf(profiles, listen)}`]
     const http = protocol === 'http' ? { http: `${forHttp[index]}` } : {}
     const flags = flagsOf({ id, data: join(folder, 'data'), cluster: 'bench', members, listen, ...http })
-    const nodeFlags = [...profile, ...(without?.isWithoutFlags ? [] : V8_FLAGS)]
-    const command = [process.execPath, ...nodeFlags, programIn(folder, without?.changes, program), ...flags]
+    const nodeFlags = [...profile, ...(without?.isWithoutFlags ? [] : (build?.v8Flags ?? V8_FLAGS))]
+    const command = [process.execPath, ...nodeFlags, programIn(folder, without?.changes, build?.program), ...flags]
     // Node writes a profile only when the process exits normally.
     return keep(folder, command, profiles === undefined ? 'KILL' : 'TERM')
   })

@@ -4,11 +4,13 @@
  * runs twice, to show the noise between two runs of the same program.
  */
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { V8_FLAGS } from '#operations/local-cluster/node-argv.node'
+import { filesBelow } from '../../../chapters/commands/files.ts'
 import type { Case, Table } from '../measure.ts'
-import { startCluster } from './cluster.ts'
+import { type Build, startCluster } from './cluster.ts'
 import { Contender, type Timing } from './contender.ts'
 import { httpLoad, respLoad, type Workload } from './load-generators.ts'
 
@@ -21,22 +23,21 @@ export interface NamedWorkload extends Workload {
   readonly protocol: 'resp' | 'http'
 }
 
-/** A commit's bundled node program, and the commit's short hash. */
-interface Earlier {
+/** A commit's build, and the commit's short hash. */
+interface Earlier extends Build {
   readonly name: string
-  readonly program: string
 }
 
 /** Returns one table per workload. */
-export function comparisonTables({ name, program }: Earlier, workloads: readonly NamedWorkload[]): readonly Table[] {
+export function comparisonTables({ name, ...earlier }: Earlier, workloads: readonly NamedWorkload[]): readonly Table[] {
   return workloads.map((workload): Table => {
     const { protocol } = workload
     const load = protocol === 'resp' ? respLoad() : httpLoad('ours')
-    const contenderOf = (text?: string) => new Contender(() => startCluster({ protocol, program: text }), load, TURN)
+    const contenderOf = (build?: Build) => new Contender(() => startCluster({ protocol, build }), load, TURN)
     const contenders = new Map([
       ['this version', contenderOf()],
       ['this version, second run', contenderOf()],
-      [name, contenderOf(program)],
+      [name, contenderOf(earlier)],
     ])
     const cases = Array.from(
       contenders,
@@ -82,5 +83,12 @@ export function programOf(root: string, commit: string): Earlier {
     encoding: 'utf8',
     maxBuffer: PROGRAM_BYTES_MAX,
   })
-  return { name, program }
+  return { name, program, v8Flags: v8FlagsIn(join(folder, 'solutions')) }
+}
+
+/** Reads a version's `V8_FLAGS` from its source, because the constant has moved between modules. */
+function v8FlagsIn(folder: string): readonly string[] {
+  const files = filesBelow(folder).filter((file) => file.endsWith('.node.ts'))
+  const source = files.map((file) => readFileSync(join(folder, file), 'utf8')).join('')
+  return /const V8_FLAGS.*= \[([^\]]*)/.exec(source)?.[1]?.match(/(?<=')--[^']+/g) ?? V8_FLAGS
 }

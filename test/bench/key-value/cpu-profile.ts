@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Case, Table } from '../measure.ts'
-import { profilesOf, startCluster } from './cluster.ts'
+import { type Build, profilesOf, startCluster } from './cluster.ts'
 import { Contender, TIMING } from './contender.ts'
 import { respLoad, type Workload } from './load-generators.ts'
 import { programText } from './program.ts'
@@ -52,7 +52,7 @@ interface ProfileNode {
 export function cpuProfileTable(
   title: string,
   workload: Workload,
-  programs: ReadonlyMap<string, string | undefined> = new Map([['', undefined]]),
+  programs: ReadonlyMap<string, Build | undefined> = new Map([['', undefined]]),
 ): Table {
   const runs = new Map<string, ReturnType<typeof measureParts>>()
   const [first = ''] = programs.keys()
@@ -85,10 +85,11 @@ interface Parts {
   readonly busyMicros: number
 }
 
-async function measureParts(workload: Workload, program = programText()): Promise<Parts> {
+async function measureParts(workload: Workload, build: Build | undefined): Promise<Parts> {
+  const program = build?.program ?? programText()
   const profiles = mkdtempSync(join(tmpdir(), 'quorum-profiles-'))
   try {
-    const contender = new Contender(() => startCluster({ profiles, program }), respLoad(), PROFILE_TIMING)
+    const contender = new Contender(() => startCluster({ profiles, build }), respLoad(), PROFILE_TIMING)
     const { figure: perSecond } = await contender.measure(workload)
     const endMicros = Number(process.hrtime.bigint() / 1_000n)
     const folder = profilesOf(profiles, (await contender.end()) ?? '')
