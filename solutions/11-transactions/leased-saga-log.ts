@@ -36,7 +36,9 @@ export class LeasedSagaLog {
   /** The last write. Each write waits for it, because each needs the latest revision. */
   #writing: Promise<unknown> = Promise.resolve()
   #cancelRenewal: CancelTimer = () => {}
+  #hasStarted = false
   #isStopped = false
+  #canMark = true
 
   constructor(context: RunContext, id: string, initial: SagaRecord) {
     this.name = `saga ${JSON.stringify(id)}`
@@ -50,16 +52,18 @@ export class LeasedSagaLog {
 
   /** Whether the log is known to have existed. */
   get hasStarted(): boolean {
-    return this.#revision > 0
+    return this.#hasStarted
   }
 
   /** Returns the record as soon as this run holds the lease, or the saga has ended. Creates the log if there is none. */
   async acquire(): Promise<SagaRecord> {
     const { clock, signal, leases } = this.#context
-    if (!this.hasStarted && !(await this.#load())) await this.#store(this.#initial)
+    const hasEnded = leases?.runners.watch()
+    while (!this.hasStarted && !(await this.#load())) await this.#store(this.#initial)
     while ('step' in this.#record.state && !this.#isOwner) {
       const { lease } = this.#record
-      if (lease === undefined || leases?.runners.hasEnded(lease)) await this.#store(this.#record)
+      if (lease === undefined || hasEnded?.(lease)) await this.#store(this.#record)
+      else if (this.#canMark && !this.#record.isAwaited) await this.#markAwaited()
       else {
         await sleep(clock, POLL_MS, signal).catch(() => throwIfAborted(signal))
         await this.#reload()
@@ -93,8 +97,11 @@ export class LeasedSagaLog {
     leases?.runners.end(this.#run)
     if (leases === undefined || !this.#isOwner) return
     const write = async () => {
-      const released = encodeSaga({ ...this.#record, lease: undefined })
-      if (this.#isOwner) await leases.store.compareAndSwap(this.#key, this.#revision, released)
+      while (this.#isOwner) {
+        const released = encodeSaga({ ...this.#record, lease: undefined })
+        if ((await leases.store.compareAndSwap(this.#key, this.#revision, released)) !== undefined) return
+        if (!(await this.#load(leases.store))) return
+      }
     }
     await within(clock, { timeoutMs: LAST_RELEASE_MS }, () => this.#enqueue(write)).catch(() => {})
   }
@@ -106,6 +113,16 @@ export class LeasedSagaLog {
   #isAt(record: SagaRecord): boolean {
     const isSame = progressOf(record) === progressOf(this.#record)
     return this.#isOwner && isSame && record.pointOfNoReturn === this.#record.pointOfNoReturn
+  }
+
+  /** Asks `forgetSaga` to keep the outcome for this run. In a full store, the run waits without that. */
+  async #markAwaited(): Promise<void> {
+    const marked = encodeSaga({ ...this.#record, isAwaited: true })
+    await this.#context.store.compareAndSwap(this.#key, this.#revision, marked).catch((error: unknown) => {
+      if (!(error instanceof QuorumError && error.code === 'QUOTA_EXCEEDED')) throw error
+      this.#canMark = false
+    })
+    await this.#reload()
   }
 
   #enqueue(write: () => Promise<void>): Promise<void> {
@@ -135,14 +152,15 @@ export class LeasedSagaLog {
   async #store(next: SagaRecord): Promise<boolean> {
     const { store, clock, leases } = this.#context
     const lease = 'step' in next.state ? leases?.runners.leaseFor(this.#run) : undefined
-    const record = { ...next, lease }
+    const record = { ...next, lease, isAwaited: this.#record.isAwaited }
     const written = await store.compareAndSwap(this.#key, this.#revision, encodeSaga(record))
     if (written === undefined) {
-      await this.#reload()
+      if (this.hasStarted) await this.#reload()
       return false
     }
     this.#record = record
     this.#revision = written
+    this.#hasStarted = true
     if (lease !== undefined) this.#renewAfter(lease.atMs + RENEWAL_SHARE * DEFAULT_LEASE_MS - clock.now())
     return true
   }
@@ -155,10 +173,12 @@ export class LeasedSagaLog {
   }
 
   /** Returns false if the log is missing or has gone backwards. Rejects if the saga was started with other steps. */
-  async #load(): Promise<boolean> {
-    const stored = await this.#context.store.get(this.#key)
+  async #load(store = this.#context.store): Promise<boolean> {
+    const stored = await store.get(this.#key)
+    if (!this.hasStarted) this.#revision = stored?.revision ?? 0 // a new log replaces a forgotten one
     if (stored === undefined) return false
     const record = decodeSaga(this.#key, stored.value)
+    if (record.isForgotten && !this.hasStarted) return false
     const [started, given] = [JSON.stringify(record.steps), JSON.stringify(this.#initial.steps)]
     if (started !== given)
       throw new Error(`${this.name} was started with steps ${started}, not ${given}; resume it with those`)
@@ -169,6 +189,7 @@ export class LeasedSagaLog {
     if (progressOf(record) < progressOf(this.#record)) return false
     this.#record = record
     this.#revision = stored.revision
+    this.#hasStarted = true
     return true
   }
 }

@@ -32,11 +32,19 @@ export interface SagaRecord {
   readonly pointOfNoReturn?: number | undefined
   readonly cause?: SagaCause | undefined
   readonly lease?: SagaLease | undefined
+  /** Whether a call has waited for the runner. Such a call reads the outcome only some time after the saga's end. */
+  readonly isAwaited?: true | undefined
+  /** Whether the log has been forgotten. It then has a TTL, and exists only for the calls that were waiting. */
+  readonly isForgotten?: true | undefined
 }
 
-/** Returns the value to store. */
+/** Enough digits for a lease's time on a clock that has run for three centuries. */
+const TIME_DIGITS = 13
+
+/** Returns the value to store. Spaces pad a lease's time, because a full store rejects a renewal that grows the log. */
 export function encodeSaga(record: SagaRecord): string {
-  return JSON.stringify({ format: record.pointOfNoReturn === undefined ? 1 : 2, document: record })
+  const text = JSON.stringify({ format: record.pointOfNoReturn === undefined ? 1 : 2, document: record })
+  return record.lease === undefined ? text : text.padEnd(text.length + TIME_DIGITS - String(record.lease.atMs).length)
 }
 
 /** Decodes a stored value. Throws if something else wrote it. */

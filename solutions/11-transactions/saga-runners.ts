@@ -2,24 +2,35 @@
  * Decides whether the runner that a saga's log names may still be running it.
  *
  * A lease can't be a key with a TTL: users may have permission only on their sagas' prefix, and clients of release 0.2.0
- * take every key there for a log. So the log holds the lease, with the time on the runner's monotonic clock. Reading such
- * a time proves that the runner's clock has reached it, and the reader's own clock tells how much has passed since.
- * After a crash, a client thus waits for about one lease in all, not for one lease per saga.
+ * take every key there for a log. So the log holds the lease, and a waiting run times it. It counts only the time in
+ * which the store responds, because a live runner can't renew during an outage.
+ *
+ * A lease has the time on its runner's monotonic clock. The leases of a crashed client all began within one renewal
+ * interval, so the wait for the first one counts for the others: a client waits about once, not once per saga.
  */
 import type { Clock } from '#message-passing/clock'
 import { DEFAULT_LEASE_MS, DRIFT_SHARE } from '#transactions/lease-timing'
 import type { SagaLease } from '#transactions/saga-records'
 
-/** A machine's clock stands still while it is suspended, so what is known about it expires. */
-const SIGHTING_AGE_MS_MAX = 6 * DEFAULT_LEASE_MS
+/** The most that the time between two reads counts. A longer gap may have been an outage. */
+const READ_GAP_MS_MAX = 1_000
 
-/** The runs of one client, and what that client knows about the clocks of others. */
+/** A silent client may only have been suspended, so what is known about it expires. */
+const LAPSE_AGE_MS_MAX = 6 * DEFAULT_LEASE_MS
+
+/** A lease that began at `atMs` on its runner's clock, and was seen to end at `seenMs` on this client's. */
+interface Lapse {
+  readonly atMs: number
+  readonly seenMs: number
+}
+
+/** The runs of one client, and what that client knows about others. */
 export class SagaRunners {
   readonly #clock: Clock
   readonly #client: string
   readonly #active = new Set<number>()
-  /** For each other client: a time on its clock, and when this client read that time. Oldest first. */
-  readonly #sightings = new Map<string, { readonly theirMs: number; readonly ownMs: number }>()
+  /** The last lease that each other client has failed to renew. Oldest first. */
+  readonly #lapses = new Map<string, Lapse>()
   #runs = 0
 
   /** `client` must be unique among all clients of the store. */
@@ -49,20 +60,35 @@ export class SagaRunners {
     return lease?.client === this.#client && lease.run === run
   }
 
-  /** Returns whether a lease that was just read has certainly ended. */
-  hasEnded({ client, run, atMs }: SagaLease): boolean {
-    if (client === this.#client) return !this.#active.has(run) || this.#clock.now() >= atMs + DEFAULT_LEASE_MS
+  /** Begins to watch one log. Call the result after each read: it returns whether the lease has certainly ended. */
+  watch(): (lease: SagaLease) => boolean {
+    let watched: SagaLease | undefined
+    let [readMs, watchedMs] = [this.#clock.now(), 0]
+    return (lease) => {
+      const { client, run, atMs } = lease
+      if (client === this.#client && !this.#active.has(run)) return true
+      const gapMs = this.#clock.now() - readMs
+      const isSame = watched?.client === client && watched.run === run && watched.atMs === atMs
+      if (gapMs > READ_GAP_MS_MAX || (watched !== undefined && !isSame)) this.#lapses.delete(client)
+      watchedMs = isSame ? watchedMs + Math.min(gapMs, READ_GAP_MS_MAX) * (1 - DRIFT_SHARE) : 0
+      watched = lease
+      readMs += gapMs
+      if (watchedMs < DEFAULT_LEASE_MS) return this.#hasLapsedToo(lease)
+      this.#lapses.delete(client)
+      if (client !== this.#client) this.#lapses.set(client, { atMs, seenMs: readMs })
+      return true
+    }
+  }
+
+  /** Returns whether the lease has ended, and its renewal was due while another lease of its client was watched. */
+  #hasLapsedToo({ client, atMs }: SagaLease): boolean {
     const nowMs = this.#clock.now()
-    for (const [each, { ownMs }] of this.#sightings) {
-      if (nowMs - ownMs < SIGHTING_AGE_MS_MAX) break
-      this.#sightings.delete(each)
+    for (const [each, { seenMs }] of this.#lapses) {
+      if (nowMs - seenMs < LAPSE_AGE_MS_MAX) break
+      this.#lapses.delete(each)
     }
-    const seen = this.#sightings.get(client)
-    const theirMs = seen === undefined ? -Infinity : seen.theirMs + (nowMs - seen.ownMs) * (1 - DRIFT_SHARE)
-    if (atMs > theirMs) {
-      this.#sightings.delete(client)
-      this.#sightings.set(client, { theirMs: atMs, ownMs: nowMs })
-    }
-    return theirMs >= atMs + DEFAULT_LEASE_MS
+    const lapse = this.#lapses.get(client)
+    if (lapse === undefined) return false
+    return atMs - lapse.atMs <= Math.min(DEFAULT_LEASE_MS / 2, (nowMs - lapse.seenMs) * (1 - DRIFT_SHARE))
   }
 }

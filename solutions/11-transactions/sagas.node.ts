@@ -18,11 +18,17 @@ import {
 } from '#transactions/client-keys'
 import type { SagaOutcome } from '#transactions/saga'
 import { findPointOfNoReturn, Orchestrator, type StepDefinition } from '#transactions/saga-orchestrator'
-import { decodeSaga, SAGA_PREFIX, type SagaCause } from '#transactions/saga-records'
+import { decodeSaga, encodeSaga, SAGA_PREFIX, type SagaCause } from '#transactions/saga-records'
 import { SagaRunners } from '#transactions/saga-runners'
 
 /** Names the state that all calls of `saga` with one client share. It lives as long as that client. */
 const RUNNERS = Symbol('saga runners')
+
+/** How long a forgotten saga's outcome is kept for the calls that were waiting for it. */
+const FORGOTTEN_TTL_MS = 60_000
+
+/** Once the caller's loop has held up a listing for this long, unfinished sagas are read again. */
+const STALE_MS = 100
 
 /** What the log of a saga says. */
 export interface SagaStatus {
@@ -87,7 +93,15 @@ export async function* listSagas(
   const { prefix = '' } = options
   requireString(prefix, 'prefix')
   const start = SAGA_PREFIX + idOf(client, prefix)
-  for await (const entry of scan(client, start, { signal })) yield statusOf(entry)
+  let pausedMs = 0
+  for await (const entry of scan(client, start, { signal })) {
+    let status = statusOf(entry)
+    // The saga may have ended and been forgotten since, and resuming it would then start it again.
+    if (status?.step !== undefined && pausedMs > STALE_MS) status = await sagaStatus(client, status.id, { signal })
+    const yieldedMs = performance.now()
+    if (status !== undefined) yield status
+    pausedMs += performance.now() - yieldedMs
+  }
 }
 
 /**
@@ -98,17 +112,28 @@ export async function forgetSaga(client: BasicClient, id: string, options: Abort
   const key = SAGA_PREFIX + idOf(client, id)
   const signal = parseAbortOptions(options)
   const entry = await client.get(key, { signal })
-  if (entry === undefined) return false
-  const status = statusOf(entry)
+  const status = entry && statusOf(entry)
+  if (entry === undefined || status === undefined) return false
   if (status.step !== undefined) {
     const problem = `saga ${JSON.stringify(status.id)} is still ${status.phase}`
     throw new QuorumError('FAILED_PRECONDITION', `${problem}; resume it until it has ended, and then forget it`)
   }
-  return client.delete(key, { ifRevision: entry.revision, signal })
+  const [record, unchanged] = [decodeSaga(key, entry.value), { ifRevision: entry.revision, signal }]
+  if (!record.isAwaited) return client.delete(key, unchanged)
+  try {
+    const forgotten = encodeSaga({ ...record, cause: undefined, isForgotten: true })
+    return (
+      (await client.set(key, forgotten, { ...unchanged, ttlMs: FORGOTTEN_TTL_MS, useHeadroom: true })) !== undefined
+    )
+  } catch (error) {
+    if (error instanceof QuorumError && error.code === 'QUOTA_EXCEEDED') return client.delete(key, unchanged)
+    throw error
+  }
 }
 
-function statusOf({ key, value }: Entry): SagaStatus {
-  const { steps, state, cause } = decodeSaga(key, value)
+function statusOf({ key, value }: Entry): SagaStatus | undefined {
+  const { steps, state, cause, isForgotten } = decodeSaga(key, value)
+  if (isForgotten) return undefined
   const step = 'step' in state ? steps[state.step] : undefined
   return { id: key.slice(SAGA_PREFIX.length), phase: state.phase, steps, step, cause }
 }

@@ -31,7 +31,8 @@ export const UPDATE_ATTEMPTS_MAX = 100
 
 /** The way out of a full store whose namespace has not been migrated. */
 export const FIRST_WRITE_ADVICE =
-  'Raise the quota, or stop all clients of version 0.1.0 and pass migrate: true to transactions'
+  'Transactions in the format of version 0.1.0 cannot delete keys in a full store. Raise the quota, or stop all ' +
+  'clients of that version, run transactions(kv, { migrate: true }).collectGarbage(), and then delete keys'
 
 /** Where a transaction begins. */
 export interface Snapshot {

@@ -119,6 +119,7 @@ export class ClusterTransaction extends Transaction {
    */
   async #commitInFullStore(writes: Writes, refusal: QuorumError): Promise<void> {
     const records = this.#records
+    if (records.snapshot.isCounted && this.startTs > 0) throw explained(refusal, FIRST_WRITE_ADVICE)
     if ([...writes.values()].some((value) => value !== null))
       throw explained(refusal, 'To free space, call collectGarbage, or run a transaction that only deletes keys')
     const [key = ''] = writes.keys()

@@ -42,6 +42,20 @@ const job = quorum.withLock(leaving, 'reminders', { waitMs: 0, leaseMs: 60_000 }
 })
 console.log('first job:', await job.catch(codeOf), await quorum.withLock(kv, 'reminders', { waitMs: 0 }, () => 'free'))
 
+// Two exports outlast their leases. Each holder takes the lock again if its renewal fails, and another job has run
+// during the second export.
+const exported = quorum.distributedLock(kv, 'export')
+for (const isContended of [false, true]) {
+  const lease = await exported.acquire(300, Infinity)
+  if (lease === undefined) throw new Error('the wait has no limit')
+  await work(600)
+  if (isContended) await quorum.withLock(kv, 'export', {}, () => {})
+  if (isContended) console.log('overtaken:', await exported.renew(lease), await exported.release(lease))
+  const held = (await exported.renew(lease)) ?? (await exported.acquire(60_000, 0))
+  console.log('export continues:', held !== undefined && held.token >= lease.token)
+  await exported.release(held ?? lease)
+}
+
 // The mail server is down after a payment, and the resume loop sends the receipt.
 async function pay(): Promise<void> {
   let [charges, isMailUp] = [0, false]

@@ -6,7 +6,7 @@ import { VirtualClock } from '#message-passing/virtual-clock'
 import { QuorumError } from '#production/client/quorum-error'
 import { runSaga } from '#transactions/saga'
 import { Orchestrator, type StepDefinition } from '#transactions/saga-orchestrator'
-import { decodeSaga } from '#transactions/saga-records'
+import { decodeSaga, encodeSaga } from '#transactions/saga-records'
 import { SagaRunners } from '#transactions/saga-runners'
 import { crashAfter } from '#transactions/simulated/faults'
 import { MemoryStore } from '#transactions/simulated/memory-store'
@@ -208,4 +208,46 @@ test('a runner starts no step on a renewal whose response took longer than the l
   const first = connect(delayed)('order', [failing('seat', () => ++calls && 'done')])
   await clock.advance(13_000)
   expect([await run([seat]), await first, calls]).toEqual(['completed', 'completed', 0])
+})
+
+test.each([
+  ['hang', 'another client'],
+  ['fail', 'another client'],
+  ['hang', 'the same client'],
+  ['fail', 'the same client'],
+])('after an outage in which requests %s, the resume loop of %s leaves live sagas alone', async (requests, who) => {
+  const { clock, store, connect } = setUp()
+  async function afterOutage<T>(endMs: number, send: () => Promise<T>): Promise<T> {
+    if (clock.now() < 3_000 || clock.now() >= endMs) return send()
+    if (requests === 'fail') throw new QuorumError('UNAVAILABLE', 'no majority')
+    return sleep(clock, endMs - clock.now()).then(send)
+  }
+  const interrupted: Store = {
+    get: (key) => afterOutage(30_000, () => store.get(key)),
+    increment: (key) => store.increment(key),
+    // The runners take two seconds longer than the loop to reach the new leader.
+    compareAndSwap: (key, revision, value) =>
+      afterOutage(/"client 1","run":[12],/.test(value) ? 32_000 : 30_000, () =>
+        store.compareAndSwap(key, revision, value),
+      ),
+  }
+  const owner = connect(interrupted)
+  const resume = who === 'the same client' ? owner : connect(interrupted)
+  const outcomes = ['a', 'b'].map((id) => owner(id, [failing('charge', () => sleep(clock, 50_000).then(() => 'done'))]))
+  const inProgress = failing('charge', () => Promise.reject(new Error('409: in progress')))
+  for (const id of ['a', 'b']) for (const atMs of [100, 30_100]) clock.schedule(atMs, () => resume(id, [inProgress]))
+  await clock.runUntilIdle()
+  expect(await Promise.all(outcomes)).toEqual(['completed', 'completed'])
+})
+
+test('a runner that fails hands its saga to a waiting call at once', async () => {
+  const { clock, email, connect, run } = setUp()
+  void connect()('order', [{ ...failing('email', () => sleep(clock, 500)), pointOfNoReturn: true }])
+  expect([await run([irreversible(email)]), clock.now() < 1_000]).toEqual(['completed', true])
+})
+
+test('a renewal never makes the log longer, which a full store would reject', () => {
+  const lengthAt = (atMs: number) =>
+    encodeSaga({ steps: ['a'], state: { phase: 'running', step: 0 }, lease: { client: 'c', run: 1, atMs } }).length
+  expect(lengthAt(10_000)).toBe(lengthAt(9_999))
 })

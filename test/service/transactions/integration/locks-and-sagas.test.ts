@@ -138,6 +138,40 @@ describe('on one node', LIMIT, () => {
     expect(await sagaStatus(kv, 'stop')).toMatchObject({ phase: 'running', step: 'act' })
   })
 
+  test('a waiting call gets the outcome of a saga that is forgotten at once, and the ID is free again', async () => {
+    const [kv, other] = [await open({ nodes }), await open({ nodes })]
+    let waiting: Promise<unknown> | undefined
+    const startWaiter = async () => {
+      const before = await kv.get('saga:once')
+      waiting = saga(other, 'once', [stepThat(() => expect.fail('a second runner'))]).catch((error) => error)
+      await expect.poll(() => kv.get('saga:once'), POLLING).not.toEqual(before)
+    }
+    await saga(kv, 'once', [stepThat(startWaiter)])
+    expect([await forgetSaga(kv, 'once'), await waiting]).toEqual([true, 'completed'])
+    expect([await sagaStatus(kv, 'once'), await sagasOf(kv, 'once'), await forgetSaga(kv, 'once')]).toEqual([
+      undefined,
+      [],
+      false,
+    ])
+    const [seat, redis] = [new Participant('seat'), new Redis(node.member('a').forClients)]
+    onTestFinished(() => redis.disconnect())
+    expect(await redis.pttl('saga:once')).toBeGreaterThan(0)
+    expect([await saga(kv, 'once', [seat]), seat.effects, await redis.pttl('saga:once')]).toEqual(['completed', 1, -1])
+  })
+
+  test('a slow resume loop skips a saga that was finished and forgotten after the listing began', async () => {
+    const kv = await open({ nodes })
+    const stalling = { name: 'act', pointOfNoReturn: true, run: () => Promise.reject(new Error('timeout')) }
+    const stall = (id: string) => expect(saga(kv, id, [stalling])).rejects.toMatchObject(failure('SAGA_STALLED'))
+    await Promise.all(['loop:1', 'loop:2'].map(stall))
+    const listing = listSagas(kv, { prefix: 'loop:' })
+    await listing.next()
+    await stall('loop:1')
+    await saga(kv, 'loop:2', [{ ...stalling, run: async () => 'done' }])
+    await forgetSaga(kv, 'loop:2')
+    expect(await listing.next()).toEqual({ done: true, value: undefined })
+  })
+
   test('every function rejects wrong arguments, and changes nothing', async () => {
     const kv = await open({ nodes })
     const [lock, value, step] = [distributedLock(kv, 'args'), fencedValue(kv, 'args'), new Participant('seat')]

@@ -146,6 +146,21 @@ describe('transactions', { timeout: 180_000 }, () => {
     expect(await audit(bank)).toBe(TOTAL)
   })
 
+  test('in the format of 0.1.0 explain how to empty a full store, and the advice works', async () => {
+    const { kv } = await startNode(['--max-memory', '1mb'])
+    await kv.increment('txn:timestamp')
+    const [bank, keys] = [quorum.transactions(kv), ['a', 'b', 'c']]
+    await bank.run((each) => keys.map((key) => each.set(key, 'x'.repeat(30_000))))
+    await kv.set('filler', 'x'.repeat(1_000_000))
+    const write = () => bank.run((each) => each.set('d', '1'))
+    const remove = (count: number) => bank.run((each) => keys.slice(0, count).map((key) => each.delete(key)))
+    for (const call of [write, () => remove(1), () => remove(3)])
+      await expect(call()).rejects.toThrow('run transactions(kv, { migrate: true }).collectGarbage(), and then delete')
+    await quorum.transactions(kv, { migrate: true }).collectGarbage()
+    await remove(3)
+    await write()
+  })
+
   test('can write again after collectGarbage, when old versions have filled the store', async () => {
     const { kv } = await startNode(['--max-memory', '1mb'])
     const pages = quorum.transactions(kv, { retentionMs: 0 })
