@@ -8,7 +8,7 @@ import {
   removeElement,
 } from '#eventual-consistency/crdt'
 import { covers } from '#eventual-consistency/dot'
-import type { Request, Response } from '#eventual-consistency/store/messages'
+import type { MockResponse, Request, Response } from '#eventual-consistency/store/messages'
 import { merge, type VectorTime } from '#message-passing/vector-clock'
 
 /** Sends a request to one node of the store. */
@@ -26,6 +26,7 @@ export function itemsIn(values: readonly string[]): readonly string[] {
 }
 
 /** One device's connection to a cart. */
+// biome-ignore lint/suspicious/noUnsafeDeclarationMerging: the interface only adds an overload
 export class Cart {
   readonly #key: string
   readonly #device: string
@@ -65,6 +66,16 @@ export class Cart {
     const { seen, additions } = mergeValues(EMPTY_SET, values)
     return { seen: merge(seen, this.#set.seen), additions }
   }
+}
+
+/** `change` also accepts a mock of the store. */
+export interface Cart {
+  change(
+    call: (request: Request, respond: (response: MockResponse) => void) => void,
+    change: CartChange,
+    quorum: number,
+    done: (response: Response) => void,
+  ): void
 }
 
 function mergeValues(set: ObservedRemoveSet, values: readonly string[]): ObservedRemoveSet {

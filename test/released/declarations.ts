@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import ts from 'typescript'
 import { type Export, TypeComparison } from './compare-types.ts'
-import { exportsOf, filesOf, modulesForReaders, type Names, options } from './names.ts'
+import { exportsOf, filesOf, isReadOrRun, modulesForReaders, type Names, options } from './names.ts'
 
 const TYPES = join(import.meta.dirname, '../../node_modules/@types')
 
@@ -12,7 +12,7 @@ const TYPES = join(import.meta.dirname, '../../node_modules/@types')
  */
 export function breakingChanges(releases: readonly string[], root: string, names: Names): readonly string[] {
   const current = filesOf(root, names.keys())
-  const released = releases.map((release) => filesOf(release, modulesForReaders(release)))
+  const released = releases.map((release) => filesOf(release, modulesForReaders(release, isReadOrRun)))
   const roots = [current, ...released].flatMap((files) => [...files.values()])
   const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone }
   const program = ts.createProgram(

@@ -66,13 +66,18 @@ export function namesOf(root: string, modules: Iterable<string>): Names {
   return new Map(Array.from(files, ([module, file]) => [module, exportsOf(program, file).map(({ name }) => name)]))
 }
 
-/** Whether readers see or edit this file. */
+/** Whether readers see or edit this file. They only run the book's commands. */
 function isRead(file: string): boolean {
+  return isReadOrRun(file) && !/^chapters\/(?:commands\/|update[/.])/.test(file)
+}
+
+/** Whether readers see, edit or run this file. Up to 0.2.0, `names.txt` recorded the imports of all of these. */
+export function isReadOrRun(file: string): boolean {
   return /^(?:chapters\/.*\.ts|docs\/.*\.md|test\/[^/]+\/programs\/.*\.ts)$/.test(file)
 }
 
-/** The modules that a reader's file may import. */
-export function modulesForReaders(root: string): ReadonlySet<string> {
+/** The modules that a reader's file may import: the exercises, and those named in a file that `counts`. */
+export function modulesForReaders(root: string, counts = isRead): ReadonlySet<string> {
   const { imports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
     readonly imports: Readonly<Record<string, string | object>>
   } // Node defines this shape
@@ -81,7 +86,7 @@ export function modulesForReaders(root: string): ReadonlySet<string> {
     filesBelow(join(root, folder)).map((file) => `${folder}/${file}`),
   )
   const named = files
-    .filter(isRead)
+    .filter(counts)
     .flatMap((file) => readFileSync(join(root, file), 'utf8').match(/#[a-z-]+\/[a-z0-9./-]+[a-z0-9]/g) ?? [])
   return new Set([...exercises, ...named])
 }

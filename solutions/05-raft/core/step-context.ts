@@ -51,6 +51,9 @@ interface Extensions {
   readonly dynamicMembership: boolean
 }
 
+/** The options of basic Raft. Those of the extensions may be left out. */
+type BasicOptions = Omit<RaftOptions, 'isStable' | 'leases' | 'clockDriftMax' | 'isOpen'> & Partial<RaftOptions>
+
 export class StepContext {
   readonly state: RaftState
   readonly options: RaftOptions
@@ -61,10 +64,10 @@ export class StepContext {
   nowMs = 0
   #effects: Effect[] = []
 
-  constructor(state: RaftState, options: RaftOptions, random: Random) {
+  constructor(state: RaftState, options: BasicOptions, random: Random) {
     this.state = state
-    this.options = options
-    const { isStable, isOpen } = options
+    this.options = { ...DEFAULT_OPTIONS, ...options }
+    const { isStable, isOpen } = this.options
     this.enabled = { preVote: isStable, leaderStickiness: isStable, checkQuorum: isStable, dynamicMembership: isOpen }
     this.unsaved = new Unsaved(state)
     this.#random = random

@@ -1,5 +1,5 @@
 /** The leaderless store in a simulation. Each node's replica survives crashes, and everything else is lost. */
-import type { Message, Request, Response } from '#eventual-consistency/store/messages'
+import type { Message, MockResponse, Request, Response } from '#eventual-consistency/store/messages'
 import { DEFAULT_SETTINGS, StoreNode, type StoreSettings } from '#eventual-consistency/store/node'
 import { Replica } from '#eventual-consistency/store/replica'
 import { valuesOf } from '#eventual-consistency/versions'
@@ -68,10 +68,10 @@ export class SimulatedStore {
   }
 
   /** Starts an operation, and runs the simulation until the operation calls `done`. */
-  async waitFor(start: (done: (response: Response) => void) => void): Promise<Response> {
+  async waitFor(start: (done: (response: MockResponse) => void) => void): Promise<Response> {
     const responses: Response[] = []
     await this.run(0)
-    start((response) => responses.push(response))
+    start((response) => responses.push(response as Response)) // only a mock omits the context
     for (let waitedMs = 0; waitedMs <= WAIT_MS_MAX; waitedMs += STEP_MS) {
       if (responses[0] !== undefined) return responses[0]
       await this.run(STEP_MS)

@@ -48,3 +48,6 @@ export type Message = QuorumMessage | RepairMessage | SwimMessage
 
 /** Sends a message to a node. */
 export type Send = (to: string, message: Message) => void
+
+/** What a test's stand-in for the store may respond. It can acknowledge a write without a context. */
+export type MockResponse = Response | { readonly kind: 'stored'; readonly context?: undefined }

@@ -73,6 +73,11 @@ export interface AdminTarget extends Pick<Member, 'id' | 'forHttp'> {
   readonly pass?: Credentials | undefined
 }
 
+/** An `AdminTarget` whose credentials may lack headers, as a client certificate needs none. */
+type RequestTarget = Omit<AdminTarget, 'pass'> & {
+  readonly pass?: (Omit<Credentials, 'headers'> & Partial<Credentials>) | undefined
+}
+
 /** How to reach a cluster that requires TLS or authentication. */
 export interface AdminCredentials {
   readonly pass: Credentials
@@ -137,7 +142,7 @@ export class AdminClient {
   }
 
   /** Returns a node's status, or `undefined` if the node doesn't respond. */
-  async statusOf(member: AdminTarget, query = ''): Promise<NodeStatus | undefined> {
+  async statusOf(member: RequestTarget, query = ''): Promise<NodeStatus | undefined> {
     const response = await this.#tryFetch(member, `/cluster${query}`)
     const status = response?.ok ? await readJson(response, this.clock).catch(() => undefined) : undefined
     return status as NodeStatus | undefined // the type of this route's response
@@ -184,7 +189,7 @@ export class AdminClient {
    * Like `ask`, but sends the request to one specific node. If the node does not respond, the thrown
    * `AdminRequestError` has no status.
    */
-  async askNode(node: AdminTarget, path: string, init: RequestInit = {}): Promise<Response> {
+  async askNode(node: RequestTarget, path: string, init: RequestInit = {}): Promise<Response> {
     this.#lastCause = ''
     const response = await this.#tryFetch(node, path, init)
     if (response === undefined)
@@ -196,12 +201,12 @@ export class AdminClient {
   /**
    * Sends a request to one node. Throws `AdminRequestError` on a 401, because every other node would reject the credentials too.
    */
-  async #tryFetch(node: AdminTarget, path: string, init?: RequestInit): Promise<Response | undefined> {
+  async #tryFetch(node: RequestTarget, path: string, init?: RequestInit): Promise<Response | undefined> {
     const response = await fetchFrom(node, path, init, this.clock).catch((error: unknown) => {
       this.#lastCause = causeOf(error) || this.#lastCause // keep the cause if the next address is merely unused
     })
     if (response?.status !== 401) return response ?? undefined
-    const hasToken = node.pass?.headers.authorization !== undefined
+    const hasToken = node.pass?.headers?.authorization !== undefined
     const reason = hasToken
       ? 'rejected the token in the --as folder'
       : 'requires authentication: pass your credentials with --as FOLDER'
@@ -234,7 +239,7 @@ export async function readJson(response: Response, clock: Clock): Promise<unknow
  * Builds the error for a failed response. The body is normally a problem document, but a proxy in front of the node
  * might send something else.
  */
-async function readProblem({ id }: AdminTarget, response: Response, clock: Clock): Promise<AdminRequestError> {
+async function readProblem({ id }: RequestTarget, response: Response, clock: Clock): Promise<AdminRequestError> {
   const problem = (await readJson(response, clock).catch(() => null)) as { title?: string; detail?: string } | null // RFC 9457
   const parts = [`${id} responded with ${response.status}`, problem?.title, problem?.detail]
   return new AdminRequestError(parts.filter((part) => part !== undefined).join(': '), response.status)
@@ -255,7 +260,7 @@ function causeOf(error: unknown): string {
  * begin in time.
  */
 export async function fetchFrom(
-  { forHttp, pass }: AdminTarget,
+  { forHttp, pass }: RequestTarget,
   path: string,
   init: RequestInit = {},
   clock: Clock = new RealClock(),
