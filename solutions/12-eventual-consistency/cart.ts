@@ -14,6 +14,9 @@ import { merge, type VectorTime } from '#message-passing/vector-clock'
 /** Sends a request to one node of the store. */
 export type Call = (request: Request, respond: (response: Response) => void) => void
 
+/** A `Call`, or a test's mock of one. */
+type AnyCall = (request: Request, respond: (response: MockResponse) => void) => void
+
 /** A change to a cart. */
 export interface CartChange {
   readonly kind: 'add' | 'remove'
@@ -26,7 +29,6 @@ export function itemsIn(values: readonly string[]): readonly string[] {
 }
 
 /** One device's connection to a cart. */
-// biome-ignore lint/suspicious/noUnsafeDeclarationMerging: the interface only adds an overload
 export class Cart {
   readonly #key: string
   readonly #device: string
@@ -42,8 +44,8 @@ export class Cart {
   }
 
   /** Reads the cart, merges its siblings, applies the change and writes the result. `quorum` is both R and W. */
-  change(call: Call, { kind, item }: CartChange, quorum: number, done: (response: Response) => void): void {
-    const key = this.#key
+  change(send: AnyCall, { kind, item }: CartChange, quorum: number, done: (response: Response) => void): void {
+    const [key, call] = [this.#key, send as Call] // a mock may omit a write's context
     call({ kind: 'get', key, quorum }, (read) => {
       if (read.kind !== 'found') return done(read)
       const merged = this.#merge(read.values, read.context)
@@ -66,16 +68,6 @@ export class Cart {
     const { seen, additions } = mergeValues(EMPTY_SET, values)
     return { seen: merge(seen, this.#set.seen), additions }
   }
-}
-
-/** `change` also accepts a mock of the store. */
-export interface Cart {
-  change(
-    call: (request: Request, respond: (response: MockResponse) => void) => void,
-    change: CartChange,
-    quorum: number,
-    done: (response: Response) => void,
-  ): void
 }
 
 function mergeValues(set: ObservedRemoveSet, values: readonly string[]): ObservedRemoveSet {
