@@ -14,6 +14,7 @@ import { ofRelease } from './simulation/older-release.ts'
 /** How one node is started. */
 export interface NodeSetup {
   readonly maxMemoryBytes?: number
+  readonly preferredBytes?: number
   readonly types?: ValueTypes
   /** The latest command version that it reads. */
   readonly version?: number
@@ -32,10 +33,20 @@ export class ConfiguredCluster {
     this.setups = new Map(NODES.map((id, at) => [id, setups[at] ?? {}]))
     this.service = new SimulatedService(this.world, NODES, logBytesMin)
     this.service.adapt = (options) => {
-      const { maxMemoryBytes = 0, types = {}, version = PEER_VERSION_MAX } = this.setups.get(options.id) ?? {}
+      const {
+        maxMemoryBytes = 0,
+        preferredBytes,
+        types = {},
+        version = PEER_VERSION_MAX,
+      } = this.setups.get(options.id) ?? {}
       if (this.setups.get(options.id)?.hasUnversionedStore)
         Object.defineProperty(options.store, 'commandVersion', { get: () => undefined, set: () => {} })
-      return ofRelease(version, { ...options, types, maxMemoryBytes: () => maxMemoryBytes })
+      return ofRelease(version, {
+        ...options,
+        types,
+        maxMemoryBytes: () => maxMemoryBytes,
+        ...(preferredBytes && { preferredBytes: () => preferredBytes }),
+      })
     }
   }
 

@@ -48,11 +48,11 @@ export interface MemoryUsers {
   readonly replicaBytes: number
 }
 
-/**
- * Reserved for Node.js itself, the program and the requests in flight. A higher value would lower the default quota, so
- * an upgrade could leave a store full, and its backup too large to restore.
- */
-const RUNTIME_BYTES = 160 * MIB
+/** Reserved for Node.js itself, the program and the largest requests. */
+const RUNTIME_BYTES = 416 * MIB
+
+/** What releases before 0.3.0 reserved instead. A cluster can keep the higher default quota that it got from them. */
+export const EARLIER_RUNTIME_BYTES = 160 * MIB
 
 /**
  * Peak memory as a multiple of the stored data. The factor allows for four things: the store, a log that grows as large
@@ -67,10 +67,20 @@ const PEAK_FACTOR = 4
  */
 const SMALLEST_SHARE = 1 / 16
 
+/** The memory rule: returns how much memory a node with this quota needs, apart from its connections. */
+export function requiredMemory(quotaBytes: number, { shardCount, replicaBytes }: MemoryUsers): number {
+  return PEAK_FACTOR * quotaBytes + RUNTIME_BYTES + shardCount * replicaBytes
+}
+
+/** Returns how much memory one node may use. */
+export function availableMemory(limits: MemoryLimits, { nodeCount }: MemoryUsers): number {
+  return Math.min(limits.sharedBytes / nodeCount, limits.processBytes)
+}
+
 /** Returns the default of `--max-memory`, rounded down to a multiple of 1 MiB. */
-export function defaultMaxMemory(limits: MemoryLimits, { nodeCount, shardCount, replicaBytes }: MemoryUsers): number {
-  const available = Math.min(limits.sharedBytes / nodeCount, limits.processBytes)
-  const forData = (available - RUNTIME_BYTES - shardCount * replicaBytes) / PEAK_FACTOR
+export function defaultMaxMemory(limits: MemoryLimits, users: MemoryUsers, runtimeBytes = RUNTIME_BYTES): number {
+  const available = availableMemory(limits, users)
+  const forData = (available - runtimeBytes - users.shardCount * users.replicaBytes) / PEAK_FACTOR
   const bytes = Math.min(Math.max(forData, available * SMALLEST_SHARE), limits.heapBytes / 2)
   return Math.max(MAX_MEMORY_BYTES_MIN, Math.floor(bytes / MIB) * MIB)
 }

@@ -209,7 +209,9 @@ export interface BackendContext {
   readonly valueTypes: ValueTypes
   readonly hooks: Hooks
   /** Opens the replica in the node's data directory. Rejects if the node has no data directory. */
-  openReplica(options: Pick<OpenReplicaOptions, 'types' | 'onChanges' | 'maxMemoryBytes'>): Promise<OpenReplica>
+  openReplica(
+    options: Pick<OpenReplicaOptions, 'types' | 'onChanges' | 'maxMemoryBytes' | 'preferredBytes'>,
+  ): Promise<OpenReplica>
 }
 
 /** Stores the keys and executes the clients' operations. */

@@ -7,14 +7,16 @@ import type { CancelTimer, Clock } from '#message-passing/clock'
 /** The usage is sampled, so that a store that hovers around its quota cannot flood the log. */
 export const SAMPLE_INTERVAL_MS = 1_000
 
-/** Follows the stores of the node `id` until the returned function is called. */
+/** Follows the stores of the node `id` until the returned function is called. For `shortfall`, see `MemoryPlan`. */
 export function logQuotaChanges(
   clock: Clock,
   id: string,
   stores: () => readonly StorageStatus[],
   log: LogEvent,
+  shortfall: (quotaBytes: number) => number = () => 0,
 ): CancelTimer {
   let previous: readonly StorageStatus[] = []
+  let hasChanged = false
   const sample = () => {
     const current = stores()
     const before = ({ shard }: StorageStatus) =>
@@ -25,6 +27,13 @@ export function logQuotaChanges(
       const same = changed.filter(({ quotaBytes }) => quotaBytes === bytes)
       log(`the storage quota of ${nameOf(same, id)} is ${bytes === 0 ? 'unlimited' : formatBytes(bytes)}`)
     }
+    // The shards change their quotas one by one, so their sum counts only once it has settled.
+    const lacking = hasChanged && changed.length === 0 ? shortfall(totalQuotaOf(current)) : 0
+    if (lacking > 0) {
+      const problem = `${id} needs ${formatBytes(lacking)} more memory for its storage quota, and may run out under load`
+      log(`${problem}: add memory, or lower --max-memory`, { level: 'warn' })
+    }
+    hasChanged = changed.length > 0
     for (const store of current.filter((each) => isFull(each) !== isFull(before(each)))) {
       const name = nameOf([store], id)
       const usage = `${formatBytes(store.usedBytes)} used`
@@ -36,6 +45,10 @@ export function logQuotaChanges(
   }
   let cancel = clock.schedule(SAMPLE_INTERVAL_MS, sample)
   return () => cancel()
+}
+
+function totalQuotaOf(stores: readonly StorageStatus[]): number {
+  return stores.reduce((sum, { quotaBytes }) => sum + quotaBytes, 0)
 }
 
 function nameOf(stores: readonly StorageStatus[], id: string): string {

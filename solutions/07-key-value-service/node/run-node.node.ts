@@ -8,7 +8,7 @@
 import { UsageError } from '#key-value-service/address'
 import { atMostOne, type Provided } from '#key-value-service/config/conflicts'
 import { ConfigLoader } from '#key-value-service/config/load-config.node'
-import { resolveMaxMemory } from '#key-value-service/config/max-memory.node'
+import { limitHeapGrowth, planMemory } from '#key-value-service/config/max-memory.node'
 import type { NodeConfig } from '#key-value-service/config/node-config'
 import { compose } from '#key-value-service/node/compose'
 import type {
@@ -64,6 +64,7 @@ export async function runNode(args: readonly string[], extensions: readonly Node
   const shutDown = () => void stop().then(() => process.exit(EXIT.stopped))
   onShutdownSignal(shutDown)
 
+  limitHeapGrowth()
   const given = settings.read(args)
   const writeLog = logWriter(given)
   redirectConsole(writeLog)
@@ -134,10 +135,11 @@ function singleRaftGroup(options: NodeConfig, clock: Clock): BackendFactory {
     async open({ valueTypes, hooks: { onChanges }, openReplica: open }) {
       const { directory, shards = 1 } = options
       if (shards > 1) throw new UsageError(`${directory} has ${shards} shards, but this program supports only one`)
-      const maxMemoryBytes = resolveMaxMemory(options)
+      const { maxMemoryBytes, preferredBytes } = planMemory(options)
       const { replica, watches } = await open({
         types: valueTypes,
         maxMemoryBytes: () => maxMemoryBytes,
+        preferredBytes: () => preferredBytes,
         ...(onChanges && { onChanges }),
       })
       return {

@@ -1,6 +1,6 @@
 /** The client-facing side of a node, for any backend: the Redis and HTTP servers, and graceful shutdown. */
 
-import { resolveMaxMemory } from '#key-value-service/config/max-memory.node'
+import { type MemoryPlan, planMemory } from '#key-value-service/config/max-memory.node'
 import type { NodeConfig } from '#key-value-service/config/node-config'
 import { httpApi, ROUTES } from '#key-value-service/http/api'
 import { auditRoutes } from '#key-value-service/http/audit'
@@ -59,6 +59,7 @@ export class NodeServers {
   readonly #transports: Transports
   readonly #clients = new ClientDrain()
   readonly #places = new ConnectionLimit(connectionLimitFor(openFilesMax()))
+  readonly #plan: MemoryPlan
   readonly #memory: ClientMemory
   readonly #writeLog: WriteLog
   // These four are absent until the backend is open.
@@ -74,12 +75,11 @@ export class NodeServers {
     this.#writeLog = writeLog
     this.#options = options
     this.#transports = transports
+    // A node without a quota gets the budget that belongs to the default quota.
+    this.#plan = planMemory({ ...options, maxMemoryBytes: options.maxMemoryBytes || undefined })
     this.#memory = new ClientMemory({
       clock: this.clock,
-      // A node without a quota gets the budget that belongs to the default quota.
-      limitBytes: clientMemoryFor(
-        resolveMaxMemory({ ...options, maxMemoryBytes: options.maxMemoryBytes || undefined }),
-      ),
+      limitBytes: clientMemoryFor(this.#plan.preferredBytes),
       nextTurn: setImmediate,
       log: (text) => this.log(text, { level: 'warn' }),
     })
@@ -203,7 +203,7 @@ export class NodeServers {
     http?.listener.serve({ service: forHttp, watches: backend.feeds, routes, access, cors: attachment.cors })
     const stopWork = hooks.start?.(backend.service)
     const stopAttached = attachment.start()
-    const stopQuotaLog = logQuotaChanges(clock, id, () => service.status.storage ?? [], this.log)
+    const stopQuotaLog = logQuotaChanges(clock, id, () => service.status.storage ?? [], this.log, this.#plan.shortfall)
     const drain = () => {
       stopQuotaLog()
       stopAttached()

@@ -10,6 +10,7 @@ import {
   peerCodec,
   QUIESCENCE_VERSION,
   SETTINGS_VERSION,
+  SIZED_VERSION,
 } from '#key-value-service/peers/messages'
 import type { HandshakePolicy, HandshakeVerdict } from '#key-value-service/peers/peer-verifier'
 import type { Certificate } from '#networking/certificate'
@@ -80,6 +81,12 @@ export class PeerConnection {
     const payload = peerCodec.encode(message)
     this.#connection.write(frameHeader(payload.length))
     this.#connection.write(payload)
+  }
+
+  /** Sends as much of this node's capabilities as the peer's release understands. */
+  announce({ preferredBytes, ...rest }: Capabilities): void {
+    const isSized = preferredBytes !== undefined && (this.version ?? PEER_VERSION) >= SIZED_VERSION
+    this.send(isSized ? { kind: 'sizedCapabilities', ...rest, preferredBytes } : { kind: 'capabilities', ...rest })
   }
 
   /** Aborts the connection, and discards messages that were received but not yet handled. */
@@ -193,7 +200,7 @@ export class Handshake {
   #announce(): void {
     this.#connection.capabilities = NO_CAPABILITIES // until the peer announces its own
     const own = this.#options.capabilities?.() ?? NO_CAPABILITIES
-    if (own.types.length > 0 || own.maxMemoryBytes > 0) this.#connection.send({ kind: 'capabilities', ...own })
+    if (own.types.length > 0 || own.maxMemoryBytes > 0) this.#connection.announce(own)
   }
 
   #sendHello(to: ServerId): void {

@@ -21,7 +21,7 @@ export const PEER_VERSION = 1
  *     8   `capabilities`
  *     9   `quiesce` and `wake`
  *    10   no new messages
- *    11   no new messages
+ *    11   `sizedCapabilities`
  *
  * A server can also read the log's commands up to the version that it announces (see `ClusterVersionGate`).
  */
@@ -36,6 +36,9 @@ export const QUIESCENCE_VERSION = 9
 /** From this version on, a node announces its capabilities, and the log can contain cluster settings. */
 export const SETTINGS_VERSION = 8
 
+/** From this version on, a node whose limit is a default also announces what the memory rule allows. */
+export const SIZED_VERSION = 11
+
 /** What a node's program and configuration support. */
 const Capabilities = struct({
   /** The names of its value types. */
@@ -44,7 +47,10 @@ const Capabilities = struct({
   maxMemoryBytes: u53,
 })
 /** Capabilities as a value. */
-export type Capabilities = Infer<typeof Capabilities>
+export type Capabilities = Infer<typeof Capabilities> & {
+  /** The lower limit that this replica prefers, unless the cluster already relies on more (see `wantedQuota`). */
+  readonly preferredBytes?: number | undefined
+}
 
 /**
  * The capabilities that are assumed for a peer that supports `SETTINGS_VERSION` but has sent no `capabilities` message
@@ -113,6 +119,8 @@ export const PeerMessage = union('kind', {
   quiesce: struct({ term: u53, index: u53 }),
   /** A follower asks its quiescent leader to resume the heartbeats. */
   wake: struct({}),
+  /** Replaces `capabilities` if the sender has a preferred limit. */
+  sizedCapabilities: struct({ types: list(string), maxMemoryBytes: u53, preferredBytes: u53 }),
 })
 /** A decoded peer message. */
 export type PeerMessage = Infer<typeof PeerMessage>

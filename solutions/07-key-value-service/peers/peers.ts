@@ -229,7 +229,7 @@ export class Peers {
   /** Sends this node's changed capabilities to all peers that understand them, including those in mid-handshake. */
   announce(capabilities: Capabilities): void {
     for (const connection of [...this.#connections.values(), ...this.#unverified])
-      if (connection.capabilities !== undefined) connection.send({ kind: 'capabilities', ...capabilities })
+      if (connection.capabilities !== undefined) connection.announce(capabilities)
   }
 
   /** Sends a message, or drops it if the peer is not connected. */
@@ -353,7 +353,7 @@ export class Peers {
     if (connection.isRefused) return
     if (message.kind === 'removed') return onRemoved?.()
     if (message.kind === 'stranger') return onIdentityMismatch?.(message.reason)
-    if (message.kind === 'capabilities') {
+    if (message.kind === 'capabilities' || message.kind === 'sizedCapabilities') {
       connection.capabilities = message
       if (this.#connections.get(peer) === connection)
         this.#announced.set(peer, { version: connection.version, capabilities: message })

@@ -37,6 +37,7 @@ export type BootstrapOptions = Pick<
   | 'version'
   | 'types'
   | 'maxMemoryBytes'
+  | 'preferredBytes'
   | 'verifyPeer'
   | 'storageIdentity'
   | 'storage'

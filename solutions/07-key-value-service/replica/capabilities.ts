@@ -19,6 +19,7 @@ import type { Store } from '#key-value-service/store'
 import { settingsOf } from '#key-value-service/store/settings'
 import { BOUNDED_VERSION } from '#key-value-service/store/update-budget'
 import { countElements, ELEMENTS_MAX } from '#key-value-service/store/update-size'
+import { usedBytesOf } from '#key-value-service/store/usage'
 import { findType, type ValueTypes } from '#key-value-service/store/value-type'
 import { type MembersChange, serversIn } from '#raft/core/configuration'
 import type { ServerId, Term } from '#raft/core/messages'
@@ -27,9 +28,13 @@ import type { RaftState } from '#raft/core/state'
 /** Returns the capabilities of a node with these value types and options. */
 export function ownCapabilities(
   types: ValueTypes | undefined,
-  options: Pick<ReplicaOptions, 'maxMemoryBytes'>,
+  options: Pick<ReplicaOptions, 'maxMemoryBytes' | 'preferredBytes'>,
 ): Capabilities {
-  return { types: Object.keys(types ?? {}), maxMemoryBytes: options.maxMemoryBytes?.() ?? 0 }
+  return {
+    types: Object.keys(types ?? {}),
+    maxMemoryBytes: options.maxMemoryBytes?.() ?? 0,
+    preferredBytes: options.preferredBytes?.(),
+  }
 }
 
 /** The parts of a replica that `MemberCapabilities` uses. */
@@ -70,6 +75,7 @@ export class MemberCapabilities {
     const wanted = wantedSettings(
       current,
       this.#members.map((id) => this.#capabilitiesOf(id)),
+      machine.store,
     )
     if (wanted.quotaBytes === current.quotaBytes && wanted.types.length === current.types.length) return
     if (!versions.allows(SETTINGS_VERSION)) return
@@ -175,15 +181,36 @@ export class MemberCapabilities {
  * unknown. While there is such a member, the quota can only decrease and no type is added. The reason is that the
  * unknown member might have the smallest limit or lack a type, and it must still be able to apply the log later.
  */
-function wantedSettings(current: ClusterSettings, members: readonly (Capabilities | undefined)[]): ClusterSettings {
-  const limits = members.map((member) => member?.maxMemoryBytes ?? current.quotaBytes).filter((bytes) => bytes > 0)
+function wantedSettings(
+  current: ClusterSettings,
+  members: readonly (Capabilities | undefined)[],
+  store: Store,
+): ClusterSettings {
   const added = (members[0]?.types ?? []).filter(
     (name) => !current.types.includes(name) && members.every((member) => member?.types.includes(name)),
   )
   return {
-    quotaBytes: limits.length === 0 ? 0 : Math.min(...limits),
+    quotaBytes: wantedQuota(current.quotaBytes, members, store),
     types: added.length === 0 ? current.types : [...current.types, ...added].sort(),
   }
+}
+
+/** The share of its quota from which a store counts as almost full. */
+const ALMOST_FULL = 0.8
+
+/**
+ * Returns the smallest preferred limit, or up to the smallest hard limit if the cluster relies on that. The default
+ * quota was higher before release 0.3.0, and neither an upgrade nor a replaced node may leave a store full.
+ */
+function wantedQuota(currentBytes: number, members: readonly (Capabilities | undefined)[], store: Store): number {
+  let [limit, preferred] = [Infinity, Infinity]
+  for (const member of members) {
+    limit = Math.min(limit, (member?.maxMemoryBytes ?? currentBytes) || Infinity)
+    preferred = Math.min(preferred, limit, member?.preferredBytes || Infinity)
+  }
+  if (limit === Infinity) return 0
+  if (currentBytes > 0 && currentBytes <= limit) return Math.max(currentBytes, preferred)
+  return usedBytesOf(store) < ALMOST_FULL * preferred ? preferred : limit
 }
 
 function unsupported(member: string, type: string): string {

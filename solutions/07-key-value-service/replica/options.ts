@@ -58,6 +58,8 @@ export interface ReplicaOptions extends Partial<RaftOptions> {
    * Call `Replica.announceCapabilities` when the result changes.
    */
   maxMemoryBytes?(): number
+  /** Returns a lower limit, which applies unless the cluster already relies on more. */
+  preferredBytes?(): number
   /** The store loaded from the latest snapshot, if there is one. */
   readonly store?: Store
   readonly transport: Transport

@@ -342,7 +342,7 @@ export class Replica implements Service {
       this.#catchingUp.observe(message.message)
       this.#driver.receive(from, message.message)
     }
-    if (message.kind === 'capabilities') this.#scheduleFlush()
+    if (message.kind === 'capabilities' || message.kind === 'sizedCapabilities') this.#scheduleFlush()
     if (message.kind === 'time') this.#machine.time.onTimeMessage(message)
     if (message.kind === 'committed') this.#machine.onReadIndex(message.serial, message.index)
     // The sender replies to its clients from its own store, so it needs new entries without a pacing delay.

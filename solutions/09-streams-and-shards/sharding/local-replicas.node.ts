@@ -4,7 +4,7 @@
  */
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { resolveMaxMemory } from '#key-value-service/config/max-memory.node'
+import { planMemory } from '#key-value-service/config/max-memory.node'
 import { AdmissionController } from '#key-value-service/limits/admission-control'
 import type { BackendContext, NodeContext } from '#key-value-service/node/extension'
 import { type OpenReplica, openReplica } from '#key-value-service/node/open-replica.node'
@@ -69,6 +69,7 @@ export class LocalReplicas implements LocalShards {
   /** The shards whose directories this process holds. They share the node's `--max-memory` equally. */
   readonly #held = new Set<number>()
   readonly maxMemoryBytes: number
+  readonly #preferredBytes: number
 
   /** `onLog` is called when a replica reports an event, after which its role or membership may have changed. */
   constructor(node: NodeContext, liveness: NodeLiveness, forReplica: ReplicaHooks, onLog: () => void) {
@@ -76,7 +77,9 @@ export class LocalReplicas implements LocalShards {
     this.#liveness = liveness
     this.#forReplica = forReplica
     this.#onLog = onLog
-    this.maxMemoryBytes = resolveMaxMemory(node.options)
+    const plan = planMemory(node.options)
+    this.maxMemoryBytes = plan.maxMemoryBytes
+    this.#preferredBytes = plan.preferredBytes
   }
 
   /** The running replicas, by shard. */
@@ -158,6 +161,7 @@ export class LocalReplicas implements LocalShards {
       leases: options.leases,
       logBytesMin: options.logBytesMin,
       maxMemoryBytes: () => Math.floor(this.maxMemoryBytes / Math.max(1, this.#held.size)),
+      preferredBytes: () => Math.floor(this.#preferredBytes / Math.max(1, this.#held.size)),
       isWatched: options.http !== undefined,
       types: valueTypes,
       ...(onChanges && { onChanges }),

@@ -10,7 +10,6 @@ export const V8_FLAGS: readonly string[] = [
   '--initial-old-space-size=100', // otherwise V8 collects several times a second, though there is little garbage
   '--no-allocation-site-pretenuring', // otherwise V8 may treat per-request objects as long-lived
   '--max-semi-space-size=16', // a larger young generation does not make a node faster
-  '--heap-growing-percent=30', // otherwise garbage may grow to three times the live data on a large machine
 ]
 
 /** A node's identity, and what it needs to know about its cluster. */

@@ -104,3 +104,20 @@ test('the log says once when a quota changes, when a store fills, and when it ha
     'info the storage quota of shards 0, 1 on c is unlimited',
   ])
 })
+
+test('a node warns once if the quotas of its shards need more memory than it has', async () => {
+  const clock = new VirtualClock()
+  const warnings: string[] = []
+  let quotaBytes = 500
+  logQuotaChanges(
+    clock,
+    'c',
+    () => [0, 1].map((shard) => ({ shard, usedBytes: 0, quotaBytes })),
+    (text, { level } = {}) => level === 'warn' && warnings.push(text),
+    (totalBytes) => totalBytes - 1_000,
+  )
+  await clock.advance(5 * SAMPLE_INTERVAL_MS)
+  quotaBytes = 600
+  await clock.advance(5 * SAMPLE_INTERVAL_MS)
+  expect(warnings).toEqual([expect.stringContaining('c needs 200 B more memory')])
+})

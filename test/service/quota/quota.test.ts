@@ -218,6 +218,34 @@ test('the quota starts when a rolling upgrade ends, and data above it stays read
   expect(await cluster.read({ kind: 'size' })).toEqual({ kind: 'number', number: 3 })
 })
 
+/** A node without `--max-memory`, on a machine where the default of release 0.2.0 was `QUOTA`. */
+const BY_DEFAULT = { ...SMALL, preferredBytes: QUOTA / 2 }
+
+test.each(NODES)('a new cluster gets the quota that its smallest member %s prefers, even when full', async (small) => {
+  const cluster = await ConfiguredCluster.start(NODES.map((id) => (id === small ? BY_DEFAULT : LARGE)))
+  await cluster.update(set('big', QUOTA / 2))
+  for (const id of NODES) await cluster.restart(id)
+  expect(quotasOf(cluster)).toEqual(NODES.map(() => QUOTA / 2))
+})
+
+test('an upgraded cluster keeps its higher default quota, and more memory first goes to the memory rule', async () => {
+  const cluster = await ConfiguredCluster.start(NODES.map(() => ({ ...SMALL, version: 10 })))
+  for (const setup of [BY_DEFAULT, { ...LARGE, preferredBytes: QUOTA }])
+    for (const id of NODES) {
+      await cluster.restart(id, setup)
+      expect(quotasOf(cluster), `after ${id} has restarted`).toEqual(NODES.map(() => QUOTA))
+    }
+  for (const id of NODES) await cluster.restart(id, { ...LARGE, preferredBytes: 2 * QUOTA })
+  expect(quotasOf(cluster)).toEqual(NODES.map(() => 2 * QUOTA))
+})
+
+test('a store that had no quota, and fits under the earlier default, stays writable after an upgrade', async () => {
+  const cluster = await ConfiguredCluster.start(NODES.map(() => ({ version: 7 })))
+  await cluster.update(set('big', QUOTA / 2))
+  for (const id of NODES) await cluster.restart(id, BY_DEFAULT)
+  expect([await cluster.update(set('more')), ...quotasOf(cluster)]).toEqual([DONE, QUOTA, QUOTA, QUOTA])
+})
+
 test('a backup carries no quota, and a cluster keeps its own when a restore begins', async () => {
   const cluster = await fullCluster()
   const copy = new Store()

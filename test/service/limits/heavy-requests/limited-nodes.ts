@@ -4,16 +4,17 @@ import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { requiredMemory } from '#key-value-service/config/max-memory'
 import { V8_FLAGS } from '#operations/local-cluster/node-argv.node'
 import { flagsOf, freeAddresses } from '../../../bench/key-value/child-processes.ts'
-import { programIn } from '../../../bench/key-value/program.ts'
+import { type Change, programIn } from '../../../bench/key-value/program.ts'
 import { call } from './wire.ts'
 
 const MIB = 1_024 ** 2
 
-/** The memory that the handbook says a node needs with one shard. */
-export function sizingRule(quotaBytes: number): number {
-  return 4 * quotaBytes + 512 * MIB
+/** The memory that the handbook says a node needs. */
+export function sizingRule(quotaBytes: number, shards = 1): number {
+  return requiredMemory(quotaBytes, { nodeCount: 1, shardCount: shards, replicaBytes: 96 * MIB })
 }
 
 /** The hard limit is higher than the rule, because `ulimit -d` also counts memory that V8 reserves and never uses. */
@@ -37,9 +38,16 @@ interface NodeProcess {
   readonly isListening: Promise<unknown>
 }
 
+export interface NodesOptions {
+  readonly shards?: number
+  /** Changes to the nodes' program. */
+  readonly changes?: readonly Change[]
+}
+
 export class LimitedNodes {
   readonly #folder = mkdtempSync(join(tmpdir(), 'limited-nodes-'))
-  readonly #program = programIn(this.#folder)
+  readonly #program: string
+  readonly #shards: number
   readonly #addresses: readonly (readonly string[])[]
   readonly #quotaBytes: number
   #processes: readonly NodeProcess[] = []
@@ -48,16 +56,19 @@ export class LimitedNodes {
   #takenLength = 0
   #term = 0
 
-  private constructor(addresses: readonly (readonly string[])[], quotaBytes: number) {
+  private constructor(addresses: readonly (readonly string[])[], quotaBytes: number, options: NodesOptions) {
+    this.#program = programIn(this.#folder, options.changes)
+    this.#shards = options.shards ?? 1
     this.#addresses = addresses
     this.#quotaBytes = quotaBytes
   }
 
-  static async plan(count: number, quotaBytes: number): Promise<LimitedNodes> {
+  static async plan(count: number, quotaBytes: number, options: NodesOptions = {}): Promise<LimitedNodes> {
     const free = await freeAddresses(3 * count)
     return new LimitedNodes(
       Array.from({ length: count }, (_, at) => free.slice(3 * at, 3 * at + 3)),
       quotaBytes,
+      options,
     )
   }
 
@@ -67,10 +78,16 @@ export class LimitedNodes {
     return { redis, http }
   }
 
-  /** Starts the nodes, and resolves once the cluster accepts writes. */
+  /** The HTTP addresses of all nodes. */
+  get httpAddresses(): readonly string[] {
+    return this.#addresses.map(([, http = '']) => http)
+  }
+
+  /** Starts the nodes, and resolves once the cluster serves every shard. */
   async start(): Promise<void> {
     const members = this.#addresses.map(([, , peers], at) => `n${at}=${peers}`).join()
-    const limitKibibytes = (sizingRule(this.#quotaBytes) + RESERVED_BYTES + reservedAtStartBytes()) / 1_024
+    const limitKibibytes =
+      (sizingRule(this.#quotaBytes, this.#shards) + RESERVED_BYTES + reservedAtStartBytes()) / 1_024
     this.#processes = this.#addresses.map(([listen = '', http = ''], at) => {
       const data = join(this.#folder, `n${at}`)
       const flags = flagsOf({
@@ -81,13 +98,14 @@ export class LimitedNodes {
         listen,
         http,
         'max-memory': this.#quotaBytes,
+        ...(this.#shards > 1 && { shards: this.#shards }),
       })
       const command = [process.execPath, ...V8_FLAGS, HEAP_FLAG, '--import', PAUSE_REPORTER, this.#program, ...flags]
       return this.#run(['-c', `ulimit -d ${limitKibibytes} && exec "$@"`, 'sh', ...command])
     })
     await Promise.all(this.#processes.map(({ isListening }) => isListening))
     // Without a leader, each attempt waits for the request timeout.
-    while (!(await call(this.ports.redis, ['DEL', 'none'])).head.startsWith(':'));
+    while (!(await call(this.ports.redis, ['DBSIZE'])).head.startsWith(':'));
   }
 
   #run(args: readonly string[]): NodeProcess {
