@@ -146,7 +146,7 @@ describe('transactions', { timeout: 180_000 }, () => {
     expect(await audit(bank)).toBe(TOTAL)
   })
 
-  test('in the format of 0.1.0 explain how to empty a full store, and the advice works', async () => {
+  test('empty a full store in the format of 0.1.0 after the migration that their error advises', async () => {
     const { kv } = await startNode(['--max-memory', '1mb'])
     await kv.increment('txn:timestamp')
     const [bank, keys] = [quorum.transactions(kv), ['a', 'b', 'c']]
