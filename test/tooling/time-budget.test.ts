@@ -32,7 +32,7 @@ test('short pauses between messages do not add up to a hang', () => {
 test.each([
   ['waits after its last message arrived', () => ({ messagesPosted: 3, messagesDelivered: 3 }), 600, 'never settles'],
   ['polls with a real timer', (ms: number) => ({ timersFired: Math.floor(ms / 100) }), 1_050, 'never settles'],
-  ['loops through fast event-loop turns', turnsOf(0.1), 30_050, 'did not finish'],
+  ['loops through fast event-loop turns', turnsOf(0.1), 10_050, 'did not finish'],
   ['loops through slow event-loop turns', turnsOf(150), 121_000, 'still exchanging messages'],
 ])('a check that %s is ended', (_, activityAt, withinMs, reason) => {
   expect(watch(withinMs, activityAt)?.reason).toContain(reason)

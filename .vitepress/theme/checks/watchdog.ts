@@ -11,7 +11,7 @@ import { ALL_CASES_MS_MAX, TIMEOUT_ERROR_NAME } from '../../../chapters/commands
 /** How long a check may wait since its last message, with no message in flight. */
 const IDLE_MS_MAX = 500
 /** Wall-clock time: two seconds of computation can take ten on a busy machine. */
-const WORK_MS_MAX = 30_000
+const WORK_MS_MAX = 10_000
 /** How long a check may wait for the browser to deliver its messages, in total. */
 const DELIVERY_MS_MAX = 120_000
 const POLL_MS = 50
