@@ -41,6 +41,17 @@ test('the search reports a failed download, retries when it reopens, and then ke
   expect(complaints.splice(0)).toEqual([expect.stringContaining('503')])
 })
 
+test('Enter opens the first result when the search index arrives later', async () => {
+  const { page } = await local.open()
+  const held = new Promise<Route>((resolve) => void page.route('**/@search-index.json', resolve))
+  await page.goto(`${local.site.address}/editor.html`)
+  await page.getByRole('button', { name: 'Search' }).click()
+  await page.getByRole('searchbox').fill('1.1')
+  await page.keyboard.press('Enter')
+  await (await held).continue()
+  await expect.poll(() => page.url()).toContain('/1.1-')
+})
+
 test.each(['.html', ''])(
   'moved pages and sections redirect, with the extension "%s"',
   async (extension) => {

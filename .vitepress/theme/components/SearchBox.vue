@@ -15,11 +15,14 @@ const search = shallowRef<Search>()
 const query = ref('')
 const notice = ref('Loading the search index…')
 const results = computed(() => (query.value.trim() === '' ? [] : (search.value?.(query.value) ?? [])))
+/** The query at the last Enter, which may have been pressed before the index arrived. */
+let submitted: string | undefined
 
 onMounted(async () => {
   dialog.value?.showModal()
   try {
     search.value = await searchIndex.open()
+    if (submitted === query.value && dialog.value?.open) goToFirst()
   } catch (error) {
     notice.value = `The search index could not be loaded (${error instanceof Error ? error.message : error}). Open the search again to retry.`
   }
@@ -39,6 +42,7 @@ function move(event: KeyboardEvent, by: 1 | -1): void {
 }
 
 function goToFirst(): void {
+  submitted = query.value
   const first = results.value[0]
   if (first !== undefined) go(first.link)
 }
