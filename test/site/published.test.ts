@@ -1,12 +1,13 @@
 /** Tests a published site, which a static server serves under a base path to a reader who has only a browser. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Page } from 'playwright-core'
+import type { Page, Route } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { unpack } from '../../.vitepress/theme/editor/archive.ts'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
+import { longTrace } from './long-trace.ts'
 import { openEditor, tabToEditor, writeParts } from './typist.ts'
 
 const path = '/01-message-passing/1.1-channel.html'
@@ -156,6 +157,16 @@ test('both files of exercise 5.1 can be solved with only the keyboard', async ()
   await writeParts(page, finished('05-raft/core/election.ts'))
   await page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ }).waitFor()
 }, 240_000)
+
+test('a replay file that is chosen before the page’s script has loaded still opens', async () => {
+  const { page } = await book.open()
+  const held = new Promise<Route>((resolve) => void page.route('**/app.*.js', resolve))
+  await page.goto(`${book.site.address}/replay.html`, { waitUntil: 'commit' })
+  const early = { name: 'early.jsonl', mimeType: 'text/plain', buffer: Buffer.from(longTrace(20)) }
+  await page.getByLabel('Open a file').setInputFiles(early)
+  await (await held).continue()
+  await expect.poll(() => page.locator('.figure-title').textContent()).toBe('early')
+})
 
 test('text typed in one tab appears in another tab', async () => {
   const { page } = await book.open()

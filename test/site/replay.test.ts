@@ -133,13 +133,15 @@ describe('the replay page', () => {
 })
 
 describe('a file', () => {
-  test('can be opened from disk', async () => {
+  test('can be opened from disk, and then has the focus', async () => {
     const file = join(files, 'mine.jsonl')
     writeFileSync(file, longTrace(50))
     const page = await open()
     await page.getByLabel('Open a file').setInputFiles(file)
     await expect.poll(() => page.locator('.figure-title').textContent()).toBe('mine')
     expect(await shown(page)).toBe('50 of 50')
+    await page.keyboard.press('Home')
+    expect(await shown(page)).toBe('1 of 50')
   })
 
   test('can be dropped onto the picture', async () => {

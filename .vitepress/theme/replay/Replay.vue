@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The figure of the replay page: opens a saved run or a file. If no run is given, it shows an example. */
-import { onMounted, ref, shallowRef } from 'vue'
+import { onMounted, ref, shallowRef, useTemplateRef } from 'vue'
 import type { ReplayEntry } from '../../dev-server/replay-address.ts'
 import { useLive } from '../live.ts'
 import exampleText from './golden/example.jsonl?raw'
@@ -15,6 +15,8 @@ const example = openShortRun('An example', exampleText)
 const { run, trouble, reading, load } = useLoader()
 const runs = shallowRef<readonly ReplayEntry[]>([])
 const isOver = ref(false)
+const viewer = useTemplateRef<{ focus(): void }>('viewer')
+const picker = useTemplateRef<HTMLInputElement>('picker')
 
 function showRun(name: string): void {
   const file = name.endsWith('.jsonl') ? name : `${name}.jsonl`
@@ -22,13 +24,13 @@ function showRun(name: string): void {
 }
 
 function showFile(file: File | undefined): void {
-  if (file !== undefined) void load(file.name, readFile(file))
+  if (file !== undefined) void load(file.name, readFile(file)).then(() => viewer.value?.focus())
 }
 
-function onFile({ target }: Event): void {
-  if (!(target instanceof HTMLInputElement)) return
-  showFile(target.files?.[0])
-  target.value = '' // so that the same file can be opened again after it has changed
+function onFile(): void {
+  if (picker.value === null) return
+  showFile(picker.value.files?.[0])
+  picker.value.value = '' // so that the same file can be opened again after it has changed
 }
 
 function onDrop({ dataTransfer }: DragEvent): void {
@@ -46,6 +48,7 @@ async function lookForRuns(): Promise<void> {
 
 onMounted(() => {
   void lookForRuns()
+  if (picker.value?.files?.length) return onFile() // chosen before the page's script had loaded
   const wanted = new URLSearchParams(location.search).get('run')
   if (wanted === null) return
   if (served || isFromPage(wanted)) showRun(wanted)
@@ -61,7 +64,7 @@ onMounted(() => {
   <div
     class="replay" :class="{ 'is-over': isOver }" @dragover.prevent="isOver = true" @dragleave="isOver = false" @drop.prevent="onDrop"
   >
-    <ReplayViewer :run="run ?? example" :title="(run ?? example).name">
+    <ReplayViewer ref="viewer" :run="run ?? example" :title="(run ?? example).name">
       <div class="replay-sources">
         <label v-if="served" class="replay-runs">
           <span class="visually-hidden">Runs of failed checks</span>
@@ -70,7 +73,7 @@ onMounted(() => {
             <option v-for="entry in runs" :key="entry.name" :value="entry.name">{{ entry.name.replace(/\.jsonl$/, '') }}</option>
           </select>
         </label>
-        <label class="replay-file"><input type="file" accept=".jsonl" aria-label="Open a file" @change="onFile"><span aria-hidden="true">Open a file</span></label>
+        <label class="replay-file"><input ref="picker" type="file" accept=".jsonl" aria-label="Open a file" @change="onFile"><span aria-hidden="true">Open a file</span></label>
         <span class="replay-drop">or drop one here</span>
         <span v-if="reading !== undefined" role="status" class="replay-reading">Reading, {{ Math.round(reading * 100) }} %</span>
       </div>

@@ -22,6 +22,7 @@ function onEscape(event: KeyboardEvent): void {
   <details ref="details" class="replay-choice" @focusout="onLeave" @keydown.esc="onEscape">
     <summary class="figure-input">{{ name }}: {{ chosen.length > 1 ? chosen.length : (chosen[0] ?? 'all') }}</summary>
     <div role="group" :aria-label="name" tabindex="-1">
+      <b>Show only</b>
       <label v-for="option in options" :key="option"><input v-model="chosen" type="checkbox" :value="option"> {{ option }}</label>
     </div>
   </details>

@@ -50,7 +50,7 @@ const hosts = computed(() =>
           <dt>{{ name || 'state' }}</dt><dd>{{ host.fit(value) }}</dd>
         </div>
         <div v-for="{ key, value, unsynced, isNew } in host.disk.slice(0, host.itemsMax)" :key="key" :class="{ 'is-new': isNew }">
-          <dt><b>disk</b> {{ key }}</dt>
+          <dt><b>disk</b> {{ key }} =</dt>
           <dd>{{ host.fit(value) }} <span v-if="unsynced" class="replay-unsynced">unsynced; durable: {{ host.fit(unsynced.durable) }}</span></dd>
         </div>
         <div v-for="{ index, atMs, text } in host.log" :key="index"><dt><b>log</b> {{ formatTime(atMs) }}</dt><dd>{{ host.fit(text) }}</dd></div>

@@ -22,6 +22,8 @@ const faults = computed(() =>
   }),
 )
 const cited = computed(() => run.landmarks.filter(({ event }) => event.cited !== undefined).slice(0, FAULTS_MAX))
+/** Faults such as a delay or a clock jump have no bar, so every fault also gets a tick. */
+const ticks = computed(() => run.landmarks.filter(({ role }) => role === 'fault').slice(0, FAULTS_MAX))
 const moment = computed(() => `at ${formatTime(run.events[cursor]?.atMs ?? 0)}`)
 
 function onScrub({ target }: Event): void {
@@ -33,6 +35,7 @@ function onScrub({ target }: Event): void {
   <div class="replay-track">
     <svg :viewBox="`0 0 ${UNITS} 20`" preserveAspectRatio="none" aria-hidden="true">
       <rect v-for="fault in faults" :key="fault.key" :class="`is-${fault.kind}`" :x="fault.x" :y="fault.row * 7 + 1" :width="fault.width" height="5" />
+      <rect v-for="{ index } in ticks" :key="index" class="is-cut" :x="unitOf(index)" y="0" width="4" height="10" />
       <rect v-for="{ index } in cited" :key="index" class="is-cited" :x="unitOf(index)" y="8" width="3" height="12" />
       <rect v-if="run.broken !== undefined" class="is-broken" :x="Math.min(unitOf(run.broken), UNITS - 3)" y="0" width="3" height="20" />
     </svg>

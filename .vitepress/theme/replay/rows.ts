@@ -23,7 +23,7 @@ export interface Row {
   readonly sentence: string
   /** All of the message or text. */
   readonly detail: string
-  /** What the text filter searches. It has no quotes or message IDs, and includes a reply's request. */
+  /** What the text filter searches. It has no quotes or message IDs, and includes a reply's request and disk keys. */
   readonly searchable: string
   /** For the arrival or loss of a message, the row that sent it. */
   readonly sent: Row | undefined
@@ -64,7 +64,8 @@ export class RowList {
       request: this.#requestOf(event),
       ...this.#specifics(event, index),
     }
-    const text = `${parts.sentence} ${parts.detail} ${parts.request?.detail ?? ''}`
+    const keys = event.disk?.map(({ key }) => `key:${key}`) ?? []
+    const text = [parts.sentence, parts.detail, parts.request?.detail ?? '', ...keys].join(' ')
     const row: Row = { ...parts, searchable: text.replaceAll(/"(?:msg_id|in_reply_to)":\d+|"/g, '') }
     if (role === 'state' && row.label === '' && index > 0) return
     if (event.kind === 'send') this.#sends.set(event.id, row)

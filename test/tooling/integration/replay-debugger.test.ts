@@ -42,6 +42,14 @@ test.each<[Partial<Filter>, number[]]>([
   expect(filterRows(run.rows, { ...NO_FILTER, ...filter }).map(({ index }) => index)).toEqual([0, ...kept, 6, 7])
 })
 
+test('a filter for a key keeps the disk writes of that key', () => {
+  const writes = ['1', '12'].map(
+    (key): ReplayEvent => ({ atMs: 0, kind: 'note', host: 'n1', text: 'writes', disk: [{ key, value: '7' }] }),
+  )
+  const { rows } = openShortRun('writes', replayLines(writes, {}))
+  expect(filterRows(rows, { ...NO_FILTER, text: 'key:1' })).toEqual([rows[0]])
+})
+
 test('the causal past of every event is the transitive closure of program order and messages', () => {
   const { rows } = openShortRun('a run', longTrace(150))
   const pasts = new Map<Row | undefined, readonly number[]>()
