@@ -11,6 +11,7 @@
  */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import picocolors from 'picocolors'
@@ -59,11 +60,12 @@ interface Selection {
 function lanes({ tiers, changed, json }: Selection): readonly (readonly Part[])[] {
   const reporters = ['--reporter', 'default', '--reporter', './test/harness/folder-reporter.ts']
   if (json !== undefined) reporters.push('--reporter', 'json', '--outputFile.json', json)
-  const projects = ['--project', 'reference', '--project', 'book']
+  const options = ['--project', 'reference', '--project', 'book']
+  if (tiers.includes('integration')) options.push('--maxWorkers', `${availableParallelism() + 1}`) // these often wait
   const candidates = changed === undefined ? testFiles(root) : testsReachedBy(root, changed)
   const files = candidates.filter((file) => tiers.includes(tierOf(file)))
   const tests: readonly Part[] =
-    files.length === 0 ? [] : [{ name: 'tests', command: ['vitest', 'run', ...files, ...projects, ...reporters] }]
+    files.length === 0 ? [] : [{ name: 'tests', command: ['vitest', 'run', ...files, ...options, ...reporters] }]
   if (tiers.includes('integration'))
     return [tests, [{ name: 'types of components', command: ['vue-tsc', '-p', '.vitepress/tsconfig.vue.json'] }]]
   if (!tiers.includes('book')) return [tests]

@@ -82,6 +82,15 @@ test.each([
   complaints.length = 0 // the browser also logs a syntax error
 })
 
+test('a planted mistake can be enabled on the local site', async () => {
+  const { page } = await local.open()
+  await page.goto(`${local.site.address}/05-raft/`)
+  await page.getByText('runs five servers in a simulation').scrollIntoViewIfNeeded() // the figure is above it
+  await page.getByLabel('planted mistake').selectOption('two-votes')
+  await page.locator('svg.cluster').scrollIntoViewIfNeeded() // it plays only while visible
+  await expect.poll(() => page.locator('.cluster-broken').count(), { timeout: 30_000 }).toBe(1)
+}, 120_000)
+
 test('the levels follow saves from the page and from another editor, until the challenge is reset', async () => {
   const { site } = local
   const { page } = await local.open()

@@ -5,7 +5,7 @@ import { findExercise, readBook } from '../../chapters/commands/exercises.ts'
 import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
 import { serveSite } from './served-site.ts'
-import { isInEditor, openEditor, tabToEditor, writeParts } from './typist.ts'
+import { isInEditor, openEditor, tabToEditor } from './typist.ts'
 
 const file = 'chapters/01-message-passing/channel.ts'
 const path = '/01-message-passing/1.1-channel.html'
@@ -23,9 +23,10 @@ test('exercise 1.1 can be solved in the page with only the keyboard', async () =
   const { page } = await local.open()
   await openExercise(page)
   await tabToEditor(page)
-  await writeParts(page, solution)
+  await page.keyboard.press('Control+a')
+  await page.keyboard.insertText(solution)
   await page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ }).waitFor({ timeout: 120_000 })
-  expect(bodiesOf(local.site.read(file))).toBe(bodiesOf(solution))
+  expect(local.site.read(file)).toBe(solution)
 
   await page.keyboard.press('Tab')
   expect(await isInEditor(page)).toBe(true)
@@ -182,9 +183,4 @@ test('the dev server provides type errors, check sources and each check’s cons
 async function openExercise(page: Page): Promise<void> {
   await page.goto(local.site.address + path)
   await openEditor(page)
-}
-
-/** Returns the code from the class declaration to the end of the file. */
-function bodiesOf(text: string): string {
-  return text.slice(text.indexOf('export class Channel<T>'))
 }

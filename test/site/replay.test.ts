@@ -3,13 +3,16 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { BrowserContextOptions, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { uniform } from '#message-passing/distributions'
 import type { RuleBroken } from '#message-passing/simulation/invariants'
+import { Trace, type TraceEvent } from '#message-passing/simulation/trace'
+import { simulate } from '../../.vitepress/theme/figures/cluster/simulate.ts'
 import { leasedLock } from '../01-message-passing/programs/leased-lock.ts'
 import { explore } from '../harness/simulated/explore.ts'
 import { violations } from './axe.ts'
 import type { WatchedPage } from './browser.ts'
+import { classesOf } from './cluster-reader.ts'
 import { inBrowser } from './in-browser.ts'
 import { longTrace } from './long-trace.ts'
 import { serveSite } from './served-site.ts'
@@ -130,6 +133,38 @@ describe('the replay page', () => {
     expect(await after('x')).toBe('19 of 400')
     expect(await after('n')).toBe('400 of 400')
   })
+})
+
+/** Returns a trace with an election, a crash of the leader, and an artificial violation. */
+async function raftRun(): Promise<string> {
+  const trace = new Trace()
+  const setup = { seed: 5, servers: 5, lossPercent: 0, mistake: undefined }
+  const add = (events: readonly TraceEvent[]) => {
+    for (const event of events) trace.record(event)
+    return true
+  }
+  await simulate(setup, [{ atMs: 500, action: { kind: 'crash', server: 'a' } }], 600, add)
+  trace.record({ atMs: 600, kind: 'broken', rule: 'no server crashes', seen: 'a is down' })
+  return trace.toJsonLines({ rule: 'no server crashes', seed: 5 })
+}
+
+test('the replay of a Raft run shows the cluster at the cursor’s event', async () => {
+  local.site.write('.data/replays/5.1-one-leader.jsonl', await raftRun())
+  onTestFinished(() => local.site.delete('.data/replays/5.1-one-leader.jsonl'))
+  const page = await open('?run=5.1-one-leader')
+  await expect.poll(() => page.locator('svg.cluster').isVisible(), { timeout: 30_000 }).toBe(true)
+  await expect.poll(() => classesOf(page, 'a')).toContain('is-down')
+  expect(await page.locator('svg.cluster').getAttribute('aria-label')).toContain('a: down')
+  await page.getByRole('listbox', { name: 'Events' }).press('Home')
+  await expect.poll(() => classesOf(page, 'a')).toContain('is-up')
+  expect(await page.locator('.cluster-server[role=button]').count()).toBe(0) // a replay is read-only
+})
+
+test('the replay of a non-Raft run neither shows nor loads the cluster picture', async () => {
+  const { page, requests } = await openWatched('?run=5.2-no-two-leaders')
+  await expect.poll(() => page.locator('.figure-title').textContent()).toBe('5.2-no-two-leaders')
+  expect(await page.locator('svg.cluster').count()).toBe(0)
+  expect(requests.filter((url) => url.includes('Cluster'))).toEqual([])
 })
 
 describe('a file', () => {
