@@ -212,6 +212,7 @@ export class Engine {
     else session.statements.set(name[0], original)
     for (const what of found.varying) this.#observer.suspect(what)
     for (const [setting, value] of found.timeouts) session.configure(setting, value)
+    this.#server.hasHiddenListen ||= found.hasHiddenListen
     if (found.sql === original) return request
     session.setsTimeouts ||= /sim\.\w+_timeout/.test(found.sql)
     return frame(request.type, ...name, found.sql, fields.take())
@@ -228,7 +229,6 @@ export class Engine {
     else if (reply.type !== 'A') session.hold(reply)
     else {
       const fields = new Fields(reply)
-      session.isListening = true
       session.hold(frame('A', this.#ids.get(fields.int32()) ?? 0, fields.take()))
     }
     if (session.exchange.isAnswered || session.wait !== undefined) this.#onProgress()
@@ -296,7 +296,7 @@ export class Engine {
     for (const each of this.#sessions) {
       // A notification reaches an idle backend in real time. It has arrived by the time the backend answers a Sync.
       const isIdle = each.exchange.isReady && each.exchange.status === 'I'
-      if (each.isListening && isIdle) await each.backend?.ask([frame('S')])
+      if (isIdle && (each.isListening || this.#server.hasHiddenListen)) await each.backend?.ask([frame('S')])
       if (each.wait === undefined) for (const { bytes } of each.held.splice(0)) each.output.push(bytes)
     }
     if (backend?.isClosed) await this.#end(session)

@@ -45,7 +45,7 @@ export async function initialize(server: PostgresServer, database: string, init:
     await server.inDatabase(database, (backend) =>
       typeof init === 'string'
         ? runScript(server, database, backend, init.replace(/^\uFEFF/, ''))
-        : rewriteDefinitions(backend),
+        : rewriteDefinitions(server, backend),
     )
   } catch (cause) {
     throw new Error(`the init of sim.postgres("${database}") failed: ${errorMessage(cause)}`, { cause })
@@ -69,6 +69,7 @@ async function runScript(server: PostgresServer, database: string, backend: Back
       const found = rewrite(statement)
       const problem = found.unsupported[0] ?? (await findRelativeTime(server, database, statement))
       if (problem !== undefined) throw unsupported('it', problem)
+      server.hasHiddenListen ||= found.hasHiddenListen
       await backend.query(found.sql)
     } catch (cause) {
       throw new Error(`line ${script.slice(0, tokens[0]?.start).split('\n').length}: ${errorMessage(cause)}`)
@@ -78,9 +79,10 @@ async function runScript(server: PostgresServer, database: string, backend: Back
 }
 
 /** A child process talks to the server directly, so its SQL has not been rewritten. */
-async function rewriteDefinitions(backend: Backend): Promise<void> {
+async function rewriteDefinitions(server: PostgresServer, backend: Backend): Promise<void> {
   for (const [definition = ''] of await backend.query(DEFINITIONS)) {
-    const { sql } = rewrite(definition)
+    const { sql, hasHiddenListen } = rewrite(definition)
+    server.hasHiddenListen ||= hasHiddenListen
     if (sql !== definition) await backend.query(sql)
   }
 }

@@ -6,6 +6,7 @@ import { Fields, type Frame, FrameReader, ProtocolViolation, readBind } from '#s
 const SETUP = 'HELLO postgres'
 const WRITES = ['insert', 'update', 'delete', 'merge']
 
+/** One instance follows one connection, because a prepared statement is executed by its name alone. */
 export class PostgresMessageTypes {
   readonly #reader = new FrameReader()
   /** The types of the prepared statements, by name. */

@@ -4,7 +4,7 @@ import { isTimeout, parseTimeoutMs } from '#sim/postgres/timeouts'
 
 /** Most statements contain none of these, and skip the lexer. */
 const RELEVANT =
-  /current_|localtime|_timeout|pg_|txid_|xm(?:in|ax)|uuid_generate_v1|pgp_|tablesample|system|prepare|dblink|_fdw|subscription/i
+  /current_|localtime|_timeout|pg_|txid_|xm(?:in|ax)|uuid_generate_v1|pgp_|tablesample|system|prepare|dblink|_fdw|subscription|listen/i
 const CLOCK_KEYWORD = /^(?:current_(?:timestamp|date|time)|localtime(?:stamp)?)$/
 const VARYING =
   /^(?:txid_\w+|pg_current_(?:xact|snapshot|wal)\w*|xmin|xmax|pg_stat\w+|pg_locks|pg_postmaster_start_time|uuid_generate_v1\w*|pgp_\w+_encrypt\w*|tablesample)$/
@@ -16,6 +16,8 @@ const NESTING_MAX = 8
 /** SQL for the private server, and what the simulator has to know about it. */
 export interface Rewritten {
   sql: string
+  /** Whether a function or a `DO` block in it contains `LISTEN`. */
+  hasHiddenListen: boolean
   /** The timeouts that it sets. They may apply before the server can be asked for them. */
   readonly timeouts: [name: string, value: string][]
   /** What it uses that differs from run to run. That matters only if a client sees the difference. */
@@ -26,7 +28,7 @@ export interface Rewritten {
 
 /** Leaves strings, quoted names and comments unchanged, except for the bodies of functions and `DO` blocks. */
 export function rewrite(sql: string): Rewritten {
-  const result: Rewritten = { sql, timeouts: [], varying: [], unsupported: [] }
+  const result: Rewritten = { sql, hasHiddenListen: false, timeouts: [], varying: [], unsupported: [] }
   if (RELEVANT.test(sql)) result.sql = rewriteCode(sql, result, 0)
   return result
 }
@@ -40,6 +42,7 @@ function rewriteCode(sql: string, found: Rewritten, depth: number): string {
       .map(({ value }) => value)
       .join(' ')
     const hasBody = /^(?:do|create (?:or replace )?(?:function|procedure)) /.test(head)
+    found.hasHiddenListen ||= hasBody && tokens.some(({ value }) => /\blisten\b/i.test(value))
     const noted = /^(?:create|alter) /.test(head) ? { ...found, timeouts: [], unsupported: [] } : found
     found.unsupported.push(...(UNSUPPORTED_STATEMENT.exec(head) ?? []).map((text) => text.toUpperCase()))
     if (words.includes('pid') && words.some((word) => word === 'pg_stat_activity' || word === 'pg_locks'))

@@ -13,12 +13,15 @@ export const POSTGRES_PORT = 5_432
 /** The role that dumps and container images usually assume. */
 export const SUPERUSER = 'postgres'
 
+/** No host can have this name. */
+const ADMIN_DATABASE = 'sim admin'
 const VERSION_MIN = 14
 const MEMORY_FOLDER = '/dev/shm'
 const MEMORY_BYTES_MIN = 2 ** 30
 
 const SETTINGS = [
   ...['listen_addresses=', `port=${POSTGRES_PORT}`, 'timezone=UTC', 'dynamic_shared_memory_type=mmap'],
+  'max_connections=101', // the default, and the simulator's own
   // The data is thrown away.
   ...['fsync=off', 'full_page_writes=off', 'wal_level=minimal', 'max_wal_senders=0', 'min_wal_size=2', 'jit=off'],
   ...['shared_buffers=32MB', 'shared_preload_libraries=plpgsql', 'log_min_messages=log', 'log_checkpoints=off'],
@@ -49,8 +52,10 @@ export class PostgresServer {
   readonly folder: string
   /** The major version. */
   readonly version: number
-  /** The simulator's own connection. It is to `template1`, so it holds no lock or snapshot in a test's database. */
+  /** The simulator's own connection. It holds no lock or snapshot in a test's database. */
   readonly admin: Backend
+  /** Whether a function may execute `LISTEN`. No reply shows that, so any session may then be listening. */
+  hasHiddenListen = false
   readonly #turnFile: number
 
   private constructor(folder: string, version: number) {
@@ -69,8 +74,12 @@ export class PostgresServer {
     const { folder, stop } = await launch(programs, SETTINGS)
     const server = new PostgresServer(folder, version)
     void server.admin.closed.then(stop)
-    await server.admin.start({ user: SUPERUSER, database: 'template1' })
-    await server.admin.query(CATALOG_SQL)
+    await server.inDatabase('template1', (backend) =>
+      backend.query(
+        `${CATALOG_SQL} alter database postgres is_template true; alter database postgres rename to "${ADMIN_DATABASE}"`,
+      ),
+    )
+    await server.admin.start({ user: SUPERUSER, database: ADMIN_DATABASE })
     return server
   }
 

@@ -135,6 +135,7 @@ export async function transcripts(url: string, level: string, scripts: Readonly<
       const letter = step[0] as keyof typeof clients // see the scripts
       const done: Promise<void> = Promise.resolve(busy.get(letter)).then(async () => {
         finished.push(`${letter} ${await clients[letter].ask(step.slice(3))}`)
+        if (finished.at(-1)?.includes('error')) await clients[letter].query('') // an error precedes the release of locks
         if (busy.get(letter) === done) busy.delete(letter)
       })
       busy.set(letter, done)

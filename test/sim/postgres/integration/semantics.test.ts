@@ -12,7 +12,7 @@ import { describe, expect, test } from 'vitest'
 import { CALM, failureOf } from '../../support.ts'
 import { connect, withDatabase } from '../support.ts'
 
-const INIT = `\uFEFF\\connect shop\r
+const INIT = `\uFEFFcreate database shop; \\connect shop\r
   create extension "uuid-ossp"; create extension pgcrypto;
   create table orders (id serial primary key, item text, at timestamptz default current_timestamp);\r
   create index concurrently on orders (item);
@@ -42,6 +42,7 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
         const db = await connect(url)
         expect(await db.ask('insert into orders default values returning id; show search_path')).toBe('2; public, shop')
         await db.query('create table added (); create role added; drop table cache')
+        await db.query('create database added')
         const random = `random(), gen_random_uuid(), public.gen_random_uuid(), uuid_generate_v4(), gen_random_bytes(20), crypt('a', gen_salt('bf', 4))`
         for (const value of (await db.ask(`select ${random}`)).split(',')) values.add(value)
       })
@@ -100,6 +101,17 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
       return [...events, ended]
     })
     expect(seen).toEqual(['sent', 'a\nb\n', 'a', 'b', '57014', 'error 57P01'])
+  })
+
+  test('a notification for a LISTEN inside a function arrives without further statements', async () => {
+    const init = 'create procedure subscribe() language plpgsql as $$ begin listen news; end $$'
+    const [{ payload }] = await withDatabase(init, async () => {
+      const [listener, sender] = [await connect(), await connect()]
+      await listener.query('call subscribe()')
+      void sender.query(`notify news, 'sent'`)
+      return once(listener, 'notification')
+    })
+    expect(payload).toBe('sent')
   })
 
   test('a client that speaks another protocol gets an error', async () => {
@@ -186,7 +198,7 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
     ['\\i other.sql', 'is a command of psql'],
     ['create table a (b int); copy a from stdin;\n1\n\\.', 'pg_dump --inserts'],
     [Buffer.from('select 1', 'utf16le').toString(), 'save the file as UTF-8'],
-    [Buffer.from('select 1') as never, "read the file with the encoding 'utf8'"],
+    [Buffer.from('select 1') as never, "read the file with the encoding 'utf8'"], // JavaScript can pass it
     [() => Promise.reject(new Error('no such migration')), 'failed: no such migration'],
   ])('a bad init is rejected with its cause: %#', async (init, expected) => {
     await expect(withDatabase(init, async () => {})).rejects.toThrow(expected)
