@@ -67,7 +67,7 @@ export class PostgresServer {
   }
 
   static async start(): Promise<PostgresServer> {
-    const programs = findPrograms(process.env, process.platform)
+    const programs = findPrograms(process.env, process.platform) // throws on Windows
     const banner = execFileSync(join(programs, 'postgres'), ['--version'], { encoding: 'utf8' }).trim()
     const version = Number(/\d+/.exec(banner)?.[0])
     if (!(version >= VERSION_MIN)) throw new Error(`sim.postgres found "${banner}" in ${programs}. ${INSTALL_ADVICE}`)
@@ -103,7 +103,7 @@ export class PostgresServer {
   }
 }
 
-/** Starts a server on a new data directory. It doesn't keep this process alive once it is ready. */
+/** Starts a server on a new data directory, except on Windows. It doesn't keep this process alive once it is ready. */
 export function launch(programs: string, settings: readonly string[]): Promise<{ folder: string; stop(): void }> {
   // PostgreSQL refuses to run as root. The user `postgres` would have access to the machine's real databases.
   const idOf = (flag: string) => Number(execFileSync('id', [flag, 'nobody'], { encoding: 'utf8' })) | 0
@@ -117,6 +117,7 @@ export function launch(programs: string, settings: readonly string[]): Promise<{
     LC_ALL: 'C',
     TZ: 'UTC',
   }
+  // A shell starts faster than Node, and Windows never gets here.
   const watchdog = spawn('/bin/sh', ['-c', WATCHDOG, 'quorum-sim', ...args], {
     ...user,
     env,
