@@ -1,6 +1,6 @@
 // Exercise 7.1. Implement each function that throws `unimplemented`.
 // Read docs/07-key-value-service/7.1-store.md, and test your code with `npm run check 7.1`.
-// Stub 1264b85d: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 8a89a43f: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * The service's state machine: it applies updates and returns their results.
@@ -123,7 +123,7 @@ export class Store extends StoreBase {
   /**
    * Advances the store's time to an update's timestamp, and removes keys that
    * have expired by then. Removes at most `REMOVALS_MAX`, so that no update
-   * takes long. Later updates remove the rest, even if the time stands still.
+   * takes long. Later updates remove the rest, even if no time passes.
    *
    *     atMs      1000    3000    2000    4000    leaders' clocks differ
    *     #nowMs    1000    3000    3000    4000    and time never goes back

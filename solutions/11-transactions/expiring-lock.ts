@@ -4,7 +4,7 @@
  * its token, so any of its leases can renew or release the lock.
  *
  * Normally, the lease is the TTL of the lock's key. If the holder may renew late, the key has to outlive the lease, to
- * show that nobody else has held the lock since. Two more keys then time the lease: the timer, whose TTL is the lease,
+ * show that the lock has had no other holder. Two more keys then time the lease: the timer, whose TTL is the lease,
  * and the sighting, which is written after it. A client that finds the sighting of the lock's revision but not its timer
  * knows that the lease has ended. A holder of release 0.1.0 writes neither, so a client that fails to acquire does.
  */
@@ -47,7 +47,7 @@ export class ExpiringLock {
   readonly #graceMs: number
   #isTaking = false
 
-  /** For `graceMs` after a lease has ended, its holder can still renew or release a lock that nobody else has taken. */
+  /** For `graceMs` after a lease has ended, its holder can still renew or release a lock that has had no new holder. */
   constructor(client: LockClient, clock: Clock, name: string, graceMs = 0) {
     this.#graceMs = graceMs
     this.name = name

@@ -138,7 +138,7 @@ export class Store extends StoreBase {
   /**
    * Advances the store's time to an update's timestamp, and removes keys that
    * have expired by then. Removes at most `REMOVALS_MAX`, so that no update
-   * takes long. Later updates remove the rest, even if the time stands still.
+   * takes long. Later updates remove the rest, even if no time passes.
    *
    *     atMs      1000    3000    2000    4000    leaders' clocks differ
    *     #nowMs    1000    3000    3000    4000    and time never goes back

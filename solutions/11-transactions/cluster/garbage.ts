@@ -47,7 +47,7 @@ export class Tombstones {
     return this.#deletedAtMs.values().next().value ?? Infinity
   }
 
-  /** Whether so many keys are waiting that their removal must not be postponed. */
+  /** Whether the backlog of keys is too long to postpone their removal. */
   get isCrowded(): boolean {
     return this.#deletedAtMs.size >= TOMBSTONES_MAX / 2
   }
