@@ -1,4 +1,4 @@
-/** The five services of the lesson *Test your own service*: how each one fails, and the edits that fix it. */
+/** The services of the lesson *Test your own service*: how each one fails, and the edits that fix it. */
 
 /** Replaces text that occurs exactly once in a service. Both texts consist of whole lines. */
 export type Edit = readonly [before: string, after: string]
@@ -11,9 +11,11 @@ export interface BuggyService {
   /** What the whole timeline of the failing run contains, if the run fails because of that bug. */
   readonly evidence: RegExp
   readonly fix: readonly Edit[]
+  /** The statement that the fix adds to the service's `.sql` file. */
+  readonly migration?: string
 }
 
-/** The services, in the order of the page. */
+/** The services that need only Node, in the order of the page. */
 export const SERVICES: readonly BuggyService[] = [
   {
     name: 'seats',
@@ -84,12 +86,74 @@ export const SERVICES: readonly BuggyService[] = [
   },
 ]
 
+/** The entry files that follow them, which need PostgreSQL. */
+export const POSTGRES_SERVICES: readonly BuggyService[] = [
+  {
+    name: 'inventory',
+    invariant: 'the show is not oversold',
+    evidence: /SET remaining = (\d)[\s\S]*SET remaining = \1/,
+    fix: [
+      [
+        "    const { rows } = await db.query('SELECT remaining FROM shows WHERE name = $1', [show])",
+        "    const { rows } = await db.query('SELECT remaining FROM shows WHERE name = $1 FOR UPDATE', [show])",
+      ],
+    ],
+  },
+  {
+    name: 'orders',
+    invariant: 'the shop and the mail room have the same orders',
+    evidence: /doesn't know whether (\S+) was placed[\s\S]*200 12 Mill Lane +\(to GET \/orders\/\1/,
+    migration: 'CREATE TABLE outbox (id serial PRIMARY KEY, order_id text NOT NULL);',
+    fix: [
+      [
+        "    await db.query('INSERT INTO orders VALUES ($1, $2) ON CONFLICT DO NOTHING', [id, address])",
+        `    await db.query('INSERT INTO orders VALUES ($1, $2) ON CONFLICT DO NOTHING', [id, address])
+    await db.query('INSERT INTO outbox (order_id) VALUES ($1)', [id])`,
+      ],
+      ["  await redis.xadd('orders', '*', 'id', id)", ''],
+      [
+        'async function find(id: string): Promise<Reply> {',
+        `async function relay(): Promise<void> {
+  try {
+    const { rows } = await pool.query('SELECT * FROM outbox ORDER BY id LIMIT 100')
+    for (const row of rows) {
+      await redis.xadd('orders', '*', 'id', row.order_id)
+      await pool.query('DELETE FROM outbox WHERE id = $1', [row.id])
+    }
+  } catch (error) {
+    console.error(error)
+  }
+  setTimeout(relay, 2_000)
+}
+void relay()
+
+async function find(id: string): Promise<Reply> {`,
+      ],
+    ],
+  },
+  {
+    name: 'refunds',
+    invariant: 'every order is refunded once',
+    evidence: /logs: refunds (\S+)\n[\s\S]*logs: refunds \1\n/,
+    migration: 'CREATE TABLE refunds (order_id text PRIMARY KEY);',
+    fix: [
+      [
+        '  await transaction(async (db) => {',
+        `  await transaction(async (db) => {
+    const { rowCount } = await db.query('INSERT INTO refunds VALUES ($1) ON CONFLICT DO NOTHING', [order])
+    if (rowCount === 0) return`,
+      ],
+    ],
+  },
+]
+
 /** Formats edits for the page, with `-` before removed lines and `+` before added ones. */
-export function formatEdits(edits: readonly Edit[]): string {
+export function formatEdits(edits: readonly Edit[], migration?: string): string {
   const hunks = edits.map(([before, after]) => {
     const lines = after === '' ? [] : after.split('\n')
     const removed = lines.includes(before) ? [] : [`- ${before}`]
-    return [...removed, ...lines.map((line) => `${line === before ? ' ' : '+'} ${line}`)].join('\n')
+    return [...removed, ...lines.map((line) => `${line === before ? ' ' : '+'} ${line}`.trimEnd())].join('\n')
   })
+  if (migration !== undefined) hunks.unshift(`+ ${migration}`)
   return `${hunks.join('\n  …\n')}\n`
 }

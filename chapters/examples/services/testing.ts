@@ -35,7 +35,8 @@ export async function check(options: SimulateOptions, setup: Setup): Promise<voi
     await simulate({ timeLimitMs: 120_000, ...options, seeds: Number(count) }, setup)
     console.log(`With faults: ${process.env.SIM_SEED ? `seed ${process.env.SIM_SEED}` : `${count} seeds`} passed.`)
   } catch (error) {
-    if (!(error instanceof SimulationFailure)) throw error
+    const isDatabaseProblem = error instanceof Error && error.message.includes('sim.postgres') // such as a missing server
+    if (!(error instanceof SimulationFailure || isDatabaseProblem)) throw error
     console.log(error.message)
     process.exitCode = 1
   }

@@ -1,37 +1,41 @@
-/** Runs the lesson's five services as a reader does: as they are, and with the fix that the page shows. */
+/** Runs the lesson's services as a reader does: as they are, and with the fix that the page shows. */
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { root } from '../../../chapters/commands/root.ts'
 import { readText } from '../../../chapters/commands/text-file.ts'
-import { type Edit, formatEdits, SERVICES } from '../lesson-fixes.ts'
+import { type BuggyService, formatEdits, POSTGRES_SERVICES, SERVICES } from '../lesson-fixes.ts'
 
 const FOLDER = 'chapters/examples/services'
 /** `LESSON_SEEDS=100` tests the fixes with as many seeds as a reader's command. */
-const FIXED_SEEDS = process.env.LESSON_SEEDS ?? '15'
+const FIXED_SEEDS = process.env.LESSON_SEEDS
 const timeout = 400_000
 
 /** Runs a service's simulation in a copy of its folder. The copy is inside the checkout, so that its imports resolve. */
-function run(name: string, edits: readonly Edit[], ...args: string[]) {
+function run(name: string, { fix = [], migration }: Partial<BuggyService>, ...args: string[]) {
   mkdirSync(join(root, '.data'), { recursive: true })
   const cwd = mkdtempSync(join(root, '.data/lesson-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   cpSync(join(root, FOLDER), join(cwd, FOLDER), { recursive: true, filter: (path) => !path.endsWith('.json') })
   const file = join(cwd, FOLDER, `${name}.ts`)
-  for (const [before, after] of edits) {
+  for (const [before, after] of fix) {
     const parts = readText(file).split(before)
     expect(parts, `"${before}" must occur once in ${name}.ts`).toHaveLength(2)
     writeFileSync(file, parts.join(after))
   }
+  if (migration !== undefined) appendFileSync(join(cwd, FOLDER, `${name}.sql`), migration)
   const env = { ...process.env, SIM_SEED: undefined, TSX_TSCONFIG_PATH: join(root, 'tsconfig.json') }
   const command = ['--import', 'tsx', `${FOLDER}/${name}.sim.ts`, ...args]
   return { cwd, ...spawnSync(process.execPath, command, { cwd, env, encoding: 'utf8', timeout }) }
 }
 
-describe.each(SERVICES)('the service $name', ({ name, invariant, evidence, fix }) => {
+describe.each([...SERVICES, ...POSTGRES_SERVICES])('the service $name', (service) => {
+  const { name, invariant, evidence, fix, migration } = service
+  const seeds = FIXED_SEEDS ?? (SERVICES.includes(service) ? '15' : '8')
+
   test('passes without faults, and fails in the simulator because of its bug', { timeout }, async () => {
-    const { cwd, status, stdout, stderr } = run(name, [])
+    const { cwd, status, stdout, stderr } = run(name, {})
     expect(stdout + stderr).toMatch(
       new RegExp(`^Without faults: passed.\nseed \\d+ violates the invariant "${invariant}"`),
     )
@@ -45,10 +49,10 @@ describe.each(SERVICES)('the service $name', ({ name, invariant, evidence, fix }
   })
 
   test('passes under faults with the fix that the page shows', { timeout }, async () => {
-    await expect(formatEdits(fix)).toMatchFileSnapshot(`../golden/lesson-${name}-fix.txt`)
-    const { status, stdout, stderr } = run(name, fix, FIXED_SEEDS)
-    expect(stderr).toContain(`quorum/sim: ${FIXED_SEEDS} runs passed`)
-    expect(stdout).toBe(`Without faults: passed.\nWith faults: ${FIXED_SEEDS} seeds passed.\n`)
+    await expect(formatEdits(fix, migration)).toMatchFileSnapshot(`../golden/lesson-${name}-fix.txt`)
+    const { status, stdout, stderr } = run(name, service, seeds)
+    expect(stderr).toContain(`quorum/sim: ${seeds} runs passed`)
+    expect(stdout).toBe(`Without faults: passed.\nWith faults: ${seeds} seeds passed.\n`)
     expect(status).toBe(0)
   })
 })
