@@ -17,6 +17,8 @@ export type WrongSolution = {
   readonly level: number
   /** Must match the report of the failure. */
   readonly report: RegExp
+  /** One of the level's seeds that fails. It is tried before the others, to save time. */
+  readonly seed?: number
   /** False saves the time of shrinking, if the report matches without it. */
   readonly shrinks?: boolean
 } & (
@@ -76,17 +78,31 @@ export function testChecker(
         : editedDesign(`${folder}/${each.design}.ts`, each.edits))
       for (const earlier of levels.slice(0, level - 1))
         expect(textOf(await runLevel(challenge, earlier, solution, { seed: 1 })), `level ${earlier}`).toBe('passed')
-      expect(textOf(await runLevel(challenge, level, solution, { shrinks: each.shrinks ?? true }))).toMatch(each.report)
+      expect(await reportOf(challenge, solution, each)).toMatch(each.report)
     },
     TIMEOUT_MS,
   )
+}
+
+/** Returns the report on a wrong solution. If its `seed` no longer gives the expected one, runs the whole level. */
+export async function reportOf(
+  challenge: Challenge,
+  solution: NodeProgram,
+  { level, seed, report, shrinks = true }: Pick<WrongSolution, 'level' | 'seed' | 'report' | 'shrinks'>,
+): Promise<string> {
+  if (seed !== undefined && seed <= levelOf(challenge, level).seeds) {
+    const text = textOf(await runLevel(challenge, level, solution, { seed, shrinks }))
+    if (report.test(text)) return text
+  }
+  return textOf(await runLevel(challenge, level, solution, { shrinks }))
 }
 
 function textOf({ failure }: LevelResult): string {
   return failure?.text ?? 'passed'
 }
 
-function editedDesign(path: string, edits: readonly (readonly [string, string])[]): Promise<NodeProgram> {
+/** Loads a file after replacing texts that each occur once in it. */
+export function editedDesign(path: string, edits: readonly (readonly [string, string])[]): Promise<NodeProgram> {
   let source = readFileSync(join(root, path), 'utf8')
   for (const [text, replacement] of edits) {
     expect(source.split(text).length - 1, `occurrences of ${text} in ${path}`).toBe(1)

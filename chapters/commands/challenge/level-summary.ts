@@ -68,9 +68,10 @@ export function summarizeLevel(level: Level & RunSettings, number: number): Leve
 function describeAdversary({ adversary, seeds }: Level & RunSettings): string | undefined {
   if (adversary === undefined) return undefined
   const runs = `${seeds - adversary.afterSeed} more runs, with faults timed by the nodes' messages`
-  if (adversary.nodeCounts === undefined) return runs
-  const sizes = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(new Set(adversary.nodeCounts.map(String)))
-  return `${runs}; with --thorough, on ${sizes} nodes`
+  const counts = adversary.nodeCounts ?? adversary.thoroughNodeCounts
+  if (counts === undefined) return runs
+  const sizes = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(new Set(counts.map(String)))
+  return `${runs}${adversary.nodeCounts ? '' : '; with --thorough'}, on ${sizes} nodes`
 }
 
 function describeAvailability(level: RunSettings, hasFaults: boolean): string {

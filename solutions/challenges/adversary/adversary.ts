@@ -12,7 +12,7 @@ import type { Fault, FaultInjector, ScheduledFault } from '#challenges/harness/f
 import { FAULTY_SHARE } from '#challenges/harness/plan'
 import type { RunSettings } from '#challenges/harness/settings'
 import type { Random } from '#message-passing/random'
-import { type FaultKind, type InjectedFault, targetOf } from '#message-passing/simulation/fault'
+import { type FaultKind, targetOf } from '#message-passing/simulation/fault'
 
 /** The parts of a run that the adversary controls. */
 export interface Controls {
@@ -24,7 +24,7 @@ export interface Controls {
   readonly silenced: Set<string>
 }
 
-type Untimed<T = InjectedFault> = T extends unknown ? Omit<T, 'atMs' | 'untilMs'> : never
+type Untimed<T = Fault> = T extends unknown ? Omit<T, 'atMs' | 'untilMs'> : never
 
 /** No fault starts this shortly before all faults must have ended. */
 const LAST_MS = 10

@@ -16,6 +16,8 @@ import type { ScheduledFault } from '#challenges/harness/faults'
 import { STALL_MS_MAX } from '#challenges/harness/plan'
 
 const OUTAGE_MS_MAX = 2_200
+/** Just below the shortest election timeout that the Raft paper recommends. */
+const RESET_MS = 140
 
 /** The moments at which to depose a leader. Each waits for its moment, and returns the leader. */
 const MOMENTS = {
@@ -44,6 +46,25 @@ const MOMENTS = {
     return seen?.from
   },
 } as const
+
+async function nextLeader(adversary: Adversary): Promise<string> {
+  return (await adversary.next(({ phase }) => phase > 1, FAILOVER_MS))?.from ?? adversary.leader
+}
+
+/** Returns when `host` campaigns. Until then its rivals keep restarting, which resets their election timers. */
+async function favour(adversary: Adversary, host: string, rivals: readonly string[]): Promise<void> {
+  for (let waitedMs = 0; waitedMs < FAILOVER_MS; waitedMs += RESET_MS) {
+    reboot(adversary, rivals)
+    if (await adversary.next(({ from, phase }) => from === host && phase > 0, RESET_MS)) return
+  }
+}
+
+/** In many designs only the leader's state machine answers clients, so damage to another shows only once it leads. */
+async function handOver(adversary: Adversary, leader: string, successor: string): Promise<void> {
+  adversary.probe(leader, 6)
+  await adversary.sleep(150)
+  await favour(adversary, successor, adversary.others(successor))
+}
 
 /** Cuts off each new leader as the previous one returns, so that logs diverge and are repaired only in part. */
 export async function deposeLeaders(adversary: Adversary): Promise<void> {
@@ -79,28 +100,98 @@ export async function alternateLeaders(adversary: Adversary): Promise<void> {
   const depose = async (host: string, requests: number): Promise<void> => {
     adversary.heal([cut])
     cut = isolate(adversary, [host], OUTAGE_MS_MAX)
-    for (let sent = 0; sent < requests; sent++) adversary.probe(host, 1, 25 * sent)
+    for (let sent = 0; sent < requests; sent++) adversary.probe(host, 1, 35 * sent)
     await adversary.sleep(30)
   }
-  const nextLeader = async (): Promise<string> =>
-    (await adversary.next(({ phase }) => phase > 1, FAILOVER_MS))?.from ?? adversary.leader
-  while (adversary.isActive) {
-    const first = await nextLeader()
+  for (let third: string | undefined; adversary.isActive; ) {
+    const first = await nextLeader(adversary)
     await adversary.sleep(60)
     adversary.probe(first, 1)
     await adversary.next(isAcknowledgement, 200)
     adversary.heal([cut])
     await adversary.sleep(150)
-    await depose(first, adversary.pick([2, 3, 6]))
-    await depose((await MOMENTS.elected(adversary)) ?? adversary.leader, 3)
+    // A further round could restart the node whose state machine has diverged, and so repair it.
+    if (third !== undefined && random.chance(0.8)) return handOver(adversary, first, third)
+    await depose(first, adversary.pick([3, 6, 6]))
+    const second = (await MOMENTS.elected(adversary)) ?? adversary.leader
+    await depose(second, random.integer(1, 4))
     if (random.chance(0.7)) reboot(adversary, [first]) // or it would submit its requests again
-    const third = await nextLeader()
-    let answers = random.integer(1, 5)
+    await favour(adversary, first, adversary.others(first, second))
+    third = await nextLeader(adversary)
+    let answers = random.integer(2, 7)
     await adversary.next(
       (seen) => (seen.to === third && --answers === 0) || (seen.from === third && isAcknowledgement(seen)),
       300,
     )
     await depose(third, 0)
+  }
+}
+
+/**
+ * A leader shares entries with a minority, loses them to a successor, and is elected again. Neither what it remembers
+ * of its first term, nor a late answer from that term, may count towards a majority in its second.
+ */
+export async function reelectLeader(adversary: Adversary): Promise<void> {
+  const { random, nodes } = adversary
+  adversary.silence(nodes)
+  let host = await nextLeader(adversary)
+  while (adversary.isActive) {
+    await adversary.sleep(120)
+    const side = minorityWith(adversary, host)
+    const late = random.chance(0.5) ? side.slice(1) : []
+    const pauses = late.map((each) => adversary.inject({ kind: 'pause', host: each }, Infinity))
+    const cut = isolate(adversary, side, OUTAGE_MS_MAX)
+    for (let sent = 0; sent < 5; sent++) adversary.probe(host, 1, 55 * sent)
+    adversary.probe(await nextLeader(adversary), random.integer(0, 2))
+    await adversary.sleep(80)
+    adversary.heal([cut])
+    const unaware = isolate(adversary, late, OUTAGE_MS_MAX)
+    await adversary.sleep(random.integer(60, 160))
+    await favour(adversary, host, adversary.others(host, ...late))
+    await MOMENTS.elected(adversary)
+    adversary.heal([unaware])
+    const some = [host, ...adversary.others(...side)].slice(0, side.length).sort()
+    const mute = adversary.inject(
+      { kind: 'one-way partition', some, others: adversary.others(...some).sort() },
+      OUTAGE_MS_MAX,
+    )
+    await adversary.sleep(30)
+    adversary.heal(pauses)
+    for (const each of some) adversary.probe(each, 2)
+    host = await nextLeader(adversary)
+    adversary.probe(host, 2)
+    await adversary.sleep(100)
+    adversary.heal([mute])
+  }
+}
+
+/** Each step of a request reaches another majority. Then an earlier request's messages arrive, and the others read. */
+export async function shiftQuorums(adversary: Adversary): Promise<void> {
+  const { random, nodes } = adversary
+  adversary.silence(nodes)
+  const serve = (host: string, timeoutMs: number): Promise<unknown> => {
+    adversary.probe(host, random.integer(1, 3))
+    return adversary.next(({ from, audience }) => from === host && audience === 'client', timeoutMs)
+  }
+  while (adversary.isActive) {
+    const [host = '', ...rest] = adversary.others()
+    const [early, late] = [rest.slice(0, rest.length >> 1).sort(), rest.slice(rest.length >> 1).sort()]
+    const mute = (others: readonly string[]): ScheduledFault | undefined =>
+      adversary.inject({ kind: 'one-way partition', some: [host], others }, FAILOVER_MS)
+    const rival = adversary.pick(early)
+    const holds = late.map((to) => adversary.inject({ kind: 'hold', from: rival, to }, DELAY_MS_MAX))
+    await serve(rival, 100)
+    const first = mute(late)
+    const served = serve(host, 100)
+    await adversary.next(({ from, to }) => from === rival && to === host, 50)
+    adversary.heal([first])
+    const second = mute(random.chance(0.7) ? early : rest.toSorted())
+    await served
+    adversary.heal([second, ...holds])
+    const third = mute(rest.toSorted())
+    await serve(adversary.pick(rest), 100)
+    adversary.heal([third])
+    await adversary.sleep(40) // or a node that answers at once would get requests without end
   }
 }
 
@@ -117,12 +208,13 @@ export async function splitCluster(adversary: Adversary): Promise<void> {
     const side = random.chance(0.6)
       ? minorityWith(adversary, leader)
       : adversary.others(leader).slice(0, nodes.length >> 1)
+    const holds = side.includes(leader) && random.chance(0.6) ? await holdAnswers(adversary, leader) : []
     isolate(adversary, side, lengthMs)
     if (side.includes(leader)) {
-      void probeDeposed(adversary, leader, side)
+      void probeDeposed(adversary, leader, side, holds)
       await adversary.sleep(30)
       adversary.inject({ kind: 'jump', host: leader, byMs: -random.integer(FAILOVER_MS, JUMP_MS_MAX) }, 0)
-      if (random.chance(0.5)) adversary.inject({ kind: 'pause', host: leader }, lengthMs - 80)
+      if (holds.length === 0 && random.chance(0.6)) adversary.inject({ kind: 'pause', host: leader }, lengthMs - 80)
     }
     await adversary.sleep(lengthMs + adversary.upTo(300))
   }
@@ -162,13 +254,29 @@ export async function rebootBridge(adversary: Adversary): Promise<void> {
   }
 }
 
+/** Holds a round of answers to the leader. When they arrive, they no longer prove that it leads. */
+async function holdAnswers(adversary: Adversary, to: string): Promise<Faults> {
+  await adversary.next((seen) => seen.to === to, 200)
+  const holds = adversary.others(to).map((from) => adversary.inject({ kind: 'hold', from, to }, DELAY_MS_MAX))
+  await adversary.sleep(15)
+  return holds
+}
+
 /** A leader that was cut off may trust its lease, so it gets requests as soon as the other side serves some. */
-async function probeDeposed(adversary: Adversary, leader: string, side: readonly string[]): Promise<void> {
+async function probeDeposed(
+  adversary: Adversary,
+  leader: string,
+  side: readonly string[],
+  holds: Faults,
+): Promise<void> {
   const successor = await adversary.next(({ from, phase }) => phase > 1 && !side.includes(from), FAILOVER_MS)
   if (successor === undefined) return
   adversary.probe(successor.from, 2)
   await adversary.next((seen) => isAcknowledgement(seen) && !side.includes(seen.from), 300)
   adversary.probe(leader, 3)
+  await adversary.sleep(60)
+  adversary.heal(holds)
+  adversary.probe(leader, holds.length, 1)
 }
 
 /** A minority misses an election. Then the winner is cut off, the voters restart, and the minority gets its turn. */

@@ -8,6 +8,7 @@ import type { Body } from '#challenges/node'
 export interface Observation {
   readonly from: string
   readonly to: string
+  readonly type: string
   readonly audience: 'node' | 'service' | 'client'
   readonly isError: boolean
   readonly hasUnsyncedWrites: boolean
@@ -59,6 +60,7 @@ export class Observer {
     return {
       from,
       to,
+      type,
       audience,
       isError: body.type === 'error',
       hasUnsyncedWrites,

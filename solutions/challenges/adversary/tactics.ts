@@ -17,14 +17,19 @@ import {
   loseACopy,
   rebootBridge,
   rebootVoters,
+  reelectLeader,
+  shiftQuorums,
   splitCluster,
 } from '#challenges/adversary/against-consensus'
+import { delayReplies, delayRequests, disturbRecovery } from '#challenges/adversary/against-retries'
 import type { Tactic } from '#challenges/harness/settings'
 
 const TACTICS: Readonly<Record<Tactic, (adversary: Adversary) => Promise<void>>> = {
   'depose leaders': deposeLeaders,
   'alternate leaders': alternateLeaders,
   'split the cluster': splitCluster,
+  're-elect a leader': reelectLeader,
+  'shift quorums': shiftQuorums,
   'delay votes': delayVotes,
   'reboot a bridge': rebootBridge,
   'reboot voters': rebootVoters,
@@ -33,6 +38,9 @@ const TACTICS: Readonly<Record<Tactic, (adversary: Adversary) => Promise<void>>>
   'lose writes': loseWrites,
   'interrupt senders': interruptSenders,
   'degrade the network': degradeNetwork,
+  'delay requests': delayRequests,
+  'delay replies': delayReplies,
+  'disturb recovery': disturbRecovery,
   'repeat the time': repeatTime,
 }
 

@@ -79,7 +79,13 @@ function findNoSuccess(
       operations: [failed[0]],
       isStatistical: true,
     }
-  if (!operations.some(isSuccess)) return violationOf('some requests succeed', operations)
+  const metStop = ({ node, startMs, endMs }: Operation): boolean =>
+    faults.some((fault) => stoppedHost(fault) === node && fault.atMs <= endMs && startMs <= fault.untilMs)
+  // All disks may have stalled from the first request to the last.
+  if (!operations.some(isSuccess))
+    return settings.faults.blackout && operations.every(metStop)
+      ? undefined
+      : violationOf('some requests succeed', operations)
   if (settings.faults['restart storm'] || settings.availability > 0) return undefined
   for (const type of new Set(operations.map(({ request }) => request.type))) {
     const ofType = operations.filter(({ request }) => request.type === type)

@@ -14,7 +14,7 @@ const FINAL_RETRY_MS = 200
 /** A client's host, and its requests in progress by message ID. */
 interface Connection {
   readonly host: Host<string>
-  readonly waiting: Map<unknown, (reply: Body) => void>
+  readonly waiting: Map<unknown, (reply?: Body) => void>
   /** As in Maelstrom, every client counts from 1. */
   nextMessageId: number
 }
@@ -93,13 +93,12 @@ export class Clients {
     const { host, waiting } = connection
     const id = connection.nextMessageId++
     return new Promise((resolve) => {
-      const finish = (reply?: Body): void => {
+      const cancel = host.clock.schedule(timeoutMs, () => waiting.get(id)?.())
+      waiting.set(id, (reply) => {
         cancel()
         waiting.delete(id)
         resolve(reply)
-      }
-      const cancel = host.clock.schedule(timeoutMs, finish)
-      waiting.set(id, finish)
+      })
       host.send(node, JSON.stringify(Object.assign({}, request, { msg_id: id })))
     })
   }

@@ -4,11 +4,11 @@ import { SimulatedStorage } from '#challenges/harness/disk'
 import { MessagingNode, toJson } from '#challenges/harness/messaging'
 import { NodeRecorder } from '#challenges/harness/node-recorder'
 import type { RunSettings } from '#challenges/harness/settings'
+import { SimulationWithStragglers } from '#challenges/harness/stragglers'
 import { formatMs, formatValue, type Violation } from '#challenges/harness/workload'
 import { type Body, type NodeProgram, RpcError } from '#challenges/node'
 import { constant, exponential, uniform } from '#message-passing/distributions'
 import { errorMessage } from '#message-passing/error-message'
-import { Simulation } from '#message-passing/simulation'
 import type { Host } from '#message-passing/simulation/host'
 import type { Trace } from '#message-passing/simulation/trace'
 
@@ -42,7 +42,7 @@ class RunAborted extends Error {
 
 /** The hosts of a run. Messages travel as the JSON of their bodies. */
 export class Cluster {
-  readonly simulation: Simulation<string>
+  readonly simulation: SimulationWithStragglers
   readonly nodes: readonly string[]
   readonly services: readonly string[]
   readonly clients = new Set<string>()
@@ -70,7 +70,7 @@ export class Cluster {
     this.services = hosts.services
     const distributions = { constant, uniform: (mean: number) => uniform(0, 2 * mean), exponential }
     const link = { latencyMs: distributions[latencyMs === 0 ? 'constant' : latencyDistribution](latencyMs) }
-    this.simulation = new Simulation<string>({ seed, link, copy: (json) => json, ...(trace && { trace }) })
+    this.simulation = new SimulationWithStragglers({ seed, link, copy: (json) => json, ...(trace && { trace }) })
     this.#recorder = trace && new NodeRecorder(this.simulation)
   }
 

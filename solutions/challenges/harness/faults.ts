@@ -2,8 +2,13 @@
 import type { Cluster } from '#challenges/harness/cluster'
 import { type InjectedFault, injectFault } from '#message-passing/simulation/fault'
 
-/** A fault of the simulator. Before a crash, the node's disk may stall: from `stallAtMs` on, no sync completes. */
-export type Fault = InjectedFault & { readonly stallAtMs?: number | undefined }
+/** A fault of the simulator. */
+export type Fault = InjectedFault & {
+  /** Before a crash, the node's disk may stall: from this time on, no sync completes. */
+  readonly stallAtMs?: number | undefined
+  /** Whether a hold applies only to the first message, which the others then overtake. */
+  readonly isStraggler?: boolean
+}
 
 /** A fault whose times can still move. */
 export interface ScheduledFault {
@@ -40,7 +45,10 @@ export class FaultInjector {
     let heal: (() => void) | undefined
     const start = (): void => {
       if (simulation.nowMs !== scheduled.fault.atMs) return // it has moved
-      heal = injectFault(simulation, fault.kind === 'duplication' ? nodes : [...nodes, ...services], fault)
+      heal =
+        fault.kind === 'hold' && fault.isStraggler
+          ? simulation.delayNext(fault.from, fault.to)
+          : injectFault(simulation, fault.kind === 'duplication' ? nodes : [...nodes, ...services], fault)
       if (fault.kind === 'crash' || fault.kind === 'pause') this.#onFault(fault.host, fault.kind)
       simulation.at(scheduled.fault.untilMs, end)
     }

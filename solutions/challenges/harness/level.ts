@@ -53,8 +53,8 @@ export interface LevelResult {
 
 /** Shrinking stops after this many runs or events, which bounds its time without making it depend on the machine. */
 const SHRINK_MAX = { runs: 400, events: 250_000 } as const
-/** How many further seeds may look for a violation of safety. */
-const SAFETY_SEEDS_MAX = 60
+/** How many further seeds, with how many events, may look for a violation of safety. */
+const SAFETY_MAX = { seeds: 60, events: 200_000 } as const
 
 /** Returns a level, counting from 1. Throws a `RangeError` if the challenge has no such level. */
 export function levelOf({ name, levels }: Challenge, number: number): Level & RunSettings {
@@ -77,6 +77,7 @@ export async function runLevel(
   const coverage = new Coverage()
   const figures: Record<string, number> = {}
   let simulatedMs = 0
+  let furtherEvents = 0
   let found: RecordedRun | undefined
   const { runs } = await explore<Plan, RecordedRun>({
     seeds: options.seed === undefined ? count : [options.seed],
@@ -91,6 +92,7 @@ export async function runLevel(
         })
       const result = await runPlan({ ...test, onTime, onLog: share === 0 ? options.onLog : undefined }, plan)
       coverage.add(result)
+      if (found !== undefined) furtherEvents += result.events
       simulatedMs += result.simulatedMs
       for (const [name, value] of Object.entries(plan.isAdversarial ? {} : result.figures))
         figures[name] = Math.max(figures[name] ?? 0, value)
@@ -100,7 +102,11 @@ export async function runLevel(
     // After a lack of progress under faults, the search goes on for a while, for a run that shows the cause.
     violation({ scenario: { seed } }) {
       const { violation, scenario } = found ?? {}
-      const mayImprove = violation?.isLiveness && scenario?.faults.length && seed < scenario.seed + SAFETY_SEEDS_MAX
+      const mayImprove =
+        violation?.isLiveness &&
+        scenario?.faults.length &&
+        seed < scenario.seed + SAFETY_MAX.seeds &&
+        furtherEvents < SAFETY_MAX.events
       return mayImprove ? undefined : violation?.rule
     },
     smaller: [],

@@ -70,18 +70,19 @@ export class MessagingNode implements Node {
     const id = this.#nextMessageId++
     this.#platform.send(to, merge(withoutIds(requireBody(body)), { msg_id: id }))
     const call = this.#platform.tracesCalls ? new Error('rpc') : undefined
-    const reply = new Promise<T>((resolve, fail) => {
-      const reject = (error: RpcError): void => fail(call === undefined ? error : Object.assign(error, { cause: call }))
+    const reply = new Promise<T>((resolve, reject) => {
       const cancel = this.clock.schedule(timeoutMs, () => {
         this.#waiting.delete(id)
-        reject(new RpcError(ErrorCode.timeout, `${to} did not answer ${body.type} within ${timeoutMs} ms`))
+        reject(
+          causedBy(call, new RpcError(ErrorCode.timeout, `${to} did not answer ${body.type} within ${timeoutMs} ms`)),
+        )
       })
       this.#waiting.set(id, ({ msg_id: _id, in_reply_to: _to, ...answer }) => {
         cancel()
         this.#waiting.delete(id)
         if (answer.type !== 'error') return resolve(answer as T) // the caller states the reply's type
         const { type: _type, code, text, ...rest } = answer
-        reject(new RpcError(Number(code), String(text ?? `error ${code}`), rest))
+        reject(causedBy(call, new RpcError(Number(code), String(text ?? `error ${code}`), rest)))
       })
     })
     reply.catch(() => {}) // a caller may ignore the outcome
@@ -116,27 +117,38 @@ export class MessagingNode implements Node {
   receive(from: string, body: Body): void {
     if (body.in_reply_to !== undefined) return this.#waiting.get(body.in_reply_to)?.(body)
     const { type, msg_id: id } = body
-    const reply = (fields: Fields, replyType: string): void => {
-      if (id !== undefined) this.#platform.send(from, merge(fields, { type: replyType, in_reply_to: id }))
-    }
     const handler = this.#handlers.get(type)
     if (handler === undefined) {
       if (this.#platform.rejectsUnknownTypes)
-        return reply({ code: ErrorCode.notSupported, text: `${this.id} has no request ${formatValue(type)}` }, 'error')
+        return this.#reply(
+          from,
+          id,
+          { code: ErrorCode.notSupported, text: `${this.id} has no request ${formatValue(type)}` },
+          'error',
+        )
       const advice = `call node.on(${formatValue(type)}, …) in start, before any await`
       return this.#platform.fail(new Error(`no handler for the ${formatValue(type)} message from ${from}: ${advice}`))
     }
     settle(
       () => handler(body as never, from), // the handler states the body's type
       (result) => {
-        if (id !== undefined) reply(replyFields(type, result), `${type}_ok`)
+        if (id !== undefined) this.#reply(from, id, replyFields(type, result), `${type}_ok`)
       },
       (error) => {
-        if (error instanceof RpcError) reply({ ...error.fields, code: error.code, text: error.message }, 'error')
+        if (error instanceof RpcError)
+          this.#reply(from, id, merge(error.fields, { code: error.code, text: error.message }), 'error')
         else this.#platform.fail(error)
       },
     )
   }
+
+  #reply(to: string, id: unknown, fields: Fields, type: string): void {
+    if (id !== undefined) this.#platform.send(to, merge(fields, { type, in_reply_to: id }))
+  }
+}
+
+function causedBy(cause: Error | undefined, error: RpcError): RpcError {
+  return cause === undefined ? error : Object.assign(error, { cause })
 }
 
 /** Passes the result of `work` to `done`, without a delay if it is synchronous. `failed` gets the errors of both. */

@@ -38,17 +38,21 @@ const RATE_FACTORS = [0.2, 0.5, 1, 1.5] as const
 const SIZE_FOR: Partial<Record<Tactic, typeof Math.min>> = {
   'alternate leaders': Math.min,
   'split the cluster': Math.max,
+  're-elect a leader': Math.max,
 }
 /** The tactics that look for races between requests, with the share of their runs that is busy on few keys. */
 const CONTENDED_SHARE: Partial<Record<Tactic, number>> = {
   'reboot a bridge': 1,
+  'shift quorums': 1,
+  'delay requests': 1,
+  'delay replies': 1,
   'reboot senders': 0.6,
   'degrade the network': 0.6,
   'interrupt senders': 0.5,
 }
 /** Beyond a level's own seeds, one in this many has planned faults. */
 const PLANNED_EVERY = 11
-/** A solution may rely on the size that a level states. Only the seeds of `--thorough`, from this one on, vary it. */
+/** A solution may rely on the sizes that a level states. The seeds of `--thorough`, from this one on, try others. */
 export const THOROUGH_SEED_MIN = 1_000_001
 
 /** Returns the plan for a seed of a level. */
@@ -57,7 +61,8 @@ export function planSeed(level: RunSettings & { readonly seeds: number }, seed: 
   if (adversary === undefined || seed <= adversary.afterSeed || (seed > level.seeds && seed % PLANNED_EVERY === 0))
     return planRun(level, seed)
   const { tactics, rateMax = Infinity } = adversary
-  const nodeCounts = (seed >= THOROUGH_SEED_MIN ? adversary.nodeCounts : undefined) ?? [level.nodeCount]
+  const nodeCounts = (seed >= THOROUGH_SEED_MIN ? adversary.thoroughNodeCounts : undefined) ??
+    adversary.nodeCounts ?? [level.nodeCount]
   const random = new Random(seed).fork(`adversary with ${Object.keys(level.faults)}`)
   const tactic = tactics[seed % tactics.length]
   const drawn = nodeCounts[random.integer(0, nodeCounts.length)] ?? level.nodeCount

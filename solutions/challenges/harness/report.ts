@@ -56,7 +56,7 @@ export function failureOf(result: RunResult, trace: Trace, context: FailureConte
   ].join('\n')
   const faults = scenario.faults.map((fault) => ({
     ...fault,
-    text: `at ${formatMs(fault.atMs)} ${describeFault(rounded(fault))}`,
+    text: `at ${formatMs(fault.atMs)} ${describe(fault)}`,
   }))
   const { seed, hosts, durationMs } = scenario
   const events = replayEventsOf(trace, result.history.operations, result.violation)
@@ -72,8 +72,11 @@ function describeRun({ scenario, history }: RunResult, found: Scenario): string 
 }
 
 /** An adversary's times have fractions, which would only distract. */
-function rounded(fault: Fault): Fault {
-  return { ...fault, atMs: Math.round(fault.atMs), untilMs: Math.round(fault.untilMs) }
+function describe(fault: Fault): string {
+  const untilMs = Math.round(fault.untilMs)
+  return fault.kind === 'hold' && fault.isStraggler
+    ? `one message from ${fault.from} to ${fault.to} is delayed until ${untilMs} ms`
+    : describeFault({ ...fault, untilMs })
 }
 
 /** Lists faults and operations by time. In a complete history, a `>` marks the violation's operations. */
@@ -84,9 +87,7 @@ function timeline({ scenario, history, violation, simulatedMs }: RunResult): str
   const operations = isComplete ? history.operations : involved.slice(0, OPERATIONS_MAX)
   const faults = scenario.faults.filter(({ atMs }) => atMs <= simulatedMs)
   const rows = [
-    ...faults
-      .slice(0, FAULTS_MAX)
-      .map((fault) => ({ atMs: fault.atMs, mark: ' ', text: describeFault(rounded(fault)) })),
+    ...faults.slice(0, FAULTS_MAX).map((fault) => ({ atMs: fault.atMs, mark: ' ', text: describe(fault) })),
     ...faults.slice(0, FAULTS_MAX).flatMap((fault) =>
       fault.stallAtMs !== undefined
         ? [

@@ -73,6 +73,17 @@ function underAdversary(settings: RunSettings, { isContended = false }: Plan): R
   return { ...settings, isAdversarial: true, isContended, budget: {}, availability }
 }
 
+/**
+ * Keeps errors from capturing their stacks, which is slow, until the returned function is called. A report loses
+ * nothing, because it comes from a repetition with a trace.
+ */
+function omitStacks(): (() => void) | undefined {
+  const limit: unknown = Reflect.get(Error, 'stackTraceLimit')
+  if (!limit) return undefined
+  Reflect.set(Error, 'stackTraceLimit', undefined)
+  return () => void Reflect.set(Error, 'stackTraceLimit', limit)
+}
+
 class Run {
   readonly #test: Test
   readonly #plan: Plan
@@ -126,6 +137,7 @@ class Run {
     const { simulation } = cluster
     const { runtime, settings, onTime } = this.#test
     const stopCatching = catchRejections((error) => cluster.failWith('a promise that no code awaits', error))
+    const restoreStacks = simulation.trace === undefined ? omitStacks() : undefined
     try {
       await simulation.run(0)
       while (!this.#isFinished && cluster.violation === undefined && this.#harnessError === undefined) {
@@ -139,6 +151,7 @@ class Run {
       else throw error
     } finally {
       stopCatching()
+      restoreStacks?.()
     }
     if (this.#harnessError !== undefined) throw this.#harnessError.error
     onTime?.(simulation.nowMs, true)

@@ -10,6 +10,8 @@ export type Nemesis = FaultKind | 'blackout' | 'rolling outage' | 'restart storm
 /** A way to time faults by what the nodes do. `adversary/tactics.ts` lists their functions. */
 export type Tactic =
   | 'depose leaders'
+  | 're-elect a leader'
+  | 'shift quorums'
   | 'delay votes'
   | 'reboot a bridge'
   | 'alternate leaders'
@@ -20,6 +22,9 @@ export type Tactic =
   | 'lose writes'
   | 'interrupt senders'
   | 'degrade the network'
+  | 'delay requests'
+  | 'delay replies'
+  | 'disturb recovery'
   | 'repeat the time'
 
 /** The runs of a level in which an adversary injects the faults. */
@@ -28,8 +33,10 @@ export interface AdversarySettings {
   readonly afterSeed: number
   /** The seeds take these in turn. */
   readonly tactics: readonly Tactic[]
-  /** The sizes of the cluster that `--thorough` draws from. Default: `nodeCount`. */
+  /** The sizes of the cluster that the seeds draw from. Default: `nodeCount`. */
   readonly nodeCounts?: readonly number[]
+  /** Replaces `nodeCounts` under `--thorough`. */
+  readonly thoroughNodeCounts?: readonly number[]
   /** The highest rate of requests, if the page promises one. */
   readonly rateMax?: number
   /** How often a node may restart in one run. Default: no limit. */

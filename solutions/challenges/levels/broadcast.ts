@@ -3,9 +3,16 @@ import type { Challenge } from '#challenges/harness/challenge'
 import { MACHINE_TACTICS, NETWORK_TACTICS } from '#challenges/levels/tactics'
 import { broadcastWorkload } from '#challenges/workloads/broadcast'
 
-const SMALL = { nodeCount: 5, durationMs: 6_000, rate: 15 } as const
+const SMALL = { nodeCount: 5, durationMs: 6_000, rate: 15, lesson: '/06-resilience/6.1-retry' } as const
 const UNRELIABLE = { partition: 3, 'one-way partition': 1, loss: 2, duplication: 1, delay: 1 } as const
-const LARGE = { seeds: 1, nodeCount: 25, rate: 100, latencyMs: 100, latencyDistribution: 'constant' } as const
+const LARGE = {
+  seeds: 1,
+  nodeCount: 25,
+  rate: 100,
+  latencyMs: 100,
+  latencyDistribution: 'constant',
+  lesson: '/12-eventual-consistency/12.5-gossip',
+} as const
 
 /** Every announcement reaches every node, cheaply and soon. */
 export const broadcast: Challenge = {
@@ -19,14 +26,14 @@ export const broadcast: Challenge = {
       ...SMALL,
       title: 'partitions, and lost and duplicated messages',
       seeds: 40,
-      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, nodeCounts: [3, 5, 7] },
+      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, thoroughNodeCounts: [3, 5, 7] },
       faults: UNRELIABLE,
     },
     {
       ...SMALL,
       title: 'crashes',
       seeds: 120,
-      adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, nodeCounts: [3, 5] },
+      adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, thoroughNodeCounts: [3, 5] },
       faults: { ...UNRELIABLE, crash: 3, blackout: 1, jump: 2 },
     },
     {

@@ -1,7 +1,7 @@
 /** The levels of the `kafka` challenge. */
 import type { Challenge } from '#challenges/harness/challenge'
 import { CRASHING, OUTAGES, REPLICATED, UNRELIABLE } from '#challenges/levels/replicated'
-import { MACHINE_TACTICS, NETWORK_TACTICS } from '#challenges/levels/tactics'
+import { MACHINE_TACTICS, NETWORK_TACTICS, RETRY_TACTICS } from '#challenges/levels/tactics'
 import { kafkaWorkload } from '#challenges/workloads/kafka'
 
 const BASE = { ...REPLICATED, services: ['lin-kv', 'seq-kv'], lesson: '/09-streams-and-shards/9.2-stream' } as const
@@ -17,15 +17,15 @@ export const kafka: Challenge = {
     {
       ...BASE,
       title: 'partitions, and lost and duplicated messages',
-      seeds: 50,
-      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS },
+      seeds: 90,
+      adversary: { afterSeed: 20, tactics: [...NETWORK_TACTICS, ...RETRY_TACTICS] },
       faults: UNRELIABLE,
     },
     {
       ...BASE,
       title: 'crashes, pauses and wrong clocks',
-      seeds: 65,
-      adversary: { afterSeed: 20, tactics: [...MACHINE_TACTICS, 'lose a copy'] },
+      seeds: 100,
+      adversary: { afterSeed: 20, tactics: [...MACHINE_TACTICS, 'lose a copy', 'delay requests', 'disturb recovery'] },
       faults: CRASHING,
     },
     { ...BASE, ...OUTAGES, lesson: '/09-streams-and-shards/9.4-handover' },

@@ -6,8 +6,6 @@ import { linKvWorkload } from '#challenges/workloads/lin-kv'
 /** Consensus needs a majority, so the shrinker keeps three nodes. */
 const BASE = { ...REPLICATED, nodeCountMin: 3, lesson: '/05-raft/5.1-election' } as const
 const DEPOSE = 'depose leaders'
-/** Most bugs show sooner on three nodes, but a vote that is counted twice needs five. */
-const SIZES = [3, 3, 3, 5] as const
 
 /** A linearizable store that needs no service. */
 export const linKv: Challenge = {
@@ -20,7 +18,7 @@ export const linKv: Challenge = {
     {
       ...BASE,
       title: 'partitions, and lost and duplicated messages',
-      seeds: 90,
+      seeds: 110,
       adversary: {
         afterSeed: 20,
         tactics: [
@@ -29,17 +27,19 @@ export const linKv: Challenge = {
           'delay votes',
           'degrade the network',
           DEPOSE,
-          'degrade the network',
+          'shift quorums',
           'interrupt senders',
+          'degrade the network',
+          'delay requests',
+          'delay replies',
         ],
-        nodeCounts: SIZES,
       },
       faults: UNRELIABLE,
     },
     {
       ...BASE,
       title: 'crashes, pauses and wrong clocks',
-      seeds: 90,
+      seeds: 105,
       adversary: {
         afterSeed: 25,
         tactics: [
@@ -50,8 +50,8 @@ export const linKv: Challenge = {
           DEPOSE,
           'alternate leaders',
           'interrupt senders',
+          'delay requests',
         ],
-        nodeCounts: SIZES,
       },
       faults: CRASHING,
     },
@@ -59,7 +59,7 @@ export const linKv: Challenge = {
     {
       ...BASE,
       title: 'a storm of restarts',
-      seeds: 90,
+      seeds: 120,
       adversary: { afterSeed: 30, tactics: ['reboot voters', 'reboot a bridge', 'alternate leaders'] },
       availability: 0,
       faults: { 'restart storm': 1 },
@@ -76,6 +76,27 @@ export const linKv: Challenge = {
       latencyDistribution: 'constant',
       budget: { messagesPerOperation: 6, medianResponseMs: 150 },
       lesson: '/05-raft/5.2-replication',
+    },
+    {
+      ...BASE,
+      title: 'all faults, on three or five nodes',
+      seeds: 66,
+      nodeCount: 5,
+      adversary: {
+        afterSeed: 3,
+        tactics: [
+          DEPOSE,
+          'split the cluster',
+          'alternate leaders',
+          're-elect a leader',
+          'delay votes',
+          'degrade the network',
+          'reboot voters',
+        ],
+        nodeCounts: [3, 5, 5],
+      },
+      availability: 0,
+      faults: CRASHING,
     },
   ],
 }

@@ -23,14 +23,14 @@ export const pnCounter: Challenge = {
       ...BASE,
       title: 'partitions, and lost and duplicated messages',
       seeds: 50,
-      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, nodeCounts: [3, 4, 5] },
+      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, thoroughNodeCounts: [3, 4, 5] },
       faults: NETWORK,
     },
     {
       ...BASE,
       title: 'crashes and wrong clocks',
       seeds: 140,
-      adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, nodeCounts: [3, 4] },
+      adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, thoroughNodeCounts: [3, 4] },
       faults: { ...NETWORK, crash: 3, blackout: 1, jump: 2 },
     },
     {

@@ -1,7 +1,7 @@
 /** The levels of the `txn-list-append` challenge. */
 import type { Challenge } from '#challenges/harness/challenge'
 import { CRASHING, OUTAGES, REPLICATED, UNRELIABLE } from '#challenges/levels/replicated'
-import { NETWORK_TACTICS } from '#challenges/levels/tactics'
+import { NETWORK_TACTICS, RETRY_TACTICS } from '#challenges/levels/tactics'
 import { listAppendWorkload } from '#challenges/workloads/txn/workload'
 
 /** An optimistic design aborts some transactions, so fewer need to be served than in the other challenges. */
@@ -24,17 +24,24 @@ export const txnListAppend: Challenge = {
     {
       ...BASE,
       title: 'partitions, and lost and duplicated messages',
-      seeds: 40,
-      adversary: { afterSeed: 15, tactics: NETWORK_TACTICS },
+      seeds: 80,
+      adversary: { afterSeed: 15, tactics: [...NETWORK_TACTICS, ...RETRY_TACTICS] },
       faults: UNRELIABLE,
     },
     {
       ...BASE,
       title: 'crashes, pauses and wrong clocks',
-      seeds: 50,
+      seeds: 75,
       adversary: {
         afterSeed: 15,
-        tactics: ['interrupt senders', 'reboot senders', 'interrupt senders', 'lose a copy'],
+        tactics: [
+          'interrupt senders',
+          'reboot senders',
+          'interrupt senders',
+          'lose a copy',
+          'delay requests',
+          'disturb recovery',
+        ],
       },
       faults: CRASHING,
     },

@@ -15,6 +15,8 @@ const USUAL = { activeKeys: 2, requestsPerKey: 32, finalClients: 1 } as const
 const CONTENDED = { activeKeys: 1, requestsPerKey: 16, finalClients: 1 } as const
 /** On a contended key, the next write hides a lost one. Here most writes are their key's last, so a loss stays visible. */
 const SPREAD = { activeKeys: 2, requestsPerKey: 2, finalClients: 3 } as const
+/** Above the number of any request in an adversary's run. */
+const AWAITED_MIN = 10_000
 
 /** Creates the workload. */
 export const linKvWorkload: WorkloadFactory = (settings, nodes, runRandom) => {
@@ -27,6 +29,10 @@ export const linKvWorkload: WorkloadFactory = (settings, nodes, runRandom) => {
   /** The values that each key has had, as far as the clients know. A `cas` needs a good guess to succeed. */
   const known = new Map<number, number[]>()
   let lastWritten: number | undefined
+  /** The keys of writes that may or may not have happened. Once a read has seen one way, all replicas must agree. */
+  const unconfirmed: number[] = []
+  /** Values that a `cas` has expected too early. The next writes store them, so a `cas` that runs again succeeds. */
+  const awaited: number[] = []
   const unread = new Map<string, number[]>()
   const readAll = async (client: Client): Promise<void> => {
     const keys = unread.get(client.node) ?? [...known.keys()]
@@ -46,13 +52,17 @@ export const linKvWorkload: WorkloadFactory = (settings, nodes, runRandom) => {
       const choice = random.uniform()
       const type = choice < 0.45 ? 'read' : choice < (isSpread ? 0.9 : 0.7) ? 'write' : 'cas'
       const active = firstKey + Math.floor(number / (activeKeys * requestsPerKey)) * activeKeys + (number % activeKeys)
-      const key = isSpread && type !== 'write' ? (lastWritten ?? active) : active // a stale copy lacks the last write
+      const inDoubt = isSpread && type === 'read' && random.chance(0.6) ? unconfirmed.shift() : undefined
+      const key = isSpread && type !== 'write' ? (inDoubt ?? lastWritten ?? active) : active // a stale copy lacks the last write
       const values = known.get(key) ?? []
       known.set(key, values)
       if (type === 'read') return client.call({ type, key })
-      const value = number ^ mask // unique, in no order, and sometimes 0
-      const from = values.at(random.chance(0.75) ? -1 : -2) ?? mask
+      const value = (type === 'write' ? awaited.pop() : undefined) ?? number ^ mask // unique, in no order, and sometimes 0
+      const isEarly = type === 'cas' && settings.isContended && random.chance(0.4)
+      const from = isEarly ? AWAITED_MIN + number : (values.at(random.chance(0.75) ? -1 : -2) ?? mask)
+      if (isEarly) awaited.push(from)
       const { outcome } = await client.call(type === 'write' ? { type, key, value } : { type, key, from, to: value })
+      if (outcome === 'unknown') unconfirmed.push(key)
       if (outcome !== 'ok') return undefined
       lastWritten = key
       return values.push(value)

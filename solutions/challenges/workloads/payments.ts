@@ -41,7 +41,7 @@ interface Charge {
 
 /** Creates the workload. With the option `unreliable`, the provider is slow at times, fails, limits its rate and forgets keys. */
 export const paymentsWorkload: WorkloadFactory = ({ options, isAdversarial }, _nodes, random) => {
-  const provider = new Provider(options.unreliable === true)
+  const provider = new Provider(options.unreliable === true, isAdversarial ? 0.15 : 0)
   const amountOf = (order: number): number => 5 * random.fork(`order ${order}`).integer(2, 20)
   return {
     replies: {},
@@ -70,6 +70,7 @@ class Provider {
   readonly ledger: Charge[] = []
   requests = 0
   readonly #isUnreliable: boolean
+  readonly #outageShare: number
   readonly #byKey = new Map<string, Promise<Charge>>()
   /** What the provider did with each order's requests. */
   readonly events: { readonly order: unknown; readonly atMs: number; readonly text: string }[] = []
@@ -77,7 +78,9 @@ class Provider {
   #closedUntilMs = 0
   #second = { index: 0, requests: 0 }
 
-  constructor(isUnreliable: boolean) {
+  /** `outageShare` is the probability that a request about an order that is already charged begins the outage. */
+  constructor(isUnreliable: boolean, outageShare: number) {
+    this.#outageShare = outageShare
     this.#isUnreliable = isUnreliable
   }
 
@@ -137,6 +140,12 @@ class Provider {
     this.requests += 1
     if (typeof order !== 'string') throw new RpcError(ErrorCode.malformedRequest, '"order" must be a string')
     const nowMs = node.clock.now()
+    if (
+      this.#closedUntilMs === 0 &&
+      this.#misbehaves(node, this.#outageShare) &&
+      this.ledger.some((each) => each.order === order)
+    )
+      this.#closedUntilMs = nowMs + PROVIDER.outageMs
     const index = Math.floor(nowMs / 1_000)
     const limit = PROVIDER.requestsPerSecond
     if (index !== this.#second.index) {

@@ -6,6 +6,7 @@ import { simulatedNodes } from '#challenges/harness/cluster'
 import { levelOf } from '#challenges/harness/level'
 import { planSeed, THOROUGH_SEED_MIN } from '#challenges/harness/plan'
 import { runPlan } from '#challenges/harness/run'
+import { SimulationWithStragglers } from '#challenges/harness/stragglers'
 import { linKv } from '#challenges/levels/lin-kv'
 import type { Node } from '#challenges/node'
 import { echoWorkload } from '#challenges/workloads/echo'
@@ -33,6 +34,7 @@ test.each(levels)(
       const test = { workload: echoWorkload, settings: level, runtime: simulatedNodes(chatter) }
       const { faults } = (await runPlan(test, planSeed({ ...level, rate: 4 }, seed))).scenario
       count += faults.length
+      expect(faults.length, `faults of seed ${seed}`).toBeLessThan(1_000)
       for (const fault of faults) {
         const { kind, atMs, untilMs, stallAtMs = atMs } = fault
         const which = `seed ${seed}: ${JSON.stringify(fault)}`
@@ -50,12 +52,16 @@ test.each(levels)(
   },
 )
 
-test.each(levels)('in %s, level %i, only --thorough varies the size of the cluster', (_name, _number, level) => {
-  const sizesFrom = (seed: number): Set<number> =>
-    new Set(Array.from({ length: 30 }, (_, index) => planSeed({ ...level, rate: 1 }, seed + index).hosts.length))
-  expect(sizesFrom(level.seeds - 20)).toEqual(new Set([level.nodeCount]))
-  expect(sizesFrom(THOROUGH_SEED_MIN)).toEqual(new Set(level.adversary?.nodeCounts ?? [level.nodeCount]))
-})
+test.each(levels)(
+  'in %s, level %i, the seeds use the sizes of cluster that the level states',
+  (_name, _number, level) => {
+    const sizesFrom = (seed: number): Set<number> =>
+      new Set(Array.from({ length: 30 }, (_, index) => planSeed({ ...level, rate: 1 }, seed + index).hosts.length))
+    const stated = level.adversary?.nodeCounts ?? [level.nodeCount]
+    expect(sizesFrom(level.seeds - 20)).toEqual(new Set(stated))
+    expect(sizesFrom(THOROUGH_SEED_MIN)).toEqual(new Set(level.adversary?.thoroughNodeCounts ?? stated))
+  },
+)
 
 test.each([...new Set(levels.flatMap(([, , { adversary }]) => adversary?.tactics ?? []))])(
   'the recorded plan of the tactic "%s" repeats its history',
@@ -68,3 +74,15 @@ test.each([...new Set(levels.flatMap(([, , { adversary }]) => adversary?.tactics
     expect((await runPlan(test, JSON.parse(JSON.stringify(live.scenario)))).history).toEqual(live.history)
   },
 )
+
+test('the messages after a straggler overtake it', async () => {
+  const simulation = new SimulationWithStragglers({ seed: 1 })
+  const received: string[] = []
+  simulation.host('b', (host) => host.onMessage((_from, text) => void received.push(`${text} at ${simulation.nowMs}`)))
+  simulation.host('a', (host) => {
+    for (const text of ['first', 'second']) host.send('b', text)
+  })
+  simulation.at(50, simulation.delayNext('a', 'b'))
+  await simulation.run(100)
+  expect(received).toEqual(['second at 1', 'first at 50'])
+})

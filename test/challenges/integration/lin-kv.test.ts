@@ -83,6 +83,7 @@ const WRONG: readonly WrongSolution[] = [
   {
     name: 'reports a timeout as a definite failure',
     level: 2,
+    seed: 8,
     report: /got error 11, which promises that it had no effect/,
     design: 'raft',
     edits: [['new RpcError(ErrorCode.timeout', 'new RpcError(ErrorCode.temporarilyUnavailable']],
@@ -90,6 +91,7 @@ const WRONG: readonly WrongSolution[] = [
   {
     name: 'acknowledges a state before it is synced',
     level: 3,
+    seed: 15,
     report: /linearizable[\s\S]*crash/,
     design: 'caspaxos',
     edits: [['accepted: ballot, state })\n    await disk.sync()', 'accepted: ballot, state })']],
@@ -103,6 +105,7 @@ const WRONG: readonly WrongSolution[] = [
   {
     name: 'forgets its vote in a restart',
     level: 5,
+    seed: 33,
     report: /diverge on "entry \d+"/,
     design: 'raft',
     edits: [
@@ -123,5 +126,5 @@ const WRONG: readonly WrongSolution[] = [
 testChecker(
   linKv,
   WRONG.map((each, index) => ({ ...each, shrinks: index === 0 })),
-  { caspaxos: [1, 2, 3, 4, 5] },
+  { caspaxos: [1, 2, 3, 4, 5, 7] },
 )

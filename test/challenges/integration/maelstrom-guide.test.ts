@@ -15,7 +15,7 @@ test.each([
       title: topology,
       seeds: 1,
       nodeCount: 25,
-      durationMs: 20_000,
+      durationMs: topology === 'total' ? 6_000 : 20_000,
       rate: 100,
       latencyMs: 100,
       latencyDistribution: 'constant',

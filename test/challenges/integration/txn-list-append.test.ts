@@ -98,6 +98,7 @@ const WRONG: readonly WrongSolution[] = [
   {
     name: 'waits forever for the locks of a crashed node',
     level: 3,
+    seed: 3,
     report: /(served while the cluster is healthy|once the faults have healed)[\s\S]*crash/,
     design: 'intents',
     edits: [

@@ -1,3 +1,6 @@
+import { expect, test } from 'vitest'
+import { start } from '#challenges/designs/unique-ids/blocks'
+import { runLevel } from '#challenges/harness/level'
 /** Tests the checker of the `unique-ids` challenge. */
 import { uniqueIds } from '#challenges/levels/unique-ids'
 import { program, testChecker } from '../solutions.ts'
@@ -84,3 +87,9 @@ testChecker(
   ],
   { random: [1, 2, 3] },
 )
+
+test('a correct design passes a run in which all disks stall from the first request to the last', async () => {
+  const { failure, tried } = await runLevel(uniqueIds, 3, start, { seed: 759 })
+  expect(tried?.[0]).toContain('(0 with a known outcome)')
+  expect(failure?.text).toBeUndefined()
+})

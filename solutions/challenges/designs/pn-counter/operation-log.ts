@@ -4,7 +4,7 @@
  */
 import type { Node } from '#challenges/node'
 
-const PULL_MS = 150
+const PULL_MS = 180
 
 /** Starts a node. */
 export function start(node: Node): void {
