@@ -164,17 +164,19 @@ export class Engine {
   }
 
   async #execute(session: Session, batch: readonly Frame[]): Promise<void> {
-    const [{ exchange }, last] = [session, batch.at(-1)]
+    const last = batch.at(-1)
     if (last === undefined || last.type === 'X') return this.#end(session)
     if ((last.type === OPENING) !== (session.backend === undefined))
       throw new ProtocolViolation('invalid startup packet')
     if (last.type === OPENING) return this.#open(session, new Fields(last))
     const requests: Frame[] = []
     for (const request of batch) requests.push(await this.#adapt(session, request))
-    session.statementMs = this.#nowMs + TICK_MS
-    if (exchange.isReady && exchange.status === 'I') session.transactionMs = session.statementMs
-    exchange.onSent(batch)
-    await this.#run(session, (backend) => backend.send(requests))
+    await this.#send(session, await session.beginBatch(requests, this.#nowMs + TICK_MS))
+  }
+
+  #send(session: Session, batch: readonly Frame[]): Promise<void> {
+    session.exchange.onSent(batch)
+    return this.#run(session, (backend) => backend.send(batch))
   }
 
   async #open(session: Session, fields: Fields): Promise<void> {
@@ -289,20 +291,18 @@ export class Engine {
   }
 
   async #finishTurn(session: Session): Promise<void> {
-    const { exchange, backend } = session
-    session.idleSinceMs = this.#nowMs
-    session.cancelReason = undefined
-    if (session.setsTimeouts && exchange.isReady && exchange.status !== 'E') await session.readTimeouts()
+    await session.endTurn(this.#nowMs)
     for (const each of this.#sessions) {
-      // A notification reaches an idle backend in real time. It has arrived by the time the backend answers a Sync.
+      // A notification reaches an idle backend in real time. It has arrived by the time the backend replies to a Sync.
       const isIdle = each.exchange.isReady && each.exchange.status === 'I'
       if (isIdle && (each.isListening || this.#server.hasHiddenListen)) await each.backend?.ask([frame('S')])
-      if (each.wait === undefined) for (const { bytes } of each.held.splice(0)) each.output.push(bytes)
+      each.release()
     }
-    if (backend?.isClosed) await this.#end(session)
+    if (session.backend?.isClosed) await this.#end(session)
   }
 
   async #expire(session: Session, [, what]: Deadline): Promise<void> {
+    if (session.wait?.kind === 'commit') return this.#send(session, [session.wait.commit])
     if (what === 'wake') return this.#run(session, () => {})
     if (what === 'statement_timeout' || what === 'lock_timeout') return this.#cancel(session, ERRORS[what])
     if (what !== 'deadlock_timeout') return this.#end(session, ERRORS[what])
@@ -314,7 +314,7 @@ export class Engine {
   }
 
   async #cancel(session: Session, reason?: Frame): Promise<void> {
-    if (session.wait === undefined) return
+    if (session.wait === undefined || session.wait.kind === 'commit') return
     session.cancelReason = reason
     await this.#run(session, (backend) => backend.signal('SIGCONT'), true)
   }

@@ -25,6 +25,11 @@ export class Exchange {
     return this.#awaited === 0
   }
 
+  /** Whether the next statement would run in a transaction of its own. */
+  get isAutocommit(): boolean {
+    return this.status === 'I' && !this.#isSkipping
+  }
+
   add(request: Frame): void {
     this.#inbox.push(request)
   }

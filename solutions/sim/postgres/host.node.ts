@@ -1,4 +1,4 @@
-/** `sim.postgres`: a simulated host that passes its connections to a real server. Simulated time stands still meanwhile. */
+/** `sim.postgres`: a simulated host that passes its connections to a real server. Simulated time pauses meanwhile. */
 import { errorMessage } from '#message-passing/error-message'
 import type { ConnectionEvents } from '#networking/transport'
 import type { PostgresDatabase, PostgresOptions } from '#sim/api'

@@ -19,6 +19,8 @@ const AGE_MS = 1_000
 const INIT_MS_MAX = 120_000
 /** The commands of psql that dumps and set-up scripts contain, and that make no difference here. */
 const IGNORED_COMMAND = /^\\(?:(?:un)?restrict|c|connect|echo|set on_error_stop)\b/
+const SOCKET_ADVICE =
+  "\nThe program ignored the URL's ?host=. Call the migration library in the function itself, or give the program new URL(url).searchParams.get('host') as its database host."
 
 /** The statements that define again whatever may contain a clock keyword. OIDs from 16384 are the user's. */
 const DEFINITIONS = `select definition from (
@@ -48,7 +50,8 @@ export async function initialize(server: PostgresServer, database: string, init:
         : rewriteDefinitions(server, backend),
     )
   } catch (cause) {
-    throw new Error(`the init of sim.postgres("${database}") failed: ${errorMessage(cause)}`, { cause })
+    const hint = `${errorMessage(cause)} ${Object(cause).stdout}`.includes(`${database}.invalid`) ? SOCKET_ADVICE : ''
+    throw new Error(`the init of sim.postgres("${database}") failed: ${errorMessage(cause)}${hint}`, { cause })
   }
 }
 
@@ -170,7 +173,7 @@ class InitHost {
     const step = async () => {
       await work()
       await this.#engine.settle(0, EPOCH_MS - AGE_MS)
-      while ([...this.#flushes.keys()].some(({ wait, isEnded }) => wait?.kind === 'sleep' && !isEnded))
+      while ([...this.#flushes.keys()].some(({ wait, isEnded }) => wait && wait.kind !== 'lock' && !isEnded))
         await this.#engine.settle(this.#engine.deadlineMs, EPOCH_MS - AGE_MS)
       for (const flush of this.#flushes.values()) flush()
     }

@@ -35,7 +35,7 @@ export async function lockWaits(admin: Backend): Promise<ReadonlyMap<number, Loc
   return waits
 }
 
-/** A deadlock is *soft* if it depends on the order of a lock's queue. PostgreSQL then reorders the queue, and aborts nobody. */
+/** A deadlock is *soft* if it depends on the order of a lock's queue. PostgreSQL then reorders the queue, and aborts no transaction. */
 export async function findDeadlock(admin: Backend, pid: number): Promise<'hard' | 'soft' | undefined> {
   const waits = await lockWaits(admin)
   if (!isOnCycle(pid, (waiter) => waits.get(waiter)?.blockers ?? [])) return undefined

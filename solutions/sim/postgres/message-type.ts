@@ -17,7 +17,10 @@ export class PostgresMessageTypes {
   request(bytes: Uint8Array): string {
     const types = unlessMalformed(() => this.#reader.push(bytes).map((request) => this.#typeOf(request)))
     const type = types?.findLast((each) => each !== undefined) ?? SETUP
-    if (type.startsWith('BEGIN')) this.#lastWrite = ''
+    if (type === 'BEGIN' || type === 'START') {
+      this.#lastWrite = ''
+      return 'BEGIN'
+    }
     if (WRITES.some((verb) => type.startsWith(verb.toUpperCase()))) this.#lastWrite = type
     // The commit of a write matters more than those of a poller's many empty transactions.
     return type.startsWith('COMMIT') ? `COMMIT ${this.#lastWrite}` : type
@@ -53,7 +56,7 @@ export function statementType(tokens: readonly Token[]): string {
     0,
     words.findIndex((word, at) => WRITES.includes(word) && !['for', 'key'].includes(words[at - 1] ?? '')),
   )
-  const verb = words[start] === 'start' ? 'begin' : (words[start] ?? '')
+  const verb = words[start] ?? ''
   const before = words.findIndex((word, at) => at >= start && ['update', 'into', 'from'].includes(word))
   let at = before >= 0 ? before + 1 : verb === 'select' ? 1 : -1
   while (words[at + 1] === '.') at += 2

@@ -53,7 +53,7 @@ class Provisioner {
     })
   }
 
-  /** The setup function creates its `init` function anew for each run, so that is called once for each `simulation`. */
+  /** The setup function creates its `init` function again for each run, so that is called once for each `simulation`. */
   provide(databases: readonly Declaration[], simulation: object): Promise<PostgresServer> {
     return this.enqueue(async () => {
       if (this.#server === undefined || this.#server.admin.isClosed) {

@@ -1,4 +1,5 @@
 /** One client's connection: its backend, its place in the protocol, and its timeouts. `engine` decides when it runs. */
+import { COMMIT_MS, splitAutocommit, unwrap } from '#sim/postgres/autocommit'
 import type { Backend } from '#sim/postgres/backend.node'
 import { Exchange } from '#sim/postgres/exchange'
 import { type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
@@ -21,6 +22,7 @@ const SHOW_TIMEOUTS = Object.keys(TIMEOUTS).flatMap((name) => [
 export type Wait =
   | { readonly kind: 'lock'; readonly sinceMs: number; isChecked: boolean }
   | { readonly kind: 'sleep'; readonly untilMs: number }
+  | { readonly kind: 'commit'; readonly untilMs: number; readonly commit: Frame }
 
 /** When something is due, and what. */
 export type Deadline = readonly [atMs: number, what: Timeout | 'wake']
@@ -37,7 +39,7 @@ export class Session {
   /** What is ready to be sent to the client. */
   readonly output: Uint8Array[] = []
   /** The replies to the current batch. How many of them arrive before it has to wait depends on real time. */
-  readonly held: Frame[] = []
+  #held: Frame[] = []
   backend: Backend | undefined
   wait: Wait | undefined
   /** Replaces the server's next error, which can say only that the statement was cancelled. */
@@ -49,6 +51,9 @@ export class Session {
   transactionMs = 0
   statementMs = 0
   idleSinceMs = 0
+  /** The message that will commit the current statement, if that has been split off. */
+  #commit: Frame | undefined
+  #isWrapped = false
   readonly #seed: number
   readonly #timeoutsMs = new Map<string, number>()
 
@@ -71,11 +76,11 @@ export class Session {
     this.backend = backend
     this.output.push(...greeting.map((reply) => (reply.type === 'K' ? frame('K', this.id, 0) : reply).bytes))
     await backend.ask([frame('Q', `set seed = ${this.#seed}`)])
-    await this.readTimeouts()
+    await this.#readTimeouts()
     return backend
   }
 
-  async readTimeouts(): Promise<void> {
+  async #readTimeouts(): Promise<void> {
     const values = rowsOf((await this.backend?.ask([...SHOW_TIMEOUTS, frame('S')])) ?? []).flat()
     for (const [index, name] of Object.keys(TIMEOUTS).entries()) {
       if (!this.configure(name, values[index] ?? '0'))
@@ -92,6 +97,37 @@ export class Session {
     return lengthMs !== undefined
   }
 
+  /** Returns the part of a batch that is to be sent now. */
+  async beginBatch(batch: readonly Frame[], nowMs: number): Promise<readonly Frame[]> {
+    const { exchange } = this
+    this.statementMs = nowMs
+    if (exchange.isReady && exchange.status === 'I') this.transactionMs = nowMs
+    const split = exchange.isAutocommit ? splitAutocommit(batch, this.statements) : undefined
+    this.#commit = split?.commit
+    this.#isWrapped = split?.isWrapped ?? false
+    if (this.#isWrapped) await this.backend?.query('begin')
+    return split?.statement ?? batch
+  }
+
+  /** Called when the backend has replied or has to wait. */
+  async endTurn(nowMs: number): Promise<void> {
+    this.idleSinceMs = nowMs
+    this.cancelReason = undefined
+    if (this.wait !== undefined || this.backend?.isClosed) return
+    if (this.#commit !== undefined) {
+      this.wait = { kind: 'commit', untilMs: nowMs + COMMIT_MS, commit: this.#commit }
+      this.#commit = undefined
+      return
+    }
+    if (this.#isWrapped) this.#held = [...unwrap(this.#held)]
+    if (this.setsTimeouts && this.exchange.isReady && this.exchange.status !== 'E') await this.#readTimeouts()
+  }
+
+  /** Moves the replies to the output, unless their batch is unfinished. */
+  release(): void {
+    if (this.wait === undefined) for (const { bytes } of this.#held.splice(0)) this.output.push(bytes)
+  }
+
   /** Keeps a reply for the client, with the simulator's changes undone. */
   hold(reply: Frame): void {
     if (reply.type === 'C') {
@@ -100,8 +136,8 @@ export class Session {
       this.isListening ||= tag === 'LISTEN'
     }
     this.exchange.onReply(reply)
-    if (reply.type === 'T' && this.setsTimeouts) this.held.push(withoutPrefix(reply))
-    else this.held.push(reply.type === 'E' ? (this.cancelReason ?? reply) : reply)
+    if (reply.type === 'T' && this.setsTimeouts) this.#held.push(withoutPrefix(reply))
+    else this.#held.push(reply.type === 'E' ? (this.cancelReason ?? reply) : reply)
   }
 
   /** A timeout that is disabled is due at `Infinity`. */
@@ -111,6 +147,7 @@ export class Session {
       sinceMs + (this.#timeoutsMs.get(name) ?? Infinity),
       name,
     ]
+    if (wait?.kind === 'commit') return [[wait.untilMs, 'wake']]
     if (exchange.isReady && exchange.status === 'I') return [after(this.idleSinceMs, 'idle_session_timeout')]
     const deadlines = [after(this.transactionMs, 'transaction_timeout')]
     if (exchange.isReady) deadlines.push(after(this.idleSinceMs, 'idle_in_transaction_session_timeout'))

@@ -9,6 +9,9 @@ const BEFORE = 4
 const AFTER = 8
 /** How many of these events get that context. */
 const LANDMARKS_MAX = 10
+/** A report also shows the last of the SQL statements that write, because wrong rows come from them. */
+const SQL_WRITE = /^#\d+ (?:insert|update|delete|merge) /i
+const SQL_WRITES_MAX = 12
 const TEXT_LENGTH_MAX = 120
 /** A message's arrival time is shown if it took longer than this. */
 const SLOW_MS = 50
@@ -66,7 +69,8 @@ function aroundLandmarks(events: readonly Event[]): ReadonlySet<number> {
       ...related.filter((at) => at >= index).slice(0, AFTER),
     ]
   })
-  return new Set([...faults, ...context, ...failedConnects(events)])
+  const writes = indexes.filter((index) => SQL_WRITE.test(events[index]?.text ?? '')).slice(-SQL_WRITES_MAX)
+  return new Set([...faults, ...context, ...writes, ...failedConnects(events)])
 }
 
 /** Returns the index of the first of each series of failed connection attempts. A fault or repair starts a new series. */

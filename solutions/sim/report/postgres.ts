@@ -4,9 +4,9 @@ import { statementType } from '#sim/postgres/message-type'
 import { Fields, type Frame, FrameReader, noticeFields, OPENING, OPENING_CODES, readBind } from '#sim/postgres/wire'
 import { type Message, type Messages, oneLine, printable } from '#sim/report/message'
 
-/** In a longer statement, the list of columns is left out, so that a report has room for the table and the condition. */
+/** In a longer statement, the list of columns is left out, so that a report has room for the condition or the values. */
 const WHOLE_LENGTH_MAX = 115
-const COLUMNS = /^(select )[^()']{30,}?( from )/i
+const COLUMNS = /^(select |insert into [^ (]+ ?\()[^()']{30,}?( from |\) values)/i
 /** The type `oid`. A table that is created during a run has another OID in each run. */
 const OID_TYPE = 26
 
@@ -38,7 +38,7 @@ export function decodePostgres(requests: readonly Uint8Array[], responses: reado
   return decoder
 }
 
-/** A server answers a request for TLS with a single byte, which is no message. */
+/** A server replies to a request for TLS with a single byte, which is no message. */
 function framesOf(writes: readonly Uint8Array[], isServer: boolean): readonly Located[] {
   const reader = new FrameReader()
   let end = isServer && writes[0]?.length === 1 ? 1 : 0
@@ -60,7 +60,7 @@ class Decoder implements Messages {
   #read = 0
   /** After an error, the server skips to the next Sync. */
   #isSkipping = false
-  /** A statement that failed to parse, until the client tries to execute it. */
+  /** A statement that failed to parse or got no reply, until the client tries to execute it. */
   #rejected: Message | undefined
 
   constructor(replies: readonly Located[]) {
@@ -89,7 +89,8 @@ class Decoder implements Messages {
     this.#isSkipping ||= last === 'E'
     if (statement === undefined || !('QE'.includes(type) || last === 'E' || (type === 'P' && isUnanswered))) return
     const message = { start, end, text: this.#prefix + formatStatement(statement.sql, values), isUnanswered }
-    this.#rejected = 'QE'.includes(type) ? void this.requests.push(message) : message
+    if ('QE'.includes(type)) this.requests.push(message)
+    this.#rejected = 'QE'.includes(type) ? undefined : message
   }
 
   /** Adds what the server sent after the last reply. */

@@ -112,6 +112,13 @@ export const FEATURES: Readonly<Record<string, readonly string[]>> = {
   ],
   'invalid timeout': [`a: set statement_timeout = 'soon'`],
   'statement timeout': ['a! set local statement_timeout = 50; select pg_sleep(60)'],
+  autocommit: [
+    'a: create temp table late (id int unique deferrable initially deferred); commit',
+    'a: insert into late values (1), (1)',
+    'a: insert into late values (1 / 0)',
+    'a: insert into late values (2) returning id',
+    'a: rollback; select id from late',
+  ],
   clock: [
     'a: select current_timestamp = now(), current_date = now()::date, localtimestamp(0) = now()::timestamp(0), pg_typeof(current_time), pg_typeof(localtime)',
     'a: select pg_sleep(0.01); select now() < statement_timestamp(), statement_timestamp() < clock_timestamp()',

@@ -114,6 +114,19 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
     expect(payload).toBe('sent')
   })
 
+  test.each([
+    ['with', '$1', ['jam']],
+    ['without', `'jam'`, []],
+  ])('two single statements %s parameters can race', async (_, item, values) => {
+    const sql = `insert into orders (item) select ${item} where not exists (select from orders where item = ${item})`
+    const { invariant } = await failureOf({ ...CALM, seeds: 20 }, (sim) => {
+      sim.postgres('db', { init: INIT })
+      for (const name of ['ada', 'ben']) sim.client(name, async () => (await connect()).query(sql, values))
+      sim.atEnd('one is added', async () => (await (await connect()).ask('select count(*) from orders')) !== '3')
+    })
+    expect(invariant).toBe('one is added')
+  })
+
   test('a client that speaks another protocol gets an error', async () => {
     const send = () => text(connectSocket(5_432, 'db').end('GET / HTTP/1.1\r\n\r\n'))
     expect(await withDatabase(INIT, send)).toContain('invalid message length')
@@ -199,6 +212,7 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
     ['create table a (b int); copy a from stdin;\n1\n\\.', 'pg_dump --inserts'],
     [Buffer.from('select 1', 'utf16le').toString(), 'save the file as UTF-8'],
     [Buffer.from('select 1') as never, "read the file with the encoding 'utf8'"], // JavaScript can pass it
+    [() => Promise.reject(new Error('getaddrinfo ENOTFOUND db.invalid')), "ignored the URL's ?host="],
     [() => Promise.reject(new Error('no such migration')), 'failed: no such migration'],
   ])('a bad init is rejected with its cause: %#', async (init, expected) => {
     await expect(withDatabase(init, async () => {})).rejects.toThrow(expected)
