@@ -37,6 +37,7 @@ describe('like a plain server, sim.postgres', { timeout: 60_000 }, () => {
     expect(await compare('read committed', FEATURES)).toMatchInlineSnapshot(`
       {
         "advisory locks": "a SELECT 1, b f, b waits, c waits, a COMMIT, b SELECT 1, b COMMIT, c SELECT 1",
+        "autocommit": "a CREATE; COMMIT, a error 23505, a error 22012, a 2, a ROLLBACK; 2",
         "clock": "a t,t,t,time with time zone,time without time zone, a SELECT 1; t,t, a current_date,localtime,now,1,f",
         "deadlock": "a SET; UPDATE 1, b SET; UPDATE 1, a waits, a UPDATE 1, b error 40P01",
         "invalid timeout": "a error 22023",
