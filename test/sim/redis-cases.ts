@@ -24,7 +24,9 @@ export const CASES: Readonly<Record<string, string>> = {
   streams: `xadd s 1-1 a 1|xadd s 2-1 a 2|xadd s 2-1 a 3|xgroup create s g 0|xgroup create s g 0|xreadgroup group g c streams s >
     xpending s g|xack s g 1-1|xautoclaim s g d 60000 0|blpop none 0.05|xautoclaim s g d 20 0|xreadgroup group g d streams s 0
     b: xread block 0 streams s $ &|c: xreadgroup group g c block 0 streams s > &|xadd s 3-1 a 3|b: read|c: read
-    xtrim s maxlen 2|xrange s - +|xread block 10 streams s $`,
+    xtrim s maxlen = 2|xadd s nomkstream minid = 3 4-1 maxlen =|xrange s - +|xread block 10 streams s $`,
+  'results that replace a key': `zadd z 1 a|sadd s a|set d x|zunionstore d 2 z s|expire d 100|zinterstore d 2 d z|ttl d|sunionstore d s
+    expire d 100|sinterstore d d s|ttl d|zrangestore d z 0 -1|expire d 100|zrangestore d z 0 -1|ttl d|sdiffstore d z|type d`,
   transactions: `watch k|b: set k 1|multi|incr k|exec|watch k|multi|incr k|lpush k x|blpop none 0|exec|multi|set k|incr k|exec
     set t 1 px 300 + watch t|read|blpop none 0.35|multi|set t 2|exec|multi|set u 1|close|b: get u`,
   'blocked clients, in the order of their arrival': `b: blpop q 0 &|c: blpop q 0 &|d: brpoplpush q done 0 &|rpush q 1|b: read
@@ -56,7 +58,8 @@ function randomSteps(length: number): string {
     linsert L before V V|lmove L L left right|hset H V V|hsetnx H V V|hdel H V|hincrby H V N|hgetall H|hmget K V V
     sadd E V V|srem E V|scard K|sismember E V|smove E E V|zadd Z N V N V|zadd Z xx ch N V|zadd Z lt N V|zincrby Z N V|zrem Z V
     zrange Z N N withscores|zrevrange Z N N|zrangebyscore Z N N limit 0 N|zrevrangebyscore Z +inf N withscores|zcount Z N N
-    zremrangebyrank Z N N|zremrangebyscore Z N N|zpopmin Z|zpopmax Z 2|zrank Z V|zscore K V|zunionstore Z 2 Z Z`
+    zremrangebyrank Z N N|zremrangebyscore Z N N|zpopmin Z|zpopmax Z 2|zrank Z V|zscore K V|zunionstore Z 2 Z Z
+    zinterstore K 2 Z E|sunionstore K E E|sdiffstore E E K|rename K K|copy K K|expireat K 4000000000|expiretime K|getset S V`
   const random = new Random(1)
   const pick = (choices: ArrayLike<string>) => choices[random.integer(0, choices.length)] ?? ''
   const fill = (mark: string) => {

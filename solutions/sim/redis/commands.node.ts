@@ -15,6 +15,7 @@ import {
 export type ExecutionPolicy = ReturnType<typeof createTransactionPolicy>
 
 const SCAN_COUNT = 10
+const STORING = ['zunionstore', 'zinterstore', 'zdiffstore', 'sunionstore', 'sinterstore', 'sdiffstore']
 const RIGHT_LEFT = ['RIGHT', 'LEFT'].map((word) => Buffer.from(word))
 
 const ADDED = [
@@ -76,6 +77,9 @@ const CORRECTIONS: Readonly<Record<string, Correction>> = {
       return RedisResult.create(value)
     },
   }),
+  xadd: acceptExactTrimming,
+  xtrim: acceptExactTrimming,
+  ...Object.fromEntries(STORING.map((name) => [name, replaceDestination])),
   scan: stableScan,
   hscan: stableScan,
   sscan: stableScan,
@@ -87,6 +91,34 @@ export function createExecutor(policies: readonly ExecutionPolicy[]): CommandExe
   const registry = createRedisCommandRegistry(ADDED)
   for (const command of registry.getAll()) registry.override({ ...command, ...CORRECTIONS[command.name]?.(command) })
   return new CommandExecutor({ registry, policies: [SUBSCRIBED_MODE, ...policies, createTransactionPolicy()] })
+}
+
+/** The engine rejects the optional `=` in `MAXLEN = 100`. */
+function acceptExactTrimming({ schema }: CommandDefinition): Partial<CommandDefinition> {
+  return {
+    schema: t.custom((words, index, context) => {
+      const at = index + (/^nomkstream$/i.test(String(words[index + 1])) ? 3 : 2)
+      const hasSign = /^(?:maxlen|minid)$/i.test(String(words[at - 1])) && String(words[at]) === '='
+      const { value, nextIndex } = schema.parse(hasSign ? words.toSpliced(at, 1) : words, index, context)
+      return { value, nextIndex: nextIndex + Number(hasSign) }
+    }),
+  }
+}
+
+/** The engine updates the destination, which keeps its type and TTL. Redis replaces it, once it has read the sources. */
+function replaceDestination({ execute }: CommandDefinition): Partial<CommandDefinition> {
+  return {
+    execute: (args, context) => {
+      const db = Object.create(context.db)
+      for (const method of ['updateSet', 'updateSortedSet'] as const) {
+        db[method] = (key: Buffer, update: () => unknown) => {
+          context.db.delete(key)
+          return context.db[method](key, update)
+        }
+      }
+      return execute(args, { ...context, db })
+    },
+  }
 }
 
 /**
