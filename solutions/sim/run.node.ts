@@ -5,17 +5,17 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import { errorMessage } from '#message-passing/error-message'
 import { RunStuck } from '#message-passing/simulation/run-failures'
-import type { CheckResult, Setup } from '#sim/api'
+import type { Setup } from '#sim/api'
+import { checkInvariants, violationOf } from '#sim/checks.node'
 import { Declarations, type Named, type ScriptedAction, TEST_HOST } from '#sim/declarations.node'
 import type { Violation } from '#sim/failure'
 import type { Fault, Hit, Topology } from '#sim/faults/fault'
 import { FaultInjector } from '#sim/faults/injector'
 import { FaultSchedule } from '#sim/faults/schedule'
-import { currentProcess } from '#sim/host-process.node'
 import type { HostStates } from '#sim/host-states'
 import type { SharedState } from '#sim/intercept/interception.node'
 import { TICK_MS } from '#sim/intercept/shared-timers.node'
-import { type FaultSettings, faultSettingsOf, type Settings, show } from '#sim/options'
+import { type FaultSettings, faultSettingsOf, type Settings } from '#sim/options'
 import { startDatabases } from '#sim/postgres/host.node'
 import type { Entry } from '#sim/recording'
 import type { Scripts } from '#sim/report/redis-text'
@@ -240,8 +240,12 @@ class Run {
     this.#declared.isEnding = true
     if (backgroundMs !== undefined) {
       schedule.onPhase('clients finish')
-      await this.#advance(() => schedule.isDone, backgroundMs)
-      await outlast(({ kind, planned }) => planned !== undefined && kind !== 'skew' && kind !== 'split')
+      const isTemporary = ({ kind, planned }: Hit) => planned !== undefined && kind !== 'skew' && kind !== 'split'
+      for (let isRecovering = true; isRecovering && this.#world.violation === undefined; ) {
+        await this.#advance(() => schedule.isDone, backgroundMs)
+        isRecovering = injector.isOngoing(isTemporary)
+        await outlast(isTemporary)
+      }
     }
     schedule.stop()
     if (this.#world.violation !== undefined) return
@@ -307,7 +311,7 @@ class Run {
   #afterEvent(): true {
     const world = this.#world
     world.states.flush()
-    if (this.#declared.isComplete) this.#checkInvariants()
+    checkInvariants(world, this.#declared, this.#held)
     this.#experiment.dispatchers.reclaim(world.latest)
     const { eventsMax } = this.#experiment.settings
     if (world.happened > eventsMax) {
@@ -316,33 +320,6 @@ class Run {
     }
     if (world.violation !== undefined || world.realWait() !== undefined || this.#isPhaseOver()) throw INTERRUPT
     return true
-  }
-
-  #checkInvariants(): void {
-    const world = this.#world
-    const process = world.process(TEST_HOST)
-    if (process === undefined) return
-    const verify = (rule: string, check: () => CheckResult) => {
-      try {
-        const violation = violationOf(rule, currentProcess.run(process, check))
-        world.violation ??= violation
-      } catch (cause) {
-        world.violation ??= { kind: 'invariant', rule, seen: errorMessage(cause), cause }
-      }
-    }
-    for (const [rule, check] of this.#declared.always) verify(rule, check)
-    for (const [condition, check] of this.#declared.sometimes) {
-      if (this.#held.has(condition)) continue
-      verify(condition, () => {
-        const result: unknown = check()
-        if (result === true) this.#held.add(condition)
-        return (
-          result === true ||
-          !result ||
-          `sim.sometimes needs a synchronous check that returns true or false, got ${show(result)}`
-        )
-      })
-    }
   }
 
   /** Keeps simulated time still until the processes' `setImmediate` callbacks and file operations have finished. */
@@ -366,21 +343,11 @@ class Run {
       }
       world.states.markActive(wait.host)
       world.states.flush()
-      if (this.#declared.isComplete) this.#checkInvariants()
+      checkInvariants(world, this.#declared, this.#held)
     }
   }
 
   #stuck(rule: string, seen: string): void {
     this.#world.violation ??= { kind: 'stuck', rule, seen }
   }
-}
-
-function violationOf(rule: string, result: CheckResult | Promise<CheckResult>): Violation | undefined {
-  if (result === true || result === undefined) return undefined
-  if (Object.hasOwn(Object(result), '__flags')) return undefined // Vitest's and Chai's `expect` return the assertion
-  if (result === false) return { kind: 'invariant', rule, seen: 'the check returned false' }
-  if (typeof result === 'string') return { kind: 'invariant', rule, seen: result }
-  const hint =
-    result instanceof Promise ? '; sim.always needs a synchronous check, and sim.atEnd accepts an async one' : ''
-  return { kind: 'invariant', rule, seen: `the check must return true, false or a string, got ${show(result)}${hint}` }
 }

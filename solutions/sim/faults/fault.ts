@@ -34,7 +34,16 @@ export type Trigger =
     }
 
 /** A planned fault. It starts `afterMs` after its trigger. A skew or a split lasts until all faults heal. */
-export type Fault = Effect & { readonly trigger: Trigger; readonly afterMs: number; readonly lengthMs: number }
+export type Fault = Effect & {
+  readonly trigger: Trigger
+  readonly afterMs: number
+  /** Postpones the start further, to the nth message that the host then sends or is sent. A lost reply counts only replies. */
+  readonly afterMessages?: number
+  readonly lengthMs: number
+}
+
+/** The commands with which a Redis client sets up a connection. */
+const HANDSHAKE = /^(?:HELLO|CLIENT|INFO|COMMAND|AUTH) /
 
 /** A fault that took effect, with the simulator's times. */
 export interface Hit {
@@ -49,10 +58,11 @@ export interface Hit {
   planned: Fault | undefined
 }
 
-/** Identifies the messages of one type between hosts of the same roles. Undefined for the test's own messages. */
+/** Identifies the messages of one type between hosts of the same roles. Undefined for messages that no fault is aimed at. */
 export function messageKey(type: string, { from, to }: Flow, topology: Topology): string | undefined {
   const roles = [from, to].map((host) =>
     (['clients', 'processes', 'servers', 'nodes'] as const).find((role) => topology[role].includes(host)),
   )
-  return roles.includes(undefined) ? undefined : `${roles.join(' to ')}: ${type}`
+  const isSpared = roles.includes(undefined) || roles.every((role) => role === 'clients') || HANDSHAKE.test(type)
+  return isSpared ? undefined : `${roles.join(' to ')}: ${type}`
 }

@@ -2,7 +2,7 @@
  * Chooses a run's random faults, from its seed and from what happened in the calm run.
  *
  * Most bugs need a fault between two particular messages, a window that a random time rarely hits. So most seeds aim their
- * faults at messages. The others use random times, which also reach what the calm run didn't show, such as recovery.
+ * faults at messages.
  *
  * An application's timeouts and leases have fixed lengths, however short its test is. So a fault's length is independent of
  * the run's.
@@ -10,55 +10,42 @@
 import { Random } from '#message-passing/random'
 import type { FaultKind } from '#sim/api'
 import { type Effect, type Fault, messageKey, type Topology, type Trigger } from '#sim/faults/fault'
+import { type Aim, ROTATION, type Scenario } from '#sim/faults/scenarios'
 import type { FaultSettings } from '#sim/options'
 import type { Entry, Flow } from '#sim/recording'
 
 const FAULT_MS_MIN = 50
 const DELAY_MS_MAX = 500
+/** Enough for another operation to finish, and less than most timeouts. */
+const SHORT_MS = { least: 100, most: 1_500 } as const
 /** Longer than a lease of 30 seconds, with time for another host to take the lease over and use it. */
 const LONG_MS = { least: 35_000, end: 50_000 } as const
 /** An aimed fault that doesn't hit at once lets the host work for up to this long first. */
 const WORK_MS_MAX = 300
 const SILENT_CRASH_PROBABILITY = 0.25
-/** Every fourth seed uses random times only. */
-const TIMED_EVERY = 4
+const MESSAGES_PER_STALL = 6
+const EDGE_SHARE = 0.1
 const SPLIT_EVERY = 6
 /** Its multiples spread evenly over the unit interval, so consecutive seeds cover the targets without gaps. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2
 
-const HANDSHAKE = /^(?:HELLO|CLIENT|INFO|COMMAND|AUTH) /
 const READ = /^(?:GET|HEAD|MGET|HGET|HGETALL|EXISTS|PING|SELECT|BEGIN|ROLLBACK)\b/
 /** A reply such as 409 or nil, after which little has changed. */
-const REFUSAL = /: (?:HTTP\S+ [45]\d\d|[$*]-1|\*0|_|-)$/
+const REFUSAL = /: (?:HTTP\S+ [45]\d\d|[$*]-1|\*0|\[\]|_|-)$/
 
-type Aim = readonly [kind: FaultKind, party: 'from' | 'to', event: 'sent' | 'delivered', weight: number]
-
-/** What can go wrong around a request. Its receiver has work in progress once it is delivered. */
-const REQUEST_AIMS: readonly Aim[] = [
-  ['delay', 'from', 'sent', 2],
-  ['crash', 'to', 'delivered', 1],
-  ['deploy', 'to', 'delivered', 2],
-  ['pause', 'to', 'delivered', 2],
-  ['reset', 'to', 'sent', 0.5],
-  ['partition', 'from', 'sent', 0.5],
-  ['half-open', 'to', 'delivered', 0.5],
+/** The kinds of a scenario's second fault. A kind that is listed twice is twice as likely. */
+const DEATHS: readonly FaultKind[] = ['crash', 'crash', 'crash', 'deploy']
+const IN_RECOVERY: readonly FaultKind[] = [
+  'crash',
+  'crash',
+  'lost-reply',
+  'lost-reply',
+  'delay',
+  'delay',
+  'pause',
+  'partition',
 ]
-
-/** What can go wrong around a reply. The request has taken effect, but its sender has not taken the next step. */
-const REPLY_AIMS: readonly Aim[] = [
-  ['lost-reply', 'from', 'sent', 3],
-  ['delay', 'from', 'sent', 3],
-  ['crash', 'to', 'sent', 3],
-  ['pause', 'to', 'sent', 3],
-  ['partition', 'to', 'sent', 1],
-  ['reset', 'to', 'sent', 0.5],
-  ['deploy', 'to', 'delivered', 1],
-  ['skew', 'to', 'sent', 0.5],
-  ['crash', 'from', 'delivered', 1.5],
-  ['deploy', 'from', 'delivered', 1],
-  ['half-open', 'from', 'delivered', 0.5],
-  ['skew', 'from', 'delivered', 1],
-]
+const RECOVERY_MESSAGES_MAX = 6
 
 /** What the planner needs to know about the run without faults. */
 export interface CalmRun {
@@ -68,11 +55,18 @@ export interface CalmRun {
   readonly clientsEndMs: number
 }
 
-/** A kind of fault at a type of message, of which the calm run had `count`. */
-interface Target {
-  readonly aim: Aim
+/** A type of message, of which the calm run had `count`. */
+interface Traffic {
+  /** The result of `messageKey`. */
   readonly message: string
+  readonly type: string
+  /** One of the connections that carried it. */
+  readonly flow: Flow
   readonly count: number
+}
+
+interface Target extends Traffic {
+  readonly aim: Aim
   readonly weight: number
 }
 
@@ -81,70 +75,153 @@ export class FaultPlanner {
   readonly #topology: Topology
   readonly #settings: FaultSettings
   readonly #windowMs: number
-  readonly #targets: readonly Target[]
+  readonly #targets = new Map<Scenario, readonly Target[]>()
+  /** Without the scenarios that have no target. */
+  readonly #rotation: typeof ROTATION
 
   constructor(calm: CalmRun, settings: FaultSettings) {
     this.#topology = calm.topology
     this.#settings = settings
     this.#windowMs = roundUp(calm.clientsEndMs - calm.clientsStartMs)
-    this.#targets = this.#findTargets(calm).toSorted((left, right) => right.weight - left.weight)
+    const traffic = this.#trafficOf(calm)
+    for (const each of ROTATION) if (each !== 'random times') this.#targets.set(each, this.#findTargets(each, traffic))
+    this.#rotation = ROTATION.filter((each) => each === 'random times' || this.#targets.get(each)?.length)
   }
 
-  /** Returns the faults for a seed. The first seeds have few and early ones, which makes for short reports. Seed 1 loses a reply. */
+  /** Returns the faults for a seed. The first seeds have few of them, which makes for short reports. */
   plan(seed: number): readonly Fault[] {
-    const { kinds: all, faultsMax } = this.#settings
-    if (faultsMax === 0) return []
+    const { kinds, faultsMax } = this.#settings
     const random = new Random(seed).fork('faults')
-    const isTimed = seed % TIMED_EVERY === 0
-    const opening = seed === 1 ? this.#targets.find(({ aim }) => aim[0] === 'lost-reply') : undefined
-    const first = isTimed ? undefined : (opening ?? choose(this.#targets, ((seed - 1) * GOLDEN_RATIO) % 1))
-    // Each seed uses only some kinds of fault, as in `simulation/scenario`.
-    const usable: readonly FaultKind[] = all.filter((kind) => kind !== 'split')
-    const some = usable.filter((kind) => kind === first?.aim[0] || random.chance(0.5))
-    const kinds = some.length > 0 ? some : usable
-    const targets = this.#targets.filter(({ aim }) => kinds.includes(aim[0]))
-    const faults = first === undefined ? [] : [this.#aimed(random, { ...first, count: Math.min(first.count, seed) })]
-    if (all.includes('split') && (seed % SPLIT_EVERY === 2 || usable.length === 0))
-      faults.push({ kind: 'split', trigger: { event: 'clients start', host: '' }, afterMs: 0, lengthMs: 0 })
-    for (let left = Math.min(seed, random.integer(1, faultsMax + 1)) - faults.length; left > 0; left--) {
-      const target = choose(targets, random.uniform())
-      const timed = isTimed || target === undefined || random.chance(0.15) ? this.#timed(random, kinds) : undefined
-      const fault = timed ?? again(random, faults.at(-1)) ?? (target && this.#aimed(random, target))
-      if (fault !== undefined) faults.push(fault)
-    }
-    return faults.slice(-faultsMax)
+    const [rotation, slot] = [this.#rotation, (seed - 1) % this.#rotation.length]
+    const scenario = rotation[slot] ?? 'random times'
+    const turnsIn = (slots: typeof ROTATION) => slots.filter((each) => each === scenario).length
+    const turn = Math.floor((seed - 1) / rotation.length) * turnsIn(rotation) + turnsIn(rotation.slice(0, slot))
+    const most = Math.min(seed, faultsMax)
+    const faults =
+      scenario === 'random times' ? this.#atRandomTimes(random, most) : this.#play(random, scenario, turn, most)
+    if (kinds.includes('split') && (seed % SPLIT_EVERY === 2 || kinds.length === 1))
+      faults.unshift({ kind: 'split', trigger: { event: 'clients start', host: '' }, afterMs: 0, lengthMs: 0 })
+    return faults.slice(0, most)
   }
 
-  #findTargets({ recording, clientsStartMs, clientsEndMs }: CalmRun): readonly Target[] {
-    const { kinds, backgroundMs = 0 } = this.#settings
-    const messages = new Map<string, { readonly type: string; readonly flow: Flow; readonly count: number }>()
+  /** Each seed uses only some kinds of fault, as in `simulation/scenario`. */
+  #atRandomTimes(random: Random, most: number): Fault[] {
+    const usable = this.#settings.kinds.filter(
+      (kind) => kind !== 'split' && kind !== 'lost-reply' && this.#victims(kind).length > 0,
+    )
+    const some = usable.filter(() => random.chance(0.5))
+    const length = usable.length === 0 ? 0 : Math.ceil(most * Math.sqrt(random.uniform()))
+    return Array.from({ length }, () => this.#timed(random, pick(random, some.length > 0 ? some : usable)))
+  }
+
+  /** `turn` counts the earlier seeds with this scenario. */
+  #play(random: Random, scenario: Scenario, turn: number, most: number): Fault[] {
+    const { length, sequel } = scenario
+    const targets = this.#targets.get(scenario) ?? []
+    // If all of a few operations are held up, none overtakes another.
+    const room =
+      length === undefined
+        ? most
+        : Math.min(most, targets.reduce((sum, { count }) => sum + count, 0) / MESSAGES_PER_STALL)
+    const times = Math.ceil(room * Math.sqrt(random.uniform()))
+    const shares = Array.from({ length: times }, (_, index) =>
+      index === 0 ? (turn * GOLDEN_RATIO) % 1 : random.uniform(),
+    )
+    return shares.flatMap((share) => {
+      const [target, nth] = choose(targets, share)
+      const {
+        aim: [kind, party, event],
+        message,
+      } = target
+      const afterMs = event === 'delivered' && random.chance(0.4) ? between(1, WORK_MS_MAX, random.uniform()) : 0
+      const at = (nth: number) => this.#draw(random, kind, { event, message, nth, party }, afterMs, length)
+      if (sequel === 'retries') return Array.from({ length: most }, (_, index) => at(nth + index))
+      const fault = at(nth)
+      const next = sequel && this.#following(random, fault, target.flow, sequel)
+      return next === undefined ? [fault] : [fault, next]
+    })
+  }
+
+  /** Returns the second fault of a pair. It has the first one's trigger, so it also works if shrinking removes the first. */
+  #following(
+    random: Random,
+    { kind: before, trigger, afterMs, lengthMs }: Fault,
+    flow: Flow,
+    sequel: Scenario['sequel'],
+  ): Fault | undefined {
+    if (!('party' in trigger)) return undefined
+    const { processes, servers } = this.#topology
+    const parties = flow.requests === undefined ? (['from', 'to'] as const) : (['to', 'from'] as const) // the caller first
+    const party = [processes, servers].flatMap((hosts) => parties.filter((each) => hosts.includes(flow[each])))[0]
+    const isStopped = party === trigger.party && (before === 'crash' || before === 'deploy' || before === 'pause')
+    const isMeanwhile = sequel === 'death' && !isStopped
+    const kinds = (isMeanwhile ? DEATHS : IN_RECOVERY).filter(
+      (kind) => party && this.#settings.kinds.includes(kind) && this.#victims(kind).flat().includes(flow[party]),
+    )
+    if (party === undefined || kinds.length === 0) return undefined
+    const fault = this.#draw(random, pick(random, kinds), { ...trigger, party }, afterMs)
+    if (isMeanwhile) return { ...fault, afterMs: afterMs + Math.floor(lengthMs * Math.sqrt(random.uniform())) }
+    const afterMessages = between(1, RECOVERY_MESSAGES_MAX, random.uniform())
+    // A host that is still running starts to recover at its own timeout, before the fault ends.
+    return {
+      ...fault,
+      afterMs: afterMs + (isStopped ? lengthMs : 0),
+      ...(fault.kind !== 'partition' && { afterMessages }),
+    }
+  }
+
+  #trafficOf({ recording, clientsStartMs, clientsEndMs }: CalmRun): readonly Traffic[] {
+    const { backgroundMs = 0 } = this.#settings
+    const messages = new Map<string, Traffic>()
     for (const entry of recording) {
       if (entry.kind !== 'write' || entry.atMs < clientsStartMs || entry.atMs > clientsEndMs + backgroundMs) continue
       const { type, flow } = entry
-      if (type === undefined || HANDSHAKE.test(type)) continue
+      if (type === undefined) continue
       const key = messageKey(type, flow, this.#topology)
-      if (key !== undefined) messages.set(key, { type, flow, count: (messages.get(key)?.count ?? 0) + 1 })
+      if (key !== undefined) messages.set(key, { message: key, type, flow, count: (messages.get(key)?.count ?? 0) + 1 })
     }
-    return [...messages].flatMap(([message, { type, flow, count }]) =>
-      (flow.requests === undefined ? REQUEST_AIMS : REPLY_AIMS)
-        .map((aim) => ({ aim, message, count, weight: this.#weigh(aim, type, flow) * Math.min(3, Math.sqrt(count)) }))
-        .filter(({ aim, weight }) => weight > 0 && kinds.includes(aim[0])),
-    )
+    return [...messages.values()]
   }
 
-  #weigh([kind, party, , weight]: Aim, type: string, flow: Flow): number {
-    if ([flow.from, flow.to].every((host) => this.#topology.clients.includes(host))) return 0
+  #findTargets({ requests = [], replies = [] }: Scenario, traffic: readonly Traffic[]): readonly Target[] {
+    const targets = traffic.flatMap((each) =>
+      (each.flow.requests === undefined ? requests : replies)
+        .filter(([kind]) => this.#settings.kinds.includes(kind))
+        .map((aim) => ({
+          ...each,
+          aim,
+          weight: this.#weigh(aim, each.type, each.flow) * Math.min(3, Math.sqrt(each.count)),
+        })),
+    )
+    return targets.filter(({ weight }) => weight > 0).sort((left, right) => right.weight - left.weight)
+  }
+
+  #weigh([kind, party, event, weight]: Aim, type: string, flow: Flow): number {
     const isOnConnection = kind === 'delay' || kind === 'lost-reply'
     if (!isOnConnection && !this.#victims(kind).flat().includes(flow[party])) return 0
     // A cluster hides the failure of a node, and a client has no state that a late message could corrupt.
     const isMasked = isOnConnection
       ? kind === 'delay' && this.#topology.clients.includes(flow.to)
       : this.#topology.nodes.includes(flow[party])
+    const { servers, processes } = this.#topology
+    // A fake usually keeps its data through a crash.
+    const isFake =
+      kind === 'crash' &&
+      event === 'delivered' &&
+      processes.length > 0 &&
+      servers.includes(flow[party]) &&
+      !processes.includes(flow[party])
     // A read can go stale, but repeating it does no harm.
     const isHarmless = READ.test(type) && !['delay', 'pause', 'partition', 'skew', 'half-open'].includes(kind)
     // A call from one server to another is a step of a larger operation, which a fault leaves half done.
     const isStep = !this.#topology.clients.some((client) => client === flow.from || client === flow.to)
-    return weight * (isStep ? 1.5 : 1) * (isMasked ? 0.2 : 1) * (isHarmless ? 0.25 : 1) * (REFUSAL.test(type) ? 0.4 : 1)
+    return (
+      weight *
+      (isStep ? 2.5 : 1) *
+      (isMasked ? 0.2 : isFake ? 0.3 : 1) *
+      (isHarmless ? 0.25 : 1) *
+      (REFUSAL.test(type) ? 0.4 : 1)
+    )
   }
 
   /** The groups of hosts that a kind of fault may hit. Next to real processes, a `sim.server` is a fake, which is not deployed. */
@@ -154,17 +231,7 @@ export class FaultPlanner {
     return (kind === 'deploy' || kind === 'skew' ? [own] : [servers, nodes]).filter((hosts) => hosts.length > 0)
   }
 
-  #aimed(random: Random, { aim: [kind, party, event], message, count }: Target): Fault {
-    // The first message of a type often takes a path of its own, and nothing overwrites the damage to the last.
-    const nth = random.chance(0.3) ? pick(random, [1, count]) : random.integer(1, count + 1)
-    const afterMs = event === 'delivered' && random.chance(0.4) ? between(1, WORK_MS_MAX, random.uniform()) : 0
-    return this.#draw(random, kind, { event, message, nth, party }, afterMs)
-  }
-
-  #timed(random: Random, kinds: readonly FaultKind[]): Fault | undefined {
-    const possible = kinds.filter((kind) => kind !== 'lost-reply' && this.#victims(kind).length > 0)
-    if (possible.length === 0) return undefined
-    const kind = pick(random, possible)
+  #timed(random: Random, kind: FaultKind): Fault {
     const host = pick(random, pick(random, this.#victims(kind)))
     const { backgroundMs = 0 } = this.#settings
     if (backgroundMs > 0 && random.chance(0.25))
@@ -173,21 +240,24 @@ export class FaultPlanner {
     return this.#draw(random, kind, { event: 'clients start', host }, afterMs)
   }
 
-  #draw(random: Random, kind: FaultKind, trigger: Trigger, afterMs: number): Fault {
-    const lengthMs = this.#drawLength(random, kind, 'message' in trigger)
+  #draw(random: Random, kind: FaultKind, trigger: Trigger, afterMs: number, length?: Scenario['length']): Fault {
+    const lengthMs = this.#drawLength(random, kind, 'message' in trigger, length)
     return { ...this.#drawEffect(random, kind, lengthMs), trigger, afterMs, lengthMs }
   }
 
-  #drawLength(random: Random, kind: FaultKind, isAimed: boolean): number {
-    const { faultMsMax, hasLongFaults, backgroundMs } = this.#settings
+  #drawLength(random: Random, kind: FaultKind, isAimed: boolean, length: Scenario['length']): number {
+    const { faultMsMax, hasLongFaults, isFullSet } = this.#settings
     if (kind === 'reset' || kind === 'half-open' || (kind === 'lost-reply' && random.chance(0.6))) return 0
-    if ((kind === 'pause' || kind === 'skew') && hasLongFaults && random.chance(0.4))
+    if ((kind === 'pause' || kind === 'skew') && hasLongFaults && random.chance(length === 'long' ? 0.6 : 0.35))
       return random.integer(LONG_MS.least, LONG_MS.end)
-    const isShort = kind === 'deploy' || (kind === 'delay' && isAimed && backgroundMs === undefined)
-    const mostMs = Math.min(faultMsMax, isShort ? DELAY_MS_MAX : Infinity)
+    const isBrief = kind === 'deploy' || (kind === 'delay' && isAimed && !isFullSet)
+    const mostMs = Math.min(faultMsMax, isBrief ? DELAY_MS_MAX : Infinity)
+    const share = random.uniform()
+    if (length === 'long') return Math.ceil(mostMs * Math.sqrt(share))
+    const shortMs = Math.min(SHORT_MS.most, 2 * (SHORT_MS.least + this.#windowMs))
+    if (length === 'short') return Math.min(mostMs, between(SHORT_MS.least, shortMs, Math.sqrt(share)))
     // A crash does its damage at once, whereas a stall has to outlast a timeout or a lease.
-    const share = isAimed && kind !== 'crash' && kind !== 'skew' ? Math.cbrt(random.uniform()) : random.uniform()
-    return between(Math.min(FAULT_MS_MIN, mostMs), mostMs, share)
+    return between(Math.min(FAULT_MS_MIN, mostMs), mostMs, isAimed && kind !== 'crash' ? Math.cbrt(share) : share)
   }
 
   #drawEffect(random: Random, kind: FaultKind, lengthMs: number): Effect {
@@ -209,19 +279,17 @@ export class FaultPlanner {
   }
 }
 
-/** Sometimes repeats a fault at the next message of the same type, which is often the retry. */
-function again(random: Random, fault: Fault | undefined): Fault | undefined {
-  if (fault === undefined || !('nth' in fault.trigger) || !random.chance(0.15)) return undefined
-  return { ...fault, trigger: { ...fault.trigger, nth: fault.trigger.nth + 1 } }
-}
-
-/** Returns the target at `share` of the targets' total weight. */
-function choose(targets: readonly Target[], share: number): Target | undefined {
+/** Returns the target at `share` of the targets' total weight, and which of its messages lies there. */
+function choose(targets: readonly Target[], share: number): readonly [target: Target, nth: number] {
   let rest = share * targets.reduce((sum, { weight }) => sum + weight, 0)
-  return targets.find(({ weight }) => {
+  for (const target of targets) {
+    const { weight, count } = target
+    // The first message of a type often takes a path of its own, and nothing overwrites the damage to the last.
+    const stretched = (rest / weight - EDGE_SHARE) / (1 - 2 * EDGE_SHARE)
+    if (rest < weight) return [target, Math.max(1, Math.min(count, Math.ceil(stretched * count)))]
     rest -= weight
-    return rest < 0
-  })
+  }
+  throw new RangeError(`none of ${targets.length} targets is at the share ${share}`)
 }
 
 /** Interpolates on a logarithmic scale. */

@@ -15,6 +15,8 @@ export class FaultSchedule {
   readonly #pending: Set<Fault>
   /** How many messages were sent, by `messageKey`. */
   readonly #counts = new Map<string, number>()
+  /** The faults that wait for further messages of their host. */
+  readonly #countdowns = new Map<Fault, { readonly host: string; left: number }>()
 
   constructor(world: Wire, injector: FaultInjector, topology: Topology, faults: readonly Fault[]) {
     this.#world = world
@@ -41,6 +43,7 @@ export class FaultSchedule {
   onMessage(message: SentMessage): void {
     const key = this.isDone ? undefined : messageKey(message.type, message.flow, this.#topology)
     if (key === undefined) return
+    this.#countDown(message)
     const count = (this.#counts.get(key) ?? 0) + 1
     this.#counts.set(key, count)
     for (const fault of this.#pending) {
@@ -51,9 +54,23 @@ export class FaultSchedule {
     }
   }
 
+  #countDown(message: SentMessage): void {
+    const { from, to, requests } = message.flow
+    for (const [fault, countdown] of this.#countdowns) {
+      const { host } = countdown
+      const counts = (host === from || host === to) && (fault.kind !== 'lost-reply' || requests !== undefined)
+      if (counts && --countdown.left === 0) this.#world.at(this.#world.nowMs, () => this.#inject(fault, host, message))
+    }
+  }
+
   #start(fault: Fault, triggerMs: number, host: string, message?: SentMessage): void {
     this.#world.at(triggerMs + fault.afterMs, () => {
-      if (this.#pending.delete(fault)) this.#injector.inject(fault, host, this.#topology, message)
+      if (fault.afterMessages === undefined) this.#inject(fault, host, message)
+      else this.#countdowns.set(fault, { host, left: fault.afterMessages })
     })
+  }
+
+  #inject(fault: Fault, host: string, message: SentMessage | undefined): void {
+    if (this.#pending.delete(fault)) this.#injector.inject(fault, host, this.#topology, message)
   }
 }

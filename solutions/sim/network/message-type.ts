@@ -4,6 +4,9 @@
  */
 
 const HEAD_BYTES = 96
+/** The end of an HTTP response whose body is an empty list, in one piece or chunked. */
+const EMPTY_BODY = /\r\n\[\](?:\r\n0\r\n\r\n)?$/
+const EMPTY_BODY_BYTES = 11
 
 /** Returns the type of what a connection's client has written. */
 export function requestType(bytes: Uint8Array): string {
@@ -27,9 +30,11 @@ export function requestType(bytes: Uint8Array): string {
 
 /** Returns the type of a reply. It tells a poll that found work from the many that found none. */
 export function replyType(bytes: Uint8Array, request: string): string {
+  if (bytes.length > EMPTY_BODY_BYTES && EMPTY_BODY.test(headOf(bytes.subarray(-EMPTY_BODY_BYTES))))
+    return `${request}: []`
   return `${request}: ${/^(?:HTTP\/1\.\d \d+|[$*]-1|\*0|:0|_|-)/.exec(headOf(bytes))?.[0] ?? 'reply'}`
 }
 
 function headOf(bytes: Uint8Array): string {
-  return String.fromCharCode(...bytes.subarray(0, HEAD_BYTES))
+  return Reflect.apply(String.fromCharCode, undefined, bytes.subarray(0, HEAD_BYTES)) // several times faster than spreading
 }

@@ -246,6 +246,7 @@ export class KernelSocket implements Connection {
 }
 
 function concatenate(writes: readonly Uint8Array[]): Uint8Array {
+  if (writes.length === 1 && writes[0] !== undefined) return writes[0]
   const bytes = new Uint8Array(writes.reduce((sum, { length }) => sum + length, 0))
   let offset = 0
   for (const write of writes) {
