@@ -2,6 +2,8 @@
 import { type ReplayEvent, watchState } from '#message-passing/simulation/replay'
 
 export class HostStates {
+  /** Whether the run may end up in a report. Otherwise, a store saves the cost of showing its keys. */
+  isWanted = false
   readonly #time: { readonly nowMs: number }
   readonly #watchers = new Map<string, () => void>()
   readonly #recorded: { readonly atMs: number; readonly host: string; readonly state: unknown }[] = []
@@ -11,10 +13,11 @@ export class HostStates {
     this.#time = time
   }
 
-  /** Calls `inspect` after each event on the host, until `forget`. */
-  watch(host: string, inspect: () => unknown): void {
+  /** Calls `inspect` after each event on the host, until `forget`. If it is costly, `hasChanged` can spare calls. */
+  watch(host: string, inspect: () => unknown, hasChanged = () => true): void {
     const record = (state: unknown) => void this.#recorded.push({ atMs: this.#time.nowMs, host, state })
-    this.#watchers.set(host, watchState(inspect, record))
+    const update = watchState(inspect, record)
+    this.#watchers.set(host, () => hasChanged() && update())
     this.markActive(host)
   }
 

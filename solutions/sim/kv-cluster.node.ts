@@ -11,13 +11,17 @@ import type { NodeLiveness } from '#key-value-service/peers/node-liveness'
 import { respApi } from '#key-value-service/redis/connection'
 import { RespServer } from '#key-value-service/redis/server'
 import type { Replica, ReplicaOptions } from '#key-value-service/replica/replica'
+import { Store } from '#key-value-service/store'
+import { valueIn } from '#key-value-service/store/binary-string'
 import { Watches } from '#key-value-service/watch/watches'
 import type { ConnectionHandler, Transport } from '#networking/transport'
 import { hashes } from '#production/hashes/extension'
+import { SimulatedStorage } from '#raft/simulated/storage'
 import type { KvCluster } from '#sim/api'
 import { EPOCH_MS } from '#sim/host-process.node'
 import type { Kernel } from '#sim/network/kernel'
 import type { KernelSocket } from '#sim/network/socket'
+import { printable } from '#sim/report/message'
 import type { World } from '#sim/world.node'
 import { streams } from '#streams-and-shards/stream-commands/extension'
 
@@ -30,6 +34,25 @@ const STARTUP_POLL_MS = 5
 /** Twice the interval of a real node. Applications don't see heartbeats. */
 const HEARTBEAT_MS = 100
 const PEER_KEEP_ALIVE_MS = 2_000
+const SYNC_MS = 1
+const PREVIEW_MAX = { keys: 50, bytes: 200 } as const
+
+class InspectableStore extends Store {
+  /** Returns the first keys with their values, for the replay page. Of a hash or a stream, it gives the type. */
+  preview(): ReadonlyMap<string, string> {
+    const shown = new Map<string, string>()
+    for (const [name, record] of this.storedKeys.recordsFrom('')) {
+      if (shown.size === PREVIEW_MAX.keys) return shown.set('…', `${this.size - shown.size} more`)
+      const { key, value, type } = this.storedKeys.entryOf(name, record, valueIn(record.value))
+      const text =
+        value.length > PREVIEW_MAX.bytes
+          ? `${printable(value.subarray(0, PREVIEW_MAX.bytes), true)}…`
+          : printable(value)
+      shown.set(printable(key), type === undefined ? text : `(${type})`)
+    }
+    return shown
+  }
+}
 
 /** A cluster with strings, hashes and streams in one Raft group. Its logs survive crashes, on simulated disks. */
 export class SimulatedCluster implements KvCluster {
@@ -44,6 +67,14 @@ export class SimulatedCluster implements KvCluster {
     this.#world = world
     world.tcp.addHost(name, nodes)
     this.#service = new SimulatedService(world, nodes)
+    // An application can't tell this storage from a write-ahead log, which costs more.
+    for (const [id, directory] of this.#service.directories) {
+      const disk = new SimulatedStorage()
+      this.#service.directories.set(id, {
+        ...directory,
+        open: async ({ clock, random }) => ({ storage: disk.open(clock, random, SYNC_MS) }),
+      })
+    }
     this.#service.adapt = (options) => this.#startNode(options)
   }
 
@@ -61,11 +92,9 @@ export class SimulatedCluster implements KvCluster {
 
   #startNode(options: ReplicaOptions): ReplicaOptions {
     const { id, clock } = options
-    this.#world.states.watch(id, () => {
-      const status = this.#service.node(id)?.status
-      return status && `${status.role} in term ${status.term}`
-    })
     const composition = compose([streams, hashes].map(({ name, create }) => [name, create()]))
+    const store = new InspectableStore(composition.valueTypes)
+    if (this.#world.states.isWanted) this.#showState(id, store)
     const watches = new Watches({
       clock,
       revision: 0,
@@ -84,6 +113,7 @@ export class SimulatedCluster implements KvCluster {
       transport: withKeepAlive(this.#world.tcp.kernelOf(id)),
       liveness: this.#livenessOf(options),
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
+      store,
       types: composition.valueTypes,
       wallClockMs: () => EPOCH_MS + options.wallClockMs(),
       onChanges: (changes) => {
@@ -91,6 +121,19 @@ export class SimulatedCluster implements KvCluster {
         composition.hooks.onChanges?.(changes)
       },
     }
+  }
+
+  #showState(id: string, store: InspectableStore): void {
+    let [role, appliedIndex] = ['', 0]
+    const hasChanged = () => {
+      const status = this.#service.node(id)?.status
+      if (status === undefined) return false
+      const before = { role, appliedIndex }
+      role = `${status.role} in term ${status.term}`
+      appliedIndex = status.appliedIndex
+      return role !== before.role || appliedIndex !== before.appliedIndex
+    }
+    this.#world.states.watch(id, () => ({ role, keys: store.preview() }), hasChanged)
   }
 
   /**

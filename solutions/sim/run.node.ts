@@ -54,7 +54,7 @@ export interface Outcome {
   readonly violation: Violation | undefined
   readonly recording: readonly Entry[]
   readonly scripts: Scripts
-  readonly states: HostStates
+  states: HostStates
   readonly topology: Topology
   readonly suspects: readonly string[]
   readonly hits: readonly Hit[]
@@ -74,8 +74,13 @@ export interface Outcome {
 }
 
 /** Runs the experiment once. Rejects only if the setup function throws, or a database can't be set up. */
-export function runOnce(experiment: Experiment, seed: number, faults: readonly Fault[]): Promise<Outcome> {
-  return new Run(experiment, seed).execute(faults)
+export function runOnce(
+  experiment: Experiment,
+  seed: number,
+  faults: readonly Fault[],
+  wantsStates: boolean,
+): Promise<Outcome> {
+  return new Run(experiment, seed, wantsStates).execute(faults)
 }
 
 class Run {
@@ -93,9 +98,10 @@ class Run {
   #clientsStartMs: number | undefined
   #clientsEndMs: number | undefined
 
-  constructor(experiment: Experiment, seed: number) {
+  constructor(experiment: Experiment, seed: number, wantsStates: boolean) {
     this.#experiment = experiment
     this.#world = new World(seed)
+    this.#world.states.isWanted = wantsStates
     this.#injector = new FaultInjector(this.#world, experiment.settings.graceMs)
     this.#declared = new Declarations(this.#world, this.#injector)
     this.#world.onImport = (name) => this.#awaitImport(name)

@@ -76,7 +76,7 @@ function exploreSeeds(experiment: Experiment, calm: Outcome, coverage: Coverage)
     plan: (seed) => (seed === CALM_SEED ? [] : planner.plan(seed)),
     run: async (faults, progress) => {
       showProgress(progress)
-      const outcome = await run(experiment, progress.seed, faults)
+      const outcome = await run(experiment, progress.seed, faults, progress.phase !== 'running')
       if (progress.phase !== 'running') return outcome
       coverage.add(outcome)
       if (settings.verbose) console.log([`seed ${progress.seed}`, ...formatTimeline(timelineOf(outcome))].join('\n'))
@@ -86,13 +86,22 @@ function exploreSeeds(experiment: Experiment, calm: Outcome, coverage: Coverage)
     repeats: (outcome, index) =>
       !usedSharedConnection(outcome) &&
       (outcome.violation !== undefined || index % REPEAT_EVERY === 1 || settings.seed !== undefined),
-    diverges: findDivergence,
+    diverges: (first, second) => {
+      const divergence = findDivergence(first, second)
+      if (divergence === undefined) first.states = second.states // only the repeat has recorded the stores' keys
+      return divergence
+    },
     smaller: [({ plan, outcome }) => (usedSharedConnection(outcome) ? [] : sublists(plan))],
   })
 }
 
-async function run(experiment: Experiment, seed: number, faults: readonly Fault[]): Promise<Outcome> {
-  const outcome = await runOnce(experiment, seed, faults)
+async function run(
+  experiment: Experiment,
+  seed: number,
+  faults: readonly Fault[],
+  wantsStates = true,
+): Promise<Outcome> {
+  const outcome = await runOnce(experiment, seed, faults, wantsStates)
   if (outcome.suspects.length > 0 || outcome.violation?.kind === 'stuck') interception.expectStrays()
   return outcome
 }

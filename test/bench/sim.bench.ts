@@ -1,6 +1,6 @@
 /**
- * Measures `quorum/sim` on the box office example, with two servers, three nodes and three buyers, and compares it with the
- * same test on real processes. Also compares it with version 0.2.0, on the services of the lesson *Test your own service*.
+ * Compares `quorum/sim` with version 0.2.0, on the services of the lesson *Test your own service* that both can run. Also
+ * compares it with real processes, on the box office example with two servers, three nodes and three buyers.
  */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,43 +13,34 @@ import { measureRealProcesses } from './sim/real-processes.ts'
 
 const root = join(import.meta.dirname, '../..')
 const [SIMULATED, REAL] = ['quorum/sim', 'real processes']
-const BASELINE = { name: 'quorum/sim 0.2.0', commit: '79f1cb4d' } as const
+const BASELINE = { version: '0.2.0', commit: '79f1cb4d' } as const
+const COMPARED: readonly string[] = ['seats', 'checkout', 'prices', 'gift-cards', 'tickets']
 
-function simulated(argument: string, profiles: string | undefined): Case {
-  const entry = 'test/bench/sim/simulated.ts'
-  return { name: SIMULATED, hasOwnProcesses: true, measure: () => runProgram({ entry, argument, profiles }) }
+function once<T>(compute: () => T): () => T {
+  let result: T | undefined
+  return () => (result ??= compute())
 }
 
-function againstBaseline(program: Program): readonly Case[] {
-  const measure = async () => {
-    const checkout = extractRelease(BASELINE.commit)
-    if (checkout === undefined) return { skipped: `the git history lacks ${BASELINE.commit}` }
-    return runProgram({ ...program, checkout }).finally(() => rmSync(checkout, { recursive: true }))
-  }
-  return [
-    { name: SIMULATED, hasOwnProcesses: true, measure: () => runProgram(program) },
-    { name: BASELINE.name, hasOwnProcesses: true, measure },
-  ]
+function extractBaseline(): string | undefined {
+  const checkout = extractRelease(BASELINE.commit)
+  if (checkout !== undefined) process.once('exit', () => rmSync(checkout, { recursive: true }))
+  return checkout
 }
 
-function lessonTables(profiles: string | undefined): readonly Table[] {
-  return SERVICES.flatMap(({ name, fix }) => {
-    const program = { entry: `chapters/examples/services/${name}.sim.ts`, profiles }
+function lessonCases(argument: 'time' | 'bug', baseline: () => string | undefined, profiles?: string): readonly Case[] {
+  return SERVICES.filter(({ name }) => COMPARED.includes(name)).flatMap(({ name, fix }) => {
+    const entry = `chapters/examples/services/${name}.sim.ts`
+    const program: Program = { entry, argument, edits: argument === 'time' ? fix : [], profiles }
+    const measureBaseline = async () => {
+      const checkout = baseline()
+      return checkout === undefined
+        ? { skipped: `the git history lacks ${BASELINE.commit}` }
+        : runProgram({ ...program, checkout })
+    }
+    const common = { comparedWith: name, hasOwnProcesses: true }
     return [
-      {
-        title: `Lesson: 100 seeds of ${name}`,
-        note: 'With the fix, in a new process.',
-        unit: 's of CPU time',
-        digits: 1,
-        cases: againstBaseline({ ...program, argument: 'time', edits: fix }),
-      },
-      {
-        title: `Lesson: runs until the bug in ${name} is found`,
-        note: 'The median over all starting points in 200 seeds. A seed that is repeated counts as two runs.',
-        unit: 'runs',
-        digits: 0,
-        cases: againstBaseline({ ...program, argument: 'bug' }),
-      },
+      { ...common, name, measure: () => runProgram(program) },
+      { ...common, name: `${name}, with ${BASELINE.version}`, measure: measureBaseline },
     ]
   })
 }
@@ -72,36 +63,43 @@ function postgresTables(profiles: string | undefined): readonly Table[] {
 }
 
 export function tables(profiles?: string): readonly Table[] {
-  const real = { name: REAL, hasOwnProcesses: true, measure: () => measureRealProcesses(root) }
+  const baseline = once(extractBaseline)
+  const simulated = (argument: string): Case => ({
+    name: SIMULATED,
+    hasOwnProcesses: true,
+    measure: () => runProgram({ entry: 'test/bench/sim/simulated.ts', argument, profiles }),
+  })
+  /** For a result that doesn't depend on the machine's speed. */
+  const inFirstRoundOnly = (one: Case): Case => ({ ...one, measure: once(one.measure) })
   return [
     {
       title: 'Time for 100 seeds',
-      note: 'In a new process.',
+      note: "With the fix, in a new process, so the time includes V8's warm-up.",
       unit: 's of CPU time',
       digits: 1,
-      cases: [simulated('speed', profiles)],
+      cases: lessonCases('time', baseline, profiles),
+    },
+    {
+      title: 'Runs until the bug is found',
+      note: 'The median over all starting points in 100 seeds. A seed that is repeated counts as two runs.',
+      unit: 'runs',
+      digits: 0,
+      cases: lessonCases('bug', baseline, profiles).map(inFirstRoundOnly),
     },
     {
       title: 'Growth of the heap from seed 100 to seed 1,000',
+      note: 'An Express service under sim.process, whose modules are loaded again at each start.',
       unit: 'MB',
       digits: 1,
-      cases: [simulated('memory', profiles)],
+      cases: [simulated('memory')],
     },
     {
       title: 'Time per attempt to find a planted bug',
       unit: 'ms',
       digits: 0,
       note: 'An attempt is a seed, or a sale during which a real process is killed and restarted.',
-      cases: [simulated('bug', profiles), real],
+      cases: [simulated('bug'), { name: REAL, hasOwnProcesses: true, measure: () => measureRealProcesses(root) }],
     },
-    {
-      title: 'Memory retained by sim.process from seed 100 to seed 1,000',
-      note: 'An Express service, whose modules are loaded again at each start.',
-      unit: 'MB',
-      digits: 1,
-      cases: [simulated('processMemory', profiles)],
-    },
-    ...lessonTables(profiles),
     ...postgresTables(profiles),
   ]
 }

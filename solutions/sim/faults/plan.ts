@@ -23,9 +23,9 @@ const LONG_MS = { least: 35_000, end: 50_000 } as const
 /** An aimed fault that doesn't hit at once lets the host work for up to this long first. */
 const WORK_MS_MAX = 300
 const SILENT_CRASH_PROBABILITY = 0.25
-const MESSAGES_PER_STALL = 6
+const MESSAGES_PER_STALL = { short: 8, long: 16 } as const
 const EDGE_SHARE = 0.1
-const SPLIT_EVERY = 6
+const SPLIT_EVERY = 7
 /** Its multiples spread evenly over the unit interval, so consecutive seeds cover the targets without gaps. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2
 
@@ -63,6 +63,8 @@ interface Traffic {
   /** One of the connections that carried it. */
   readonly flow: Flow
   readonly count: number
+  /** Whether it is a reply after which its receiver has sent another request. */
+  hasNextStep: boolean
 }
 
 interface Target extends Traffic {
@@ -118,15 +120,12 @@ export class FaultPlanner {
   #play(random: Random, scenario: Scenario, turn: number, most: number): Fault[] {
     const { length, sequel } = scenario
     const targets = this.#targets.get(scenario) ?? []
-    // If all of a few operations are held up, none overtakes another.
+    // If all of a few operations are held up, none overtakes another, and their retries repair the damage.
+    const messages = targets.reduce((sum, { count }) => sum + count, 0)
     const room =
-      length === undefined
-        ? most
-        : Math.min(most, targets.reduce((sum, { count }) => sum + count, 0) / MESSAGES_PER_STALL)
+      length === undefined || sequel === 'death' ? most : Math.min(most, messages / MESSAGES_PER_STALL[length])
     const times = Math.ceil(room * Math.sqrt(random.uniform()))
-    const shares = Array.from({ length: times }, (_, index) =>
-      index === 0 ? (turn * GOLDEN_RATIO) % 1 : random.uniform(),
-    )
+    const shares = Array.from({ length: times }, (_, index) => (turn * GOLDEN_RATIO + index / times) % 1)
     return shares.flatMap((share) => {
       const [target, nth] = choose(targets, share)
       const {
@@ -160,7 +159,13 @@ export class FaultPlanner {
     )
     if (party === undefined || kinds.length === 0) return undefined
     const fault = this.#draw(random, pick(random, kinds), { ...trigger, party }, afterMs)
-    if (isMeanwhile) return { ...fault, afterMs: afterMs + Math.floor(lengthMs * Math.sqrt(random.uniform())) }
+    // After a power failure, a delayed message would still arrive.
+    if (isMeanwhile)
+      return {
+        ...fault,
+        ...(fault.kind === 'crash' && { isSilent: false }),
+        afterMs: afterMs + Math.floor(lengthMs * Math.sqrt(random.uniform())),
+      }
     const afterMessages = between(1, RECOVERY_MESSAGES_MAX, random.uniform())
     // A host that is still running starts to recover at its own timeout, before the fault ends.
     return {
@@ -173,12 +178,25 @@ export class FaultPlanner {
   #trafficOf({ recording, clientsStartMs, clientsEndMs }: CalmRun): readonly Traffic[] {
     const { backgroundMs = 0 } = this.#settings
     const messages = new Map<string, Traffic>()
+    const lastReplies = new Map<string, string>()
     for (const entry of recording) {
       if (entry.kind !== 'write' || entry.atMs < clientsStartMs || entry.atMs > clientsEndMs + backgroundMs) continue
       const { type, flow } = entry
       if (type === undefined) continue
       const key = messageKey(type, flow, this.#topology)
-      if (key !== undefined) messages.set(key, { message: key, type, flow, count: (messages.get(key)?.count ?? 0) + 1 })
+      if (key === undefined) continue
+      const known = messages.get(key)
+      messages.set(key, {
+        message: key,
+        type,
+        flow,
+        count: (known?.count ?? 0) + 1,
+        hasNextStep: known?.hasNextStep ?? false,
+      })
+      const previous = messages.get(lastReplies.get(flow.from) ?? '')
+      if (previous !== undefined && flow.requests === undefined) previous.hasNextStep = true
+      lastReplies.delete(flow.from)
+      if (flow.requests !== undefined && !this.#topology.clients.includes(flow.to)) lastReplies.set(flow.to, key)
     }
     return [...messages.values()]
   }
@@ -190,7 +208,8 @@ export class FaultPlanner {
         .map((aim) => ({
           ...each,
           aim,
-          weight: this.#weigh(aim, each.type, each.flow) * Math.min(3, Math.sqrt(each.count)),
+          weight:
+            this.#weigh(aim, each.type, each.flow) * (each.hasNextStep ? 1.7 : 1) * Math.min(3, Math.sqrt(each.count)),
         })),
     )
     return targets.filter(({ weight }) => weight > 0).sort((left, right) => right.weight - left.weight)
@@ -248,11 +267,13 @@ export class FaultPlanner {
   #drawLength(random: Random, kind: FaultKind, isAimed: boolean, length: Scenario['length']): number {
     const { faultMsMax, hasLongFaults, isFullSet } = this.#settings
     if (kind === 'reset' || kind === 'half-open' || (kind === 'lost-reply' && random.chance(0.6))) return 0
-    if ((kind === 'pause' || kind === 'skew') && hasLongFaults && random.chance(length === 'long' ? 0.6 : 0.35))
+    if ((kind === 'pause' || kind === 'skew') && hasLongFaults && random.chance(length === 'long' ? 0.75 : 0.3))
       return random.integer(LONG_MS.least, LONG_MS.end)
     const isBrief = kind === 'deploy' || (kind === 'delay' && isAimed && !isFullSet)
     const mostMs = Math.min(faultMsMax, isBrief ? DELAY_MS_MAX : Infinity)
     const share = random.uniform()
+    // A late message matters most just after a timeout, and timeouts vary on a logarithmic scale.
+    if (length === 'long' && kind === 'delay') return between(Math.ceil(mostMs / 6), mostMs, share)
     if (length === 'long') return Math.ceil(mostMs * Math.sqrt(share))
     const shortMs = Math.min(SHORT_MS.most, 2 * (SHORT_MS.least + this.#windowMs))
     if (length === 'short') return Math.min(mostMs, between(SHORT_MS.least, shortMs, Math.sqrt(share)))
@@ -268,7 +289,7 @@ export class FaultPlanner {
       case 'delay':
         return { kind, byMsMax: random.integer(1, DELAY_MS_MAX + 1) }
       case 'skew':
-        return { kind, byMs: random.chance(0.5) ? lengthMs : -lengthMs }
+        return { kind, byMs: random.chance(0.4) ? lengthMs : -lengthMs }
       case 'partition': {
         const groups = [servers.length + nodes.length > 1 ? servers : [], nodes, clients].filter(({ length }) => length)
         return { kind, others: pick(random, [groups.flat(), ...groups]) }

@@ -47,7 +47,7 @@ const LATE_MESSAGE: Scenario = {
 
 /** A host acts on what it knew before its lease expired, or wakes up to a backlog. */
 const PAUSE: Scenario = {
-  requests: [['pause', 'to', 'delivered', 1]],
+  requests: [['pause', 'to', 'delivered', 0.7]],
   replies: [['pause', 'to', 'sent', 3]],
   length: 'long',
 }
@@ -56,11 +56,12 @@ const PAUSE: Scenario = {
 const OUTAGE: Scenario = {
   requests: [
     ['crash', 'to', 'sent', 2],
+    ['pause', 'to', 'sent', 1.5],
     ['partition', 'to', 'delivered', 0.5],
   ],
   replies: [
-    ['partition', 'to', 'sent', 1],
-    ['crash', 'from', 'delivered', 0.5],
+    ['partition', 'to', 'sent', 0.7],
+    ['crash', 'from', 'sent', 1],
   ],
   length: 'long',
 }
@@ -115,5 +116,6 @@ export const ROTATION: readonly (Scenario | 'random times')[] = [
   { ...anyOf(LOST_REPLY, LOST_CONNECTION, LATE_MESSAGE), sequel: 'retries' },
   CRASH,
   { ...anyOf(LATE_MESSAGE, PAUSE, OUTAGE), length: 'long', sequel: 'recovery' },
+  LATE_MESSAGE,
   MIXED,
 ]

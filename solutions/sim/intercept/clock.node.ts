@@ -22,11 +22,20 @@ export function patchClock(patches: Patches, realms: readonly Realm[]): void {
   patches.inHosts<[delayMs: number]>(AbortSignal, 'timeout', (host, [delayMs], _, real) => {
     if (!Number.isInteger(delayMs) || delayMs < 0) return real(delayMs)
     const controller = new AbortController()
-    const abort = () => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
+    const abort = () => controller.abort(timeoutError())
     host.schedule(Math.max(1, delayMs), abort, () => false)
     return controller.signal
   })
   patchDateHeader(patches)
+}
+
+/** It has no stack, which would be costly and would show only the simulator. */
+function timeoutError(): DOMException {
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
+  const error = new DOMException('The operation was aborted due to timeout', 'TimeoutError')
+  Error.stackTraceLimit = stackTraceLimit
+  return error
 }
 
 function patchRealm(patches: Patches, realm: Realm): void {

@@ -46,9 +46,10 @@ export class RealIo {
 
   /** Handles an async resource that a process is creating. */
   track(process: HostProcess, id: number, type: string, resource: object): void {
+    if (type.startsWith('Simulated') || type.startsWith('HTTP') || type === 'Microtask') return
     if (FILES.test(type)) this.#begin(process, id, 'the file system')
     else if (type === 'ZLIB') this.#trackWrites(process, id, resource)
-    else if (CRYPTO.test(type) && !type.startsWith('HTTP')) this.#trackJob(process, id, resource)
+    else if (CRYPTO.test(type)) this.#trackJob(process, id, resource)
     else if (ADD_ON.test(type) && !(resource instanceof AsyncResource)) this.#begin(process, id, 'a native add-on')
     else if (UNTRACKED[type] !== undefined) {
       process.os?.suspect(UNTRACKED[type])

@@ -3,6 +3,7 @@
  * (`lib/util/timers.js`). That timer can't belong to a simulated process, because it would stop when the process crashes. The
  * run ticks it instead, at fixed times, and it returns to the real clock when the simulation is over.
  */
+import { clearTimeout, setTimeout } from 'node:timers'
 import { type Timeout, unlist } from '#sim/intercept/timers.node'
 
 /** The interval of undici's timer. */
@@ -21,8 +22,11 @@ export class SharedTimers {
     return true
   }
 
-  /** Takes over the timers that earlier simulations found. */
+  /** Takes over the timers that earlier simulations found, and those that are running because of a real request. */
   adoptKnown(): void {
+    const probe = setTimeout(() => {}, TICK_MS) // Node links the timers of one duration in a ring
+    for (let each = Reflect.get(probe, '_idleNext'); each && each !== probe; each = each._idleNext) this.adopt(each)
+    clearTimeout(probe)
     for (const timeout of this.#timers) this.adopt(timeout)
   }
 

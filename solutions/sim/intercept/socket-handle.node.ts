@@ -5,7 +5,7 @@
  * its timeouts, half-close and backpressure. Only writing bypasses the handle, because Node's code for it is native.
  */
 import { AsyncResource } from 'node:async_hooks'
-import type { Socket } from 'node:net'
+import { Socket } from 'node:net'
 import { errorMessage } from '#message-passing/error-message'
 import type { Connection, ConnectionEvents } from '#networking/transport'
 import { SharedConnection } from '#sim/failure'
@@ -30,6 +30,7 @@ export interface NodeSocket extends Socket {
 
 /** Linux's default for `tcp_keepalive_time`. */
 const KEEP_ALIVE_SECONDS = 7_200
+const SOCKET_SYMBOLS = new Map(Object.getOwnPropertySymbols(new Socket()).map((each) => [each.description, each]))
 const LOOPBACK = '127.0.0.1'
 
 /** Sockets that close in the same instant do so in the order of their creation, whichever was closed first. */
@@ -133,8 +134,7 @@ export class SocketHandle {
 
   /** Reads a setting that Node keeps under a private symbol. */
   #option(name: string) {
-    const symbol = Object.getOwnPropertySymbols(this.#socket).find(({ description }) => description === name)
-    return Reflect.get(this.#socket, symbol ?? name)
+    return Reflect.get(this.#socket, SOCKET_SYMBOLS.get(name) ?? name)
   }
 
   setKeepAlive(isEnabled: boolean, idleSeconds: number): number {

@@ -4,6 +4,7 @@
  */
 import { type Message, type Messages, oneLine, printable } from '#sim/report/message'
 
+const LATIN_1 = new TextDecoder('latin1')
 const CONTROL_FRAMES: Readonly<Record<number, string>> = { 8: 'close', 9: 'ping', 10: 'pong' }
 
 /** Throws if the bytes are not HTTP. */
@@ -80,7 +81,7 @@ class Cursor {
 
   constructor(writes: readonly Uint8Array[]) {
     this.#bytes = concat(writes)
-    this.#text = new TextDecoder('latin1').decode(this.#bytes)
+    this.#text = LATIN_1.decode(this.#bytes)
   }
 
   get isAtEnd(): boolean {

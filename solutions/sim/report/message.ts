@@ -1,5 +1,7 @@
 /** A decoded message of any protocol. */
 
+const UTF_8 = new TextDecoder()
+
 /** A message, and the range of its direction's bytes that it occupies. */
 export interface Message {
   readonly start: number
@@ -19,7 +21,7 @@ export interface Messages {
 
 /** Returns bytes as text on one line. Binary data becomes its length and a checksum, unless `isForced` is set. */
 export function printable(bytes: Uint8Array, isForced = false): string {
-  const text = new TextDecoder().decode(bytes)
+  const text = UTF_8.decode(bytes)
   if (isForced || !/[^\P{Cc}\t\r\n]|\uFFFD/u.test(text)) return oneLine(text)
   const checksum = bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x0100_0193), 0x811c_9dc5) >>> 0
   return `<${bytes.length} bytes, #${checksum.toString(16)}>`

@@ -9,7 +9,7 @@ import net from 'node:net'
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import tls from 'node:tls'
 import { type Setup, type Sim, type SimulateOptions, simulate } from 'quorum/sim'
-import { MockAgent, request, setGlobalDispatcher } from 'undici'
+import { MockAgent, request, request, setGlobalDispatcher } from 'undici'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { CALM, failureOf, inClient } from '../support.ts'
 
@@ -81,6 +81,16 @@ describe('the real network', { timeout: 60_000 }, () => {
     const failure = await failureOf(CALM, (sim) => sim.client('ada', () => socket.write('GET / HTTP/1.0\r\n\r\n')))
     expect(failure.message).toContain('ada used a real connection that was opened outside the simulation')
     expect(seen.requests).toBe(0)
+  })
+
+  test("doesn't stop undici's timeouts in a simulation that follows a real request", async () => {
+    const { url } = await realServer()
+    await (await request(url)).body.text()
+    const code = await inClient(
+      () => request('http://shop', { headersTimeout: 20_000 }).catch(({ code }) => code),
+      (sim) => sim.server('shop', () => http.createServer().listen(80)),
+    )
+    expect(code).toBe('UND_ERR_HEADERS_TIMEOUT')
   })
 
   test('still serves other code while a simulation runs, and after one has failed', async () => {

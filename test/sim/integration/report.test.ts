@@ -79,8 +79,9 @@ describe('a failure report', { timeout: 60_000 }, () => {
     expect(hosts.stateAt('shop', start - 1)).toEqual({ sold: [12] })
     expect(hosts.at(start)).toMatchObject([
       { host: 'shop', condition: 'down', state: [] },
-      { host: 'db-1', state: [{ value: 'leader in term 1' }] },
+      { host: 'db-1', state: [{ value: 'leader in term 1' }, {}] },
     ])
+    expect(hosts.stateAt('db-1', start)).toEqual({ role: 'leader in term 1', keys: { seat: 'ada' } })
   })
 
   test('stops at the event that breaks an invariant, and shows scripted faults, notes and console output', async () => {
