@@ -246,9 +246,10 @@ class Run {
     this.#declared.isEnding = true
     if (backgroundMs !== undefined) {
       schedule.onPhase('clients finish')
-      const isTemporary = ({ kind, planned }: Hit) => planned !== undefined && kind !== 'skew' && kind !== 'split'
+      const isEndless = ({ kind }: Hit) => kind === 'skew' || kind === 'split'
+      const isTemporary = (hit: Hit) => hit.planned !== undefined && !isEndless(hit)
       for (let isRecovering = true; isRecovering && this.#world.violation === undefined; ) {
-        await this.#advance(() => schedule.isDone, backgroundMs)
+        await this.#advance(() => schedule.isDone && !injector.isOngoing(isEndless), backgroundMs)
         isRecovering = injector.isOngoing(isTemporary)
         await outlast(isTemporary)
       }

@@ -9,7 +9,7 @@ import net from 'node:net'
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import tls from 'node:tls'
 import { type Setup, type Sim, type SimulateOptions, simulate } from 'quorum/sim'
-import { MockAgent, request, request, setGlobalDispatcher } from 'undici'
+import { MockAgent, request, setGlobalDispatcher } from 'undici'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { CALM, failureOf, inClient } from '../support.ts'
 
