@@ -15,7 +15,8 @@ export function requestType(bytes: Uint8Array): string {
     /^([A-Z]{3,7}) (\/(?:api\/)?(?:v\d\/)?(?:[a-z]+\b)?)/.exec(head) ??
     // A script is identified by its hash or its length.
     /^\*\d+\r\n\$\d\r\n(evalsha|eval)\r\n\$(?:40\r\n)?(\w{1,8})/i.exec(head) ??
-    /^\*\d+\r\n\$\d+\r\n(\w+)\r\n(?:\$\d+\r\n([a-z]+\b))?/.exec(head)
+    // A key that is one long word is probably an ID.
+    /^\*\d+\r\n\$\d+\r\n(\w+)\r\n(?:\$\d+\r\n(?![a-z]{10,}\r)([a-z]+\b))?/.exec(head)
   if (known !== null) return `${known[1]?.toUpperCase()} ${known[2] ?? ''}`
   const isText = head.charCodeAt(0) < 0x80
   return (
