@@ -90,12 +90,15 @@ const EXTENSION_FUNCTIONS = `
   ('gen_random_bytes', 'select sim_random_bytes($1)'),
   ('gen_salt', 'select sim_salt(real_gen_salt(%s))')`
 
+/** The time and the database keep values unique even if an application calls `setseed`. */
+const RANDOM_HEX = `md5(concat(random(), ${field('clockMs')}, current_database()))`
+
 /** Each session seeds `random()`, and all other randomness is derived from it. */
 const RANDOMNESS = [
   replace(
     'gen_random_uuid()',
     'uuid',
-    `return overlay(overlay(md5(random()::text) placing '4' from 13) placing '8' from 17)::uuid`,
+    `return overlay(overlay(${RANDOM_HEX} placing '4' from 13) placing '8' from 17)::uuid`,
   ),
   replace('uuidv4()', 'uuid', 'return gen_random_uuid()'),
   replace('uuidv7()', 'uuid', `return uuidv7(interval '0')`),
@@ -107,18 +110,18 @@ const RANDOMNESS = [
     begin
       perform real_set_config('sim.uuids', counter::text, true);
       return (lpad(to_hex(us / 1000), 12, '0') || to_hex(28672 + us % 1000 * 4096 / 1000) || '8'
-        || lpad(to_hex(counter), 6, '0') || left(md5(random()::text), 9))::uuid;
+        || lpad(to_hex(counter), 6, '0') || left(${RANDOM_HEX}, 9))::uuid;
     end`,
   ),
   define(
     'sim_random_bytes(int)',
     'bytea',
-    `return (select substr(decode(string_agg(md5(random()::text), ''), 'hex'), 1, $1) from generate_series(0, $1 / 16))`,
+    `return (select substr(decode(string_agg(${RANDOM_HEX}, ''), 'hex'), 1, $1) from generate_series(0, $1 / 16))`,
   ),
   define(
     'sim_salt(text)',
     'text',
-    `return rpad(coalesce(substring($1 from '^.*[$]|^_....'), ''), length($1), md5(random()::text))`,
+    `return rpad(coalesce(substring($1 from '^.*[$]|^_....'), ''), length($1), ${RANDOM_HEX})`,
   ),
   define(
     'sim_seed_extensions()',

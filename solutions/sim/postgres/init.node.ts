@@ -29,13 +29,17 @@ const DEFINITIONS = `select definition from (
   union all select oid, pg_get_functiondef(oid) from pg_proc where prokind in ('f', 'p') and pronamespace <> 'pg_catalog'::regnamespace
   union all select oid, format('create or replace view %s %s as %s', oid::regclass,
     'with (' || array_to_string(reloptions, ',') || ')', pg_get_viewdef(oid)) from pg_class where relkind = 'v'
-  union all select oid, format('alter table %s drop constraint %I, add constraint %2$I %s', conrelid::regclass, conname,
+  union all select oid, format('alter table %s drop constraint %I, add constraint %2$I %s not valid', conrelid::regclass, conname,
     pg_get_constraintdef(oid)) from pg_constraint where contype = 'c' and conrelid <> 0 and coninhcount = 0
   union all select oid, format('alter policy %I on %s %s %s', polname, polrelid::regclass,
     'using (' || pg_get_expr(polqual, polrelid) || ')', 'with check (' || pg_get_expr(polwithcheck, polrelid) || ')') from pg_policy
   union all select oid, format('alter domain %s set default %s', oid::regtype, typdefault) from pg_type where typtype = 'd'
-  union all select oid, format('drop materialized view %s; create materialized view %1$s as %s %s', oid::regclass, pg_get_viewdef(oid),
-    (select string_agg(pg_get_indexdef(indexrelid), ';') from pg_index where indrelid = pg_class.oid)) from pg_class where relkind = 'm'
+  union all select oid, format('alter domain %s drop constraint %I; alter domain %1$s add constraint %2$I %s not valid',
+    contypid::regtype, conname, pg_get_constraintdef(oid)) from pg_constraint where contype = 'c' and contypid <> 0
+  -- Only a plain view can be replaced without losing its dependents and privileges.
+  union all select oid, format($$update pg_class set relkind = 'v' where oid = %s; create or replace view %s as %s
+    update pg_class set relkind = 'm' where oid = %1$s; refresh materialized view %2$s with %4$s data$$,
+    oid, oid::regclass, pg_get_viewdef(oid), case when not relispopulated then 'no' end) from pg_class where relkind = 'm'
 ) as objects (id, definition) where id >= 16384 order by id`
 
 /** Fills an empty database. */
@@ -75,6 +79,7 @@ async function runScript(server: PostgresServer, database: string, backend: Back
       server.hasHiddenListen ||= found.hasHiddenListen
       await backend.query(found.sql)
     } catch (cause) {
+      if (/^role .* already exists$/.test(errorMessage(cause))) continue // another host's `init` has created it
       throw new Error(`line ${script.slice(0, tokens[0]?.start).split('\n').length}: ${errorMessage(cause)}`)
     }
   }

@@ -24,11 +24,16 @@ const RESTORES = `select format('update pg_database set datdba = %s, datacl = %L
     datname, setrole, array(select regexp_replace(setting, '^(${Object.keys(TIMEOUTS).join('|')})=', 'sim.\\1=') from unnest(setconfig) as setting))
     from pg_db_role_setting left join pg_database on oid = setdatabase`
 
+/** The roles' attributes and memberships. */
+const ROLES = `select (to_jsonb(pg_authid) - 'rolpassword')::text from pg_authid
+  union all select pg_auth_members::text from pg_auth_members order by 1`
+
 /** What `init` has built. */
 interface Templates {
   /** The names, and what each database was built from. */
   readonly sources: readonly unknown[]
   readonly kept: ReadonlySet<string>
+  readonly roles: string
   readonly restores: readonly string[]
 }
 
@@ -62,14 +67,20 @@ class Provisioner {
       }
       const server = this.#server
       const sources = databases.flatMap(({ name, init }) => [name, typeof init === 'function' ? simulation : init])
-      const built = this.#templates?.sources ?? []
-      if (built.length !== sources.length || built.some((each, at) => each !== sources[at])) this.#templates = undefined
+      if (!(await this.#returnToTemplates(server, sources))) this.#templates = undefined
       this.#templates ??= { sources, ...(await buildTemplates(server, databases)) }
-      await dropAllBut(server, this.#templates.kept)
       for (const [index, { name }] of databases.entries()) await copy(server, `run template ${index}`, name)
       for (const statement of this.#templates.restores) await server.admin.query(statement)
       return server
     })
+  }
+
+  /** Drops what the last run has left, and returns whether the templates still fit. Only `init` can restore a changed role. */
+  async #returnToTemplates(server: PostgresServer, sources: readonly unknown[]): Promise<boolean> {
+    const built = this.#templates
+    if (built?.sources.length !== sources.length || built.sources.some((each, at) => each !== sources[at])) return false
+    await dropAllBut(server, built.kept)
+    return String(await server.admin.query(ROLES)) === built.roles
   }
 }
 
@@ -80,10 +91,10 @@ async function buildTemplates(server: PostgresServer, databases: readonly Declar
     await copy(server, 'template1', name)
     await initialize(server, name, init)
   }
-  const restores = (await admin.query(RESTORES)).flat()
+  const restores = (await admin.query(`${RESTORES}; delete from pg_db_role_setting`)).flat()
   for (const [index, { name }] of databases.entries())
     await admin.query(`alter database "${name}" rename to "run template ${index}"`)
-  return { restores, kept: new Set((await admin.query(DROPS)).flat()) }
+  return { restores, roles: String(await admin.query(ROLES)), kept: new Set((await admin.query(DROPS)).flat()) }
 }
 
 async function dropAllBut({ admin }: PostgresServer, kept: ReadonlySet<string>): Promise<void> {

@@ -1,6 +1,6 @@
 /** Adapts the SQL that `catalog` can't put on simulated time, because it is grammar or a setting and not a function. */
 import { splitStatements, syntaxOf, type Token } from '#sim/postgres/lexer'
-import { isTimeout, parseTimeoutMs } from '#sim/postgres/timeouts'
+import { isTimeout, parseTimeoutMs, TIMEOUTS } from '#sim/postgres/timeouts'
 
 /** Most statements contain none of these, and skip the lexer. */
 const RELEVANT =
@@ -18,7 +18,7 @@ export interface Rewritten {
   sql: string
   /** Whether a function or a `DO` block in it contains `LISTEN`. */
   hasHiddenListen: boolean
-  /** The timeouts that it sets. They may apply before the server can be asked for them. */
+  /** The timeouts that it sets for its own statements, which run before the server can be asked for them. */
   readonly timeouts: [name: string, value: string][]
   /** What it uses that differs from run to run. That matters only if a client sees the difference. */
   readonly varying: string[]
@@ -35,7 +35,10 @@ export function rewrite(sql: string): Rewritten {
 
 function rewriteCode(sql: string, found: Rewritten, depth: number): string {
   let [result, copied] = ['', 0]
-  for (const tokens of splitStatements(sql)) {
+  const statements = splitStatements(sql)
+  const executes = depth > 0 && /\bexecute\b/i.test(sql)
+  const lastWork = statements.findLastIndex(([first]) => !/^(?:set|reset|commit|end)$/.test(syntaxOf(first)))
+  for (const [position, tokens] of statements.entries()) {
     const words = tokens.map(syntaxOf)
     const head = tokens
       .slice(0, 6)
@@ -43,17 +46,19 @@ function rewriteCode(sql: string, found: Rewritten, depth: number): string {
       .join(' ')
     const hasBody = /^(?:do|create (?:or replace )?(?:function|procedure)) /.test(head)
     found.hasHiddenListen ||= hasBody && tokens.some(({ value }) => /\blisten\b/i.test(value))
-    const noted = /^(?:create|alter) /.test(head) ? { ...found, timeouts: [], unsupported: [] } : found
+    const isForLater = position > lastWork || /^(?:create|alter) /.test(head)
+    const noted = isForLater ? { ...found, timeouts: [], unsupported: [] } : found
     found.unsupported.push(...(UNSUPPORTED_STATEMENT.exec(head) ?? []).map((text) => text.toUpperCase()))
     if (words.includes('pid') && words.some((word) => word === 'pg_stat_activity' || word === 'pg_locks'))
       noted.unsupported.push('the column pid of pg_stat_activity or pg_locks')
     for (const [index, token] of tokens.entries()) {
-      const before = words[index - 1] === '(' && words[index - 2] === 'format' ? words[index - 3] : words[index - 1]
-      const isCode = hasBody ? words[0] === 'do' || before === 'as' : depth > 0 && before === 'execute'
+      const isCode = hasBody
+        ? words[0] === 'do' || words[index - 1] === 'as'
+        : executes && isDynamicSql(token, words, index)
       const replacement =
         token.kind === 'string' && isCode && depth < NESTING_MAX
           ? rewriteBody(sql.slice(token.start, token.end), token, (code) => rewriteCode(code, noted, depth + 1))
-          : (clockCall(words, index) ?? customSetting(tokens, words, index, noted))
+          : (clockCall(tokens, words, index) ?? customSetting(tokens, words, index, noted))
       if (VARYING.test(words[index] ?? '')) found.varying.push(token.value)
       if (replacement === undefined) continue
       result += sql.slice(copied, token.start) + replacement
@@ -63,6 +68,13 @@ function rewriteCode(sql: string, found: Rewritten, depth: number): string {
   return result + sql.slice(copied)
 }
 
+/** Whether a string in PL/pgSQL is an operand of `EXECUTE`, or a statement that is assigned to a variable. */
+function isDynamicSql({ kind, value }: Token, words: readonly string[], index: number): boolean {
+  if (kind !== 'string') return false
+  if (words.lastIndexOf('execute', index) > words.lastIndexOf('using', index)) return true
+  return words.includes(':') && /^\s*(?:select|insert|update|delete|with|where|and) /i.test(value)
+}
+
 function rewriteBody(source: string, { value }: Token, change: (code: string) => string): string | undefined {
   if (source === `'${value}'`) return `'${change(value.replaceAll("''", "'")).replaceAll("'", "''")}'`
   const tag = source.slice(0, source.indexOf('$', 1) + 1)
@@ -70,9 +82,14 @@ function rewriteBody(source: string, { value }: Token, change: (code: string) =>
 }
 
 /** A function with the keyword's name gives its column the same name as the keyword does. */
-function clockCall(words: readonly string[], index: number): string | undefined {
+function clockCall(tokens: readonly Token[], words: readonly string[], index: number): string | undefined {
   const word = words[index] ?? ''
-  if (!CLOCK_KEYWORD.test(word) || words[index - 1] === '.' || words[index - 1] === 'as') return undefined
+  if (!CLOCK_KEYWORD.test(word)) return undefined
+  const isLabel = /^(?:\.|as|\d+)$/.test(words[index - 1] ?? '') || tokens[index - 1]?.kind === 'string'
+  const isDeclared = /^(?:timestamp|date|time|bigint|int|text|constant|:$)/.test(words[index + 1] ?? '')
+  const isVariable =
+    words[index - 1] === 'into' || (isDeclared && /^(?:declare|begin|then|else|loop)?$/.test(words[index - 1] ?? ''))
+  if (isLabel || isVariable) return undefined
   return words[index + 1] === '(' ? `"${word}"` : `"${word}"()`
 }
 
@@ -82,7 +99,7 @@ function customSetting(tokens: readonly Token[], words: readonly string[], index
   if (tokens[index]?.kind === 'string') return words[index - 2] === 'current_setting' ? `'sim.${name}'` : undefined
   const isColumn = words.lastIndexOf('update', index) >= 0
   if (isColumn || !/^(?:set|local|session|reset|show)$/.test(words[index - 1] ?? '')) return undefined
-  const value = tokens[index + 2]?.value ?? 'default'
+  const value = words[index - 1] === 'reset' ? TIMEOUTS[name] : (tokens[index + 2]?.value ?? 'default')
   if (parseTimeoutMs(value) !== undefined) found.timeouts.push([name, value])
   else if (!['default', 'current', '%'].includes(value)) return undefined // the server rejects it
   return `sim.${name}`

@@ -6,7 +6,7 @@ import { type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
 import { isTimeout, parseTimeoutMs, TIMEOUTS, type Timeout } from '#sim/postgres/timeouts'
 import { Fields, type Frame, FrameReader, frame, noticeFields, rowsOf } from '#sim/postgres/wire'
 
-const UNKNOWN_ROLE = '28000'
+const UNKNOWN_ROLE = /^role .* does not exist$/
 const OWN_NAME = 'quorum/sim'
 
 /** `SHOW` takes no snapshot, and a named statement leaves the client's unnamed one alone. */
@@ -69,7 +69,7 @@ export class Session {
     const parameters = { ...parametersOf(startup), database }
     let backend = server.connect()
     let greeting = await backend.start(parameters)
-    if (greeting.some((reply) => reply.type === 'E' && noticeFields(reply).C === UNKNOWN_ROLE)) {
+    if (greeting.some((reply) => reply.type === 'E' && UNKNOWN_ROLE.test(noticeFields(reply).M ?? ''))) {
       backend = server.connect()
       greeting = await backend.start({ ...parameters, user: SUPERUSER })
     }

@@ -99,7 +99,7 @@ export const FEATURES: Readonly<Record<string, readonly string[]>> = {
   ],
   'lock timeout': [
     'a: lock shows',
-    `b! set local lock_timeout = '5ms'; ${ALL}`,
+    `b! set local lock_timeout = '5ms'; ${ALL}; set lock_timeout = 0`,
     'b: rollback',
     `b: ${ALL}`,
     'a: commit',

@@ -12,6 +12,8 @@ const FUZZING = { seed: 1, numRuns: 300 }
 test.each([
   `select 'it''s current_date', E'\\' current_date', $a$ $$ current_date $a$, "current_date", écurrent_date`,
   'select 1 /* /* nested */ current_date */ -- current_date',
+  'select 1 current_date',
+  'do $$ declare current_time timestamptz; begin current_time := now(); end $$',
   'update jobs set lock_timeout = 5',
   `do $$ begin insert into notes values ('set lock_timeout = 5; current_date'); end $$`,
 ])('data, names and comments are not rewritten: %s', (sql) => {
@@ -20,6 +22,8 @@ test.each([
 
 test.each([
   `create function f() returns text as 'select ''a'' || @' language sql`,
+  `do $$ begin execute 'select ' || '@'; end $$`,
+  `do $$ begin q := 'select @'; execute q; end $$`,
   `do $$ begin execute format('select @ from %I', 'a'); end $$`,
 ])('a keyword in quoted code is rewritten: %s', (sql) => {
   expect(rewrite(sql.replace('@', 'CURRENT_DATE')).sql).toBe(sql.replace('@', '"current_date"()'))

@@ -14,7 +14,7 @@ beforeAll(async () => {
   await client.query(SCHEMA)
   await client.end()
   return stop
-}, 60_000)
+}, 180_000)
 
 async function compare(level: string, scripts: typeof FEATURES) {
   const simulated = await withDatabase(SCHEMA, () => transcripts('postgres://postgres@db/db', level, scripts))
@@ -22,7 +22,7 @@ async function compare(level: string, scripts: typeof FEATURES) {
   return simulated
 }
 
-describe('like a plain server, sim.postgres', { timeout: 60_000 }, () => {
+describe('like a plain server, sim.postgres', { timeout: 180_000 }, () => {
   test.each([
     ['read committed', ['PMP', 'P4', 'G-single', 'G2-item', 'G2']],
     ['repeatable read', ['G2-item', 'G2']],

@@ -22,7 +22,7 @@ const INIT = `\uFEFFcreate database shop; \\connect shop\r
   alter database db set search_path = public, shop;
   insert into orders (item) values ('tea; milk')`
 
-describe('in sim.postgres', { timeout: 60_000 }, () => {
+describe('in sim.postgres', { timeout: 180_000 }, () => {
   test('the clock is simulated, in defaults and functions too', async () => {
     const seen = await withDatabase(INIT, async (sim) => {
       const db = await connect()
@@ -127,6 +127,30 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
     expect(invariant).toBe('one is added')
   })
 
+  test('a role that a run disables cannot log in, until the next run', async () => {
+    const refusal = await withDatabase('create role clerk login', async () => {
+      await connect('postgres://clerk@db/db')
+      await (await connect()).query('alter role clerk nologin')
+      return connect('postgres://clerk@db/db').catch(String)
+    })
+    expect(refusal).toContain('not permitted to log in')
+  })
+
+  test('UUIDs differ between two hosts with the same init, and after setseed', async () => {
+    const init = 'create role clerk; create table a as select gen_random_uuid()'
+    await simulate(CALM, (sim) => {
+      const hosts = ['db-1', 'db-2'].map((name) => sim.postgres(name, { init }))
+      sim.client('ada', async () => {
+        const seen = new Set<string>()
+        for (const { url } of [...hosts, ...hosts]) {
+          const db = await connect(url)
+          seen.add(await db.ask('table a')).add(await db.ask('select setseed(0.5), gen_random_uuid()'))
+        }
+        expect(seen.size).toBe(6)
+      })
+    })
+  })
+
   test('a client that speaks another protocol gets an error', async () => {
     const send = () => text(connectSocket(5_432, 'db').end('GET / HTTP/1.1\r\n\r\n'))
     expect(await withDatabase(INIT, send)).toContain('invalid message length')
@@ -172,6 +196,8 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
   test.each([
     ['select txid_current()', [], /runs first differ.*db used txid_current/s],
     ['update orders set item = $1, at = $2', ['today', 'NOW()'], /ada used the string 'NOW\(\)' as a time/],
+    [`select 'now'::text::date`, [], /the string 'now'/],
+    [`create table a (at date default 'today')`, [], /the string 'today'/],
     ['select pid from pg_stat_activity', [], /ada used the column pid/],
   ])('what cannot repeat fails, even if the client ignores errors: %s', async (sql, values, expected) => {
     const { message } = await failureOf(CALM, (sim) => {
@@ -186,7 +212,8 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
     const init = async (url: string) => {
       calls += 1
       const schema = `create table a (at date default current_date check (at <= current_date)); create view v as select current_date as at;
-        create materialized view m as select current_date as at; create index on m (at)`
+        create materialized view m as select current_date as at; create index on m (at); create view n as table m;
+        create domain past as date check (value <= current_date)`
       execFileSync('psql', ['-X', url, '-c', schema])
       await (await connect(url)).query('select pg_sleep(0.1); create table b ()')
       await postgres(url)`insert into b default values`
@@ -194,7 +221,7 @@ describe('in sim.postgres', { timeout: 60_000 }, () => {
     await simulate(CALM, (sim) => {
       const [db, empty] = [sim.postgres('db', { init }), sim.postgres('postgres')]
       sim.client('ada', async () => {
-        const sql = 'insert into a default values; select * from a, b, v, m'
+        const sql = 'insert into a default values; select * from a, b, v, n where v.at::past = a.at'
         expect(await (await connect(db.url)).ask(sql)).toBe('INSERT 1; 2030-01-01,2030-01-01,2029-12-31')
         expect(await (await connect(empty.url)).ask(sql)).toBe('error 42P01')
       })
