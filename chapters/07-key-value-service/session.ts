@@ -1,6 +1,6 @@
 // Exercise 7.2. Implement each function that throws `unimplemented`.
 // Read docs/07-key-value-service/7.2-session.md, and test your code with `npm run check 7.2`.
-// Stub 5f0d8fb1: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 341174b9: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * Client sessions, which make a retried command take effect only once.
@@ -69,8 +69,9 @@ export class Sessions {
    * (`'too many answers'`). A large result is returned only once:
    * `keptAnswerOf` gives the placeholder to cache for it.
    *
-   * Every command in a live session, even a duplicate or a refused one, first
-   * counts as activity and acknowledges the results below its `firstOpen`.
+   * Every command in a live session, even a duplicate or a refused one, counts
+   * as activity. A command without a cached result first acknowledges the
+   * results below its `firstOpen`, even if it is then refused.
    *
    *     serial    1    2    1    3
    *     result    1    2    1    3    `increment n`, with a retry of serial 1

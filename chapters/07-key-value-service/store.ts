@@ -1,6 +1,6 @@
 // Exercise 7.1. Implement each function that throws `unimplemented`.
 // Read docs/07-key-value-service/7.1-store.md, and test your code with `npm run check 7.1`.
-// Stub 8a89a43f: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub 5e83af62: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * The service's state machine: it applies updates and returns their results.
@@ -124,6 +124,8 @@ export class Store extends StoreBase {
    * Advances the store's time to an update's timestamp, and removes keys that
    * have expired by then. Removes at most `REMOVALS_MAX`, so that no update
    * takes long. Later updates remove the rest, even if no time passes.
+   * Remove as many as the limit allows: a removal affects the revision, so
+   * every replica must remove the same keys in the same update.
    *
    *     atMs      1000    3000    2000    4000    leaders' clocks differ
    *     #nowMs    1000    3000    3000    4000    and time never goes back

@@ -68,8 +68,9 @@ export class Sessions {
    * (`'too many answers'`). A large result is returned only once:
    * `keptAnswerOf` gives the placeholder to cache for it.
    *
-   * Every command in a live session, even a duplicate or a refused one, first
-   * counts as activity and acknowledges the results below its `firstOpen`.
+   * Every command in a live session, even a duplicate or a refused one, counts
+   * as activity. A command without a cached result first acknowledges the
+   * results below its `firstOpen`, even if it is then refused.
    *
    *     serial    1    2    1    3
    *     result    1    2    1    3    `increment n`, with a retry of serial 1

@@ -139,6 +139,8 @@ export class Store extends StoreBase {
    * Advances the store's time to an update's timestamp, and removes keys that
    * have expired by then. Removes at most `REMOVALS_MAX`, so that no update
    * takes long. Later updates remove the rest, even if no time passes.
+   * Remove as many as the limit allows: a removal affects the revision, so
+   * every replica must remove the same keys in the same update.
    *
    *     atMs      1000    3000    2000    4000    leaders' clocks differ
    *     #nowMs    1000    3000    3000    4000    and time never goes back
