@@ -13,13 +13,8 @@ import { freePort } from './cluster-command.ts'
 
 const root = join(import.meta.dirname, '../..')
 
-let nodeBundle: Uint8Array | undefined
-
-/** The node program, which is bundled once for all tests of a thread. */
-function sharedNodeProgram(): Uint8Array {
-  nodeBundle ??= nodeProgram(join(root, 'solutions/10-production/main.node.ts'))
-  return nodeBundle
-}
+/** Bundled once for all tests of a thread. */
+const NODE_PROGRAM = nodeProgram(join(root, 'solutions/10-production/main.node.ts'))
 
 /**
  * Repeats requests to a node until their assertions hold. Use it only for state that the process announces with no
@@ -114,7 +109,7 @@ export class NodeProcesses {
   /** Returns the path of the bundled node program, which starts several times as fast as its sources do with tsx. */
   #bundle(): string {
     const file = join(this.#folder, 'node.mjs')
-    if (!existsSync(file)) writeFileSync(file, sharedNodeProgram())
+    if (!existsSync(file)) writeFileSync(file, NODE_PROGRAM)
     return file
   }
 
