@@ -5,7 +5,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import {
   availableMemory,
   defaultMaxMemory,
-  EARLIER_RUNTIME_BYTES,
+  EARLIER_RULE,
   type MemoryLimits,
   requiredMemory,
   resourceLimitBytes,
@@ -33,7 +33,7 @@ export function planMemory(options: NodeConfig): MemoryPlan {
   const limits = readMemoryLimits()
   return {
     preferredBytes: maxMemoryBytes ?? defaultMaxMemory(limits, users),
-    maxMemoryBytes: maxMemoryBytes ?? defaultMaxMemory(limits, users, EARLIER_RUNTIME_BYTES),
+    maxMemoryBytes: maxMemoryBytes ?? defaultMaxMemory(limits, users, EARLIER_RULE),
     shortfall: (quotaBytes) => Math.max(0, requiredMemory(quotaBytes, users) - availableMemory(limits, users)),
   }
 }

@@ -51,15 +51,15 @@ export interface MemoryUsers {
 /** Reserved for Node.js itself, the program and the largest requests. */
 const RUNTIME_BYTES = 416 * MIB
 
-/** What releases before 0.3.0 reserved instead. A cluster can keep the higher default quota that it got from them. */
-export const EARLIER_RUNTIME_BYTES = 160 * MIB
+/** The memory rule of releases before 0.3.0. A cluster can keep the higher default quota that it got from them. */
+export const EARLIER_RULE = { runtimeBytes: 160 * MIB, peakFactor: 4 }
 
 /**
- * Peak memory as a multiple of the stored data. The factor allows for four things: the store, a log that grows as large
+ * Peak memory as a multiple of the stored data. The factor allows for the store, a log that grows as large
  * as the store before compaction, a second store while a follower installs a snapshot, and garbage that has not been
  * collected yet.
  */
-const PEAK_FACTOR = 4
+const PEAK_FACTOR = 5
 
 /**
  * The smallest fraction of the available memory that the default quota gets. It applies when the amounts reserved for
@@ -78,9 +78,13 @@ export function availableMemory(limits: MemoryLimits, { nodeCount }: MemoryUsers
 }
 
 /** Returns the default of `--max-memory`, rounded down to a multiple of 1 MiB. */
-export function defaultMaxMemory(limits: MemoryLimits, users: MemoryUsers, runtimeBytes = RUNTIME_BYTES): number {
+export function defaultMaxMemory(
+  limits: MemoryLimits,
+  users: MemoryUsers,
+  { runtimeBytes, peakFactor } = { runtimeBytes: RUNTIME_BYTES, peakFactor: PEAK_FACTOR },
+): number {
   const available = availableMemory(limits, users)
-  const forData = (available - runtimeBytes - users.shardCount * users.replicaBytes) / PEAK_FACTOR
+  const forData = (available - runtimeBytes - users.shardCount * users.replicaBytes) / peakFactor
   const bytes = Math.min(Math.max(forData, available * SMALLEST_SHARE), limits.heapBytes / 2)
   return Math.max(MAX_MEMORY_BYTES_MIN, Math.floor(bytes / MIB) * MIB)
 }

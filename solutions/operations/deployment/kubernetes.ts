@@ -37,7 +37,7 @@ const SETTINGS = '/etc/quorum'
 const DATA = '/data'
 
 /** The memory of each pod: what the memory rule asks for one shard and a quota of 448 MiB. */
-const MEMORY = '2304Mi'
+const MEMORY = '2752Mi'
 
 /** The image's user. It is also the group that owns the volume, and so may write to it. */
 const USER = 65_532

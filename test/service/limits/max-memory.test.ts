@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ConfigLoader } from '#key-value-service/config/load-config.node'
 import {
   defaultMaxMemory,
-  EARLIER_RUNTIME_BYTES,
+  EARLIER_RULE,
   parseMaxMemory,
   requiredMemory,
   resourceLimitBytes,
@@ -41,21 +41,21 @@ test('a node reads the limit from its environment, and npm run kv passes its fla
 const ONE_SHARD = { nodeCount: 1, shardCount: 1, replicaBytes: 96 * MIB }
 
 test.each([
-  ['a container of 1 GiB', { sharedBytes: GIB }, {}, 128, 192],
-  ['three nodes on a machine of 3 GiB', { sharedBytes: 3 * GIB }, { nodeCount: 3 }, 128, 192],
-  ['a resource limit, which nodes do not share', { processBytes: GIB }, { nodeCount: 3 }, 128, 192],
+  ['a container of 1 GiB', { sharedBytes: GIB }, {}, 102, 192],
+  ['three nodes on a machine of 3 GiB', { sharedBytes: 3 * GIB }, { nodeCount: 3 }, 102, 192],
+  ['a resource limit, which nodes do not share', { processBytes: GIB }, { nodeCount: 3 }, 102, 192],
   ['four shards in 1 GiB', { sharedBytes: GIB }, { shardCount: 4 }, 64, 120],
   ['a container smaller than the reserves', { sharedBytes: 256 * MIB }, {}, 16, 16],
   ['a large machine with a heap of 4 GiB', {}, {}, 2_048, 2_048],
 ])('the default for %s, and that of release 0.2.0', (_, limits, users, mebibytes, earlier) => {
   const all = { sharedBytes: 64 * GIB, processBytes: Infinity, heapBytes: 4 * GIB, ...limits }
   expect(defaultMaxMemory(all, { ...ONE_SHARD, ...users })).toBe(mebibytes * MIB)
-  expect(defaultMaxMemory(all, { ...ONE_SHARD, ...users }, EARLIER_RUNTIME_BYTES)).toBe(earlier * MIB)
+  expect(defaultMaxMemory(all, { ...ONE_SHARD, ...users }, EARLIER_RULE)).toBe(earlier * MIB)
 })
 
 test("the manifests give a pod what the memory rule asks for the quota that 0.2.0's manifests had", () => {
   const limits = { sharedBytes: 2 * GIB, processBytes: Infinity, heapBytes: GIB }
-  const quotaBytes = defaultMaxMemory(limits, ONE_SHARD, EARLIER_RUNTIME_BYTES)
+  const quotaBytes = defaultMaxMemory(limits, ONE_SHARD, EARLIER_RULE)
   const sharedBytes = requiredMemory(quotaBytes, ONE_SHARD)
   const manifests = manifestsOf({ image: 'quorum', pods: new Map(), ports: { redis: 1, http: 2, peers: 3 } })
   expect(JSON.stringify(manifests)).toContain(`"limits":{"memory":"${sharedBytes / MIB}Mi"}`)

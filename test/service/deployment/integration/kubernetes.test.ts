@@ -26,7 +26,7 @@ test('the pod template sets every field that the Pod Security Standard "restrict
 test('a pod reserves all the memory that it may use, from which its node derives the quota', () => {
   const ports = { redis: 6380, http: 8380, peers: 16380 }
   const manifests = manifestsOf({ image: 'quorum:1', pods: new Map([['quorum-0', {}]]), ports })
-  const spec = { containers: [{ resources: { requests: { memory: '2304Mi' }, limits: { memory: '2304Mi' } } }] }
+  const spec = { containers: [{ resources: { requests: { memory: '2752Mi' }, limits: { memory: '2752Mi' } } }] }
   expect(manifests.find(({ kind }) => kind === 'StatefulSet')).toMatchObject({ spec: { template: { spec } } })
 })
 
