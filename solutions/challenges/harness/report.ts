@@ -109,7 +109,9 @@ function timeline({ scenario, history, violation, simulatedMs }: RunResult): str
   const omitted = history.operations.length - operations.length + Math.max(0, faults.length - FAULTS_MAX)
   return [
     ...rows.map(({ atMs, mark, text }) => `${mark}${formatMs(atMs).padStart(9)}  ${text}`),
-    ...(omitted > 0 ? [`  The replay has the other ${omitted} operations and faults.`] : []),
+    ...(omitted > 0
+      ? [`  The replay has ${rows.length === 0 ? 'all' : 'the other'} ${omitted} operations and faults.`]
+      : []),
   ]
 }
 

@@ -47,14 +47,29 @@ function serveKeys(node: Node, serve: (key: string, request: Fields, from: strin
   for (const type of KEY_VALUE_TYPES) node.on(type, (request, from) => serve(canonicalJson(request.key), request, from))
 }
 
+/** Returns an `inspect` that shows each version only once, so that a replay doesn't copy the whole store for a read. */
+function whenChanged(version: () => number, state: () => unknown): () => unknown {
+  let shown: number | undefined
+  return () => {
+    if (shown === version()) return undefined
+    shown = version()
+    return state()
+  }
+}
+
 /** The `lin-kv` service. `onWrite` lets a checker follow its changes. */
 export function linearizableStore(node: Node, onWrite?: (key: unknown, value: unknown) => void): void {
   const values = new Map<string, unknown>()
-  node.inspect = () => values
+  let writes = 0
+  node.inspect = whenChanged(
+    () => writes,
+    () => values,
+  )
   serveKeys(node, (key, request) => {
     const { reply, stored } = effectOf(request, values.get(key))
     if (stored === undefined) return reply
     values.set(key, stored)
+    writes += 1
     onWrite?.(request.key, stored)
     return reply
   })
@@ -69,7 +84,10 @@ function sequentialStore(node: Node): void {
   const seen = new Map<string, number>()
   let latest = 0
   const valueAt = (key: string, at: number): unknown => versions.get(key)?.findLast(({ index }) => index <= at)?.value
-  node.inspect = () => new Map([...versions].map(([key, all]) => [key, all.at(-1)?.value]))
+  node.inspect = whenChanged(
+    () => latest,
+    () => new Map([...versions].map(([key, all]) => [key, all.at(-1)?.value])),
+  )
   serveKeys(node, (key, request, from) => {
     const at = node.random.integer(Math.max(seen.get(from) ?? 0, latest - STALE_UPDATES_MAX), latest + 1)
     seen.set(from, at)
