@@ -79,7 +79,7 @@ export class NodeServers {
     this.#plan = planMemory({ ...options, maxMemoryBytes: options.maxMemoryBytes || undefined })
     this.#memory = new ClientMemory({
       clock: this.clock,
-      limitBytes: clientMemoryFor(this.#plan.preferredBytes),
+      limitBytes: clientMemoryFor(this.#plan.maxMemoryBytes),
       nextTurn: setImmediate,
       log: (text) => this.log(text, { level: 'warn' }),
     })

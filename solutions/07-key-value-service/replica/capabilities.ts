@@ -198,9 +198,12 @@ function wantedSettings(
 /** The share of its quota from which a store counts as almost full. */
 const ALMOST_FULL = 0.8
 
+/** Only a restore takes a store to a revision this high. */
+const RESTORED_REVISION_MIN = 1e12
+
 /**
  * Returns the smallest preferred limit, or up to the smallest hard limit if the cluster relies on that. The default
- * quota was higher before release 0.3.0, and neither an upgrade nor a replaced node may leave a store full.
+ * quota was higher before release 0.3.0, and no upgrade, restore or replaced node may leave a store full.
  */
 function wantedQuota(currentBytes: number, members: readonly (Capabilities | undefined)[], store: Store): number {
   let [limit, preferred] = [Infinity, Infinity]
@@ -209,6 +212,7 @@ function wantedQuota(currentBytes: number, members: readonly (Capabilities | und
     preferred = Math.min(preferred, limit, member?.preferredBytes || Infinity)
   }
   if (limit === Infinity) return 0
+  if (store.revision >= RESTORED_REVISION_MIN && store.size === 0) return limit // a restore is about to write
   if (currentBytes > 0 && currentBytes <= limit) return Math.max(currentBytes, preferred)
   return usedBytesOf(store) < ALMOST_FULL * preferred ? preferred : limit
 }

@@ -12,7 +12,7 @@ import { commandHint } from '#key-value-service/config/command-hint.node'
 import type { Store, StoreEntry } from '#key-value-service/store'
 import { toBinaryString } from '#key-value-service/store/binary-string'
 import { usedBytesOf } from '#key-value-service/store/usage'
-import type { Clock } from '#message-passing/clock'
+import { type Clock, sleep } from '#message-passing/clock'
 import { AdminRequestError, type NodeStatus } from '#operations/admin/admin-client.node'
 import type { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { readBackup } from '#operations/backup/backup-file.node'
@@ -25,6 +25,9 @@ export const RESTORE_MARKER = 'quorum:restore'
 
 const KEY_SHOWN_MAX = 100
 
+/** How often, and at what interval, a restore checks whether the quota has risen. */
+const [QUOTA_POLLS_MAX, QUOTA_POLL_MS] = [30, 100]
+
 /** Restores the file at `path`. Both the file and the cluster are verified before anything is written. */
 export async function restoreBackup(cluster: ClusterRequests, path: string): Promise<void> {
   const { store, entries, hash } = await readBackupFile(path, cluster.clock)
@@ -32,7 +35,7 @@ export async function restoreBackup(cluster: ClusterRequests, path: string): Pro
   const status = await cluster.get<NodeStatus>('/cluster')
   const isResumed = keys.length > 0
   if (isResumed) await requireMarker(cluster, hash, status)
-  requireQuotaFor(store, status, path)
+  requireQuotaFor(store, isResumed || fits(store, status) ? status : await raiseQuota(cluster, store), path)
   if (status.transactionMax !== undefined) requireFitting(entries, status.transactionMax, path)
 
   const { pending, revision } = isResumed
@@ -157,6 +160,21 @@ export interface ClusterQuota {
   readonly shards?: number
   /** The quota of one shard. */
   readonly quotaBytes?: number
+}
+
+function fits(backup: Store, { shards = 1, quotaBytes = Infinity }: ClusterQuota): boolean {
+  return usedBytesOf(backup) < shards * quotaBytes
+}
+
+/** Begins the restore, which raises a default quota to that of release 0.2.0, and returns the quota after that. */
+async function raiseQuota(cluster: ClusterRequests, backup: Store): Promise<ClusterQuota> {
+  // A leader reconsiders its quota when it proposes a write, so the second request makes it notice the first.
+  for (let count = 0; count < 2; count++) await cluster.post('/restore', { above: backup.revision })
+  for (let polls = 1; ; polls++) {
+    const status = await cluster.get<NodeStatus>('/cluster')
+    if (fits(backup, status) || polls === QUOTA_POLLS_MAX) return status
+    await sleep(cluster.clock, QUOTA_POLL_MS)
+  }
 }
 
 /**
