@@ -12,7 +12,7 @@ import type { Outcome } from '#sim/run.node'
 import type { Attempt } from '#sim/tcp'
 
 const UNSUPPORTED =
-  /^ERR (?:unknown (?:sub)?command '|Unknown Redis command called from script|.* is not supported here)/
+  /^ERR (?:unknown (?:sub)?command '|Unknown Redis command called from script|Malformed function registration|.* is not supported here)/
 /** Libraries send these to find out what a server can do, and cope with an error. Timelines omit the handshake's commands. */
 const PROBE = /^(?:CONFIG|CLUSTER|MODULE|ROLE|READONLY|READWRITE|MEMORY|SCRIPT)\b/
 /** SQL Server, etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Quorum, Cassandra, Kafka, Elasticsearch, memcached and MongoDB. */

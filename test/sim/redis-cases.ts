@@ -47,6 +47,7 @@ export const CASES: Readonly<Record<string, string>> = {
     lua return #redis.call('time')|lua return redis.replicate_commands() and 1|lua return redis.error_reply('MINE no')
     lua return redis.call('hmget', 'h', 'x', 'a')|lua redis.call('set', 'half', 1) error('stop')|get half|lua leak = 1
     lua #!lua\\nreturn 1|lua #!lua flags=no-writes\\nreturn redis.pcall('del', 'h').err ~= nil and 1
+    lua return redis.call('select', 1)|get half
     script load return(1)|evalsha ffffffffffffffffffffffffffffffffffffffff 0|eval return{KEYS[1],ARGV[1]} 1 k v`,
   'random commands': randomSteps(Number(process.env.REDIS_STEPS ?? 600)),
 }

@@ -57,20 +57,22 @@ const limits: Setup = (sim) => {
   })
 }
 
-/** Each client repeats its message until both have heard the other, because Pub/Sub delivers at most once. */
+/** Each client repeats its message until both have received the other's, because Pub/Sub delivers at most once. */
 const broadcasts: Setup = (sim) => {
-  const heard = new Set<string>()
+  const received = new Set<string>()
   sim.redis('cache')
   for (const name of ['ada', 'ben']) {
     sim.process(`chat-${name}`, new URL('chat-server.ts', import.meta.url), { share: ['ioredis'] })
     sim.client(name, async () => {
       const socket = io(`http://chat-${name}`, { transports: ['websocket'], forceNew: true })
-      socket.on('say', (text) => heard.add(`${name} hears ${text}`))
-      for (; heard.size < 2; await setTimeout(500)) if (socket.connected) socket.emit('say', name)
+      socket.on('say', (text) => received.add(`${name} receives from ${text}`))
+      for (; received.size < 2; await setTimeout(500)) if (socket.connected) socket.emit('say', name)
       socket.close()
     })
   }
-  sim.atEnd('each hears the other', () => assert.deepEqual([...heard].sort(), ['ada hears ben', 'ben hears ada']))
+  sim.atEnd('each message reaches the other replica', () =>
+    assert.deepEqual([...received].sort(), ['ada receives from ben', 'ben receives from ada']),
+  )
 }
 
 export const REDIS_LIBRARIES: Readonly<Record<string, Setup>> = {

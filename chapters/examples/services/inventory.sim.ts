@@ -8,7 +8,8 @@ const TICKETS = 3
 const INTERVAL_MS = 150
 const init = readFileSync(new URL('inventory.sql', import.meta.url), 'utf8')
 
-await check({}, (sim) => {
+// Several long pauses in a row can hold a customer up for minutes.
+await check({ timeLimitMs: 600_000 }, (sim) => {
   const buyers: string[] = []
 
   const env = { DATABASE_URL: sim.postgres('db', { init }).url }

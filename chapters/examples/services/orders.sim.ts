@@ -29,7 +29,7 @@ await check({ settleMs: 30_000 }, (sim) => {
     for (const order of ORDERS) {
       const isListed = (await send('GET', `http://shop/orders/${order}`))[0] === 200
       const isMailed = events.some(([, fields]) => fields.includes(order))
-      if (isListed && !isMailed) return `the shop lists ${order}, but the mail room never heard of it`
+      if (isListed && !isMailed) return `the shop lists ${order}, but the mail room never received it`
       if (!isListed && isMailed) return `the mail room sends tickets for ${order}, which the shop doesn't list`
       if (!isListed && confirmed.has(order)) return `the shop confirmed ${order}, and lost it`
     }

@@ -17,7 +17,7 @@ const COMMAND_LIMITS = { argumentsMax: LIMIT, argumentBytesMax: LIMIT, commandBy
 const REPLY_LIMITS = { itemsMax: LIMIT, replyBytesMax: LIMIT, lineBytesMax: LIMIT, depthMax: 64 }
 
 /** The commands with which client libraries set up a connection. A report omits them, and their replies. */
-const HANDSHAKE = /^(?:HELLO|CLIENT|INFO|COMMAND|AUTH|SELECT)\b/
+const HANDSHAKE = /^(?:HELLO|CLIENT(?! TRACKING| PAUSE| UNBLOCK)|INFO|COMMAND|AUTH|SELECT)\b/i
 /** An idle worker always has one of these outstanding, so a missing reply is no sign of a fault. */
 const BLOCKING = /^(?:B[LRZ]M?POP|BLMOVE|XREAD.* BLOCK )/i
 const SUBSCRIPTION = /^[PS]?(?:UN)?SUBSCRIBE$/
@@ -51,7 +51,7 @@ export function decodeRedis(
       confirmationsDue = command.argumentCount - 1
     }
     answered += 1
-    return HANDSHAKE.test(command?.name ?? '') ? [] : [{ start, end, text, answers: command?.label }]
+    return HANDSHAKE.test(command?.text ?? '') ? [] : [{ start, end, text, answers: command?.label }]
   })
   return {
     requests: commands

@@ -15,7 +15,7 @@ const FIXED = EXAMPLE.replace(
   "redis = new Redis('db:6379', { maxRetriesPerRequest: 0 })",
 ).replace('seeds: 100', 'seeds: 25')
 
-/** A program with top-level state, and a test that loads it anew at each start, as 0.2.0 advised. The first test must fail. */
+/** A program with top-level state, and a test that loads it again at each start, as 0.2.0 advised. The first test must fail. */
 const SERVER = `import { createServer } from 'node:http'
 let visits = 0
 createServer((request, response) => {

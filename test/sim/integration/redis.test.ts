@@ -70,6 +70,12 @@ describe('sim.redis', { timeout: 60_000 }, () => {
     expect(await withRedis(draw)).toEqual(await withRedis(draw))
   })
 
+  test("doesn't carry a script's settings into the next run", async () => {
+    const script = `local seen = {cjson.encode(12345), tostring(cjson.decode_invalid_numbers())}
+      cjson.encode_number_precision(3) cjson.decode_invalid_numbers(false) return seen`
+    expect(await withRedis((redis) => redis.eval(script, 0))).toEqual(['12345', 'true'])
+  })
+
   test('scans every key, in several pages, while the client deletes them', async () => {
     const seen = await withRedis(async (redis) => {
       await redis.mset(Array.from({ length: 25 }, (_, index) => [`key:${index}`, '1']).flat())
@@ -90,6 +96,8 @@ describe('sim.redis', { timeout: 60_000 }, () => {
 
   test.each([
     ['JSON.GET', 'cart'],
+    ['CLIENT', 'TRACKING', 'ON'],
+    ['FUNCTION', 'LOAD', "#!lua name=shop\nlocal function one() return 1 end redis.register_function('one', one)"],
     ['EVAL', "return redis.call('json.get', 'cart')", '0'],
   ])('fails the simulation if a program ignores that a command is missing: %s', async (name, ...args) => {
     const failure = await failureOf(CALM, (sim) => {
