@@ -15,6 +15,7 @@ export interface FailingRoute {
 const REQUEST = /^[A-Z]+ \/[^\s?]*/
 /** With these, a server turns a request away before the application has handled it. */
 const REJECTION = /^(?:40[01345]|415)\b/
+/** Matches the text of a reply with a 5xx status. */
 export const SERVER_ERROR = /^5\d\d\b/
 
 export class Routes {

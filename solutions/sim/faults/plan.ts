@@ -300,7 +300,7 @@ export class FaultPlanner {
   }
 }
 
-/** Returns the target at `share` of the targets' total weight, and which of its messages lies there. */
+/** Returns the target at `share` of the targets' total weight, and the number of its message at that share. */
 function choose(targets: readonly Target[], share: number): readonly [target: Target, nth: number] {
   let rest = share * targets.reduce((sum, { weight }) => sum + weight, 0)
   for (const target of targets) {

@@ -9,6 +9,7 @@ import type { FaultKind } from '#sim/api'
 /** A kind of fault, the end of a message that it hits, and when. */
 export type Aim = readonly [kind: FaultKind, party: 'from' | 'to', event: 'sent' | 'delivered', weight: number]
 
+/** The faults that a seed chooses from. */
 export interface Scenario {
   /** The receiver of a request has work in progress once it is delivered. */
   readonly requests?: readonly Aim[]

@@ -51,7 +51,7 @@ export class SocketHandle {
   #onRead: OnRead | false | undefined
   #hasRef = true
   #hasPeerEnded = false
-  /** Whether the connection was reset after the peer had ended it. Nobody reads any more, so only a write finds out. */
+  /** Whether the connection was reset after the peer had ended it. The socket no longer reads, so only a write finds out. */
   #isBroken = false
   /** The stores of the application's `AsyncLocalStorage` instances when it created the socket. */
   readonly #context = new AsyncResource('SimulatedSocket')

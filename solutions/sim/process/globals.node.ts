@@ -15,7 +15,7 @@ export interface ProcessGlobals {
   readonly global: object
 }
 
-/** Returns a view of `real` that writes to `own`. `onDefine` is told about each write. */
+/** Returns a view of `real` that writes to `own`. `onDefine` is called for each write. */
 export function overlay(real: object, own: object, onDefine = (_key: string | symbol): void => {}): object {
   const ownerOf = (key: string | symbol) => (Object.hasOwn(own, key) ? own : real)
   const defineProperty = (_: object, key: string | symbol, descriptor: PropertyDescriptor) => {

@@ -113,7 +113,7 @@ describe('a simulation', { timeout: 60_000 }, () => {
     ['shop reaches db.invalid:5432', '202', connect(5432, 'db.invalid')],
     ['shop reaches bank:81', '202', connect(81, 'bank')],
     ['shop reaches mail.invalid:25', '500', connect(25, 'mail.invalid')],
-  ])('expects that %s, although a health check works', async (invariant, reply, start) => {
+  ])('fails unless %s, although its health check succeeds', async (invariant, reply, start) => {
     const setup = healthy(reply, start)
     expect(await failureOf(CALM, setup)).toMatchObject({ kind: 'vacuous', invariant })
     expect((await simulate({ ...CALM, allow: ['unreached-hosts'] }, setup)).runs).toBe(1)
