@@ -14,7 +14,7 @@ import {
 import type { Observation } from '#challenges/adversary/observer'
 import { STALL_MS_MAX } from '#challenges/harness/plan'
 
-/** Restarts a node right after it has sent a message, so quickly that the exchange goes on without its memory. */
+/** Restarts a node right after it has sent a message, so quickly that the exchange continues without its memory. */
 export async function rebootSenders(adversary: Adversary): Promise<void> {
   const { random } = adversary
   const gapMs = adversary.remainingMs / adversary.pick([6, 20, 60])
@@ -55,6 +55,22 @@ export async function loseWrites(adversary: Adversary): Promise<void> {
     if (isSilencing) adversary.silence([host])
     if (isSilencing && hosts.length === 0) return
     await adversary.sleep(adversary.upTo(longestMs / 2))
+  }
+}
+
+/** Two requests overlap, and the disk stalls between their syncs. The first sync must not vouch for the second write. */
+export async function loseSecondWrite(adversary: Adversary): Promise<void> {
+  const { random } = adversary
+  for (const host of adversary.others()) {
+    adversary.silence([host])
+    await adversary.sleep(random.integer(50, 300))
+    adversary.probe(host, 1)
+    adversary.probe(host, 1, 3)
+    await adversary.sleep(4)
+    await adversary.next(({ from }) => from === host, 8)
+    const stallMs = random.integer(200, STALL_MS_MAX)
+    adversary.stall(host, stallMs, REBOOT_MS)
+    adversary.probe(host, random.integer(1, 3), stallMs + REBOOT_MS + 1)
   }
 }
 

@@ -6,6 +6,7 @@ import type { Adversary } from '#challenges/adversary/adversary'
 import {
   degradeNetwork,
   interruptSenders,
+  loseSecondWrite,
   loseWrites,
   rebootSenders,
   repeatTime,
@@ -36,6 +37,7 @@ const TACTICS: Readonly<Record<Tactic, (adversary: Adversary) => Promise<void>>>
   'reboot senders': rebootSenders,
   'lose a copy': loseACopy,
   'lose writes': loseWrites,
+  'lose a second write': loseSecondWrite,
   'interrupt senders': interruptSenders,
   'degrade the network': degradeNetwork,
   'delay requests': delayRequests,

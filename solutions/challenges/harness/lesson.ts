@@ -6,7 +6,7 @@ const TELLING_FAULTS_MAX = 5
 
 /**
  * Returns the lesson for a run that has been shrunk, so that it needs the faults that it has. A checker's own lesson
- * stands if the history proves the cause.
+ * is kept if the history proves the cause.
  */
 export function lessonOf({ violation, scenario: { faults } }: RunResult): string | undefined {
   if (violation === undefined || violation.isStatistical || violation.provesCause) return violation?.lesson

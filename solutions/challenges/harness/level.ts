@@ -99,7 +99,7 @@ export async function runLevel(
       if (result.violation !== undefined && (found === undefined || isAboutSafety(result))) found = result
       return result
     },
-    // After a lack of progress under faults, the search goes on for a while, for a run that shows the cause.
+    // After a lack of progress under faults, the search continues for a while, for a run that shows the cause.
     violation({ scenario: { seed } }) {
       const { violation, scenario } = found ?? {}
       const mayImprove =

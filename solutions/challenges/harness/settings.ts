@@ -20,6 +20,7 @@ export type Tactic =
   | 'reboot senders'
   | 'lose a copy'
   | 'lose writes'
+  | 'lose a second write'
   | 'interrupt senders'
   | 'degrade the network'
   | 'delay requests'

@@ -29,8 +29,8 @@ export const pnCounter: Challenge = {
     {
       ...BASE,
       title: 'crashes and wrong clocks',
-      seeds: 140,
-      adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, thoroughNodeCounts: [3, 4] },
+      seeds: 200,
+      adversary: { afterSeed: 60, tactics: [...MACHINE_TACTICS, 'lose a second write'], thoroughNodeCounts: [3, 4] },
       faults: { ...NETWORK, crash: 3, blackout: 1, jump: 2 },
     },
     {
