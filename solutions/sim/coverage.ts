@@ -15,6 +15,7 @@ const UNSUPPORTED =
   /^ERR (?:unknown (?:sub)?command '|Unknown Redis command called from script|Malformed function registration|.* is not supported here)/
 /** Libraries send these to find out what a server can do, and cope with an error. Timelines omit the handshake's commands. */
 const PROBE = /^(?:CONFIG|CLUSTER|MODULE|ROLE|READONLY|READWRITE|MEMORY|SCRIPT)\b/
+const SIMULATED_STORE_PORTS: readonly number[] = [5432, 6379, 8380]
 /** SQL Server, etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Quorum, Cassandra, Kafka, Elasticsearch, memcached and MongoDB. */
 const STORE_PORTS: readonly number[] = [1433, 2379, 3306, 4222, 5432, 5672, 6379, 8380, 9042, 9092, 9200, 11211, 27017]
 /** An action that never ran can be classified only by its source text. */
@@ -216,7 +217,8 @@ function isDependency({ host, peer, address }: Attempt, reached: readonly Attemp
   const { processes, nodes } = topology
   const hasReached = (peers: readonly unknown[]) =>
     reached.some((each) => each.host === host && peers.includes(each.peer))
-  const isStore = STORE_PORTS.includes(address.port) || nodes.includes(peer ?? '')
+  const ports = processes.includes(host) ? STORE_PORTS : SIMULATED_STORE_PORTS
+  const isStore = ports.includes(address.port) || nodes.includes(peer ?? '')
   if (!processes.includes(host)) return isStore && nodes.length > 0 && !hasReached(nodes)
   return isStore || (peer !== undefined && peer !== host && !hasReached([peer]))
 }

@@ -14,7 +14,7 @@ export interface FailingRoute {
 
 const REQUEST = /^[A-Z]+ \/[^\s?]*/
 /** With these, a server turns a request away before the application has handled it. */
-const REJECTION = /^(?:40[01345]|415)\b/
+const REJECTION = /^(?:40[01345]|415|42[29])\b/
 /** Matches the text of a reply with a 5xx status. */
 export const SERVER_ERROR = /^5\d\d\b/
 
@@ -23,6 +23,8 @@ export class Routes {
   readonly #failing = new Map<string, Omit<FailingRoute, 'isBroken'>>()
   /** The results of `familyOf` for which no host has had a success. */
   readonly #failingFamilies = new Set<string>()
+  /** The routes that have followed a server error with a status such as 409, which may only answer the retry. */
+  readonly #doubtful = new Set<string>()
 
   /** Takes the routes from messages that no fault has disturbed. Call `add` for their run too. */
   constructor(undisturbed: readonly Sent[], clients: readonly string[]) {
@@ -39,7 +41,9 @@ export class Routes {
     if (this.#failing.size === 0) return
     for (const { host, request, reply } of this.#exchangesOf(messages)) {
       if (reply === undefined || SERVER_ERROR.test(reply) || REJECTION.test(reply)) continue
-      this.#failing.delete(routeOf(host, request))
+      const route = routeOf(host, request)
+      if (reply.startsWith('4') && SERVER_ERROR.test(this.#failing.get(route)?.reply ?? '')) this.#doubtful.add(route)
+      else this.#failing.delete(route)
       this.#failingFamilies.delete(familyOf(request))
     }
   }
@@ -49,6 +53,7 @@ export class Routes {
       const { request, reply = '' } = route
       const isFamilyFailing = this.#failingFamilies.has(familyOf(request))
       if (REJECTION.test(reply) && !isFamilyFailing) return []
+      if (this.#doubtful.has(routeOf(route.host, request))) return [{ ...route, isBroken: false }]
       return [{ ...route, isBroken: SERVER_ERROR.test(reply) && (isFamilyFailing || !reply.startsWith('503')) }]
     })
   }

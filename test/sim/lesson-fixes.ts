@@ -56,7 +56,7 @@ export const SERVICES: readonly BuggyService[] = [
   },
   {
     name: 'gift-cards',
-    invariant: 'the card is used up',
+    invariant: 'a card never pays more than its value',
     evidence:
       /shop-(\d) → db-\d +SET card:xmas .*?balance\W+(\d+)[\s\S]*shop-(?!\1)\d → db-\d +SET card:xmas .*?balance\W+\2/,
     fix: [

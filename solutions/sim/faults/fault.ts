@@ -39,6 +39,8 @@ export type Fault = Effect & {
   readonly afterMs: number
   /** Postpones the start further, to the nth message that the host then sends or is sent. A lost reply counts only replies. */
   readonly afterMessages?: number
+  /** The fault is dropped unless it starts within this time after the clients. */
+  readonly withinMs?: number
   readonly lengthMs: number
 }
 

@@ -103,7 +103,10 @@ export class FaultPlanner {
       scenario === 'random times' ? this.#atRandomTimes(random, most) : this.#play(random, scenario, turn, most)
     if (kinds.includes('split') && (seed % SPLIT_EVERY === 2 || kinds.length === 1))
       faults.unshift({ kind: 'split', trigger: { event: 'clients start', host: '' }, afterMs: 0, lengthMs: 0 })
-    return faults.slice(0, most)
+    // Outside the full set, faults don't follow a client that waits them out.
+    return faults
+      .slice(0, most)
+      .map((fault) => (this.#settings.isFullSet ? fault : { ...fault, withinMs: this.#windowMs }))
   }
 
   /** Each seed uses only some kinds of fault, as in `simulation/scenario`. */
@@ -202,9 +205,13 @@ export class FaultPlanner {
   }
 
   #findTargets({ requests = [], replies = [] }: Scenario, traffic: readonly Traffic[]): readonly Target[] {
+    const { kinds } = this.#settings // without `lost-reply`, a reset can still overtake a reply
     const targets = traffic.flatMap((each) =>
       (each.flow.requests === undefined ? requests : replies)
-        .filter(([kind]) => this.#settings.kinds.includes(kind))
+        .map(
+          (aim): Aim => (aim[0] === 'lost-reply' && !kinds.includes(aim[0]) ? ['reset', 'from', 'sent', aim[3]] : aim),
+        )
+        .filter(([kind]) => kinds.includes(kind))
         .map((aim) => ({
           ...each,
           aim,

@@ -17,6 +17,7 @@ export class FaultSchedule {
   readonly #counts = new Map<string, number>()
   /** The faults that wait for further messages of their host. */
   readonly #countdowns = new Map<Fault, { readonly host: string; left: number }>()
+  #clientsStartMs = 0
 
   constructor(world: Wire, injector: FaultInjector, topology: Topology, faults: readonly Fault[]) {
     this.#world = world
@@ -36,6 +37,7 @@ export class FaultSchedule {
   }
 
   onPhase(event: 'clients start' | 'clients finish'): void {
+    if (event === 'clients start') this.#clientsStartMs = this.#world.nowMs
     for (const fault of this.#pending)
       if (fault.trigger.event === event) this.#start(fault, this.#world.nowMs, fault.trigger.host)
   }
@@ -71,6 +73,7 @@ export class FaultSchedule {
   }
 
   #inject(fault: Fault, host: string, message: SentMessage | undefined): void {
-    if (this.#pending.delete(fault)) this.#injector.inject(fault, host, this.#topology, message)
+    const isInTime = this.#world.nowMs - this.#clientsStartMs <= (fault.withinMs ?? Infinity)
+    if (this.#pending.delete(fault) && isInTime) this.#injector.inject(fault, host, this.#topology, message)
   }
 }

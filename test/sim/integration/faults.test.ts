@@ -145,6 +145,22 @@ describe('the random faults', { timeout: 60_000 }, () => {
     expect((await simulate(options, (sim) => [sim.server('shop', start), client(sim)])).faults.crash).toBeGreaterThan(0)
   })
 
+  test('lose a reply with a reset, and let a patient client through', async () => {
+    const ordering =
+      (ordersMax: number): Setup =>
+      (sim) => {
+        let [orders, attempts] = [0, 1]
+        sim.server('shop', () => listen((socket) => socket.end(`done ${++orders}`)))
+        sim.client('ada', async () => {
+          for (; !(await ask()).startsWith('done'); attempts++) await setTimeout(10_000)
+        })
+        sim.always('there are few orders', () => orders <= ordersMax)
+        sim.always('the second attempt succeeds', () => attempts <= 2)
+      }
+    expect((await failureOf({ faults: ['reset'] }, ordering(1))).invariant).toBe('there are few orders')
+    expect((await simulate({ seeds: 40, quiet: true }, ordering(2))).runs).toBe(40)
+  })
+
   test('spare a connection between two clients', async () => {
     const { faults } = await simulate({ seeds: 5, quiet: true }, (sim) => {
       sim.client('shop', () => listen((socket) => socket.end('done')))

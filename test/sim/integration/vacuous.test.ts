@@ -54,6 +54,11 @@ describe('a simulation', { timeout: 60_000 }, () => {
 
   test.each<[string, number, Setup]>([
     ["a library's probe", 0, sending('CLUSTER', 'SLOTS')],
+    [
+      'a missing log store',
+      1,
+      (sim) => [sim.kv('db', { nodes: 1 }), shop(sim, () => get('http://logs.invalid:9200').then(() => 'ok'))],
+    ],
     ['a skipped repair', 0, (sim) => [shop(sim), sim.at(2_000, () => sim.heal())]],
     ['a server that the test has crashed', 0, (sim) => [shop(sim), sim.at(1, () => sim.crash('shop'))]],
     ['a missing optional host', 1, (sim) => shop(sim, () => get('http://metrics.invalid').then(() => 'ok'))],
@@ -124,6 +129,8 @@ describe('a simulation', { timeout: 60_000 }, () => {
     ['fails only in some runs', 0, "process.env.SEED === '1' ? 200 : 500"],
     ['lacks one record', 0, "url.endsWith('ada') ? 200 : 404"],
     ['rejects every request', 2, '401'],
+    ['finds every request invalid', 2, '422'],
+    ['fails, or reports a conflict', 2, "process.env.SEED === '1' ? 409 : 500"],
   ])('passes with a route that %s, with %i warnings', async (_, warnings, reply) => {
     expect((await simulate(CALM, healthy(reply))).warnings).toHaveLength(warnings)
   })
