@@ -20,5 +20,7 @@ export function withVerdicts(
     (level) => verdicts.findLast((each) => each.level === level)?.isPassed ?? earlier.includes(level),
   )
   const failed = levelCount - levels.length
-  return { state: failed === 0 ? 'passed' : 'failed', passed: levels.length, failed, files, levels }
+  // A solved challenge stays solved when the book adds a level, until a level fails.
+  const staysPassed = before?.files === files && before.state === 'passed' && verdicts.every(({ isPassed }) => isPassed)
+  return { state: failed === 0 || staysPassed ? 'passed' : 'failed', passed: levels.length, failed, files, levels }
 }

@@ -33,6 +33,7 @@ const state = computed(() => {
   if (attempt.value?.problem !== undefined) return 'broken'
   if (passedCount.value === undefined) return 'fresh'
   if (passedCount.value === challenge.levels.length) return 'passed'
+  if (attempt.value === undefined && progress.value[challenge.name]?.state === 'passed') return 'passed'
   return outcomes.value.some(({ failure }) => failure !== undefined) ? 'failed' : 'begun'
 })
 const summary = computed(() => {
@@ -42,7 +43,7 @@ const summary = computed(() => {
   if (state.value === 'fresh') return 'Not started'
   if (state.value === 'begun' && attempt.value !== undefined) return `Stopped during level ${current}`
   const { length } = challenge.levels
-  return state.value === 'passed' ? `All ${length} levels pass` : `${passedCount.value} of ${length} levels pass`
+  return passedCount.value === length ? `All ${length} levels pass` : `${passedCount.value} of ${length} levels pass`
 })
 /** The level to unfold: the first that fails, or else the last with a plot. */
 const unfolded = computed(() => {

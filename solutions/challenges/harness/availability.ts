@@ -86,7 +86,7 @@ function findNoSuccess(
     return settings.faults.blackout && operations.every(metStop)
       ? undefined
       : violationOf('some requests succeed', operations)
-  if (settings.faults['restart storm'] || settings.availability > 0) return undefined
+  if (settings.faults['restart storm'] || settings.faults.blackout || settings.availability > 0) return undefined
   for (const type of new Set(operations.map(({ request }) => request.type))) {
     const ofType = operations.filter(({ request }) => request.type === type)
     // An answer such as *another value* may be right a few times in a row, but not every time.

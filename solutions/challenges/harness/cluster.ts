@@ -35,6 +35,9 @@ const EPOCH_MS = 1_767_225_600_000
 const MESSAGE_IDS_PER_START = 10_000_000
 const NOTE_CHARACTERS_MAX = 500
 
+/** The rule that an uncaught exception breaks. */
+export const NO_ERRORS_RULE = 'no node throws an error'
+
 /** Thrown into a program to stop it, after the run has failed. */
 class RunAborted extends Error {
   override readonly name = 'RunAborted'
@@ -104,7 +107,7 @@ export class Cluster {
     if (this.#violation !== undefined) return // a flood ends with thousands of errors, and stacks are slow to format
     const what = error instanceof Error ? `${error.name}: ${error.message}` : errorMessage(error)
     const seen = `at ${formatMs(this.simulation.nowMs)}, ${host} threw ${what}${ownFrames(error)}`
-    this.fail({ rule: 'no node throws an error', seen, lesson: '/challenges/reference#errors', provesCause: true })
+    this.fail({ rule: NO_ERRORS_RULE, seen, lesson: '/challenges/reference#errors', provesCause: true })
   }
 
   /** Sends a message from a node or a service. Returns false if it breaks a rule, which fails the run. */

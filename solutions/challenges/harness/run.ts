@@ -6,7 +6,7 @@ import { Adversary } from '#challenges/adversary/adversary'
 import { attack } from '#challenges/adversary/tactics'
 import { checkAvailability } from '#challenges/harness/availability'
 import { Clients, NodeUnavailable } from '#challenges/harness/clients'
-import { Cluster, type NodeRuntime } from '#challenges/harness/cluster'
+import { Cluster, NO_ERRORS_RULE, type NodeRuntime } from '#challenges/harness/cluster'
 import { type Fault, FaultInjector } from '#challenges/harness/faults'
 import { checkBudget, measure } from '#challenges/harness/figures'
 import type { Plan, PlannedRequest } from '#challenges/harness/plan'
@@ -58,13 +58,13 @@ export interface RecordedRun extends RunResult {
 const STEP_MS = 100
 
 /** Runs a plan. A node's misbehaviour is part of the result, and never a rejection. */
-export function runPlan(test: Test, plan: Plan, trace?: Trace): Promise<RecordedRun> {
+export async function runPlan(test: Test, plan: Plan, trace?: Trace): Promise<RecordedRun> {
   test.onTime?.(0, false)
-  return new Run(
-    plan.isAdversarial ? { ...test, settings: underAdversary(test.settings, plan) } : test,
-    plan,
-    trace,
-  ).complete()
+  const adapted = plan.isAdversarial ? { ...test, settings: underAdversary(test.settings, plan) } : test
+  const result = await new Run(adapted, plan, trace).complete(trace !== undefined)
+  if (trace !== undefined || result.violation?.rule !== NO_ERRORS_RULE) return result
+  // A program that reads a stack may have thrown only because the stack was empty.
+  return new Run({ ...adapted, onLog: undefined }, plan, undefined).complete(true)
 }
 
 /** An adversary leaves no healthy period to measure, and a budget holds only for the level's own size and rate. */
@@ -80,7 +80,7 @@ function underAdversary(settings: RunSettings, { isContended = false }: Plan): R
 function omitStacks(): (() => void) | undefined {
   const limit: unknown = Reflect.get(Error, 'stackTraceLimit')
   if (!limit) return undefined
-  Reflect.set(Error, 'stackTraceLimit', undefined)
+  Reflect.set(Error, 'stackTraceLimit', 0)
   return () => void Reflect.set(Error, 'stackTraceLimit', limit)
 }
 
@@ -132,12 +132,12 @@ class Run {
     this.#startAdversary()
   }
 
-  async complete(): Promise<RecordedRun> {
+  async complete(hasStacks: boolean): Promise<RecordedRun> {
     const cluster = this.#cluster
     const { simulation } = cluster
     const { runtime, settings, onTime } = this.#test
     const stopCatching = catchRejections((error) => cluster.failWith('a promise that no code awaits', error))
-    const restoreStacks = simulation.trace === undefined ? omitStacks() : undefined
+    const restoreStacks = hasStacks ? undefined : omitStacks()
     try {
       await simulation.run(0)
       while (!this.#isFinished && cluster.violation === undefined && this.#harnessError === undefined) {
