@@ -12,7 +12,6 @@ import { respApi } from '#key-value-service/redis/connection'
 import { RespServer } from '#key-value-service/redis/server'
 import type { Replica, ReplicaOptions } from '#key-value-service/replica/replica'
 import { Store } from '#key-value-service/store'
-import { valueIn } from '#key-value-service/store/binary-string'
 import { Watches } from '#key-value-service/watch/watches'
 import type { ConnectionHandler, Transport } from '#networking/transport'
 import { hashes } from '#production/hashes/extension'
@@ -37,21 +36,17 @@ const PEER_KEEP_ALIVE_MS = 2_000
 const SYNC_MS = 1
 const PREVIEW_MAX = { keys: 50, bytes: 200 } as const
 
-class InspectableStore extends Store {
-  /** Returns the first keys with their values, for the replay page. Of a hash or a stream, it gives the type. */
-  preview(): ReadonlyMap<string, string> {
-    const shown = new Map<string, string>()
-    for (const [name, record] of this.storedKeys.recordsFrom('')) {
-      if (shown.size === PREVIEW_MAX.keys) return shown.set('…', `${this.size - shown.size} more`)
-      const { key, value, type } = this.storedKeys.entryOf(name, record, valueIn(record.value))
-      const text =
-        value.length > PREVIEW_MAX.bytes
-          ? `${printable(value.subarray(0, PREVIEW_MAX.bytes), true)}…`
-          : printable(value)
-      shown.set(printable(key), type === undefined ? text : `(${type})`)
-    }
-    return shown
+/** Returns the first keys with their values, for the replay page. Of a hash or a stream, it gives the type. */
+function previewOf(store: Store): ReadonlyMap<string, string> {
+  const shown = new Map<string, string>()
+  const page = store.query({ kind: 'range', prefix: new Uint8Array(0), limit: PREVIEW_MAX.keys })
+  if (page.kind !== 'range') return shown
+  for (const { key, value, type } of page.entries) {
+    const text =
+      value.length > PREVIEW_MAX.bytes ? `${printable(value.subarray(0, PREVIEW_MAX.bytes), true)}…` : printable(value)
+    shown.set(printable(key), type === undefined ? text : `(${type})`)
   }
+  return page.next === undefined ? shown : shown.set('…', `${store.size - page.entries.length} more`)
 }
 
 /** A cluster with strings, hashes and streams in one Raft group. Its logs survive crashes, on simulated disks. */
@@ -93,7 +88,7 @@ export class SimulatedCluster implements KvCluster {
   #startNode(options: ReplicaOptions): ReplicaOptions {
     const { id, clock } = options
     const composition = compose([streams, hashes].map(({ name, create }) => [name, create()]))
-    const store = new InspectableStore(composition.valueTypes)
+    const store = new Store(composition.valueTypes)
     if (this.#world.states.isWanted) this.#showState(id, store)
     const watches = new Watches({
       clock,
@@ -123,7 +118,7 @@ export class SimulatedCluster implements KvCluster {
     }
   }
 
-  #showState(id: string, store: InspectableStore): void {
+  #showState(id: string, store: Store): void {
     let [role, appliedIndex] = ['', 0]
     const hasChanged = () => {
       const status = this.#service.node(id)?.status
@@ -133,7 +128,7 @@ export class SimulatedCluster implements KvCluster {
       appliedIndex = status.appliedIndex
       return role !== before.role || appliedIndex !== before.appliedIndex
     }
-    this.#world.states.watch(id, () => ({ role, keys: store.preview() }), hasChanged)
+    this.#world.states.watch(id, () => ({ role, keys: previewOf(store) }), hasChanged)
   }
 
   /**
