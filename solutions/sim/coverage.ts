@@ -43,6 +43,7 @@ export class Coverage {
   readonly #faults = new Map<FaultKind, number>()
   readonly #answered = new Map<string, number>()
   readonly #sometimes = new Map<string, number>()
+  readonly #databaseWarnings = new Set<string>()
   readonly #unsupported = new Set<string>()
   /** The source texts of the actions of `sim.at` that have run, and of those that were skipped in some run. */
   readonly #ranActions = new Set<string>()
@@ -88,6 +89,7 @@ export class Coverage {
 
   #observe(outcome: Outcome, messages: readonly Sent[]): void {
     this.#routes.add(messages)
+    for (const warning of outcome.databaseWarnings) this.#databaseWarnings.add(warning)
     for (const { from, to, text, answers = '' } of messages) {
       if (!UNSUPPORTED.test(text) || PROBE.test(answers) || !outcome.topology.nodes.includes(from)) continue
       const command =
@@ -142,7 +144,7 @@ export class Coverage {
       faults: Object.fromEntries([...this.#faults].sort(([, left], [, right]) => right - left)),
       answered: Object.fromEntries(this.#answered),
       sometimes: Object.fromEntries(this.#sometimes),
-      warnings: this.gaps.map(({ problem }) => problem),
+      warnings: [...this.gaps.map(({ problem }) => problem), ...this.#databaseWarnings],
     }
   }
 

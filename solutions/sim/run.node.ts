@@ -57,6 +57,7 @@ export interface Outcome {
   states: HostStates
   readonly topology: Topology
   readonly suspects: readonly string[]
+  readonly databaseWarnings: readonly string[]
   readonly hits: readonly Hit[]
   /** The attempts to connect, except for those that failed during a fault. */
   readonly attempts: readonly Attempt[]
@@ -160,6 +161,7 @@ class Run {
       sometimes: new Map(declared.sometimes.map(([condition]) => [condition, this.#held.has(condition)])),
       nextRandom: [TEST_HOST, ...declared.hosts].map((name) => world.process(name)?.random.uniform()).join(),
       suspects: [...world.suspects],
+      databaseWarnings: declared.databases.flatMap(({ warnings }) => [...warnings]),
       originMs: declared.originMs ?? 0,
       clientsStartMs: this.#clientsStartMs ?? world.nowMs,
       clientsEndMs: this.#clientsEndMs ?? world.nowMs,

@@ -22,7 +22,7 @@ export class Backend {
   /** Receives notifications, and all messages that don't answer `ask`. */
   onFrame = (_frame: Frame): void => {}
   readonly #socket: Socket
-  #asked: { readonly replies: Frame[]; resolve(replies: readonly Frame[]): void } | undefined
+  #asked: { readonly replies: Frame[]; queries: number; resolve(replies: readonly Frame[]): void } | undefined
 
   constructor(socketPath: string) {
     const reader = new FrameReader()
@@ -49,18 +49,18 @@ export class Backend {
     this.#socket.write(concatenate(frames.map(({ bytes }) => bytes)))
   }
 
-  /** Returns the replies up to ReadyForQuery, or up to the end of the connection. */
+  /** Returns the replies up to the last ReadyForQuery, or up to the end of the connection. */
   ask(frames: readonly Frame[]): Promise<readonly Frame[]> {
     return new Promise((resolve) => {
-      this.#asked = { replies: [], resolve }
+      this.#asked = { replies: [], queries: frames.filter(({ type }) => type === 'Q').length, resolve }
       if (this.isClosed) this.#answer()
       else this.send(frames)
     })
   }
 
-  /** Returns the rows as text. Rejects with the server's error. */
-  async query(sql: string): Promise<readonly (readonly string[])[]> {
-    const replies = await this.ask([frame('Q', sql)])
+  /** Returns the rows as text. Several queries are sent together. Rejects with the server's first error. */
+  async query(...queries: readonly string[]): Promise<readonly (readonly string[])[]> {
+    const replies = await this.ask(queries.map((sql) => frame('Q', sql)))
     const error = replies.find(({ type }) => type === 'E')
     if (error !== undefined) throw new Error(noticeFields(error).M)
     if (this.isClosed) throw new Error('the private PostgreSQL server closed the connection')
@@ -90,7 +90,7 @@ export class Backend {
     if (this.#asked === undefined || reply.type === 'A') return this.onFrame(reply)
     this.#asked.replies.push(reply)
     if (reply.type === 'G') this.send([frame('f', 'use INSERT statements, as pg_dump --inserts writes them')])
-    if (reply.type === 'Z') this.#answer()
+    if (reply.type === 'Z' && --this.#asked.queries <= 0) this.#answer()
   }
 
   #answer(): void {

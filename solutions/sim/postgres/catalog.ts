@@ -16,9 +16,9 @@ const FIELD_BYTES = 20
 /** Which backend may run, and its times since 1970. */
 export type Turn = Readonly<Record<(typeof TURN_FIELDS)[number], number>>
 
-/** Returns the content of `TURN_FILE`. */
-export function formatTurn(turn: Turn): string {
-  return TURN_FIELDS.map((name) => turn[name].toFixed(3).padStart(FIELD_BYTES, '0')).join('')
+/** Returns the content of `TURN_FILE`. `sessions` has the IDs of those that are connected. */
+export function formatTurn(turn: Turn, sessions: readonly number[]): string {
+  return `${TURN_FIELDS.map((name) => turn[name].toFixed(3).padStart(FIELD_BYTES, '0')).join('')};{${sessions}};`
 }
 
 const field = (name: keyof Turn) => `sim_turn(${TURN_FIELDS.indexOf(name) * FIELD_BYTES})`
@@ -48,9 +48,22 @@ const KEYWORDS = Object.entries({
   define(`"${name}"(int = 6)`, `${type} stable`, `return "timestamptz"(now(), least($1, 6))::${type}`),
 )
 
+/** A transaction can begin in the middle of a turn, after a `COMMIT`. In a procedure, it is then younger than the statement. */
+const NOW = `if real_now() < real_statement_timestamp() then return ${time('transactionMs')}; end if;
+  if real_now() = real_statement_timestamp() then return ${time('statementMs')}; end if;
+  return to_timestamp(coalesce(nullif(current_setting('sim.began', true), ''),
+    real_set_config('sim.began', (${field('clockMs')} * 1000)::bigint::text, true))::float8 / 1e6)`
+
+/** Sends a request, and waits for the backend's next turn. It calls `now()` first, so that the wait doesn't change its result. */
+const yieldTurn = (text: string) => `declare since float8 := ${field('clockMs')}; began timestamptz := now(); begin
+  if ${field('pid')} <> real_pg_backend_pid() then return; end if;
+  ${request(text)}
+  while ${field('pid')} <> real_pg_backend_pid() or ${field('clockMs')} = since loop perform real_pg_sleep(0.001); end loop;
+end`
+
 const CLOCK = [
   define('sim_turn(int)', 'float8 security definer', `return pg_read_file('${TURN_FILE}', $1, ${FIELD_BYTES})::float8`),
-  replace('now()', 'timestamptz stable', `return ${time('transactionMs')}`),
+  replace('now()', 'timestamptz stable', NOW),
   replace('transaction_timestamp()', 'timestamptz stable', 'return now()'),
   replace('statement_timestamp()', 'timestamptz stable', `return ${time('statementMs')}`),
   replace('clock_timestamp()', 'timestamptz', `return ${time('clockMs')}`),
@@ -58,15 +71,13 @@ const CLOCK = [
   ...['timestamp', 'timestamptz'].map((type) =>
     replace(`age(${type})`, 'interval stable', `return age(now()::date::${type}, $1)`),
   ),
-  replace(
-    'pg_sleep(float8)',
-    'void strict',
-    `declare since float8 := ${field('clockMs')}; begin
-      if $1 <= 0 or ${field('pid')} <> real_pg_backend_pid() then return; end if;
-      ${request(`'sleep ' || $1`)}
-      while ${field('pid')} <> real_pg_backend_pid() or ${field('clockMs')} = since loop perform real_pg_sleep(0.001); end loop;
-    end`,
+  define(
+    'sim_real_clock(text)',
+    'text',
+    `${request(`'clock ' || $1`)} raise 'the string ''%'' reads the real clock; use now() or CURRENT_DATE', $1`,
   ),
+  `create procedure pg_catalog.sim_pause() language plpgsql as $f$ ${yieldTurn(`'pause'`)} $f$;`,
+  replace('pg_sleep(float8)', 'void strict', `if $1 <= 0 then return; end if; ${yieldTurn(`'sleep ' || $1`)}`),
   replace('pg_sleep_for(interval)', 'void strict', 'perform pg_sleep(extract(epoch from $1))'),
   replace('pg_sleep_until(timestamptz)', 'void strict', 'perform pg_sleep_for($1 - clock_timestamp())'),
   replace(
@@ -77,10 +88,17 @@ const CLOCK = [
   ),
 ]
 
+const signal = (
+  verb: string,
+) => `if $1 = pg_backend_pid() then return real_pg_${verb}_backend(real_pg_backend_pid()); end if;
+  if $1 <> all (sim_sessions()) then raise warning 'PID % is not a PostgreSQL backend process', $1; return false; end if;
+  ${request(`'${verb} ' || $1`)} return true`
+
 const SESSIONS = [
+  define('sim_sessions()', 'int[] security definer', `return split_part(pg_read_file('${TURN_FILE}'), ';', 2)::int[]`),
   replace('pg_backend_pid()', 'int stable', `return ${field('session')}::int`),
-  replace('pg_cancel_backend(int)', 'boolean strict', `${request(`'cancel ' || $1`)} return true`),
-  replace('pg_terminate_backend(int, bigint = 0)', 'boolean strict', `${request(`'terminate ' || $1`)} return true`),
+  replace('pg_cancel_backend(int)', 'boolean strict', signal('cancel')),
+  replace('pg_terminate_backend(int, bigint = 0)', 'boolean strict', signal('terminate')),
 ]
 
 /** The functions of uuid-ossp and pgcrypto. A salt's prefix names its algorithm and cost. */

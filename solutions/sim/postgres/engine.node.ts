@@ -7,11 +7,11 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Backend } from '#sim/postgres/backend.node'
 import { REQUEST_CODE } from '#sim/postgres/catalog'
-import { findDeadlock, type LockWait, lockWaits } from '#sim/postgres/locks.node'
+import { awaitRollback, findDeadlock, type LockWait, lockWaits } from '#sim/postgres/locks.node'
 import { rewrite } from '#sim/postgres/rewrite'
 import type { PostgresServer } from '#sim/postgres/server.node'
 import type { Deadline, Session } from '#sim/postgres/session.node'
-import { findRelativeTime } from '#sim/postgres/time-literals.node'
+import { describeRelativeTime, findRelativeTime } from '#sim/postgres/time-literals.node'
 import {
   errorFrame,
   Fields,
@@ -27,6 +27,8 @@ import {
 /** In real time. */
 const STATEMENT_MS_MAX = 20_000
 const POLL_MS_MAX = 20
+/** The first interval if no other transaction is open, so that only a session's advisory lock could block a statement. */
+const UNCONTENDED_POLL_MS = 5
 /** The resolution of a timestamp. No two turns have the same time. */
 const TICK_MS = 0.001
 
@@ -49,6 +51,8 @@ export interface Observer {
   note(text: string): void
   /** A client used something that differs from run to run. */
   suspect(what: string): void
+  /** A pass says less than it seems to. */
+  warn(text: string): void
 }
 
 export class Engine {
@@ -60,6 +64,10 @@ export class Engine {
   readonly #ids = new Map<number, number>()
   /** The calls of `pg_cancel_backend` and `pg_terminate_backend` that have yet to take effect. */
   readonly #signals: (readonly [verb: string, id: number])[] = []
+  /** Whether a backend has run or ended since the server was last asked which locks it has granted. */
+  #mayHaveGranted = false
+  /** What a function has reported during the current turn. */
+  #failure: Error | undefined
   #nowMs = 0
   #clockOffsetMs = 0
   #onProgress = (): void => {}
@@ -108,6 +116,7 @@ export class Engine {
   async #takeTurn(): Promise<boolean> {
     const action = this.#nextSignal() ?? (await this.#nextGranted()) ?? this.#nextExpiry() ?? this.#nextBatch()
     await action?.()
+    this.#mayHaveGranted ||= action !== undefined
     return action !== undefined
   }
 
@@ -119,6 +128,8 @@ export class Engine {
   }
 
   async #nextGranted() {
+    if (!this.#mayHaveGranted) return undefined
+    this.#mayHaveGranted = false
     const blocked = this.#waiting().filter(({ wait }) => wait?.kind === 'lock')
     if (blocked.length === 0) return undefined
     const waits = await lockWaits(this.#server.admin)
@@ -171,10 +182,20 @@ export class Engine {
     if (last.type === OPENING) return this.#open(session, new Fields(last))
     const requests: Frame[] = []
     for (const request of batch) requests.push(await this.#adapt(session, request))
-    await this.#send(session, await session.beginBatch(requests, this.#nowMs + TICK_MS))
+    await this.#send(session, session.beginBatch(requests, this.#nowMs + TICK_MS, this.#clockOffsetMs))
+    for (const warning of this.#server.routines.get(this.#database)?.observe(session.sql) ?? [])
+      this.#observer.warn(warning)
+    for (const other of this.#sessions) {
+      const kind = session.collisionWith(other)
+      if (kind !== undefined)
+        this.#observer.warn(
+          `two connections created the same ${kind} at once. On a real server, one can fail unless both take a lock first`,
+        )
+    }
   }
 
   #send(session: Session, batch: readonly Frame[]): Promise<void> {
+    if (batch.length === 0) return this.#run(session, () => {})
     session.exchange.onSent(batch)
     return this.#run(session, (backend) => backend.send(batch))
   }
@@ -221,7 +242,7 @@ export class Engine {
   }
 
   async #checkTimes({ host }: Session, sql: string, values?: readonly (Uint8Array | undefined)[]): Promise<void> {
-    const problem = await findRelativeTime(this.#server, this.#database, sql, values)
+    const problem = await findRelativeTime(this.#server, this.#database, sql, values, this.#observer.warn)
     if (problem !== undefined) throw unsupported(host, problem)
   }
 
@@ -240,6 +261,9 @@ export class Engine {
   #onRequest(session: Session, text: string): void {
     const [verb = '', argument = '', ...value] = text.split(' ')
     if (verb === 'sleep') session.wait = { kind: 'sleep', untilMs: this.#nowMs + Math.max(1, 1_000 * Number(argument)) }
+    else if (verb === 'pause') session.onPauseCall(this.#nowMs)
+    else if (verb === 'clock')
+      this.#failure = unsupported(session.host, describeRelativeTime([argument, ...value].join(' ')))
     else if (verb !== 'set') this.#signals.push([verb, Number(argument)])
     else {
       session.setsTimeouts = true
@@ -254,23 +278,30 @@ export class Engine {
     this.#nowMs += TICK_MS
     session.wait = undefined
     if (isCancelled) backend.signal('SIGINT') // before the turn, which would end a sleep
-    this.#server.setTurn({
-      transactionMs: session.transactionMs + this.#clockOffsetMs,
-      statementMs: session.statementMs + this.#clockOffsetMs,
+    const others = [...this.#sessions].filter((each) => each !== session && each.backend !== undefined)
+    const turn = {
+      ...session.timestamps,
       clockMs: this.#nowMs + this.#clockOffsetMs,
       session: session.id,
       pid: backend.pid,
-    })
+    }
+    this.#server.setTurn(
+      turn,
+      others.map(({ id }) => id),
+    )
     start(backend)
+    const pollMs = others.every((each) => each.exchange.isIdle) ? UNCONTENDED_POLL_MS : 1
     const isRunning = () => !exchange.isAnswered && session.wait === undefined && !backend.isClosed
     for (const startMs = performance.now(); isRunning(); ) {
       const elapsedMs = performance.now() - startMs
       if (elapsedMs > STATEMENT_MS_MAX)
         throw new Error(`a statement of ${session.host} was still computing after ${STATEMENT_MS_MAX} ms of real time`)
-      await this.#progress(Math.min(POLL_MS_MAX, 1 + elapsedMs / 2))
+      await this.#progress(Math.min(POLL_MS_MAX, pollMs + elapsedMs / 2))
       const wait = isRunning() && !isCancelled && (await lockWaits(this.#server.admin)).get(backend.pid)
       if (wait) await this.#block(session, wait)
     }
+    if (this.#failure !== undefined) throw this.#failure
+    if (exchange.hasFailed) await awaitRollback(this.#server.admin, backend.pid)
     await this.#finishTurn(session)
   }
 
@@ -294,15 +325,15 @@ export class Engine {
     await session.endTurn(this.#nowMs)
     for (const each of this.#sessions) {
       // A notification reaches an idle backend in real time. It has arrived by the time the backend replies to a Sync.
-      const isIdle = each.exchange.isReady && each.exchange.status === 'I'
-      if (isIdle && (each.isListening || this.#server.hasHiddenListen)) await each.backend?.ask([frame('S')])
+      if (each.exchange.isIdle && (each.isListening || this.#server.hasHiddenListen))
+        await each.backend?.ask([frame('S')])
       each.release()
     }
     if (session.backend?.isClosed) await this.#end(session)
   }
 
   async #expire(session: Session, [, what]: Deadline): Promise<void> {
-    if (session.wait?.kind === 'commit') return this.#send(session, [session.wait.commit])
+    if (session.wait?.kind === 'pause') return this.#send(session, session.wait.rest)
     if (what === 'wake') return this.#run(session, () => {})
     if (what === 'statement_timeout' || what === 'lock_timeout') return this.#cancel(session, ERRORS[what])
     if (what !== 'deadlock_timeout') return this.#end(session, ERRORS[what])
@@ -314,7 +345,7 @@ export class Engine {
   }
 
   async #cancel(session: Session, reason?: Frame): Promise<void> {
-    if (session.wait === undefined || session.wait.kind === 'commit') return
+    if (session.wait === undefined || session.wait.kind === 'pause') return
     session.cancelReason = reason
     await this.#run(session, (backend) => backend.signal('SIGCONT'), true)
   }
@@ -324,6 +355,7 @@ export class Engine {
     if (session.backend?.isClosed && reason === undefined) await this.#server.admin.query('')
     this.#sessions.delete(session)
     session.isEnded = true
+    this.#mayHaveGranted = true
     if (reason !== undefined) session.output.push(reason.bytes)
     await session.backend?.terminate()
   }

@@ -25,9 +25,19 @@ export class Exchange {
     return this.#awaited === 0
   }
 
+  /** Whether neither a statement nor a transaction is under way. */
+  get isIdle(): boolean {
+    return this.isReady && this.status === 'I'
+  }
+
   /** Whether the next statement would run in a transaction of its own. */
   get isAutocommit(): boolean {
     return this.status === 'I' && !this.#isSkipping
+  }
+
+  /** Whether the last reply was an error, which no ReadyForQuery has followed yet. */
+  get hasFailed(): boolean {
+    return this.#isSkipping
   }
 
   add(request: Frame): void {

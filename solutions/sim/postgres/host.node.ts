@@ -31,6 +31,8 @@ export async function startDatabases(hosts: readonly PostgresHost[], simulation:
 export class PostgresHost {
   readonly name: string
   readonly init: PostgresOptions['init']
+  /** What the run has not simulated faithfully. */
+  readonly warnings = new Set<string>()
   readonly #world: World
   #lastSessionId = 0
   #needsRecovery = false
@@ -67,7 +69,7 @@ export class PostgresHost {
     world.host(name, async () => {
       const process = world.process(name)
       if (process === undefined) return
-      const bridge = new Bridge(world, process, server)
+      const bridge = new Bridge(world, process, server, this.warnings)
       if (this.#needsRecovery) bridge.step(() => server.inDatabase(name, (backend) => backend.query(TRUNCATE_UNLOGGED)))
       this.#needsRecovery = true
       process.events.on('SIGTERM', () => {
@@ -87,13 +89,14 @@ class Bridge {
   readonly #connections = new Map<Session, AppConnection>()
   #cancelTimer = (): void => {}
 
-  constructor(world: World, process: HostProcess, server: PostgresServer) {
+  constructor(world: World, process: HostProcess, server: PostgresServer, warnings: Set<string>) {
     const { name: host } = process
     this.#world = world
     this.#process = process
     this.#engine = new Engine(server, host, {
       note: (text) => void (process.os && world.recording.push({ atMs: world.nowMs, kind: 'note', host, text })),
       suspect: (what) => process.os?.suspect(what),
+      warn: (text) => void warnings.add(`in ${host}, ${text}`),
     })
     process.cleanups.add(() => void provisioner.enqueue(() => this.#engine.shutDown()))
   }
@@ -125,6 +128,7 @@ class Bridge {
     let isPending = true
     const done = provisioner.enqueue(async () => {
       try {
+        await provisioner.reset
         await work()
         await this.#engine.settle(nowMs, clockOffsetMs)
       } catch (error) {

@@ -8,6 +8,7 @@ import type { Backend } from '#sim/postgres/backend.node'
 import { Engine, unsupported } from '#sim/postgres/engine.node'
 import { splitStatements } from '#sim/postgres/lexer'
 import { rewrite } from '#sim/postgres/rewrite'
+import { Routines } from '#sim/postgres/routines'
 import { POSTGRES_PORT, type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
 import { Session } from '#sim/postgres/session.node'
 import { findRelativeTime } from '#sim/postgres/time-literals.node'
@@ -36,6 +37,9 @@ const DEFINITIONS = `select definition from (
   union all select oid, format('alter domain %s set default %s', oid::regtype, typdefault) from pg_type where typtype = 'd'
   union all select oid, format('alter domain %s drop constraint %I; alter domain %1$s add constraint %2$I %s not valid',
     contypid::regtype, conname, pg_get_constraintdef(oid)) from pg_constraint where contype = 'c' and contypid <> 0
+  union all select oid, regexp_replace(pg_get_triggerdef(oid), '^CREATE TRIGGER', 'create or replace trigger') from pg_trigger
+    where not tgisinternal and tgparentid = 0
+  union all select oid, regexp_replace(pg_get_ruledef(oid), '^CREATE', 'create or replace') from pg_rewrite where rulename <> '_RETURN'
   -- Only a plain view can be replaced without losing its dependents and privileges.
   union all select oid, format($$update pg_class set relkind = 'v' where oid = %s; create or replace view %s as %s
     update pg_class set relkind = 'm' where oid = %1$s; refresh materialized view %2$s with %4$s data$$,
@@ -46,12 +50,13 @@ const DEFINITIONS = `select definition from (
 export async function initialize(server: PostgresServer, database: string, init: PostgresOptions['init'] = '') {
   const atMs = EPOCH_MS - AGE_MS
   server.setTurn({ transactionMs: atMs, statementMs: atMs, clockMs: atMs, session: 0, pid: 0 })
+  server.routines.set(database, new Routines())
   try {
     if (typeof init !== 'string') await new InitHost(server, database).run(init)
     await server.inDatabase(database, (backend) =>
       typeof init === 'string'
         ? runScript(server, database, backend, init.replace(/^\uFEFF/, ''))
-        : rewriteDefinitions(server, backend),
+        : rewriteDefinitions(server, database, backend),
     )
   } catch (cause) {
     const hint = `${errorMessage(cause)} ${Object(cause).stdout}`.includes(`${database}.invalid`) ? SOCKET_ADVICE : ''
@@ -77,6 +82,7 @@ async function runScript(server: PostgresServer, database: string, backend: Back
       const problem = found.unsupported[0] ?? (await findRelativeTime(server, database, statement))
       if (problem !== undefined) throw unsupported('it', problem)
       server.hasHiddenListen ||= found.hasHiddenListen
+      server.routines.get(database)?.observe(statement)
       await backend.query(found.sql)
     } catch (cause) {
       if (/^role .* already exists$/.test(errorMessage(cause))) continue // another host's `init` has created it
@@ -87,10 +93,11 @@ async function runScript(server: PostgresServer, database: string, backend: Back
 }
 
 /** A child process talks to the server directly, so its SQL has not been rewritten. */
-async function rewriteDefinitions(server: PostgresServer, backend: Backend): Promise<void> {
+async function rewriteDefinitions(server: PostgresServer, database: string, backend: Backend): Promise<void> {
   for (const [definition = ''] of await backend.query(DEFINITIONS)) {
     const { sql, hasHiddenListen } = rewrite(definition)
     server.hasHiddenListen ||= hasHiddenListen
+    server.routines.get(database)?.observe(definition)
     if (sql !== definition) await backend.query(sql)
   }
 }
@@ -109,7 +116,7 @@ class InitHost {
   #fail = (_error: unknown): void => {}
 
   constructor(server: PostgresServer, database: string) {
-    this.#engine = new Engine(server, database, { note() {}, suspect() {} })
+    this.#engine = new Engine(server, database, { note() {}, suspect() {}, warn() {} })
     // A child process that ignores the socket's folder must not find a real host instead.
     this.#url = `postgres://${SUPERUSER}:${SUPERUSER}@${database}.invalid:${POSTGRES_PORT}/${database}?host=${server.folder}`
     this.#process = new HostProcess('init', this.#random.fork(database), this.#operatingSystem())
@@ -152,6 +159,7 @@ class InitHost {
 
   #connect(onConnection: ConnectionHandler): Connection {
     const session = new Session(this.#process.nextId(), 'init', this.#random.uniform())
+    session.pauses = false // a long `init` would otherwise end after the start of the run
     const end = () => this.#step(() => this.#engine.disconnect(session))
     const write = (bytes: Uint8Array) => {
       this.#step(() => this.#engine.receive(session, bytes))

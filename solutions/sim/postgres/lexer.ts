@@ -38,6 +38,13 @@ export function syntaxOf(token: Token | undefined): string {
   return token?.kind === 'word' || token?.kind === 'other' ? token.value : ''
 }
 
+/** Returns the names that precede a parenthesis. Those of all called functions are among them. */
+export function calledNames(tokens: readonly Token[]): readonly string[] {
+  const isCalled = ({ kind }: Token, at: number) =>
+    (kind === 'word' || kind === 'name') && syntaxOf(tokens[at + 1]) === '('
+  return tokens.filter(isCalled).map(({ value }) => value)
+}
+
 /** Splits a script as psql does. Each statement has at least one token, and lacks its semicolon. */
 export function splitStatements(sql: string): readonly (readonly Token[])[] {
   const statements: Token[][] = [[]]

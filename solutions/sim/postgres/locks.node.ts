@@ -18,7 +18,8 @@ const LOCK_NAMES: Readonly<Record<string, string>> = {
   SafeSnapshot: 'the transaction',
 }
 
-const WAITS = `select pid, wait_event, array_to_string(pg_blocking_pids(pid) || pg_safe_snapshot_blocking_pids(pid), ' ')
+/** Runs once on the connection that the functions below are given. */
+export const PREPARE_WAITS = `prepare waits as select pid, wait_event, array_to_string(pg_blocking_pids(pid) || pg_safe_snapshot_blocking_pids(pid), ' ')
   from pg_stat_get_activity(null) where wait_event_type = 'Lock' or wait_event = 'SafeSnapshot'`
 
 const HOLDERS = `with locks as (select pid, granted,
@@ -29,10 +30,16 @@ const HOLDERS = `with locks as (select pid, granted,
 /** Returns the backends that are asleep on a lock which they have not been granted, by their process IDs. */
 export async function lockWaits(admin: Backend): Promise<ReadonlyMap<number, LockWait>> {
   const waits = new Map<number, LockWait>()
-  for (const [pid, event = '', blockers] of await admin.query(WAITS))
+  for (const [pid, event = '', blockers] of await admin.query('execute waits'))
     if (blockers)
       waits.set(Number(pid), { lock: LOCK_NAMES[event] ?? 'a lock', blockers: blockers.split(' ').map(Number) })
   return waits
+}
+
+/** A backend sends an error before it rolls back. This waits until it has released its locks, and is waiting for input. */
+export async function awaitRollback(admin: Backend, pid: number): Promise<void> {
+  const busy = `select from pg_stat_get_activity(${pid}) where wait_event is distinct from 'ClientRead'`
+  while ((await admin.query(busy)).length > 0);
 }
 
 /** A deadlock is *soft* if it depends on the order of a lock's queue. PostgreSQL then reorders the queue, and aborts no transaction. */

@@ -38,6 +38,8 @@ interface Templates {
 }
 
 class Provisioner {
+  /** Settles when the run's databases are ready. The server copies them while the run loads its programs. */
+  reset: Promise<unknown> = Promise.resolve()
   #server: PostgresServer | undefined
   #templates: Templates | undefined
   #queue: Promise<unknown> = Promise.resolve()
@@ -61,34 +63,41 @@ class Provisioner {
   /** The setup function creates its `init` function again for each run, so that is called once for each `simulation`. */
   provide(databases: readonly Declaration[], simulation: object): Promise<PostgresServer> {
     return this.enqueue(async () => {
+      await this.reset.catch(() => {}) // the last run may not have needed its databases
       if (this.#server === undefined || this.#server.admin.isClosed) {
         this.#templates = undefined
         this.#server = await PostgresServer.start()
       }
       const server = this.#server
       const sources = databases.flatMap(({ name, init }) => [name, typeof init === 'function' ? simulation : init])
-      if (!(await this.#returnToTemplates(server, sources))) this.#templates = undefined
+      const drops = await this.#dropsForReset(server, sources)
+      if (drops === undefined) this.#templates = undefined
       this.#templates ??= { sources, ...(await buildTemplates(server, databases)) }
-      for (const [index, { name }] of databases.entries()) await copy(server, `run template ${index}`, name)
-      for (const statement of this.#templates.restores) await server.admin.query(statement)
+      const copies = databases.map(({ name }, index) => copy(server, `run template ${index}`, name))
+      this.reset = server.admin.query(...(drops ?? []), ...copies, ...this.#templates.restores)
+      this.reset.catch(() => {}) // the first connection reports it
       return server
     })
   }
 
-  /** Drops what the last run has left, and returns whether the templates still fit. Only `init` can restore a changed role. */
-  async #returnToTemplates(server: PostgresServer, sources: readonly unknown[]): Promise<boolean> {
+  /** Returns the statements that drop what the last run has left, unless the templates don't fit. Only `init` can restore a role. */
+  async #dropsForReset(server: PostgresServer, sources: readonly unknown[]): Promise<readonly string[] | undefined> {
     const built = this.#templates
-    if (built?.sources.length !== sources.length || built.sources.some((each, at) => each !== sources[at])) return false
-    await dropAllBut(server, built.kept)
-    return String(await server.admin.query(ROLES)) === built.roles
+    if (built?.sources.length !== sources.length || built.sources.some((each, at) => each !== sources[at]))
+      return undefined
+    const hasSameRoles = async () => String(await server.admin.query(ROLES)) === built.roles
+    const drops = await dropsExcept(server, built.kept)
+    if (await hasSameRoles()) return drops
+    for (const statement of drops) await server.admin.query(statement)
+    return (await hasSameRoles()) ? [] : undefined
   }
 }
 
 async function buildTemplates(server: PostgresServer, databases: readonly Declaration[]) {
   const { admin } = server
-  await dropAllBut(server, new Set())
+  for (const statement of await dropsExcept(server, new Set())) await admin.query(statement)
   for (const { name, init } of databases) {
-    await copy(server, 'template1', name)
+    await admin.query(copy(server, 'template1', name))
     await initialize(server, name, init)
   }
   const restores = (await admin.query(`${RESTORES}; delete from pg_db_role_setting`)).flat()
@@ -97,14 +106,14 @@ async function buildTemplates(server: PostgresServer, databases: readonly Declar
   return { restores, roles: String(await admin.query(ROLES)), kept: new Set((await admin.query(DROPS)).flat()) }
 }
 
-async function dropAllBut({ admin }: PostgresServer, kept: ReadonlySet<string>): Promise<void> {
-  for (const statement of (await admin.query(`delete from pg_db_role_setting; ${DROPS}`)).flat())
-    if (!kept.has(statement)) await admin.query(statement)
+/** Also clears the settings of all roles and databases. */
+async function dropsExcept({ admin }: PostgresServer, kept: ReadonlySet<string>): Promise<readonly string[]> {
+  return (await admin.query(`delete from pg_db_role_setting; ${DROPS}`)).flat().filter((drop) => !kept.has(drop))
 }
 
 /** Host names contain no quotes. */
-async function copy({ admin, version }: PostgresServer, template: string, name: string): Promise<void> {
-  await admin.query(`create database "${name}" template "${template}" ${version >= 15 ? 'strategy file_copy' : ''}`)
+function copy({ version }: PostgresServer, template: string, name: string): string {
+  return `create database "${name}" template "${template}" ${version >= 15 ? 'strategy file_copy' : ''}`
 }
 
 /** There is one instance, so that a process starts one server. */

@@ -4,8 +4,12 @@ import { isTimeout, parseTimeoutMs, TIMEOUTS } from '#sim/postgres/timeouts'
 
 /** Most statements contain none of these, and skip the lexer. */
 const RELEVANT =
-  /current_|localtime|_timeout|pg_|txid_|xm(?:in|ax)|uuid_generate_v1|pgp_|tablesample|system|prepare|dblink|_fdw|subscription|listen/i
-const CLOCK_KEYWORD = /^(?:current_(?:timestamp|date|time)|localtime(?:stamp)?)$/
+  /current_|localtime|_timeout|pg_|txid_|xm(?:in|ax)|uuid_generate_v1|pgp_|tablesample|system|prepare|dblink|_fdw|subscription|listen|' *(?:now|today|tomorrow|yesterday)/i
+/** A word that reads the real clock. */
+export const CLOCK_KEYWORD = /^(?:current_(?:timestamp|date|time)|localtime(?:stamp)?)$/
+/** A string that reads the real clock if its type is a time, or a range or an array of times. */
+export const RELATIVE_TIME = /^[-+ \d:.,"[({]*(?:(?:now|today|tomorrow|yesterday)(?:[-+ \d:.,"\]()}]|infinity|utc)*)+$/i
+const CAST_TO_TIME = /^(?::: text (?:\) )?)?:: (?:date|time(?:stamp)?(?:tz)?|(?:date|ts|tstz)range)\b/
 const VARYING =
   /^(?:txid_\w+|pg_current_(?:xact|snapshot|wal)\w*|xmin|xmax|pg_stat\w+|pg_locks|pg_postmaster_start_time|uuid_generate_v1\w*|pgp_\w+_encrypt\w*|tablesample)$/
 /** These outlive a run, or make the server open connections of its own. */
@@ -51,6 +55,7 @@ function rewriteCode(sql: string, found: Rewritten, depth: number): string {
     found.unsupported.push(...(UNSUPPORTED_STATEMENT.exec(head) ?? []).map((text) => text.toUpperCase()))
     if (words.includes('pid') && words.some((word) => word === 'pg_stat_activity' || word === 'pg_locks'))
       noted.unsupported.push('the column pid of pg_stat_activity or pg_locks')
+    if (words.includes('pg_blocking_pids')) noted.unsupported.push('pg_blocking_pids')
     for (const [index, token] of tokens.entries()) {
       const isCode = hasBody
         ? words[0] === 'do' || words[index - 1] === 'as'
@@ -58,7 +63,9 @@ function rewriteCode(sql: string, found: Rewritten, depth: number): string {
       const replacement =
         token.kind === 'string' && isCode && depth < NESTING_MAX
           ? rewriteBody(sql.slice(token.start, token.end), token, (code) => rewriteCode(code, noted, depth + 1))
-          : (clockCall(tokens, words, index) ?? customSetting(tokens, words, index, noted))
+          : (clockCall(tokens, words, index) ??
+            guardedTime(token, words, index) ??
+            customSetting(tokens, words, index, noted))
       if (VARYING.test(words[index] ?? '')) found.varying.push(token.value)
       if (replacement === undefined) continue
       result += sql.slice(copied, token.start) + replacement
@@ -91,6 +98,15 @@ function clockCall(tokens: readonly Token[], words: readonly string[], index: nu
     words[index - 1] === 'into' || (isDeclared && /^(?:declare|begin|then|else|loop)?$/.test(words[index - 1] ?? ''))
   if (isLabel || isVariable) return undefined
   return words[index + 1] === '(' ? `"${word}"` : `"${word}"()`
+}
+
+/** Stored code may never run, so a string such as `'now'::date` becomes a call that fails the run if it does. */
+function guardedTime({ kind, value }: Token, words: readonly string[], index: number): string | undefined {
+  if (kind !== 'string' || !RELATIVE_TIME.test(value)) return undefined
+  const after = words.slice(index + 1, index + 6).join(' ')
+  const isCast = CAST_TO_TIME.test(words[index - 2] === 'cast' ? after.replace(/^as/, '::') : after)
+  const isExempt = words[index - 2] === 'sim_real_clock' || /^(?:date|time|zone)/.test(words[index - 1] ?? '')
+  return isCast && !isExempt ? ` sim_real_clock('${value}')` : undefined
 }
 
 function customSetting(tokens: readonly Token[], words: readonly string[], index: number, found: Rewritten) {

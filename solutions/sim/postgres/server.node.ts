@@ -5,7 +5,9 @@ import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import { Backend } from '#sim/postgres/backend.node'
 import { CATALOG_SQL, formatTurn, TURN_FILE, type Turn } from '#sim/postgres/catalog'
+import { PREPARE_WAITS } from '#sim/postgres/locks.node'
 import { findPrograms, INSTALL_ADVICE } from '#sim/postgres/programs.node'
+import type { Routines } from '#sim/postgres/routines'
 import { TIMEOUTS } from '#sim/postgres/timeouts'
 
 /** The port of a simulated host. The real server uses it only in the name of its socket. */
@@ -56,6 +58,8 @@ export class PostgresServer {
   readonly admin: Backend
   /** Whether a function may execute `LISTEN`. No reply shows that, so any session may then be listening. */
   hasHiddenListen = false
+  /** By database. */
+  readonly routines = new Map<string, Routines>()
   readonly #turnFile: number
 
   private constructor(folder: string, version: number) {
@@ -80,6 +84,7 @@ export class PostgresServer {
       ),
     )
     await server.admin.start({ user: SUPERUSER, database: ADMIN_DATABASE })
+    await server.admin.query(PREPARE_WAITS)
     return server
   }
 
@@ -98,8 +103,8 @@ export class PostgresServer {
     }
   }
 
-  setTurn(turn: Turn): void {
-    writeSync(this.#turnFile, formatTurn(turn), 0)
+  setTurn(turn: Turn, sessions: readonly number[] = []): void {
+    writeSync(this.#turnFile, formatTurn(turn, sessions), 0)
   }
 }
 

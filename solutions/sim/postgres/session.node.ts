@@ -1,13 +1,19 @@
 /** One client's connection: its backend, its place in the protocol, and its timeouts. `engine` decides when it runs. */
-import { COMMIT_MS, splitAutocommit, unwrap } from '#sim/postgres/autocommit'
+
 import type { Backend } from '#sim/postgres/backend.node'
 import { Exchange } from '#sim/postgres/exchange'
+import { asSimpleReplies, PAUSE_MS, type Plan, planPauses } from '#sim/postgres/pauses'
 import { type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
 import { isTimeout, parseTimeoutMs, TIMEOUTS, type Timeout } from '#sim/postgres/timeouts'
-import { Fields, type Frame, FrameReader, frame, noticeFields, rowsOf } from '#sim/postgres/wire'
+import { Fields, type Frame, FrameReader, frame, noticeFields, readBind, rowsOf } from '#sim/postgres/wire'
 
 const UNKNOWN_ROLE = /^role .* does not exist$/
 const OWN_NAME = 'quorum/sim'
+const TO_SAVEPOINT = /\brollback\s+(?:\w+\s+)?to\b/i
+const TAKES_LOCK = /pg_\w*advisory|\block\s/i
+const REPLACED = /\bcreate\s+or\s+replace\s+(function|procedure)\s/i
+/** The notice of `CREATE … IF NOT EXISTS`. */
+const SKIPPED = /^((?:relation|schema|extension) .*) already exists, skipping$/
 
 /** `SHOW` takes no snapshot, and a named statement leaves the client's unnamed one alone. */
 const SHOW_TIMEOUTS = Object.keys(TIMEOUTS).flatMap((name) => [
@@ -22,7 +28,7 @@ const SHOW_TIMEOUTS = Object.keys(TIMEOUTS).flatMap((name) => [
 export type Wait =
   | { readonly kind: 'lock'; readonly sinceMs: number; isChecked: boolean }
   | { readonly kind: 'sleep'; readonly untilMs: number }
-  | { readonly kind: 'commit'; readonly untilMs: number; readonly commit: Frame }
+  | { readonly kind: 'pause'; readonly untilMs: number; readonly rest: readonly Frame[] }
 
 /** When something is due, and what. */
 export type Deadline = readonly [atMs: number, what: Timeout | 'wake']
@@ -51,9 +57,16 @@ export class Session {
   transactionMs = 0
   statementMs = 0
   idleSinceMs = 0
-  /** The message that will commit the current statement, if that has been split off. */
-  #commit: Frame | undefined
-  #isWrapped = false
+  /** `transactionMs` and `statementMs` as times of day, which a later jump of the clock doesn't change. */
+  readonly timestamps = { transactionMs: 0, statementMs: 0 }
+  /** Whether other sessions get a turn in the middle of its queries. */
+  pauses = true
+  /** What the current batch executes. */
+  sql = ''
+  #plan: Plan | undefined
+  /** The part of the plan that has not been scheduled yet. */
+  #rest: readonly Frame[] | undefined
+  #isInPauseCall = false
   readonly #seed: number
   readonly #timeoutsMs = new Map<string, number>()
 
@@ -75,13 +88,13 @@ export class Session {
     }
     this.backend = backend
     this.output.push(...greeting.map((reply) => (reply.type === 'K' ? frame('K', this.id, 0) : reply).bytes))
-    await backend.ask([frame('Q', `set seed = ${this.#seed}`)])
-    await this.#readTimeouts()
+    const shows = Object.keys(TIMEOUTS).map((name) => `show sim.${name}`)
+    await this.#readTimeouts([frame('Q', [`set seed = ${this.#seed}`, ...shows].join(';'))])
     return backend
   }
 
-  async #readTimeouts(): Promise<void> {
-    const values = rowsOf((await this.backend?.ask([...SHOW_TIMEOUTS, frame('S')])) ?? []).flat()
+  async #readTimeouts(requests = [...SHOW_TIMEOUTS, frame('S')]): Promise<void> {
+    const values = rowsOf((await this.backend?.ask(requests)) ?? []).flat()
     for (const [index, name] of Object.keys(TIMEOUTS).entries()) {
       if (!this.configure(name, values[index] ?? '0'))
         throw new RangeError(
@@ -98,15 +111,49 @@ export class Session {
   }
 
   /** Returns the part of a batch that is to be sent now. */
-  async beginBatch(batch: readonly Frame[], nowMs: number): Promise<readonly Frame[]> {
+  beginBatch(batch: readonly Frame[], nowMs: number, clockOffsetMs: number): readonly Frame[] {
     const { exchange } = this
     this.statementMs = nowMs
-    if (exchange.isReady && exchange.status === 'I') this.transactionMs = nowMs
-    const split = exchange.isAutocommit ? splitAutocommit(batch, this.statements) : undefined
-    this.#commit = split?.commit
-    this.#isWrapped = split?.isWrapped ?? false
-    if (this.#isWrapped) await this.backend?.query('begin')
-    return split?.statement ?? batch
+    this.timestamps.statementMs = nowMs + clockOffsetMs
+    if (exchange.isIdle) this.#beginTransaction()
+    this.sql = batch.flatMap((request) => this.#sqlOf(request) ?? []).join('\n;')
+    this.#plan = this.pauses ? planPauses(batch, this.sql, exchange.isAutocommit) : { first: batch }
+    this.#rest = this.#plan.rest
+    return this.#plan.first
+  }
+
+  #beginTransaction(): void {
+    this.transactionMs = this.statementMs
+    this.timestamps.transactionMs = this.timestamps.statementMs
+  }
+
+  #sqlOf(request: Frame): string | undefined {
+    if (request.type === 'B') return this.statements.get(readBind(request).statement)
+    return request.type === 'Q' ? new Fields(request).text() : undefined
+  }
+
+  /** Called when the backend has reached a pause between two statements. The client doesn't see that call's result. */
+  onPauseCall(nowMs: number): void {
+    this.#isInPauseCall = true
+    this.wait = { kind: 'pause', untilMs: nowMs + PAUSE_MS, rest: [] }
+  }
+
+  /** Returns the kind of object that this session has tried to create while `earlier` was creating it, with no lock between them. */
+  collisionWith(earlier: Session): string | undefined {
+    const isCreating = (each: Session) =>
+      each.#plan?.isAtomicDdl &&
+      each.wait?.kind === 'pause' &&
+      each.exchange.status === 'I' &&
+      !TAKES_LOCK.test(each.sql)
+    if (earlier === this || !isCreating(this) || !isCreating(earlier) || earlier.sql !== this.sql) return undefined
+    const skippedBy = (each: Session) =>
+      each.#held.flatMap((reply) => (reply.type === 'N' && SKIPPED.exec(noticeFields(reply).M ?? '')?.[1]) || [])
+    const existed = new Set(skippedBy(earlier))
+    return (
+      skippedBy(this)
+        .find((object) => !existed.has(object))
+        ?.split(' ')[0] ?? REPLACED.exec(this.sql)?.[1]?.toLowerCase()
+    )
   }
 
   /** Called when the backend has replied or has to wait. */
@@ -114,12 +161,12 @@ export class Session {
     this.idleSinceMs = nowMs
     this.cancelReason = undefined
     if (this.wait !== undefined || this.backend?.isClosed) return
-    if (this.#commit !== undefined) {
-      this.wait = { kind: 'commit', untilMs: nowMs + COMMIT_MS, commit: this.#commit }
-      this.#commit = undefined
+    if (this.#rest !== undefined) {
+      this.wait = { kind: 'pause', untilMs: nowMs + PAUSE_MS, rest: this.#rest }
+      this.#rest = undefined
       return
     }
-    if (this.#isWrapped) this.#held = [...unwrap(this.#held)]
+    if (this.#plan?.isConverted) this.#held = asSimpleReplies(this.#held)
     if (this.setsTimeouts && this.exchange.isReady && this.exchange.status !== 'E') await this.#readTimeouts()
   }
 
@@ -130,9 +177,13 @@ export class Session {
 
   /** Keeps a reply for the client, with the simulator's changes undone. */
   hold(reply: Frame): void {
+    if (reply.type === 'C' && this.#isInPauseCall) {
+      this.#isInPauseCall = false
+      return
+    }
     if (reply.type === 'C') {
       const tag = new Fields(reply).text()
-      if (tag === 'COMMIT') this.transactionMs = this.statementMs
+      if (tag === 'COMMIT' || (tag === 'ROLLBACK' && !TO_SAVEPOINT.test(this.sql))) this.#beginTransaction()
       this.isListening ||= tag === 'LISTEN'
     }
     this.exchange.onReply(reply)
@@ -147,8 +198,8 @@ export class Session {
       sinceMs + (this.#timeoutsMs.get(name) ?? Infinity),
       name,
     ]
-    if (wait?.kind === 'commit') return [[wait.untilMs, 'wake']]
-    if (exchange.isReady && exchange.status === 'I') return [after(this.idleSinceMs, 'idle_session_timeout')]
+    if (wait?.kind === 'pause') return [[wait.untilMs, 'wake']]
+    if (exchange.isIdle) return [after(this.idleSinceMs, 'idle_session_timeout')]
     const deadlines = [after(this.transactionMs, 'transaction_timeout')]
     if (exchange.isReady) deadlines.push(after(this.idleSinceMs, 'idle_in_transaction_session_timeout'))
     if (wait !== undefined) deadlines.push(after(this.statementMs, 'statement_timeout'))

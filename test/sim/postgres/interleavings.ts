@@ -119,6 +119,23 @@ export const FEATURES: Readonly<Record<string, readonly string[]>> = {
     'a: insert into late values (2) returning id',
     'a: rollback; select id from late',
   ],
+  'several statements': [
+    `a: commit; ${set(1, 1)}; select 1 / 0`,
+    `a: begin; set transaction isolation level serializable; ${ALL}; ${set(1, 2)}; commit; ${ALL} -- the end`,
+    'a: insert into shows values ($1, 1)',
+  ],
+  'clock after a commit': [
+    'a: commit; select now() = statement_timestamp(); begin',
+    `a: rollback and chain; select set_config('test.at', now()::text, true) is null; savepoint s`,
+    'a: rollback to s',
+    `a: select now()::text = current_setting('test.at'); commit`,
+    `a: do $$ declare first timestamptz := now(); begin perform pg_sleep(0.01); commit; perform pg_sleep(0.01);
+      assert now() - first > '9 ms' and clock_timestamp() - now() > '9 ms'; end $$`,
+  ],
+  signals: [
+    'a: select pg_terminate_backend(99999999), pg_cancel_backend(99999999)',
+    'a: select pg_cancel_backend(pg_backend_pid()), pg_sleep(1)',
+  ],
   clock: [
     'a: select current_timestamp = now(), current_date = now()::date, localtimestamp(0) = now()::timestamp(0), pg_typeof(current_time), pg_typeof(localtime)',
     'a: select pg_sleep(0.01); select now() < statement_timestamp(), statement_timestamp() < clock_timestamp()',

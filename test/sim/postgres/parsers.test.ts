@@ -5,6 +5,7 @@ import { splitStatements } from '#sim/postgres/lexer'
 import { PostgresMessageTypes } from '#sim/postgres/message-type'
 import { findPrograms } from '#sim/postgres/programs.node'
 import { rewrite } from '#sim/postgres/rewrite'
+import { Routines } from '#sim/postgres/routines'
 import { concatenate, FrameReader, frame } from '#sim/postgres/wire'
 
 const FUZZING = { seed: 1, numRuns: 300 }
@@ -27,6 +28,23 @@ test.each([
   `do $$ begin execute format('select @ from %I', 'a'); end $$`,
 ])('a keyword in quoted code is rewritten: %s', (sql) => {
   expect(rewrite(sql.replace('@', 'CURRENT_DATE')).sql).toBe(sql.replace('@', '"current_date"()'))
+})
+
+test.each([
+  ['select a into x from t; select b into y from u', ['races between its queries']],
+  ['update t set a = 1; update u set a = 2', ['races between its queries']],
+  [`delete from t where at <= 'yesterday'`, [`'yesterday', probably`]],
+  [`x := timestamp 'now'`, [`'now', probably`]],
+  [`x := 'at < current_date'; execute 'delete from t where ' || x`, ['CURRENT_DATE in dynamic SQL']],
+  ['perform pid from pg_locks', ['the column pid']],
+  ['update t set a = 1; insert into log values (extract(epoch from now()), a is distinct from b)', []],
+  [`if period = 'today' or period <> 'tomorrow' then return json_build_object('now', x ->> 'now'); end if`, []],
+  [`execute 'select current_date'; raise notice 'current_date'`, []],
+])('a function gets its warnings only once it is called, even indirectly: %s', (body, expected) => {
+  const routines = new Routines()
+  const schema = `create function public.f() as $$ begin ${body}; end $$; create procedure "P"() as 'select f()'`
+  expect(routines.observe(`${schema}; grant all on function f() to clerk; select f from t`)).toEqual([])
+  expect(routines.observe('call "P"()')).toEqual(expected.map((text) => expect.stringContaining(text)))
 })
 
 test('a script is not split inside a rule or an atomic body', () => {

@@ -12,12 +12,15 @@ import { describe, expect, test } from 'vitest'
 import { CALM, failureOf } from '../../support.ts'
 import { connect, withDatabase } from '../support.ts'
 
+const ADD_JAM = `insert into orders (item) select 'jam' where not exists (select from orders where item = 'jam')`
 const INIT = `\uFEFFcreate database shop; \\connect shop\r
   create extension "uuid-ossp"; create extension pgcrypto;
   create table orders (id serial primary key, item text, at timestamptz default current_timestamp);\r
   create index concurrently on orders (item);
   create unlogged table cache (item text);
   create function today() returns date language plpgsql as $$ begin return current_date; end $$;
+  create procedure add_jam() language sql as $$ ${ADD_JAM} $$;
+  create function adds_jam() returns void language sql as $$ ${ADD_JAM} $$;
   create role clerk login; alter role clerk set statement_timeout = '7s';
   alter database db set search_path = public, shop;
   insert into orders (item) values ('tea; milk')`
@@ -28,7 +31,9 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
       const db = await connect()
       await db.query(`select pg_sleep_for('2 minutes')`)
       const minute = await db.ask(`insert into orders default values returning date_trunc('minute', at)`)
+      const began = await db.ask('begin; select now()')
       sim.skew('db', 86_400_000)
+      expect(`BEGIN; ${await db.ask('select now(); commit')}`, 'now() in one transaction').toBe(`${began}; COMMIT`)
       return [minute, await db.ask('select today(), at from orders where id = 1')]
     })
     expect(seen).toEqual(['2030-01-01 00:02:00+00', '2030-01-02,2029-12-31 23:59:59+00'])
@@ -115,16 +120,64 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
   })
 
   test.each([
-    ['with', '$1', ['jam']],
-    ['without', `'jam'`, []],
-  ])('two single statements %s parameters can race', async (_, item, values) => {
-    const sql = `insert into orders (item) select ${item} where not exists (select from orders where item = ${item})`
+    ['statements', ADD_JAM, []],
+    ['statements with parameters', ADD_JAM.replaceAll(`'jam'`, () => '$1'), ['jam']],
+    ['procedure calls', 'call add_jam()', []],
+    ['function calls', 'select 1, adds_jam()', []],
+    ['DO blocks', `do $$ begin ${ADD_JAM}; end $$`, []],
+    ['transactions that are one query each', `begin; ${ADD_JAM}; commit`, []],
+  ])('two %s can race', async (_, sql, values) => {
     const { invariant } = await failureOf({ ...CALM, seeds: 20 }, (sim) => {
       sim.postgres('db', { init: INIT })
       for (const name of ['ada', 'ben']) sim.client(name, async () => (await connect()).query(sql, values))
       sim.atEnd('one is added', async () => (await (await connect()).ask('select count(*) from orders')) !== '3')
     })
     expect(invariant).toBe('one is added')
+  })
+
+  test('a commit can fall between two statements of one query', async () => {
+    const seen = await withDatabase(INIT, async () => {
+      const [reader, writer] = [await connect(), await connect()]
+      await writer.query('begin; delete from orders')
+      void setTimeout(10).then(() => writer.query('commit'))
+      return reader.ask('select count(*) from orders;'.repeat(8))
+    })
+    expect(seen).toMatch(/^1; .*; 0$/)
+  })
+
+  test('a session can terminate itself, which rolls its statement back', async () => {
+    const sql = 'delete from orders returning pg_terminate_backend(pg_backend_pid())'
+    const seen = await withDatabase(INIT, async () => [
+      await (await connect()).ask(sql),
+      await (await connect()).ask('select id from orders'),
+    ])
+    expect(seen).toEqual(['error 57P01', '1'])
+  })
+
+  test('the summary of a pass says what was not simulated', async () => {
+    const init = `create table a (at date); create function stamp() returns trigger language plpgsql as $$ begin new.at := 'now'; return new; end $$;
+      create trigger stamp before insert on a for each row execute function stamp()`
+    const { warnings } = await simulate({ ...CALM, seeds: 4 }, (sim) => {
+      sim.postgres('db', { init })
+      sim.client('ada', async () => {
+        const both = [await connect(), await connect()]
+        for (const sql of [
+          'create schema if not exists public',
+          'select pg_advisory_xact_lock(1); create schema if not exists locked',
+          'create table if not exists b ()',
+          'insert into a default values',
+          `create temp table c (at date); insert into c values ('today')`,
+        ])
+          await Promise.all(both.map((db) => db.query(sql)))
+      })
+    })
+    expect(warnings.toSorted()).toMatchInlineSnapshot(`
+      [
+        "in db, the function stamp contains 'now', probably as a time, which is not simulated",
+        "in db, the string 'today' was used with a temporary or new table. If it is a time, it read the real clock",
+        "in db, two connections created the same relation at once. On a real server, one can fail unless both take a lock first",
+      ]
+    `)
   })
 
   test('a role that a run disables cannot log in, until the next run', async () => {
@@ -198,6 +251,14 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     ['update orders set item = $1, at = $2', ['today', 'NOW()'], /ada used the string 'NOW\(\)' as a time/],
     [`select 'now'::text::date`, [], /the string 'now'/],
     [`create table a (at date default 'today')`, [], /the string 'today'/],
+    [`select '[now,)'::tstzrange`, [], /the string '\[now,\)'/],
+    [`do $$ begin perform cast('now' as date); exception when others then end $$`, [], /ada used the string 'now'/],
+    [
+      `create function f() returns date as 'select ''today''::date' language sql; select f()`,
+      [],
+      /ada used the string 'today'/,
+    ],
+    ['select pg_blocking_pids(1)', [], /ada used pg_blocking_pids/],
     ['select pid from pg_stat_activity', [], /ada used the column pid/],
   ])('what cannot repeat fails, even if the client ignores errors: %s', async (sql, values, expected) => {
     const { message } = await failureOf(CALM, (sim) => {
@@ -213,6 +274,8 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
       calls += 1
       const schema = `create table a (at date default current_date check (at <= current_date)); create view v as select current_date as at;
         create materialized view m as select current_date as at; create index on m (at); create view n as table m;
+        create trigger t before update on a for each row when (new.at < current_date) execute function suppress_redundant_updates_trigger();
+        create rule r as on delete to a where old.at = current_date do instead nothing;
         create domain past as date check (value <= current_date)`
       execFileSync('psql', ['-X', url, '-c', schema])
       await (await connect(url)).query('select pg_sleep(0.1); create table b ()')
@@ -221,8 +284,8 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     await simulate(CALM, (sim) => {
       const [db, empty] = [sim.postgres('db', { init }), sim.postgres('postgres')]
       sim.client('ada', async () => {
-        const sql = 'insert into a default values; select * from a, b, v, n where v.at::past = a.at'
-        expect(await (await connect(db.url)).ask(sql)).toBe('INSERT 1; 2030-01-01,2030-01-01,2029-12-31')
+        const sql = 'insert into a default values; delete from a; select * from a, b, v, n where v.at::past = a.at'
+        expect(await (await connect(db.url)).ask(sql)).toBe('INSERT 1; DELETE 0; 2030-01-01,2030-01-01,2029-12-31')
         expect(await (await connect(empty.url)).ask(sql)).toBe('error 42P01')
       })
     })
