@@ -177,6 +177,7 @@ export class Engine {
   async #execute(session: Session, batch: readonly Frame[]): Promise<void> {
     const last = batch.at(-1)
     if (last === undefined || last.type === 'X') return this.#end(session)
+    await this.#server.retired
     if ((last.type === OPENING) !== (session.backend === undefined))
       throw new ProtocolViolation('invalid startup packet')
     if (last.type === OPENING) return this.#open(session, new Fields(last))
@@ -275,6 +276,7 @@ export class Engine {
   async #run(session: Session, start: (backend: Backend) => void, isCancelled = false): Promise<void> {
     const { backend, exchange } = session
     if (backend === undefined) return
+    await this.#server.retired
     this.#nowMs += TICK_MS
     session.wait = undefined
     if (isCancelled) backend.signal('SIGINT') // before the turn, which would end a sleep
@@ -357,7 +359,9 @@ export class Engine {
     session.isEnded = true
     this.#mayHaveGranted = true
     if (reason !== undefined) session.output.push(reason.bytes)
-    await session.backend?.terminate()
+    if (session.backend !== undefined) this.#server.retire(session.backend)
+    // The order in which backends exit could decide which waiting one gets a lock.
+    if (session.wait !== undefined || this.#waiting().length > 0) await this.#server.retired
   }
 }
 

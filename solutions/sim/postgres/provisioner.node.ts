@@ -69,6 +69,7 @@ class Provisioner {
         this.#server = await PostgresServer.start()
       }
       const server = this.#server
+      await server.retired
       const sources = databases.flatMap(({ name, init }) => [name, typeof init === 'function' ? simulation : init])
       const drops = await this.#dropsForReset(server, sources)
       if (drops === undefined) this.#templates = undefined

@@ -17,6 +17,8 @@ export const SUPERUSER = 'postgres'
 
 /** No host can have this name. */
 const ADMIN_DATABASE = 'sim admin'
+/** In real time. The server closes a connection that has been silent for a minute. */
+const SPARE_AGE_MS_MAX = 10_000
 const VERSION_MIN = 14
 const MEMORY_FOLDER = '/dev/shm'
 const MEMORY_BYTES_MIN = 2 ** 30
@@ -60,7 +62,11 @@ export class PostgresServer {
   hasHiddenListen = false
   /** By database. */
   readonly routines = new Map<string, Routines>()
+  /** Resolves once the backends that were given to `retire` have exited. Nothing else may run before that. */
+  retired: Promise<unknown> = Promise.resolve()
   readonly #turnFile: number
+  /** The server forks a backend as soon as a socket connects, but no query can see it until it has logged in. */
+  #spare: { readonly backend: Backend; readonly sinceMs: number } | undefined
 
   private constructor(folder: string, version: number) {
     this.folder = folder
@@ -89,11 +95,23 @@ export class PostgresServer {
   }
 
   connect(): Backend {
-    return new Backend(join(this.folder, `.s.PGSQL.${POSTGRES_PORT}`))
+    const open = () => new Backend(join(this.folder, `.s.PGSQL.${POSTGRES_PORT}`))
+    const [spare, nowMs] = [this.#spare, Date.now()]
+    this.#spare = { backend: open(), sinceMs: nowMs }
+    if (spare !== undefined && nowMs - spare.sinceMs < SPARE_AGE_MS_MAX) return spare.backend
+    void spare?.backend.terminate()
+    return open()
+  }
+
+  /** Ends a backend while the simulation continues. */
+  retire(backend: Backend): void {
+    const closed = backend.terminate()
+    this.retired = this.retired.then(() => closed)
   }
 
   /** Calls `use` with a superuser's connection to a database. */
   async inDatabase<T>(database: string, use: (backend: Backend) => Promise<T>): Promise<T> {
+    await this.retired
     const backend = this.connect()
     try {
       await backend.start({ user: SUPERUSER, database })
