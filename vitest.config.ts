@@ -67,7 +67,6 @@ export default defineConfig({
           globalSetup: 'test/site/builds.ts',
           isolate: false,
           testTimeout: 60_000,
-          retry: process.env.CI === undefined ? 0 : 1, // a real bug fails twice, a flaky browser only once
           expect: { poll: { timeout: 15_000 } }, // pages respond slowly on a busy machine
         },
       },

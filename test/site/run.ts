@@ -1,0 +1,39 @@
+/**
+ * `tsx test/site/run.ts REPORT [VITEST FLAGS]` runs the browser tests for CI, and writes a JSON report.
+ *
+ * A file that fails runs once more, because a real bug fails twice, and a flaky browser only once. Retrying only the test
+ * would not work: it would find the files and the cluster as its first attempt left them.
+ */
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { JsonTestResult, JsonTestResults } from 'vitest/node'
+
+const vitest = join(import.meta.dirname, '../../node_modules/vitest/vitest.mjs')
+const [reportPath, ...flags] = process.argv.slice(2)
+if (reportPath === undefined) throw new Error('usage: tsx test/site/run.ts REPORT [VITEST FLAGS]')
+const folder = mkdtempSync(join(tmpdir(), 'quorum-builds-'))
+
+/** Runs Vitest, and takes over its exit code. */
+function run(name: string, args: readonly string[]): readonly JsonTestResult[] {
+  const output = join(folder, name)
+  const reporters = ['--reporter', 'default', '--reporter', 'json', '--outputFile.json', output]
+  const { status } = spawnSync(process.execPath, [vitest, 'run', '--project', 'site', ...reporters, ...args], {
+    stdio: 'inherit',
+    env: { SITE_BUILDS: folder, ...process.env },
+  })
+  process.exitCode = status ?? 1
+  return (JSON.parse(readFileSync(output, 'utf8')) as JsonTestResults).testResults // Vitest wrote the file
+}
+
+try {
+  const first = run('first.json', flags)
+  const repeated = first.filter(({ status }) => status === 'failed')
+  const second =
+    repeated.length === 0 ? [] : run('second.json', ['--maxWorkers', '1', ...repeated.map(({ name }) => name)])
+  const testResults = [...first.filter((file) => !repeated.includes(file)), ...second]
+  writeFileSync(reportPath, JSON.stringify({ testResults, repeated }))
+} finally {
+  rmSync(folder, { recursive: true, force: true })
+}
