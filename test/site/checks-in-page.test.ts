@@ -72,15 +72,6 @@ describe('errors are reported as in the terminal', () => {
     expect(checks.find(({ name }) => name === 'never settles')?.failure).toContain('a promise never settles')
   })
 
-  test('unbounded memory growth does not crash the page', async () => {
-    const { page } = await site.open()
-    await page.goto(site.site.address)
-    const growing = 'const all = []; for (;;) all.push(new Array(1000).fill(all.length))'
-    const report = await check(page, '1.1', { [channel]: solution.replace('this.#closed = true', growing) })
-    expect(report.state).toBe('broken')
-    expect(await check(page, '1.1', { [channel]: solution })).toMatchObject({ state: 'passed' })
-  }, 120_000)
-
   test.each([
     ['const answer = = 42', 'Unexpected token'],
     ['let twice = 1; let twice = 2', "Identifier 'twice' has already been declared"],

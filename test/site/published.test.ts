@@ -168,6 +168,34 @@ test('a replay file that is chosen before the page’s script has loaded still o
   await expect.poll(() => page.locator('.figure-title').textContent()).toBe('early')
 })
 
+test('the checks start again after a reload, but code that crashed its tab waits for an edit', async () => {
+  const { page } = await book.open()
+  await page.goto(book.site.address + path)
+  await openEditor(page)
+  await page.locator('.cm-content').press('Control+a')
+  await page.keyboard.insertText(`${solution}for (;;);`)
+  await page.getByText('Saved in this browser', { exact: true }).waitFor()
+  await page.locator('.checks.running').waitFor()
+  await page.reload()
+  await openEditor(page)
+  await page.locator('.checks.running').waitFor()
+
+  // Whether a real loop exhausts the memory before its time limit depends on the machine's speed.
+  const devTools = await page.context().newCDPSession(page)
+  const crashed = page.waitForEvent('crash')
+  devTools.send('Page.crash').catch(() => {}) // the page can't reply
+  await crashed
+  const next = await page.context().newPage()
+  await next.goto(book.site.address + path)
+  await openEditor(next)
+  await next.getByText('The last run of 1.1 did not finish').waitFor()
+  expect(await next.locator('.checks.running').count()).toBe(0)
+  await next.locator('.cm-content').press('Control+a')
+  await next.keyboard.insertText(solution)
+  await next.locator('.checks.passed').waitFor()
+  expect(await next.locator('.checks-warning').count()).toBe(0)
+})
+
 test('text typed in one tab appears in another tab', async () => {
   const { page } = await book.open()
   await page.goto(book.site.address + path)

@@ -4,13 +4,11 @@ import { errorMessage } from '#message-passing/error-message'
 import type { ChallengeSummary } from '../../challenges.ts'
 import type { Draft } from '../editor/draft.ts'
 import type { Live } from '../live.ts'
+import { markUnfinished, wasUnfinished } from '../unfinished-run.ts'
 import { type Attempt, type DesignResult, measureDesigns, runAttempt, verdictsOf } from './attempt.ts'
 import { withImportedFiles } from './imported-files.ts'
 import type { LevelOutcome } from './messages.ts'
 import { recordVerdicts } from './record.ts'
-
-/** The prefix of a storage key that is set during a run, and stays set if the run exhausts the tab's memory. */
-const UNFINISHED = `quorum unfinished run ${import.meta.env.BASE_URL} `
 
 const CRASHED = `The last run did not finish, so the levels have not started by themselves.
 If this tab crashed, look for a loop that allocates memory without end.`
@@ -51,7 +49,7 @@ export class ChallengeSession {
       this.stop()
       this.attempt.value = undefined
       void this.#record(code, { outcomes: [] })
-    } else if (before === undefined && this.#wasUnfinished()) this.warning.value = CRASHED
+    } else if (before === undefined && wasUnfinished(this.#challenge.name)) this.warning.value = CRASHED
     else void this.run()
   }
 
@@ -68,11 +66,11 @@ export class ChallengeSession {
       if (!signal.aborted) this.attempt.value = attempt
     }
     try {
-      this.#markUnfinished(true)
+      markUnfinished(this.#challenge.name, true)
       const texts = await withImportedFiles(code.path, code.text, readBeside)
       const attempt = await runAttempt(this.#challenge, texts, { outcomes, signal, onChange })
       signal.throwIfAborted()
-      this.#markUnfinished(false)
+      markUnfinished(this.#challenge.name, false)
       onChange(attempt)
       await this.#record(code, attempt)
       await this.#measureDesigns(attempt, signal)
@@ -86,7 +84,7 @@ export class ChallengeSession {
     if (this.#current === undefined) return
     this.#current.abort()
     this.#current = undefined
-    this.#markUnfinished(false)
+    markUnfinished(this.#challenge.name, false)
     if (this.attempt.value?.running !== undefined) this.attempt.value = { outcomes: this.attempt.value.outcomes }
   }
 
@@ -102,23 +100,6 @@ export class ChallengeSession {
       const results = await measureDesigns(this.#challenge.name, number, signal).catch(errorMessage)
       signal.throwIfAborted()
       this.designs.set(number, results)
-    }
-  }
-
-  #wasUnfinished(): boolean {
-    try {
-      return localStorage.getItem(UNFINISHED + this.#challenge.name) !== null
-    } catch {
-      return false // storage is disabled
-    }
-  }
-
-  #markUnfinished(isUnfinished: boolean): void {
-    try {
-      if (isUnfinished) localStorage.setItem(UNFINISHED + this.#challenge.name, 'yes')
-      else localStorage.removeItem(UNFINISHED + this.#challenge.name)
-    } catch {
-      // Storage is full or disabled, so the levels start again after a crash.
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Runs an exercise's checks on the reader's code in the browser, with the same messages as in the terminal. Each run
- * has its own worker, so the reader's code cannot hang or crash the page.
+ * has its own worker, so the reader's code cannot hang the page.
  */
 import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
 import { WorkerPool } from './worker-pool.ts'

@@ -4,9 +4,13 @@ import { type CheckReport, countChecks } from '../../../chapters/commands/exerci
 import type { ExerciseProgress } from '../../../chapters/commands/progress.ts'
 import type { checkInPage } from '../checks/check-in-page.ts'
 import type { Live } from '../live.ts'
+import { markUnfinished, wasUnfinished } from '../unfinished-run.ts'
 import type { NamedText } from './browser-files.ts'
 import type { Draft } from './draft.ts'
 import { fingerprintOf } from './fingerprint.ts'
+
+const CRASHED = `did not finish, so its checks will start only when you edit the code.
+If this tab crashed, look for a loop that allocates memory without end.`
 
 /** The texts of the reader's files by path, in the exercise's order. */
 type Texts = ReadonlyMap<string, string>
@@ -35,7 +39,9 @@ export function pageChecks(
     for (const { path, text } of changed) checked.set(path, text)
     if (changed.length === 0) return
     if (isFirst && (isUnread(drafts, stubs) || isKnown(checked, stubs, live.state.value.progress[exercise]))) return
-    void run(new Map(checked))
+    const hasCrashed = isFirst && wasUnfinished(exercise) && !live.state.value.running.includes(exercise)
+    if (hasCrashed) live.note({ warning: `The last run of ${exercise} ${CRASHED}` })
+    else void run(new Map(checked))
   }
 }
 
@@ -73,6 +79,9 @@ function runner(
     last = own
     const others = () => live.state.value.running.filter((number) => number !== exercise)
     live.note({ running: [...others(), exercise] })
+    const unmark = () => markUnfinished(exercise, false)
+    markUnfinished(exercise, true)
+    globalThis.addEventListener?.('pagehide', unmark) // a tab that crashes fires no event
     try {
       const report = await check(exercise, texts, { signal: own.signal })
       const isStub = isUntouched(texts, stubs)
@@ -88,6 +97,9 @@ function runner(
       if (own.signal.aborted) return // a newer run has started
       const why = error instanceof Error ? error.message : String(error)
       live.note({ running: others(), warning: `The checks did not run: ${why}` })
+    } finally {
+      globalThis.removeEventListener?.('pagehide', unmark)
+      if (!own.signal.aborted) unmark()
     }
   }
 }
