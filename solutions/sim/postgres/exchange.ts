@@ -1,5 +1,5 @@
 /** Follows the protocol on one connection, to know when the server has said all that it will say without further input. */
-import type { Frame } from '#sim/postgres/wire'
+import { type Frame, noticeFields } from '#sim/postgres/wire'
 
 /** Parse, Bind, Close, Describe and Execute each end in one of `ANSWERS`, unless they fail. */
 const STEPS = 'PBCDE'
@@ -71,6 +71,7 @@ export class Exchange {
   }
 
   onReply({ type, bytes }: Frame): void {
+    if (type === 'E' && noticeFields({ type, bytes }).V === 'FATAL') return // the connection has yet to close
     if (type === 'Z') {
       this.status = String.fromCharCode(bytes.at(-1) ?? 0)
       this.isReady = true

@@ -1,12 +1,13 @@
 /** The parts of `sim.postgres` that need no server. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { Exchange } from '#sim/postgres/exchange'
 import { splitStatements } from '#sim/postgres/lexer'
 import { PostgresMessageTypes } from '#sim/postgres/message-type'
 import { findPrograms } from '#sim/postgres/programs.node'
 import { rewrite } from '#sim/postgres/rewrite'
 import { Routines } from '#sim/postgres/routines'
-import { concatenate, FrameReader, frame } from '#sim/postgres/wire'
+import { concatenate, errorFrame, FrameReader, frame } from '#sim/postgres/wire'
 
 const FUZZING = { seed: 1, numRuns: 300 }
 
@@ -87,6 +88,16 @@ test('messages survive any split, and any body gets a type', () => {
     expect(types.reply(bytes.subarray(at), types.request(bytes))).not.toBe('')
   })
   fc.assert(property, FUZZING)
+})
+
+test.each([
+  ['ERROR', true],
+  ['FATAL', false],
+] as const)("an error ends a backend's turn unless the backend is about to exit: %s", (severity, isAnswered) => {
+  const exchange = new Exchange()
+  exchange.onSent([frame('E', '', 0), frame('H')])
+  exchange.onReply(errorFrame(severity, '57P01', ''))
+  expect(exchange.isAnswered).toBe(isAnswered)
 })
 
 test('without PostgreSQL, or on Windows, the error says what to install', () => {
