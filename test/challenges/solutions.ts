@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import type { Challenge } from '#challenges/harness/challenge'
 import { loadSolutionFile } from '#challenges/harness/files.node'
 import { type LevelResult, levelOf, runLevel } from '#challenges/harness/level'
+import type { RunSettings } from '#challenges/harness/settings'
 import type { NodeProgram } from '#challenges/node'
 
 const root = join(import.meta.dirname, '../..')
@@ -62,9 +63,7 @@ export function testChecker(
       const { adversary } = levelOf(challenge, level)
       // One design runs every seed. To save time, the other runs a few planned ones, and each tactic once.
       const isComplete = adversary === undefined || design === designs.findLast((each) => passes[each] === undefined)
-      const seeds = isComplete
-        ? [undefined]
-        : [1, 2, 3, ...adversary.tactics.map((_, index) => adversary.afterSeed + index + 1)]
+      const seeds = isComplete ? [undefined] : [1, 2, 3, ...seedForEachTactic(levelOf(challenge, level))]
       for (const seed of seeds) expect(textOf(await runLevel(challenge, level, solution, { seed }))).toBe('passed')
     },
     TIMEOUT_MS,
@@ -95,6 +94,13 @@ export async function reportOf(
     if (report.test(text)) return text
   }
   return textOf(await runLevel(challenge, level, solution, { shrinks }))
+}
+
+/** Returns the first of a level's seeds for each entry in its lists of tactics. */
+export function seedForEachTactic({ adversary }: RunSettings): number[] {
+  return [adversary, adversary?.last].flatMap(
+    (list) => list?.tactics.map((_, index) => list.afterSeed + index + 1) ?? [],
+  )
 }
 
 function textOf({ failure }: LevelResult): string {

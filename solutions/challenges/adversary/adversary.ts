@@ -66,6 +66,11 @@ export class Adversary {
     return this.#endMs - this.nowMs
   }
 
+  /** The level's requests per second. */
+  get rate(): number {
+    return this.#settings.rate
+  }
+
   get isActive(): boolean {
     return this.remainingMs > LAST_MS
   }

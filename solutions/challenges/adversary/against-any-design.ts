@@ -131,3 +131,14 @@ export async function repeatTime(adversary: Adversary): Promise<void> {
     adversary.inject({ kind: 'jump', host, byMs: -Math.floor(adversary.nowMs + REBOOT_MS) }, 0)
   }
 }
+
+/** One node gets the whole load, and crashes only at the end, when it has used up what it reserved at its start. */
+export async function drainNode(adversary: Adversary): Promise<void> {
+  const { random, nodes, remainingMs, rate } = adversary
+  const host = adversary.pick(nodes)
+  adversary.silence(nodes)
+  for (let delayMs = 1; delayMs < remainingMs; delayMs += 1_000 / rate) adversary.probe(host, 1, delayMs)
+  const stallMs = random.integer(1, Math.min(STALL_MS_MAX, remainingMs / 2))
+  await adversary.sleep(remainingMs * 0.9 - stallMs)
+  adversary.stall(host, stallMs, REBOOT_MS)
+}

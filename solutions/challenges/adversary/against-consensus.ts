@@ -4,20 +4,19 @@ import {
   DELAY_MS_MAX,
   FAILOVER_MS,
   type Faults,
+  favour,
   isAcknowledgement,
   isolate,
   JUMP_MS_MAX,
   maybeDelay,
   minorityWith,
+  nextLeader,
+  OUTAGE_MS_MAX,
   REBOOT_MS,
   reboot,
 } from '#challenges/adversary/moves'
 import type { ScheduledFault } from '#challenges/harness/faults'
 import { STALL_MS_MAX } from '#challenges/harness/plan'
-
-const OUTAGE_MS_MAX = 2_200
-/** Just below the shortest election timeout that the Raft paper recommends. */
-const RESET_MS = 140
 
 /** The moments at which to depose a leader. Each waits for its moment, and returns the leader. */
 const MOMENTS = {
@@ -46,18 +45,6 @@ const MOMENTS = {
     return seen?.from
   },
 } as const
-
-async function nextLeader(adversary: Adversary): Promise<string> {
-  return (await adversary.next(({ phase }) => phase > 1, FAILOVER_MS))?.from ?? adversary.leader
-}
-
-/** Returns when `host` campaigns. Until then its rivals keep restarting, which resets their election timers. */
-async function favour(adversary: Adversary, host: string, rivals: readonly string[]): Promise<void> {
-  for (let waitedMs = 0; waitedMs < FAILOVER_MS; waitedMs += RESET_MS) {
-    reboot(adversary, rivals)
-    if (await adversary.next(({ from, phase }) => from === host && phase > 0, RESET_MS)) return
-  }
-}
 
 /** In many designs only the leader's state machine answers clients, so damage to another shows only once it leads. */
 async function handOver(adversary: Adversary, leader: string, successor: string): Promise<void> {
@@ -139,11 +126,12 @@ export async function reelectLeader(adversary: Adversary): Promise<void> {
     await adversary.sleep(120)
     const side = minorityWith(adversary, host)
     const late = random.chance(0.5) ? side.slice(1) : []
-    const pauses = late.map((each) => adversary.inject({ kind: 'pause', host: each }, Infinity))
+    const pauses = await Promise.all(late.map((each) => pauseFollower(adversary, host, each)))
     const cut = isolate(adversary, side, OUTAGE_MS_MAX)
     for (let sent = 0; sent < 5; sent++) adversary.probe(host, 1, 55 * sent)
     adversary.probe(await nextLeader(adversary), random.integer(0, 2))
     await adversary.sleep(80)
+    if (late.length > 0) reboot(adversary, [host]) // or its retries would fill the positions that the late answers name
     adversary.heal([cut])
     const unaware = isolate(adversary, late, OUTAGE_MS_MAX)
     await adversary.sleep(random.integer(60, 160))
@@ -156,13 +144,24 @@ export async function reelectLeader(adversary: Adversary): Promise<void> {
       OUTAGE_MS_MAX,
     )
     await adversary.sleep(30)
-    adversary.heal(pauses)
     for (const each of some) adversary.probe(each, 2)
+    await adversary.sleep(20)
+    adversary.heal(pauses)
     host = await nextLeader(adversary)
     adversary.probe(host, 2)
     await adversary.sleep(100)
     adversary.heal([mute])
   }
+}
+
+/** Pauses a node with a message from its leader first in line. Otherwise it would wake to a timeout, and campaign. */
+async function pauseFollower(adversary: Adversary, leader: string, host: string): Promise<ScheduledFault | undefined> {
+  const hold = adversary.inject({ kind: 'hold', from: leader, to: host }, DELAY_MS_MAX)
+  await adversary.next(({ from, to }) => from === leader && to === host, 100)
+  await adversary.sleep(15)
+  const pause = adversary.inject({ kind: 'pause', host }, Infinity)
+  adversary.heal([hold])
+  return pause
 }
 
 /** Each step of a request reaches another majority. Then an earlier request's messages arrive, and the others read. */

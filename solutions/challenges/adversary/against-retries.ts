@@ -1,6 +1,6 @@
 /** Tactics against the code that runs after a timeout or a restart, when a node doesn't know what has happened. */
 import type { Adversary } from '#challenges/adversary/adversary'
-import { DELAY_MS_MAX, type Faults, isAcknowledgement, REBOOT_MS, reboot } from '#challenges/adversary/moves'
+import { DELAY_MS_MAX, type Faults, REBOOT_MS, reboot, serve } from '#challenges/adversary/moves'
 import type { Observation } from '#challenges/adversary/observer'
 
 /** One request arrives after its sender has given up or restarted: just before the retry, or after later work. */
@@ -63,16 +63,43 @@ export async function disturbRecovery(adversary: Adversary): Promise<void> {
   }
 }
 
+/** One step of a request takes effect. Then no answer reaches the node in time, for so long that it may give up. */
+export async function exhaustRetries(adversary: Adversary): Promise<void> {
+  const { random, nodes } = adversary
+  if (random.chance(0.7)) adversary.silence(nodes)
+  await adversary.sleep(random.integer(1, 600))
+  const starve = async (host: string): Promise<void> => {
+    while (adversary.isActive) {
+      for (let sent = 0; sent < 3; sent++) adversary.probe(host, 1, 8 * sent)
+      const sent = await adversary.next((seen) => isInternal(seen, host) && random.chance(0.3), 300)
+      const lengthMs = Math.min(adversary.pick([1_500, 2_500, 6_000]), adversary.remainingMs)
+      if (sent?.audience === 'service') await slowDown(adversary, host, sent.to, lengthMs)
+      else if (sent !== undefined) {
+        const kind = adversary.allows('one-way partition') && random.chance(0.6) ? 'one-way partition' : 'partition'
+        await adversary.sleep(adversary.upTo(20))
+        adversary.inject({ kind, some: adversary.others(host).sort(), others: [host] }, lengthMs)
+        await adversary.sleep(lengthMs)
+      }
+      await adversary.sleep(100)
+    }
+  }
+  await Promise.all(adversary.others().slice(0, 2).map(starve))
+}
+
+/** Holds each direction of a link again and again. The requests get through just after the replies, so all are late. */
+async function slowDown(adversary: Adversary, host: string, service: string, lengthMs: number): Promise<void> {
+  for (let heldMs = 0; heldMs < lengthMs; heldMs += DELAY_MS_MAX) {
+    adversary.inject({ kind: 'hold', from: service, to: host }, DELAY_MS_MAX)
+    await adversary.sleep(20)
+    adversary.inject({ kind: 'hold', from: host, to: service }, DELAY_MS_MAX)
+    await adversary.sleep(DELAY_MS_MAX - 19)
+  }
+}
+
 function isInternal({ from, audience }: Observation, host: string): boolean {
   return from === host && audience !== 'client'
 }
 
 function delayOne(adversary: Adversary, from: string, to: string): Faults {
   return [adversary.inject({ kind: 'hold', from, to, isStraggler: true }, DELAY_MS_MAX)]
-}
-
-/** Sends requests to a node, and waits until one has succeeded. */
-async function serve(adversary: Adversary, host: string, count: number, timeoutMs: number): Promise<void> {
-  adversary.probe(host, count)
-  if (count > 0) await adversary.next((seen) => seen.from === host && isAcknowledgement(seen), timeoutMs)
 }

@@ -5,6 +5,7 @@
 import type { Adversary } from '#challenges/adversary/adversary'
 import {
   degradeNetwork,
+  drainNode,
   interruptSenders,
   loseSecondWrite,
   loseWrites,
@@ -22,7 +23,8 @@ import {
   shiftQuorums,
   splitCluster,
 } from '#challenges/adversary/against-consensus'
-import { delayReplies, delayRequests, disturbRecovery } from '#challenges/adversary/against-retries'
+import { rebootLatecomer, rotateMajorities, stallCandidate } from '#challenges/adversary/against-recovery'
+import { delayReplies, delayRequests, disturbRecovery, exhaustRetries } from '#challenges/adversary/against-retries'
 import type { Tactic } from '#challenges/harness/settings'
 
 const TACTICS: Readonly<Record<Tactic, (adversary: Adversary) => Promise<void>>> = {
@@ -44,6 +46,11 @@ const TACTICS: Readonly<Record<Tactic, (adversary: Adversary) => Promise<void>>>
   'delay replies': delayReplies,
   'disturb recovery': disturbRecovery,
   'repeat the time': repeatTime,
+  'drain a node': drainNode,
+  'exhaust retries': exhaustRetries,
+  'reboot a latecomer': rebootLatecomer,
+  'rotate majorities': rotateMajorities,
+  'stall a candidate': stallCandidate,
 }
 
 /** Runs a tactic until the faults must end. */

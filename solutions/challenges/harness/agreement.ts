@@ -19,11 +19,12 @@ export class Agreements {
     if (first.json === claim.json || canonicalJson(JSON.parse(first.json)) === canonicalJson(JSON.parse(claim.json)))
       return undefined
     const has = ({ node, json }: Claim): string => `${node} has ${formatValue(JSON.parse(json))}`
+    const isElection = [first, claim].every(({ node, json }) => JSON.parse(json) === node) // each names itself
     return {
       rule: 'the nodes agree on each value that they pass to node.agree',
       seen: `they diverge on ${formatValue(name)}:${[first, claim].map((each) => `\n    at ${formatMs(each.atMs)}, ${has(each)}`).join('')}`,
       events: [first, claim].map(({ atMs, node }) => ({ atMs, text: `${node} decides ${formatValue(name)}` })),
-      lesson: '/05-raft/5.3-commit',
+      lesson: isElection ? '/05-raft/5.1-election' : '/05-raft/5.3-commit',
     }
   }
 }

@@ -121,6 +121,7 @@ export class Clients {
       start: this.#position++,
     }
     this.#pending.add(began)
+    const id = connection.nextMessageId
     const reply = await this.request(connection, node, request, this.#settings.timeoutMs)
     this.#pending.delete(began)
     const problem = reply && this.#problemWith(request, reply)
@@ -131,7 +132,12 @@ export class Clients {
       endMs: simulation.nowMs,
       end: this.#position++,
     })
-    this.#operations.push(operation)
+    const index = this.#operations.push(operation) - 1
+    if (reply === undefined && this.#settings.isAdversarial && !isFinal)
+      connection.waiting.set(id, (late) => {
+        connection.waiting.delete(id)
+        this.#operations[index] = this.#withLateReply(operation, late)
+      })
     if (problem !== undefined) {
       const seen = `${node} answered ${request.type}, and ${problem}`
       this.#cluster.fail({
@@ -143,6 +149,13 @@ export class Clients {
       })
     }
     return operation
+  }
+
+  /** A definite error is a promise, however late it comes. A node that retries for long gives up after its client. */
+  #withLateReply(operation: Operation, reply: Body | undefined): Operation {
+    const answered = { ...operation, reply, outcome: outcomeOf(reply), endMs: this.#cluster.simulation.nowMs }
+    const isRejected = answered.outcome === 'failed' && !isServed(answered, this.#workload)
+    return isRejected ? { ...answered, end: this.#position++ } : operation
   }
 
   #problemWith({ type }: Body, reply: Body): string | undefined {

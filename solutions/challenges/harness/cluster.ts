@@ -49,6 +49,8 @@ export class Cluster {
   readonly nodes: readonly string[]
   readonly services: readonly string[]
   readonly clients = new Set<string>()
+  /** Whether crashes keep the writes that were not synced. */
+  keepsWrites = false
   /** Messages between nodes, from nodes to services, and from services to nodes. `characters` counts all three. */
   readonly sent = { betweenNodes: 0, toServices: 0, fromServices: 0, characters: 0 }
   /** Called when a simulated program has sent a message. */
@@ -140,6 +142,7 @@ export class Cluster {
       starts: 0,
     }
     this.#machines.set(host.name, machine)
+    machine.storage.keepsWrites = this.keepsWrites
     const startMs = host.clock.now()
     const clock = this.#recorder?.watch(host, machine.storage, () => node) ?? host.clock
     const node: MessagingNode = new MessagingNode({

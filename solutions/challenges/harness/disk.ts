@@ -52,6 +52,8 @@ export class SimulatedStorage {
   syncs = 0
   /** While this is set, no sync completes. Opening the disk clears it. */
   isStalled = false
+  /** Whether a crash keeps every write, as in the experiment that looks for a missing sync. */
+  keepsWrites = false
   observer: DiskObserver | undefined
   readonly #random: Random
   readonly #durable = new Map<string, string>()
@@ -67,7 +69,8 @@ export class SimulatedStorage {
 
   /** Opens the disk for a new start. Of the writes that were not synced, some of the oldest may have survived. */
   open(clock: Clock, onLoss?: (keys: readonly string[]) => void): Disk {
-    const survivors = this.#random.chance(0.25) ? this.#random.integer(0, this.#unsynced.length + 1) : 0
+    const drawn = this.#random.chance(0.25) ? this.#random.integer(0, this.#unsynced.length + 1) : 0
+    const survivors = this.keepsWrites ? this.#unsynced.length : drawn
     for (const write of this.#unsynced.slice(0, survivors)) applyWrite(this.#durable, write)
     if (survivors < this.#unsynced.length) onLoss?.([...new Set(this.#unsynced.slice(survivors).map(([key]) => key))])
     this.isStalled = false

@@ -3,8 +3,8 @@
 import type { Challenge, Level } from '#challenges/harness/challenge'
 import { simulatedNodes } from '#challenges/harness/cluster'
 import { Coverage } from '#challenges/harness/coverage'
-import { lessonOf } from '#challenges/harness/lesson'
-import { type Plan, planSeed } from '#challenges/harness/plan'
+import { diagnose } from '#challenges/harness/lesson'
+import { type Plan, planSeed, THOROUGH_SEED_MIN } from '#challenges/harness/plan'
 import { reductions } from '#challenges/harness/reductions'
 import { ReplayTrace } from '#challenges/harness/replay'
 import { type Failure, failureOf } from '#challenges/harness/report'
@@ -116,18 +116,26 @@ export async function runLevel(
     figures,
     runs,
     simulatedMs,
-    tried: [coverage.describeRuns(), coverage.describeFaults()],
+    tried: [coverage.describeRuns(), coverage.describeFaults(), ...skippedBudget(level, options.seed)],
   }
   if (found === undefined) return { ...verdict, failure: undefined }
   const trace = new ReplayTrace()
-  const failure = failureOf(await recordSmallest(test, found, options, trace), trace, {
+  const smallest = await recordSmallest(test, found, options, trace)
+  // A level's own lesson is about its faults, if it has any.
+  const needsNoFault = smallest.scenario.faults.length === 0 && found.scenario.faults.length > 0
+  const failure = failureOf(smallest, trace, {
     name: `${challenge.name}-level-${number}`,
     check: `${challenge.name}, level ${number}: ${level.title}`,
     command: `npm run challenge ${challenge.name} -- --level ${number} --seed ${found.scenario.seed}`,
     found: found.scenario,
-    lesson: level.lesson,
+    lesson: needsNoFault ? undefined : level.lesson,
   })
   return { ...verdict, failure }
+}
+
+function skippedBudget({ budget }: RunSettings, seed = 1): readonly string[] {
+  const isSkipped = seed >= THOROUGH_SEED_MIN && Object.keys(budget).length > 0
+  return isSkipped ? ['skipped: the budget, which the seeds of --thorough do not check'] : []
 }
 
 function isAboutSafety({ violation }: RunResult): boolean {
@@ -159,10 +167,8 @@ async function recordSmallest(
     { plan: found.scenario, outcome: found },
   )
   const result = repeated(await runPlan(reporting(1), smallest.plan, trace), found)
-  const lesson = shrinks ? lessonOf(result) : undefined
-  return lesson === undefined || result.violation === undefined
-    ? result
-    : { ...result, violation: { ...result.violation, lesson } }
+  if (!shrinks || result.violation === undefined) return result
+  return { ...result, violation: await diagnose(reporting(1), smallest.plan, result.violation) }
 }
 
 /** A failing scenario fails again, unless the program has a source of nondeterminism that the simulator doesn't control. */

@@ -1,6 +1,6 @@
 /** Plans a run as data, which can be repeated and shrunk. */
 import { type Fault, stoppedHost } from '#challenges/harness/faults'
-import type { RunSettings, Tactic } from '#challenges/harness/settings'
+import type { AdversarySettings, RunSettings, Tactic } from '#challenges/harness/settings'
 import { exponential } from '#message-passing/distributions'
 import { Random } from '#message-passing/random'
 import { planScenario, type Scenario } from '#message-passing/simulation/scenario'
@@ -22,6 +22,8 @@ export interface Plan extends Omit<Scenario, 'actions'> {
   /** Whether the faults are an adversary's, live or recorded. */
   readonly isAdversarial?: boolean
   readonly isContended?: boolean
+  /** `--thorough` looks for bugs. Among enough random loads, one exceeds any budget that a design only just meets. */
+  readonly ignoresBudget?: boolean
 }
 
 /** Faults end within this share of the run. */
@@ -39,6 +41,7 @@ const SIZE_FOR: Partial<Record<Tactic, typeof Math.min>> = {
   'alternate leaders': Math.min,
   'split the cluster': Math.max,
   're-elect a leader': Math.max,
+  'reboot a latecomer': Math.max,
 }
 /** The tactics that look for races between requests, with the share of their runs that is busy on few keys. */
 const CONTENDED_SHARE: Partial<Record<Tactic, number>> = {
@@ -59,18 +62,25 @@ export const THOROUGH_SEED_MIN = 1_000_001
 export function planSeed(level: RunSettings & { readonly seeds: number }, seed: number): Plan {
   const { adversary, durationMs } = level
   if (adversary === undefined || seed <= adversary.afterSeed || (seed > level.seeds && seed % PLANNED_EVERY === 0))
-    return planRun(level, seed)
-  const { tactics, rateMax = Infinity } = adversary
+    return { ...planRun(level, seed), ignoresBudget: seed >= THOROUGH_SEED_MIN }
+  const { last, rateMax = Infinity } = adversary
+  const own = last !== undefined && seed > last.afterSeed ? last : adversary
+  const tactics = seed > level.seeds ? tacticsOf(adversary) : own.tactics
   const nodeCounts = (seed >= THOROUGH_SEED_MIN ? adversary.thoroughNodeCounts : undefined) ??
     adversary.nodeCounts ?? [level.nodeCount]
   const random = new Random(seed).fork(`adversary with ${Object.keys(level.faults)}`)
-  const tactic = tactics[seed % tactics.length]
+  const tactic = tactics[seed > level.seeds ? random.integer(0, tactics.length) : seed % tactics.length]
   const drawn = nodeCounts[random.integer(0, nodeCounts.length)] ?? level.nodeCount
   const hosts = nodeNames((tactic && SIZE_FOR[tactic]?.(...nodeCounts)) ?? drawn, 1)
   const isContended = random.chance((tactic && CONTENDED_SHARE[tactic]) ?? 0.2)
   const rate = level.rate * (RATE_FACTORS[random.integer(isContended ? 2 : 0, RATE_FACTORS.length)] ?? 1)
   const requests = planActions({ ...level, rate: Math.min(rate, rateMax) }, hosts, random)
   return { seed, hosts, durationMs, requests, faults: [], tactic, isAdversarial: true, isContended }
+}
+
+/** Returns all tactics of a level. */
+export function tacticsOf({ tactics, last }: AdversarySettings): readonly Tactic[] {
+  return [...tactics, ...(last?.tactics ?? [])]
 }
 
 /** Returns names such as `n1`, `n2` and `n3`. */

@@ -36,6 +36,8 @@ export interface Test {
   /** Called as the run's time advances. The last call has `isOver`, and the checker runs after it. */
   readonly onTime?: (nowMs: number, isOver?: boolean) => void
   readonly onLog?: ((line: string) => void) | undefined
+  /** Whether crashes keep the writes that were not synced. */
+  readonly keepsWrites?: boolean
 }
 
 /** The outcome of a run. */
@@ -108,6 +110,7 @@ class Run {
     const services = { ...Object.fromEntries(standard), ...this.#workload.services }
     const cluster = new Cluster(settings, { nodes: plan.hosts, services: Object.keys(services) }, plan.seed, trace)
     this.#cluster = cluster
+    cluster.keepsWrites = test.keepsWrites ?? false
     cluster.onLog = test.onLog
     cluster.onBurst = () => test.onTime?.(cluster.simulation.nowMs, false)
     this.#clients = new Clients(cluster, this.#workload, settings)
@@ -164,7 +167,7 @@ class Run {
     const violation =
       this.#workload.check(history) ??
       checkAvailability(history, settings, this.#workload) ??
-      checkBudget(figures, settings.budget)
+      checkBudget(figures, this.#plan.ignoresBudget ? {} : settings.budget)
     if (violation !== undefined) cluster.fail(violation)
     return { ...result, violation, figures }
   }

@@ -27,6 +27,11 @@ export type Tactic =
   | 'delay replies'
   | 'disturb recovery'
   | 'repeat the time'
+  | 'drain a node'
+  | 'exhaust retries'
+  | 'reboot a latecomer'
+  | 'rotate majorities'
+  | 'stall a candidate'
 
 /** The runs of a level in which an adversary injects the faults. */
 export interface AdversarySettings {
@@ -34,6 +39,8 @@ export interface AdversarySettings {
   readonly afterSeed: number
   /** The seeds take these in turn. */
   readonly tactics: readonly Tactic[]
+  /** The level's last seeds take these instead, so adding a tactic here leaves the earlier seeds as they are. */
+  readonly last?: Pick<AdversarySettings, 'afterSeed' | 'tactics'>
   /** The sizes of the cluster that the seeds draw from. Default: `nodeCount`. */
   readonly nodeCounts?: readonly number[]
   /** Replaces `nodeCounts` under `--thorough`. */

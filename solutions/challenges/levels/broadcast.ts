@@ -21,19 +21,32 @@ export const broadcast: Challenge = {
   chapters: [3, 4],
   workload: broadcastWorkload,
   levels: [
-    { ...SMALL, title: 'a healthy network', seeds: 3 },
+    { ...SMALL, title: 'a healthy network', seeds: 3, lesson: LARGE.lesson },
     {
       ...SMALL,
       title: 'partitions, and lost and duplicated messages',
-      seeds: 40,
-      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, thoroughNodeCounts: [3, 5, 7] },
+      seeds: 70,
+      adversary: {
+        afterSeed: 20,
+        tactics: NETWORK_TACTICS,
+        last: { afterSeed: 40, tactics: ['exhaust retries', 'delay requests', 'delay replies'] },
+        thoroughNodeCounts: [3, 5, 7],
+      },
       faults: UNRELIABLE,
     },
     {
       ...SMALL,
       title: 'crashes',
-      seeds: 120,
-      adversary: { afterSeed: 60, tactics: MACHINE_TACTICS, thoroughNodeCounts: [3, 5] },
+      seeds: 200,
+      adversary: {
+        afterSeed: 60,
+        tactics: MACHINE_TACTICS,
+        last: {
+          afterSeed: 120,
+          tactics: ['lose a second write', 'delay requests', 'disturb recovery', 'repeat the time'],
+        },
+        thoroughNodeCounts: [3, 5],
+      },
       faults: { ...UNRELIABLE, crash: 3, blackout: 1, jump: 2 },
     },
     {

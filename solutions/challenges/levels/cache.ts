@@ -26,17 +26,22 @@ export const cache: Challenge = {
     {
       ...CACHING,
       title: 'partitions, and lost and slow messages',
-      seeds: 40,
-      adversary: { afterSeed: 12, tactics: NETWORK_TACTICS },
+      seeds: 70,
+      adversary: {
+        afterSeed: 12,
+        tactics: NETWORK_TACTICS,
+        last: { afterSeed: 40, tactics: ['exhaust retries', 'delay requests', 'delay replies'] },
+      },
       faults: NETWORK,
     },
     {
       ...CACHING,
       title: 'crashes, pauses and wrong clocks',
-      seeds: 55,
+      seeds: 75,
       adversary: {
         afterSeed: 25,
         tactics: ['interrupt senders', 'degrade the network', 'interrupt senders', 'reboot senders'],
+        last: { afterSeed: 55, tactics: ['delay requests', 'delay replies'] },
       },
       faults: { ...NETWORK, crash: 2, pause: 2, jump: 3, drift: 4 },
     },

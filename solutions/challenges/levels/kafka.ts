@@ -17,15 +17,26 @@ export const kafka: Challenge = {
     {
       ...BASE,
       title: 'partitions, and lost and duplicated messages',
-      seeds: 90,
-      adversary: { afterSeed: 20, tactics: [...NETWORK_TACTICS, ...RETRY_TACTICS] },
+      seeds: 106,
+      adversary: {
+        afterSeed: 20,
+        tactics: [...NETWORK_TACTICS, ...RETRY_TACTICS],
+        last: { afterSeed: 90, tactics: ['exhaust retries'] },
+      },
       faults: UNRELIABLE,
     },
     {
       ...BASE,
       title: 'crashes, pauses and wrong clocks',
-      seeds: 100,
-      adversary: { afterSeed: 20, tactics: [...MACHINE_TACTICS, 'lose a copy', 'delay requests', 'disturb recovery'] },
+      seeds: 124,
+      adversary: {
+        afterSeed: 20,
+        tactics: [...MACHINE_TACTICS, 'lose a copy', 'delay requests', 'disturb recovery'],
+        last: {
+          afterSeed: 100,
+          tactics: ['repeat the time', 'lose a second write', 'rotate majorities', 'reboot a latecomer'],
+        },
+      },
       faults: CRASHING,
     },
     { ...BASE, ...OUTAGES, lesson: '/09-streams-and-shards/9.4-handover' },

@@ -18,7 +18,7 @@ export const linKv: Challenge = {
     {
       ...BASE,
       title: 'partitions, and lost and duplicated messages',
-      seeds: 110,
+      seeds: 122,
       adversary: {
         afterSeed: 20,
         tactics: [
@@ -33,13 +33,14 @@ export const linKv: Challenge = {
           'delay requests',
           'delay replies',
         ],
+        last: { afterSeed: 110, tactics: ['exhaust retries', 'rotate majorities'] },
       },
       faults: UNRELIABLE,
     },
     {
       ...BASE,
       title: 'crashes, pauses and wrong clocks',
-      seeds: 105,
+      seeds: 123,
       adversary: {
         afterSeed: 25,
         tactics: [
@@ -52,6 +53,7 @@ export const linKv: Challenge = {
           'interrupt senders',
           'delay requests',
         ],
+        last: { afterSeed: 105, tactics: ['repeat the time', 'lose a second write', 'disturb recovery'] },
       },
       faults: CRASHING,
     },
@@ -59,8 +61,15 @@ export const linKv: Challenge = {
     {
       ...BASE,
       title: 'a storm of restarts',
-      seeds: 120,
-      adversary: { afterSeed: 30, tactics: ['reboot voters', 'reboot a bridge', 'alternate leaders'] },
+      seeds: 160,
+      adversary: {
+        afterSeed: 30,
+        tactics: ['reboot voters', 'reboot a bridge', 'alternate leaders'],
+        last: {
+          afterSeed: 120,
+          tactics: ['reboot a latecomer', 'rotate majorities', 'stall a candidate', 'rotate majorities'],
+        },
+      },
       availability: 0,
       faults: { 'restart storm': 1 },
       lesson: '/05-raft/5.4-persistence',
@@ -80,7 +89,7 @@ export const linKv: Challenge = {
     {
       ...BASE,
       title: 'all faults, on three or five nodes',
-      seeds: 66,
+      seeds: 74,
       nodeCount: 5,
       adversary: {
         afterSeed: 3,
@@ -93,6 +102,7 @@ export const linKv: Challenge = {
           'degrade the network',
           'reboot voters',
         ],
+        last: { afterSeed: 66, tactics: ['reboot a latecomer'] },
         nodeCounts: [3, 5, 5],
       },
       availability: 0,

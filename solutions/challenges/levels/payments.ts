@@ -24,15 +24,23 @@ export const payments: Challenge = {
     {
       ...UNRELIABLE,
       title: 'an unreliable provider and network',
-      seeds: 120,
-      adversary: { afterSeed: 60, tactics: NETWORK_TACTICS },
+      seeds: 160,
+      adversary: {
+        afterSeed: 60,
+        tactics: NETWORK_TACTICS,
+        last: { afterSeed: 120, tactics: ['exhaust retries', 'delay requests'] },
+      },
       faults: NETWORK,
     },
     {
       ...UNRELIABLE,
       title: 'crashes and wrong clocks',
-      seeds: 220,
-      adversary: { afterSeed: 120, tactics: MACHINE_TACTICS },
+      seeds: 280,
+      adversary: {
+        afterSeed: 120,
+        tactics: MACHINE_TACTICS,
+        last: { afterSeed: 220, tactics: ['lose a second write', 'delay requests', 'disturb recovery'] },
+      },
       faults: { ...NETWORK, crash: 4, blackout: 1, jump: 3 },
     },
     {

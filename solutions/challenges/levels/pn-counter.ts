@@ -22,15 +22,28 @@ export const pnCounter: Challenge = {
     {
       ...BASE,
       title: 'partitions, and lost and duplicated messages',
-      seeds: 50,
-      adversary: { afterSeed: 20, tactics: NETWORK_TACTICS, thoroughNodeCounts: [3, 4, 5] },
+      seeds: 80,
+      adversary: {
+        afterSeed: 20,
+        tactics: NETWORK_TACTICS,
+        last: { afterSeed: 50, tactics: ['exhaust retries', 'delay requests', 'delay replies'] },
+        thoroughNodeCounts: [3, 4, 5],
+      },
       faults: NETWORK,
     },
     {
       ...BASE,
       title: 'crashes and wrong clocks',
-      seeds: 200,
-      adversary: { afterSeed: 60, tactics: [...MACHINE_TACTICS, 'lose a second write'], thoroughNodeCounts: [3, 4] },
+      seeds: 260,
+      adversary: {
+        afterSeed: 60,
+        tactics: [...MACHINE_TACTICS, 'lose a second write'],
+        last: {
+          afterSeed: 200,
+          tactics: ['lose a second write', 'delay requests', 'disturb recovery', 'repeat the time'],
+        },
+        thoroughNodeCounts: [3, 4],
+      },
       faults: { ...NETWORK, crash: 3, blackout: 1, jump: 2 },
     },
     {

@@ -24,14 +24,18 @@ export const txnListAppend: Challenge = {
     {
       ...BASE,
       title: 'partitions, and lost and duplicated messages',
-      seeds: 80,
-      adversary: { afterSeed: 15, tactics: [...NETWORK_TACTICS, ...RETRY_TACTICS] },
+      seeds: 86,
+      adversary: {
+        afterSeed: 15,
+        tactics: [...NETWORK_TACTICS, ...RETRY_TACTICS],
+        last: { afterSeed: 80, tactics: ['exhaust retries'] },
+      },
       faults: UNRELIABLE,
     },
     {
       ...BASE,
       title: 'crashes, pauses and wrong clocks',
-      seeds: 75,
+      seeds: 91,
       adversary: {
         afterSeed: 15,
         tactics: [
@@ -42,6 +46,7 @@ export const txnListAppend: Challenge = {
           'delay requests',
           'disturb recovery',
         ],
+        last: { afterSeed: 75, tactics: ['repeat the time', 'exhaust retries', 'rotate majorities', 'lose writes'] },
       },
       faults: CRASHING,
     },

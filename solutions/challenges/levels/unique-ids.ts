@@ -6,11 +6,12 @@ const LOAD = { durationMs: 2_000, rate: 500, clientsPerNode: 8 } as const
 const NETWORK = { partition: 3, loss: 2, duplication: 1 } as const
 const MACHINES = { ...NETWORK, crash: 3, blackout: 1, jump: 4 } as const
 const CRASHING = {
-  seeds: 35,
+  seeds: 43,
   faults: MACHINES,
   adversary: {
     afterSeed: 15,
     tactics: ['lose writes', 'reboot senders', 'lose writes', 'repeat the time'],
+    last: { afterSeed: 35, tactics: ['drain a node'] },
     restartsMax: 4,
     rateMax: LOAD.rate,
   },

@@ -51,7 +51,10 @@ export const cacheWorkload: WorkloadFactory = ({ isAdversarial, isContended }, _
         for (const key of KEYS) await client.call({ type: 'read', key })
       },
     }),
-    check: (history) => findUnstoredWrite(history, versions) ?? findStaleRead(history, versions),
+    check(history) {
+      const violation = findUnstoredWrite(history, versions) ?? findStaleRead(history, versions)
+      return violation && { lesson: '/07-key-value-service/consistency', ...violation }
+    },
   }
 }
 

@@ -42,6 +42,7 @@ interface Log {
 
 const POLL_LAG_MS = 1_000
 const LESSONS = {
+  order: '/07-key-value-service/7.3-linearizable',
   stream: '/09-streams-and-shards/9.2-stream',
   once: '/09-streams-and-shards/9.3-once',
   errors: '/07-key-value-service/7.5-client',
@@ -283,7 +284,7 @@ function checkCommits({ operations }: History): Violation | undefined {
           rule: 'a committed offset never goes back',
           seen: `${seen} ${named(higher.operation)} had committed ${higher.offset}`,
           operations: [higher.operation, list],
-          lesson: LESSONS.once,
+          lesson: LESSONS.order,
         }
       }
       if (offset <= 0 || own.some((each) => each.offset === offset && each.operation.start < list.end)) continue

@@ -31,7 +31,8 @@ const LESSONS = {
   duplicates: '/07-key-value-service/7.2-session',
   errors: '/07-key-value-service/7.5-client',
   persistence: '/05-raft/5.4-persistence',
-  commit: '/05-raft/5.3-commit',
+  /** To clients, mistakes in elections, in replication and in commitment all look the same. */
+  invariants: '/challenges/reference#your-own-invariants',
   reads: '/05-raft/5.7-reads',
 } as const
 
@@ -158,7 +159,9 @@ function explain(
       return { why: `although no client had written ${found}`, evidence: [], lesson: LESSONS.order }
     if (source.outcome === 'failed') {
       const why = `although ${describe(source)}, which promises that it had no effect`
-      return { why, evidence: [source], lesson: LESSONS.errors }
+      // A `cas` that has both failed its comparison and taken effect was executed twice.
+      const wasCompared = accessOf(source, true) !== undefined
+      return { why, evidence: [source], lesson: wasCompared ? LESSONS.duplicates : LESSONS.errors }
     }
   }
   const cause = lessonFor(faults)
@@ -173,12 +176,14 @@ function explain(
     const why = `although ${describe(newer)} before that, at ${formatMs(newer.endMs)}, so ${found === MISSING ? 'the key existed' : `${found} had been replaced`}`
     const causes =
       source === undefined ? '' : `. Either a node used an old copy, or the write of ${found} took effect twice`
-    // If no node ends with the old state, the read was stale, and no write was lost.
+    // If the newer state returns, and no node ends with the old one, the read was stale, and no write was lost.
     const later = accesses.filter(
       (each) => each.isCertain && each.found !== undefined && each.operation.start > operation.end,
     )
+    const replacement = others.find((each) => each.operation === newer)
     const isStale =
-      operation.request.type === 'read' &&
+      culprit.written === undefined &&
+      later.some((each) => each.found === (replacement?.written ?? replacement?.found)) &&
       !operation.isFinal &&
       later.every((each) => !each.operation.isFinal || each.found !== found)
     return {
@@ -200,7 +205,8 @@ function explain(
 function lessonFor(faults: History['faults']): string | undefined {
   if (faults.length === 0) return undefined
   if (faults.every(({ kind }) => kind === 'crash')) return LESSONS.persistence
-  return faults.some(({ kind }) => /partition|crash|pause/.test(kind)) ? LESSONS.commit : LESSONS.duplicates
+  if (faults.some(({ kind }) => /partition|crash|pause/.test(kind))) return LESSONS.invariants
+  return faults.some(({ kind }) => kind === 'duplication') ? LESSONS.duplicates : undefined
 }
 
 /** Forgets one result after another while the history stays invalid. Returns those that contradict the culprit. */

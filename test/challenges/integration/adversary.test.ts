@@ -4,12 +4,13 @@ import { CHALLENGES } from '#challenges/catalog'
 import { start } from '#challenges/designs/lin-kv/raft'
 import { simulatedNodes } from '#challenges/harness/cluster'
 import { levelOf } from '#challenges/harness/level'
-import { planSeed, THOROUGH_SEED_MIN } from '#challenges/harness/plan'
+import { planSeed, THOROUGH_SEED_MIN, tacticsOf } from '#challenges/harness/plan'
 import { runPlan } from '#challenges/harness/run'
 import { SimulationWithStragglers } from '#challenges/harness/stragglers'
 import { linKv } from '#challenges/levels/lin-kv'
 import type { Node } from '#challenges/node'
 import { echoWorkload } from '#challenges/workloads/echo'
+import { seedForEachTactic } from '../solutions.ts'
 
 const levels = CHALLENGES.flatMap((challenge) =>
   challenge.levels.map((_, index) => [challenge.name, index + 1, levelOf(challenge, index + 1)] as const),
@@ -27,10 +28,10 @@ function chatter(node: Node): void {
 test.each(levels)(
   'in %s, level %i, the adversary uses only the faults that the page describes',
   async (name, _number, level) => {
-    const { afterSeed = 0, tactics = [] } = level.adversary ?? {}
+    const seeds = seedForEachTactic(level)
     const kinds = level.faults['restart storm'] ? ['crash', 'partition', 'delay'] : Object.keys(level.faults)
     let count = 0
-    for (let seed = afterSeed + 1; seed <= afterSeed + tactics.length; seed++) {
+    for (const seed of seeds) {
       const test = { workload: echoWorkload, settings: level, runtime: simulatedNodes(chatter) }
       const { faults } = (await runPlan(test, planSeed({ ...level, rate: 4 }, seed))).scenario
       count += faults.length
@@ -48,7 +49,7 @@ test.each(levels)(
         ).toBeLessThanOrEqual(4)
       }
     }
-    expect(count).toBeGreaterThan(tactics.length)
+    expect(count).toBeGreaterThan(seeds.length)
   },
 )
 
@@ -63,7 +64,7 @@ test.each(levels)(
   },
 )
 
-test.each([...new Set(levels.flatMap(([, , { adversary }]) => adversary?.tactics ?? []))])(
+test.each([...new Set(levels.flatMap(([, , { adversary }]) => (adversary ? tacticsOf(adversary) : [])))])(
   'the recorded plan of the tactic "%s" repeats its history',
   async (tactic) => {
     const settings = { ...levelOf(linKv, 3), durationMs: 3_000, rate: 10 }

@@ -45,7 +45,10 @@ const MISTAKES: Mistake[] = [
     33,
     ['disk.sync().then(() => role', 'disk.sync(); Promise.resolve().then(() => role'],
   ],
-  ['keeps its match indexes between terms', 7, 10, ['match.clear()', '']],
+  ['keeps its match indexes between terms', 7, 17, ['match.clear()', '']],
+  ['campaigns before the sync', 5, 122, ['await disk.sync()', 'disk.sync()']],
+  ['truncates its log only in memory', 5, 128, ['disk.delete(', 'void (']],
+  ['forgets a term in which it did not vote', 7, 68, ['batch.length = 0\n    save()', 'batch.length = 0']],
 ]
 
 test.each(MISTAKES)('a Raft that %s fails level %i', async (_name, level, seed, ...edits) => {

@@ -83,6 +83,14 @@ const WRONG: readonly WrongSolution[] = [
     ],
   },
   {
+    name: 'gives up with a definite error after its client has timed out',
+    level: 2,
+    seed: 91,
+    report: /error 11/,
+    design: 'list-per-key',
+    edits: [['RpcError(ErrorCode.timeout', 'RpcError(ErrorCode.temporarilyUnavailable']],
+  },
+  {
     name: 'keeps its logs in the memory of one node',
     level: 3,
     report: /an offset has only one message[\s\S]*n1 crash/,

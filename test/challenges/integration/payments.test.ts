@@ -17,7 +17,7 @@ testChecker(payments, [
   },
   {
     name: 'looks first, but has no key',
-    level: 1,
+    level: 2,
     report: /charged by n\d at \d+ ms without a key/,
     design: 'look-first',
     edits: [[', key: order }', ' }']],
@@ -63,6 +63,6 @@ testChecker(payments, [
     level: 4,
     report: /per order, where 4|every accepted order is charged/,
     design: 'look-first',
-    edits: [['ATTEMPTS_PER_SECOND = 9', 'ATTEMPTS_PER_SECOND = 30']],
+    edits: [['REQUESTS_PER_SECOND = 19', 'REQUESTS_PER_SECOND = 30']],
   },
 ])

@@ -29,6 +29,18 @@ testChecker(
       source: program(`node.on('generate', ({ msg_id }) => ({ id: msg_id }))`),
     },
     {
+      name: 'reserves only one block for each start',
+      level: 3,
+      seed: 36,
+      report: /no ID is issued twice/,
+      shrinks: false,
+      design: 'blocks',
+      edits: [
+        ['BLOCK_SIZE = 1_000', 'BLOCK_SIZE = 500\nlet blocks = 0'],
+        ['count === reserved', 'blocks++ === 0'],
+      ],
+    },
+    {
       name: 'tells its starts apart by the wall clock',
       level: 3,
       report: /twice[\s\S]*jumps \d+ ms back/,

@@ -13,18 +13,20 @@ interface Order {
 /** A lookup that takes longer is discarded, because its answer could outlive the key. */
 const LOOKUP_TIMEOUT_MS = 700
 const CHARGE_TIMEOUT_MS = 2_000
-/** Each node's share of the provider's limit: an attempt is two requests. */
-const ATTEMPTS_PER_SECOND = 9
+/** Just below the provider's limit. Each node gets an equal share. */
+const REQUESTS_PER_SECOND = 19
 
 /** Starts a node. */
 export function start(node: Node): void {
   const { disk } = node
   const queue = disk.keys().flatMap((key) => disk.get<Order>(key) ?? [])
+  /** A charge can't wait for its turn, so it takes the turn of a later lookup. */
+  let borrowedTurns = 0
 
   node.on<Order>('pay', async ({ order, amount }) => {
     disk.set(order, { order, amount })
     await disk.sync()
-    queue.push({ order, amount })
+    if (!queue.some((each) => each.order === order)) queue.push({ order, amount })
   })
 
   async function attempt({ order, amount }: Order): Promise<void> {
@@ -34,8 +36,10 @@ export function start(node: Node): void {
         { type: 'lookup', order },
         LOOKUP_TIMEOUT_MS,
       )
-      if (charges.length === 0)
+      if (charges.length === 0) {
+        borrowedTurns += 1
         await node.rpc('provider', { type: 'charge', order, amount, key: order }, CHARGE_TIMEOUT_MS)
+      }
       disk.delete(order)
     } catch (error) {
       if (!(error instanceof RpcError)) throw error
@@ -43,7 +47,11 @@ export function start(node: Node): void {
     }
   }
 
-  node.every((1_000 * node.ids.length) / ATTEMPTS_PER_SECOND, () => {
+  node.every((1_000 * node.ids.length) / REQUESTS_PER_SECOND, () => {
+    if (borrowedTurns > 0) {
+      borrowedTurns -= 1
+      return
+    }
     const next = queue.shift()
     if (next !== undefined) void attempt(next)
   })
