@@ -10,7 +10,7 @@ export const TURN_FILE = 'sim_turn'
 /** The SQLSTATE of a notice such as `sleep 1.5`, which is meant for the simulator. */
 export const REQUEST_CODE = 'QS001'
 
-const TURN_FIELDS = ['transactionMs', 'statementMs', 'clockMs', 'session', 'pid'] as const
+const TURN_FIELDS = ['pid', 'transactionMs', 'statementMs', 'clockMs', 'session'] as const
 const FIELD_BYTES = 20
 
 /** Which backend may run, and its times since 1970. */
@@ -54,11 +54,14 @@ const NOW = `if real_now() < real_statement_timestamp() then return ${time('tran
   return to_timestamp(coalesce(nullif(current_setting('sim.began', true), ''),
     real_set_config('sim.began', (${field('clockMs')} * 1000)::bigint::text, true))::float8 / 1e6)`
 
-/** Sends a request, and waits for the backend's next turn. It calls `now()` first, so that the wait doesn't change its result. */
+/**
+ * Sends a request, and waits for the backend's next turn. It calls `now()` first, so that the wait doesn't change its result.
+ * The file can change between two reads. If the loop read `pid` first, it could combine its own with another turn's time.
+ */
 const yieldTurn = (text: string) => `declare since float8 := ${field('clockMs')}; began timestamptz := now(); begin
   if ${field('pid')} <> real_pg_backend_pid() then return; end if;
   ${request(text)}
-  while ${field('pid')} <> real_pg_backend_pid() or ${field('clockMs')} = since loop perform real_pg_sleep(0.001); end loop;
+  while ${field('clockMs')} = since or ${field('pid')} <> real_pg_backend_pid() loop perform real_pg_sleep(0.001); end loop;
 end`
 
 const CLOCK = [
