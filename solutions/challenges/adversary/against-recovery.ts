@@ -78,7 +78,7 @@ export async function rotateMajorities(adversary: Adversary): Promise<void> {
   }
 }
 
-/** A candidate's disk stalls. If it wins all the same, it restarts, and joins the nodes that missed the election. */
+/** A candidate's disk stalls. If it wins anyway, it restarts, and joins the nodes that missed the election. */
 export async function stallCandidate(adversary: Adversary): Promise<void> {
   adversary.silence(adversary.nodes)
   while (adversary.isActive) {

@@ -47,7 +47,11 @@ export function start(node: Node): void {
     const id = `${node.id}/${node.random.integer(0, 2 ** 32)}/${node.random.integer(0, 2 ** 32)}`
     const deadlineMs = node.clock.now() + DEADLINE_MS
     while (node.clock.now() < deadlineMs) {
-      const leader = leaderOf(raft.state) ?? node.id
+      const leader = leaderOf(raft.state)
+      if (leader === undefined) {
+        await node.sleep(RETRY_MS)
+        continue
+      }
       const result = await node.rpc<Result>(leader, { type: 'submit', id, request }, ATTEMPT_MS).catch(() => undefined)
       if (result?.code !== undefined) throw new RpcError(result.code, 'the key is missing, or has another value')
       if (result !== undefined) return { value: result.value }
