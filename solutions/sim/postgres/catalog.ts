@@ -165,5 +165,21 @@ const RANDOMNESS = [
     execute function sim_seed_extensions();`,
 ]
 
+/** PostgreSQL takes no lock on the name of such an object, so two transactions that create it at once can collide. */
+const CREATED = ['table', 'index', 'sequence', 'type', 'schema', 'extension', 'function', 'procedure']
+
+/** Reports a `CREATE` statement, unless `IF NOT EXISTS` has skipped it. */
+const CREATION = [
+  define(
+    'sim_report_creation()',
+    'event_trigger',
+    `if ${field('pid')} = real_pg_backend_pid()
+      and exists (select from pg_event_trigger_ddl_commands() where schema_name is distinct from 'pg_temp')
+    then ${request('lower(tg_tag)')} end if`,
+  ),
+  `create event trigger sim_report_creation on ddl_command_end when tag in (${CREATED.map((kind) => `'create ${kind}'`)})
+    execute function sim_report_creation();`,
+]
+
 /** Runs once, in the template of all databases. */
-export const CATALOG_SQL: string = [...CLOCK, ...KEYWORDS, ...SESSIONS, ...RANDOMNESS].join('\n')
+export const CATALOG_SQL: string = [...CLOCK, ...KEYWORDS, ...SESSIONS, ...RANDOMNESS, ...CREATION].join('\n')

@@ -187,10 +187,9 @@ export class Engine {
     for (const warning of this.#server.routines.get(this.#database)?.observe(session.sql) ?? [])
       this.#observer.warn(warning)
     for (const other of this.#sessions) {
-      const kind = session.collisionWith(other)
-      if (kind !== undefined)
+      if (session.collidesWith(other))
         this.#observer.warn(
-          `two connections created the same ${kind} at once. On a real server, one can fail unless both take a lock first`,
+          `two connections created the same ${other.created} at once. On a real server, one can fail unless both take a lock first`,
         )
     }
   }
@@ -262,6 +261,7 @@ export class Engine {
   #onRequest(session: Session, text: string): void {
     const [verb = '', argument = '', ...value] = text.split(' ')
     if (verb === 'sleep') session.wait = { kind: 'sleep', untilMs: this.#nowMs + Math.max(1, 1_000 * Number(argument)) }
+    else if (verb === 'create') session.created ??= argument
     else if (verb === 'pause') session.onPauseCall(this.#nowMs)
     else if (verb === 'clock')
       this.#failure = unsupported(session.host, describeRelativeTime([argument, ...value].join(' ')))

@@ -25,7 +25,7 @@ export class Exchange {
     return this.#awaited === 0
   }
 
-  /** Whether neither a statement nor a transaction is under way. */
+  /** Whether neither a statement nor a transaction is in progress. */
   get isIdle(): boolean {
     return this.isReady && this.status === 'I'
   }

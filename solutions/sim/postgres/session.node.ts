@@ -11,9 +11,6 @@ const UNKNOWN_ROLE = /^role .* does not exist$/
 const OWN_NAME = 'quorum/sim'
 const TO_SAVEPOINT = /\brollback\s+(?:\w+\s+)?to\b/i
 const TAKES_LOCK = /pg_\w*advisory|\block\s/i
-const REPLACED = /\bcreate\s+or\s+replace\s+(function|procedure)\s/i
-/** The notice of `CREATE … IF NOT EXISTS`. */
-const SKIPPED = /^((?:relation|schema|extension) .*) already exists, skipping$/
 
 /** `SHOW` takes no snapshot, and a named statement leaves the client's unnamed one alone. */
 const SHOW_TIMEOUTS = Object.keys(TIMEOUTS).flatMap((name) => [
@@ -63,6 +60,8 @@ export class Session {
   pauses = true
   /** What the current batch executes. */
   sql = ''
+  /** The kind of the first object that the current batch has created. */
+  created: string | undefined
   #plan: Plan | undefined
   /** The part of the plan that has not been scheduled yet. */
   #rest: readonly Frame[] | undefined
@@ -119,6 +118,7 @@ export class Session {
     this.sql = batch.flatMap((request) => this.#sqlOf(request) ?? []).join('\n;')
     this.#plan = this.pauses ? planPauses(batch, this.sql, exchange.isAutocommit) : { first: batch }
     this.#rest = this.#plan.rest
+    this.created = undefined
     return this.#plan.first
   }
 
@@ -138,21 +138,16 @@ export class Session {
     this.wait = { kind: 'pause', untilMs: nowMs + PAUSE_MS, rest: [] }
   }
 
-  /** Returns the kind of object that this session has tried to create while `earlier` was creating it, with no lock between them. */
-  collisionWith(earlier: Session): string | undefined {
-    const isCreating = (each: Session) =>
-      each.#plan?.isAtomicDdl &&
-      each.wait?.kind === 'pause' &&
-      each.exchange.status === 'I' &&
-      !TAKES_LOCK.test(each.sql)
-    if (earlier === this || !isCreating(this) || !isCreating(earlier) || earlier.sql !== this.sql) return undefined
-    const skippedBy = (each: Session) =>
-      each.#held.flatMap((reply) => (reply.type === 'N' && SKIPPED.exec(noticeFields(reply).M ?? '')?.[1]) || [])
-    const existed = new Set(skippedBy(earlier))
+  /** Whether this session has repeated a query with which `earlier` is still creating an object, with no lock between them. */
+  collidesWith(earlier: Session): boolean {
+    const isCreating =
+      earlier.created !== undefined && earlier.#plan?.isAtomicDdl === true && earlier.wait?.kind === 'pause'
     return (
-      skippedBy(this)
-        .find((object) => !existed.has(object))
-        ?.split(' ')[0] ?? REPLACED.exec(this.sql)?.[1]?.toLowerCase()
+      isCreating &&
+      earlier !== this &&
+      earlier.exchange.isIdle &&
+      earlier.sql === this.sql &&
+      !TAKES_LOCK.test(this.sql)
     )
   }
 

@@ -162,6 +162,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
       sim.client('ada', async () => {
         const both = [await connect(), await connect()]
         for (const sql of [
+          'set client_min_messages = warning', // as Sequelize does
           'create schema if not exists public',
           'select pg_advisory_xact_lock(1); create schema if not exists locked',
           'create table if not exists b ()',
@@ -175,7 +176,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
       [
         "in db, the function stamp contains 'now', probably as a time, which is not simulated",
         "in db, the string 'today' was used with a temporary or new table. If it is a time, it read the real clock",
-        "in db, two connections created the same relation at once. On a real server, one can fail unless both take a lock first",
+        "in db, two connections created the same table at once. On a real server, one can fail unless both take a lock first",
       ]
     `)
   })
