@@ -14,7 +14,7 @@ export type FaultKind =
   | 'skew'
 
 /** The signs of a vacuous pass that a test can declare to be intended. */
-export type Allowance = 'unreached-hosts' | 'warm-up' | 'skipped-faults' | 'unsupported-commands'
+export type Allowance = 'unreached-hosts' | 'warm-up' | 'skipped-faults' | 'unsupported-commands' | 'shared-modules'
 
 /** Options for `simulate`. All times are simulated. */
 export interface SimulateOptions {
@@ -43,7 +43,7 @@ export interface SimulateOptions {
   readonly verbose?: boolean | undefined
   /** The folder for the files of a failed run. Default: `.data/replays`. */
   readonly replayFolder?: string | undefined
-  /** What would otherwise fail the simulation because it tests less than it seems to. */
+  /** What would otherwise fail the simulation, or cause a warning, because it tests less than it seems to. */
   readonly allow?: readonly Allowance[] | undefined
   /** Prints neither progress nor the summary. */
   readonly quiet?: boolean | undefined

@@ -9,6 +9,7 @@ import type { Settings } from '#sim/options'
 import { type Sent, timelineOf } from '#sim/report/timeline'
 import { type FailingRoute, Routes, SERVER_ERROR } from '#sim/routes'
 import type { Outcome } from '#sim/run.node'
+import { sharedModulesWarning } from '#sim/shared-modules'
 import type { Attempt } from '#sim/tcp'
 
 const UNSUPPORTED =
@@ -135,7 +136,11 @@ export class Coverage {
     const isExplained = this.#unreached.some(({ rule }) => rule === ANY_SUCCESS)
     const routes = (isExplained ? [] : this.#routes.failing).map((route) => failingRoute(route, this.#calm))
     const shown = routes.filter(({ isFatal }, index) => isFatal || index < ROUTE_WARNINGS_MAX)
-    return [...this.certainGaps, ...this.#unintended([...shown, ...actions, ...idle]), ...conditions]
+    return [
+      ...this.certainGaps,
+      ...this.#unintended([...shown, ...actions, ...idle, ...sharedModules(this.#calm)]),
+      ...conditions,
+    ]
   }
 
   get summary(): SimulationSummary {
@@ -240,6 +245,13 @@ function failingRoute({ host, request, reply, isBroken }: FailingRoute, { topolo
 function idleProcess(name: string): Gap {
   const problem = `${name} neither listened nor connected in any run. Does its entry file start the service?`
   return { rule: `${name} uses the network`, problem, remedy: '', isFatal: false, allowance: 'unreached-hosts' }
+}
+
+/** It is only a warning, because the modules may well keep no state. */
+function sharedModules({ functionServers }: Outcome): readonly Gap[] {
+  const problem = sharedModulesWarning(functionServers)
+  if (problem === undefined) return []
+  return [{ rule: 'each server has its own modules', problem, remedy: '', isFatal: false, allowance: 'shared-modules' }]
 }
 
 /** Returns undefined for an action that only ends a fault, because all faults heal anyway. */

@@ -23,7 +23,13 @@ export interface FaultSettings {
 
 const BASIC_KINDS: readonly FaultKind[] = ['crash', 'pause', 'partition', 'delay', 'reset', 'lost-reply']
 const FAULT_KINDS: readonly FaultKind[] = [...BASIC_KINDS, 'split', 'half-open', 'deploy', 'skew']
-const ALLOWANCES: readonly Allowance[] = ['unreached-hosts', 'warm-up', 'skipped-faults', 'unsupported-commands']
+const ALLOWANCES: readonly Allowance[] = [
+  'unreached-hosts',
+  'warm-up',
+  'skipped-faults',
+  'unsupported-commands',
+  'shared-modules',
+]
 const FAULT_MS_MAX = 8_000
 const SEED_MAX = 2 ** 32 - 1
 const FAULTS_MAX = 1_000

@@ -56,6 +56,8 @@ export interface Outcome {
   readonly scripts: Scripts
   states: HostStates
   readonly topology: Topology
+  /** The hosts of `sim.server`. */
+  readonly functionServers: readonly Named<unknown>[]
   readonly suspects: readonly string[]
   readonly databaseWarnings: readonly string[]
   readonly hits: readonly Hit[]
@@ -154,6 +156,7 @@ class Run {
       scripts: new Map(declared.redisHosts.flatMap(({ scripts }) => [...scripts])),
       states: world.states,
       topology: declared.topology,
+      functionServers: declared.servers.filter(([name]) => !declared.processes.has(name)),
       hits: this.#injector.hits,
       attempts: this.#attempts,
       listeners: world.tcp.listeners,

@@ -8,12 +8,13 @@ import { failureOf } from '../support.ts'
 
 /** More seeds make a longer campaign: `SIM_SEEDS=1000 npx vitest run test/sim/integration/libraries.test.ts`. */
 const seeds = Number(process.env.SIM_SEEDS ?? 4)
+const options = { seeds, quiet: true, allow: ['shared-modules'] } as const
 
 describe('an unchanged library', { timeout: 60_000 + seeds * 2_000 }, () => {
   test.each(Object.entries(LIBRARIES))(
     'gives the right answers under faults, twice in the same way: %s',
     async (_, setup) => {
-      await expect(simulate({ seeds, settleMs: 0, quiet: true }, setup)).resolves.toMatchObject({ warnings: [] })
+      await expect(simulate({ ...options, settleMs: 0 }, setup)).resolves.toMatchObject({ warnings: [] })
     },
   )
 
@@ -32,7 +33,7 @@ describe('an unchanged library', { timeout: 60_000 + seeds * 2_000 }, () => {
 
 describe('the box office', { timeout: 60_000 + seeds * 2_000 }, () => {
   test('sells each seat once under faults', async () => {
-    await expect(simulate({ seeds, quiet: true }, boxOffice(BOX_OFFICE))).resolves.toMatchObject({ warnings: [] })
+    await expect(simulate(options, boxOffice(BOX_OFFICE))).resolves.toMatchObject({ warnings: [] })
   })
 
   test('fails if it tells a buyer who retries that their own seat is sold', async () => {

@@ -59,6 +59,7 @@ describe('a simulation', { timeout: 60_000 }, () => {
       1,
       (sim) => [sim.kv('db', { nodes: 1 }), shop(sim, () => get('http://logs.invalid:9200').then(() => 'ok'))],
     ],
+    ['a second, different server', 0, (sim) => [shop(sim), sim.server('bank', () => import('node:http'))]],
     ['a skipped repair', 0, (sim) => [shop(sim), sim.at(2_000, () => sim.heal())]],
     ['a server that the test has crashed', 0, (sim) => [shop(sim), sim.at(1, () => sim.crash('shop'))]],
     ['a missing optional host', 1, (sim) => shop(sim, () => get('http://metrics.invalid').then(() => 'ok'))],
@@ -157,6 +158,24 @@ describe('a simulation', { timeout: 60_000 }, () => {
     const entry = join(application({ 'main.js': 'exports.start = () => {}' }), 'main.js')
     const { warnings } = await simulate(CALM, (sim) => [shop(sim), sim.process('mailer', entry)])
     expect(warnings).toEqual([expect.stringContaining('mailer neither listened nor connected')])
+  })
+
+  const listen = (port: number) => http.createServer().listen(port)
+
+  test.each<[string, Setup]>([
+    [
+      'east, west share their modules',
+      (sim) => [sim.server('east', () => listen(80)), sim.server('west', () => listen(81))],
+    ],
+    [
+      'web-1, web-2 share their modules',
+      (sim) => [sim.server('web-1', () => listen(80)), sim.server('web-2', () => {})],
+    ],
+    ['the modules that web imports keep their state', (sim) => sim.server('web', () => import('../retry.ts'))],
+  ])('warns that %s, unless it allows that', async (text, servers) => {
+    const setup: Setup = (sim) => [shop(sim), servers(sim)]
+    expect((await simulate(CALM, setup)).warnings).toEqual([expect.stringMatching(`${text}.*sim.process`)])
+    expect((await simulate({ ...CALM, allow: ['shared-modules'] }, setup)).warnings).toEqual([])
   })
 
   test('holds its clients back until a slow process listens', async () => {
