@@ -65,6 +65,8 @@ export class HostProcess {
   onError = (error: unknown): void => this.#os?.fail(error)
   /** For each timer and socket, whether it keeps the process alive. */
   readonly handles = new Set<() => boolean>()
+  /** For each new timer that is still on Node's own list, the function that takes it off. */
+  readonly listedTimers = new Set<() => void>()
   /** Whether the process exits when no handle keeps it alive, as a program does. A test's function just stays idle. */
   exitsWhenIdle = false
   /** How many servers keep the process alive. While one does, there is no need to look at the other handles. */

@@ -91,6 +91,9 @@ export const SAME: Readonly<Record<string, string>> = {
   'a rejection that becomes an exception': `process.on('uncaughtException', ({ message }, origin) => see(message, origin)); Promise.reject(new Error('boom'))`,
   'exceptions in callbacks': `process.on('uncaughtException', see); const boom = () => { throw 'boom' }
     for (const later of [setTimeout, setImmediate, queueMicrotask, process.nextTick]) later(boom)`,
+  'a timer that a slow callback sets before it throws': `process.on('uncaughtException', see)
+    for (const later of [process.nextTick, setImmediate, queueMicrotask]) await new Promise((resolve) => setTimeout(later, 1, () => {
+      setTimeout(() => resolve(see('timer'))); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5); throw 'boom' }))`,
   'work that beforeExit adds': `process.once('beforeExit', (code) => setTimeout(see, 1, code))`,
   'process.exit': `setTimeout(() => { see('before'); process.exit(); see('after') }); setTimeout(see, 60000)`,
   'work in other threads': `see((await fs.promises.stat(__filename)).isFile(), (await crypto.subtle.digest('SHA-1', Buffer.of())).byteLength)

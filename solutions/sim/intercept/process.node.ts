@@ -9,6 +9,7 @@ import { currentProcess, type HostProcess } from '#sim/host-process.node'
 import { nodeError } from '#sim/intercept/errors.node'
 import { findCallback, type NodeFunction, type Patches } from '#sim/intercept/patches.node'
 import type { Realm } from '#sim/intercept/realm.node'
+import { unlistNewTimers } from '#sim/intercept/timers.node'
 
 /** The events that concern the life of a process. A simulated process has its own. */
 const LIFECYCLE_EVENT = /^(?:SIG[A-Z0-9]+|exit|beforeExit|uncaughtException(?:Monitor)?|unhandledRejection)$/
@@ -69,8 +70,10 @@ function patchOutput(patches: Patches): void {
 function patchLifecycle(patches: Patches, process: NodeJS.Process): void {
   // Test runners listen for uncaught errors, and would report each run's exception as an error of the test file.
   patches.inHosts<[string, ...unknown[]]>(process, 'emit', (host, [event, ...args], self, real) => {
-    if (event === 'uncaughtException') host.uncaught(args[0])
-    else if (event === 'unhandledRejection') host.uncaught(args[0], args[1])
+    if (event === 'uncaughtException') {
+      host.uncaught(args[0])
+      unlistNewTimers(host) // after an exception, Node may run its timers before the pending microtasks
+    } else if (event === 'unhandledRejection') host.uncaught(args[0], args[1])
     else if (self === process && !LIFECYCLE_EVENT.test(String(event)))
       return event === 'rejectionHandled' || real(event, ...args)
     else if (event !== 'uncaughtExceptionMonitor') return host.events.emit(event, ...args)

@@ -51,10 +51,17 @@ export function adoptTimeout(process: HostProcess, timeout: Timeout): void {
   if (name !== REAL_TIME_CALLBACK) start()
   timeout.refresh = start
   // Node lists the timer only after the hook returns.
-  void Promise.resolve().then(() => {
+  if (process.listedTimers.size === 0) void Promise.resolve().then(() => unlistNewTimers(process))
+  process.listedTimers.add(() => {
     unlist(timeout)
     keepNumber(process, timeout)
   })
+}
+
+/** Takes a process's new timers off Node's list. It must run before Node's timers do, or they would also fire in real time. */
+export function unlistNewTimers({ listedTimers }: HostProcess): void {
+  for (const takeOff of listedTimers) takeOff()
+  listedTimers.clear()
 }
 
 /** A timer that was converted to a number can be cleared by that number, but `unlist` makes Node forget the number. */
