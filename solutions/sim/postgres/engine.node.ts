@@ -347,7 +347,7 @@ export class Engine {
   }
 
   async #cancel(session: Session, reason?: Frame): Promise<void> {
-    if (session.wait === undefined || session.wait.kind === 'pause') return
+    if (!session.isCancellable) return
     session.cancelReason = reason
     await this.#run(session, (backend) => backend.signal('SIGCONT'), true)
   }

@@ -38,6 +38,12 @@ export function syntaxOf(token: Token | undefined): string {
   return token?.kind === 'word' || token?.kind === 'other' ? token.value : ''
 }
 
+/** Returns the code in a string that is the body of a function or of a `DO` block. */
+export function codeOf({ value, start, end }: Token): string {
+  const isInQuotes = end - start === value.length + 2
+  return isInQuotes ? value.replaceAll("''", "'") : value
+}
+
 /** Returns the names that precede a parenthesis. Those of all called functions are among them. */
 export function calledNames(tokens: readonly Token[]): readonly string[] {
   const isCalled = ({ kind }: Token, at: number) =>

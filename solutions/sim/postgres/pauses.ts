@@ -2,7 +2,7 @@
  * A query is not atomic: another one can take its snapshot before the first commits, or commit between two of its statements.
  * That is why `INSERT … WHERE NOT EXISTS` can insert twice. To let such races happen, a query pauses at those points.
  */
-import { calledNames, splitStatements, syntaxOf, type Token } from '#sim/postgres/lexer'
+import { calledNames, codeOf, splitStatements, syntaxOf, type Token, tokenize } from '#sim/postgres/lexer'
 import { Fields, type Frame, frame } from '#sim/postgres/wire'
 
 /** In simulated time. It is similar to a packet's latency. */
@@ -14,6 +14,7 @@ const PAUSES_MAX = 20
 const USES_DATA = /^(?:select|insert|update|delete|merge|with|call|do|execute)$/
 /** Keywords and built-in functions that often precede a parenthesis. Any other name may be a function that writes. */
 const NEVER_WRITES = /^(?:select|from|join|on|where|and|or|not|in|any|exists|count|sum|min|max|coalesce|lower|now)$/
+const DDL = /^\s*(?:create|alter)\s+(?!temp)\w/i
 /** With a setting other than the default, the server would read this text differently than the lexer does. */
 const AMBIGUOUS = /\\'|\uFFFD/
 
@@ -55,8 +56,16 @@ export function asSimpleReplies(replies: readonly Frame[]): Frame[] {
 /** Whether a statement, or its `DO` block, creates something that other sessions see. */
 export function createsObject(tokens: readonly Token[]): boolean {
   const [verb, noun] = [syntaxOf(tokens[0]), syntaxOf(tokens[1])]
-  if (verb === 'do') return tokens.some(({ value }) => /\b(?:create|alter)\s+(?!temp)\w/i.test(value))
+  if (verb === 'do') return tokens.some((token) => token.kind === 'string' && hasDdl(tokenize(codeOf(token))))
   return verb === 'create' && !noun.startsWith('temp')
+}
+
+/** A string counts only if the block may execute it. */
+function hasDdl(block: readonly Token[]): boolean {
+  const executes = block.some((token) => syntaxOf(token) === 'execute')
+  return block.some((token, at) =>
+    DDL.test(executes && token.kind === 'string' ? token.value : `${syntaxOf(token)} ${syntaxOf(block[at + 1])}`),
+  )
 }
 
 function withPauses(sql: string, statements: readonly (readonly Token[])[]): string {

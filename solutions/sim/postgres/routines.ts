@@ -1,5 +1,5 @@
 /** Follows a database's functions, procedures and triggers, to warn when a client runs one that isn't fully simulated. */
-import { calledNames, splitStatements, syntaxOf, type Token, tokenize } from '#sim/postgres/lexer'
+import { calledNames, codeOf, splitStatements, syntaxOf, type Token, tokenize } from '#sim/postgres/lexer'
 import { createsObject } from '#sim/postgres/pauses'
 import { CLOCK_KEYWORD, RELATIVE_TIME, rewrite } from '#sim/postgres/rewrite'
 
@@ -56,10 +56,9 @@ function inspect(name: string, definition: readonly Token[], ignoresRaces: boole
   const body = definition.find(
     ({ kind }, at) => kind === 'string' && (isBlock || syntaxOf(definition[at - 1]) === 'as'),
   )
-  const isInQuotes = body !== undefined && body.end - body.start === body.value.length + 2
-  const code = isInQuotes ? body.value.replaceAll("''", "'") : (body?.value ?? '')
+  const code = body === undefined ? '' : codeOf(body)
   const tokens = body === undefined ? definition : tokenize(code)
-  const statements = textOf(tokens).split(' ; ')
+  const statements = textOf(tokens).split(/ (?:;|then|loop) /)
   const problems = [...rewrite(code).unsupported, ...realClockUses(tokens)]
   const warnings = problems.map((what) => `${name} contains ${what}, which is not simulated`)
   if (!ignoresRaces && statements.filter((text) => QUERY.test(text)).length > 1)

@@ -138,6 +138,11 @@ export class Session {
     this.wait = { kind: 'pause', untilMs: nowMs + PAUSE_MS, rest: [] }
   }
 
+  /** Whether the backend is waiting inside a statement. In a pause before the commit, its statement is over. */
+  get isCancellable(): boolean {
+    return this.wait?.kind === 'pause' ? this.#isInPauseCall : this.wait !== undefined
+  }
+
   /** Whether this session has repeated a query with which `earlier` is still creating an object, with no lock between them. */
   collidesWith(earlier: Session): boolean {
     const isCreating =
@@ -172,6 +177,7 @@ export class Session {
 
   /** Keeps a reply for the client, with the simulator's changes undone. */
   hold(reply: Frame): void {
+    if (reply.type === 'E') this.#isInPauseCall = false
     if (reply.type === 'C' && this.#isInPauseCall) {
       this.#isInPauseCall = false
       return

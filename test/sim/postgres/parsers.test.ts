@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { Exchange } from '#sim/postgres/exchange'
 import { splitStatements } from '#sim/postgres/lexer'
 import { PostgresMessageTypes } from '#sim/postgres/message-type'
+import { createsObject } from '#sim/postgres/pauses'
 import { findPrograms } from '#sim/postgres/programs.node'
 import { rewrite } from '#sim/postgres/rewrite'
 import { Routines } from '#sim/postgres/routines'
@@ -34,6 +35,7 @@ test.each([
 test.each([
   ['select a into x from t; select b into y from u', ['races between its queries']],
   ['update t set a = 1; update u set a = 2', ['races between its queries']],
+  ['if (select n from s) > 0 then update s set n = n - 1; end if', ['races between its queries']],
   [`delete from t where at <= 'yesterday'`, [`'yesterday', probably`]],
   [`x := timestamp 'now'`, [`'now', probably`]],
   [`x := 'at < current_date'; execute 'delete from t where ' || x`, ['CURRENT_DATE in dynamic SQL']],
@@ -46,6 +48,17 @@ test.each([
   const schema = `create function public.f() as $$ begin ${body}; end $$; create procedure "P"() as 'select f()'`
   expect(routines.observe(`${schema}; grant all on function f() to clerk; select f from t`)).toEqual([])
   expect(routines.observe('call "P"()')).toEqual(expected.map((text) => expect.stringContaining(text)))
+})
+
+test.each([
+  [`create type mood as enum ('ok')`, true],
+  [`execute format('ALTER TABLE %I add b int', 't')`, true],
+  ['create temp table t ()', false],
+  ['-- create the order\n insert into orders values (1)', false],
+  [`raise 'create failed'`, false],
+  [`execute q; raise 'cannot create order'`, false],
+])('only DDL keeps a DO block from racing: %s', (body, expected) => {
+  expect(splitStatements(`do $$ begin ${body}; end $$`).map(createsObject)).toEqual([expected])
 })
 
 test('a script is not split inside a rule or an atomic body', () => {

@@ -88,6 +88,18 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(seen).toEqual(['error ECONNRESET', 'kept', 'error 57P01'])
   })
 
+  test('a query can be cancelled between its statements', async () => {
+    const seen = await withDatabase(INIT, async () => {
+      const [victim, other] = [await connect(), await connect()]
+      const pid = await victim.ask('select pg_backend_pid()')
+      const slow = victim.ask(`${'select 1;'.repeat(19)} select pg_sleep(5)`)
+      await setTimeout(25)
+      await other.ask(`select pg_cancel_backend(${pid})`)
+      return [await slow, (await victim.query('select 1')).command]
+    })
+    expect(seen).toEqual(['error 57014', 'SELECT'])
+  })
+
   test('LISTEN, COPY, cursors, cancelling and TLS work, under any user and database name', async () => {
     const seen = await withDatabase(INIT, async () => {
       const sql = postgres('postgres://shop:secret@db/production', { ssl: 'require' })
