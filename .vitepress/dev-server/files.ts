@@ -4,6 +4,7 @@
  * pages.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { setTimeout } from 'node:timers/promises'
 import type { Connect, Plugin } from 'vite'
 import { readBook } from '../../chapters/commands/exercises.ts'
 import { readStarters } from '../../chapters/commands/starters.ts'
@@ -20,6 +21,9 @@ import { FileRefused, ReaderFile } from './reader-file.ts'
 
 /** An oversized body is drained up to this size, so that the page receives the error response. */
 const READ_BYTES_MAX = 32 * TEXT_BYTES_MAX
+
+/** How long another editor may take to write a file that it has truncated or moved away. */
+const SAVE_MS_MAX = 200
 
 /** A page may also read the files that the reader has added beside a challenge's, because a solution imports them. */
 const BESIDE_CHALLENGES = /^chapters\/challenges(?:\/\w[\w.-]*)+\.ts$/
@@ -62,7 +66,7 @@ async function handle(request: IncomingMessage, file: ReaderFile | undefined): P
   if (method !== 'GET' && !isSameOrigin(request)) return problem(403, 'only the book’s own pages may write files')
   if (file === undefined) return problem(404, 'this path is not an exercise file')
   if (method === 'GET' && request.url?.endsWith(`?${VERSIONS_QUERY}`)) return [200, { versions: file.earlier() }]
-  if (method === 'GET') return [200, file.read()]
+  if (method === 'GET') return [200, await readSaved(file)]
   if (method !== 'PUT' && method !== 'POST') return problem(405, 'the method must be GET, PUT or POST')
   const text = await textOf(request)
   if (text === undefined) return problem(413, 'the file was not saved because it is larger than 1 MB')
@@ -70,6 +74,14 @@ async function handle(request: IncomingMessage, file: ReaderFile | undefined): P
   const seen = headers['if-match']
   if (seen === undefined) return problem(428, 'the if-match header must name the version to replace')
   return [200, file.replace(seen, text)] // 200 on a conflict too: browsers log a 412 as an error
+}
+
+/** An empty or missing file may be in the middle of a save. Showing it would lose the page's cursor and folds. */
+async function readSaved(file: ReaderFile): Promise<FileState> {
+  const state = file.read()
+  if (state.text) return state
+  await setTimeout(SAVE_MS_MAX)
+  return file.read()
 }
 
 /** Returns the request's body, or undefined if it is too large. */

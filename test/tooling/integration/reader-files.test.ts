@@ -194,6 +194,15 @@ describe('the route', () => {
   })
 
   test.each([
+    ['truncated', () => writeFileSync(path, '')],
+    ['moved away', () => rmSync(path)],
+  ])('waits for the save of an editor that has %s the file', async (_, beginSave) => {
+    beginSave()
+    server.once('request', () => writeFileSync(path, 'theirs\n')) // after the route's first read
+    expect((await send('GET', file)).state.text).toBe('theirs\n')
+  })
+
+  test.each([
     ['another origin', { origin: 'http://127.0.0.1:1' }],
     ['another name for this machine', { host: 'book.example', origin: 'http://book.example' }],
     ['no origin', { origin: '' }],
