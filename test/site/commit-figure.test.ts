@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { violations } from './axe.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
+import { pressFirst } from './press-first.ts'
 
 const book = inBrowser(builtSite)
 
@@ -11,12 +12,8 @@ test('a reader rolls a transfer back before the commit point, and forward after 
   await page.goto(`${book.site.address}/11-transactions/11.4-recovery.html`)
   const figure = page.locator('.figure.commit')
   const sentence = () => figure.locator('.figure-sentence').textContent()
-  await expect
-    .poll(async () => {
-      await figure.getByRole('button', { name: 'Crash' }).click() // has no effect before hydration
-      return sentence()
-    })
-    .toContain('has crashed')
+  await pressFirst(figure, 'Crash')
+  await expect.poll(sentence).toContain('has crashed')
   for (const [writes, result] of [
     [4, 'sees 100 and 100'],
     [5, 'sees 70 and 130'],
