@@ -35,7 +35,8 @@ async function waitForHydration(page: Page, first: string): Promise<void> {
   const startOver = page.getByRole('button', { name: 'Start over' })
   await expect
     .poll(async () => {
-      await page.getByRole('button', { name: first, exact: true }).click()
+      if (await startOver.isEnabled()) return true
+      await page.getByRole('button', { name: first, exact: true }).click({ timeout: 2_000 }) // it may become disabled
       return startOver.isEnabled()
     })
     .toBe(true)
