@@ -22,7 +22,7 @@ export interface Plan extends Omit<Scenario, 'actions'> {
   /** Whether the faults are an adversary's, live or recorded. */
   readonly isAdversarial?: boolean
   readonly isContended?: boolean
-  /** `--thorough` looks for bugs. Among enough random loads, one exceeds any budget that a design only just meets. */
+  /** Set for `--thorough`, where a design that is close to its budget would exceed it on some seed by chance. */
   readonly ignoresBudget?: boolean
 }
 

@@ -51,7 +51,7 @@ export interface Observer {
   note(text: string): void
   /** A client used something that differs from run to run. */
   suspect(what: string): void
-  /** A pass says less than it seems to. */
+  /** Reports SQL that is not fully simulated, for the summary of a pass. */
   warn(text: string): void
 }
 

@@ -15,7 +15,7 @@ const USES_DATA = /^(?:select|insert|update|delete|merge|with|call|do|execute)$/
 /** Keywords and built-in functions that often precede a parenthesis. Any other name may be a function that writes. */
 const NEVER_WRITES = /^(?:select|from|join|on|where|and|or|not|in|any|exists|count|sum|min|max|coalesce|lower|now)$/
 const DDL = /^\s*(?:create|alter)\s+(?!temp)\w/i
-/** With a setting other than the default, the server would read this text differently than the lexer does. */
+/** Text whose meaning depends on `standard_conforming_strings` or `client_encoding`, so the lexer may misread it. */
 const AMBIGUOUS = /\\'|\uFFFD/
 
 /** How a batch is sent. */
@@ -60,7 +60,7 @@ export function createsObject(tokens: readonly Token[]): boolean {
   return verb === 'create' && !noun.startsWith('temp')
 }
 
-/** A string counts only if the block may execute it. */
+/** Whether a block contains `CREATE` or `ALTER`. A string counts only if the block uses `EXECUTE`. */
 function hasDdl(block: readonly Token[]): boolean {
   const executes = block.some((token) => syntaxOf(token) === 'execute')
   return block.some((token, at) =>
