@@ -100,6 +100,31 @@ export interface ProcessOptions {
   readonly share?: readonly string[] | undefined
   /** Whether an uncaught exception after a fault restarts the process, instead of failing the run. Default: false. */
   readonly restartOnError?: boolean | undefined
+  /** The absolute path of a folder on the host's own simulated disk. It is empty when a run starts, and survives restarts. */
+  readonly disk?: string | undefined
+}
+
+/** The simulated disk of one host. A path is relative to the disk's folder, or absolute. */
+export interface HostDisk {
+  /** How many syncs have begun and not finished. */
+  readonly pendingSyncs: number
+  /**
+   * Cuts the host's power, even if its process is down, until `sim.restart`. Its peers get no reset. What was synced survives.
+   * The seed decides what becomes of the rest, unless `loseAll` is set.
+   */
+  powerFailure(options?: { readonly loseAll?: boolean }): void
+  /** Makes the next `count` writes fail with `ENOSPC`, possibly after writing a part. `Infinity` fills the disk, and 0 frees it. */
+  failWrites(count: number): void
+  /** Makes the next `count` syncs fail with `EIO`. As on Linux, no later sync saves the data of a failed one. */
+  failSyncs(count: number): void
+  /** Makes each sync take `byMs` longer, including those in progress. `Infinity` stalls them, and 0 lets them finish. */
+  delaySyncs(byMs: number): void
+  /** Returns the relative paths of all files, sorted, with `/` between folders. */
+  files(): string[]
+  /** Returns a copy of a file's bytes, as the host would read them. */
+  read(path: string): Uint8Array
+  /** Replaces or creates a file and its folders, durably. */
+  write(path: string, content: Uint8Array | string): void
 }
 
 /** A simulated Redis host. */
@@ -157,6 +182,8 @@ export interface Sim {
   deploy(host: string): void
   /** Sets a host's wall clock `byMs` ahead of the true time, or behind it if `byMs` is negative. */
   skew(host: string, byMs: number): void
+  /** Returns the disk of a host that `sim.process` has added with the option `disk`. */
+  disk(host: string): HostDisk
 }
 
 /** Declares the hosts and invariants of a run. It is called again for each run. */

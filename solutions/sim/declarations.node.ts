@@ -129,6 +129,9 @@ export class Declarations {
       },
       partition: (some, others) => this.#partition(some, others),
       heal: () => injector.heal('partition'),
+      disk: (name) => {
+        throw new RangeError(`sim.disk: ${show(name)} has no disk`)
+      },
     }
   }
 
