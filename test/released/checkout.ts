@@ -5,10 +5,19 @@ import { join } from 'node:path'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 /** The commit of the last release. */
-export const LAST_RELEASE = '79f1cb4d'
+export const LAST_RELEASE = 'a739e4fe'
 
 /** The commits of all releases, newest first. */
-export const RELEASES = [LAST_RELEASE, '3b4708c6', 'dc2bc2b1', 'fb9791c9', 'de1b2a12', '322a4f50', '6a7b6963']
+export const RELEASES = [
+  LAST_RELEASE,
+  '79f1cb4d',
+  '3b4708c6',
+  'dc2bc2b1',
+  'fb9791c9',
+  'de1b2a12',
+  '322a4f50',
+  '6a7b6963',
+]
 
 const root = join(import.meta.dirname, '../..')
 
@@ -28,9 +37,4 @@ export function extractRelease(commit: string, more: readonly string[] = []): st
   execFileSync('tar', ['-x', '-C', folder], { input: archive.stdout })
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction')
   return folder
-}
-
-/** Extracts the last release, as `extractRelease` does. */
-export function extractLastRelease(): string | undefined {
-  return extractRelease(LAST_RELEASE)
 }

@@ -18,6 +18,7 @@ import { NodeProcesses } from '../../node-processes.ts'
 const CLIENT_RELEASES = [
   { version: '0.1.0', commit: '3b4708c6', application: 'theatre' },
   { version: '0.2.0', commit: '79f1cb4d', application: 'billing' },
+  { version: '0.3.0', commit: 'a739e4fe', application: 'warehouse' },
 ]
 const folder = temporaryFolder('released-clients')
 const libraries = new Map<string, typeof quorum>()

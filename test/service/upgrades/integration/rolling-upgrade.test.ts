@@ -12,9 +12,10 @@ import { readBackup } from '#operations/backup/backup-file.node'
 import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { root } from '../../../../chapters/commands/root.ts'
+import manifest from '../../../../package.json' with { type: 'json' }
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
-import { extractLastRelease, LAST_RELEASE } from '../../../released/checkout.ts'
+import { extractRelease, LAST_RELEASE } from '../../../released/checkout.ts'
 import { freePort } from '../../cluster-command.ts'
 import { SteadyClients } from '../../steady-clients.ts'
 
@@ -58,13 +59,20 @@ async function expectStoredData(redis: Redis): Promise<void> {
   expect(await redis.hgetall('prices')).toEqual({ tea: '5' })
 }
 
-test.for([1, 4])(
-  'a rolling upgrade from the last release with %i shards loses no write, and its backup restores',
+/** `consistent` is the header of an old node's backup, and `mixed` that of the first upgraded node's. */
+const UPGRADES = [
+  { from: 'the last release', commit: LAST_RELEASE, shards: 1, consistent: null, mixed: null },
+  { from: 'the last release', commit: LAST_RELEASE, shards: 4, consistent: 'true', mixed: 'true' },
+  { from: '0.2.0', commit: '79f1cb4d', shards: 4, consistent: null, mixed: 'false' },
+]
+
+test.for(UPGRADES)(
+  'a rolling upgrade from $from with $shards shards loses no write, and its backup restores',
   { timeout: 300_000 },
-  async (shards, context) => {
+  async ({ commit, shards, consistent, mixed }, context) => {
     notOnWindows(context, 'has only one loopback address')
-    const release = extractLastRelease()
-    if (release === undefined) return void (await context.annotate(`the git history lacks ${LAST_RELEASE}`))
+    const release = extractRelease(commit)
+    if (release === undefined) return void (await context.annotate(`the git history lacks ${commit}`))
     const workspace = temporaryFolder('upgrade')
     // The capital letter checks that certificates of the release, which spell the name this way, stay valid.
     const [folder, backup] = [join(workspace, 'Blue'), join(workspace, 'backup')]
@@ -95,20 +103,19 @@ test.for([1, 4])(
       expect(copy.query({ kind: 'get', key: Buffer.from('greeting') }).kind).toBe('value')
       return response.headers.get('consistent')
     }
-    await expect.poll(() => backUpAt(servers[0]), POLLING).toBe(shards === 1 ? null : 'false')
-    await expect.poll(() => backUpAt(servers[1]), POLLING).toBe(null)
+    await expect.poll(() => backUpAt(servers[0]), POLLING).toBe(mixed)
+    await expect.poll(() => backUpAt(servers[1]), POLLING).toBe(consistent)
     await kv(root, 'restart', '--as', operator)
     const answersBefore = clients.answers
     await expect.poll(() => clients.answers, POLLING).toBeGreaterThan(answersBefore + 100)
     await clients.verify()
-    // Release 0.1.0 cannot rename a stream. The tag keeps both names in one slot.
+    // The tag keeps both names in one slot.
     await expect.poll(() => redis.rename('orders', '{orders}:moved'), POLLING).toBe('OK')
     await redis.rename('{orders}:moved', 'orders')
     await expectStoredData(redis)
     for (const server of servers) {
-      const headers = { ...pass.headers, headroom: 'invalid' }
-      const response = await pass.fetch(`${server}/keys/probe`, { method: 'PUT', headers, body: '' })
-      expect(await response.text(), `${server} runs the current code`).toContain('Headroom must be true or false')
+      const response = await pass.fetch(`${server}/cluster`, { headers: pass.headers })
+      expect(await response.json(), `${server} runs the current code`).toMatchObject({ version: manifest.version })
     }
     await expect.poll(() => backUpAt(servers[0]), POLLING).toBe(shards === 1 ? null : 'true')
     await Promise.all(nodes.map((node) => node.stop()))
