@@ -2,19 +2,19 @@
  * Schedules check runs. Saving a file runs its exercise's checks, and saves during a run are coalesced into one more
  * run.
  *
- * Only `saved` starts a run. A page can only read `state`.
+ * Only `saved` and `recheck` start a run. A page can only read `state`.
  */
 
 import type { CheckReport } from '../../chapters/commands/exercise-runner/report.ts'
 import type { Exercise } from '../../chapters/commands/exercises.ts'
-import type { Progress } from '../../chapters/commands/progress.ts'
+import type { Progress, StoreOptions } from '../../chapters/commands/progress.ts'
 import { initialLiveState, type LiveState } from './state.ts'
 
 /** The dependencies of `LiveChecks`. */
 export interface LiveChecksDependencies {
   check(exercise: Exercise): Promise<CheckReport>
   readProgress(warn: (warning: string) => void): Progress
-  recordProgress(report: CheckReport, warn: (warning: string) => void): void
+  recordProgress(report: CheckReport, warn: (warning: string) => void, options: StoreOptions): void
   /** Called with the new state after each change. */
   publish(state: LiveState): void
 }
@@ -22,6 +22,8 @@ export interface LiveChecksDependencies {
 export class LiveChecks {
   readonly #dependencies: LiveChecksDependencies
   readonly #waiting = new Set<Exercise>()
+  /** The exercises to recheck when no saved one is waiting, each with whether the reader worked on it last. */
+  readonly #unchecked = new Map<Exercise, boolean>()
   #running: Promise<void> | undefined
   #state: LiveState = initialLiveState
 
@@ -37,7 +39,17 @@ export class LiveChecks {
   /** Runs the exercise's checks, because one of its files was saved. */
   saved(exercise: Exercise): void {
     this.#waiting.add(exercise)
+    this.#unchecked.delete(exercise)
+    for (const other of this.#unchecked.keys()) this.#unchecked.set(other, false)
     this.#change({ running: [...new Set([...this.#state.running, exercise.number])] })
+    this.#running ??= this.#runWaiting()
+  }
+
+  /** Runs the checks of exercises that were edited while the server was down. A save does not wait for all of them. */
+  recheck(exercises: readonly Exercise[], latest: Exercise | undefined): void {
+    if (exercises.length === 0) return
+    for (const exercise of exercises) this.#unchecked.set(exercise, exercise === latest)
+    this.#change({ running: [...new Set([...this.#state.running, ...exercises.map(({ number }) => number)])] })
     this.#running ??= this.#runWaiting()
   }
 
@@ -53,16 +65,19 @@ export class LiveChecks {
   }
 
   async #runWaiting(): Promise<void> {
-    for (let exercise = first(this.#waiting); exercise !== undefined; exercise = first(this.#waiting)) {
+    const next = () => first(this.#waiting) ?? first(this.#unchecked.keys())
+    for (let exercise = next(); exercise !== undefined; exercise = next()) {
+      const isLatest = this.#unchecked.get(exercise) ?? true
       this.#waiting.delete(exercise)
-      this.#finished(exercise, await this.#dependencies.check(exercise))
+      this.#unchecked.delete(exercise)
+      this.#finished(exercise, await this.#dependencies.check(exercise), { isLatest })
     }
     this.#running = undefined
   }
 
-  #finished(exercise: Exercise, report: CheckReport): void {
+  #finished(exercise: Exercise, report: CheckReport, options: StoreOptions): void {
     const warnings: string[] = []
-    this.#dependencies.recordProgress(report, (warning) => warnings.push(warning))
+    this.#dependencies.recordProgress(report, (warning) => warnings.push(warning), options)
     const again = this.#waiting.has(exercise)
     const running = this.#state.running.filter((number) => again || number !== exercise.number)
     const { warning: _old, ...state } = this.#withProgress(this.#state)
@@ -82,7 +97,7 @@ export class LiveChecks {
   }
 }
 
-function first<T>(set: ReadonlySet<T>): T | undefined {
-  for (const item of set) return item
+function first<T>(items: Iterable<T>): T | undefined {
+  for (const item of items) return item
   return undefined
 }

@@ -7,6 +7,7 @@ import { CheckRunner } from '../../chapters/commands/exercise-runner/runner.ts'
 import { type Exercise, readBook } from '../../chapters/commands/exercises.ts'
 import { Watcher } from '../../chapters/commands/learn/watcher.ts'
 import { progressFile, readProgress, recordProgress } from '../../chapters/commands/progress.ts'
+import { isUnchecked, lastWorkedOn } from '../../chapters/commands/recheck.ts'
 import { readStarters } from '../../chapters/commands/starters.ts'
 import { LiveChecks } from './checks.ts'
 import { refuseOpenServer } from './loopback.ts'
@@ -27,6 +28,11 @@ export function liveChecks(root: string): Plugin[] {
       const end = new AbortController()
       const live = connect(root, server, { runner, modules, end: end.signal })
       const watcher = watch(root, server, live, exercises)
+      server.httpServer?.once('listening', () => {
+        const { progress } = live.state
+        const unchecked = exercises.filter((exercise) => isUnchecked(root, exercise, progress))
+        live.recheck(unchecked, lastWorkedOn(root, exercises, progress))
+      })
       server.httpServer?.once('close', () => {
         end.abort()
         watcher.close()
@@ -55,8 +61,8 @@ function connect(
   const live = new LiveChecks({
     check: (exercise) => runner.check(exercise),
     readProgress: (warn) => readProgress(root, warn),
-    recordProgress: (report, warn) => {
-      if (!end.aborted) recordProgress(root, report, warn) // an aborted run is not a result
+    recordProgress: (report, warn, options) => {
+      if (!end.aborted) recordProgress(root, report, warn, options) // an aborted run is not a result
     },
     publish: (state) => {
       modules.follow(state)

@@ -5,9 +5,12 @@ import { describeInterface, describeLevels } from './challenge/describe.ts'
 import { testAsProcesses } from './challenge/processes.ts'
 import { testInSimulator } from './challenge/simulated.ts'
 import { CommandLineError, runMain } from './command-line.ts'
+import { isPristine } from './fingerprint.ts'
 import { forShell } from './for-shell.ts'
-import { readProgress } from './progress.ts'
+import { fingerprintOf, readProgress, textsOf } from './progress.ts'
 import { root } from './root.ts'
+import { starterOf } from './starters.ts'
+import { withLineFeeds } from './text-file.ts'
 
 const USAGE_EXIT_CODE = 2
 
@@ -38,9 +41,13 @@ async function main(): Promise<number> {
 
 function list(): string {
   const progress = readProgress(root)
-  const lines = CHALLENGES.map(
-    ({ name, levels }) => `  ${name.padEnd(16)} ${progress[name]?.passed ?? 0} of ${levels.length} levels passed`,
-  )
+  const lines = CHALLENGES.map(({ name, levels }) => {
+    const text = withLineFeeds(textsOf(root, [starterOf(name).mine]).join(''))
+    const recorded = progress[name]
+    const isChecked = recorded !== undefined && (recorded.files ?? fingerprintOf([text])) === fingerprintOf([text])
+    const passed = `${isChecked ? recorded.passed : 0} of ${levels.length} levels passed`
+    return `  ${name.padEnd(16)} ${isChecked || isPristine(text) ? passed : 'your latest edit has not been tested yet'}`
+  })
   return `${lines.join('\n')}\n\nRead docs/challenges/echo.md, and start with npm run challenge echo\nFor its levels and the Node interface, run npm run challenge echo -- --levels --interface\nFor the flags, run npm run challenge -- --help`
 }
 

@@ -1,6 +1,6 @@
 /**
  * `npm run check 1.1` runs the checks of one exercise on your files, and `npm run check 1` those of a chapter. `npm run
- * check` selects the first unfinished exercise on the main reading path.
+ * check` continues where you last worked.
  */
 import { join } from 'node:path'
 import { readCommand, runMain, seedOf } from './command-line.ts'
@@ -10,14 +10,15 @@ import { CheckRunner } from './exercise-runner/runner.ts'
 import { withTypeCheck } from './exercise-runner/type-errors.ts'
 import { type Chapter, type Exercise, findChapter, findExercise, readBook } from './exercises.ts'
 import { forShell } from './for-shell.ts'
-import { type Progress, readProgress, recordProgress } from './progress.ts'
+import { recordProgress } from './progress.ts'
+import { Rechecker } from './recheck.ts'
 import { wrap } from './wrap.ts'
 
 const usage = `npm run check 1.1                 run the checks of exercise 1.1 on your files
 npm run check 1.1 1.2             run the checks of both exercises
 npm run check 1                   run the checks of every exercise of chapter 1
 npm run check FILE                run the checks of the exercise that this file belongs to
-npm run check                     run the checks of the first unfinished exercise
+npm run check                     continue with the exercise that you last worked on
 npm run check 1.1 -- -t NAME      run only the checks whose name contains NAME (also --name)
 npm run check 1.5 -- --seed 17    use only seed 17 in checks that run many seeds
 npm run check 1.1 -- --inspect    wait for a debugger on 127.0.0.1:9229, and run without time limits
@@ -39,23 +40,21 @@ const command = {
 } as const
 
 /** Returns the exercises that the arguments select. Throws an error that lists the valid numbers. */
-export function chooseExercises(
-  book: readonly Chapter[],
-  progress: Progress,
-  choices: readonly string[],
-): readonly Exercise[] {
-  if (choices.length === 0) {
-    const left = book
-      .flatMap((chapter) => chapter.exercises)
-      .filter((exercise) => progress[exercise.number]?.state !== 'passed')
-    const next = left.find((exercise) => exercise.way === 'do') ?? left[0]
-    return next === undefined ? [] : [next]
-  }
+export function chooseExercises(book: readonly Chapter[], choices: readonly string[]): readonly Exercise[] {
   const chosen = choices.flatMap((choice) => {
     if (/[\\/]|\.[a-z]+$/.test(choice)) return [exerciseOfFile(book, choice)]
     return choice.includes('.') ? [findExercise(book, choice)] : findChapter(book, choice).exercises
   })
   return [...new Set(chosen)]
+}
+
+/** Returns the exercise to continue with, if any is unfinished. Optional exercises come after the main reading path. */
+async function continuation(root: string, book: readonly Chapter[], runner: CheckRunner): Promise<readonly Exercise[]> {
+  const exercises = book.flatMap((chapter) => chapter.exercises)
+  const rechecker = new Rechecker({ root, exercises, check: (each) => runner.check(each), print: console.log })
+  const onPath = exercises.filter(({ way }) => way === 'do')
+  const next = (await rechecker.continuation(onPath)) ?? (await rechecker.continuation(exercises))
+  return next === undefined ? [] : [next]
 }
 
 /** Returns the exercise that a file belongs to, which is one of the reader's files or a file of checks. */
@@ -95,7 +94,8 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
   }
   const runner = new CheckRunner(root, { onWaitingForDebugger })
   runner.prepare()
-  const chosen = chooseExercises(readBook(root), readProgress(root), positionals)
+  const book = readBook(root)
+  const chosen = positionals.length > 0 ? chooseExercises(book, positionals) : await continuation(root, book, runner)
   if (chosen.length > 1 && (options.name !== undefined || port !== undefined)) {
     const flag = port === undefined ? '-t' : '--inspect'
     throw new Error(`${flag} needs a single exercise, such as ${chosen[0]?.number}, but ${chosen.length} are selected`)

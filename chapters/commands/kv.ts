@@ -4,12 +4,22 @@
  */
 import { runMain } from './command-line.ts'
 import { readBook } from './exercises.ts'
-import { conditionsOf, describeModuleSources, hasConditions, passedExercises, respawn } from './mine.ts'
-import { readProgress } from './progress.ts'
+import {
+  conditionsOf,
+  describeModuleSources,
+  hasConditions,
+  passedExercises,
+  recheckUpTo,
+  rejectMineFlag,
+  respawn,
+} from './mine.ts'
 import { root } from './root.ts'
 
 /** The last chapter that adds to the service. It depends on all earlier modules. */
 const SERVICE = 10
+
+/** The commands that write a program for other machines. */
+const BUNDLING_COMMANDS: readonly string[] = ['init', 'upgrade', 'image']
 
 /** Runs the command line after `npm run kv`, and resolves with the exit code. A running service exits the process itself. */
 export async function runService(args: readonly string[]): Promise<number> {
@@ -18,18 +28,26 @@ export async function runService(args: readonly string[]): Promise<number> {
     import('#operations/cli/kv.node'),
   ])
   const [first, ...rest] = args
-  if (first !== 'mine') return dispatch(KV_COMMANDS, args)
-  if (rest[0] !== 'help' && findCommand(KV_COMMANDS, rest).usesReaderModules) {
-    const book = readBook(root)
-    const chapter = book.find(({ number }) => number === SERVICE)
-    if (chapter === undefined) throw new Error(`there is no chapter ${SERVICE}`)
-    const progress = readProgress(root)
-    const mine = passedExercises(book, chapter, progress)
-    const conditions = conditionsOf(mine)
-    if (!hasConditions(conditions)) return respawn(import.meta.filename, conditions, args)
-    const print = asksForJson(rest) ? console.error : console.log
-    print(describeModuleSources(book, chapter, mine, progress))
+  if (first !== 'mine') {
+    rejectMineFlag('npm run kv')
+    return dispatch(KV_COMMANDS, args)
   }
+  if (rest[0] === 'help' || rest.includes('--help')) return dispatch(KV_COMMANDS, rest)
+  const { name, usesReaderModules } = findCommand(KV_COMMANDS, rest)
+  if (!usesReaderModules) {
+    const uses = BUNDLING_COMMANDS.includes(name) ? 'writes a program with' : 'itself always runs on'
+    console.error(`mine has no effect here: ${name} ${uses} the reference, not your code.`)
+    return dispatch(KV_COMMANDS, rest)
+  }
+  const book = readBook(root)
+  const chapter = book.find(({ number }) => number === SERVICE)
+  if (chapter === undefined) throw new Error(`there is no chapter ${SERVICE}`)
+  const print = asksForJson(rest) ? console.error : console.log
+  const progress = await recheckUpTo(book, chapter, print)
+  const mine = passedExercises(book, chapter, progress)
+  const conditions = conditionsOf(mine)
+  if (!hasConditions(conditions)) return respawn(import.meta.filename, conditions, args)
+  print(describeModuleSources(book, chapter, mine, progress))
   return dispatch(KV_COMMANDS, rest)
 }
 

@@ -1,6 +1,6 @@
 /**
  * `npm run learn` reruns the checks of the current exercise whenever one of its files is saved, and accepts single-key
- * commands. It follows the main reading path, or with `-- --all` includes the optional exercises.
+ * commands. It starts where you last worked, and follows the main reading path, or with `-- --all` includes the optional exercises.
  */
 import { join } from 'node:path'
 import pc from 'picocolors'
@@ -14,6 +14,7 @@ import { readHints, readSolution } from './learn/page.ts'
 import { begin, type Effect, keys, type SessionEvent, type Step, step } from './learn/session.ts'
 import { Watcher } from './learn/watcher.ts'
 import { readProgress, recordProgress } from './progress.ts'
+import { finishedExercises, lastWorkedOn, Rechecker } from './recheck.ts'
 import { resetExercise } from './reset.ts'
 import { wrap } from './wrap.ts'
 
@@ -47,13 +48,13 @@ class Terminal {
   #quitting = false
 
   /** `quit` is called after the watcher and the runner have stopped. */
-  constructor(root: string, { all, poll, first }: Options, quit: () => void) {
+  constructor(root: string, runner: CheckRunner, { all, poll, first }: Options, quit: () => void) {
     this.#quit = quit
     this.#root = root
     this.#exercises = readBook(root).flatMap((chapter) => chapter.exercises)
-    this.#runner = new CheckRunner(root)
+    this.#runner = runner
     const progress = readProgress(root, say)
-    const passed = this.#exercises.filter((exercise) => progress[exercise.number]?.state === 'passed')
+    const passed = finishedExercises(root, this.#exercises, progress)
     const lessons = this.#exercises.map((exercise) => {
       const onWay = all || exercise.way === 'do'
       return { number: exercise.number, hints: readHints(root, exercise).length, onWay }
@@ -151,17 +152,27 @@ function say(text: string): void {
   console.log(forShell(text))
 }
 
+/** Returns the exercise to continue with. If all on the way are finished, that is the one that was worked on last. */
+async function continuation(root: string, runner: CheckRunner, all: boolean): Promise<Exercise | undefined> {
+  const exercises = readBook(root).flatMap((chapter) => chapter.exercises)
+  const rechecker = new Rechecker({ root, exercises, check: (each) => runner.check(each), print: say })
+  const next = await rechecker.continuation(exercises.filter(({ way }) => all || way === 'do'))
+  return next ?? lastWorkedOn(root, exercises, readProgress(root, say))
+}
+
 /** Runs the command on the book in `root`, and returns the exit code. */
 export async function main(root: string, args: readonly string[]): Promise<number> {
   const { values, positionals } = readCommand(args, command)
-  const [first] = positionals
+  const [named] = positionals
   if (values.help) {
     say(usage)
     return 0
   }
-  if (first !== undefined) findExercise(readBook(root), first)
+  if (named !== undefined) findExercise(readBook(root), named)
   const { all = false, poll = false } = values
-  await new Promise<void>((quit) => new Terminal(root, { all, poll, first }, quit))
+  const runner = new CheckRunner(root)
+  const first = named ?? (await continuation(root, runner, all))?.number
+  await new Promise<void>((quit) => new Terminal(root, runner, { all, poll, first }, quit))
   return 0
 }
 

@@ -2,10 +2,43 @@
 import { spawn } from 'node:child_process'
 import { constants } from 'node:os'
 import pc from 'picocolors'
+import { CommandLineError } from './command-line.ts'
+import { CheckRunner } from './exercise-runner/runner.ts'
 import { type Chapter, EXACT_CONDITION, type Exercise } from './exercises.ts'
 import type { Progress } from './progress.ts'
+import { Rechecker } from './recheck.ts'
 import { isLinked, root } from './root.ts'
 import { wrap } from './wrap.ts'
+
+/** Returns the progress, after running the checks of the exercises up to this chapter that have unchecked code. */
+export async function recheckUpTo(
+  book: readonly Chapter[],
+  chapter: Chapter,
+  print: (line: string) => void,
+): Promise<Progress> {
+  const exercises = book.flatMap((each) => each.exercises)
+  const runner = new CheckRunner(root)
+  try {
+    const rechecker = new Rechecker({ root, exercises, check: (each) => runner.check(each), print })
+    return await rechecker.update(exercises.filter((each) => each.chapter <= chapter.number))
+  } finally {
+    await runner.close()
+  }
+}
+
+/** Throws if `--mine` was typed instead of `mine`. npm removes that flag, so the command would run the reference. */
+export function rejectMineFlag(command: string): void {
+  if (process.env.npm_config_mine) throw new CommandLineError(`mine is a word, not a flag; write ${command} mine`)
+}
+
+/** Adds `mine` to a command that a demo suggests, and keeps the explanations beside the commands aligned. */
+export function withMine(line: string): string {
+  const [, before, command, gap = '', meaning = ''] =
+    /^(Try next: | {10})(npm run .*?)(?:( {2,})(.*))?$/.exec(line) ?? []
+  if (command === undefined) return line
+  const changed = command.replace(/^npm run (?:chapter \d+|kv)(?= -- |$)/, '$& mine')
+  return `${before}${changed.padEnd(command.length + ' mine'.length)}${gap}${meaning}`.trimEnd()
+}
 
 /** Returns the exercises up to this chapter whose checks passed in their last run. */
 export function passedExercises(book: readonly Chapter[], chapter: Chapter, progress: Progress): readonly Exercise[] {
@@ -44,7 +77,7 @@ export function describeModuleSources(
 /** The maximum number of exercises to list individually. Above it, only their count is printed. */
 const NAMED_MAX = 10
 
-/** Explains why some exercises use the reference: their checks failed, or never ran on the reader's code. */
+/** Explains why some exercises use the reference: their checks failed, or their files are still stubs. */
 function whyNotMine(exercises: readonly Exercise[], progress: Progress): readonly string[] {
   const numbers = (state: 'failed' | undefined) =>
     exercises.map(({ number }) => number).filter((number) => progress[number]?.state === state)
@@ -54,7 +87,7 @@ function whyNotMine(exercises: readonly Exercise[], progress: Progress): readonl
     ...(failed.length === 0
       ? []
       : [pc.red(wrap(`  Using the reference, because the last checks failed: ${failed.join(', ')}`))]),
-    ...(unknown.length === 0 ? [] : [wrap(`  Not checked yet: ${listOrCount(unknown)}`)]),
+    ...(unknown.length === 0 ? [] : [wrap(`  Not started yet: ${listOrCount(unknown)}`)]),
     ...(first === undefined ? [] : [`  npm run check ${first} shows what is left to do`, '']),
   ]
 }

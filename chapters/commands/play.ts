@@ -40,15 +40,21 @@ export async function loadDemo(root: string, chapter: Chapter): Promise<DemoModu
   return { demo: loaded.demo, flags: loaded.flags ?? {}, outside: loaded.outside }
 }
 
+/** The options of `play`. */
+export interface PlayOptions extends Pick<DemoContext, 'seed' | 'options'> {
+  /** Changes each line before it is printed. */
+  readonly rewrite?: (line: string) => string
+}
+
 /** Runs the demo to completion and returns the exit code. */
 export async function play(
   root: string,
   book: readonly Chapter[],
   { demo, outside }: DemoModule,
-  { seed, options }: Pick<DemoContext, 'seed' | 'options'>,
+  { seed, options, rewrite = (line) => line }: PlayOptions,
 ): Promise<number> {
   const clock = new VirtualClock()
-  const print = (line: string) => console.log(forShell(line))
+  const print = (line: string) => console.log(forShell(rewrite(line)))
   const context = { clock, seed, options, print, ...(outside && { outside: () => import(outside) }) }
   try {
     await Promise.race([untilOver(clock, demo(context)), rejectOnUncaughtError()])

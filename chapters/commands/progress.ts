@@ -4,8 +4,8 @@
  * Writes are atomic. A corrupt file is renamed, never deleted. Problems with the file produce a warning instead of an
  * exception, because running the checks matters more than recording them.
  */
-import { existsSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { join, posix } from 'node:path'
 import type { CheckReport } from './exercise-runner/report.ts'
 import { fingerprint, isPristine } from './fingerprint.ts'
 
@@ -16,6 +16,8 @@ export interface ExerciseProgress {
   readonly failed: number
   /** The fingerprint of the files that were checked. Records written by older versions lack it. */
   readonly files?: string
+  /** The fingerprint of the reader's own modules that those files import, if there are any. */
+  readonly helpers?: string
   /** For a challenge, whose checks are its levels: the numbers of those that passed. */
   readonly levels?: readonly number[]
 }
@@ -56,35 +58,75 @@ export function readProgress(root: string, warn: (message: string) => void = con
   return {}
 }
 
-/**
- * Records the outcome of a run. If the file cannot be written, calls `warn` and continues. An exercise that the reader
- * has not started gets no record, because its checks are expected to fail.
- */
+/** Options for storing an outcome. */
+export interface StoreOptions {
+  /** Whether the reader continues from this exercise (default: true). A run that they did not ask for sets it to false. */
+  readonly isLatest?: boolean
+}
+
+/** Records the outcome of a run. If the file cannot be written, calls `warn` and continues. */
 export function recordProgress(
   root: string,
   report: CheckReport,
   warn: (message: string) => void = console.warn,
+  options: StoreOptions = {},
 ): void {
-  if (report.state !== 'passed' && isUntouched(root, report)) return forgetProgress(root, report.exercise, warn)
+  const outcome = outcomeOf(root, report)
+  if (outcome === undefined) forgetProgress(root, report.exercise, warn)
+  else storeOutcome(root, report.exercise, outcome, warn, options)
+}
+
+/** Returns the record of a run. An exercise that the reader has not started gets none, because it is expected to fail. */
+export function outcomeOf(root: string, report: CheckReport): ExerciseProgress | undefined {
+  if (report.state !== 'passed' && isUntouched(root, report)) return undefined
   const passed = report.checks.filter((check) => check.state === 'passed').length
-  const outcome: ExerciseProgress = {
+  const files = report.files ?? (report.tested.length > 0 ? fingerprintOf(textsOf(root, report.tested)) : undefined)
+  return {
     state: report.state === 'passed' ? 'passed' : 'failed',
     passed,
     failed: report.checks.length - passed,
-    ...(report.tested.length > 0 && { files: report.files ?? fingerprintOf(textsOf(root, report.tested)) }),
+    ...(files !== undefined && { files }),
+    ...(report.helpers !== undefined && { helpers: report.helpers }),
   }
-  storeOutcome(root, report.exercise, outcome, warn)
 }
 
-/** Stores an outcome as the most recent one. `key` is an exercise's number or a challenge's name. */
+/** Stores an outcome. `key` is an exercise's number or a challenge's name. */
 export function storeOutcome(
   root: string,
   key: string,
   outcome: ExerciseProgress,
   warn: (message: string) => void,
+  { isLatest = true }: StoreOptions = {},
 ): void {
-  const { [key]: _before, ...others } = readProgress(root, warn)
-  write(root, { ...others, [key]: outcome }, warn)
+  const before = readProgress(root, warn)
+  const { [key]: replaced, ...others } = before
+  if (isLatest) write(root, { ...others, [key]: outcome }, warn)
+  else write(root, replaced === undefined ? { [key]: outcome, ...before } : { ...before, [key]: outcome }, warn)
+}
+
+/** An import or re-export of a relative path, which is how the reader's files reach their own modules. */
+const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?\s*['"](\.\.?\/[^'"\n]+)['"]/g
+
+/** Returns the present fingerprints of an exercise's files, and of the modules that they import by relative path. */
+export function fingerprintsOf(root: string, files: readonly string[]): Pick<ExerciseProgress, 'files' | 'helpers'> {
+  const reached = new Set(files)
+  for (const file of reached) {
+    for (const [, path = ''] of textsOf(root, [file]).join('').matchAll(RELATIVE_IMPORT)) {
+      const named = posix.join(posix.dirname(file), path)
+      const candidates = [named, `${named.replace(/\.js$/, '')}.ts`, `${named}/index.ts`]
+      const found = candidates.find((each) => isFile(join(root, each)))
+      if (found !== undefined) reached.add(found)
+    }
+  }
+  const helpers = [...reached].slice(files.length)
+  return {
+    files: fingerprintOf(textsOf(root, files)),
+    ...(helpers.length > 0 && { helpers: fingerprintOf(textsOf(root, helpers)) }),
+  }
+}
+
+function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile()
 }
 
 /** Returns the contents of these files, whose paths are relative to the root. A missing file counts as empty. */

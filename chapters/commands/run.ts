@@ -7,9 +7,19 @@ import { join } from 'node:path'
 import { type CommandLine, flagsConsumedByNpm, parseCommandLine, runMain, seedOf, unknownFlag } from './command-line.ts'
 import { type Chapter, findChapter, readBook } from './exercises.ts'
 import { forShell } from './for-shell.ts'
-import { conditionsOf, describeModuleSources, hasConditions, passedExercises, respawn } from './mine.ts'
+import {
+  conditionsOf,
+  describeModuleSources,
+  hasConditions,
+  passedExercises,
+  recheckUpTo,
+  rejectMineFlag,
+  respawn,
+  withMine,
+} from './mine.ts'
 import { type DemoModule, loadDemo, play } from './play.ts'
 import { type Progress, readProgress } from './progress.ts'
+import { finishedExercises, isUnchecked } from './recheck.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -24,8 +34,10 @@ export async function runChapter(args: readonly string[], command = 'npm run cha
     return 0
   }
   const chapter = findChapter(book, number)
-  const progress = readProgress(root)
-  const mine = whose === 'mine' ? passedExercises(book, chapter, progress) : []
+  const isMine = whose === 'mine' && !typed.flags.help
+  if (whose !== 'mine') rejectMineFlag(`${command} ${number}`)
+  const progress = isMine ? await recheckUpTo(book, chapter, console.log) : {}
+  const mine = passedExercises(book, chapter, progress)
   const conditions = conditionsOf(mine)
   if (!hasConditions(conditions)) return respawn(import.meta.filename, conditions, args)
   const demo = await loadDemo(root, chapter)
@@ -42,8 +54,8 @@ export async function runChapter(args: readonly string[], command = 'npm run cha
     return 0
   }
   const options = optionsFor(`the demo of chapter ${number}`, { seed: '', ...demo.flags }, line)
-  if (whose === 'mine') console.log(describeModuleSources(book, chapter, mine, progress))
-  return play(root, book, demo, { seed: seedOf(line), options })
+  if (isMine) console.log(describeModuleSources(book, chapter, mine, progress))
+  return play(root, book, demo, { seed: seedOf(line), options, ...(isMine && { rewrite: withMine }) })
 }
 
 function overviewFor(command: string): string {
@@ -59,10 +71,12 @@ function overviewFor(command: string): string {
 
 function listChapters(book: readonly Chapter[], progress: Progress, command: string): string {
   const lines = book.map(({ number, title, exercises }) => {
-    const done = exercises.filter((exercise) => progress[exercise.number]?.state === 'passed').length
+    const done = finishedExercises(root, exercises, progress).length
+    const unchecked = exercises.filter((exercise) => isUnchecked(root, exercise, progress)).length
     const isReaders = command.startsWith('npm') // an installed package has no reader's solutions
     const count = isReaders ? `${done} of ${exercises.length} exercises done` : `${exercises.length} exercises`
-    return `  ${String(number).padStart(2)}  ${title.padEnd(22)}${count}`
+    const note = isReaders && unchecked > 0 ? `, ${unchecked} to check: npm run check ${number}` : ''
+    return `  ${String(number).padStart(2)}  ${title.padEnd(22)}${count}${note}`
   })
   const service = command.replace('chapter', 'kv')
   const commands = `${command} 1 runs the demo of chapter 1, and ${service} the key-value service.`

@@ -60,28 +60,13 @@ describe('an invalid number', () => {
 })
 
 describe('npm run check', () => {
-  const numbersFor = (choices: readonly string[], passed: readonly string[]) => {
-    const progress = Object.fromEntries(
-      passed.map((number) => [number, { state: 'passed', passed: 1, failed: 0 } as const]),
-    )
-    return chooseExercises(book, progress, choices).map((exercise) => exercise.number)
-  }
-
-  test('by default selects the first unfinished exercise on the main path, and optional exercises last', () => {
-    const all = book.flatMap((chapter) => chapter.exercises)
-    const onPath = all.filter((exercise) => exercise.way === 'do').map((exercise) => exercise.number)
-    const optional = all.filter((exercise) => exercise.way !== 'do').map((exercise) => exercise.number)
-    expect(numbersFor([], [])).toEqual(onPath.slice(0, 1))
-    expect(numbersFor([], onPath.slice(0, 1))).toEqual(onPath.slice(1, 2))
-    expect(numbersFor([], onPath)).toEqual(optional.slice(0, 1))
-    expect(numbersFor([], [...onPath, ...optional])).toEqual([])
-  })
+  const numbersFor = (choices: readonly string[]) => chooseExercises(book, choices).map((exercise) => exercise.number)
 
   test('selects the named exercises and chapters, without duplicates', () => {
     const first = book[0]?.exercises.map((exercise) => exercise.number) ?? []
-    expect(numbersFor(['1.3'], [])).toEqual(['1.3'])
-    expect(numbersFor(['1.3', '1.2'], ['1.2'])).toEqual(['1.3', '1.2'])
-    expect(numbersFor(['1', '2.1', '1.1'], ['1.1'])).toEqual([...first, '2.1'])
-    expect(() => numbersFor(['1.3', '1.9'], [])).toThrow('there is no exercise 1.9')
+    expect(numbersFor(['1.3'])).toEqual(['1.3'])
+    expect(numbersFor(['1.3', '1.2'])).toEqual(['1.3', '1.2'])
+    expect(numbersFor(['1', '2.1', '1.1'])).toEqual([...first, '2.1'])
+    expect(() => numbersFor(['1.3', '1.9'])).toThrow('there is no exercise 1.9')
   })
 })

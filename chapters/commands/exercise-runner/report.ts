@@ -58,8 +58,10 @@ export interface CheckReport {
   readonly crashed?: true
   /** The reader's files that were evaluated, relative to the root. Empty if the run hung or crashed. */
   readonly tested: readonly string[]
-  /** A fingerprint of those files' contents at the start of the run. */
+  /** A fingerprint of the exercise's files at the start of the run. */
   readonly files?: string
+  /** A fingerprint of the reader's own modules that those files import, if there are any. */
+  readonly helpers?: string
   /** What the reader's code printed, by check, with the failed checks first. */
   readonly printed: readonly CheckOutput[]
   readonly durationMs: number

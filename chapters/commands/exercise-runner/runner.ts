@@ -8,7 +8,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { join } from 'node:path'
 import type { Exercise } from '../exercises.ts'
 import { findEncodingWarning, findFileError } from '../preflight.ts'
-import { fingerprintOf, textsOf } from '../progress.ts'
+import { fingerprintsOf } from '../progress.ts'
 import { isLinked } from '../root.ts'
 import { crashedReport, emptyReport, endedReport, type SeenRun } from './aborted-run.ts'
 import { ConsoleOutput } from './console-output.ts'
@@ -98,14 +98,10 @@ export class CheckRunner {
     const { exercise, side } = request
     const startedMs = performance.now()
     const fileError = side.of === 'reader' ? findFileError(this.#root, exercise) : undefined
-    if (fileError !== undefined) return { ...emptyReport(exercise, startedMs), problem: fileError }
-    const files = exercise.modules.map(({ mine }) => mine)
-    const texts = textsOf(this.#root, files) // read before the run, because they may be saved during it
-    const outcome = await new Run(request).on(this.#start(), () => this.#kill())
-    const report = {
-      ...outcome,
-      files: fingerprintOf(texts.filter((_, at) => outcome.tested.includes(files[at] ?? ''))),
-    }
+    const files = side.of === 'reader' ? exercise.modules.map(({ mine }) => mine) : []
+    const fingerprints = fingerprintsOf(this.#root, files) // before the run, because a file may be saved during it
+    if (fileError !== undefined) return { ...emptyReport(exercise, startedMs), ...fingerprints, problem: fileError }
+    const report = { ...(await new Run(request).on(this.#start(), () => this.#kill())), ...fingerprints }
     const warning =
       side.of === 'reader' && report.state !== 'passed' ? findEncodingWarning(this.#root, exercise) : undefined
     if (warning === undefined) return report

@@ -12,6 +12,7 @@ import { ListenFailed } from '#networking/transport'
 import { connectAdminClient } from '#operations/admin/endpoint.node'
 import { CLUSTER_COMMANDS, startCommand } from '#operations/cli/commands.node'
 import { dispatch } from '#operations/cli/dispatch.node'
+import { KV_COMMANDS } from '#operations/cli/kv.node'
 import { WatchError } from '#operations/cli/watch.node'
 import { WalCorrupt, WalFailed } from '#raft/disk/wal-errors'
 
@@ -132,6 +133,14 @@ test('flags that npm consumed are recovered, with or without a value', () => {
 test('a command hint is quoted so that every Windows shell accepts it', () => {
   expect(commandHint('add-node', '--leases', 'win32')).toBe('npm run kv add-node "--" --leases')
   expect(commandHint('add-node', '--leases', 'linux')).toBe('npm run kv add-node -- --leases')
+})
+
+test('a suggested command keeps mine, if mine applies to it', ({ onTestFinished }) => {
+  process.execArgv.push('--conditions=mine-5.1')
+  onTestFinished(() => void process.execArgv.pop())
+  expect(commandHint()).toBe('npm run kv mine')
+  for (const { name, usesReaderModules = false } of KV_COMMANDS)
+    expect(commandHint(name).includes(' mine'), name).toBe(usesReaderModules)
 })
 
 test.each([

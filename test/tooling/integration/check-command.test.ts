@@ -35,9 +35,11 @@ beforeEach(() => {
   rmSync(join(clone.root, progressFile), { force: true })
 })
 
-function check(...args: readonly string[]) {
+const check = (...args: readonly string[]) => run('check', ...args)
+
+function run(script: string, ...args: readonly string[]) {
   const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', FORCE_COLOR: undefined }
-  const command = ['chapters/commands/launch.mjs', 'chapters/commands/check.ts', ...args]
+  const command = ['chapters/commands/launch.mjs', `chapters/commands/${script}.ts`, ...args]
   return spawnSync(process.execPath, command, { cwd: clone.root, encoding: 'utf8', env })
 }
 
@@ -84,6 +86,21 @@ describe('npm run check', { timeout: 120_000 }, () => {
     const { status, stdout, stderr } = check(...args)
     expect(stdout + stderr).toContain(message)
     expect(status).toBe(1)
+  })
+})
+
+describe('mine', { timeout: 120_000 }, () => {
+  test('runs a solved file that was never checked, and stops when an edit breaks it', () => {
+    clone.write('chapters/01-message-passing/demo.ts', 'export async function demo() {}')
+    expect(run('run', '1', 'mine').stdout).toMatch(/✓ 1\.1 .*1\.1 {2}yours/s)
+    clone.edit(mine, 'this.#closed = true', '')
+    const { stdout } = run('run', '1', 'mine')
+    expect(stdout).toContain('Using the reference, because the last checks failed: 1.1')
+    expect(stdout).not.toContain('yours')
+  })
+
+  test('is not dropped silently by a command that ignores it', () => {
+    expect(run('kv', 'mine', 'init').stderr).toContain('init writes a program with the reference, not your code')
   })
 })
 

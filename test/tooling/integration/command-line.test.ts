@@ -106,6 +106,14 @@ test('a client command after `kv mine` is parsed as usual, and starts no cluster
   expect(String(stderr)).toContain('unknown command "statu". Did you mean "status"?')
 })
 
+test('--mine, which npm removes, is rejected', () => {
+  const { stderr } = spawnSync(process.execPath, ['--import', 'tsx', 'chapters/commands/run.ts', '1'], {
+    cwd: join(import.meta.dirname, '../../..'),
+    env: { ...process.env, npm_config_mine: 'true' },
+  })
+  expect(String(stderr)).toContain('mine is a word, not a flag; write npm run chapter 1 mine')
+})
+
 describe('line wrapping', () => {
   test('breaks at a word, and keeps the indentation', () => {
     expect(wrap('one two three', 8)).toBe('one two\nthree')

@@ -92,6 +92,22 @@ describe('live checks', () => {
     await live.idle()
   })
 
+  test('files that changed while the server was down are checked, and a save goes first', async () => {
+    const recorded: unknown[] = []
+    const { live, end } = setUp({
+      recordProgress: (report, _warn, { isLatest }) => recorded.push([report.exercise, isLatest]),
+    })
+    live.recheck([first, second], second)
+    live.saved(exercise('9.3'))
+    for (const number of ['9.1', '9.3', '9.2']) await end(number)
+    expect(recorded).toEqual([
+      ['9.1', false],
+      ['9.3', true],
+      ['9.2', false],
+    ])
+    expect(live.state.running).toEqual([])
+  })
+
   test('progress that a terminal command wrote is published', () => {
     const { live, progress, published } = setUp()
     progress.saved = { '9.2': { state: 'failed', passed: 3, failed: 1 } }

@@ -87,9 +87,25 @@ describe('the scripts of the book', () => {
     clone.write(progressFile, JSON.stringify({ version: 1, exercises }))
     const { stdout } = run('chapters/commands/run.ts', '1', 'mine')
     expect(stdout).toMatch(
-      /Using the reference, because the last checks failed: 1\.3\n {2}Not checked yet: 1\.2, 1\.4, /,
+      /Using the reference, because the last checks failed: 1\.3\n {2}Not started yet: 1\.2, 1\.4, /,
     )
     expect(stdout).toContain('npm run check 1.3 shows what is left')
+  })
+
+  test('mine stays in the commands that a demo suggests', () => {
+    passed()
+    const tips = [
+      'Try next: npm run chapter 1 -- --seed 7   again',
+      '          npm run check 1.1               your turn',
+    ]
+    clone.write(
+      'chapters/01-message-passing/demo.ts',
+      `export async function demo({ print }) { ${JSON.stringify(tips)}.forEach((tip) => print(tip)) }`,
+    )
+    const { stdout } = run('chapters/commands/run.ts', '1', 'mine')
+    clone.write('chapters/01-message-passing/demo.ts', demo)
+    expect(stdout).toContain('Try next: npm run chapter 1 mine -- --seed 7   again\n')
+    expect(stdout).toContain('          npm run check 1.1                    your turn\n')
   })
 
   test('mine without a finished exercise runs the reference', () => {
