@@ -38,18 +38,17 @@ console.log(
 )
 
 // Two instances get the same shipment. One runs it, and the other waits for the outcome.
-const calls: string[] = []
 const step = (name: string, result: 'done' | 'rejected'): quorum.StepDefinition => ({
   name,
   async run() {
-    calls.push(name)
+    console.log('step:', name)
     await work(500)
     return result
   },
-  compensate: async () => void calls.push(`undo ${name}`),
+  compensate: async () => console.log('undo:', name),
 })
 const steps = [step('pick', 'done'), step('ship', 'rejected')]
-console.log('shipment:', ...(await Promise.all([kv, second].map((via) => quorum.saga(via, 'ship:1', steps)))), ...calls)
+console.log('shipment:', ...(await Promise.all([kv, second].map((via) => quorum.saga(via, 'ship:1', steps)))))
 console.log('cause:', (await quorum.sagaStatus(kv, 'ship:1'))?.cause, await quorum.forgetSaga(kv, 'ship:1'))
 console.log('forgotten:', await quorum.sagaStatus(kv, 'ship:1'))
 
