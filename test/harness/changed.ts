@@ -6,7 +6,12 @@ import { filesBelow } from '../../chapters/commands/files.ts'
 import { ImportGraph } from './import-graph.ts'
 
 /** A change to one of these files affects every test. */
-const GLOBAL_FILES = ['package-lock.json', 'vitest.config.ts']
+const GLOBAL_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'vitest.config.ts']
+
+/** Vitest loads these files, and what they import, before every test. */
+const SETUP_FILES = ['random-cases.ts', 'replays.ts', 'sequencer.ts', 'settings.ts'].map(
+  (name) => `chapters/commands/exercise-runner/${name}`,
+)
 
 /** This test reads the whole project, so every change affects it. */
 const LINT_TEST = 'test/tooling/lint.test.ts'
@@ -32,11 +37,21 @@ export function testFiles(root: string): readonly string[] {
     .filter((file) => !file.startsWith('test/site/'))
 }
 
-/** Returns the test files that depend on one of the changed files, and the lint test. */
+/**
+ * Returns the test files that depend on one of the changed files, and the lint test. A test also depends on everything
+ * in the folders that it reads.
+ */
 export function testsReachedBy(root: string, changed: readonly string[]): readonly string[] {
   const tests = testFiles(root)
-  if (changed.some((file) => GLOBAL_FILES.includes(file))) return tests
-  const graph = new ImportGraph(root)
-  const present = new Set(changed.filter((file) => existsSync(join(root, file))))
-  return tests.filter((test) => test === LINT_TEST || graph.from(test).some((file) => present.has(file)))
+  const graph = new ImportGraph(
+    root,
+    changed.filter((file) => !existsSync(join(root, file))),
+  )
+  const global = [...GLOBAL_FILES, ...SETUP_FILES.flatMap((file) => graph.from(file))]
+  if (changed.some((file) => global.includes(file))) return tests
+  const readsChange = (file: string) =>
+    changed.includes(file) ||
+    graph.foldersReadBy(file).some((folder) => changed.some((each) => each.startsWith(folder)))
+  const affected = new Set([...new Set(tests.flatMap((test) => graph.from(test)))].filter(readsChange))
+  return tests.filter((test) => test === LINT_TEST || graph.from(test).some((file) => affected.has(file)))
 }

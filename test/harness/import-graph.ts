@@ -2,7 +2,8 @@
  * The transitive dependencies of files: what they import, and what they name by path. `npm run mutants` uses them to
  * find the tests that run a module, and `npm test -- --changed` to find the affected tests.
  *
- * Types and comments are ignored, because they do not run. `#names` resolve to the reference.
+ * Types and comments are ignored, because they do not run. `#names` resolve to the reference, and the
+ * package's entry points to their sources.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
@@ -18,7 +19,16 @@ const QUOTED = /(['"`])([#\w./*-]*\w)(?:\?[^'"`\s]*)?\1/g
 /** A path with a part that is only known at run time, such as `golden/${name}.txt`. */
 const DYNAMIC_PATH = /^([\w./-]+\/)\*(\.\w+)$/
 
-const CODE = /\.(?:ts|mjs)$/
+const CODE = /\.[cm]?[jt]s$/
+
+/** The sources of the package's entry points, as in the `paths` of tsconfig.json. */
+const ENTRY_POINTS: ReadonlyMap<string, string> = new Map([
+  ['quorum/client', 'chapters/client.ts'],
+  ['quorum/sim', 'chapters/sim.ts'],
+])
+
+/** Code that lists or copies folders. In any other code, a word such as `'test'` is not the name of a folder. */
+const LISTS_FOLDERS = /\b(?:filesBelow|readdir|readdirSync|cp|cpSync)\(/
 
 type Target = string | Readonly<Record<string, string>>
 
@@ -27,15 +37,18 @@ export class ImportGraph {
   readonly #root: string
   readonly #files: ReadonlySet<string>
   readonly #imports: Readonly<Record<string, Target>>
+  readonly #deleted: readonly string[]
+  readonly #strings = new Map<string, readonly string[]>()
   readonly #needs = new Map<string, readonly string[]>()
   readonly #reached = new Map<string, readonly string[]>()
 
-  /** `root` is the folder of package.json. */
-  constructor(root: string) {
+  /** `root` is the folder of package.json. The `deleted` files still count as dependencies of those that name them. */
+  constructor(root: string, deleted: readonly string[] = []) {
     this.#root = root
+    this.#deleted = deleted
     const folders = FOLDERS.flatMap((folder) => filesBelow(join(root, folder)).map((file) => `${folder}/${file}`))
     const beside = readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isFile() && entry.name !== '.git')
-    this.#files = new Set([...beside.map(({ name }) => name), ...folders])
+    this.#files = new Set([...beside.map(({ name }) => name), ...folders, ...deleted])
     const read = (file: string): unknown => JSON.parse(readFileSync(join(root, file), 'utf8'))
     this.#imports = (read('package.json') as { imports: Record<string, Target> }).imports // the format that Node requires
   }
@@ -53,13 +66,32 @@ export class ImportGraph {
 
   /** Returns the direct dependencies of `file`, relative to the root. */
   needs(file: string): readonly string[] {
-    const files = this.#needs.get(file) ?? this.#read(file)
+    const files = this.#needs.get(file) ?? [
+      ...new Set(this.#stringsOf(file).flatMap((path) => this.#resolve(file, path))),
+    ]
     this.#needs.set(file, files)
     return files
   }
 
+  /** Returns the prefixes of the files that `file` may read without naming them, such as `'docs/handbook/'`. */
+  foldersReadBy(file: string): readonly string[] {
+    const strings = this.#stringsOf(file)
+    const lists = strings.length > 0 && LISTS_FOLDERS.test(readFileSync(join(this.#root, file), 'utf8'))
+    return strings
+      .map((path) => path.replace(/\/[^/]*\*.*/, ''))
+      .filter((path) => /^[\w./-]+$/.test(path) && (lists || /\w\/\w/.test(path)))
+      .flatMap((path) => [`${path}/`, `${posix.join(posix.dirname(file), path)}/`])
+  }
+
+  /** Returns the strings in the code that may be paths. A part that is only known at run time becomes `*`. */
+  #stringsOf(file: string): readonly string[] {
+    const strings = this.#strings.get(file) ?? this.#read(file)
+    this.#strings.set(file, strings)
+    return strings
+  }
+
   #read(file: string): readonly string[] {
-    if (!this.#files.has(file) || !CODE.test(file)) return []
+    if (!this.#files.has(file) || this.#deleted.includes(file) || !CODE.test(file)) return []
     const whole = readFileSync(join(this.#root, file), 'utf8').replaceAll('\r\n', '\n')
     const { comments, module } = parseSync(file, whole)
     const types = [...module.staticImports, ...module.staticExports].filter(
@@ -67,15 +99,13 @@ export class ImportGraph {
         /^\w+ type /.test(whole.slice(start, start + 20)) || (entries[0] && entries.every(({ isType }) => isType)),
     )
     const text = without(whole, [...comments, ...types])
-    const paths = text.replaceAll(/\$\{[^{}]*\}/g, '*').matchAll(QUOTED)
-    const files = new Set([...paths].flatMap(([, , path = '']) => this.#resolve(file, path)))
-    return [...files]
+    return Array.from(text.replaceAll(/\$\{[^{}]*\}/g, '*').matchAll(QUOTED), ([, , path = '']) => path)
   }
 
   /** Resolves a path relative to the file that contains it, or relative to the root. */
   #resolve(from: string, path: string): readonly string[] {
     const beside = posix.join(posix.dirname(from), path)
-    const plain = path.startsWith('#') ? (this.#named(path) ?? path) : path
+    const plain = path.startsWith('#') ? (this.#named(path) ?? path) : (ENTRY_POINTS.get(path) ?? path)
     const found = [beside, plain].find((target) => this.#files.has(target))
     if (found !== undefined) return [found]
     const [, folder, ending = ''] = DYNAMIC_PATH.exec(beside) ?? []

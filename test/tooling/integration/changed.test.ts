@@ -34,9 +34,23 @@ test('a change selects the tests that depend on the file, and always the lint te
   expect(testsReachedBy(root, ['docs/glossary.md'])).toContain('test/tooling/lint.test.ts')
 })
 
-test('a change to the Vitest configuration selects all tests', () => {
-  expect(testsReachedBy(root, ['vitest.config.ts']).length).toBeGreaterThan(100)
+test.for([
+  ['through an entry point of the package', 'solutions/sim/run.node.ts', 'test/smoke/sim.test.ts'],
+  ['by listing its folder', 'docs/handbook/tls.md', 'test/tooling/handbook.test.ts'],
+  ['in a copy of the book', 'chapters/commands/launch.mjs', 'test/tooling/integration/scripts.test.ts'],
+  [
+    'and the file was deleted',
+    'test/01-message-passing/golden/deleted.txt',
+    'test/01-message-passing/programs.test.ts',
+  ],
+] as const)('a change selects a test that uses the file %s', ([, file, dependant]) => {
+  expect(testsReachedBy(root, [file])).toContain(dependant)
 })
+
+test.for(['vitest.config.ts', 'package.json', 'chapters/commands/exercise-runner/random-cases.ts'])(
+  'a change to %s selects all tests',
+  (file) => expect(testsReachedBy(root, [file])).toEqual(testFiles(root)),
+)
 
 test('the fast tier covers every chapter, and depends on no file that a reader edits', () => {
   const fast = testFiles(root).filter((file) => tierOf(file) === 'fast')
