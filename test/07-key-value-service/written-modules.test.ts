@@ -4,14 +4,9 @@ import { conditionsOfProcess } from '#key-value-service/process/import-condition
 import { loadedModules } from '#operations/dashboard/loaded-modules.node'
 import type { Exercise } from '../../chapters/commands/exercises.ts'
 import { root } from '../../chapters/commands/root.ts'
-import { asModule, serviceChapters, writtenModules } from './written-modules.ts'
+import { serviceChapters, writtenModules } from '../generated/exercise-modules.ts'
 
 const modules = writtenModules(root)
-
-test('the generated list of exercise modules matches the imports', async () => {
-  const file = '../../solutions/operations/dashboard/exercise-modules.ts'
-  await expect(asModule(modules)).toMatchFileSnapshot(file)
-})
 
 test('the service uses every exercise on the main path, and no optional exercise runs in every node', () => {
   const partsOf = ({ number }: Exercise) => modules.flatMap(({ exercise, parts }) => (exercise === number ? parts : []))

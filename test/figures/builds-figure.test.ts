@@ -40,10 +40,3 @@ test('if excess pushes are rejected, no build waits for long', async () => {
   expect(held).toEqual([])
   expect(Math.max(...machines.map(({ waitedMs }) => waitedMs))).toBeLessThan(4_000)
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const service = new Service('none')
-  await service.pass(2_300)
-  const opening = `${JSON.stringify(service.picture, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/unbounded-queue/golden/opening.json')
-})

@@ -36,8 +36,3 @@ describe('a chain of two calls', () => {
     ])
   })
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, run: await runCall(OPENING) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/deadline/golden/opening.json')
-})

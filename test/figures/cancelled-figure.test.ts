@@ -43,8 +43,3 @@ test('a link encodes the cancelled requests and the policy, and invalid links ar
   expect(readLink(writeLink(setup))).toEqual(setup)
   for (const text of ['', 'drop-0', 'forget-9', 'forget-0-0', 'forget-x']) expect(readLink(text), text).toBeUndefined()
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, run: await runCancelled(OPENING) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/cancelled/golden/opening.json')
-})

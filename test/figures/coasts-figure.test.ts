@@ -4,7 +4,6 @@ import { captionOf } from '../../.vitepress/theme/figures/cross-region/caption.t
 import { type CoastsSetup, runCoasts, type UserAction } from '../../.vitepress/theme/figures/cross-region/run.ts'
 
 const BEFORE: readonly UserAction[] = ['write', 'write', 'write']
-const OPENING: CoastsSetup = { confirmedBy: 'primary', actions: BEFORE }
 const MEANWHILE: readonly UserAction[] = [...BEFORE, 'cut', 'write', 'write']
 
 const caption = async (setup: CoastsSetup) => captionOf(setup, await runCoasts(setup))
@@ -45,9 +44,4 @@ test('when a majority must acknowledge writes, every acknowledged write survives
   expect(writes.map(({ outcome }) => outcome)).toEqual(['done', 'done', 'done', 'not done', 'not done', 'done'])
   expect(writes.some(({ isLost }) => isLost)).toBe(false)
   expect(await caption(after)).toContain('Every acknowledged write survived.')
-})
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, run: await runCoasts(OPENING) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/cross-region/golden/opening.json')
 })

@@ -10,11 +10,7 @@ test.each([0, 1, 2, 3, 4, 5, 6])('a crash after %i writes keeps the earlier step
   expect(captionOf({ writes }, run, run.steps.length)).toContain(writes < 5 ? 'sees 100 and 100' : 'sees 70 and 130')
 })
 
-test('the prerecorded initial state matches a fresh run', async () => {
-  const setup = { writes: WRITES }
-  const run = await runCommit(setup)
-  expect(run.steps.filter(({ actor }) => actor === 'coordinator')).toHaveLength(WRITES)
-  await expect(`${JSON.stringify({ setup, run }, undefined, 2)}\n`).toMatchFileSnapshot(
-    '../../.vitepress/theme/figures/two-phase-commit/golden/opening.json',
-  )
+test('the coordinator makes as many writes as the slider offers', async () => {
+  const { steps } = await runCommit({ writes: WRITES })
+  expect(steps.filter(({ actor }) => actor === 'coordinator')).toHaveLength(WRITES)
 })

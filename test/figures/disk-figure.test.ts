@@ -71,8 +71,3 @@ test('a link round-trips, and invalid links are rejected', () => {
   ])
     expect(readLink(text), text).toBeUndefined()
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify(await runDisk(OPENING), undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/disk/golden/opening.json')
-})

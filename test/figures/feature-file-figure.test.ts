@@ -1,14 +1,7 @@
 /** Tests the feature-file figure's simulation and captions for each of the reader's actions. */
 import { expect, test } from 'vitest'
-import {
-  type FeatureFileSetup,
-  runFeatureFile,
-  SETTLED_MS,
-  type UserAction,
-} from '../../.vitepress/theme/figures/supervision/feature-file.ts'
+import { runFeatureFile, SETTLED_MS, type UserAction } from '../../.vitepress/theme/figures/supervision/feature-file.ts'
 import { captionOf } from '../../.vitepress/theme/figures/supervision/feature-file-caption.ts'
-
-const OPENING: FeatureFileSetup = { isChecked: false, actions: [] }
 
 /** Performs the actions in order, and returns the state once it has settled. */
 async function after(actions: readonly UserAction[], { isChecked = false, everyMs = SETTLED_MS } = {}) {
@@ -47,9 +40,4 @@ test('a good file that arrives between two restarts is enough', async () => {
 test('a rejected file causes no crash, even after a restart', async () => {
   expect(await after(['long file'], { isChecked: true })).toMatchObject({ crashes: 0, isAnswered: true })
   expect(await after(['long file', 'restart'], { isChecked: true })).toMatchObject({ crashes: 0, isAnswered: true })
-})
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, run: await runFeatureFile(OPENING) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/supervision/golden/feature-file.json')
 })

@@ -2,7 +2,6 @@
 import { describe, expect, test } from 'vitest'
 import type { ChannelEvent, Input, Problem, Setup } from '../../.vitepress/theme/figures/channel/events.ts'
 import { History } from '../../.vitepress/theme/figures/channel/history.ts'
-import { OPENING_MS, PRESETS } from '../../.vitepress/theme/figures/channel/presets.ts'
 import { findViolation } from '../../.vitepress/theme/figures/channel/rules.ts'
 import { simulate } from '../../.vitepress/theme/figures/channel/simulation.ts'
 
@@ -145,15 +144,4 @@ describe('the channel’s invariant check', () => {
   ])('%o: %s', (change, rule) => {
     expect(findViolation({ ...baseline, ...change })).toBe(rule)
   })
-})
-
-test('the channel figure’s prerecorded events match fresh runs', async () => {
-  const openings: Record<string, readonly ChannelEvent[]> = {}
-  for (const { name, setup } of PRESETS) openings[name] = (await run(setup, [], OPENING_MS)).events
-  const lines = Object.entries(openings).map(([name, events]) => {
-    return `  "${name}": [\n${events.map((event) => `    ${JSON.stringify(event)}`).join(',\n')}\n  ]`
-  })
-  await expect(`{\n${lines.join(',\n')}\n}\n`).toMatchFileSnapshot(
-    '../../.vitepress/theme/figures/channel/golden/opening.json',
-  )
 })

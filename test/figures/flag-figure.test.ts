@@ -44,8 +44,3 @@ test('the old program skips an unused field, so each server buys only what was o
 test('reusing the field is harmless if all servers have the new program', () => {
   expect(after(3, [7]).bought).toEqual(ASKED)
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify(new Servers(3).picture, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/reused-flag/golden/opening.json')
-})

@@ -46,8 +46,3 @@ test('with the map in the store, the thread limit doesn’t restrict the number 
   expect(servers.view.servers).toHaveLength(20)
   expect(servers.view.recent.at(-1)).toBe(REQUESTS)
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const path = '../../.vitepress/theme/figures/shard-map-gossip/golden/opening.json'
-  await expect(`${JSON.stringify((await Servers.begin()).view, undefined, 2)}\n`).toMatchFileSnapshot(path)
-})

@@ -27,8 +27,3 @@ test.each([
   const setup: GeneralsSetup = { protocol: 'repeat', messages: 6, captured }
   expect(captionOf(setup, await runGenerals(setup))).toContain(caption)
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, run: await runGenerals(OPENING) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/two-generals/golden/opening.json')
-})

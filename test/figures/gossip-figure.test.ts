@@ -48,9 +48,3 @@ test('a crashed node can’t be paused', async () => {
   await play('crash', 0)
   expect((await play('pause', 0)).condition).toBe('crashed')
 })
-
-test('the picture without scripts is the start of the run', async () => {
-  const opening = await beginGossip()({ beginning: 0, start: { relayCount: 3 }, actions: [], atMs: 0 })
-  const path = '../../.vitepress/theme/figures/gossip/golden/opening.json'
-  await expect(`${JSON.stringify(opening, undefined, 2)}\n`).toMatchFileSnapshot(path)
-})

@@ -25,11 +25,6 @@ function finds(setup: HistorySetup, number: number, value: string): HistorySetup
   return bar === undefined ? setup : withBar(setup, number, changed(bar, { value }))
 }
 
-test('the prerecorded initial state matches a fresh search', async () => {
-  const opening = `${JSON.stringify(judgeBars(oldAnswer.setup), undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/history/golden/opening.json')
-})
-
 const AN_ORDER = 'An order exists: the history is linearizable.'
 
 test.each<[string, string, (setup: HistorySetup) => HistorySetup, string]>([

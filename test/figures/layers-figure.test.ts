@@ -27,8 +27,3 @@ describe('a retry and a breaker', () => {
     expect(retryFirst).toEqual(breakerFirst)
   })
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, runs: await runBoth(OPENING) })}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/layers/golden/opening.json')
-})

@@ -24,8 +24,3 @@ describe('a leader that serves reads from its lease', () => {
     expect(captionOf(await runLease({ driftPercent: 3, allowed: 0 }))).toMatch(/this time\.$/)
   })
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, run: await runLease(OPENING) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/lease/golden/opening.json')
-})

@@ -41,8 +41,3 @@ describe('a service with enough capacity for its load', () => {
     )
   })
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, seconds: await runOverload(OPENING) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/overload/golden/opening.json')
-})

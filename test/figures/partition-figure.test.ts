@@ -39,9 +39,3 @@ test('with quorums of two, the store rejects the minority’s write too', async 
   const { sides } = await startFigure()({ kind: 'cut' }, add('Ben', 2))
   expect(sides.map(({ writes }) => writes[1]?.outcome)).toEqual(['rejected', 'rejected'])
 })
-
-test('the picture without scripts is the start of the run', async () => {
-  const opening = await beginPartition()({ beginning: 0, start: null, actions: [], atMs: 0 })
-  const path = '../../.vitepress/theme/figures/partition/golden/opening.json'
-  await expect(`${JSON.stringify(opening, undefined, 2)}\n`).toMatchFileSnapshot(path)
-})

@@ -37,8 +37,3 @@ describe('a server that pauses', () => {
     expect(customers.longestMs.slice(81, 120).every((ms) => ms > 0)).toBe(true)
   })
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, waits: await runPause(OPENING) })}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/coordinated-omission/golden/opening.json')
-})

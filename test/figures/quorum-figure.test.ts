@@ -27,9 +27,3 @@ test('a reply after the quorum doesn’t count, but its replica is repaired', as
   expect(read?.parts.map(({ role }) => role)).toEqual(['counted', 'late', 'counted'])
   expect(read?.parts[1]).toMatchObject({ hadWine: false, hasWine: true })
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const setup = setupOf(2, 2, 'ab bc ac')
-  const opening = `${JSON.stringify({ setup, run: await runQuorums(setup) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/quorums/golden/opening.json')
-})

@@ -34,8 +34,3 @@ test('more tokens even out the load', () => {
   expect(imbalanceWith(1)).toBeGreaterThan(3)
   expect(imbalanceWith(256)).toBeLessThan(1.3)
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, run: runRing(OPENING) })}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/ring/golden/opening.json')
-})

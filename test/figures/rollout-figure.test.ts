@@ -94,11 +94,3 @@ test('a faulty file sent to one node first doesn’t spread', async () => {
   expect(await until(fleet, 'The rollout is halted: a has file 2')).toMatch(/No request has failed\.$/)
   expect(fleet.view.nodes.map(({ release }) => release)).toEqual([2, 1, 1, 1, 1])
 })
-
-test.each([
-  ['opening', 'release'],
-  ['a-file-for-all', 'file'],
-] as const)('the prerecorded state %s matches a fresh run', async (name, artifact) => {
-  const path = `../../.vitepress/theme/figures/rollout/golden/${name}.json`
-  await expect(`${JSON.stringify((await opened(artifact)).view)}\n`).toMatchFileSnapshot(path)
-})

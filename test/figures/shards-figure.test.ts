@@ -78,9 +78,3 @@ test('a hot key keeps one node busy, however many nodes there are', async () => 
     /^Most requests are for one key in shard 3, and its leader \w serves \d+ % of the total\./,
   )
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const nodes = await Nodes.begin()
-  const path = '../../.vitepress/theme/figures/shards/golden/opening.json'
-  await expect(`${JSON.stringify(nodes.view)}\n`).toMatchFileSnapshot(path)
-})

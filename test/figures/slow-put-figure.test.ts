@@ -63,8 +63,3 @@ describe('the figure', () => {
     )
   })
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ seed: OPENING_SEED, put: await runSlowPut(OPENING_SEED) })}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/slow-put/golden/opening.json')
-})

@@ -41,13 +41,3 @@ test('both ushers can go home, unless they read for update', async () => {
   expect(await verdictsOf(start('write-skew'))).toEqual([expect.stringContaining('no usher is on duty'), stays])
   expect(await verdictsOf(start('write-skew', true))).toEqual([stays, stays])
 })
-
-test('the prerecorded initial states match fresh runs', async () => {
-  const record = async (setup: SnapshotSetup) => ({ setup, run: await runSnapshot(setup) })
-  const openings = {
-    'read-skew': await record({ ...start('read-skew'), order: [0, 0, 1, 1, 1] }),
-    'write-skew': await record({ ...start('write-skew'), order: [0, 1, 0, 1] }),
-  }
-  const path = '../../.vitepress/theme/figures/snapshot-isolation/golden/openings.json'
-  await expect(`${JSON.stringify(openings, undefined, 2)}\n`).toMatchFileSnapshot(path)
-})

@@ -226,14 +226,3 @@ describe('the run that counts to ten', () => {
     expect((await run(situation('calm').setup, twice)).filter((event) => event.kind === 'crash')).toHaveLength(1)
   })
 })
-
-test('the space-time figures’ prerecorded events match fresh runs', async () => {
-  const { setup } = PRESETS[0] ?? { setup: OPENING }
-  const openings = { clocks: await run(OPENING), faults: await run(setup) }
-  const parts = Object.entries(openings).map(([name, events]) => {
-    return `  "${name}": [\n${events.map((event) => `    ${JSON.stringify(event)}`).join(',\n')}\n  ]`
-  })
-  await expect(`{\n${parts.join(',\n')}\n}\n`).toMatchFileSnapshot(
-    '../../.vitepress/theme/figures/space-time/golden/opening.json',
-  )
-})

@@ -38,8 +38,3 @@ test.each(['budget', 'shedding', 'deadlines'])(
     expect(await after(['cut', 'wait'], { [precaution]: true })).toMatchObject({ serving: SERVERS })
   },
 )
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, run: await runStorm(OPENING) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/overload/golden/retry-storm.json')
-})

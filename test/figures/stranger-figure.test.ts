@@ -43,9 +43,3 @@ test('with the identity check, node a rejects the stranger’s hello and closes 
     'a> connection closed',
   ])
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const setup = { isEncrypted: false, asksNames: false }
-  const opening = `${JSON.stringify({ setup, run: await runStranger(setup) })}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/mutual-tls/golden/opening.json')
-})

@@ -2,9 +2,7 @@
 import { expect, test } from 'vitest'
 import { runStreaming } from '../../.vitepress/theme/figures/slow-put/streaming.ts'
 import { captionOf } from '../../.vitepress/theme/figures/slow-put/streaming-caption.ts'
-import type { StreamingSetup, UserAction } from '../../.vitepress/theme/figures/slow-put/streaming-setup.ts'
-
-const OPENING: StreamingSetup = { actions: [] }
+import type { UserAction } from '../../.vitepress/theme/figures/slow-put/streaming-setup.ts'
 
 async function after(actions: readonly UserAction[]) {
   const run = await runStreaming({ actions })
@@ -48,9 +46,4 @@ test('writes are fast again once the stream is stopped', async () => {
     tookMs: 19,
     longest: { what: 'disk' },
   })
-})
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const opening = `${JSON.stringify({ setup: OPENING, run: await runStreaming(OPENING) }, undefined, 2)}\n`
-  await expect(opening).toMatchFileSnapshot('../../.vitepress/theme/figures/slow-put/golden/streaming.json')
 })

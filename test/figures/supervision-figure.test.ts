@@ -66,12 +66,3 @@ describe('a tree of actors', () => {
     expect(counts).toMatchObject({ shop: 1, 'packer 1': 1, writer: 1 })
   })
 })
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const tree = new ActorTree(OPENING)
-  await tree.clock.advance(OPENING_MS)
-  const opening = { summaries: tree.summaries, sentence: captionOf(tree.failures, OPENING) }
-  await expect(`${JSON.stringify(opening, undefined, 2)}\n`).toMatchFileSnapshot(
-    '../../.vitepress/theme/figures/supervision/golden/opening.json',
-  )
-})

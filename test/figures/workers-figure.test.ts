@@ -1,7 +1,6 @@
 /** Tests the workers figure: how many evenings move, and whether orders are processed out of order. */
 import { describe, expect, test } from 'vitest'
 import { captionOf } from '../../.vitepress/theme/figures/workers/caption.ts'
-import { beginWorkerGroup } from '../../.vitepress/theme/figures/workers/run.ts'
 import { type Choice, RULES, WorkerGroup } from '../../.vitepress/theme/figures/workers/worker-group.ts'
 
 /** Runs three workers, the first of them slow, and adds a fourth after four seconds. */
@@ -73,11 +72,4 @@ test('worker names stay unique after any number of additions and removals', () =
     expect(new Set(names).size).toBe(4)
     group.kill(names.at(-1) ?? '')
   }
-})
-
-test('the prerecorded initial state matches a fresh run', async () => {
-  const start: Choice = { rule: 'evening % workers', isOrderly: false }
-  const opening = await beginWorkerGroup()({ beginning: 0, start, actions: [], atMs: 0 })
-  const path = '../../.vitepress/theme/figures/workers/golden/opening.json'
-  await expect(`${JSON.stringify(opening)}\n`).toMatchFileSnapshot(path)
 })

@@ -14,7 +14,7 @@ import type { ClusterSnapshot, ServerSnapshot } from '../../../.vitepress/theme/
 import { type Input, RUN_MS, type Setup, serverNames } from '../../../.vitepress/theme/figures/cluster/setups.ts'
 import { simulate } from '../../../.vitepress/theme/figures/cluster/simulate.ts'
 import { withAction } from '../../../.vitepress/theme/figures/inputs.ts'
-import { enoughBetween, enoughFor, linesOf } from '../cluster/opening.ts'
+import { enoughBetween, enoughFor } from '../../generated/cluster-frames.ts'
 import { isSettled, leadersOf, run } from '../cluster/runs.ts'
 import { MUST_SHOW } from '../cluster/situations.ts'
 
@@ -184,19 +184,14 @@ describe('an enabled planted mistake', () => {
   })
 })
 
-test('the cluster figure’s prerecorded frames match fresh runs', async () => {
-  const parts: string[] = []
-  for (const { name, setup, inputs, stillMs } of [...PRESETS, OUTAGE]) {
+test('the cluster figure’s prerecorded frames show the same as the whole run', async () => {
+  for (const { setup, inputs, stillMs } of [...PRESETS, OUTAGE]) {
     const { events, history } = await run(setup, inputs, 2_000)
     const enough = enoughFor(events, stillMs)
     const still = new ClusterHistory(serverNames(setup.servers))
     still.add(enough)
     expect(shownIn(still.sceneAt(stillMs))).toEqual(shownIn(history.sceneAt(stillMs)))
-    parts.push(`  "${name}": ${linesOf(enough)}`)
   }
-  await expect(`{\n${parts.join(',\n')}\n}\n`).toMatchFileSnapshot(
-    '../../../.vitepress/theme/figures/cluster/golden/opening.json',
-  )
 })
 
 test('the home page plays an election, a command and a commit', async () => {
@@ -217,7 +212,6 @@ test('the home page plays an election, a command and a commit', async () => {
     'A majority has the command: it is committed, and can’t be lost.',
   ])
   expect(isSettled(played.sceneAt(HOME.stillMs))).toBe(true)
-  await expect(`${linesOf(enough)}\n`).toMatchFileSnapshot('../../../.vitepress/theme/figures/cluster/golden/home.json')
 })
 
 /** Returns a snapshot without flight IDs and lost messages, which depend on the earlier part of the trace. */

@@ -15,7 +15,7 @@ import opening from './golden/opening.json'
 import { type Answer, type CancelledSetup, PEOPLE, runCancelled } from './run.ts'
 import { readLink, writeLink } from './url-state.ts'
 
-// A test generates the JSON from this type.
+// `npm run fix` generates the JSON from this type.
 const still = opening as { readonly setup: CancelledSetup; readonly run: readonly Answer[] }
 const { setup, shown, trouble, show } = useRun('cancelled', still, runCancelled)
 

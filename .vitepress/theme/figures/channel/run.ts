@@ -20,7 +20,7 @@ export function useRun(situation: Preset, nowMs: () => number) {
   const problem = shallowRef<Problem>()
   /** The capacity with which the displayed history was recorded. */
   const capacity = ref(situation.setup.capacity)
-  // A test generates the JSON from `ChannelEvent`s, but importing it widens their literal types to strings.
+  // `npm run fix` generates the JSON from `ChannelEvent`s, but importing it widens their literal types to strings.
   history.value.add(opening[situation.name] as readonly ChannelEvent[])
 
   let draft = history.value

@@ -17,5 +17,5 @@ export const HOME_FROM_MS = 200
 
 /** The prerecorded events from `HOME_FROM_MS` to the static picture, so that playback starts without a worker. */
 export function homeOpening(): InitialFrame {
-  return { ...HOME, events: recorded as readonly TraceEvent[] } // a test generates the JSON from this type
+  return { ...HOME, events: recorded as readonly TraceEvent[] } // `npm run fix` generates the JSON from this type
 }

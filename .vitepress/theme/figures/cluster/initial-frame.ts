@@ -14,6 +14,6 @@ export function initialFrameOf(name = PRESETS[0]?.name): InitialFrame {
   const situation = [...PRESETS, OUTAGE].find((each) => each.name === name)
   const found = Object.entries(recorded).find(([each]) => each === name)
   if (situation === undefined || found === undefined) throw new RangeError(`unknown scenario "${name}"`)
-  // A test generates the JSON from trace events, but importing it widens their literal types to strings.
+  // `npm run fix` generates the JSON from trace events, but importing it widens their literal types to strings.
   return { ...situation, events: found[1] as readonly TraceEvent[] }
 }

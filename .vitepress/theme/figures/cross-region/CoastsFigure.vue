@@ -12,7 +12,7 @@ import { captionOf } from './caption.ts'
 import opening from './golden/opening.json'
 import type { CoastsRun, CoastsSetup, Site, UserAction, Write } from './run.ts'
 
-// A test generates the JSON from this type.
+// `npm run fix` generates the JSON from this type.
 const still = opening as { readonly setup: CoastsSetup; readonly run: CoastsRun }
 /** The Raft code is loaded on the reader's first action. */
 const play = async (wanted: CoastsSetup) => (await import('./run.ts')).runCoasts(wanted)

@@ -16,7 +16,7 @@ import { answerMs, arrowsOf, CRASH_MS, diskParts, memoryParts, nearestStep } fro
 import { BACK_MS, CRASHES, type DiskSetup, END_MS, OPENING, STEPS, SUBJECTS, SYNC_MS } from './setups.ts'
 import { readLink, writeLink } from './url-state.ts'
 
-const still = { setup: OPENING, run: opening as DiskRun } // a test generates the JSON from this type
+const still = { setup: OPENING, run: opening as DiskRun } // `npm run fix` generates the JSON from this type
 const { setup, shown, trouble, show } = useRun('disk', still, async (wanted: DiskSetup) =>
   (await import('./run.ts')).runDisk(wanted),
 )

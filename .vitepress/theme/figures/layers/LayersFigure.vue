@@ -12,7 +12,7 @@ import { callsOf, captionOf, stretchesOf } from './caption.ts'
 import opening from './golden/opening.json'
 import { DURATION_MS, type LayersSetup, type OrderRun, runBoth, SLICE_MS, TROUBLE, type TwoRuns } from './run.ts'
 
-/** A test generates the JSON from these types, but importing it widens their literal types to strings. */
+/** `npm run fix` generates the JSON from these types, but importing it widens their literal types to strings. */
 const first = { setup: opening.setup, run: opening.runs as TwoRuns }
 const { setup, shown, trouble, show } = useRun<LayersSetup, TwoRuns>('layers', first, runBoth)
 

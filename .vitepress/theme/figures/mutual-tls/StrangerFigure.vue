@@ -21,7 +21,7 @@ import { runStranger, type StrangerRun } from './run.ts'
 const MESSAGE_MS = 2_000
 const TRAVEL_MS = 1_200
 
-const still = { setup: opening.setup, run: opening.run as StrangerRun } // a test generates the JSON from this type
+const still = { setup: opening.setup, run: opening.run as StrangerRun } // `npm run fix` generates the JSON from this type
 const { setup, shown, trouble, show } = useRun('stranger', still, runStranger)
 const run = computed(() => shown.value.run)
 

@@ -12,7 +12,7 @@ import opening from './golden/opening.json'
 import { beginServers, type UserAction } from './run.ts'
 import type { FlagNumber, ServersPicture } from './servers.ts'
 
-const still = { start: 3 as FlagNumber, run: opening as ServersPicture } // a test generates the JSON from this type
+const still = { start: 3 as FlagNumber, run: opening as ServersPicture } // `npm run fix` generates the JSON from this type
 const { place, shown, trouble, act, startOver } = useLiveRun<FlagNumber, UserAction, ServersPicture>(
   'flag',
   still,

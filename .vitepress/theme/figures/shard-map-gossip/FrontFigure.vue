@@ -13,7 +13,7 @@ import opening from './golden/opening.json'
 import { beginServers } from './run.ts'
 import { REQUESTS, SERVERS_MAX, SERVERS_MIN, type Source, THREADS_MAX, type View } from './servers.ts'
 
-const still = { start: undefined, run: opening as View } // a test generates the JSON from this type
+const still = { start: undefined, run: opening as View } // `npm run fix` generates the JSON from this type
 const { place, shown, trouble, act, startOver } = useLiveRun('front', still, beginServers())
 const view = computed(() => shown.value.run)
 const sources: readonly Source[] = ['all others', 'the store']

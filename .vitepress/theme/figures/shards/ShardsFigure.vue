@@ -12,7 +12,7 @@ import opening from './golden/opening.json'
 import { type Copy, HOT_SHARD, NODES_MAX, type View } from './nodes.ts'
 import { beginNodes } from './run.ts'
 
-const still = { start: undefined, run: opening as View } // a test generates the JSON from this type
+const still = { start: undefined, run: opening as View } // `npm run fix` generates the JSON from this type
 const { place, shown, trouble, playing, toggle, act, startOver } = useLiveRun('shards', still, beginNodes())
 const view = computed(() => shown.value.run)
 const members = computed(() => view.value.nodes.filter(({ isLeaving }) => !isLeaving))

@@ -20,7 +20,7 @@ import {
   type UserAction,
 } from './streaming-setup.ts'
 
-// A test generates the JSON from this type.
+// `npm run fix` generates the JSON from this type.
 const still = opening as { readonly setup: StreamingSetup; readonly run: Streaming }
 /** The Raft code is loaded on the reader's first action. */
 const play = async (wanted: StreamingSetup) => (await import('./streaming.ts')).runStreaming(wanted)

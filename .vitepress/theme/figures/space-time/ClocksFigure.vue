@@ -38,7 +38,7 @@ const held = ref<string>()
 
 const place = shallowRef<HTMLElement | null>(null)
 const { onScreen, width } = useScreen(place)
-// A test generates the JSON from trace events, but importing it widens their literal types to strings.
+// `npm run fix` generates the JSON from trace events, but importing it widens their literal types to strings.
 const run = useRun<ClocksSetup>(OPENING, opening as readonly TraceEvent[], CLOCKS_END_MS)
 watch(onScreen, (isOn) => {
   if (!isOn) run.stopWorker()

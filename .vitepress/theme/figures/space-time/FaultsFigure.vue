@@ -32,7 +32,7 @@ const fallback: FaultsSetup = { show: 'faults', seed: 5, loss: 0.1 }
 const chosen = shallowRef(first?.name)
 const place = shallowRef<HTMLElement | null>(null)
 const { onScreen, width, reducedMotion } = useScreen(place)
-// A test generates the JSON from trace events, but importing it widens their literal types to strings.
+// `npm run fix` generates the JSON from trace events, but importing it widens their literal types to strings.
 const run = useRun<FaultsSetup>(first?.setup ?? fallback, opening as readonly TraceEvent[], FAULTS_END_MS)
 
 const diagram = computed(() => Diagram.of(run.events.value, FAULT_HOSTS))

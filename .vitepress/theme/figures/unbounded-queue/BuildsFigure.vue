@@ -12,7 +12,7 @@ import opening from './golden/opening.json'
 import { beginService, type UserAction } from './run.ts'
 import { type Limit, type MachineSummary, ROOM, type ServicePicture } from './service.ts'
 
-const still = { start: 'none' as Limit, run: opening as ServicePicture } // a test generates the JSON from this type
+const still = { start: 'none' as Limit, run: opening as ServicePicture } // `npm run fix` generates the JSON from this type
 const { place, shown, trouble, act, startOver } = useLiveRun<Limit, UserAction, ServicePicture>(
   'builds',
   still,

@@ -13,7 +13,7 @@ import { beginWorkerGroup, type WorkerGroupPicture } from './run.ts'
 import { type Choice, RULES, WORKERS_MAX } from './worker-group.ts'
 
 const choice = shallowRef<Choice>({ rule: 'evening % workers', isOrderly: false })
-const still = { start: choice.value, run: opening as WorkerGroupPicture } // a test generates the JSON from this type
+const still = { start: choice.value, run: opening as WorkerGroupPicture } // `npm run fix` generates the JSON from this type
 const { place, shown, trouble, playing, toggle, act, startOver } = useLiveRun('workers', still, beginWorkerGroup())
 const workers = computed(() => shown.value.run.workers)
 const legend = computed(

@@ -91,8 +91,8 @@ export function asModule(modules: readonly ExerciseModule[]): string {
 const LINE_WIDTH = 120
 
 const HEAD = `/**
- * Lists the exercise modules, and the parts of the service that use each. A test generates this list from the imports,
- * and \`npm run fix\` updates it.
+ * Lists the exercise modules, and the parts of the service that use each. \`npm run fix\` generates this list
+ * from the imports.
  */
 
 /** A module that readers implement in an exercise. */

@@ -1,6 +1,6 @@
 /** Reduces a run to the events that a static picture needs, because pages have to download them. */
 import type { TraceEvent } from '#message-passing/simulation/trace'
-import { type ServerView, viewOf } from '../../../.vitepress/theme/figures/cluster/state-summaries.ts'
+import { type ServerView, viewOf } from '../../.vitepress/theme/figures/cluster/state-summaries.ts'
 
 /** A lost message is visible for at most this long. */
 const LOST_MS = 10
