@@ -113,11 +113,14 @@ export interface HostDisk {
    * The seed decides what becomes of the rest, unless `loseAll` is set.
    */
   powerFailure(options?: { readonly loseAll?: boolean }): void
-  /** Makes the next `count` writes fail with `ENOSPC`, possibly after writing a part. `Infinity` fills the disk, and 0 frees it. */
+  /**
+   * Makes the next `count` writes fail with `ENOSPC`. `Infinity` fills the disk, and 0 frees it. As on Linux, a write before a
+   * failing one may write only a part, and return that count. So `appendFile` may write a part and then fail.
+   */
   failWrites(count: number): void
-  /** Makes the next `count` syncs fail with `EIO`. As on Linux, no later sync saves the data of a failed one. */
+  /** Makes the next `count` syncs fail with `EIO`. The file loses its unsynced changes, so a retry doesn't save them. */
   failSyncs(count: number): void
-  /** Makes each sync take `byMs` longer, including those in progress. `Infinity` stalls them, and 0 lets them finish. */
+  /** Makes each asynchronous sync take `byMs` longer, including those in progress. `Infinity` stalls them, and 0 lets them finish. */
   delaySyncs(byMs: number): void
   /** Returns the relative paths of all files, sorted, with `/` between folders. */
   files(): string[]

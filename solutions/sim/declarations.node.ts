@@ -1,6 +1,8 @@
 /** The `Sim` that a test receives. It validates and collects what the test declares, and `run` executes it. */
+import { resolve } from 'node:path'
 import type {
   CheckResult,
+  HostDisk,
   KvCluster,
   PostgresDatabase,
   PostgresOptions,
@@ -8,9 +10,11 @@ import type {
   RedisServer,
   Sim,
 } from '#sim/api'
+import { Disk } from '#sim/disk/disk'
+import { createHostDisk } from '#sim/disk/host-disk.node'
 import type { Topology } from '#sim/faults/fault'
 import type { FaultInjector } from '#sim/faults/injector'
-import { currentProcess } from '#sim/host-process.node'
+import { currentProcess, EPOCH_MS } from '#sim/host-process.node'
 import { SimulatedCluster } from '#sim/kv-cluster.node'
 import { requireFunction, requireInteger, requireOptions, requireText, show } from '#sim/options'
 import { PostgresHost } from '#sim/postgres/host.node'
@@ -129,10 +133,24 @@ export class Declarations {
       },
       partition: (some, others) => this.#partition(some, others),
       heal: () => injector.heal('partition'),
-      disk: (name) => {
-        throw new RangeError(`sim.disk: ${show(name)} has no disk`)
-      },
+      disk: (name) => this.#diskOf(name),
     }
+  }
+
+  #diskOf(name: string): HostDisk {
+    const world = this.#world
+    const disk = world.disks.get(name)
+    if (disk === undefined)
+      throw new RangeError(
+        `sim.disk: ${show(name)} has no disk; first add the host with sim.process and the option disk`,
+      )
+    return createHostDisk(disk, {
+      hasStarted: () => this.originMs !== undefined,
+      wallMs: () => EPOCH_MS + Math.floor(world.nowMs),
+      powerFailure: (losesAll) => {
+        for (const host of this.#running(name, 'disk(…).powerFailure')) this.#injector.powerFailure(host, losesAll)
+      },
+    })
   }
 
   #inspect(state: () => unknown): void {
@@ -180,9 +198,11 @@ export class Declarations {
       const host = this.#world.process(name)
       if (host === undefined) return undefined
       supervise(host, this.#world, this.#injector, options.restartOnError ?? false)
-      return start(host)
+      return start(host, this.#world.disks.get(name))
     })
     this.processes.add(name)
+    if (options.disk !== undefined)
+      this.#world.disks.set(name, new Disk(this.#world, name, resolve(options.disk), EPOCH_MS))
   }
 
   #addRedis(name: string, rest: readonly unknown[]): RedisServer {

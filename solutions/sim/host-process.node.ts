@@ -46,6 +46,18 @@ export interface OperatingSystem {
   suspect(what: string): void
 }
 
+/** A function of `node:fs`. `method` is the name of its callback form. */
+export interface FileCall {
+  readonly method: string
+  readonly style: 'sync' | 'callback' | 'promise'
+}
+
+/** A process's own view of the file system. */
+export interface FileSystem {
+  /** Handles a call of `node:fs`, or passes it on to `real`. */
+  call(call: FileCall, args: readonly unknown[], real: (...args: unknown[]) => unknown): unknown
+}
+
 export class HostProcess {
   readonly name: string
   readonly random: Random
@@ -73,6 +85,8 @@ export class HostProcess {
   listeners = 0
   /** Whether `os.connect` also gets the connections to Unix sockets, with port 0. Otherwise they fail. */
   hasUnixSockets = false
+  /** Only a program of `sim.process` has one. It outlasts the process, so that a late callback can't reach the real disk. */
+  files: FileSystem | undefined
   #isIdleCheckDue = false
   #isExiting = false
   #os: OperatingSystem | undefined

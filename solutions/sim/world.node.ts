@@ -4,6 +4,7 @@ import { errorMessage } from '#message-passing/error-message'
 import { Simulation } from '#message-passing/simulation'
 import type { Host, HostProgram } from '#message-passing/simulation/host'
 import type { Segment } from '#networking/transport/segment'
+import type { Disk } from '#sim/disk/disk'
 import type { Violation } from '#sim/failure'
 import { currentProcess, HostProcess } from '#sim/host-process.node'
 import { HostStates } from '#sim/host-states'
@@ -27,6 +28,8 @@ export class World extends Simulation<Segment> {
   readonly recording: Entry[] = []
   readonly states: HostStates = new HostStates(this)
   readonly tcp: TcpNetwork = new TcpNetwork(this)
+  /** The simulated disks, by host. */
+  readonly disks = new Map<string, Disk>()
   /** What the processes used that is not simulated, such as `shop used the file system`. */
   readonly suspects = new Set<string>()
   /** The first reason for the run to fail. */

@@ -55,7 +55,7 @@ export class FaultInjector {
     const isSecond = this.isOngoing(({ kind, planned }) => kind === fault.kind && planned !== undefined)
     switch (fault.kind) {
       case 'crash':
-        return this.crash(host, fault.isSilent)
+        return fault.isSilent && this.#world.isUp(host) ? this.powerFailure(host) : this.crash(host)
       case 'pause':
       case 'reset':
         return this[fault.kind](host)
@@ -78,14 +78,23 @@ export class FaultInjector {
     }
   }
 
-  crash(host: string, isSilent = false): void {
-    const world = this.#world
-    if (!world.isUp(host)) return
+  crash(host: string): void {
+    if (this.#world.isUp(host)) this.#crash(host, false)
+  }
+
+  #crash(host: string, isSilent: boolean): void {
     this.#forget(`pause ${host}`)
     this.#forget(`process ${host}`)
     const start = event('crash', host, isSilent ? 'loses power' : 'crashes')
     this.#begin('crash', host, start, this.#restarting(host))
-    world.crash(host, isSilent ? 'power failure' : 'kill')
+    this.#world.crash(host, isSilent ? 'power failure' : 'kill')
+  }
+
+  /** Crashes a host if it is running, and lets its disk lose what is not synced. */
+  powerFailure(host: string, losesAll = false): void {
+    if (this.#world.isUp(host)) this.#crash(host, true)
+    else this.#record('fault', note(host, `${host} loses power`))
+    this.#world.disks.get(host)?.losePower(losesAll)
   }
 
   /** Ends a process that exits by itself, which is not a fault. What it has written is still delivered. */
@@ -226,6 +235,7 @@ export class FaultInjector {
 
   /** Ends all faults whose target starts with `prefix`. A deploy takes its course. */
   heal(prefix: 'partition' | '' = ''): void {
+    if (prefix === '') for (const disk of this.#world.disks.values()) disk.heal()
     for (const [target, { hit }] of [...this.#ongoing])
       if (target.startsWith(prefix) && hit.kind !== 'deploy') this.#end(target)
   }

@@ -11,6 +11,7 @@ import { patchAgents } from '#sim/intercept/agents.node'
 import { patchClock } from '#sim/intercept/clock.node'
 import { GlobalDispatchers } from '#sim/intercept/dispatchers.node'
 import { patchDns, patchUdp } from '#sim/intercept/dns.node'
+import { patchFileSystem } from '#sim/intercept/fs.node'
 import { patchNet } from '#sim/intercept/net.node'
 import { Patches } from '#sim/intercept/patches.node'
 import { patchProcess } from '#sim/intercept/process.node'
@@ -67,7 +68,7 @@ class Interception {
 
   /**
    * Notes that an ended process may still be waiting for something real, and could wake up after the simulation. The network
-   * then stays closed to simulated processes for good.
+   * and the folder of its disk then stay closed to simulated processes for good.
    */
   expectStrays(): void {
     this.#expectsStrays = true
@@ -85,7 +86,7 @@ class Interception {
 
   #install(realms: readonly Realm[]): void {
     this.#networkPatches.restore()
-    for (const patch of [patchNet, patchAgents, patchDns, patchUdp]) patch(this.#networkPatches)
+    for (const patch of [patchNet, patchAgents, patchDns, patchUdp, patchFileSystem]) patch(this.#networkPatches)
     this.#dispatchers.patch(this.#networkPatches)
     for (const patch of [patchClock, patchGlobalRandom, patchProcess, patchWebAssembly]) patch(this.#patches, realms)
     this.#patchRefresh()

@@ -5,6 +5,7 @@
 import os from 'node:os'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
+import type { ProcessFiles } from '#sim/process/files.node'
 
 /** The variables that a process inherits. Others, such as `NODE_ENV=test`, would make a run depend on its test runner. */
 const INHERITED = /^(?:PATH|HOME|USER|USERNAME|USERPROFILE|SYSTEMROOT|TMPDIR|TEMP|TMP|TZ|LANG)$/i
@@ -48,18 +49,18 @@ export class Globals {
 
   constructor(patches: Patches) {
     this.#patches = patches
-    for (const key of ['env', 'argv']) this.#expose(process, key) // for shared packages, and for Node itself
+    for (const key of ['env', 'argv', 'cwd', 'chdir']) this.#expose(process, key) // for shared packages, and for Node itself
     patches.inHosts(os, 'hostname', ({ name, copies }, _, __, real) => (copies.has(process) ? name : real()))
   }
 
-  create(host: HostProcess, argv: readonly string[], variables: object): ProcessGlobals {
+  create(host: HostProcess, argv: readonly string[], variables: object, { cwd, chdir }: ProcessFiles): ProcessGlobals {
     const env = new Proxy({}, { set: (target, key, value) => Reflect.set(target, key, String(value)) })
     const inherited = Object.entries(process.env).filter(([name]) => INHERITED.test(name))
     const given = Object.entries({ ...Object.fromEntries(inherited), HOSTNAME: host.name, ...variables })
     Object.assign(env, Object.fromEntries(given.filter(([, value]) => value !== undefined)))
     const ownProcess = host.copyOf(process, () => ({
       ...{ env, argv: [process.execPath, ...argv], execArgv: [], pid: host.random.integer(2, PID_MAX), ppid: 1 },
-      ...{ exitCode: undefined, send: undefined, connected: undefined, mainModule: undefined },
+      ...{ exitCode: undefined, send: undefined, connected: undefined, mainModule: undefined, cwd, chdir },
     }))
     const own = host.copyOf(globalThis, () => ({ process: overlay(process, ownProcess) }))
     const global = overlay(globalThis, own, (key) => {

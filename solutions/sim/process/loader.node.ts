@@ -1,4 +1,5 @@
 /** `require` and `import` for one process. Each process has its own loader, and so its own instance of every module. */
+import fs from 'node:fs'
 import Module, { createRequire } from 'node:module'
 import { dirname, join, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -28,6 +29,7 @@ export class Loader {
   readonly #entry: string
   readonly #globals: ProcessGlobals
   readonly #shared: ReadonlySet<string>
+  readonly #hasDisk: boolean
   readonly #cache: Record<string, CommonJsModule | undefined> = Object.create(null)
   readonly #records = new Map<string, ModuleRecord>()
   /** What differs in the process's `node:module`. Packages such as module-alias replace `_resolveFilename`. */
@@ -43,8 +45,11 @@ export class Loader {
     register: () => {},
   }
   readonly #nodeModule = overlay(Module, this.#hooks)
+  /** The real graceful-fs may have copied Node's functions before the simulation, and would then bypass the disk. */
+  readonly #gracefulFs = overlay(fs, { gracefulify: (target: unknown) => target })
 
-  constructor(compiler: Compiler, entry: string, globals: ProcessGlobals, shared: readonly string[]) {
+  constructor(compiler: Compiler, entry: string, globals: ProcessGlobals, shared: readonly string[], hasDisk: boolean) {
+    this.#hasDisk = hasDisk
     this.#compiler = compiler
     this.#entry = entry
     this.#globals = globals
@@ -70,6 +75,7 @@ export class Loader {
     if (known !== undefined) return known.exports
     if (file === 'node:process') return this.#globals.process
     if (file === 'node:module') return this.#nodeModule
+    if (this.#hasDisk && specifier === 'graceful-fs') return this.#gracefulFs
     if (this.#isShared(file, specifier)) return outsideHosts(() => createRequire(this.#entry)(file))
     const isEsm = this.#compiler.compile(file).links !== undefined
     const module = this.#createModule(file, parent)

@@ -1,26 +1,34 @@
 /** `sim.process`: validates its arguments, and starts the entry file as `node` would. */
-import { resolve } from 'node:path'
+import { dirname, isAbsolute, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { ProcessOptions } from '#sim/api'
+import type { Disk } from '#sim/disk/disk'
 import type { HostProcess } from '#sim/host-process.node'
 import { interception } from '#sim/intercept/interception.node'
 import { requireOptions, requireText, show } from '#sim/options'
+import { ProcessFiles } from '#sim/process/files.node'
 import { Loader } from '#sim/process/loader.node'
 
 /** Returns the function that starts the program in a process. Its promise resolves when the entry file has run. */
-export function prepareProgram(entry: string | URL, options: ProcessOptions): (host: HostProcess) => Promise<unknown> {
+export function prepareProgram(
+  entry: string | URL,
+  options: ProcessOptions,
+): (host: HostProcess, disk: Disk | undefined) => Promise<unknown> {
   validate(options)
   const { env = {}, args = [], share = [] } = options
   const { compiler, globals } = interception.programs
   const file = findEntry(entry)
   const isEsm = compiler.compile(file).links !== undefined
-  return (host) =>
+  return (host, disk) =>
     new Promise((done) => {
       host.hasActed = true
       host.exitsWhenIdle = true
       host.checkIdle()
-      const own = globals.create(host, [file, ...args], env)
-      const loader = new Loader(compiler, file, own, share)
+      // A shared package may keep a file open for later processes.
+      const files = new ProcessFiles(host, disk, share.length === 0)
+      host.files = files
+      const own = globals.create(host, [file, ...args], env, files)
+      const loader = new Loader(compiler, file, own, share, files.hasDisk)
       loader.linkMain()
       const main = () => {
         const pending = globals.claimingVariables(own, () => loader.runMain())
@@ -45,8 +53,10 @@ function findEntry(entry: string | URL): string {
 }
 
 function validate(options: ProcessOptions): void {
-  requireOptions(options, ['env', 'args', 'share', 'restartOnError'], 'sim.process')
-  const { env = {}, args = [], share = [], restartOnError = false } = options
+  requireOptions(options, ['env', 'args', 'share', 'restartOnError', 'disk'], 'sim.process')
+  const { env = {}, args = [], share = [], restartOnError = false, disk } = options
+  if (disk !== undefined && (typeof disk !== 'string' || !isAbsolute(disk) || dirname(resolve(disk)) === resolve(disk)))
+    throw new TypeError(`disk must be the absolute path of a folder below the root, such as "/data", got ${show(disk)}`)
   if (typeof env !== 'object' || env === null || Array.isArray(env))
     throw new TypeError(`env must be an object, such as { PORT: '80' }, got ${show(env)}`)
   for (const [name, value] of Object.entries(env)) {

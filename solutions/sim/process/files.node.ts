@@ -1,0 +1,120 @@
+/** What a program of `sim.process` has to itself in the file system: its working directory, its open files and its disk. */
+import fs from 'node:fs'
+import { resolve, sep } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { isUint8Array } from 'node:util/types'
+import type { Disk } from '#sim/disk/disk'
+import { fileError, invalidType, notSimulated } from '#sim/disk/errors.node'
+import { FileHandle, isChunked, withReadBuffer } from '#sim/disk/file-handle.node'
+import { Mount } from '#sim/disk/mount.node'
+import { isSimulatedDescriptor } from '#sim/disk/operations.node'
+import { isWithin } from '#sim/disk/system-calls.node'
+import type { FileCall, FileSystem, HostProcess } from '#sim/host-process.node'
+import { findCallback, type NodeFunction } from '#sim/intercept/patches.node'
+import { RealFiles } from '#sim/process/real-files.node'
+
+/** The functions whose second argument is a path too. */
+const TWO_PATHS = new Set(['rename', 'link', 'symlink', 'copyFile', 'cp'])
+/** The functions whose callback also gets the buffer that it was given. */
+const TRANSFERS = new Set(['read', 'readv', 'write', 'writev'])
+
+export class ProcessFiles implements FileSystem {
+  readonly #mount: Mount | undefined
+  readonly #realFiles: RealFiles | undefined
+  readonly #realFolder = process.cwd()
+  #folder = this.#realFolder
+
+  /** Without `closesFiles`, the real files that the process opens stay open after its end. */
+  constructor(host: HostProcess, disk: Disk | undefined, closesFiles: boolean) {
+    this.#mount = disk && new Mount(host, disk)
+    this.#realFiles = closesFiles ? new RealFiles(host) : undefined
+  }
+
+  get hasDisk(): boolean {
+    return this.#mount !== undefined
+  }
+
+  readonly cwd = (): string => this.#folder
+
+  readonly chdir = (folder: unknown): void => {
+    if (typeof folder !== 'string') throw invalidType('directory', 'of type string', folder)
+    const path = resolve(this.#folder, folder)
+    const stats = fs.statSync(path, { throwIfNoEntry: false })
+    if (!stats?.isDirectory()) throw fileError(stats ? 'ENOTDIR' : 'ENOENT', ['chdir', this.#folder, folder])
+    this.#folder = fs.realpathSync(path)
+  }
+
+  call(call: FileCall, given: readonly unknown[], real: NodeFunction): unknown {
+    const mount = this.#mount
+    const count = TWO_PATHS.has(call.method) ? 2 : 1
+    const paths = given.slice(0, count).map((each) => this.#resolve(each, call))
+    const args = [...paths, ...given.slice(count)]
+    if (mount !== undefined && isOnDisk(mount, call, paths, given[1])) return callDisk(mount, call, args)
+    const realArgs = this.#folder === this.#realFolder ? given : args
+    // The target of a symbolic link is relative to the link.
+    const kept = call.method === 'symlink' ? realArgs.with(0, given[0]) : realArgs
+    return this.#realFiles === undefined ? real(...kept) : this.#realFiles.call(call, kept, real)
+  }
+
+  /** Makes a path absolute, and leaves anything else as it is, for Node to use or reject. */
+  #resolve(value: unknown, { method }: FileCall): unknown {
+    if (method === 'glob') return value
+    const isUrl = typeof value === 'object' && Object(value).protocol === 'file:'
+    const path = isUrl ? fileURLToPath(Object(value).href) : isUint8Array(value) ? Buffer.from(value).toString() : value
+    if (typeof path !== 'string' || path.includes('\0')) return value
+    if (method === 'mkdtemp') return resolve(this.#folder, `${path}X`).slice(0, -1) // a prefix may end in a separator
+    return path === '' ? value : resolve(this.#folder, path)
+  }
+}
+
+function isOnDisk({ folder }: Mount, { method }: FileCall, targets: readonly unknown[], second: unknown): boolean {
+  if (method === 'createReadStream' || method === 'createWriteStream') return Object(second).fd instanceof FileHandle
+  const isReadOnly = method === 'open' && (second === 'r' || second === 0 || typeof second === 'function' || !second)
+  return targets.some((target) => {
+    if (typeof target !== 'string') return isSimulatedDescriptor(target) || target instanceof FileHandle
+    if (target === '' || target.includes('\0')) return false
+    return (
+      isWithin(folder, method === 'mkdtemp' ? `${target}X` : target) || (isReadOnly && isWithin(target, folder + sep))
+    )
+  })
+}
+
+function callDisk(mount: Mount, { method, style }: FileCall, args: readonly unknown[]): unknown {
+  if (method === 'createReadStream' || method === 'createWriteStream') return Object(args[1]).fd[method](args[1])
+  if (method.includes('watch')) throw notSimulated(method, String(args[0]))
+  if (style === 'sync') return mount.callSync(method, args)
+  if (style === 'promise') return callWithPromise(mount, method, args)
+  const callback = findCallback(args) ?? (method === 'close' ? rethrow : undefined)
+  if (callback === undefined) throw invalidType('cb', 'of type function', args.at(-1))
+  const [target, ...given] = args.filter((each) => each !== callback)
+  const rest = method === 'read' ? withReadBuffer(given) : given
+  return mount.call(method, [target, ...rest], (error, result) => {
+    if (method === 'exists') callback(result)
+    else if (TRANSFERS.has(method)) callback(error, result ?? 0, rest[0])
+    else if (result === undefined) callback(error)
+    else callback(error, result)
+  })
+}
+
+async function callWithPromise(mount: Mount, method: string, args: readonly unknown[]): Promise<unknown> {
+  const [target, data, options] = args
+  if (target instanceof FileHandle) {
+    if (!method.endsWith('File')) throw invalidType('path', 'of type string or an instance of Buffer or URL', target)
+    return Reflect.apply(Reflect.get(target, method), target, args.slice(1))
+  }
+  if (method === 'open') return new FileHandle(mount, Number(await mount.promise(method, args)))
+  if (!(method === 'writeFile' || method === 'appendFile') || !isChunked(data)) return mount.promise(method, args)
+  const { flag = method === 'writeFile' ? 'w' : 'a', mode, flush } = Object(options)
+  const handle = new FileHandle(mount, Number(await mount.promise('open', [target, flag, mode])))
+  try {
+    await handle.writeFile(data, options)
+    if (flush) await handle.sync()
+  } finally {
+    await handle.close()
+  }
+  return undefined
+}
+
+function rethrow(error: unknown): void {
+  if (error !== null) throw error
+}
