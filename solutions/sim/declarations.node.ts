@@ -198,7 +198,7 @@ export class Declarations {
       const host = this.#world.process(name)
       if (host === undefined) return undefined
       supervise(host, this.#world, this.#injector, options.restartOnError ?? false)
-      return start(host, this.#world.disks.get(name))
+      return this.#world.startProgram(host, () => start(host, this.#world.disks.get(name)))
     })
     this.processes.add(name)
     if (options.disk !== undefined)

@@ -75,6 +75,8 @@ export class HostProcess {
   onExit = (code: number): void => this.#os?.fail(new Error(`${this.name} called process.exit(${code})`))
   /** Called for an exception or a rejection that the program doesn't handle. */
   onError = (error: unknown): void => this.#os?.fail(error)
+  /** Receives what the program writes to standard output (1) and standard error (2), instead of the timeline. */
+  onOutput: ((descriptor: 1 | 2, chunk: string | Uint8Array) => void) | undefined
   /** For each timer and socket, whether it keeps the process alive. */
   readonly handles = new Set<() => boolean>()
   /** For each new timer that is still on Node's own list, the function that takes it off. */

@@ -47,6 +47,8 @@ export interface Experiment extends SharedState {
   readonly notImporting: Set<string>
   /** The programs of `sim.process` that were found never to listen. */
   readonly workers: Set<string>
+  /** Gives a harness the inside of each run, before the setup function. */
+  readonly onWorld?: (world: World, injector: FaultInjector) => void
 }
 
 /** The result of a run. Its times are the simulator's, and `originMs` is zero on the clock that the test sees. */
@@ -114,6 +116,7 @@ class Run {
       if (attempt.problem === undefined || !this.#injector.isOngoing(isDisturbed)) this.#attempts.push(attempt)
     }
     this.#world.rules.always('the phase continues', () => this.#afterEvent())
+    experiment.onWorld?.(this.#world, this.#injector)
   }
 
   async execute(faults: readonly Fault[]): Promise<Outcome> {

@@ -129,8 +129,10 @@ export class TcpNetwork {
     return [...(this.#stacks.get(host)?.connections.keys() ?? [])].filter(({ isOpen }) => isOpen)
   }
 
-  isListening(host: string): boolean {
-    return (this.#stacks.get(host)?.ports.size ?? 0) > 0
+  /** Whether a host listens on `port`, or without one, on any port. */
+  isListening(host: string, port?: number): boolean {
+    const ports = this.#stacks.get(host)?.ports
+    return ports !== undefined && (port === undefined ? ports.size > 0 : ports.has(port))
   }
 
   /** Returns the IP address of `name`, as `host` sees it. */

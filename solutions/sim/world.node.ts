@@ -39,6 +39,8 @@ export class World extends Simulation<Segment> {
   /** Called when a process seems to be loading a module. */
   onImport = (_host: string): void => {}
   ignoresConnects = (_host: string): boolean => false
+  /** Starts a program of `sim.process`. A harness may postpone that, or prepare the process. */
+  startProgram = (_host: HostProcess, start: () => Promise<unknown>): unknown => start()
   /** Called when a fault begins. */
   readonly faultListeners = new Set<() => void>()
   readonly #paused = new Set<string>()

@@ -21,8 +21,12 @@ const LISTENER_METHODS = [
 /** Replaces the console, and the parts of `process` that concern the life of a process. */
 export function patchProcess(patches: Patches, realms: readonly Realm[]): void {
   for (const realm of realms) {
-    for (const method of ['log', 'info', 'debug', 'warn', 'error'])
-      patches.inHosts(realm.console, method, ({ os }, args) => os?.log(withoutColours(format(...args))))
+    for (const method of ['log', 'info', 'debug', 'warn', 'error']) {
+      patches.inHosts(realm.console, method, ({ os, onOutput }, args) => {
+        if (onOutput === undefined) os?.log(withoutColours(format(...args)))
+        else onOutput(method === 'warn' || method === 'error' ? 2 : 1, `${format(...args)}\n`)
+      })
+    }
     patchLifecycle(patches, realm.process)
     // An exception in a microtask reaches `process` without its async context.
     patches.inHosts<[NodeFunction]>(realm, 'queueMicrotask', (host, [task], _, real) =>
@@ -53,7 +57,7 @@ function patchOutput(patches: Patches): void {
   // The console's streams are not the process's under Vitest. winston writes to them.
   const streams = [process.stdout, process.stderr, Reflect.get(console, '_stdout'), Reflect.get(console, '_stderr')]
   for (const stream of new Set(streams.filter(Boolean))) {
-    patches.inHosts(stream, 'write', write)
+    patches.inHosts(stream, 'write', (host, args) => write(host, args, stream === process.stderr ? 2 : 1))
     patches.inHosts(stream, 'on', (_, __, self) => self) // a listener would keep the process in memory
   }
   // pino writes to the file descriptors.
@@ -61,7 +65,7 @@ function patchOutput(patches: Patches): void {
     patches.inHosts<[number, string | Uint8Array]>(fs, method, (host, args, _, real) => {
       const [descriptor, chunk] = args
       if (descriptor !== 1 && descriptor !== 2) return real(...args)
-      write(host, [chunk, () => findCallback(args)?.(null, Buffer.byteLength(chunk), chunk)])
+      write(host, [chunk, () => findCallback(args)?.(null, Buffer.byteLength(chunk), chunk)], descriptor)
       return Buffer.byteLength(chunk)
     })
   }
@@ -106,9 +110,10 @@ function patchLifecycle(patches: Patches, process: NodeJS.Process): void {
   })
 }
 
-function write({ os }: HostProcess, args: readonly unknown[]): boolean {
+function write({ os, onOutput }: HostProcess, args: readonly unknown[], descriptor: 1 | 2): boolean {
   const [chunk] = args
-  os?.log(withoutColours(isUint8Array(chunk) ? new TextDecoder().decode(chunk) : String(chunk)).trimEnd())
+  if (onOutput !== undefined) onOutput(descriptor, isUint8Array(chunk) ? chunk : String(chunk))
+  else os?.log(withoutColours(isUint8Array(chunk) ? new TextDecoder().decode(chunk) : String(chunk)).trimEnd())
   const callback = findCallback(args)
   if (callback !== undefined) process.nextTick(callback)
   return true

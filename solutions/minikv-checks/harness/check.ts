@@ -1,0 +1,33 @@
+/** How a check is declared. It runs in the simulator, once for each seed, and its first failure is shrunk. */
+import type { Random } from '#message-passing/random'
+import type { Lab } from '#minikv-checks/harness/lab.node'
+import type { Entry } from '#minikv-checks/harness/messages'
+
+/** A check. A *plan* describes one run as JSON data, so that the run can be shrunk. */
+export interface Check<Plan = unknown> {
+  /** A sentence about behaviour, of at most 72 characters. */
+  readonly name: string
+  /** The number of seeds in an ordinary run. Default: 1. */
+  readonly seeds?: number
+  /** Whether these seeds cover every case, so that a thorough run needs no more of them. */
+  readonly isExhaustive?: boolean
+  /** The hosts that can run the program. None is started. Default: one, named `minikv`. */
+  readonly hosts?: readonly string[]
+  /** Default: `main.ts`. */
+  readonly entry?: Entry
+  /** The run fails after this many timers and packets. Default: 100,000. */
+  readonly eventsMax?: number
+  /** The maximum number of runs that shrinking takes. Default: 60. */
+  readonly shrinkRunsMax?: number
+  /** Seeds count from 1. */
+  plan?(random: Random, seed: number): Plan
+  /** Runs on the host `client`, with simulated timers, sockets and `Math.random`. It fails through `lab.fail`. */
+  run(lab: Lab, plan: Plan): Promise<void>
+  /** Yields reductions of a failing plan, the largest first. */
+  smaller?(plan: Plan): Iterable<Plan>
+}
+
+/** Declares a check, and infers the type of its plan. */
+export function simulated<Plan = undefined>(check: Check<Plan>): Check {
+  return check
+}

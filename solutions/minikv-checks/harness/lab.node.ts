@@ -1,0 +1,153 @@
+/** What a check works with during one run: the hosts, the clients, the faults and the verdict. */
+import { checkLinearizability } from '#key-value-service/checker/check-history'
+import { History } from '#key-value-service/checker/history'
+import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
+import { apply, isDataCommand, KEY_MODEL, matches, NIL } from '#minikv-checks/harness/model'
+import { PORT, Program } from '#minikv-checks/harness/program.node'
+import { type Command, errorCode, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
+import { Broken } from '#minikv-checks/harness/story'
+import type { Sim } from '#sim/api'
+import type { FaultInjector } from '#sim/faults/injector'
+import type { Entry } from '#sim/recording'
+import type { World } from '#sim/world.node'
+
+/** The host on which a check runs. */
+export const CLIENT_HOST = 'client'
+/** How long a program may take to start listening. */
+const START_MS_MAX = 5_000
+
+export class Lab {
+  /** For `partition`, `heal`, `pause`, `resume`, `reset`, `skew` and `nowMs`. */
+  readonly sim: Sim
+  /** The inside of the simulator, for faults that `sim` doesn't offer. */
+  readonly world: World
+  readonly injector: FaultInjector
+  /** The data commands of all clients. */
+  readonly history = new History<Command, string>()
+  readonly keysOfNotes = new Map<Entry, string>()
+  readonly #programs: ReadonlyMap<string, Program>
+  readonly #observers = new Set<() => void>()
+
+  constructor(sim: Sim, world: World, injector: FaultInjector, hosts: readonly string[], file: string) {
+    this.sim = sim
+    this.world = world
+    this.injector = injector
+    this.#programs = new Map(hosts.map((name) => [name, new Program(this, name, file)]))
+    world.startProgram = (host, start) => this.program(host.name).onBoot(host, start)
+    sim.always('the observers run', () => {
+      for (const observe of this.#observers) observe()
+    })
+  }
+
+  /** Returns the program on a host. By default, that is the first host. */
+  program(name?: string): Program {
+    const program = name === undefined ? this.#programs.values().next().value : this.#programs.get(name)
+    if (program === undefined) throw new RangeError(`the check has no host named ${name}`)
+    return program
+  }
+
+  /** Opens a connection. Commands may be sent at once. If the host refuses it, they get no reply, and have no effect. */
+  connect(host: string = this.program().name, options: ClientOptions = {}): Client {
+    return new Client(this, host, PORT, options)
+  }
+
+  /** Waits until the program accepts connections, and fails if it doesn't. */
+  async listening(host: string = this.program().name): Promise<void> {
+    if (await this.until(() => this.program(host).isListening, START_MS_MAX)) return
+    const seen = `${host} was started with --port ${PORT}, and was not listening ${START_MS_MAX / 1_000} s later.`
+    this.fail('with --port, the program accepts connections', seen)
+  }
+
+  /** Ends the run. `promise` is a clause without details of this run, and `seen` consists of sentences. */
+  fail(promise: string, seen: string, key?: string): never {
+    const broken = new Broken(promise, seen, { key })
+    this.record(broken)
+    throw broken
+  }
+
+  /** Ends the run after the current event, without an exception. */
+  record(broken: Broken): void {
+    this.world.violation ??= { kind: 'invariant', rule: broken.promise, seen: broken.message, cause: broken }
+  }
+
+  /** Fails unless `reply` is the expected one. An error is judged by its first word. */
+  expect(promise: string, command: Command, reply: string, expected: string): void {
+    if (matches(reply, expected)) return
+    const wanted = errorCode(expected) === undefined ? showReply(expected) : `${expected} …`
+    const isAlike = showReply(reply) === wanted ? ' The bytes differ further on.' : ''
+    this.fail(promise, `${showCommand(command)} returned ${showReply(reply)}, but should return ${wanted}.${isAlike}`)
+  }
+
+  /** Adds a line to the story. If the line is about one key, a failure about another key leaves it out. */
+  note(text: string, key?: string): void {
+    const entry: Entry = { atMs: this.world.nowMs, kind: 'note', host: CLIENT_HOST, text }
+    this.world.recording.push(entry)
+    if (key !== undefined) this.keysOfNotes.set(entry, key)
+  }
+
+  /** Adds a fault to the story. */
+  noteFault(text: string): void {
+    this.world.recording.push({ atMs: this.world.nowMs, kind: 'fault', text, events: [] })
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    return new Promise((resolve) => this.world.process(CLIENT_HOST)?.schedule(durationMs, resolve))
+  }
+
+  /** Calls `observe` after every event, until the returned function is called. */
+  afterEachEvent(observe: () => void): () => void {
+    this.#observers.add(observe)
+    return () => void this.#observers.delete(observe)
+  }
+
+  /** Resolves with true in the instant in which `condition` first holds, or with false after `timeoutMs`. */
+  async until(condition: () => boolean, timeoutMs: number): Promise<boolean> {
+    if (condition()) return true
+    return new Promise((resolve) => {
+      const finish = (hasHeld: boolean) => {
+        stop()
+        cancel?.()
+        resolve(this.sleep(0).then(() => hasHeld))
+      }
+      const stop = this.afterEachEvent(() => condition() && finish(true))
+      const cancel = this.world.process(CLIENT_HOST)?.schedule(timeoutMs, () => finish(false))
+    })
+  }
+
+  /** From now on, TCP cuts each write in two, and merges the parts with their neighbours. */
+  splitWrites(): void {
+    this.world.tcp.isSplitting = true
+    this.noteFault('TCP splits and merges writes')
+  }
+
+  /** Adds a command to the history. Call the result with the reply, or without one if the command was never sent. */
+  begin(client: string, command: Command): (reply?: string) => void {
+    if (!isDataCommand(command)) return () => {}
+    const complete = this.history.begin(client, command)
+    return (reply) => {
+      const code = reply === undefined ? 'NOTDONE' : errorCode(reply)
+      const isUnknown = reply !== undefined && (code === 'UNCERTAIN' || isUnanswered(reply))
+      if (reply === undefined || code === 'NOTDONE' || (isUnknown && command[0] === 'GET'))
+        complete({ kind: 'not done' })
+      else if (!isUnknown) complete({ kind: 'done', output: reply })
+    }
+  }
+
+  /** Fails unless the history so far is linearizable, with every `NOTDONE` having had no effect. */
+  requireLinearizable(promise: string): void {
+    const verdict = checkLinearizability(KEY_MODEL, this.history.operations)
+    if (verdict.kind === 'linearizable') return
+    const state = verdict.order.reduce((before, { input }) => apply(before, input).state, NIL)
+    const [stuck] = verdict.stuck.toSorted((one, other) => one.answeredAt - other.answeredAt)
+    const [command, reply] = [stuck?.input ?? [], stuck?.output ?? '']
+    const last = verdict.order.findLast(({ output }) => output !== undefined)
+    const after = last === undefined ? 'Before any write' : `After ${KEY_MODEL.describe(last.input, last.output)}`
+    const seen = `${showCommand(command)} returned ${showReply(reply)}. ${after}, it should return ${showReply(apply(state, command).reply)}.`
+    const isAlone = verdict.stuck.length === 1 && this.history.operations.every(({ output }) => output !== undefined)
+    this.fail(
+      promise,
+      isAlone ? seen : `${seen} No other order of the commands explains the replies either.`,
+      verdict.part,
+    )
+  }
+}

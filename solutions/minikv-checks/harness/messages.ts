@@ -1,0 +1,42 @@
+/** The messages between `checkStep` and its worker processes. */
+import type { Failure, StepId } from '#minikv-checks/report'
+
+/** The module of the program that a check runs. */
+export type Entry = 'main.ts' | 'channel.ts'
+
+/** A check, as a worker lists it. */
+export interface Listed {
+  readonly step: StepId
+  readonly name: string
+  readonly entry: Entry
+  readonly seeds: number
+  readonly isExhaustive: boolean
+}
+
+/** Some seeds of one check. */
+export interface Job {
+  /** The check's index in the worker's list. */
+  readonly index: number
+  readonly seeds: readonly number[]
+  /** The compiled entry file. */
+  readonly file: string
+  /** The folder of the program's sources. */
+  readonly folder: string
+  readonly replayFolder: string | undefined
+}
+
+/** A position in a compiled file. Both numbers count from 0. */
+export interface Position {
+  readonly file: string
+  readonly line: number
+  readonly column: number
+}
+
+/** What a worker writes, as one line of JSON. After `loop`, the worker is of no more use. */
+export type WorkerMessage =
+  | { readonly kind: 'ready'; readonly checks: readonly Listed[] }
+  | { readonly kind: 'done'; readonly failure?: Failure | undefined }
+  | { readonly kind: 'loop'; readonly seed: number; readonly stack: readonly Position[] }
+
+/** The file descriptor to which a worker writes its messages. */
+export const MESSAGE_DESCRIPTOR = 1

@@ -1,0 +1,145 @@
+/** Runs some seeds of a check in the simulator, and shrinks and describes the first failure. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join, sep } from 'node:path'
+import { Random } from '#message-passing/random'
+import { explore } from '#message-passing/simulation/explore'
+import { replayLines } from '#message-passing/simulation/replay-excerpt'
+import type { Check } from '#minikv-checks/harness/check'
+import { CLIENT_HOST, Lab } from '#minikv-checks/harness/lab.node'
+import type { Job } from '#minikv-checks/harness/messages'
+import { DIR } from '#minikv-checks/harness/program.node'
+import { Broken, type KeysOfNotes, tell } from '#minikv-checks/harness/story'
+import type { Failure, Place } from '#minikv-checks/report'
+import type { Sim } from '#sim/api'
+import type { Violation } from '#sim/failure'
+import type { FaultInjector } from '#sim/faults/injector'
+import type { SharedState } from '#sim/intercept/interception.node'
+import { settingsOf } from '#sim/options'
+import { timelineOf, traceEventsOf } from '#sim/report/timeline'
+import { type Outcome, runOnce } from '#sim/run.node'
+import type { World } from '#sim/world.node'
+
+const EVENTS_MAX = 100_000
+const SHRINK_RUNS_MAX = 60
+/** Shrinking also stops when its runs have recorded this many events. */
+const SHRINK_EVENTS_MAX = 150_000
+
+/** What all jobs of a worker share. */
+export interface Session {
+  readonly shared: SharedState
+  /** Tells the watchdog that the run of this seed is advancing. */
+  beat(seed: number): void
+}
+
+interface Result extends Outcome {
+  readonly keysOfNotes: KeysOfNotes
+}
+
+/** Resolves with the first seed's failure, or with undefined if all seeds pass. */
+export async function runJob(session: Session, check: Check, job: Job, step: string): Promise<Failure | undefined> {
+  const result = await explore<unknown, Result>({
+    seeds: job.seeds,
+    plan: (seed) => check.plan?.(new Random(seed).fork(check.name), seed),
+    run: (plan, { seed }) => run(session, check, job.file, plan, seed),
+    violation: ({ violation }) => violation?.rule,
+    smaller: [({ plan }) => check.smaller?.(plan) ?? []],
+    shrinkRunsMax: check.shrinkRunsMax ?? SHRINK_RUNS_MAX,
+    shrinkCost: ({ recording }) => recording.length / SHRINK_EVENTS_MAX,
+  })
+  if (result.kind !== 'failed') return undefined
+  const { seed, smallest } = result
+  const { violation, recording, keysOfNotes } = smallest.outcome
+  if (violation === undefined) return undefined
+  const found = brokenOf(violation)
+  const place = placeOf(found.cause, job.folder)
+  const seen = withoutPaths(found.message, job) + (place === undefined ? '' : `\n    at ${place.file}:${place.line}`)
+  const broken = new Broken(found.promise, seen, { key: found.key })
+  const replayFile = saveReplay(smallest.outcome, broken, { check: check.name, seed }, job.replayFolder, step)
+  return {
+    text: tell(broken, recording, keysOfNotes),
+    seed,
+    ...(replayFile && { replayFile }),
+    ...(place && { place }),
+  }
+}
+
+async function run(session: Session, check: Check, file: string, plan: unknown, seed: number): Promise<Result> {
+  const { hosts = ['minikv'], eventsMax = EVENTS_MAX } = check
+  let inside: readonly [World, FaultInjector] | undefined
+  let keysOfNotes: KeysOfNotes = new Map()
+  const setup = (sim: Sim) => {
+    if (inside === undefined) throw new Error('the run has no world')
+    const lab = new Lab(sim, ...inside, hosts, file)
+    keysOfNotes = lab.keysOfNotes
+    lab.afterEachEvent(() => session.beat(seed))
+    sim.client(CLIENT_HOST, async () => {
+      await check.run(lab, plan)
+      for (const host of hosts) lab.program(host).mayExit = true
+    })
+  }
+  const onWorld = (world: World, injector: FaultInjector) => {
+    inside = [world, injector]
+  }
+  const settings = settingsOf({ faults: [], settleMs: 0, eventsMax })
+  const experiment = {
+    ...session.shared,
+    setup,
+    settings,
+    onWorld,
+    notImporting: new Set(hosts),
+    workers: new Set(hosts),
+  }
+  session.beat(seed)
+  const outcome = await runOnce(experiment, seed, [], false)
+  return { ...outcome, keysOfNotes }
+}
+
+function brokenOf({ kind, seen, cause }: Violation): Broken {
+  if (cause instanceof Broken) return cause
+  if (kind !== 'stuck') return new Broken('the program throws no exception', String(cause ?? seen), { cause })
+  const advice = 'Look for a loop that retries or polls without a pause.'
+  return new Broken(
+    'the program waits when it has nothing to do',
+    `${seen.split(/[.?] /)[0]?.replace(/^it/, 'The run')}. ${advice}`,
+  )
+}
+
+/** Returns the innermost line of the program in an error's stack. */
+function placeOf(error: unknown, folder: string): Place | undefined {
+  const frames = error instanceof Error ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : []
+  for (const frame of frames) {
+    const [, file, line] = /^(.+):(\d+):\d+\)?$/.exec(frame.split(folder + sep)[1] ?? '') ?? []
+    if (file !== undefined) return { file: file.replaceAll(sep, '/'), line: Number(line) }
+  }
+  return undefined
+}
+
+function withoutPaths(text: string, { folder, file }: Job): string {
+  return text
+    .replaceAll(DIR + sep, 'DIR/')
+    .replaceAll(DIR, 'DIR')
+    .replaceAll(folder + sep, '')
+    .replaceAll(dirname(file) + sep, '')
+}
+
+function saveReplay(
+  outcome: Outcome,
+  { promise: rule, message: seen }: Broken,
+  header: { readonly check: string; readonly seed: number },
+  folder: string | undefined,
+  step: string,
+): string | undefined {
+  if (folder === undefined) return undefined
+  const durationMs = outcome.endMs - outcome.originMs
+  const events = [...traceEventsOf(timelineOf(outcome), []), { atMs: durationMs, kind: 'broken', rule, seen } as const]
+  const hosts = [...outcome.topology.clients, ...outcome.topology.servers]
+  const words = header.check.toLowerCase().match(/[a-z0-9]+/g) ?? []
+  const file = join(folder, `minikv-${step}-${words.slice(0, 7).join('-')}-seed-${header.seed}.jsonl`)
+  try {
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(file, replayLines(events, { ...header, rule, seen, hosts, durationMs }))
+    return file
+  } catch {
+    return undefined // the failure matters more than its replay
+  }
+}

@@ -1,0 +1,83 @@
+/** A worker process, as `checkStep` sees it. */
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { SourceMap } from 'node:module'
+import { relative, sep } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { Job, Listed, Position, WorkerMessage } from '#minikv-checks/harness/messages'
+import { wrap } from '#minikv-checks/harness/story'
+import type { Failure, Place } from '#minikv-checks/report'
+
+const FRAMES_MAX = 3
+const STDERR_LENGTH_MAX = 4_000
+/** A larger young generation halves the time of the checks that move megabytes. */
+const NODE_FLAGS = ['--max-semi-space-size=32', '--max-old-space-size=2048']
+
+export class WorkerProcess {
+  readonly #child: ChildProcessWithoutNullStreams
+  readonly #lines: AsyncIterator<string>
+  readonly #closed: Promise<unknown>
+  #stderr = ''
+
+  /** `cwd` is an empty folder. The simulated disks take its place. */
+  constructor(file: string, cwd: string) {
+    const { NODE_OPTIONS: _, ...env } = process.env
+    this.#child = spawn(process.execPath, [...NODE_FLAGS, file], { cwd, env, windowsHide: true })
+    this.#closed = new Promise((resolve) => this.#child.on('close', resolve).on('error', resolve))
+    this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]()
+    this.#child.stdin.on('error', () => {}) // the missing message reports it
+    this.#child.stderr.on('data', (chunk) => {
+      this.#stderr = `${this.#stderr}${chunk}`.slice(0, STDERR_LENGTH_MAX)
+    })
+  }
+
+  /** Resolves with all checks of all steps, once the worker has started. */
+  async list(): Promise<readonly Listed[]> {
+    const message = await this.#next()
+    if (message?.kind !== 'ready') throw new Error(`the process that runs the checks did not start: ${this.#stderr}`)
+    return message.checks
+  }
+
+  /** Resolves with the job's failure, if it has one. */
+  async run(job: Job): Promise<Failure | undefined> {
+    this.#child.stdin.write(`${JSON.stringify(job)}\n`)
+    const message = await this.#next()
+    if (message?.kind === 'done') return message.failure
+    if (message?.kind === 'loop')
+      return describeLoop(
+        message.seed,
+        message.stack.flatMap((each) => placeOf(each, job.folder)),
+      )
+    const reason = /out of memory|invalid size/i.test(this.#stderr)
+      ? 'The program ran out of memory. Look for a loop that keeps adding to an array or a buffer.'
+      : `The process that runs the checks ended unexpectedly.\n${this.#stderr.trim()}`
+    return { text: wrap(reason).slice(0, 14).join('\n') }
+  }
+
+  async end(): Promise<void> {
+    this.#child.kill('SIGKILL')
+    await this.#closed
+  }
+
+  async #next(): Promise<WorkerMessage | undefined> {
+    for (let line = await this.#lines.next(); !line.done; line = await this.#lines.next())
+      if (line.value.startsWith('{"kind":')) return JSON.parse(line.value)
+    await this.#closed
+    return undefined
+  }
+}
+
+function placeOf({ file, line, column }: Position, folder: string): readonly Place[] {
+  const entry = new SourceMap(JSON.parse(readFileSync(`${file}.map`, 'utf8'))).findEntry(line, column)
+  if (!('originalSource' in entry)) return []
+  return [{ file: relative(folder, entry.originalSource).replaceAll(sep, '/'), line: entry.originalLine + 1 }]
+}
+
+function describeLoop(seed: number, places: readonly Place[]): Failure {
+  const text = [
+    'The program is in an endless loop: it kept computing, and never waited for input, a timer or the disk.',
+    ...places.slice(0, FRAMES_MAX).map(({ file, line }) => `    at ${file}:${line}`),
+    'An await does not help if its promise is already resolved.',
+  ]
+  return { text: wrap(text.join('\n')).join('\n'), seed, ...(places[0] && { place: places[0] }) }
+}

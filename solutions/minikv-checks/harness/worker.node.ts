@@ -1,0 +1,40 @@
+/** A process that runs checks. It reads jobs from standard input, one line of JSON each, and ends with that input. */
+import { writeSync } from 'node:fs'
+import { createInterface } from 'node:readline'
+import { Worker } from 'node:worker_threads'
+import { type Job, MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/harness/messages'
+import { runJob } from '#minikv-checks/harness/run-job.node'
+import { CHECKS } from '#minikv-checks/registry.node'
+import { STEP_IDS } from '#minikv-checks/report'
+import { interception } from '#sim/intercept/interception.node'
+
+const all = STEP_IDS.flatMap((step) => CHECKS[step].map((check) => ({ step, check })))
+const pulse = new Uint32Array(new SharedArrayBuffer(8))
+
+function post(message: WorkerMessage): void {
+  writeSync(MESSAGE_DESCRIPTOR, `\n${JSON.stringify(message)}\n`)
+}
+
+function beat(seed: number): void {
+  Atomics.add(pulse, 0, 1)
+  Atomics.store(pulse, 1, seed)
+}
+
+const checks = all.map(({ step, check: { name, entry = 'main.ts', seeds = 1, isExhaustive = false } }) => {
+  return { step, name, entry, seeds, isExhaustive }
+})
+post({ kind: 'ready', checks })
+new Worker(new URL('minikv-watchdog.mjs', import.meta.url), { workerData: pulse }).unref()
+// One simulation for all jobs, so that the program is compiled once.
+await interception.during(
+  () => {},
+  async (shared) => {
+    for await (const line of createInterface({ input: process.stdin })) {
+      const job: Job = JSON.parse(line)
+      const listed = all[job.index]
+      if (listed === undefined) throw new RangeError(`there is no check number ${job.index}`)
+      post({ kind: 'done', failure: await runJob({ shared, beat }, listed.check, job, listed.step) })
+    }
+  },
+)
+process.exit()

@@ -1,0 +1,76 @@
+/** What `checkStep` takes and returns. A report is plain JSON. */
+
+/** The steps of minikv, in order. A step's promises hold in all later steps. */
+export const STEP_IDS = [
+  '1a',
+  '1b',
+  '2a',
+  '2b',
+  '3a',
+  '3b',
+  '4a',
+  '4b',
+  '5a',
+  '5b',
+  '5c',
+  '5d',
+  '6a',
+  '6b',
+  '6c',
+] as const
+
+/** A step, such as `2b`. */
+export type StepId = (typeof STEP_IDS)[number]
+
+/** A line of the program. `file` is relative to the program's folder, with `/` between folders. */
+export interface Place {
+  readonly file: string
+  readonly line: number
+}
+
+/** Why a check failed. */
+export interface Failure {
+  /** The promise that broke, what was observed, and the events before it. It has no absolute path and no real time. */
+  readonly text: string
+  /** The option `seed` replays the failure. */
+  readonly seed?: number
+  /** The absolute path of the file for the replay page. */
+  readonly replayFile?: string
+  readonly place?: Place
+}
+
+/** The result of one check. The checks after the first failure are skipped. */
+export interface CheckReport {
+  readonly step: string
+  readonly name: string
+  readonly state: 'passed' | 'failed' | 'skipped'
+  readonly failure?: Failure
+}
+
+/** The results of the step's own checks, and then those of the earlier steps, from the first step on. */
+export interface StepReport {
+  readonly step: string
+  readonly passed: boolean
+  readonly checks: readonly CheckReport[]
+}
+
+/** The options of `checkStep`. */
+export interface CheckOptions {
+  /** The folder that contains `main.ts`. */
+  readonly folder: string
+  readonly step: string
+  /** Runs each check with only this seed. */
+  readonly seed?: number | undefined
+  /** Runs each random check with at least this many seeds. */
+  readonly seeds?: number | undefined
+  /** Skips the earlier steps' checks. */
+  readonly only?: boolean | undefined
+  /** Runs only the checks whose name matches. */
+  readonly names?: RegExp | undefined
+  /** Where a failure's replay file is written. Without it, there is none. */
+  readonly replayFolder?: string | undefined
+  /** Ends the checks. `checkStep` then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined
+  /** Called for each check, in the order of the report. */
+  readonly onResult?: ((check: CheckReport) => void) | undefined
+}
