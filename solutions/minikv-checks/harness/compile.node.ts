@@ -11,6 +11,12 @@ import type { Failure } from '#minikv-checks/report'
 /** The file that `writeWorkers` writes for `node` to run. */
 export const WORKER_FILE = 'minikv-worker.mjs'
 
+/** The parts of the simulator that no check uses: `fetch`'s pools and the databases. They are most of its size. */
+const UNUSED = /^(?:undici|#sim\/(?:kv-cluster|postgres\/host|redis\/host)\.node)$/
+const UNUSED_EXPORTS = `class Absent { constructor() { throw new Error("minikv's checks leave out this part of the simulator") } }
+export { Absent as Agent, Absent as SimulatedCluster, Absent as PostgresHost, Absent as RedisHost }
+export function startDatabases() {}`
+
 /** A compiled entry file, or why there is none. */
 export type Compiled = { readonly file: string } | { readonly failure: Failure }
 
@@ -24,11 +30,11 @@ function loadEsbuild(): typeof Esbuild {
  */
 export async function writeWorkers(folder: string): Promise<void> {
   const source = (name: string) => fileURLToPath(new URL(`${name}.node.ts`, import.meta.url))
-  const withoutUndici: Esbuild.Plugin = {
-    name: 'without undici, which the simulator needs only for fetch',
+  const withoutUnused: Esbuild.Plugin = {
+    name: 'without unused modules',
     setup: (build) => {
-      build.onResolve({ filter: /^undici$/ }, ({ path }) => ({ path, namespace: 'absent' }))
-      build.onLoad({ filter: /^/, namespace: 'absent' }, () => ({ contents: 'export class Agent {}' }))
+      build.onResolve({ filter: UNUSED }, ({ path }) => ({ path, namespace: 'absent' }))
+      build.onLoad({ filter: /^/, namespace: 'absent' }, () => ({ contents: UNUSED_EXPORTS }))
     },
   }
   await loadEsbuild().build({
@@ -36,8 +42,7 @@ export async function writeWorkers(folder: string): Promise<void> {
     outdir: folder,
     outExtension: { '.js': '.mjs' },
     ...{ bundle: true, platform: 'node', format: 'esm', target: 'node20', logLevel: 'silent' },
-    external: ['#sim/redis/store.node'],
-    plugins: [withoutUndici],
+    plugins: [withoutUnused],
   })
 }
 
