@@ -194,13 +194,14 @@ function findUnreached(calm: Outcome, messages: readonly Sent[], failing: readon
     if (!isMissed && reachedNames.has(nameOf(attempt))) continue
     const isIdle = attempts.some((each) => clients.includes(each.host)) ? isUnserved : isServer
     const isNeeded = isDependency(attempt, reached, calm) || failing.some((each) => each.host === host && each.isBroken)
+    const mayBeIntended = isLeftOut(attempt, reached, messages, calm)
     gaps.set(`${host} ${nameOf(attempt)}`, {
       rule: `${host} reaches ${nameOf(attempt)}`,
       problem: `${host} never reached ${nameOf(attempt)}, even without faults: ${problem}`,
       remedy: isServer
         ? `Check that ${peer} listens on that port in every run, by the time its start function has finished. Or start its entry file with sim.process, which waits for it.`
         : `Declare that host, or use one of ${[...servers, ...nodes].join(', ')}. In a simulation, localhost is ${host} itself.`,
-      isFatal: isMissed || isNeeded || (isIdle && servers.length + nodes.length > 0),
+      isFatal: !mayBeIntended && (isMissed || isNeeded || (isIdle && servers.length + nodes.length > 0)),
       allowance: 'unreached-hosts',
     })
   }
@@ -228,6 +229,25 @@ function isDependency({ host, peer, address }: Attempt, reached: readonly Attemp
   const isStore = ports.includes(address.port) || nodes.includes(peer ?? '')
   if (!processes.includes(host)) return isStore && nodes.length > 0 && !hasReached(nodes)
   return isStore || (peer !== undefined && peer !== host && !hasReached([peer]))
+}
+
+/**
+ * Whether the test may mean to show how a `sim.server` copes without a host. The server must have answered, and every declared
+ * host must have run, so that the missing name is not a misspelling of one of them.
+ */
+function isLeftOut(attempt: Attempt, reached: readonly Attempt[], messages: readonly Sent[], calm: Outcome): boolean {
+  const { host, peer } = attempt
+  const { servers, processes } = calm.topology
+  const hasRun = (server: string) => reached.some((each) => each.host === server || each.peer === server)
+  const hasAnswered = messages.some(({ from, isReply }) => isReply && from === host)
+  const isFunctionServer = servers.includes(host) && !processes.includes(host)
+  return (
+    peer === undefined &&
+    isFunctionServer &&
+    hasAnswered &&
+    servers.every(hasRun) &&
+    !isDependency(attempt, reached, calm)
+  )
 }
 
 function failingRoute({ host, request, reply, isBroken }: FailingRoute, { topology }: Outcome): Gap {

@@ -40,7 +40,16 @@ describe('a simulation', { timeout: 60_000 }, () => {
     ],
     ['shop listens on port 80', 'unreached-hosts', (sim) => shop(sim, undefined, 'http://shop:3000')],
     ['localhost is ada itself', 'unreached-hosts', (sim) => shop(sim, undefined, 'http://localhost')],
-    ['shop never reached bank.invalid:80', 'unreached-hosts', (sim) => shop(sim, () => get('http://bank.invalid'))],
+    [
+      'shop never reached bank.invalid:80',
+      'unreached-hosts',
+      (sim) => [shop(sim, () => get('http://bank.invalid')), sim.server('bank', () => http.createServer().listen(80))],
+    ],
+    [
+      'shop never reached bank:80',
+      'unreached-hosts',
+      (sim) => [shop(sim, () => get('http://bank')), sim.server('bank', () => {})],
+    ],
     ['sim.at(200) did not run', 'skipped-faults', (sim) => [shop(sim), sim.at(200, () => sim.restart('shop'))]],
     [
       'ada sent EVAL, which the simulated store does not support',
@@ -62,6 +71,7 @@ describe('a simulation', { timeout: 60_000 }, () => {
     ['a second, different server', 0, (sim) => [shop(sim), sim.server('bank', () => import('node:http'))]],
     ['a skipped repair', 0, (sim) => [shop(sim), sim.at(2_000, () => sim.heal())]],
     ['a server that the test has crashed', 0, (sim) => [shop(sim), sim.at(1, () => sim.crash('shop'))]],
+    ['a provider that it leaves out, to get a 503', 2, (sim) => shop(sim, () => get('http://bank.invalid'))],
     ['a missing optional host', 1, (sim) => shop(sim, () => get('http://metrics.invalid').then(() => 'ok'))],
   ])('passes despite %s, with %i warnings', async (_, warnings, setup) => {
     expect((await simulate(CALM, setup)).warnings).toHaveLength(warnings)
