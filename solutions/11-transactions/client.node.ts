@@ -1,25 +1,16 @@
 /** The transactions that `quorum/client` exports. They use a connected client and the real clock. */
 import { randomUUID } from 'node:crypto'
-import type { Clock } from '#message-passing/clock'
 import { RealClock } from '#message-passing/clock.node'
 import { Random } from '#message-passing/random'
 import type { BasicClient } from '#production/client/api'
 import { sharedState } from '#production/client/wrapped-client'
+import { BACKGROUND_CLOCK } from '#transactions/background-clock.node'
 import { requireClient } from '#transactions/client-keys'
 import type { TransactionsOptions } from '#transactions/cluster/options'
 import { SlowTransactions } from '#transactions/cluster/slow-transactions'
 import { ClusterTransactions } from '#transactions/cluster/transactions'
 import { distributedLock, fencedValue } from '#transactions/locks.node'
 import { saga } from '#transactions/sagas.node'
-
-/** A clock whose timers don't keep the process alive. */
-const BACKGROUND_CLOCK: Clock = {
-  now: () => performance.now(),
-  schedule(delayMs, wake) {
-    const timer = setTimeout(wake, delayMs).unref()
-    return () => clearTimeout(timer)
-  },
-}
 
 /** A client makes one announcement for each namespace, even if the application calls `transactions` for every request. */
 const SLOW_TRANSACTIONS = Symbol('slow transactions')

@@ -6,17 +6,19 @@
  * Normally, the lease is the TTL of the lock's key. If the holder may renew late, the key has to outlive the lease, to
  * show that the lock has had no other holder. Two more keys then time the lease: the timer, whose TTL is the lease,
  * and the sighting, which is written after it. A client that finds the sighting of the lock's revision but not its timer
- * knows that the lease has ended. A holder of release 0.1.0 writes neither, so a client that fails to acquire does.
+ * knows that the lease has ended. A holder of release 0.1.0 writes neither, and any holder can crash before it does. So
+ * a client that fails to acquire writes them if they are missing.
  */
 import { type Clock, sleep } from '#message-passing/clock'
 import { within } from '#networking/deadline'
-import type { Client } from '#production/client/api'
+import type { SetOptions } from '#production/client/api'
 import { throwIfAborted } from '#production/client/translate-error'
 import { parseDocument } from '#transactions/documents'
+import { type LeaseClient, LeaseTimer, setWithHeadroom, ttlOf } from '#transactions/lease-timer'
 import { type Lease, type LockState, POLL_MS } from '#transactions/lock'
 
 /** The requests that a lock makes. */
-export type LockClient = Pick<Client, 'get' | 'set' | 'delete'>
+export type LockClient = LeaseClient
 
 /** A lease, and the time at which the write that began it was sent. The lease lasts at least `leaseMs` from then. */
 export interface Grant {
@@ -28,11 +30,13 @@ export interface Grant {
 interface LockRecord extends LockState {
   /** Whether the key expires when the lease ends. */
   readonly hasTtl?: true
+  /** For how long the key outlives the lease. Releases before 0.4.0 don't say. */
+  readonly graceMs?: number
   /** The holder's token. Until the first renewal it is absent, and the token is the key's revision. */
   readonly token?: number
 }
 
-/** How long after a lease without a TTL has ended a client can still tell so without waiting. */
+/** How long a sighting outlives a lease whose key may never expire. A yearly job must still find it. */
 const SIGHTING_TTL_MS = 400 * 24 * 3_600_000
 
 /** The maximum number of times that a holder's write starts over because another of its own writes came first. */
@@ -79,7 +83,7 @@ export class ExpiringLock {
         throwIfAborted(signal)
         const sentMs = this.#clock.now()
         this.#isTaking = true
-        const token = await this.#write({ leaseMs }, revision)
+        const token = await this.#write({ leaseMs }, revision, { hadTimer: revision > 0 && !record.hasTtl })
         this.#isTaking = token !== undefined
         if (token !== undefined) return { lease: { token, revision: token, leaseMs }, sentMs }
       }
@@ -90,7 +94,8 @@ export class ExpiringLock {
 
   /** Restarts the lease period. Returns `undefined` if the lock has expired, was taken over or was released. */
   async renew({ token, revision, leaseMs }: Lease, signal?: AbortSignal): Promise<Lease | undefined> {
-    const write = (ifRevision: number) => this.#write({ leaseMs, token }, ifRevision, signal)
+    const options = { hadTimer: this.#graceMs > 0, useHeadroom: true, signal } // the first renewal adds the token
+    const write = (ifRevision: number) => this.#write({ leaseMs, token }, ifRevision, options)
     const written = await this.#asHolder(token, revision, write, signal)
     return written === undefined ? undefined : { token, revision: written, leaseMs }
   }
@@ -124,29 +129,40 @@ export class ExpiringLock {
   }
 
   /** Returns whether the timer of a lease has expired. If there is no timer yet, and `mayStart`, starts it. */
-  async #hasOutlivedLease({ leaseMs }: LockState, revision: number, mayStart: boolean, signal?: AbortSignal) {
-    const { sighting, timer } = this.#timerKeys(revision)
-    if ((await this.#client.get(sighting, { signal }))?.value === String(revision))
-      return (await this.#client.get(timer, { signal })) === undefined
-    if (mayStart) await this.#startTimer(revision, leaseMs, SIGHTING_TTL_MS, signal)
+  async #hasOutlivedLease(record: LockRecord, revision: number, mayStart: boolean, signal?: AbortSignal) {
+    const seen = await this.#client.get(this.#sightingKey, { signal })
+    if (seen?.value === String(revision)) return !(await this.#timerOf(revision).isRunning({ signal }))
+    const hasChanged = async () => (await this.#read(undefined)).revision !== revision
+    if (!mayStart || (Number(seen?.value) > revision && (await hasChanged()))) return false
+    // The holder may release the lock before these writes arrive. An abort must not come between them and the check.
+    throwIfAborted(signal)
+    const { leaseMs, graceMs = SIGHTING_TTL_MS } = record
+    await this.#startTimer(revision, leaseMs, graceMs, { ifRevision: seen?.revision ?? 0 })
+    if (await hasChanged()) await this.#stopTimer(revision)
     return false
   }
 
-  async #startTimer(revision: number, leaseMs: number, keepMs: number, signal?: AbortSignal): Promise<void> {
-    const { sighting, timer } = this.#timerKeys(revision)
-    await this.#client.set(timer, '', { ifRevision: 0, ttlMs: ttlOf(leaseMs), signal })
-    await this.#client.set(sighting, String(revision), { ttlMs: ttlOf(leaseMs + keepMs), signal })
+  /** `options.ifRevision` applies to the sighting. */
+  async #startTimer(revision: number, leaseMs: number, keepMs: number, options: SetOptions): Promise<void> {
+    await this.#timerOf(revision).start(leaseMs, { ...options, ifRevision: 0 })
+    const ttlMs = ttlOf(leaseMs + keepMs)
+    await setWithHeadroom(this.#client, this.#sightingKey, String(revision), { ...options, ttlMs })
   }
 
-  /** Deletes the timer of a revision that the lock no longer has, and its sighting, unless that has been replaced. */
+  /** Deletes the timer of a revision that the lock no longer has, and any sighting but that of a later revision. */
   async #stopTimer(revision: number, signal?: AbortSignal): Promise<void> {
-    const { sighting, timer } = this.#timerKeys(revision)
-    const [seen] = await Promise.all([this.#client.get(sighting, { signal }), this.#client.delete(timer, { signal })])
-    if (seen?.value === String(revision)) await this.#client.delete(sighting, { ifRevision: seen.revision, signal })
+    const key = this.#sightingKey
+    const [seen] = await Promise.all([this.#client.get(key, { signal }), this.#timerOf(revision).stop({ signal })])
+    if (seen !== undefined && Number(seen.value) <= revision)
+      await this.#client.delete(key, { ifRevision: seen.revision, signal })
   }
 
-  #timerKeys(revision: number): { readonly sighting: string; readonly timer: string } {
-    return { sighting: `${this.#key}\0seen`, timer: `${this.#key}\0timer:${revision}` }
+  get #sightingKey(): string {
+    return `${this.#key}\0seen`
+  }
+
+  #timerOf(revision: number): LeaseTimer {
+    return new LeaseTimer(this.#client, `${this.#key}\0timer:${revision}`)
   }
 
   async #read(signal: AbortSignal | undefined): Promise<{ readonly record: LockRecord; readonly revision: number }> {
@@ -155,22 +171,30 @@ export class ExpiringLock {
     return { record: parseDocument<LockRecord>(this.#key, entry.value), revision: entry.revision }
   }
 
-  async #write(record: LockRecord, ifRevision: number, signal?: AbortSignal): Promise<number | undefined> {
+  /** `hadTimer` says whether the lease that this write replaces may have a timer. */
+  async #write(
+    record: LockRecord,
+    ifRevision: number,
+    { hadTimer, ...options }: SetOptions & { readonly hadTimer: boolean },
+  ): Promise<number | undefined> {
     const [{ leaseMs }, graceMs] = [record, this.#graceMs]
-    const value = JSON.stringify({ format: 1, document: graceMs > 0 ? record : { ...record, hasTtl: true } })
-    const revision = await this.#client.set(this.#key, value, { ifRevision, ttlMs: ttlOf(leaseMs + graceMs), signal })
-    if (revision === undefined || graceMs === 0) return revision
-    const replaceTimer = () =>
-      Promise.all([
-        this.#startTimer(revision, leaseMs, graceMs, signal),
-        ifRevision > 0 && this.#client.delete(this.#timerKeys(ifRevision).timer, { signal }),
+    const value = JSON.stringify({
+      format: 1,
+      document: { ...record, ...(graceMs > 0 ? { graceMs } : { hasTtl: true }) },
+    })
+    const ttlMs = ttlOf(leaseMs + graceMs)
+    const revision = await setWithHeadroom(this.#client, this.#key, value, { ...options, ifRevision, ttlMs })
+    if (revision === undefined || (graceMs === 0 && !hadTimer)) return revision
+    const { signal } = options
+    const replaceTimer = async () => {
+      if (graceMs === 0) return this.#stopTimer(ifRevision, signal)
+      await Promise.all([
+        this.#startTimer(revision, leaseMs, graceMs, { useHeadroom: true, signal }),
+        hadTimer && this.#timerOf(ifRevision).stop({ signal }),
       ])
+    }
     // The lock is held even if this fails. Without a timer, the next client only has to wait longer.
     await within(this.#clock, { timeoutMs: leaseMs / 2 }, replaceTimer).catch(() => {})
     return revision
   }
-}
-
-function ttlOf(durationMs: number): number {
-  return Math.min(Math.ceil(durationMs), Number.MAX_SAFE_INTEGER)
 }

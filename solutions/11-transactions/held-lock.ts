@@ -1,12 +1,12 @@
 /** Runs work under a lock: renews the lease in the background, reports its loss, and releases the lock at the end. */
-import { type CancelTimer, type Clock, sleep } from '#message-passing/clock'
+import type { CancelTimer, Clock } from '#message-passing/clock'
 import { errorMessage } from '#message-passing/error-message'
 import { within } from '#networking/deadline'
 import { QuorumError } from '#production/client/quorum-error'
 import { combineSignals } from '#production/client/signals'
 import { afterEffects } from '#production/client/translate-error'
 import type { ExpiringLock, Grant } from '#transactions/expiring-lock'
-import { LAST_RELEASE_MS, RENEWAL_SHARE, RETRY_SHARE, reliableMsOf } from '#transactions/lease-timing'
+import { keepRenewing, LAST_RELEASE_MS, reliableMsOf, renewalMsOf } from '#transactions/lease-timing'
 import type { Lease } from '#transactions/lock'
 
 /** What the work under a lock receives. */
@@ -43,11 +43,12 @@ export class LockHolder {
    */
   async run<T>(work: (lock: HeldLock) => T | Promise<T>, stop: AbortSignal): Promise<T> {
     const signal = combineSignals([this.#lost.signal, stop], () => {
-      if (!this.#ended.signal.aborted && this.#remainingMs(1) <= 0) this.#expire()
+      if (!this.#ended.signal.aborted && this.#remainingMs() <= 0) this.#expire()
     })
     let result: T
     try {
-      if (this.#remainingMs(RENEWAL_SHARE) <= 0) await this.#renew() // the grant was slow to arrive
+      const isGrantOld = this.#clock.now() - this.#sentMs >= renewalMsOf(this.#lease.leaseMs)
+      if (isGrantOld) await this.#renew()
       signal.throwIfAborted()
       this.#hasStarted = true
       void this.#keepRenewing()
@@ -58,40 +59,40 @@ export class LockHolder {
       if (isEcho) throw signal.reason // a call that the signal ended wraps the signal's reason
       throw this.#hasStarted ? afterEffects(error) : error
     }
-    const endedInTime = this.#remainingMs(1) > 0
+    const endedInTime = this.#remainingMs() > 0
     const wasHeld = await this.#release()
     if (!wasHeld && !endedInTime) this.#expire()
-    if (wasHeld === false && this.#remainingMs(1) > 0) this.#loseKey()
+    if (wasHeld === false && this.#remainingMs() > 0) this.#loseKey()
     this.#lost.signal.throwIfAborted()
     return result
   }
 
-  /** Returns the time until this share of the lease's reliable part has passed. */
-  #remainingMs(share: number): number {
-    return this.#sentMs + share * reliableMsOf(this.#lease.leaseMs) - this.#clock.now()
+  /** Returns for how much longer the holder may rely on the lease. */
+  #remainingMs(): number {
+    return this.#sentMs + reliableMsOf(this.#lease.leaseMs) - this.#clock.now()
   }
 
-  async #keepRenewing(): Promise<void> {
+  #keepRenewing(): Promise<void> {
     const over = AbortSignal.any([this.#lost.signal, this.#ended.signal])
-    while (!over.aborted) {
+    const scheduleExpiry = () => {
       this.#cancelExpiry()
-      this.#cancelExpiry = this.#clock.schedule(Math.max(0, this.#remainingMs(1)), () => this.#expire())
-      const delayMs =
-        this.#renewalError === undefined ? this.#remainingMs(RENEWAL_SHARE) : RETRY_SHARE * this.#lease.leaseMs
-      try {
-        await sleep(this.#clock, Math.max(0, delayMs), over)
-        await this.#renew()
-      } catch (error) {
-        if (!over.aborted) this.#renewalError = error
-      }
+      if (!over.aborted)
+        this.#cancelExpiry = this.#clock.schedule(Math.max(0, this.#remainingMs()), () => this.#expire())
     }
+    const renew = () =>
+      this.#renew().then(scheduleExpiry, (error: unknown) => {
+        if (!over.aborted) this.#renewalError = error
+        throw error
+      })
+    scheduleExpiry()
+    return keepRenewing(this.#clock, { leaseMs: this.#lease.leaseMs, sentMs: () => this.#sentMs, renew }, over)
   }
 
   async #renew(): Promise<void> {
     const sentMs = this.#clock.now()
     const lease = await this.#lock.renew(this.#lease, this.#lost.signal)
     if (this.#ended.signal.aborted) return
-    if (lease === undefined) return this.#remainingMs(1) > 0 ? this.#loseKey() : this.#expire()
+    if (lease === undefined) return this.#remainingMs() > 0 ? this.#loseKey() : this.#expire()
     this.#lease = lease
     this.#sentMs = sentMs
     this.#renewalError = undefined
@@ -102,7 +103,7 @@ export class LockHolder {
     this.#ended.abort()
     this.#cancelExpiry()
     // Even after the lease has ended, a renewal whose response was lost may have kept the lock.
-    const limits = { timeoutMs: Math.max(this.#remainingMs(1), LAST_RELEASE_MS) }
+    const limits = { timeoutMs: Math.max(this.#remainingMs(), LAST_RELEASE_MS) }
     return within(this.#clock, limits, ({ signal }) => this.#lock.release(this.#lease, signal)).catch(() => undefined)
   }
 

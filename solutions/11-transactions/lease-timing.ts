@@ -1,13 +1,20 @@
-/** When the holder of a lease renews it, and when it must stop relying on it. */
+/** How the holder of a lock or of a saga renews its lease, and when it must stop relying on it. */
+import { type Clock, sleep } from '#message-passing/clock'
 
 /** Long enough to outlast the election of a new leader. */
 export const DEFAULT_LEASE_MS = 10_000
 
 /** The holder renews when this share of the lease has passed, which leaves the rest for a failover. */
-export const RENEWAL_SHARE = 1 / 3
+const RENEWAL_SHARE = 1 / 3
 
 /** The delay after a failed renewal, as a share of the lease. */
-export const RETRY_SHARE = 1 / 10
+const RETRY_SHARE = 1 / 10
+
+/**
+ * How long a saga's runner gets to renew a lease that may have expired during an outage of the store. It covers the
+ * delay after a failed renewal, and the client's search for the new leader.
+ */
+export const GRACE_PERIOD_MS = 3_000
 
 /** Cluster time can run 0.5% fast (see `cluster-time.ts`). The other 0.5% is for the machines' own clocks. */
 export const DRIFT_SHARE = 0.01
@@ -21,4 +28,32 @@ export const LAST_RELEASE_MS = 1_000
 /** Returns for how long a holder may rely on a lease, from the time at which it sent the write. */
 export function reliableMsOf(leaseMs: number): number {
   return leaseMs * (1 - DRIFT_SHARE) - Math.min(TIMER_DELAY_MS, leaseMs / 10)
+}
+
+/** Returns how long after the start of a lease its holder renews it. */
+export function renewalMsOf(leaseMs: number): number {
+  return RENEWAL_SHARE * reliableMsOf(leaseMs)
+}
+
+/** A lease, as its holder sees it. */
+export interface RenewableLease {
+  readonly leaseMs: number
+  /** Returns when the holder sent the write that last started the lease. */
+  sentMs(): number
+  renew(): Promise<void>
+}
+
+/** Renews a lease whenever that is due, and retries after a failure, until `over` is aborted. Never rejects. */
+export async function keepRenewing(clock: Clock, lease: RenewableLease, over: AbortSignal): Promise<void> {
+  let hasFailed = false
+  while (!over.aborted) {
+    const dueMs = lease.sentMs() + renewalMsOf(lease.leaseMs)
+    try {
+      await sleep(clock, hasFailed ? RETRY_SHARE * lease.leaseMs : Math.max(0, dueMs - clock.now()), over)
+      await lease.renew()
+      hasFailed = false
+    } catch {
+      hasFailed = true
+    }
+  }
 }

@@ -1,12 +1,28 @@
 /** One run's access to the log of a saga. Only the run that holds the log's lease calls steps and advances the log. */
-import { type CancelTimer, sleep } from '#message-passing/clock'
+import { type Clock, sleep } from '#message-passing/clock'
 import { within } from '#networking/deadline'
 import { QuorumError } from '#production/client/quorum-error'
 import { throwIfAborted } from '#production/client/translate-error'
-import { DEFAULT_LEASE_MS, LAST_RELEASE_MS, RENEWAL_SHARE, RETRY_SHARE, reliableMsOf } from '#transactions/lease-timing'
+import { isStoreFull } from '#transactions/lease-timer'
+import {
+  DEFAULT_LEASE_MS,
+  GRACE_PERIOD_MS,
+  keepRenewing,
+  LAST_RELEASE_MS,
+  reliableMsOf,
+  renewalMsOf,
+} from '#transactions/lease-timing'
 import type { SagaContext } from '#transactions/saga'
-import { decodeSaga, encodeSaga, SAGA_PREFIX, type SagaRecord } from '#transactions/saga-records'
+import {
+  decodeSaga,
+  encodeSaga,
+  SAGA_PREFIX,
+  type SagaLease,
+  type SagaRecord,
+  type SagaTimer,
+} from '#transactions/saga-records'
 import type { SagaRunners } from '#transactions/saga-runners'
+import type { SagaTimers } from '#transactions/saga-timers'
 import type { Store } from '#transactions/store'
 
 /** A run that waits for another one reads the log at this interval. */
@@ -18,12 +34,16 @@ export interface RunContext extends SagaContext {
   /** Without it, the run neither takes a lease nor waits for one, like the orchestrator of exercise 11.5. */
   readonly leases?: {
     readonly runners: SagaRunners
-    /** Releases the lease, so the signal must not end its requests. */
+    /** Renews and releases the lease, so neither the signal nor a `close` may end its requests. */
     readonly store: Store
+    /** Without them, only a call that waits can time a lease. */
+    readonly timers?: SagaTimers
+    /** Schedules the renewals. The default is the run's clock. */
+    readonly clock?: Clock
   }
 }
 
-/** Every write renews the lease, and so does a timer while a step takes long. */
+/** The run renews its lease until `release`, even after an abort, because its step may still be running. */
 export class LeasedSagaLog {
   /** The saga's name in messages. */
   readonly name: string
@@ -35,10 +55,16 @@ export class LeasedSagaLog {
   #revision = 0
   /** The last write. Each write waits for it, because each needs the latest revision. */
   #writing: Promise<unknown> = Promise.resolve()
-  #cancelRenewal: CancelTimer = () => {}
+  /** Ends the renewals. Undefined while there are none. */
+  #renewing: AbortController | undefined
+  /** The lease that this run has last written, or tried to. */
+  #lease: SagaLease | undefined
+  /** The timer that this run has last added to another run's lease. */
+  #addedTimer: SagaTimer | undefined
+  #addedTimers = 0
   #hasStarted = false
-  #isStopped = false
   #canMark = true
+  #canTime = true
 
   constructor(context: RunContext, id: string, initial: SagaRecord) {
     this.name = `saga ${JSON.stringify(id)}`
@@ -47,7 +73,6 @@ export class LeasedSagaLog {
     this.#initial = initial
     this.#record = initial
     this.#run = context.leases?.runners.begin() ?? 0
-    context.signal?.addEventListener('abort', this.#stopRenewing) // a step that hangs must not block the saga forever
   }
 
   /** Whether the log is known to have existed. */
@@ -62,8 +87,10 @@ export class LeasedSagaLog {
     while (!this.hasStarted && !(await this.#load())) await this.#store(this.#initial)
     while ('step' in this.#record.state && !this.#isOwner) {
       const { lease } = this.#record
-      if (lease === undefined || hasEnded?.(lease)) await this.#store(this.#record)
-      else if (this.#canMark && !this.#record.isAwaited) await this.#markAwaited()
+      const timer = lease?.timer && (await leases?.timers?.read(lease.timer, signal))
+      if (lease === undefined || hasEnded?.(lease, timer)) await this.#store(this.#record)
+      else if (this.#needsTimer(lease, timer)) await this.#addTimer(lease, timer === 'ended')
+      else if (this.#canMark && !this.#record.isAwaited) await this.#markAwaited(lease)
       else {
         await sleep(clock, POLL_MS, signal).catch(() => throwIfAborted(signal))
         await this.#reload()
@@ -85,17 +112,21 @@ export class LeasedSagaLog {
   /** Replaces `from` with `to`. Does nothing if another run has taken the lease or advanced the log. */
   advance(from: SagaRecord, to: SagaRecord): Promise<void> {
     return this.#enqueue(async () => {
-      while (this.#isAt(from)) if (await this.#store(to)) return
+      const store = () =>
+        this.#store(to).catch((error: unknown) => {
+          if (!isStoreFull(error) || to.cause === from.cause) throw error
+          return this.#store({ ...to, cause: undefined }) // undoing the steps matters more than knowing why
+        })
+      while (this.#isAt(from)) if (await store()) return
     })
   }
 
   /** Ends the run, and frees the lease for other clients. Never rejects, because a lease also ends by itself. */
   async release(): Promise<void> {
-    const { clock, signal, leases } = this.#context
-    signal?.removeEventListener('abort', this.#stopRenewing)
+    const { clock, leases } = this.#context
     this.#stopRenewing()
-    leases?.runners.end(this.#run)
-    if (leases === undefined || !this.#isOwner) return
+    if (leases === undefined) return
+    leases.runners.end(this.#run)
     const write = async () => {
       while (this.#isOwner) {
         const released = encodeSaga({ ...this.#record, lease: undefined })
@@ -103,7 +134,10 @@ export class LeasedSagaLog {
         if (!(await this.#load(leases.store))) return
       }
     }
-    await within(clock, { timeoutMs: LAST_RELEASE_MS }, () => this.#enqueue(write)).catch(() => {})
+    const stopTimers = () =>
+      Promise.all([this.#lease?.timer && leases.timers?.stop(this.#lease.timer), this.#stopAddedTimer()])
+    const release = () => this.#enqueue(() => write().finally(stopTimers))
+    await within(clock, { timeoutMs: LAST_RELEASE_MS }, release).catch(() => {})
   }
 
   get #isOwner(): boolean {
@@ -115,11 +149,37 @@ export class LeasedSagaLog {
     return this.#isOwner && isSame && record.pointOfNoReturn === this.#record.pointOfNoReturn
   }
 
-  /** Asks `forgetSaga` to keep the outcome for this run. In a full store, the run waits without that. */
-  async #markAwaited(): Promise<void> {
-    const marked = encodeSaga({ ...this.#record, isAwaited: true })
+  #needsTimer(lease: SagaLease, timer: 'running' | 'ended' | undefined): boolean {
+    const { leases } = this.#context
+    if (leases?.timers === undefined || leases.runners.isOwn(lease, lease.run)) return false
+    return this.#canMark && this.#canTime && (timer === undefined || (timer === 'ended' && !lease.timer?.isGracePeriod))
+  }
+
+  /** Starts a timer for another run's lease or its grace period. That run's next write removes the timer from the log. */
+  async #addTimer(lease: SagaLease, isGracePeriod: boolean): Promise<void> {
+    const { leases } = this.#context
+    if (leases?.timers === undefined) return
+    const id = `${timerIdOf(leases.runners.leaseFor(this.#run))}:${++this.#addedTimers}`
+    const timer = await leases.timers.start(id, isGracePeriod ? GRACE_PERIOD_MS : DEFAULT_LEASE_MS, true)
+    this.#canTime = timer !== undefined
+    if (timer === undefined) return
+    await this.#markAwaited({ ...lease, timer: isGracePeriod ? { ...timer, isGracePeriod } : timer })
+    await this.#stopAddedTimer()
+    this.#addedTimer = timer // only now is it certain whether the log names it
+  }
+
+  /** A timer that the log still names has to keep running, because later calls rely on it. */
+  async #stopAddedTimer(): Promise<void> {
+    const timer = this.#addedTimer
+    if (timer !== undefined && timer.id !== this.#record.lease?.timer?.id)
+      await this.#context.leases?.timers?.stop(timer)
+  }
+
+  /** Asks `forgetSaga` to keep the outcome for this run. If the store has no room for that, the run waits without it. */
+  async #markAwaited(lease: SagaLease): Promise<void> {
+    const marked = encodeSaga({ ...this.#record, lease, isAwaited: true })
     await this.#context.store.compareAndSwap(this.#key, this.#revision, marked).catch((error: unknown) => {
-      if (!(error instanceof QuorumError && error.code === 'QUOTA_EXCEEDED')) throw error
+      if (!isStoreFull(error)) throw error
       this.#canMark = false
     })
     await this.#reload()
@@ -131,42 +191,64 @@ export class LeasedSagaLog {
     return written
   }
 
-  readonly #stopRenewing = (): void => {
-    this.#isStopped = true
-    this.#cancelRenewal()
+  #startRenewing(): void {
+    const { clock, leases } = this.#context
+    if (leases === undefined || this.#renewing !== undefined) return
+    const renewing = new AbortController()
+    this.#renewing = renewing
+    const write = async () => {
+      // If the log is gone, the cluster may be an empty one that awaits a restore, and a timer would prevent that.
+      if (this.#isOwner) await this.#reload(leases.store)
+      while (this.#isOwner && !renewing.signal.aborted) if (await this.#store(this.#record, leases.store, true)) return
+      if (!renewing.signal.aborted) this.#stopRenewing()
+    }
+    const lease = {
+      leaseMs: DEFAULT_LEASE_MS,
+      sentMs: () => this.#lease?.atMs ?? 0,
+      renew: () => this.#enqueue(write),
+    }
+    void keepRenewing(leases.clock ?? clock, lease, renewing.signal)
   }
 
-  #renewAfter(delayMs: number): void {
-    this.#cancelRenewal()
-    if (this.#isStopped) return
-    this.#cancelRenewal = this.#context.clock.schedule(Math.max(0, delayMs), () => {
-      this.#enqueue(async () => {
-        while (this.#isOwner && !this.#isStopped) if (await this.#store(this.#record)) return
-      }).catch((error: unknown) => {
-        if (!(error instanceof QuorumError && error.code === 'CLOSED')) this.#renewAfter(RETRY_SHARE * DEFAULT_LEASE_MS)
-      })
-    })
+  #stopRenewing(): void {
+    this.#renewing?.abort()
+    this.#renewing = undefined
   }
 
-  /** Stores the record with a new lease. If the log has changed in the meantime, loads it instead, and returns false. */
-  async #store(next: SagaRecord): Promise<boolean> {
-    const { store, clock, leases } = this.#context
-    const lease = 'step' in next.state ? leases?.runners.leaseFor(this.#run) : undefined
+  /**
+   * Returns the lease for the next write, and restarts it if that is due. The timer starts before the write, so a call
+   * that has found it expired either loses its takeover to that write, or makes the write fail.
+   */
+  async #nextLease(isRenewal: boolean): Promise<SagaLease | undefined> {
+    const { clock, leases } = this.#context
+    const last = this.#lease
+    if (leases === undefined) return undefined
+    if (last !== undefined && !isRenewal && clock.now() - last.atMs < renewalMsOf(DEFAULT_LEASE_MS)) return last
+    const lease = leases.runners.leaseFor(this.#run)
+    const hasTimer = last === undefined || last.timer !== undefined // a full store may have no room to add one later
+    const timer = hasTimer ? await leases.timers?.start(timerIdOf(lease), DEFAULT_LEASE_MS, this.hasStarted) : undefined
+    this.#lease = { ...lease, timer }
+    return this.#lease
+  }
+
+  /** Stores the record with this run's lease. If the log has changed in the meantime, loads it, and returns false. */
+  async #store(next: SagaRecord, store = this.#context.store, isRenewal = false): Promise<boolean> {
+    const lease = 'step' in next.state ? await this.#nextLease(isRenewal) : undefined
     const record = { ...next, lease, isAwaited: this.#record.isAwaited }
     const written = await store.compareAndSwap(this.#key, this.#revision, encodeSaga(record))
     if (written === undefined) {
-      if (this.hasStarted) await this.#reload()
+      if (this.hasStarted) await this.#reload(store)
       return false
     }
     this.#record = record
     this.#revision = written
     this.#hasStarted = true
-    if (lease !== undefined) this.#renewAfter(lease.atMs + RENEWAL_SHARE * DEFAULT_LEASE_MS - clock.now())
+    if (lease !== undefined && !isRenewal) this.#startRenewing()
     return true
   }
 
-  async #reload(): Promise<void> {
-    if (await this.#load()) return
+  async #reload(store = this.#context.store): Promise<void> {
+    if (await this.#load(store)) return
     const problem = `the log of ${this.name} was deleted or went backwards while the saga was running`
     const message = `${problem}, for example by forgetSaga, FLUSHALL or a restore; check which steps took effect`
     throw new QuorumError('FAILED_PRECONDITION', message, { mayHaveHappened: true })
@@ -192,6 +274,10 @@ export class LeasedSagaLog {
     this.#hasStarted = true
     return true
   }
+}
+
+function timerIdOf({ client, run }: SagaLease): string {
+  return `${client}:${run}`
 }
 
 /** Returns a number that grows with every transition of a saga. */

@@ -16,12 +16,23 @@ export interface SagaCause {
   readonly reason: string
 }
 
+/** The key that times a lease. It was written before the log that names it, so its absence means that it has expired. */
+export interface SagaTimer {
+  readonly id: string
+  /** Whether the key is under the prefix of the logs. See `saga-timers.ts`. */
+  readonly isBesideLog?: true | undefined
+  /** Whether the lease has already expired, and this timer gives the runner a last chance to renew it. */
+  readonly isGracePeriod?: true | undefined
+}
+
 /** The run that may call a saga's steps. Clients before release 0.3.0 ignore it. See `saga-runners.ts`. */
 export interface SagaLease {
   readonly client: string
   readonly run: number
   /** When the lease began, on the client's monotonic clock. */
   readonly atMs: number
+  /** A runner of release 0.3.0 writes none, so a waiting call adds one. */
+  readonly timer?: SagaTimer | undefined
 }
 
 /** What a saga's key holds. */
@@ -41,10 +52,16 @@ export interface SagaRecord {
 /** Enough digits for a lease's time on a clock that has run for three centuries. */
 const TIME_DIGITS = 13
 
-/** Returns the value to store. Spaces pad a lease's time, because a full store rejects a renewal that grows the log. */
+/**
+ * Returns the value to store. Spaces pad a lease's time and the state, because a full store whose headroom is used up
+ * rejects a write that grows the log.
+ */
 export function encodeSaga(record: SagaRecord): string {
+  const { steps, state, lease } = record
   const text = JSON.stringify({ format: record.pointOfNoReturn === undefined ? 1 : 2, document: record })
-  return record.lease === undefined ? text : text.padEnd(text.length + TIME_DIGITS - String(record.lease.atMs).length)
+  if (lease === undefined) return text
+  const longest = JSON.stringify({ phase: 'compensating', step: steps.length }).length + TIME_DIGITS
+  return text.padEnd(text.length + longest - JSON.stringify(state).length - String(lease.atMs).length)
 }
 
 /** Decodes a stored value. Throws if something else wrote it. */

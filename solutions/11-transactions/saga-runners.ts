@@ -1,19 +1,23 @@
 /**
  * Decides whether the runner that a saga's log names may still be running it.
  *
- * A lease can't be a key with a TTL: users may have permission only on their sagas' prefix, and clients of release 0.2.0
- * take every key there for a log. So the log holds the lease, and a waiting run times it. It counts only the time in
- * which the store responds, because a live runner can't renew during an outage.
+ * The lease's timer in the store decides. But a timer also expires during an outage of the store, in which a live runner
+ * can't renew it. So the runner must first have had a grace period in which the store was available. A waiting call
+ * either saw that for itself, or starts a second timer for the grace period, which later calls can read too.
  *
- * A lease has the time on its runner's monotonic clock. The leases of a crashed client all began within one renewal
- * interval, so the wait for the first one counts for the others: a client waits about once, not once per saga.
+ * A lease of release 0.3.0 has no timer, nor has one that a full store gave no room. So a call also times each lease
+ * while it waits, counting only the time in which the store responds. The leases of a crashed client all began within one
+ * renewal interval, so the wait for the first one counts for the others.
  */
 import type { Clock } from '#message-passing/clock'
-import { DEFAULT_LEASE_MS, DRIFT_SHARE } from '#transactions/lease-timing'
+import { DEFAULT_LEASE_MS, DRIFT_SHARE, GRACE_PERIOD_MS } from '#transactions/lease-timing'
 import type { SagaLease } from '#transactions/saga-records'
 
 /** The most that the time between two reads counts. A longer gap may have been an outage. */
 const READ_GAP_MS_MAX = 1_000
+
+/** An outage that began after a takeover needs longer than this to make a live runner's lease expire. */
+const TAKEOVER_AGE_MS_MAX = DEFAULT_LEASE_MS / 2
 
 /** A silent client may only have been suspended, so what is known about it expires. */
 const LAPSE_AGE_MS_MAX = 6 * DEFAULT_LEASE_MS
@@ -31,6 +35,8 @@ export class SagaRunners {
   readonly #active = new Set<number>()
   /** The last lease that each other client has failed to renew. Oldest first. */
   readonly #lapses = new Map<string, Lapse>()
+  /** When this client last found a runner dead. The store had then been available for a grace period. */
+  #takeoverMs = -Infinity
   #runs = 0
 
   /** `client` must be unique among all clients of the store. */
@@ -60,22 +66,33 @@ export class SagaRunners {
     return lease?.client === this.#client && lease.run === run
   }
 
-  /** Begins to watch one log. Call the result after each read: it returns whether the lease has certainly ended. */
-  watch(): (lease: SagaLease) => boolean {
+  /**
+   * Begins to watch one log. Call the result after each read of the log and then of its lease's timer. It returns whether
+   * the caller may take over.
+   */
+  watch(): (lease: SagaLease, timer?: 'running' | 'ended') => boolean {
     let watched: SagaLease | undefined
-    let [readMs, watchedMs] = [this.#clock.now(), 0]
-    return (lease) => {
+    let [readMs, watchedMs, availableMs, hasSeenGap] = [this.#clock.now(), 0, 0, false]
+    return (lease, timer) => {
       const { client, run, atMs } = lease
-      if (client === this.#client && !this.#active.has(run)) return true
+      if (client === this.#client) return !this.#active.has(run)
       const gapMs = this.#clock.now() - readMs
+      const isGap = gapMs > READ_GAP_MS_MAX
       const isSame = watched?.client === client && watched.run === run && watched.atMs === atMs
-      if (gapMs > READ_GAP_MS_MAX || (watched !== undefined && !isSame)) this.#lapses.delete(client)
+      if (isGap || (watched !== undefined && !isSame)) this.#lapses.delete(client)
+      if (isGap) this.#takeoverMs = -Infinity
       watchedMs = isSame ? watchedMs + Math.min(gapMs, READ_GAP_MS_MAX) * (1 - DRIFT_SHARE) : 0
+      availableMs = isGap ? 0 : availableMs + gapMs
+      hasSeenGap ||= isGap && watched !== undefined
       watched = lease
       readMs += gapMs
-      if (watchedMs < DEFAULT_LEASE_MS) return this.#hasLapsedToo(lease)
+      const wasAvailable =
+        availableMs >= GRACE_PERIOD_MS * (1 - DRIFT_SHARE) || readMs - this.#takeoverMs < TAKEOVER_AGE_MS_MAX
+      if (timer === 'ended' && wasAvailable) this.#takeoverMs = readMs
+      else if (timer === 'ended' && lease.timer?.isGracePeriod && !hasSeenGap) return true
+      else if (watchedMs < DEFAULT_LEASE_MS) return timer !== 'ended' && this.#hasLapsedToo(lease)
       this.#lapses.delete(client)
-      if (client !== this.#client) this.#lapses.set(client, { atMs, seenMs: readMs })
+      this.#lapses.set(client, { atMs, seenMs: readMs })
       return true
     }
   }

@@ -7,7 +7,8 @@ import type { BasicClient, Entry } from '#production/client/api'
 import { describeType, invalid, requireFunction, requireString } from '#production/client/arguments'
 import { QuorumError } from '#production/client/quorum-error'
 import { abortedBy, throwIfAborted } from '#production/client/translate-error'
-import { scan, sharedState } from '#production/client/wrapped-client'
+import { keepConnected, scan, sharedState } from '#production/client/wrapped-client'
+import { BACKGROUND_CLOCK } from '#transactions/background-clock.node'
 import {
   type AbortOptions,
   abortableStore,
@@ -16,10 +17,14 @@ import {
   requireClient,
   requireUnicode,
 } from '#transactions/client-keys'
+import { isStoreFull, setWithHeadroom } from '#transactions/lease-timer'
+import { LAST_RELEASE_MS } from '#transactions/lease-timing'
 import type { SagaOutcome } from '#transactions/saga'
 import { findPointOfNoReturn, Orchestrator, type StepDefinition } from '#transactions/saga-orchestrator'
 import { decodeSaga, encodeSaga, SAGA_PREFIX, type SagaCause } from '#transactions/saga-records'
 import { SagaRunners } from '#transactions/saga-runners'
+import { SagaTimers } from '#transactions/saga-timers'
+import type { Store } from '#transactions/store'
 
 /** Names the state that all calls of `saga` with one client share. It lives as long as that client. */
 const RUNNERS = Symbol('saga runners')
@@ -64,11 +69,17 @@ export async function saga(
   throwIfAborted(signal)
   if (signal) setMaxListeners(0, signal)
   const clock = new RealClock()
-  const runners = sharedState(client, RUNNERS, () => new SagaRunners(clock, randomUUID()))
-  const leases = { runners, store: abortableStore(client, undefined) }
-  const context = { store: abortableStore(client, signal), clock, signal, leases }
-  const orchestrator = new Orchestrator(context, sagaId, [...steps])
-  return within(clock, { signal }, () => orchestrator.run()).catch((error: unknown) => {
+  const { runners, access } = sharedState(client, RUNNERS, () => ({
+    runners: new SagaRunners(clock, randomUUID()),
+    access: { isConfined: false },
+  }))
+  const run = (kept: BasicClient) => {
+    const timers = new SagaTimers(kept, sagaId, access)
+    // A step that will never end must not keep the process alive through its renewals.
+    const leases = { runners, store: logStore(kept, undefined), timers, clock: BACKGROUND_CLOCK }
+    return new Orchestrator({ store: logStore(client, signal), clock, signal, leases }, sagaId, [...steps]).run()
+  }
+  return within(clock, { signal }, () => keepConnected(client, clock, LAST_RELEASE_MS, run)).catch((error: unknown) => {
     throw signal?.aborted ? abortedBy(signal, true) : error
   })
 }
@@ -126,8 +137,17 @@ export async function forgetSaga(client: BasicClient, id: string, options: Abort
       (await client.set(key, forgotten, { ...unchanged, ttlMs: FORGOTTEN_TTL_MS, useHeadroom: true })) !== undefined
     )
   } catch (error) {
-    if (error instanceof QuorumError && error.code === 'QUOTA_EXCEEDED') return client.delete(key, unchanged)
+    if (isStoreFull(error)) return client.delete(key, unchanged)
     throw error
+  }
+}
+
+/** A full store rejects a new saga. One that has started may use the headroom, because it has to end to be forgotten. */
+function logStore(client: BasicClient, signal: AbortSignal | undefined): Store {
+  return {
+    ...abortableStore(client, signal),
+    compareAndSwap: (key, ifRevision, value) =>
+      setWithHeadroom(client, key, value, { ifRevision, signal, useHeadroom: ifRevision > 0 }),
   }
 }
 

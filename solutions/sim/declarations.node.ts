@@ -42,7 +42,7 @@ export interface ScriptedAction {
 }
 
 export class Declarations {
-  readonly clusters: Pick<SimulatedCluster, 'nodes' | 'isReady'>[] = []
+  readonly clusters: (Pick<SimulatedCluster, 'nodes' | 'isReady'> & { readonly hasAwaitedSaga?: boolean })[] = []
   readonly databases: PostgresHost[] = []
   readonly servers: Named<unknown>[] = []
   /** The names of the servers that `sim.process` has added. */

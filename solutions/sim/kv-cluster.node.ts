@@ -23,6 +23,7 @@ import type { KernelSocket } from '#sim/network/socket'
 import { printable } from '#sim/report/message'
 import type { World } from '#sim/world.node'
 import { streams } from '#streams-and-shards/stream-commands/extension'
+import { decodeSaga, SAGA_PREFIX } from '#transactions/saga-records'
 
 const REDIS_PORT = 6_379
 const HTTP_PORT = 8_380
@@ -49,12 +50,33 @@ function previewOf(store: Store): ReadonlyMap<string, string> {
   return page.next === undefined ? shown : shown.set('…', `${store.size - page.entries.length} more`)
 }
 
+function hasAwaitedSaga(store: Store): boolean {
+  const prefix = new TextEncoder().encode(SAGA_PREFIX)
+  for (let from: Uint8Array | undefined = prefix; from !== undefined; ) {
+    const page = store.query({ kind: 'range', prefix, from, limit: store.size })
+    if (page.kind !== 'range') return false
+    if (page.entries.some(({ value }) => isAwaitedSaga(value))) return true
+    from = page.next
+  }
+  return false
+}
+
+function isAwaitedSaga(value: Uint8Array): boolean {
+  try {
+    const { isAwaited, lease, state } = decodeSaga(SAGA_PREFIX, new TextDecoder().decode(value))
+    return isAwaited === true && lease !== undefined && 'step' in state
+  } catch {
+    return false // the application has its own use for the prefix
+  }
+}
+
 /** A cluster with strings, hashes and streams in one Raft group. Its logs survive crashes, on simulated disks. */
 export class SimulatedCluster implements KvCluster {
   readonly nodes: readonly string[]
   readonly #name: string
   readonly #world: World
   readonly #service: SimulatedService
+  readonly #stores = new Map<string, Store>()
 
   constructor(world: World, name: string, nodes: readonly string[]) {
     this.nodes = nodes
@@ -85,10 +107,16 @@ export class SimulatedCluster implements KvCluster {
     )
   }
 
+  /** Whether a call of `saga` has waited for the lease of a saga that is still unfinished. */
+  get hasAwaitedSaga(): boolean {
+    return [...this.#stores.values()].some(hasAwaitedSaga)
+  }
+
   #startNode(options: ReplicaOptions): ReplicaOptions {
     const { id, clock } = options
     const composition = compose([streams, hashes].map(({ name, create }) => [name, create()]))
     const store = new Store(composition.valueTypes)
+    this.#stores.set(id, store)
     if (this.#world.states.isWanted) this.#showState(id, store)
     const watches = new Watches({
       clock,

@@ -21,6 +21,7 @@ import type { Entry } from '#sim/recording'
 import type { Scripts } from '#sim/report/redis-text'
 import type { Attempt } from '#sim/tcp'
 import { World } from '#sim/world.node'
+import { DEFAULT_LEASE_MS, GRACE_PERIOD_MS } from '#transactions/lease-timing'
 
 /** How long the clients wait for a server that neither listens nor finishes starting, such as a background worker. */
 const STARTUP_MS_MAX = 1_000
@@ -274,7 +275,11 @@ class Run {
   async #finish(): Promise<void> {
     const [world, declared] = [this.#world, this.#declared]
     if (world.violation !== undefined) return
-    await this.#advance(() => false, this.#experiment.settings.settleMs)
+    const { settleMs } = this.#experiment.settings
+    await this.#advance(() => false, settleMs)
+    // The recovery of a saga can't begin before the lease of its crashed runner has ended.
+    if (declared.clusters.some(({ hasAwaitedSaga }) => hasAwaitedSaga))
+      await this.#advance(() => false, DEFAULT_LEASE_MS + GRACE_PERIOD_MS + settleMs)
     for (const [rule, check] of declared.atEnd) {
       if (world.violation !== undefined) return
       this.#isCheckDone = false

@@ -48,6 +48,7 @@ import { decodePage, encodeTransaction, entryOf, textOf } from '#production/clie
 import { QuorumError } from '#production/client/quorum-error'
 import { combineSignals } from '#production/client/signals'
 import { abortedBy, throwIfAborted, translateError } from '#production/client/translate-error'
+import { LINGER } from '#production/client/wrapped-client'
 
 /** The largest page that `GET /keys` allows. */
 const PAGE_KEYS_MAX = 1_000
@@ -61,6 +62,7 @@ export class ClusterClient implements Client {
   readonly #requests: KeyValueClient
   /** Whether this client belongs to a `keepOpen` whose work is still running. */
   readonly #isKeptOpen: () => boolean
+  #isLingering = false
 
   constructor(connection: Connection, isKeptOpen: () => boolean = () => false) {
     this.#isKeptOpen = isKeptOpen
@@ -217,6 +219,16 @@ export class ClusterClient implements Client {
     })
   }
 
+  /** Keeps this client usable until `work` has ended, even after its `keepOpen`. */
+  [LINGER](work: Promise<unknown>): void {
+    const end = () => {
+      this.#isLingering = false
+    }
+    this.#isLingering = true
+    work.then(end, end)
+    this.#connection.linger(work)
+  }
+
   close(): Promise<void> {
     return this.#connection.close()
   }
@@ -271,7 +283,7 @@ export class ClusterClient implements Client {
   }
 
   #requireOpen(): void {
-    if (this.#connection.closing.aborted && !this.#isKeptOpen()) throw closedError()
+    if (this.#connection.closing.aborted && !this.#isKeptOpen() && !this.#isLingering) throw closedError()
   }
 }
 

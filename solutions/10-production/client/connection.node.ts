@@ -10,6 +10,7 @@ export class Connection {
   readonly endpoint: Endpoint
   readonly #disconnect: () => Promise<void>
   readonly #pending = new Set<Promise<unknown>>()
+  readonly #lingering = new Set<Promise<unknown>>()
   readonly #closing = new AbortController()
   #closed: Promise<void> | undefined
 
@@ -36,6 +37,13 @@ export class Connection {
     }
   }
 
+  /** Keeps the session and the connections open until `work` has ended, but doesn't make `close` wait for that. */
+  linger(work: Promise<unknown>): void {
+    const forget = () => this.#lingering.delete(work)
+    this.#lingering.add(work)
+    work.then(forget, forget)
+  }
+
   /** Waits for the tracked work, and closes the session and the connections. */
   close(): Promise<void> {
     this.#closed ??= Promise.resolve().then(() => this.#drain())
@@ -45,6 +53,12 @@ export class Connection {
 
   async #drain(): Promise<void> {
     while (this.#pending.size > 0) await Promise.allSettled(this.#pending)
+    if (this.#lingering.size > 0) {
+      Promise.allSettled(this.#lingering)
+        .then(() => this.#drain())
+        .catch(() => {}) // `close` has already returned
+      return
+    }
     await this.requests.closeSession()
     await this.#disconnect()
   }

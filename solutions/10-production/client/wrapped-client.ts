@@ -1,8 +1,16 @@
 /** Lets transactions, locks and sagas use a client that an application has wrapped, for example to count its calls. */
+import type { Clock } from '#message-passing/clock'
 import type { BasicClient, CallOptions, Entry } from '#production/client/api'
 import { QuorumError } from '#production/client/quorum-error'
 
 const PAGE_KEYS = 1_000
+
+/** Names a method of the client that `keepOpen` hands out. A mock lacks it. */
+export const LINGER = Symbol('linger')
+
+interface KeptClient extends BasicClient {
+  [LINGER]?(work: Promise<unknown>): void
+}
 
 /**
  * Calls `work` within the client's `keepOpen`, if it has one. The client that `keepOpen` hands out would bypass a
@@ -10,7 +18,7 @@ const PAGE_KEYS = 1_000
  */
 export function keepOpen<T>(
   client: BasicClient,
-  work: (client: BasicClient, closing: AbortSignal) => Promise<T>,
+  work: (client: KeptClient, closing: AbortSignal) => Promise<T>,
 ): Promise<T> {
   if (client.keepOpen === undefined) return work(client, new AbortController().signal)
   return client.keepOpen((kept, closing) => {
@@ -22,7 +30,7 @@ export function keepOpen<T>(
         throw error
       }
     }
-    const open: BasicClient = {
+    const open: KeptClient = {
       get: (...args) => send((via) => via.get(...args)),
       set: (...args) => send((via) => via.set(...args)),
       delete: (...args) => send((via) => via.delete(...args)),
@@ -32,9 +40,40 @@ export function keepOpen<T>(
       watch: (...args) => client.watch(...args),
       close: () => client.close(),
       keepOpen: (more) => kept.keepOpen(more),
+      [LINGER]: (more) => (kept as KeptClient)[LINGER]?.(more), // the method is optional
     }
     return work(open, closing)
   })
+}
+
+/**
+ * Like `keepOpen`, for work that may never end, or may itself await `close`. `close` waits for at most `waitMs`. The
+ * connections are then closed in the background, once the work has ended.
+ */
+export function keepConnected<T>(
+  client: BasicClient,
+  clock: Clock,
+  waitMs: number,
+  work: (client: BasicClient) => Promise<T>,
+): Promise<T> {
+  const started = keepOpen(client, async (kept, closing) => {
+    const result = work(kept)
+    kept[LINGER]?.(result)
+    let cancelTimer = () => {}
+    let startTimer = () => {}
+    await new Promise<unknown>((stopWaiting) => {
+      startTimer = () => {
+        cancelTimer = clock.schedule(waitMs, () => stopWaiting(undefined))
+      }
+      result.then(stopWaiting, stopWaiting)
+      if (closing.aborted) startTimer()
+      else closing.addEventListener('abort', startTimer)
+    })
+    closing.removeEventListener('abort', startTimer)
+    cancelTimer()
+    return { result }
+  })
+  return started.then(({ result }) => result)
 }
 
 /** Calls the client's `scan`, or lists one page after another if it has none. */

@@ -1,42 +1,19 @@
 /** The lock of `quorum/client` in virtual time, on a store that can fail and delay requests. */
+import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { VirtualClock } from '#message-passing/virtual-clock'
-import type { Data, Entry } from '#production/client/api'
-import { entryOf } from '#production/client/json-format'
 import { QuorumError } from '#production/client/quorum-error'
 import { combineSignals } from '#production/client/signals'
 import { ExpiringLock, type LockClient } from '#transactions/expiring-lock'
 import { type HeldLock, LockHolder } from '#transactions/held-lock'
+import { expiringStore } from './expiring-store.ts'
 
 const LEASE_MS = 900
 
 function setUp() {
   const clock = new VirtualClock()
-  const entries = new Map<Data, Entry & { readonly untilMs: number }>()
-  /** Runs after a request has been applied. It can delay or lose the response. */
-  const network = { respond: async () => {}, isDown: false }
-  let revision = 0
-  const live = (key: Data) => [entries.get(key)].find((entry) => entry && entry.untilMs > clock.now())
-  const matches = (key: Data, ifRevision?: number) =>
-    ifRevision === undefined || ifRevision === (live(key)?.revision ?? 0)
-  async function send<T>(apply: () => T): Promise<T> {
-    if (network.isDown) throw new Error('no majority')
-    const result = apply()
-    await network.respond()
-    return result
-  }
-  const client: LockClient = {
-    get: (key) => send(() => live(key)),
-    delete: (key, options) => send(() => matches(key, options?.ifRevision) && entries.delete(key)),
-    set: (key, value, { ifRevision, ttlMs = Infinity } = {}) =>
-      send(() => {
-        if (!matches(key, ifRevision)) return undefined
-        const entry = entryOf(new Uint8Array(0), new TextEncoder().encode(String(value)), ++revision)
-        entries.set(key, { ...entry, untilMs: clock.now() + ttlMs })
-        return revision
-      }),
-  }
+  const { entries, network, client, keys } = expiringStore(clock)
   const lock = new ExpiringLock(client, clock, 'job')
   async function hold<T>(work: (held: HeldLock) => Promise<T>, stop = new AbortController().signal): Promise<unknown> {
     const grant = (await lock.acquire(LEASE_MS, Infinity)) ?? expect.fail('the wait has no limit')
@@ -46,7 +23,7 @@ function setUp() {
     await clock.runUntilIdle()
     return running
   }
-  return { clock, entries, network, client, lock, hold, finish }
+  return { clock, entries, network, client, keys, lock, hold, finish }
 }
 
 const lost = (message: RegExp) => ({ code: 'LOCK_LOST', message: expect.stringMatching(message) })
@@ -197,4 +174,66 @@ test('a late renewal succeeds unless another client has held the lock, and a rel
   await clock.advance(LEASE_MS)
   await other.release(await take(other))
   expect([await lock.renew(second), await lock.release(second)]).toEqual([undefined, false])
+})
+
+/** Returns a client whose requests wait in `queue` until the test lets them through. */
+function heldBack(client: LockClient, queue: (() => void)[]): LockClient {
+  const turn = () => new Promise<void>((go) => queue.push(go))
+  return {
+    get: (...args) => turn().then(() => client.get(...args)),
+    set: (...args) => turn().then(() => client.set(...args)),
+    delete: (...args) => turn().then(() => client.delete(...args)),
+  }
+}
+
+test('contending clients leave no key, in whichever order their requests arrive', async () => {
+  const property = fc.asyncProperty(fc.infiniteStream(fc.noBias(fc.nat(2))), async (choices) => {
+    const { clock, client, keys } = setUp()
+    const queues: (() => void)[][] = [[], [], []]
+    const attempts = queues.map(async (queue) => {
+      const lock = new ExpiringLock(heldBack(client, queue), clock, 'job', 3_600_000)
+      const grant = await lock.acquire(LEASE_MS, 0)
+      return grant === undefined || lock.release((await lock.renew(grant.lease)) ?? grant.lease)
+    })
+    for (await clock.advance(0); queues.some((queue) => queue.length > 0); await clock.advance(0))
+      queues[choices.next().value]?.shift()?.()
+    expect([await Promise.all(attempts), keys()]).toEqual([[true, true, true], []])
+  })
+  await fc.assert(property, { seed: 75, numRuns: 200 })
+})
+
+test.each([
+  ['finishes', Infinity, 0],
+  ['crashes', 4, 3_600_000 + LEASE_MS],
+])(
+  'a loser whose writes arrive after the release, and which then %s, leaves no lasting key',
+  async (_, requests, keptMs) => {
+    const { clock, client, keys } = setUp()
+    const [holderQueue, loserQueue]: [(() => void)[], (() => void)[]] = [[], []]
+    const lockWith = (queue: (() => void)[]) => new ExpiringLock(heldBack(client, queue), clock, 'job', 3_600_000)
+    const [holder, loser] = [lockWith(holderQueue), lockWith(loserQueue)]
+    async function send(queue: (() => void)[], count: number): Promise<void> {
+      await clock.advance(0)
+      for (let sent = 0; sent < count && queue.length > 0; sent++, await clock.advance(0)) queue.shift()?.()
+    }
+    const released = holder.acquire(LEASE_MS, 0).then((grant) => grant && holder.release(grant.lease))
+    void loser.acquire(LEASE_MS, 0)
+    await send(holderQueue, 2) // takes the lock, but has not started its timer
+    await send(loserQueue, 2) // finds the lock without a timer
+    await send(holderQueue, Infinity)
+    expect([await released, keys()]).toEqual([true, []])
+    await send(loserQueue, requests - 2)
+    expect(keys().length).toBe(keptMs > 0 ? 2 : 0)
+    await clock.advance(keptMs)
+    expect(keys()).toEqual([])
+  },
+)
+
+test('a client that takes over a lease without a TTL deletes the keys that timed it', async () => {
+  const { clock, client, keys, lock } = setUp()
+  await client.set('lock:job', JSON.stringify({ format: 1, document: { leaseMs: LEASE_MS } }))
+  await lock.acquire(1, 0)
+  await clock.advance(LEASE_MS)
+  await lock.release((await lock.acquire(LEASE_MS, 0))?.lease ?? expect.fail('the lease has ended'))
+  expect(keys()).toEqual([])
 })

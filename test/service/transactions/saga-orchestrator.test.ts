@@ -1,4 +1,4 @@
-/** The orchestrator of `quorum/client` in virtual time. */
+/** The orchestrator of `quorum/client` in virtual time. Its leases have no timers here; `saga-lease.test.ts` adds them. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
@@ -177,14 +177,10 @@ test('a runner that was cut off neither retries nor compensates a step that anot
   expect([await run([seat]), await first, calls]).toEqual(['completed', 'completed', 1])
 })
 
-test('another client can resume a stalled saga at once, and an aborted one whose step hangs after a lease', async () => {
-  const { clock, email, connect, run } = setUp()
+test('another client can resume a stalled saga at once', async () => {
+  const { clock, email, run } = setUp()
   await run([{ ...failing('email', () => undefined), pointOfNoReturn: true }])
-  const controller = new AbortController()
-  const hang = failing('email', () => new Promise(() => controller.abort(clock.now())))
-  void connect()('order', [{ ...hang, pointOfNoReturn: true }], controller.signal)
-  expect([await run([irreversible(email)]), controller.signal.reason]).toEqual(['completed', 0])
-  expect(clock.now()).toBeGreaterThan(10_000)
+  expect([await run([irreversible(email)]), clock.now()]).toEqual(['completed', 0])
 })
 
 test.each([0, 1, 2])('after %i writes, a rejected write denies effects only if there were none', async (count) => {

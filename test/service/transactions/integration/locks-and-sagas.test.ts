@@ -4,6 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Redis } from 'ioredis'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { KEY_BYTES_MAX } from '#key-value-service/store'
 import { formatAddress } from '#networking/transport'
 import { digestOf, newToken } from '#production/auth/token.node'
 import { Participant } from '#transactions/simulated/participant'
@@ -243,6 +244,38 @@ describe('on one node', LIMIT, () => {
     await kv.delete('filler')
     expect([await saga(kv, 'full:2', [seat, stepThat(async () => {})]), seat.effects]).toEqual(['completed', 1])
   })
+
+  test('in a full store, a lock is renewed, and sagas are resumed and compensated with their cause', async () => {
+    const [kv, seat, card] = [await open({ nodes }), new Participant('seat'), new Participant('card')]
+    onTestFinished(async () => void (await kv.delete('filler')))
+    const mail = (result: 'done' | 'rejected') => [seat, { name: 'mail', run: async () => result }]
+    const point = { name: 'point', pointOfNoReturn: true, run: async () => 'done' as const }
+    await expect(saga(kv, 'late', [point, ...mail('rejected')])).rejects.toMatchObject(failure('SAGA_STALLED'))
+    const lock = distributedLock(kv, 'full')
+    const lease = (await lock.acquire(60_000, 0)) ?? expect.fail('the lock is free')
+    card.isRejecting = true
+    const steps = [seat, stepThat(() => kv.set('filler', 'x'.repeat(2 ** 20))), card]
+    expect([await saga(kv, 'undone', steps), seat.effects]).toEqual(['compensated', 1])
+    expect((await sagaStatus(kv, 'undone'))?.cause).toEqual({ step: 'card', reason: 'rejected' })
+    expect(await saga(await open({ nodes }), 'late', [point, ...mail('done')])).toBe('completed')
+    expect(await lock.release((await lock.renew(lease)) ?? expect.fail('the lock is held'))).toBe(true)
+    await expect(kv.set('more', '')).rejects.toMatchObject(failure('QUOTA_EXCEEDED'))
+  })
+
+  test('a process exits after close, although its step never ends', async () => {
+    const program = [join(import.meta.dirname, '../hanging-step.ts'), nodes.join()]
+    const runner = node.spawn(process.execPath, ['--import', 'tsx', ...program])
+    expect([await runner.exitCode, runner.output]).toEqual([0, expect.stringContaining('closed')])
+  })
+
+  test('a saga with the longest ID has a timer, which ends with it', async () => {
+    const kv = await open({ nodes })
+    const id = 'x'.repeat(KEY_BYTES_MAX - 'saga:'.length)
+    const counts: number[] = []
+    const count = async () => counts.push((await kv.list('saga-lease::')).entries.length)
+    await saga(kv, id, [stepThat(count)]).then(count)
+    expect([counts, await forgetSaga(kv, id)]).toEqual([[1, 0], true])
+  })
 })
 
 test('a user needs permission only on the keys of their own locks and sagas', LIMIT, async () => {
@@ -294,7 +327,8 @@ test('after a restore of a backup that was taken under load, tokens rise and sag
     await lost.kill('a')
     lost.start('a', ['--shards', '2', '--data', join(folder, 'restored')])
     await lost.untilOk('a', '/ready')
-    expect(await lost.kv('a', 'restore', file).exitCode).toBe(0)
+    const command = lost.kv('a', 'restore', file)
+    expect(await command.exitCode, command.output).toBe(0)
   }
   await expect(withLock(kv, 'other', { leaseMs: 600_000 }, restore)).rejects.toMatchObject(
     failure('LOCK_LOST', /restore/),
