@@ -2,17 +2,24 @@
 import { CLUSTER_CHECKS } from '#minikv-checks/cluster/checks.node'
 import type { Check } from '#minikv-checks/harness/check'
 import type { StepId } from '#minikv-checks/report'
+import { CHANNEL_CHECKS } from '#minikv-checks/single/channel.node'
+import { LOG_CHECKS } from '#minikv-checks/single/log.node'
+import { MISBEHAVIOUR_CHECKS } from '#minikv-checks/single/misbehaviour.node'
+import { POWER_FAILURE_CHECKS } from '#minikv-checks/single/power-failure.node'
 import { PROTOCOL_CHECKS } from '#minikv-checks/single/protocol.node'
+import { SLOW_CLIENT_CHECKS } from '#minikv-checks/single/slow-client.node'
+import { STORE_CHECKS } from '#minikv-checks/single/store.node'
+import { SUPERVISOR_CHECKS } from '#minikv-checks/single/supervisor.node'
 
 /** A step's checks run in this order, so the one with the simplest failure comes first. */
 export const CHECKS: Readonly<Record<StepId, readonly Check[]>> = {
-  '1a': [],
-  '1b': [],
-  '2a': [],
-  '2b': [],
+  '1a': STORE_CHECKS,
+  '1b': CHANNEL_CHECKS,
+  '2a': LOG_CHECKS,
+  '2b': POWER_FAILURE_CHECKS,
   '3a': PROTOCOL_CHECKS,
-  '3b': [],
-  '4a': [],
-  '4b': [],
+  '3b': MISBEHAVIOUR_CHECKS,
+  '4a': SUPERVISOR_CHECKS,
+  '4b': SLOW_CLIENT_CHECKS,
   ...CLUSTER_CHECKS,
 }

@@ -121,6 +121,13 @@ export class Program {
     return [`${this.name} exited with code ${exit.code}${words.length > 0 ? ', and wrote:' : '.'}`, ...words].join('\n')
   }
 
+  /** Ends the run because of how the latest process ended. */
+  failWithExit(promise: string, seen = ''): never {
+    const broken = new Broken(promise, `${seen} ${this.describeExit()}`.trim(), { cause: this.exit?.error })
+    this.#context.record(broken)
+    throw broken
+  }
+
   /** Called whenever the host boots. The first boot waits for `start`. */
   onBoot(host: HostProcess, start: () => Promise<unknown>): void {
     const launch = () => {

@@ -1,0 +1,59 @@
+/** Faults that are aimed at what the program does with its disk. */
+import type { Lab } from '#minikv-checks/harness/lab.node'
+import type { Disk } from '#sim/disk/disk'
+
+/** How a process is ended. After `power failure`, the seed decides what remains of the unsynced bytes. */
+export type Crash = 'kill' | 'power failure' | 'total loss'
+
+/** The contents of all files, by path. */
+export type Files = ReadonlyMap<string, Buffer>
+
+/** Ends the program's process. */
+export function crash(lab: Lab, how: Crash): void {
+  if (how === 'kill') lab.program().kill()
+  else lab.program().powerFailure({ loseAll: how === 'total loss' })
+}
+
+function diskOf(lab: Lab): Disk {
+  const disk = lab.world.disks.get(lab.program().name)
+  if (disk === undefined) throw new Error('the program has no disk')
+  return disk
+}
+
+/**
+ * Calls `before` ahead of each write and each sync, until the returned function is called. If `before` ends the process, the call
+ * has no effect. Unlike a timer, this can strike between two synchronous calls.
+ */
+export function beforeDiskCalls(lab: Lab, before: (call: 'write' | 'sync') => void): () => void {
+  const [disk, program] = [diskOf(lab), lab.program()]
+  const { admitWrite, beginSync } = disk
+  const survives = (call: 'write' | 'sync') => {
+    before(call)
+    return program.isRunning
+  }
+  disk.admitWrite = (...args) => (survives('write') ? admitWrite.apply(disk, args) : undefined)
+  disk.beginSync = (...args) => (survives('sync') ? beginSync.apply(disk, args) : () => false)
+  return () => void Object.assign(disk, { admitWrite, beginSync })
+}
+
+/** Makes opening, reading and writing take up to `durationMs`, so that commands arrive during them. */
+export function slowDownAccess(lab: Lab, durationMs: number): void {
+  const disk = diskOf(lab)
+  const { drawLatencyMs } = disk
+  const random = lab.world.random.fork('slow disk')
+  disk.drawLatencyMs = (kind) =>
+    drawLatencyMs.call(disk, kind) + (kind === 'access' ? random.uniform() * durationMs : 0)
+}
+
+/** Returns a copy of the program's files. */
+export function readFiles(lab: Lab): Files {
+  const { disk } = lab.program()
+  return new Map(disk.files().map((path) => [path, Buffer.from(disk.read(path))]))
+}
+
+/** Replaces a file. The caller says in the story what that stands for. */
+export function replaceFile(lab: Lab, path: string, bytes: Uint8Array): void {
+  const { length } = lab.world.recording
+  lab.program().disk.write(path, bytes)
+  lab.world.recording.length = length
+}
