@@ -233,7 +233,7 @@ function isDependency({ host, peer, address }: Attempt, reached: readonly Attemp
 
 /**
  * Whether the test may mean to show how a `sim.server` copes without a host. The server must have answered, and every declared
- * host must have run, so that the missing name is not a misspelling of one of them.
+ * server must have run, so that the missing name is not a misspelling of one of them.
  */
 function isLeftOut(attempt: Attempt, reached: readonly Attempt[], messages: readonly Sent[], calm: Outcome): boolean {
   const { host, peer } = attempt
