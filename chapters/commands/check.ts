@@ -5,7 +5,8 @@
 import { join } from 'node:path'
 import { readCommand, runMain, seedOf } from './command-line.ts'
 import type { RunOptions } from './exercise-runner/messages.ts'
-import { renderReport } from './exercise-runner/print.ts'
+import { renderOverview, renderReport } from './exercise-runner/print.ts'
+import type { CheckReport } from './exercise-runner/report.ts'
 import { CheckRunner } from './exercise-runner/runner.ts'
 import { withTypeCheck } from './exercise-runner/type-errors.ts'
 import { type Chapter, type Exercise, findChapter, findExercise, readBook } from './exercises.ts'
@@ -104,13 +105,15 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
     console.log('All exercises are finished. To run the checks of chapter 1 again, use npm run check 1.')
   // A run with one seed, with some of the checks or without time limits does not prove that an exercise is finished.
   const isFullRun = Object.values(options).every((option) => option === undefined)
-  let passed = true
+  const runs: { readonly exercise: Exercise; readonly report: CheckReport }[] = []
   for (const exercise of chosen) {
     const report = await withTypeCheck(root, exercise, runner.check(exercise, options))
     if (isFullRun) recordProgress(root, report)
     console.log(`\n${forShell(wrap(renderReport(exercise, report)))}`)
-    passed &&= report.state === 'passed'
+    runs.push({ exercise, report })
   }
+  const passed = runs.every(({ report }) => report.state === 'passed')
+  if (!passed && runs.length > 1) console.log(forShell(wrap(renderOverview(runs))))
   await runner.close()
   return passed ? 0 : 1
 }

@@ -16,6 +16,7 @@ import { Watcher } from './learn/watcher.ts'
 import { readProgress, recordProgress } from './progress.ts'
 import { finishedExercises, lastWorkedOn, Rechecker } from './recheck.ts'
 import { resetExercise } from './reset.ts'
+import { rowsOf, type Screen, terminalScreen } from './screen.ts'
 import { wrap } from './wrap.ts'
 
 const usage = `npm run learn            check the current exercise whenever you save it
@@ -91,13 +92,12 @@ class Terminal {
         return this.#run(effect.exercise)
       case 'show report': {
         const clear = this.#interactive ? '\u001B[2J\u001B[3J\u001B[H' : '\n'
-        console.log(`${clear}${forShell(wrap(renderReport(this.#find(effect.report.exercise), effect.report)))}`)
+        const report = renderReport(this.#find(effect.report.exercise), effect.report, this.#spaceForReport())
+        console.log(`${clear}${forShell(wrap(report))}`)
         return this.#showKeys()
       }
-      case 'show hint': {
-        const hint = readHints(root, this.#find(effect.exercise))[effect.hint - 1]
-        return say(wrap(`\n${pc.bold(hint?.title ?? 'The page no longer has this hint')}\n${hint?.text ?? ''}\n`))
-      }
+      case 'show hint':
+        return say(wrap(this.#hint(effect)))
       case 'show solution':
         return say(`\n${readSolution(root, this.#find(effect.exercise))}\n`)
       case 'show list':
@@ -110,6 +110,20 @@ class Terminal {
       case 'quit':
         return this.#end()
     }
+  }
+
+  #hint({ exercise, hint }: Extract<Effect, { kind: 'show hint' }>): string {
+    const found = readHints(this.#root, this.#find(exercise))[hint - 1]
+    return `\n${pc.bold(found?.title ?? 'The page no longer has this hint')}\n${found?.text ?? ''}\n`
+  }
+
+  /** Returns the part of the screen that the keys, hints and messages below a report leave free. */
+  #spaceForReport(): Screen {
+    const screen = terminalScreen()
+    const below = this.#step.effects.flatMap((effect) =>
+      effect.kind === 'show hint' ? [this.#hint(effect)] : effect.kind === 'say' ? [effect.text] : [],
+    )
+    return { ...screen, rows: screen.rows - rowsOf([keys, ...below].join('\n'), screen) }
   }
 
   #run(number: string): void {

@@ -7,6 +7,7 @@ import type { Failure } from '#challenges/harness/report'
 import type { Figures } from '#challenges/harness/settings'
 import { forShell } from '../for-shell.ts'
 import { root } from '../root.ts'
+import { cutToRows, fitOnScreen, rowsOf, type Screen, terminalScreen } from '../screen.ts'
 
 const REDRAW_MS = 100
 
@@ -32,32 +33,83 @@ export function printable(text: string): string {
   return text.replaceAll('\r\n', '\n').replaceAll(/[^\P{Cc}\n\t]/gu, '\uFFFD')
 }
 
-/** Prints a verdict, and the named figures below it. */
-export function printVerdict(
+/** Returns a verdict, and the named figures below it. */
+export function formatVerdict(
   title: string,
   isPassed: boolean,
   figures: Figures,
   names: readonly string[],
   budget: Figures = {},
-): void {
-  console.log(`${isPassed ? pc.green('✓') : pc.red('✗')} ${title}`)
-  for (const name of names)
-    if (name in figures)
-      console.log(
-        pc.dim(`    ${formatFigure(name, figures[name] ?? 0)}${name in budget ? ` (limit: ${budget[name]})` : ''}`),
-      )
+): string {
+  const lines = names
+    .filter((name) => name in figures)
+    .map((name) => `${formatFigure(name, figures[name] ?? 0)}${name in budget ? ` (limit: ${budget[name]})` : ''}`)
+  return [`${isPassed ? pc.green('✓') : pc.red('✗')} ${title}`, ...formatDetails(lines)].join('\n')
 }
 
-/** Prints further lines below a verdict. */
-export function printDetails(lines: readonly string[]): void {
-  for (const line of lines) console.log(pc.dim(`    ${printable(line)}`))
+/** Formats further lines below a verdict. */
+export function formatDetails(lines: readonly string[]): readonly string[] {
+  return lines.map((line) => pc.dim(`    ${printable(line)}`))
 }
 
-/** Prints a failure, and saves its replay where the replay page finds it. */
-export function printFailure({ text, command, lesson, replay }: Failure): void {
-  const lines = [printable(text), '', `rerun:  ${forShell(command)}`, `replay: ${saveReplay(replay)}`]
-  if (lesson !== undefined) lines.push(`read:   docs${lesson.replace(/#.*/, '').replace(/\/$/, '/index')}.md`)
-  console.log(`\n${lines.join('\n').replaceAll(/^(?=.)/gm, '  ')}\n`)
+/** A failure as the terminal shows it. */
+export interface ShownFailure {
+  readonly verdict: string
+  /** The rule, what happened instead, and the run. */
+  readonly lines: readonly string[]
+  /** The commands and the page that help with it. */
+  readonly advice: readonly string[]
+}
+
+/** Lays out a failure, and saves its replay where the replay page finds it. `file` is the solution's path. */
+export function showFailure(verdict: string, { text, command, lesson, replay }: Failure, file?: string): ShownFailure {
+  const [page, anchor] = lesson?.split('#') ?? []
+  const advice = [
+    ...(file === undefined ? [] : [`file:   ${printable(file)}`]),
+    `rerun:  ${forShell(command)}`,
+    `replay: ${saveReplay(replay)}`,
+    ...(page === undefined ? [] : [`read:   docs${page.replace(/\/$/, '/index')}.md${anchor ? `#${anchor}` : ''}`]),
+  ]
+  return { verdict, lines: printable(text).split('\n').map(indented), advice: advice.map(indented) }
+}
+
+function indented(line: string): string {
+  return line === '' ? line : `  ${line}`
+}
+
+/** Returns a failure in full. */
+export function formatFailure({ verdict, lines, advice }: ShownFailure): string {
+  return [verdict, '', ...lines, '', ...advice, ''].join('\n')
+}
+
+/**
+ * Returns the end of a failed run: `summary`, preceded by the first failure if that has scrolled off the screen. `below`
+ * is what was printed after the failure.
+ */
+export function formatEnding(
+  failure: ShownFailure,
+  below: readonly string[],
+  summary: readonly string[],
+  screen: Screen = terminalScreen(),
+): readonly string[] {
+  if (rowsOf([formatFailure(failure), ...below, ...summary].join('\n'), screen) <= screen.rows) return summary
+  const [rule = '', seen = '', ...rest] = failure.lines
+  const [verdict] = failure.verdict.split('\n')
+  const head = [
+    `${pc.bold('The first failure:')} ${verdict}`,
+    rule,
+    cutToRows(seen, Math.floor(screen.rows / 3), screen),
+  ]
+  const body = rest.filter((line) => line !== '')
+  return [
+    '',
+    fitOnScreen(screen, [head.join('\n'), body, [...failure.advice, ...summary].join('\n')], '  … (in full above)'),
+  ]
+}
+
+/** Prints lines without word wrap, which would break the commands that the reader copies. */
+export function printLines(lines: readonly string[]): void {
+  for (const line of lines) console.log(line)
 }
 
 function saveReplay({ name, lines }: Failure['replay']): string {

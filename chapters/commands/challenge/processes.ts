@@ -12,7 +12,16 @@ import { type ProcessTest, skippedBy, testProcesses } from '#challenges/processe
 import { CommandLineError } from '../command-line.ts'
 import { root } from '../root.ts'
 import { type Flags, millisecondsOf, nodesOf, numberOf, PROCESS_DEFAULTS, settingsOf } from './arguments.ts'
-import { ProgressLine, printable, printDetails, printFailure, printVerdict } from './output.ts'
+import {
+  formatDetails,
+  formatEnding,
+  formatFailure,
+  formatVerdict,
+  ProgressLine,
+  printable,
+  printLines,
+  showFailure,
+} from './output.ts'
 
 /** A workload, and its challenge if it has one. */
 export interface Subject {
@@ -122,7 +131,7 @@ async function testOnce(test: ProcessTest & { readonly nodes: readonly string[] 
   process.off('exit', close)
   close()
   const outcomes = `of the requests, ${ok} succeeded, ${failed} failed, ${unknown} with an unknown outcome`
-  printVerdict(
+  const verdict = formatVerdict(
     `${name}: ${outcomes}`,
     valid,
     figures,
@@ -132,8 +141,10 @@ async function testOnce(test: ProcessTest & { readonly nodes: readonly string[] 
   const coverage = new Coverage()
   coverage.add(result)
   const files = `logs, history and plot: ${folder.path}${folder.problem === undefined ? '' : ` (incomplete: ${folder.problem})`}`
-  printDetails([coverage.describeFaults(), ...(valid ? skipped : []).map((text) => `skipped: ${text}`), files])
-  if (failure !== undefined) printFailure(failure)
+  const details = [coverage.describeFaults(), ...(valid ? skipped : []).map((text) => `skipped: ${text}`), files]
+  const head = [verdict, ...formatDetails(details)].join('\n')
+  const shown = failure && showFailure(head, failure)
+  printLines(shown === undefined ? [head] : [formatFailure(shown), ...formatEnding(shown, [], [])])
   return valid
 }
 

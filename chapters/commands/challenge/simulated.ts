@@ -13,7 +13,16 @@ import { root } from '../root.ts'
 import { starterOf } from '../starters.ts'
 import { encodingError, readText } from '../text-file.ts'
 import { type Flags, millisecondsOf, numberOf } from './arguments.ts'
-import { ProgressLine, printDetails, printFailure, printVerdict } from './output.ts'
+import {
+  formatDetails,
+  formatEnding,
+  formatFailure,
+  formatVerdict,
+  ProgressLine,
+  printLines,
+  type ShownFailure,
+  showFailure,
+} from './output.ts'
 import { searchSeeds } from './thorough.ts'
 
 /** A level that passes prints this many lines of its first run's log. */
@@ -48,43 +57,86 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
     challenge,
     program,
     heartbeat: startLoopWatchdog(),
+    file: path === mine ? starterOf(name).mine : path,
     fileFlag: path === mine ? '' : ` --file "${path}"`,
   }
   const chosen = only === undefined ? levels.map((_, index) => index + 1) : [only]
-  const verdicts: LevelVerdict[] = []
+  const verdicts: TestedLevel[] = []
   const allPassed = (): boolean => verdicts.every(({ isPassed }) => isPassed)
   for (const level of chosen) {
-    verdicts.push({ level, isPassed: await testLevel(subject, level, { seed, seeds, shrinks: allPassed() }) })
+    verdicts.push(await testLevel(subject, level, { seed, seeds, shrinks: allPassed() }))
     if (path === mine && seed === undefined && seeds === undefined)
       recordChallenge(root, { name, levelCount: levels.length, text, verdicts })
   }
-  if (thoroughMs === undefined) return allPassed()
+  const search = thoroughMs === undefined ? undefined : await searchFurther(subject, path, verdicts, thoroughMs)
+  printLines(endingOf(verdicts, search))
+  return allPassed() && search?.isPassed !== false
+}
+
+/** A verdict, with what was printed for it. */
+interface Printed {
+  readonly isPassed: boolean
+  readonly output: string
+  /** Set if the output explains a failure in full. */
+  readonly failure?: ShownFailure | undefined
+}
+
+type TestedLevel = LevelVerdict & Printed
+
+/** Runs `--thorough` on the levels that have passed. */
+async function searchFurther(
+  subject: Subject,
+  path: string,
+  verdicts: readonly TestedLevel[],
+  durationMs: number,
+): Promise<Printed> {
+  const { challenge } = subject
   const passed = verdicts.filter(({ isPassed }) => isPassed).map(({ level }) => level)
   const adversarial = passed.filter((level) => levelOf(challenge, level).adversary !== undefined)
-  if (!allPassed() && adversarial.length === 0) {
-    console.log('--thorough tried no new seeds, because the usual ones already fail')
-    return false
+  if (passed.length < verdicts.length && adversarial.length === 0) {
+    const output = '--thorough tried no new seeds, because the usual ones already fail'
+    printLines([output])
+    return { isPassed: false, output }
   }
-  const failed = await searchSeeds(name, path, adversarial.length > 0 ? adversarial : passed, thoroughMs)
-  if (failed !== undefined)
-    await testLevel(subject, failed.level, { seed: failed.seed, shrinks: true, onLog: () => {} })
-  return allPassed() && failed === undefined
+  const levels = adversarial.length > 0 ? adversarial : passed
+  const { failed, summary } = await searchSeeds(challenge.name, path, levels, durationMs)
+  printLines([summary])
+  if (failed === undefined) return { isPassed: true, output: summary }
+  const { output, failure } = await testLevel(subject, failed.level, {
+    seed: failed.seed,
+    shrinks: true,
+    onLog: () => {},
+  })
+  return { isPassed: false, output: `${summary}\n${output}`, failure }
+}
+
+/** Returns the last lines of a run in which something failed. */
+function endingOf(levels: readonly TestedLevel[], search: Printed | undefined): readonly string[] {
+  const all = search === undefined ? levels : [...levels, search]
+  const first = all.findIndex(({ failure }) => failure !== undefined)
+  const failure = all[first]?.failure
+  if (failure === undefined) return []
+  const failed = levels.filter(({ isPassed }) => !isPassed).map(({ level }) => level)
+  const counts = `${levels.length - failed.length} of ${levels.length} levels passed. Failed: ${failed.join(', ')}`
+  const below = all.slice(first + 1).map(({ output }) => output)
+  return formatEnding(failure, below, failed.length > 0 && levels.length > 1 ? ['', counts] : [])
 }
 
 interface Subject {
   readonly challenge: Challenge
   readonly program: NodeProgram
   readonly heartbeat: (progress: LevelProgress) => void
+  readonly file: string
   /** What the command that repeats a run needs to find the file. */
   readonly fileFlag: string
 }
 
 /** Runs a level and prints its verdict. Only a failure that is shrunk is explained in full. */
 async function testLevel(
-  { challenge, program, heartbeat, fileFlag }: Subject,
+  { challenge, program, heartbeat, file, fileFlag }: Subject,
   level: number,
   options: LevelOptions,
-): Promise<boolean> {
+): Promise<TestedLevel> {
   const { title, budget, seeds } = levelOf(challenge, level)
   const progress = new ProgressLine()
   const log: string[] = []
@@ -101,19 +153,23 @@ async function testLevel(
     onLog(line) {
       if (options.seed !== undefined) {
         progress.clear()
-        printDetails([line])
+        printLines(formatDetails([line]))
       } else if (log.length <= LOG_LINES_MAX)
         log.push(log.length < LOG_LINES_MAX ? line : `for the whole log, add -- --level ${level} --seed 1`)
     },
+    commandSuffix: fileFlag,
     ...options,
   })
   progress.clear()
-  printVerdict(`level ${level}: ${title}`, failure === undefined, figures, Object.keys(budget), budget)
-  if (failure === undefined)
-    printDetails([...tried, ...(runs < seeds ? [`skipped: the rest of the level's ${seeds} seeds`] : []), ...log])
-  else if (options.shrinks) printFailure({ ...failure, command: failure.command + fileFlag })
-  else console.log(`    broken rule: ${failure.rule} (for the details, add -- --level ${level})`)
-  return failure === undefined
+  const isPassed = failure === undefined
+  const verdict = formatVerdict(`level ${level}: ${title}`, isPassed, figures, Object.keys(budget), budget)
+  const shown = failure && options.shrinks ? showFailure(verdict, failure, file) : undefined
+  const details = isPassed
+    ? formatDetails([...tried, ...(runs < seeds ? [`skipped: the rest of the level's ${seeds} seeds`] : []), ...log])
+    : [`    broken rule: ${failure.rule} (for the details, add -- --level ${level})`]
+  const output = shown === undefined ? [verdict, ...details].join('\n') : formatFailure(shown)
+  printLines([output])
+  return { level, isPassed, output, failure: shown }
 }
 
 /** Starts a thread that ends this process if it computes for too long between two calls of the returned function. */

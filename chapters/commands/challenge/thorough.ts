@@ -14,13 +14,13 @@ export interface Job {
   readonly seed: number
 }
 
-/** Searches the levels in turn, and prints what it has tried. Returns the run that failed, if any did. */
+/** Searches the levels in turn, and returns the run that failed, if any did, and a summary of what it has tried. */
 export async function searchSeeds(
   name: string,
   path: string,
   levels: readonly number[],
   durationMs: number,
-): Promise<Job | undefined> {
+): Promise<{ readonly failed: Job | undefined; readonly summary: string }> {
   const firstSeed = randomInt(THOROUGH_SEED_MIN, 2 ** 31)
   const startMs = performance.now()
   const progress = new ProgressLine()
@@ -57,12 +57,10 @@ export async function searchSeeds(
   const cores = availableParallelism()
   await Promise.all(Array.from({ length: cores }, work))
   progress.clear()
-  console.log(
-    `\nNew seeds, from ${firstSeed} on, for ${Math.round((performance.now() - startMs) / 1_000)} s on ${counted(cores, 'core')}:`,
-  )
-  for (const [level, count] of passed)
-    console.log(
+  const title = `New seeds, from ${firstSeed} on, for ${Math.round((performance.now() - startMs) / 1_000)} s on ${counted(cores, 'core')}:`
+  const lines = [...passed].map(
+    ([level, count]) =>
       `    level ${level}: ${count} passed${failed?.level === level ? `, and seed ${failed.seed} failed` : ''}`,
-    )
-  return failed
+  )
+  return { failed, summary: ['', title, ...lines].join('\n') }
 }

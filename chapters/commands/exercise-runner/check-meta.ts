@@ -15,6 +15,8 @@ declare module 'vitest' {
     replay?: Replay
     /** The run in which an invariant was violated. */
     broken?: FirstViolation
+    /** The places of the reader's functions that a failed check called last, newest first. */
+    lastCalls?: readonly string[]
   }
 }
 

@@ -14,6 +14,7 @@ import type {} from './bounded-runner.ts'
 import type {} from './check-meta.ts' // declares the values that a check can inject
 import { ConsoleOutput } from './console-output.ts'
 import type {} from './inspector.ts'
+import { markCalls } from './mark-calls.ts'
 import {
   type CheckMessage,
   type CheckRequest,
@@ -126,7 +127,7 @@ function pathIn(vitest: Vitest, file: string): string {
   return `${vitest.config.root}/${file}`
 }
 
-async function start(root: string, { exercise, side }: CheckRequest): Promise<Instance> {
+async function start(root: string, { exercise, side, inspectPort }: CheckRequest): Promise<Instance> {
   const substitutes = new Map<string, string>()
   const reporter = {
     onTestCaseResult: (check: TestCase) =>
@@ -143,7 +144,11 @@ async function start(root: string, { exercise, side }: CheckRequest): Promise<In
       ? await createVitest(
           'test',
           { ...settings, ...withoutConfigFile, includeTaskLocation: true },
-          onReadersFiles(root, exercise),
+          // A debugger would step into the marks.
+          {
+            ...onReadersFiles(root, exercise),
+            plugins: inspectPort === undefined ? [markCalls(onDisk(root), exercise)] : [],
+          },
         )
       : await createVitest(
           'test',

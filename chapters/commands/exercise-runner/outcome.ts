@@ -93,7 +93,8 @@ export function resultOf(book: BookFiles, exercise: Checked, check: RawCheckResu
   if (state === 'passed') return { name, state }
   if (state === 'skipped') return { name, state, ...(note && { failure: note }) }
   const failure = describeFailure(book, exercise, check)
-  return { name, state, failure, ...(source && { source }), ...(meta.broken !== undefined && { broken: meta.broken }) }
+  const { broken, lastCalls } = meta
+  return { name, state, failure, ...(source && { source }), ...(broken && { broken }), ...(lastCalls && { lastCalls }) }
 }
 
 function unhandledIn(

@@ -1,6 +1,7 @@
 /** Renders a report for the terminal. */
 import pc from 'picocolors'
 import type { Exercise } from '../exercises.ts'
+import { cutToRows, fitOnScreen, rowsOf, type Screen, terminalScreen } from '../screen.ts'
 import { type CheckReport, type CheckResult, countChecks, isUnwritten, type TypeCheck } from './report.ts'
 
 /**
@@ -12,17 +13,66 @@ const typeErrorsMax = 8
 const printedChecksMax = 4
 const printedLinesMax = 20
 
-/** Renders the report, with colours if the terminal supports them. */
-export function renderReport(exercise: Exercise, report: CheckReport): string {
-  const parts = [
-    pc.bold(`${exercise.number} ${exercise.title}`),
-    renderTypes(report.types),
-    renderChecks(report.checks),
-    renderPrinted(report),
-    report.problem === undefined ? '' : pc.red(indent(report.problem, 2)),
-    [renderSummary(exercise, report), ...remindOfTypeErrors(report.types)].join('\n'),
+/**
+ * Renders the report, with colours if the terminal supports them. If its first failure would scroll off the screen, the
+ * report ends with that failure again.
+ */
+export function renderReport(exercise: Exercise, report: CheckReport, screen: Screen = terminalScreen()): string {
+  const paragraphs = (...parts: readonly string[]) => parts.filter((part) => part !== '').join('\n\n')
+  const checks = renderChecks(exercise, report.checks)
+  const printed = renderPrinted(report)
+  const problem = report.problem === undefined ? '' : pc.red(indent(report.problem, 2))
+  const summary = [renderSummary(exercise, report), ...remindOfTypeErrors(report.types, screen)].join('\n')
+  const passedBefore = report.checks.findIndex(({ state }) => state !== 'passed') // each of those has one line
+  const fromFailure =
+    report.state === 'broken' ? problem : paragraphs(checks.slice(passedBefore).join('\n'), printed, problem)
+  const isVisible = report.state === 'passed' || rowsOf(paragraphs(fromFailure, summary), screen) < screen.rows
+  const end = isVisible ? summary : renderFirstFailure(exercise, report, summary, { ...screen, rows: screen.rows - 1 })
+  const title = pc.bold(`${exercise.number} ${exercise.title}`)
+  return `${paragraphs(title, renderTypes(report.types), checks.join('\n'), printed, problem, end)}\n`
+}
+
+/** Renders the end of a run of several exercises: the first failure, and which exercises fail. Empty if all passed. */
+export function renderOverview(
+  runs: readonly { readonly exercise: Exercise; readonly report: CheckReport }[],
+  screen: Screen = terminalScreen(),
+): string {
+  const failed = runs.filter(({ report }) => report.state !== 'passed')
+  const [first] = failed
+  if (first === undefined) return ''
+  const numbers = failed.map(({ exercise }) => exercise.number).join(', ')
+  const counts = `  ${runs.length - failed.length} of ${runs.length} exercises passed. Unfinished: ${numbers}`
+  return renderFirstFailure(first.exercise, first.report, pc.bold(counts), screen)
+}
+
+/** Renders the first failure of a run that did not pass, a count of the others and `summary`, on one screen. */
+function renderFirstFailure(exercise: Exercise, report: CheckReport, summary: string, screen: Screen): string {
+  const check = report.state === 'broken' ? undefined : report.checks.find(({ state }) => state !== 'passed')
+  const [reason = '', ...details] = (check === undefined ? (report.problem ?? '') : (check.failure ?? '')).split('\n')
+  const others = countChecks(report).failed - 1
+  const rest = check !== undefined && others > 0 ? `, and ${others} more above` : ''
+  const head = [
+    pc.bold(`The first failure in ${exercise.number}${rest}:`),
+    ...(check === undefined ? [] : [`  ${pc.red('✗')} ${check.name}`]),
+    pc.red(indent(cutToRows(reason, Math.floor(screen.rows / 4), screen), 6)),
   ]
-  return `${parts.filter((part) => part !== '').join('\n\n')}\n`
+  const place = details.findLast((line) => isPlaceIn(exercise, line))
+  const places = place === undefined ? describeLastCalls(exercise, check) : [place]
+  const detail = (line: string) => pc.dim(indent(line, 6))
+  const body = details.filter((line) => line !== place).map(detail)
+  const foot = [...places.map(detail), '', summary].join('\n')
+  return fitOnScreen(screen, [head.join('\n'), body, foot], detail('… (in full above)'))
+}
+
+function isPlaceIn({ modules }: Exercise, line: string): boolean {
+  return modules.some(({ mine }) => line.startsWith(`  at ${mine}:`))
+}
+
+/** Returns the lines that point into the reader's file, for a failure whose stack doesn't. */
+function describeLastCalls(exercise: Exercise, check: CheckResult | undefined): readonly string[] {
+  const { lastCalls = [], failure = '' } = check ?? {}
+  if (failure.split('\n').some((line) => isPlaceIn(exercise, line))) return []
+  return lastCalls.map((place, index) => `  ${index === 0 ? 'ran last:' : 'before it:'} ${place}`)
 }
 
 function renderTypes({ errors, unavailable }: TypeCheck = { errors: [] }): string {
@@ -38,24 +88,32 @@ function renderTypes({ errors, unavailable }: TypeCheck = { errors: [] }): strin
   return [...lines, ...(omitted > 0 ? [pc.dim(`  (${counted(omitted, 'more type error')} not shown)`)] : [])].join('\n')
 }
 
-/** Returns a closing line about type errors, because a long list of checks scrolls them out of view. */
-function remindOfTypeErrors(types: TypeCheck | undefined): readonly string[] {
-  const count = types?.errors.length ?? 0
-  return count === 0 ? [] : [pc.yellow(`  Your code has ${counted(count, 'type error')}: see the top of this report.`)]
+/** Returns closing lines about type errors, because a long list of checks scrolls them out of view. */
+function remindOfTypeErrors(types: TypeCheck | undefined, screen: Screen): readonly string[] {
+  const { errors = [] } = types ?? {}
+  const [first] = errors
+  if (first === undefined) return []
+  const count = `${counted(errors.length, 'type error')}${errors.length > 1 ? ', the first' : ''}`
+  const message = cutToRows(first.message.split('\n', 1).join(''), 2, screen)
+  return [pc.yellow(`  Your code has ${count} at ${first.file}:${first.line}: ${message}`)]
 }
 
 function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
 
-function renderChecks(checks: readonly CheckResult[]): string {
+function renderChecks(exercise: Exercise, checks: readonly CheckResult[]): readonly string[] {
   const chosen = chooseFailures(checks)
   const detailed = new Set<string>()
-  const lines = checks.flatMap((check) => renderCheck(check, chosen, detailed, checks))
+  const first = checks.find(({ state }) => state === 'failed')
+  const lines = checks.flatMap((check) => [
+    ...renderCheck(check, chosen, detailed, checks),
+    ...(check === first ? describeLastCalls(exercise, check).map((line) => pc.dim(indent(line, 6))) : []),
+  ])
   const omitted = checks.filter(({ state, failure }) => state === 'failed' && !detailed.has(failure ?? '')).length
-  if (omitted === 0) return lines.join('\n')
+  if (omitted === 0) return lines
   const fail = omitted === 1 ? '1 failure is' : `${omitted} failures are`
-  return [...lines, pc.dim(`  (${fail} not shown in full; fix the others first)`)].join('\n')
+  return [...lines, pc.dim(`  (${fail} not shown in full; fix the others first)`)]
 }
 
 /** Selects the failures to show in full: unimplemented parts, the first few others, and the first in a simulation. */

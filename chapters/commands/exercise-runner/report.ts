@@ -10,6 +10,8 @@ export interface CheckResult {
   readonly failure?: string
   /** For a simulated check, the seed and the event count at which an invariant was violated. */
   readonly broken?: FirstViolation
+  /** For a failed check: the places of the reader's functions that it called last, newest first. */
+  readonly lastCalls?: readonly string[]
   /** For a failed check: where it is declared, with the path relative to the root. */
   readonly source?: { readonly path: string; readonly line: number }
 }

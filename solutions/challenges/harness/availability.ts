@@ -17,7 +17,11 @@ const REQUESTS_MIN = 5
 
 /** Returns a violation if too few requests were served, in total or of one type. */
 export function checkAvailability(history: History, settings: RunSettings, workload: Workload): Violation | undefined {
-  const violation = findUnserved(history, settings, workload) ?? findNoSuccess(history, settings, workload)
+  const unserved = findUnserved(history, settings, workload)
+  // A stuck node also misses the required share, but only the stuck node survives shrinking as the same violation.
+  const certain = unserved?.isStatistical ? undefined : unserved
+  const violation =
+    certain ?? findStuck(history, settings, workload) ?? unserved ?? findNoSuccess(history, settings, workload)
   return violation && { ...violation, isLiveness: true }
 }
 
@@ -44,22 +48,24 @@ function findUnserved(history: History, settings: RunSettings, workload: Workloa
       ...(availability < 1 && { isStatistical: true }),
     }
   }
+  return undefined
+}
+
+/** Finds a node that doesn't serve the final requests, which clients retry after all faults have healed. */
+function findStuck(history: History, { timeoutMs }: RunSettings, workload: Workload): Violation | undefined {
   const lastFinal = new Map(
     history.operations
       .filter((each) => each.isFinal)
       .map((each) => [`${each.client} ${JSON.stringify(each.request)}`, each]),
   )
-  const [stuck] = unserved([...lastFinal.values()])
-  if (stuck !== undefined) {
-    const seen = `${stuck.node} still did not, after several attempts. ${describeUnserved(stuck, timeoutMs)}`
-    return {
-      rule: 'every node serves requests once the faults have healed',
-      seen,
-      operations: [stuck],
-      ...(history.faults.length > 0 && workload.whenStuck),
-    }
+  const stuck = [...lastFinal.values()].find((each) => !isServed(each, workload))
+  if (stuck === undefined) return undefined
+  return {
+    rule: 'every node serves requests once the faults have healed',
+    seen: `${stuck.node} still did not, after several attempts. ${describeUnserved(stuck, timeoutMs)}`,
+    operations: [stuck],
+    ...(history.faults.length > 0 && workload.whenStuck),
   }
-  return undefined
 }
 
 /** As in Maelstrom, each type of request must succeed once. An adversary or a storm may prevent that in any design. */

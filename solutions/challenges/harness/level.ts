@@ -31,6 +31,8 @@ export interface LevelOptions {
   readonly seed?: number | undefined
   /** Whether to shrink a failure, which takes most of a failing level's time. Default: true. */
   readonly shrinks?: boolean
+  /** Appended to the command that repeats a failure, such as a flag that names the solution's file. */
+  readonly commandSuffix?: string
   /** Called for every 100 ms of simulated time, so a long silence means that a node is in an endless loop. */
   readonly onProgress?: (progress: LevelProgress) => void
   /** Receives each line that the nodes log in the first run. */
@@ -126,7 +128,7 @@ export async function runLevel(
   const failure = failureOf(smallest, trace, {
     name: `${challenge.name}-level-${number}`,
     check: `${challenge.name}, level ${number}: ${level.title}`,
-    command: `npm run challenge ${challenge.name} -- --level ${number} --seed ${found.scenario.seed}`,
+    command: `npm run challenge ${challenge.name} -- --level ${number} --seed ${found.scenario.seed}${options.commandSuffix ?? ''}`,
     found: found.scenario,
     lesson: needsNoFault ? undefined : level.lesson,
   })

@@ -80,6 +80,15 @@ describe('the check runner', { timeout: 120_000 }, () => {
     )
   })
 
+  test('points a failed assertion to the function of the exercise that ran last', async () => {
+    clone.edit(mine, 'this.#buffer.add(value)\n    return true', 'return false')
+    clone.write(mine, `// Zoë’s 🎭\n${clone.read(mine)}`)
+    const report = await run()
+    const line = clone.read(mine).split('  trySend(value: T): boolean {')[0]?.split('\n').length
+    expect(report.checks[0]?.lastCalls).toEqual([`${mine}:${line}, in trySend`])
+    expect(renderReport(exercise, report)).toContain(`ran last: ${mine}:${line}, in trySend`)
+  })
+
   test('picks up an edit to a helper file that the reader’s file imports', async () => {
     const helper = 'chapters/01-message-passing/help.ts'
     clone.write(helper, 'export const answer = true\n')

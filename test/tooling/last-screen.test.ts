@@ -1,0 +1,84 @@
+/** At 80 × 24, a command that checks the reader's code ends with its first failure. */
+import { stripVTControlCharacters } from 'node:util'
+import { describe, expect, test } from 'vitest'
+import { formatEnding } from '../../chapters/commands/challenge/output.ts'
+import { renderOverview, renderReport } from '../../chapters/commands/exercise-runner/print.ts'
+import type { CheckReport, CheckResult } from '../../chapters/commands/exercise-runner/report.ts'
+import { findExercise, readBook } from '../../chapters/commands/exercises.ts'
+import { root } from '../../chapters/commands/root.ts'
+import { wrap } from '../../chapters/commands/wrap.ts'
+
+const screen = { columns: 80, rows: 23 }
+const book = readBook(root)
+const exercise = findExercise(book, '5.1')
+const mine = 'chapters/05-raft/election.ts'
+
+const lastScreen = (text: string) => stripVTControlCharacters(wrap(text, 80)).split('\n').slice(-23).join('\n')
+const many = (count: number, text: string) => Array.from({ length: count }, (_, n) => `${text} ${n + 1}`)
+const passes = many(100, 'holds').map((name): CheckResult => ({ name, state: 'passed' }))
+const fails = (name: string, failure: string): CheckResult => ({
+  name,
+  state: 'failed',
+  failure,
+  lastCalls: [`${mine}:31, in startElection`],
+})
+
+function reportOf(changes: Partial<CheckReport>): CheckReport {
+  return { exercise: '5.1', state: 'failed', checks: [], tested: [mine], printed: [], durationMs: 1, ...changes }
+}
+
+const shown = (changes: Partial<CheckReport>) => lastScreen(renderReport(exercise, reportOf(changes), screen))
+
+describe('the last screen of an exercise', () => {
+  test('has the first failure, its place and a count of the rest, however many checks follow', () => {
+    const text = shown({ checks: [fails('one vote', 'two votes'), fails('b', 'b'), ...passes, fails('c', 'c')] })
+    expect(text).toContain(`and 2 more above:\n  ✗ one vote\n      two votes\n        ran last: ${mine}:31`)
+  })
+
+  test('keeps the reason, the input, the last step and the place of a long failure, beside output and type errors', () => {
+    const failure = [`wrong ${'value '.repeat(100)}`, 'Input: 3', ...many(60, 'step'), `  at ${mine}:40`].join('\n')
+    const error = { file: mine, line: 7, column: 1, message: 'no such property '.repeat(40), source: '' }
+    const printed = [{ check: 'one vote', lines: many(100, 'log'), isCut: false }]
+    const text = shown({ checks: [fails('one vote', failure)], printed, types: { errors: [error] } })
+    for (const part of ['✗ one vote', 'wrong value', 'Input: 3', 'step 60', `at ${mine}:40`, `type error at ${mine}:7`])
+      expect(text).toContain(part)
+    expect(text, 'the stack already has the place').not.toContain('ran last')
+  })
+
+  test('has the cause of a crash, however long its stack is', () => {
+    expect(shown({ state: 'broken', problem: ['out of memory', ...many(50, 'frame')].join('\n') })).toContain(
+      'out of memory',
+    )
+  })
+
+  test('does not repeat a failure that is on it', () => {
+    expect(shown({ checks: [...passes, fails('one vote', 'two votes')] }).match(/two votes/g)).toHaveLength(1)
+  })
+})
+
+test('the last screen of several exercises has the first failure, and the unfinished exercises', () => {
+  const passed = reportOf({ state: 'passed' })
+  const reports = [passed, reportOf({ checks: [fails('a', 'first')] }), reportOf({ checks: [fails('b', 'second')] })]
+  const runs = reports.map((report, index) => ({ exercise: findExercise(book, `5.${index + 1}`), report }))
+  expect(lastScreen(renderOverview(runs, screen))).toMatch(/in 5\.2:\n {2}✗ a\n +first\n.*Unfinished: 5\.2, 5\.3$/s)
+})
+
+describe('the last screen of a challenge', () => {
+  const failure = {
+    verdict: '✗ level 2',
+    lines: ['no write is lost', 'but 7 was'],
+    advice: ['file: a.ts', 'rerun: it'],
+  }
+
+  test.each([
+    ['later levels', failure, many(30, 'level')],
+    ['its own length', { ...failure, lines: [...failure.lines, ...many(40, 'operation')] }, []],
+  ])('repeats a failure that has scrolled off through %s', (_, first, below) => {
+    const text = lastScreen(formatEnding(first, below, ['Failed: 2'], screen).join('\n'))
+    expect(text).toMatch(/✗ level 2\nno write is lost\nbut 7 was\n.*file: a\.ts\nrerun: it\nFailed: 2$/s)
+  })
+
+  test('does not repeat a failure that is on it', () => {
+    expect(formatEnding(failure, ['✓ level 3'], ['Failed: 2'], screen)).toEqual(['Failed: 2'])
+  })
+})
