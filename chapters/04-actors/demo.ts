@@ -6,6 +6,7 @@ import type { ActorRef } from '#actors/actor-ref'
 import type { Behaviour, Recipient } from '#actors/behaviour'
 import { ActorSystem } from '#actors/system'
 import { sleep } from '#message-passing/clock'
+import { errorMessage } from '#message-passing/error-message'
 import { Random } from '#message-passing/random'
 import { BadFlag, type DemoContext, wholeNumber } from '../demo-context.ts'
 
@@ -21,6 +22,7 @@ const LAST_ORDERS = 6
 /** Number of orders that a packer gets at a time. */
 const BATCH = 3
 const PACKING_MS = 400
+const COLUMN = 22
 
 type Order = number
 type Packer = ActorRef<readonly Order[]>
@@ -37,11 +39,14 @@ export async function demo(context: DemoContext): Promise<void> {
   const packers = numberFrom(context, 'packers', 3, 1, 9)
   const failures = numberFrom(context, 'failures', 2, 0, ORDERS)
   const patienceMs = numberFrom(context, 'patience', 5_000, 1, 60_000)
-  const show = new Show(context, failures)
+  const show = new Show(context, packers, failures)
   await using system = new ActorSystem({
     clock: context.clock,
     supervision: { backoffMs: 0 },
-    onFailure: ({ actor, error, directive }) => show.say(`${actor} failed with ${error} (directive: ${directive})`),
+    onFailure: ({ actor, error, directive }) => {
+      if (directive === 'restart' && actor.includes('packer')) show.mark(actor, `✗ ${errorMessage(error)}`)
+      else show.say(`${actor} failed with ${error} (directive: ${directive})`)
+    },
   })
   const supervision = { restartsMax: 5, windowMs: 5_000, backoffMs: 200, backoffMsMax: 800 }
   const dispatcher = system.spawn('dispatcher', dispatching(show, packers), { supervision })
@@ -62,19 +67,44 @@ class Show {
   readonly #weakBoxes = new Set<Order>()
   readonly #accepted = new Set<Order>()
   readonly #packed = new Set<Order>()
+  readonly #packers: readonly string[]
+  /** The table's latest row, with a cell for each packer. It is printed when something happens at a later time. */
+  #row: { readonly atMs: number; readonly cells: Map<string, string> } | undefined
 
-  constructor(context: DemoContext, failures: number) {
+  constructor(context: DemoContext, packers: number, failures: number) {
     this.#context = context
+    this.#packers = Array.from({ length: packers }, (_, index) => `packer-${index + 1}`)
     const random = new Random(context.seed)
     while (this.#weakBoxes.size < failures) this.#weakBoxes.add(random.integer(1, ORDERS + 1))
   }
 
   heading(title: string): void {
     for (const line of ['', title, '-'.repeat(title.length)]) this.#context.print(line)
+    this.#context.print(`${' '.repeat(13)}${columns(this.#packers)}`)
   }
 
+  /** Prints a line across all columns. */
   say(text: string): void {
-    this.#context.print(`   ${`${this.#context.clock.now()}`.padStart(5)} ms  ${text}`)
+    this.#printRow()
+    this.#print(this.#context.clock.now(), text)
+  }
+
+  /** Writes into the column of the packer with this path. */
+  mark(path: string, text: string): void {
+    const [atMs, packer] = [this.#context.clock.now(), path.slice(path.lastIndexOf('/') + 1)]
+    if (this.#row?.atMs !== atMs || this.#row.cells.has(packer)) this.#printRow()
+    this.#row ??= { atMs, cells: new Map() }
+    this.#row.cells.set(packer, text)
+  }
+
+  #printRow(): void {
+    const row = this.#row
+    this.#row = undefined
+    if (row !== undefined) this.#print(row.atMs, columns(this.#packers.map((packer) => row.cells.get(packer) ?? '')))
+  }
+
+  #print(atMs: number, text: string): void {
+    this.#context.print(`   ${`${atMs}`.padStart(5)} ms  ${text}`)
   }
 
   /** Submits orders and waits until they are accepted. After that, they must not be lost. */
@@ -93,7 +123,7 @@ class Show {
   /** Packs an order. Throws halfway through if the box breaks. */
   async pack(order: Order): Promise<void> {
     await sleep(this.#context.clock, PACKING_MS / 2)
-    if (this.#weakBoxes.delete(order)) throw new Error(`the box for order ${order} broke`)
+    if (this.#weakBoxes.delete(order)) throw new Error(`box ${order} broke`)
     await sleep(this.#context.clock, PACKING_MS / 2)
     this.#packed.add(order)
   }
@@ -137,7 +167,7 @@ function dispatching(show: Show, packers: number): Behaviour<Notice> {
           break
         case 'ready': {
           const left = assigned.get(notice.packer) ?? []
-          if (left.length > 0) show.say(`${notice.packer.path} restarted; unfinished orders: ${left.join(', ')}`)
+          if (left.length > 0) show.mark(notice.packer.path, `restarted, owes ${left.join(',')}`)
           waiting.unshift(...left)
           assigned.set(notice.packer, [])
           break
@@ -146,7 +176,7 @@ function dispatching(show: Show, packers: number): Behaviour<Notice> {
           const orders = assigned.get(notice.packer) ?? []
           const left = orders.filter((order) => order !== notice.order)
           assigned.set(notice.packer, left)
-          show.say(`${notice.packer.path} packed order ${notice.order}`)
+          show.mark(notice.packer.path, `packed ${notice.order}`)
           break
         }
         case 'whenPacked':
@@ -168,6 +198,13 @@ function packing(show: Show, dispatcher: ActorRef<Notice>): Behaviour<readonly O
       }
     }
   }
+}
+
+function columns(cells: readonly string[]): string {
+  return cells
+    .map((cell) => `${cell} `.padEnd(COLUMN))
+    .join('')
+    .trimEnd()
 }
 
 function numberFrom(context: DemoContext, flag: string, fallback: number, min: number, max: number): number {

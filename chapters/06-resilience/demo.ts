@@ -68,6 +68,7 @@ class SmallService {
 async function retryStorm(context: DemoContext, clients: number): Promise<void> {
   const { clock, print, seed } = context
   heading(context, `1. ${clients} clients call a service that accepts ${CALLS_MAX} calls per ${PERIOD_MS} ms`)
+  print(`${' '.repeat(13)}# answered   . rejected   (one mark is up to ${Math.ceil(clients / MARKS)} calls)`)
   print(`${' '.repeat(13)}${'backoff alone'.padEnd(COLUMN)}with full jitter`)
   const start = (backoff: Backoff) => {
     const service = new SmallService(clients)

@@ -10,6 +10,10 @@ test('the demo finishes and prints the output shown on the chapter’s first pag
   await expect(await runDemo()).toMatchFileSnapshot('golden/demo.txt')
 })
 
+test('the chart has a legend, with its scale', async () => {
+  expect(await runDemo({ clients: '200' })).toContain('# answered   . rejected   (one mark is up to 10 calls)')
+})
+
 test('a circuit that stays open for longer sends fewer probes, and closes later', async () => {
   const probes = (output: string) => output.match(/ 1 timed out/g)?.length ?? 0
   const [usual, longer] = [await runDemo(), await runDemo({ open: '2000' })]

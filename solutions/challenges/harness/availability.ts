@@ -18,10 +18,11 @@ const REQUESTS_MIN = 5
 /** Returns a violation if too few requests were served, in total or of one type. */
 export function checkAvailability(history: History, settings: RunSettings, workload: Workload): Violation | undefined {
   const unserved = findUnserved(history, settings, workload)
-  // A stuck node also misses the required share, but only the stuck node survives shrinking as the same violation.
-  const certain = unserved?.isStatistical ? undefined : unserved
-  const violation =
-    certain ?? findStuck(history, settings, workload) ?? unserved ?? findNoSuccess(history, settings, workload)
+  // A stuck node also misses the required share, but a missed share can't be shrunk. A design that serves nothing even
+  // without faults is not stuck.
+  const mayBeStuck = history.faults.length > 0 || history.operations.some((each) => isServed(each, workload))
+  const stuck = !unserved || (unserved.isStatistical && mayBeStuck) ? findStuck(history, settings, workload) : undefined
+  const violation = stuck ?? unserved ?? findNoSuccess(history, settings, workload)
   return violation && { ...violation, isLiveness: true }
 }
 

@@ -59,6 +59,12 @@ describe('in the simulator', TIMEOUT, () => {
     })
   })
 
+  test('a replay’s command names the file, and the page to read keeps its anchor', async () => {
+    const { output } = await start(['echo', '--file', 'a.ts', '--level', '1'], { 'a.ts': program('') }).result
+    expect(output).toContain('docs/challenges/reference.md#errors')
+    expect(readFileSync(join(root, '.data/replays/echo-level-1.jsonl'), 'utf8')).toMatch(/--seed 1 --file .*a\.ts/)
+  })
+
   test('the levels, their budgets and the interface can be printed', async () => {
     const { result } = start(['broadcast', '--levels', '--interface'])
     expect(await result).toEqual({

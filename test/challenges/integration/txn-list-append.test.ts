@@ -1,5 +1,6 @@
+import { expect, test } from 'vitest'
 import { txnListAppend } from '#challenges/levels/txn-list-append'
-import { program, testChecker, type WrongSolution } from '../solutions.ts'
+import { program, reportOf, solutionOf, testChecker, type WrongSolution } from '../solutions.ts'
 
 const HELPERS = `
 function execute(lists, [type, key, value]) {
@@ -123,6 +124,21 @@ const WRONG: readonly WrongSolution[] = [
     ),
   },
 ]
+
+test('a lock that is never released is reported as a stuck node, in a shrunk run', { timeout: 300_000 }, async () => {
+  const source = program(`const kv = (body) => node.rpc('lin-kv', body, 200)
+    const lock = { type: 'cas', key: 'lock', from: 0, to: 1, create_if_not_exists: true }
+    node.on('txn', async ({ txn }) => {
+      while (!(await kv(lock).catch(() => false))) await node.sleep(50)
+      const { value: db } = await kv({ type: 'read', key: 'db' }).catch((e) => { if (e.code !== 20) throw e; return { value: {} } })
+      const done = txn.map(([f, k, v]) => (f === 'r' ? [f, k, db[k] ?? []] : ((db[k] = [...(db[k] ?? []), v]), [f, k, v])))
+      await kv({ type: 'write', key: 'db', value: db })
+      await kv({ type: 'write', key: 'lock', value: 0 })
+      return { txn: done }
+    })`)
+  const report = /once the faults have healed.* 1 fault and 1?\d operations? \(shrunk/s
+  expect(await reportOf(txnListAppend, await solutionOf(source), { level: 2, seed: 1, report })).toMatch(report)
+})
 
 // Shrinking takes most of the time, so only the first failure is shrunk.
 testChecker(
