@@ -56,6 +56,12 @@ describe('the replay page', () => {
     expect(await page.locator('.rail-pages').count()).toBe(0)
   })
 
+  test('shows at least twelve rows at 1440 × 900, without scrolling', async () => {
+    const page = await open('?run=5.2-no-two-leaders', { viewport: { width: 1440, height: 900 } })
+    await page.locator('.replay-rule').waitFor()
+    expect((await page.locator('.replay-list').boundingBox())?.y).toBeLessThan(900 - 12 * 24)
+  })
+
   test('lists the runs of failed checks, and shows the selected one', async () => {
     const page = await open()
     const list = page.getByLabel('Runs of failed checks')

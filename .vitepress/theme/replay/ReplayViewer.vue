@@ -34,6 +34,14 @@ const sentence = computed(() =>
     ? 'No event matches the filters.'
     : `${formatTime(row.value.event.atMs)}: ${row.value.sentence}`,
 )
+/** The selected event's full text, unless its sentence already has all of it. */
+const detail = computed(() => (row.value?.sentence.includes(row.value.detail) ? undefined : row.value?.detail))
+/** A message that is shown in full below is only named here. */
+const heading = computed(() =>
+  detail.value && row.value?.role === 'message'
+    ? sentence.value.replace(/‘.*’/s, () => `‘${row.value?.type}’`)
+    : sentence.value,
+)
 const isRaft = computed(() => isRaftTrace(run.events))
 const types = computed(() =>
   [...new Set(run.rows.map(({ type }) => type))]
@@ -134,8 +142,8 @@ const keys = actions.map((action) => ({
             {{ row?.sent ? 'Sent' : counterpart.event.kind === 'lose' ? 'Lost' : 'Arrives' }} at {{ formatTime(counterpart.event.atMs) }}
           </button>
         </p>
-        <p>{{ sentence }}</p>
-        <p v-if="row && !row.sentence.includes(row.detail)" class="replay-detail">{{ cut(row.detail, 4_000) }}</p>
+        <p>{{ heading }}</p>
+        <p v-if="detail" class="replay-detail">{{ cut(detail, 4_000) }}</p>
         <button v-if="row?.request" type="button" class="replay-landmark" @click="go(row.request)">In reply to <u>{{ row.request.label }}</u></button>
       </section>
       <ReplayHosts v-if="row" :run="run" :row="row" />
