@@ -95,7 +95,7 @@ export class Rechecker {
 
   /**
    * Returns where the reader continues: the exercise that they worked on last, or else the next unfinished one of
-   * `route`. Returns `undefined` if all of those are finished. Checks only the exercises that it has to pass over.
+   * `route`. Returns `undefined` if all of those are finished. Checks no exercise beyond the result.
    */
   async continuation(route: readonly Exercise[]): Promise<Exercise | undefined> {
     const { root, exercises } = this.#options
