@@ -2,13 +2,16 @@
  * `npx tsx test/bench/backups.ts` runs the bank workload on three nodes with four shards, whose clocks and whose clients'
  * clocks are an hour apart. It downloads twenty backups slowly, and restores each into a cluster with two shards. Then a
  * coordinator is killed, and another one frozen, while all shards are paused. The program prints how long the leaders
- * paused their writes. It needs Linux, and fails if a restored total is wrong or writes don't resume.
+ * paused their writes, and then the peak memory of `backup` and `restore` for two sizes of data.
+ * It needs Linux, and fails if a restored total is wrong or writes don't resume.
  */
 import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
 import { randomBytes, randomInt } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import { RealClock } from '#message-passing/clock.node'
 import { Random } from '#message-passing/random'
 import { restoreFromFile } from '#operations/backup/backup.node'
@@ -134,6 +137,29 @@ function loseCoordinator(signal: NodeJS.Signals): Promise<void> {
   })
 }
 
+/** Runs a `kv` command, and returns its peak resident memory in MB. */
+async function peakMbOf(...args: readonly string[]): Promise<number> {
+  const probe = 'data:text/javascript,process.on("exit",()=>console.error("peak="+process.resourceUsage().maxRSS))'
+  const command = ['--import', probe, 'chapters/commands/launch.mjs', 'chapters/commands/kv.ts', ...args]
+  const { stderr } = await promisify(execFile)(process.execPath, command)
+  return Math.round((Math.max(...Array.from(stderr.matchAll(/peak=(\d+)/g), ([, kib]) => Number(kib))) * 1_024) / 1e6)
+}
+
+async function measureMemory(node: LimitedNodes, file: string): Promise<void> {
+  const args = [file, '--host', node.httpAddresses[0] ?? '']
+  for (const dataMb of [30, 300]) {
+    await call(node.ports.redis, ['FLUSHALL'])
+    const kv = await connect({ nodes: node.httpAddresses, timeoutMs: 60_000 })
+    for (let at = 0; at < 4 * dataMb; at++) await kv.set(`photo:${at}`, randomBytes(250_000))
+    await kv.close()
+    const backupMb = await peakMbOf('backup', ...args)
+    await call(node.ports.redis, ['FLUSHALL'])
+    console.log(
+      `${dataMb} MB of data: backup peaks at ${backupMb} MB, restore at ${await peakMbOf('restore', ...args)} MB`,
+    )
+  }
+}
+
 const folder = folderOnDisk()
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
 const files = Array.from({ length: BACKUPS }, (_, at) => join(folder, `backup-${at + 1}`))
@@ -141,3 +167,4 @@ const options = { shards: SHARDS, changes: INSTRUMENTS }
 await withNodes(LimitedNodes.plan(3, 256 * MIB, options), (nodes) => backUpUnderLoad(nodes, files))
 await withNodes(LimitedNodes.plan(1, 256 * MIB, { shards: 2 }), (node) => audit(node, files))
 for (const signal of ['SIGKILL', 'SIGSTOP'] as const) await loseCoordinator(signal)
+await withNodes(LimitedNodes.plan(1, 512 * MIB), (node) => measureMemory(node, join(folder, 'large')))

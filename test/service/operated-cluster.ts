@@ -27,12 +27,16 @@ export class OperatedCluster {
   readonly #world: ShardedWorld | undefined
   readonly #others = new Map<string, PeerClient>()
 
-  private constructor(shards: number, ids: readonly string[], copies: number) {
+  private constructor(shards: number, ids: readonly string[], copies: number, quotaBytes: number) {
     this.ids = ids
     this.#world = shards === 1 ? undefined : new ShardedWorld(this.simulation, ids, shards, copies)
     this.#service = this.#world?.service ?? new SimulatedService(this.simulation, ids)
     this.#service.types = { stream }
-    if (this.#world !== undefined) return
+    const limit = { maxMemoryBytes: () => quotaBytes }
+    if (this.#world !== undefined) {
+      this.#world.adaptShard = (options) => ({ ...options, ...limit })
+      return
+    }
     this.#service.adapt = (options) => {
       const others = new PeerClient(options.clock)
       this.#others.set(options.id, others)
@@ -40,13 +44,13 @@ export class OperatedCluster {
         (head) => this.#accept(options.id, head),
         (error) => Promise.reject(error),
       )
-      return { ...options, within: others.transport }
+      return { ...options, ...limit, within: others.transport }
     }
   }
 
-  /** Starts a cluster whose nodes are named by the letters of `ids`. */
-  static async start(shards: number, ids = 'abc', copies = 3): Promise<OperatedCluster> {
-    const cluster = new OperatedCluster(shards, [...ids], copies)
+  /** Starts a cluster whose nodes are named by the letters of `ids`. The quota is per shard, and 0 means none. */
+  static async start(shards: number, ids = 'abc', copies = 3, quotaBytes = 0): Promise<OperatedCluster> {
+    const cluster = new OperatedCluster(shards, [...ids], copies, quotaBytes)
     await cluster.pass(3_000)
     return cluster
   }

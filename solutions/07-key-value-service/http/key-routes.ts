@@ -2,8 +2,10 @@
  * Keys as HTTP resources. The body is the key's raw value, and the entity tag is the revision of its last change. The
  * `revision` response header has the store's revision: a watch that starts after that revision misses no change.
  */
+
 import { ageHeader, ageMsMaxOf } from '#key-value-service/http/cache-control'
 import { etagOf, holds, parseConditions } from '#key-value-service/http/conditions'
+import { usesHeadroom } from '#key-value-service/http/headroom-header'
 import { encodeBytesField } from '#key-value-service/http/json-bytes'
 import { change, conflict, noValue } from '#key-value-service/http/key-change'
 import { empty, type HttpResponse, json } from '#key-value-service/http/message'
@@ -39,12 +41,8 @@ const put: Handler = (call, respond) => {
   if (call.headers['content-range'] !== undefined) {
     return respond(problem('bad-request', 'Content-Range is not supported; send the whole value'))
   }
-  const { headroom = 'false' } = call.headers
-  if (headroom !== 'true' && headroom !== 'false') {
-    return respond(
-      problem('bad-request', `Headroom must be true or false, got ${JSON.stringify(headroom.slice(0, 40))}`),
-    )
-  }
+  const isInHeadroom = usesHeadroom(call.headers)
+  if (typeof isInHeadroom === 'string') return respond(problem('bad-request', isInHeadroom))
   const { key, body: value } = call
   const step = { kind: 'set', key, value, condition: undefined, expiresAfterMs } as const
   change(call, step, respond, ({ revision, isNew }) =>

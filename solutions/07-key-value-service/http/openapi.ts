@@ -156,7 +156,7 @@ const result = object({ held: { type: 'boolean' }, revision: natural, answers: l
 const transactions = {
   post: {
     summary: 'Atomically applies steps if all guards hold, and otherwise the alternative steps',
-    parameters: [session],
+    parameters: [session, headroom],
     requestBody: { required: true, content: { 'application/json': { schema: transaction } } },
     responses: {
       200: json('The result of the transaction.', result),

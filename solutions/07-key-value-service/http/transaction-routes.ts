@@ -3,6 +3,7 @@
  *
  *     { "guards": [{ "key": "tea", "revision": 42 }], "steps": [{ "kind": "set", "key": "tea", "value": "5" }] }
  */
+import { usesHeadroom } from '#key-value-service/http/headroom-header'
 import { decodeBytesField, encodeBytesField } from '#key-value-service/http/json-bytes'
 import { json } from '#key-value-service/http/message'
 import { problem, problemFromOutcome } from '#key-value-service/http/problem'
@@ -12,6 +13,7 @@ import { findUnknownField } from '#key-value-service/http/unknown-field'
 import { memoryOf } from '#key-value-service/limits/reply-backpressure'
 import type { Answer, Guard, Step, TransactionAnswer } from '#key-value-service/operation'
 import { KEY_BYTES_MAX } from '#key-value-service/store'
+import { USE_HEADROOM } from '#key-value-service/store/quota'
 import { explain } from '#serialization/codec/decoded'
 import { json as jsonCodec } from '#serialization/json/json'
 import { bool, bytes, type Infer, i64, list, optional, string, struct, u53, union } from '#serialization/schema'
@@ -67,6 +69,8 @@ const transact: Handler = (call, respond) => {
   const otherCount = [...steps, ...otherwise].filter(({ kind }) => kind === 'other').length
   if (otherCount > OTHERS_MAX)
     return respond(problem('bad-request', `too many steps of the kind "other": ${otherCount} (limit: ${OTHERS_MAX})`))
+  const isInHeadroom = usesHeadroom(call.headers)
+  if (typeof isInHeadroom === 'string') return respond(problem('bad-request', isInHeadroom))
   const fault = new ValidationErrors()
   const transaction = {
     kind: 'transaction',
@@ -75,16 +79,18 @@ const transact: Handler = (call, respond) => {
     otherwise: otherwise.map((step, position) => stepOf(step, fault.at(`otherwise[${position}]`))),
   } as const
   if (fault.first !== undefined) return respond(problem('bad-request', fault.first))
+  if (isInHeadroom) transaction.otherwise.push(USE_HEADROOM)
   const update = inSession(call.headers, transaction)
   if (typeof update === 'string') return respond(problem('bad-request', update))
   call.service.update(update, (settled) => {
     const outcome = normalizeCachedOutcome(settled)
     if (outcome.kind !== 'transaction') return respond(problemFromOutcome(outcome))
-    const { isHeld, revision, answers } = outcome
+    const { isHeld, revision } = outcome
+    const answers = isHeld ? outcome.answers : outcome.answers.slice(0, otherwise.length) // without `USE_HEADROOM`
     const heldBytes = memoryOf(answers)
     if (heldBytes <= WHOLE_BYTES_MAX)
       return respond(json({ held: isHeld, revision, answers: answers.map(answerToJson) }))
-    respond({ ...json(null), body: { pieces: encodeInChunks(outcome), heldBytes } })
+    respond({ ...json(null), body: { pieces: encodeInChunks({ ...outcome, answers }), heldBytes } })
   })
 }
 

@@ -34,7 +34,7 @@ import {
 } from '#key-value-service/replica/pending-requests'
 import { ProposalBatching } from '#key-value-service/replica/proposal-batching'
 import { Quiescence } from '#key-value-service/replica/quiescence'
-import { StateMachine } from '#key-value-service/replica/state-machine'
+import { type ObservedMachine, StateMachine } from '#key-value-service/replica/state-machine'
 import { statusOf } from '#key-value-service/replica/status'
 import { ClusterVersionGate, COUNT_REVISIONS, versionOf } from '#key-value-service/replica/version-gate'
 import { WritePause } from '#key-value-service/replica/write-pause'
@@ -192,6 +192,7 @@ export class Replica implements Service {
   }
 
   readonly capture = (): Iterable<Uint8Array> | undefined => this.#machine.capture()
+  readonly observed = (): ObservedMachine => this.#machine
 
   readonly changeMembers = (change: MembersChange, settle: OutcomeCallback, seen?: ObservedMembers): void => {
     const rejection = this.#capabilities.rejectChange(change)

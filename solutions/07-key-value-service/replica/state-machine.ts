@@ -63,6 +63,17 @@ export interface StateMachineOptions extends SharedOptions {
   onSnapshot(index: Index): void
 }
 
+/** A leader's term, and an index in its log. */
+export interface LogPosition {
+  readonly term: Term
+  readonly index: Index
+}
+
+/** The view of a state machine with which a backup follows the log (see `captureAt`). */
+export type ObservedMachine = Readonly<
+  Pick<StateMachine, 'appliedIndex' | 'appliedTerm' | 'observers' | 'store' | 'capture'>
+>
+
 export class StateMachine {
   readonly #options: StateMachineOptions
   /** The current store. Other classes must not modify it. */
@@ -74,6 +85,8 @@ export class StateMachine {
   #savedResponses: SavedResponses | undefined
   /** Reads that wait for the store to reach an index. */
   readonly reads: ReadIndexQueue
+  /** Called after each applied entry and each installed snapshot, and with `undefined` when the replica stops. */
+  readonly observers = new Set<(applied: LogPosition | undefined) => void>()
   readonly time: ClusterTime
   readonly expiryTimer: ExpiryTimer
   /** The index of the last applied entry. */
@@ -118,6 +131,7 @@ export class StateMachine {
     this.#slices.clear()
     this.expiryTimer.stop()
     this.time.stop()
+    for (const observer of this.observers) observer(undefined)
   }
 
   get keyCounts(): { readonly count: number; readonly expiring: number } {
@@ -162,7 +176,7 @@ export class StateMachine {
       const next = this.#applyCommand(command, from)
       if (next !== undefined) return next
     }
-    this.#noteChanged(index)
+    this.#noteChanged(index, term)
     const snapshots = this.#snapshots
     if (snapshots === undefined) return undefined
     snapshots.logBytes += ENTRY_BYTES + (command?.length ?? 0)
@@ -235,7 +249,7 @@ export class StateMachine {
     return () => {
       this.#slices.clear()
       this.#replace(store)
-      this.#noteChanged(snapshot.start.index)
+      this.#noteChanged(snapshot.start.index, snapshot.start.term)
       this.#options.onReplaced()
     }
   }
@@ -249,11 +263,12 @@ export class StateMachine {
   }
 
   /** Records that the store has applied all entries up to this index. */
-  #noteChanged(index: Index): void {
+  #noteChanged(index: Index, term: Term): void {
     this.appliedIndex = index
     this.statusIndex = index
     if (this.store.nextExpiryMs !== undefined) this.expiryTimer.schedule()
     if (this.reads.size > 0) this.reads.noteApplied(index)
+    if (this.observers.size > 0) for (const observer of this.observers) observer({ term, index })
   }
 
   /** Handles a ReadIndex response. Every entry that was committed before the request is at or below `index`. */

@@ -33,7 +33,7 @@ export function exceedsQuota(store: Store, update: Update): boolean {
   if (quotaBytes === 0 || usedBytesOf(store) < quotaBytes) return false
   if (!someStep(update, (step) => mayAddData(step, store.types ?? {}))) return false
   if (store.commandVersion < SHRINKING_VERSION) return true
-  const hasHeadroom = usedBytesOf(store) < usageMaxOf(store) + RESERVED_BYTES
+  const hasHeadroom = usedBytesOf(store) < headroomEndOf(quotaBytes)
   if (hasHeadroom && someStep(update, ({ kind }) => kind === USE_HEADROOM.kind)) return false
   return mayGrowStore(store, update)
 }
@@ -47,7 +47,12 @@ const HEADROOM_BYTES_MIN = 8 * 1_024 * 1_024
  */
 export function usageMaxOf(store: Store): number {
   const { quotaBytes } = settingsOf(store)
-  return quotaBytes === 0 ? Infinity : quotaBytes + Math.floor(quotaBytes / 16) + HEADROOM_BYTES_MIN
+  return quotaBytes === 0 ? Infinity : headroomEndOf(quotaBytes) - RESERVED_BYTES
+}
+
+/** Returns the usage from which a store with this quota refuses even the transactions that use the headroom. */
+export function headroomEndOf(quotaBytes: number): number {
+  return quotaBytes + Math.floor(quotaBytes / 16) + HEADROOM_BYTES_MIN + RESERVED_BYTES
 }
 
 /**

@@ -145,21 +145,31 @@ export async function restore(
   chunks: AsyncIterable<Uint8Array>,
   onType?: (name: string) => void,
 ): Promise<void> {
-  let format = 1
+  const decode = chunkDecoder()
   const others = new Map<string, Other>()
   for await (const chunk of chunks) {
-    if (chunk.length === 1) format = parseFormat(chunk)
-    else if (format === 1) addPlain(store, chunk)
-    else {
-      const part = decodeChunk(chunk)
-      if (part.kind === 'entries') store.add(part.nowMs, part.revision, withOthers(part.entries, others))
-      else if (part.kind === 'other') {
-        onType?.(part.type)
-        addChange(others, part)
-      } else if (part.kind === 'settings') configure(store, { quotaBytes: part.quotaBytes, types: part.types })
-      else if (part.kind === 'commands') store.commandVersion = part.version
-      else loadSessions(store.sessions, part)
-    }
+    const part = decode(chunk)
+    if (part === undefined) continue
+    if (part.kind === 'entries') store.add(part.nowMs, part.revision, withOthers(part.entries, others))
+    else if (part.kind === 'other') {
+      onType?.(part.type)
+      addChange(others, part)
+    } else if (part.kind === 'settings') configure(store, { quotaBytes: part.quotaBytes, types: part.types })
+    else if (part.kind === 'commands') store.commandVersion = part.version
+    else loadSessions(store.sessions, part)
+  }
+}
+
+/**
+ * Returns a function that decodes consecutive chunks of any format, and throws if it cannot. For a chunk that only
+ * names the format, it returns `undefined`.
+ */
+export function chunkDecoder(): (chunk: Uint8Array) => Infer<typeof ChunkSchema> | undefined {
+  let format = 1
+  return (chunk) => {
+    if (chunk.length !== 1) return format === 1 ? decodePlain(chunk) : decodeChunk(chunk)
+    format = parseFormat(chunk)
+    return undefined
   }
 }
 
@@ -200,13 +210,10 @@ function parseFormat([format = 0]: Uint8Array): number {
   throw new Error(`unsupported snapshot format ${format}; this release reads up to ${FORMAT}`)
 }
 
-function addPlain(store: Store, chunk: Uint8Array): void {
+function decodePlain(chunk: Uint8Array): Infer<typeof ChunkSchema> {
   const { nowMs, entries } = read(PlainChunk.decode(chunk))
-  store.add(
-    nowMs,
-    0,
-    entries.map(({ key, value, expiresAtMs }) => ({ key, value, expiresAtMs, created: 0, modified: 0 })),
-  )
+  const numbered = entries.map(({ key, value, expiresAtMs }) => ({ key, value, expiresAtMs, created: 0, modified: 0 }))
+  return { kind: 'entries', nowMs, revision: 0, entries: numbered }
 }
 
 function read<T>(decoded: Decoded<T>): T {

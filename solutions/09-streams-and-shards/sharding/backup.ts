@@ -4,11 +4,12 @@
  * coordinates three rounds:
  *
  * 1. It finds each shard's leader. If a shard has none, the backup fails without having paused anything.
- * 2. Each leader pauses its writes, and takes a copy-on-write snapshot.
- * 3. Once all snapshots exist, each leader resumes, and verifies that its shard has not changed (see `WritePause`).
+ * 2. Each leader pauses its writes, and reports where its log ends.
+ * 3. Once all have reported, each leader resumes, and verifies that its log has not grown (see `WritePause`).
  *
- * If every check succeeds, all snapshots were current at the moment between the last two rounds. The download begins
- * only after that, so its speed affects neither the pause nor the content.
+ * If every check succeeds, all logs ended at those positions at the moment between the last two rounds. A replica of
+ * each shard takes a copy-on-write snapshot when it has applied its log up to there (see `captureAt`). That replica is
+ * the coordinator's own if it has one, so that the download doesn't depend on other nodes. Otherwise it is the leader.
  */
 import type { HttpResponse } from '#key-value-service/http/message'
 import { problem } from '#key-value-service/http/problem'
@@ -26,9 +27,10 @@ import type { NodeId } from '#streams-and-shards/move'
 import {
   BackupService,
   type BackupSource,
+  capturePaused,
   handlersFor,
   localSource,
-  refuse,
+  type PausedShard,
   remoteSource,
   type ShardSnapshot,
 } from '#streams-and-shards/sharding/backup-source'
@@ -45,8 +47,14 @@ const payloadBytesMax = PAYLOAD_BYTES_MAX
 /** An attempt fails if a leader changes. For this long after the request, another attempt follows after the delay. */
 const [RETRY_MS_MAX, RETRY_DELAY_MS] = [1_000, 200]
 
-/** How long the coordinator waits for the snapshots. By then, every pause has ended by itself. */
-const CAPTURE_MS_MAX = 2 * PAUSE_MS_MAX
+/** How long the coordinator waits for all leaders to pause. By then, every pause has ended by itself. */
+const ANSWER_MS_MAX = 2 * PAUSE_MS_MAX
+
+/**
+ * How long it then waits for the snapshots. A write can wait for two syncs of a slow disk: the one in progress, and its
+ * own. Operators' commands wait ten seconds for a response.
+ */
+const COMMIT_MS_MAX = 8_000
 
 /** Options for `ShardedBackups`. */
 export interface BackupOptions {
@@ -98,7 +106,7 @@ export class ShardedBackups {
       } catch (error) {
         attempt.end()
         if (!(error instanceof RpcError)) throw error
-        if (isConsistent && error.code === 'UNIMPLEMENTED') isConsistent = false
+        if (isConsistent && isUnimplemented(error)) isConsistent = false
         else if (clock.now() >= byMs) return problem('not-done', error.message, { 'retry-after': '1' })
       }
     }
@@ -123,14 +131,31 @@ class BackupAttempt {
         const node = await (await this.#sourceWith(shard)).leaderOf(shard)
         signal.throwIfAborted()
         const leader = await this.#sourceOn(node)
-        return () => leader.pause(shard, signal)
+        return () => this.#pause(shard, leader, signal)
       }),
     )
-    const cancelTimer = this.#options.clock.schedule(CAPTURE_MS_MAX, () => this.end())
-    const paused = await Promise.all(pauses.map((pause) => pause())).finally(cancelTimer)
-    const changed = (await Promise.all(paused.map((shard) => shard.resume()))).indexOf(false)
-    if (changed >= 0) refuse(changed, `its leader changed, or the other shards took over ${PAUSE_MS_MAX} ms to pause`)
-    return paused
+    const paused = await this.#allWithin(ANSWER_MS_MAX, pauses)
+    return this.#allWithin(
+      COMMIT_MS_MAX,
+      paused.map((shard) => shard.resume),
+    )
+  }
+
+  async #pause(shard: number, leader: BackupSource, signal: AbortSignal): Promise<PausedShard> {
+    const { id, find, nodeWith } = this.#options
+    const replica = nodeWith(shard) === id ? find(shard) : undefined
+    try {
+      if (replica !== undefined) return capturePaused(shard, replica, await leader.pauseLog(shard, signal), signal)
+    } catch (error) {
+      if (!isUnimplemented(error)) throw error
+    }
+    return leader.pause(shard, signal)
+  }
+
+  /** Runs one round on all shards at once, and ends the attempt if that takes too long. */
+  #allWithin<T>(timeoutMs: number, steps: readonly (() => Promise<T>)[]): Promise<T[]> {
+    const cancelTimer = this.#options.clock.schedule(timeoutMs, () => this.end())
+    return Promise.all(steps.map((step) => step())).finally(cancelTimer)
   }
 
   lazySnapshots(): Promise<ShardSnapshot[]> {
@@ -138,7 +163,7 @@ class BackupAttempt {
   }
 
   end(): void {
-    const reason = new Refusal('DEADLINE_EXCEEDED', `a shard's leader did not respond within ${CAPTURE_MS_MAX} ms`)
+    const reason = new Refusal('DEADLINE_EXCEEDED', "a shard's leader did not respond in time")
     for (const release of this.#releases) release.abort(reason) // only a call that has timed out reports the reason
     for (const client of this.#clients.values()) client.then((each) => each.close()).catch(() => {})
   }
@@ -157,6 +182,11 @@ class BackupAttempt {
     this.#clients.set(node, connected)
     return remoteSource((await connected).call)
   }
+}
+
+/** Whether a node's release lacks the method that was called. */
+function isUnimplemented(error: unknown): boolean {
+  return error instanceof RpcError && error.code === 'UNIMPLEMENTED'
 }
 
 /** Yields the bytes of a backup file with the snapshots of these shards. */

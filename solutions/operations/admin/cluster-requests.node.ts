@@ -35,14 +35,18 @@ export class ClusterRequests {
     }
   }
 
-  /** Sends a request that is safe to repeat, and retries after a 503 or a 504. */
-  async retrying(path: string, init: RequestInit = {}): Promise<Response> {
+  /**
+   * Sends a request that is safe to repeat, and retries after a 503 or a 504. With `awaitsRestart`, it also retries
+   * while no node responds.
+   */
+  async retrying(path: string, init: RequestInit = {}, { awaitsRestart = false } = {}): Promise<Response> {
     const byMs = this.clock.now() + RETRY_MS_MAX
     for (let backoffMs = 100; ; backoffMs = Math.min(2 * backoffMs, BACKOFF_MS_MAX)) {
       try {
         return await this.send(path, init)
       } catch (error) {
-        const isTransient = error instanceof AdminRequestError && (error.status === 503 || error.status === 504)
+        if (!(error instanceof AdminRequestError)) throw error
+        const isTransient = error.status === undefined ? awaitsRestart : error.status === 503 || error.status === 504
         if (!isTransient || this.clock.now() >= byMs) throw error
       }
       await sleep(this.clock, backoffMs)

@@ -1,38 +1,17 @@
-/** Reads and writes backup files. */
+/** Writes backup files. */
 import { randomBytes } from 'node:crypto'
 import { type FileHandle, open, readdir, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { UsageError } from '#key-value-service/address'
 import { isRunning } from '#key-value-service/process/data-directory-process.node'
-import { Store } from '#key-value-service/store'
-import { BackupRefused, readBackupChunks } from '#key-value-service/store/backup'
-import { restore } from '#key-value-service/store/snapshot'
-import { errorMessage } from '#message-passing/error-message'
-import { AdminRequestError } from '#operations/admin/admin-client.node'
+import { type BackupSummary, partsOf, summarize } from '#operations/backup/backup-contents.node'
 import { renameFile } from '#raft/disk/open-file.node'
 
 /** A backup contains every value, so only its owner may read it. */
 const PRIVATE_MODE = 0o600
 
-/**
- * Reads and verifies a whole backup. If the backup is damaged, throws a `UsageError` that refers to the backup as
- * `name`.
- */
-export async function readBackup(chunks: AsyncIterable<Uint8Array>, name: string): Promise<Store> {
-  const store = new Store()
-  try {
-    await restore(store, readBackupChunks(chunks))
-  } catch (error) {
-    if (error instanceof UsageError || error instanceof AdminRequestError) throw error
-    const isKnown = error instanceof BackupRefused || (error instanceof Error && !('code' in error))
-    const reason = isKnown ? error.message : `can't be read: ${errorMessage(error)}`
-    throw new UsageError(`${name} ${reason}`)
-  }
-  return store
-}
-
 /** Writes a backup to a pipe or a device, and verifies the backup along the way. */
-export async function streamBackup(chunks: AsyncIterable<Uint8Array>, name: string): Promise<Store> {
+export async function streamBackup(chunks: AsyncIterable<Uint8Array>, name: string): Promise<BackupSummary> {
   const target = await open(name, 'w').catch(failedWrite(name))
   return copyBackup(chunks, target, name).finally(() => target.close())
 }
@@ -41,18 +20,22 @@ export async function streamBackup(chunks: AsyncIterable<Uint8Array>, name: stri
  * Replaces the file at `path` with a verified backup. If that fails, the file is left unchanged. Each run has its own
  * temporary file, so two concurrent runs cannot mix their bytes.
  */
-export async function replaceWithBackup(chunks: AsyncIterable<Uint8Array>, path: string, name: string): Promise<Store> {
+export async function replaceWithBackup(
+  chunks: AsyncIterable<Uint8Array>,
+  path: string,
+  name: string,
+): Promise<BackupSummary> {
   await removeAbandonedParts(path)
   const part = `${path}.${process.pid}-${randomBytes(4).toString('hex')}.part`
   const file = await open(part, 'wx', PRIVATE_MODE).catch(failedWrite(name))
   try {
     await file.chmod(PRIVATE_MODE).catch(() => {}) // restores what the umask took from the owner; FAT has no modes
-    const store = await copyBackup(chunks, file, name)
+    const summary = await copyBackup(chunks, file, name)
     await file.sync().catch(failedWrite(name))
     await file.close()
     await renameFile(part, path).catch(failedWrite(name))
     await syncDirectory(dirname(path))
-    return store
+    return summary
   } catch (error) {
     await file.close()
     await rm(part, { force: true })
@@ -60,14 +43,14 @@ export async function replaceWithBackup(chunks: AsyncIterable<Uint8Array>, path:
   }
 }
 
-function copyBackup(chunks: AsyncIterable<Uint8Array>, target: FileHandle, name: string): Promise<Store> {
+function copyBackup(chunks: AsyncIterable<Uint8Array>, target: FileHandle, name: string): Promise<BackupSummary> {
   async function* written(): AsyncGenerator<Uint8Array, void> {
     for await (const chunk of chunks) {
       await target.writeFile(chunk).catch(failedWrite(name))
       yield chunk
     }
   }
-  return readBackup(written(), `the backup received for ${name}`)
+  return summarize(partsOf(written(), `the backup received for ${name}`))
 }
 
 /** Deletes the temporary files of earlier runs that were killed. */

@@ -8,8 +8,8 @@ import { RealClock } from '#message-passing/clock.node'
 import { type AdminClient, AdminRequestError } from '#operations/admin/admin-client.node'
 import { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { replaceWithBackup, streamBackup } from '#operations/backup/backup-file.node'
+import { DOWNLOADS_MAX, downloadBackup } from '#operations/backup/download.node'
 import { restoreBackup } from '#operations/backup/restore.node'
-import { countingBytes, withProgress } from '#operations/cli/progress.node'
 import { isJsonOutput, report } from '#operations/cli/report.node'
 
 /** Writes all keys of the cluster to a file, a pipe or a device. A regular file is written completely or not at all. */
@@ -30,12 +30,14 @@ export async function saveBackup(cluster: ClusterRequests, name: string): Promis
       `${name} is the standard output, which --json needs for the result. Name a file, or omit --json`,
     )
   try {
-    const { size: keys, revision } = await withProgress(cluster.clock, async (show) => {
-      const response = await cluster.retrying('/backup')
-      if (response.headers.get('consistent') === 'false') warnOfInconsistency()
-      const chunks = countingBytes(cluster.chunks(response), 'backup: received', show)
-      return path === undefined ? streamBackup(chunks, name) : replaceWithBackup(chunks, path, name)
-    })
+    const { result, isConsistent } = await downloadBackup(
+      cluster,
+      'backup: received',
+      (chunks) => (path === undefined ? streamBackup(chunks, name) : replaceWithBackup(chunks, path, name)),
+      path === undefined ? 1 : DOWNLOADS_MAX, // what went into a pipe cannot be taken back
+    )
+    if (!isConsistent) warnOfInconsistency()
+    const { keys, revision } = result
     const summary = `saved ${keys} keys at revision ${revision} to ${name}`
     if (path === undefined) console.error(summary) // stdout may carry the backup
     report({ file: name, keys, revision }, ...(path === undefined ? [] : [summary]))

@@ -7,8 +7,6 @@ import {
   requiredMemory,
   resourceLimitBytes,
 } from '#key-value-service/config/max-memory'
-import { Store } from '#key-value-service/store'
-import { requireQuotaFor } from '#operations/backup/restore.node'
 import { manifestsOf } from '#operations/deployment/kubernetes'
 import { clusterOptionsOf } from '#operations/local-cluster/options'
 
@@ -70,14 +68,4 @@ test('the lower of the soft limits on data and on free address space applies', (
   expect(resourceLimitBytes(limits('5000000', '3024000'), status)).toBe(2_000_000)
   expect(resourceLimitBytes(limits('unlimited', 'unlimited'), status)).toBe(Infinity)
   expect(resourceLimitBytes('', '')).toBe(Infinity)
-})
-
-test('a restore is rejected before it writes anything if the backup exceeds the quota of all shards together', () => {
-  const backup = new Store()
-  backup.apply(1, { kind: 'set', key: Uint8Array.of(1), value: new Uint8Array(1_000) })
-  expect(() => requireQuotaFor(backup, { quotaBytes: 1_000 }, 'old.backup')).toThrow(
-    'old.backup needs at least 1065 bytes',
-  )
-  expect(() => requireQuotaFor(backup, { quotaBytes: 1_000, shards: 2 }, 'old.backup')).not.toThrow()
-  expect(() => requireQuotaFor(backup, {}, 'old.backup')).not.toThrow()
 })

@@ -19,6 +19,7 @@ export const SETTLE_MS = 4_000
 interface Setup {
   readonly seed?: number
   readonly shards?: number
+  readonly copies?: number
   readonly latencyMs?: number
   /** Returns the options to override for a shard's replica. */
   readonly override?: (options: ReplicaOptions) => Partial<ReplicaOptions>
@@ -29,9 +30,9 @@ export class ObservedShards {
   readonly world: ShardedWorld
   #steps = 0
 
-  private constructor({ seed = 1, shards = 2, latencyMs = 1, override }: Setup) {
+  private constructor({ seed = 1, shards = 2, copies = NODES.length, latencyMs = 1, override }: Setup) {
     this.simulation = new Simulation<Segment>({ seed, ...SEGMENT_OPTIONS, link: { latencyMs: constant(latencyMs) } })
-    this.world = new ShardedWorld(this.simulation, NODES, shards, NODES.length)
+    this.world = new ShardedWorld(this.simulation, NODES, shards, copies)
     const onStep = () => {
       this.#steps += 1
     }

@@ -1,18 +1,19 @@
 /** `backup` and `restore` with nodes down, interrupted at each request, and run twice. */
-import { chmodSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { Store } from '#key-value-service/store'
 import { encodeBackup } from '#key-value-service/store/backup'
 import { snapshotChunks } from '#key-value-service/store/snapshot'
 import { saveBackup } from '#operations/backup/backup.node'
-import { readBackup } from '#operations/backup/backup-file.node'
-import { RESTORE_MARKER, restoreBackup } from '#operations/backup/restore.node'
+import { RESTORE_MARKER } from '#operations/backup/backup-contents.node'
+import { restoreBackup } from '#operations/backup/restore.node'
 import { changeCodec, fieldsCodec } from '#streams-and-shards/stream/format'
 import { STREAM, stream } from '#streams-and-shards/stream/value'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 import { type Interceptor, OperatedCluster } from '../../operated-cluster.ts'
+import { readBackup } from '../read-backup.ts'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 
@@ -28,10 +29,7 @@ function sampleBackup(value = 'before'): Buffer {
 
 /** The keys and values of a backup, without revisions. */
 async function contentOf(backup: Uint8Array): Promise<readonly string[]> {
-  async function* chunks() {
-    yield backup
-  }
-  const entries = (await readBackup(chunks(), 'the backup')).entries()
+  const entries = (await readBackup(backup)).entries()
   return entries.map(({ key, value, changes = [] }) => Buffer.concat([key, value, ...changes]).toString('base64'))
 }
 
@@ -42,6 +40,7 @@ beforeEach(() => {
   target = join(folder, 'target')
   writeFileSync(source, sampleBackup())
   vi.spyOn(console, 'log').mockReturnValue()
+  vi.spyOn(console, 'error').mockReturnValue()
   vi.spyOn(process.stderr, 'write').mockReturnValue(true) // progress
 })
 afterEach(() => {
@@ -163,6 +162,39 @@ describe('a backup file', () => {
     writeFileSync(target, 'older')
     await expect(backUp(await OperatedCluster.start(1, 'a'), half(end))).rejects.toThrow(reason)
     expect([readdirSync(folder), readFileSync(target, 'utf8')]).toEqual([['source', 'target'], 'older'])
+  })
+
+  test('is downloaded again if the transfer breaks off, also while the node restarts', async () => {
+    const cluster = await OperatedCluster.start(1, 'a')
+    await restore(cluster)
+    let requests = 0
+    await backUp(cluster, (request, send) => {
+      if (++requests === 1) return half((body) => body.error(new Error('terminated')))(request, send)
+      return requests < 5 ? Promise.reject(new TypeError('fetch failed')) : send()
+    })
+    expect(await contentOf(readFileSync(target))).toEqual(await contentOf(readFileSync(source)))
+    expect(readdirSync(folder)).toEqual(['source', 'target'])
+  })
+
+  test('is restored as it was verified, even if a new backup replaces it', async (context) => {
+    notOnWindows(context, 'cannot replace a file that is open')
+    const cluster = await OperatedCluster.start(1, 'a')
+    writeFileSync(target, sampleBackup('other'))
+    await restore(cluster, (request, send) => {
+      if (request === 'POST /restore') renameSync(target, source)
+      return send()
+    })
+    writeFileSync(source, sampleBackup())
+    await expectRestored(cluster)
+  })
+
+  test('that is overwritten during a restore leaves the restore incomplete', async () => {
+    const cluster = await OperatedCluster.start(1, 'a')
+    const restoring = restore(cluster, (request, send) => {
+      if (request === 'POST /restore') writeFileSync(source, sampleBackup('other'))
+      return send()
+    })
+    await expect(restoring).rejects.toThrow(/was modified after it had been verified.*only a part of the backup/)
   })
 
   test('is whole after two concurrent runs, which also delete what a killed run left', async () => {

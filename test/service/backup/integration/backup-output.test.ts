@@ -39,6 +39,15 @@ test('a backup to a named pipe reaches its reader, and the pipe is not replaced'
   expect(console.log, 'the pipe may be the standard output').not.toHaveBeenCalled()
 })
 
+test('a backup to a device is not started again, because its first bytes are already written', async (context) => {
+  notOnWindows(context, 'has no /dev/null')
+  const ask = vi.fn(
+    async () => new Response(new ReadableStream({ pull: (body) => body.error(new Error('terminated')) })),
+  )
+  await expect(backUp({ ask }, '/dev/null')).rejects.toThrow(/terminated.*Discard any output/)
+  expect(ask).toHaveBeenCalledOnce()
+})
+
 test('a backup through a symbolic link replaces the target, which stays private', async (context) => {
   notOnWindows(context, 'restricts who can create symbolic links')
   const at = (name: string) => join(directory, name)

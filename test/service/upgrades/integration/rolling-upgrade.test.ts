@@ -2,13 +2,11 @@
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Readable } from 'node:stream'
 import { promisify } from 'node:util'
 import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { readCredentials } from '#key-value-service/client/credentials.node'
 import { RealClock } from '#message-passing/clock.node'
-import { readBackup } from '#operations/backup/backup-file.node'
 import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { root } from '../../../../chapters/commands/root.ts'
@@ -16,6 +14,7 @@ import manifest from '../../../../package.json' with { type: 'json' }
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 import { extractRelease, LAST_RELEASE } from '../../../released/checkout.ts'
+import { readBackup } from '../../backup/read-backup.ts'
 import { freePort } from '../../cluster-command.ts'
 import { SteadyClients } from '../../steady-clients.ts'
 
@@ -99,7 +98,7 @@ test.for(UPGRADES)(
     /** Downloads and verifies a backup, and returns whether the node calls it a consistent cut. */
     const backUpAt = async (server: string | undefined) => {
       const response = await pass.fetch(`${server}/backup`, { headers: pass.headers })
-      const copy = await readBackup(Readable.from(Buffer.from(await response.arrayBuffer())), 'the backup')
+      const copy = await readBackup(new Uint8Array(await response.arrayBuffer()))
       expect(copy.query({ kind: 'get', key: Buffer.from('greeting') }).kind).toBe('value')
       return response.headers.get('consistent')
     }

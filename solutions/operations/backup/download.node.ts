@@ -1,0 +1,33 @@
+/** Downloads a backup, and starts again if a node stops during the transfer. */
+import { AdminRequestError } from '#operations/admin/admin-client.node'
+import type { ClusterRequests } from '#operations/admin/cluster-requests.node'
+import { countingBytes, withProgress } from '#operations/cli/progress.node'
+
+/** Enough for a rolling restart, which can break a download once for each node. */
+export const DOWNLOADS_MAX = 5
+
+/**
+ * Passes a backup to `consume`, which must read it to the end. If the transfer breaks off or stalls, calls `consume`
+ * again with a new backup. `label` begins the progress line.
+ */
+export async function downloadBackup<T>(
+  cluster: ClusterRequests,
+  label: string,
+  consume: (chunks: AsyncIterable<Uint8Array>) => Promise<T>,
+  downloadsMax = DOWNLOADS_MAX,
+): Promise<{ readonly result: T; readonly isConsistent: boolean }> {
+  for (let downloads = 1; ; downloads++) {
+    const response = await cluster.retrying('/backup', {}, { awaitsRestart: downloads > 1 })
+    try {
+      const result = await withProgress(cluster.clock, (show) =>
+        consume(countingBytes(cluster.chunks(response), label, show)),
+      )
+      return { result, isConsistent: response.headers.get('consistent') !== 'false' }
+    } catch (error) {
+      if (!(error instanceof AdminRequestError)) throw error
+      const reason = `${error.message} (that node, or one that it read a shard from, may have stopped)`
+      if (downloads >= downloadsMax) throw new AdminRequestError(reason)
+      console.error(`${reason}; starting the download again`)
+    }
+  }
+}
