@@ -1,8 +1,9 @@
 /** What a check works with during one run: the hosts, the clients, the faults and the verdict. */
-import { checkLinearizability } from '#key-value-service/checker/check-history'
+
 import { History } from '#key-value-service/checker/history'
 import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
-import { apply, isDataCommand, KEY_MODEL, matches, NIL } from '#minikv-checks/harness/model'
+import { firstViolation } from '#minikv-checks/harness/first-violation'
+import { isDataCommand, matches } from '#minikv-checks/harness/model'
 import { PORT, Program } from '#minikv-checks/harness/program.node'
 import { type Command, errorCode, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
 import { Broken } from '#minikv-checks/harness/story'
@@ -26,6 +27,8 @@ export class Lab {
   readonly history = new History<Command, string>()
   readonly keysOfNotes = new Map<Entry, string>()
   readonly #programs: ReadonlyMap<string, Program>
+  /** For each result in the history, the length of the recording with its note. */
+  readonly #resultPositions: number[] = []
   readonly #observers = new Set<() => void>()
 
   constructor(sim: Sim, world: World, injector: FaultInjector, hosts: readonly string[], file: string) {
@@ -129,25 +132,20 @@ export class Lab {
       const isUnknown = reply !== undefined && (code === 'UNCERTAIN' || isUnanswered(reply))
       if (reply === undefined || code === 'NOTDONE' || (isUnknown && command[0] === 'GET'))
         complete({ kind: 'not done' })
-      else if (!isUnknown) complete({ kind: 'done', output: reply })
+      else if (!isUnknown) {
+        complete({ kind: 'done', output: reply })
+        this.#resultPositions.push(this.world.recording.length + 1)
+      }
     }
   }
 
   /** Fails unless the history so far is linearizable, with every `NOTDONE` having had no effect. */
   requireLinearizable(promise: string): void {
-    const verdict = checkLinearizability(KEY_MODEL, this.history.operations)
-    if (verdict.kind === 'linearizable') return
-    const state = verdict.order.reduce((before, { input }) => apply(before, input).state, NIL)
-    const [stuck] = verdict.stuck.toSorted((one, other) => one.answeredAt - other.answeredAt)
-    const [command, reply] = [stuck?.input ?? [], stuck?.output ?? '']
-    const last = verdict.order.findLast(({ output }) => output !== undefined)
-    const after = last === undefined ? 'Before any write' : `After ${KEY_MODEL.describe(last.input, last.output)}`
-    const seen = `${showCommand(command)} returned ${showReply(reply)}. ${after}, it should return ${showReply(apply(state, command).reply)}.`
-    const isAlone = verdict.stuck.length === 1 && this.history.operations.every(({ output }) => output !== undefined)
-    this.fail(
-      promise,
-      isAlone ? seen : `${seen} No other order of the commands explains the replies either.`,
-      verdict.part,
-    )
+    const violation = firstViolation(this.history.operations)
+    if (violation === undefined) return
+    const { key, seen, earlierResults } = violation
+    const broken = new Broken(promise, seen, { key, storyLength: this.#resultPositions[earlierResults] })
+    this.record(broken)
+    throw broken
   }
 }

@@ -45,6 +45,7 @@ export function utf8(text: string): string {
 /** Formats bytes for people: as text if they are UTF-8, with escapes for the rest, and abridged. */
 export function showBytes(bytes: string, lengthMax: number = TEXT_LENGTH_MAX): string {
   const shown = bytes.length <= lengthMax ? bytes : bytes.slice(0, Math.max(8, lengthMax - 16))
+  if (shown === bytes && !/[^ -~]/.test(bytes)) return bytes
   const decoded = new TextDecoder().decode(Uint8Array.from(shown, (character) => character.charCodeAt(0)))
   const text = utf8(decoded) === shown ? decoded.replace(/\p{Cc}/gu, escapeByte) : shown.replace(/[^ -~]/g, escapeByte)
   return shown === bytes ? text : `${text}…(${bytes.length} bytes)`

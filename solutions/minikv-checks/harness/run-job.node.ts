@@ -53,10 +53,10 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
   const found = brokenOf(violation)
   const place = placeOf(found.cause, job.folder)
   const seen = withoutPaths(found.message, job) + (place === undefined ? '' : `\n    at ${place.file}:${place.line}`)
-  const broken = new Broken(found.promise, seen, { key: found.key })
+  const broken = new Broken(found.promise, seen, { key: found.key, storyLength: found.storyLength })
   const replayFile = saveReplay(smallest.outcome, broken, { check: check.name, seed }, job.replayFolder, step)
   return {
-    text: tell(broken, recording, keysOfNotes),
+    text: tell(broken, recording, keysOfNotes, (text) => withoutPaths(text, job)),
     seed,
     ...(replayFile && { replayFile }),
     ...(place && { place }),

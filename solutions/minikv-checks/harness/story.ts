@@ -6,6 +6,7 @@ export const COLUMNS = 76
 /** The number of lines of a failure's text. */
 const LINES_MAX = 16
 const TIME_COLUMNS = 11
+const NOISE = /^cannot connect to |\(0 new bytes\)$/
 
 /** A promise that the program broke. */
 export class Broken extends Error {
@@ -13,15 +14,22 @@ export class Broken extends Error {
   readonly promise: string
   /** If it is set, the story leaves out the commands on other keys. */
   readonly key: string | undefined
+  /** If it is set, the story ends after this many entries of the recording. */
+  readonly storyLength: number | undefined
 
   constructor(
     promise: string,
     seen: string,
-    options: { readonly key?: string | undefined; readonly cause?: unknown } = {},
+    options: {
+      readonly key?: string | undefined
+      readonly storyLength?: number | undefined
+      readonly cause?: unknown
+    } = {},
   ) {
     super(seen, options)
     this.promise = promise
     this.key = options.key
+    this.storyLength = options.storyLength
   }
 }
 
@@ -54,10 +62,18 @@ interface Line {
   readonly rank: number
 }
 
-/** Returns a failure's text. */
-export function tell(broken: Broken, recording: readonly Entry[], keys: KeysOfNotes): string {
+/** Returns a failure's text. `clean` removes what differs between machines. */
+export function tell(
+  broken: Broken,
+  recording: readonly Entry[],
+  keys: KeysOfNotes,
+  clean: (text: string) => string,
+): string {
   const head = wrap(`Broken promise: ${broken.promise}.\n${broken.message}`).slice(0, LINES_MAX - 5)
-  const lines = recording.flatMap((entry) => lineOf(entry, keys.get(entry), broken.key))
+  const lines = recording
+    .slice(0, broken.storyLength)
+    .flatMap((entry) => lineOf(entry, keys.get(entry), broken.key))
+    .map((line) => ({ ...line, text: clean(line.text) }))
   if (lines.length === 0) return head.join('\n')
   return [...head, '', ...excerpt(lines, LINES_MAX - head.length - 1)].join('\n')
 }
@@ -67,7 +83,7 @@ function lineOf(entry: Entry, key: string | undefined, focus: string | undefined
   const { atMs, text } = entry
   if (entry.kind === 'fault') return [{ atMs, text: `*** ${text}`, rank: 2 }]
   if (entry.kind === 'repair') return [{ atMs, text, rank: 2 }]
-  if (text.startsWith('cannot connect to ') || (focus !== undefined && key !== undefined && key !== focus)) return []
+  if (NOISE.test(text) || (focus !== undefined && key !== undefined && key !== focus)) return []
   const host = 'host' in entry && entry.host !== 'client' ? `${entry.host} ` : ''
   return [{ atMs, text: `${host}${text}`, rank: host === '' ? 2 : 1 }]
 }
@@ -78,6 +94,6 @@ function excerpt(lines: readonly Line[], room: number): readonly string[] {
   const shown = lines
     .filter((line) => kept.has(line))
     .map(({ atMs, text }) => cut(`${`${Math.floor(atMs)} ms  `.padStart(TIME_COLUMNS)}${text}`, COLUMNS))
-  const omitted = `${'…  '.padStart(TIME_COLUMNS)}(${lines.length - kept.size} events are left out)`
+  const omitted = `${'…  '.padStart(TIME_COLUMNS)}(${kept.size} of ${lines.length} events)`
   return kept.size === lines.length ? shown : [omitted, ...shown]
 }

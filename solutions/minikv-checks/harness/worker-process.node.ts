@@ -76,7 +76,7 @@ function placeOf({ file, line, column }: Position, folder: string): readonly Pla
 function describeLoop(seed: number, places: readonly Place[]): Failure {
   const text = [
     'The program is in an endless loop: it kept computing, and never waited for input, a timer or the disk.',
-    ...places.slice(0, FRAMES_MAX).map(({ file, line }) => `    at ${file}:${line}`),
+    ...[...new Set(places.map(({ file, line }) => `    at ${file}:${line}`))].slice(0, FRAMES_MAX),
     'An await does not help if its promise is already resolved.',
   ]
   return { text: wrap(text.join('\n')).join('\n'), seed, ...(places[0] && { place: places[0] }) }

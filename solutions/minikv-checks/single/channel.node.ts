@@ -108,7 +108,11 @@ class Trial {
     const held = this.#outstanding.length - this.#waitingSenders
     if (this.#isReceiving && this.#outstanding.length > 0)
       this.#lab.fail(TAKES_ALL, `receive is still waiting, although ${inspect(this.#outstanding[0])} was sent.`)
-    if (held > this.#capacity) this.#lab.fail(BOUNDED, `The senders were told that ${this.#holding(held)}.`)
+    if (held > this.#capacity)
+      this.#lab.fail(
+        BOUNDED,
+        `It accepted ${held} messages that are not received yet, and its capacity is ${this.#capacity}.`,
+      )
     if (this.#waitingSenders > 0 && held < this.#capacity)
       this.#lab.fail(
         'send resolves once there is room',

@@ -36,6 +36,18 @@ export function beforeDiskCalls(lab: Lab, before: (call: 'write' | 'sync') => vo
   return () => void Object.assign(disk, { admitWrite, beginSync })
 }
 
+/** Makes the next write stop one byte short, and the one after it fail. Earlier records of a batch then reach the file whole. */
+export function runOutOfSpace(lab: Lab): void {
+  const disk = diskOf(lab)
+  const { admitWrite } = disk
+  disk.admitWrite = (path, length) => {
+    disk.admitWrite = admitWrite
+    disk.note(`writes only ${length - 1} of ${length} bytes to ${path}: the disk is full`)
+    lab.program().disk.failWrites(1)
+    return Math.max(0, length - 1)
+  }
+}
+
 /** Makes opening, reading and writing take up to `durationMs`, so that commands arrive during them. */
 export function slowDownAccess(lab: Lab, durationMs: number): void {
   const disk = diskOf(lab)

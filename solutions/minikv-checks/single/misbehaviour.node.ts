@@ -85,14 +85,14 @@ async function leaveEarly(lab: Lab, how: 'closes' | 'resets'): Promise<void> {
     client.socket.removeAllListeners('data').resume()
     client.write(sent)
     await lab.sleep(afterMs)
-    lab.note(`a client sends ${what}, and ${how} its connection`)
+    lab.note(`a client ${how} its connection after ${what}`)
     if (how === 'resets') client.socket.resetAndDestroy()
     client.close()
     await lab.sleep(100)
   }
   lab.program().promiseToRun = UNHARMED
   for (const length of [0, 3, bytes.length - 4, bytes.length - 2, bytes.length - 1]) {
-    await leave(bytes.slice(0, length), `${length} of the ${bytes.length} bytes of a SET`, 10)
+    await leave(bytes.slice(0, length), `${length} of a SET's ${bytes.length} bytes`, 10)
     await expectEach(lab, other, 'half a command is never executed', commands('GET half'))
   }
   lab.program().disk.delaySyncs(30)

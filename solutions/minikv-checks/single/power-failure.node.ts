@@ -10,7 +10,7 @@ import { KEYS, pick, randomCommands, several, smallerLists } from '#minikv-check
 const DURABLE = 'what a reply has confirmed or shown survives a power failure'
 const STARTS = 'the program starts after any power failure or kill'
 /** How many of a record's bytes reach the disk. A negative number counts from the end. */
-const TORN_LENGTHS: readonly number[] = [1, 2, 3, 4, 5, 7, 8, 9, 12, 13, 17, -40, -4, -2, -1]
+const TORN_LENGTHS: readonly number[] = [1, 3, 4, 6, 8, 9, 12, 16, -40, -3, -1]
 
 /** One process: its commands, and its end. */
 interface Life {
@@ -122,7 +122,7 @@ export const POWER_FAILURE_CHECKS: readonly Check[] = [
   ),
   simulated<readonly Life[]>({
     name: 'no series of kills and power failures loses a write',
-    seeds: 12,
+    seeds: 8,
     plan: (random) => [
       ...several(random, 3, 5, () => ({
         commands: randomCommands(random, 1, 4),

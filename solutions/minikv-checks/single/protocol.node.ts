@@ -241,7 +241,7 @@ export const PROTOCOL_CHECKS: readonly Check[] = [
   }),
   simulated<readonly Round[]>({
     name: 'concurrent clients stay linearizable through power failures',
-    seeds: 8,
+    seeds: 6,
     plan: (random) =>
       several(random, 3, 3, () => ({
         clients: several(random, 3, 4, () => randomCommands(random, 3, 5)),

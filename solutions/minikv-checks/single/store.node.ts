@@ -28,7 +28,7 @@ function typed(name: string, script: readonly Command[]): Check {
     isExhaustive: true,
     plan: () => script,
     run: async (lab, list) => (await Prompt.start(lab, [])).expect(name, list, new Expectations()),
-    smaller: sublists,
+    smaller: (list) => Array.from(sublists(list.toReversed()), (fewer) => fewer.toReversed()), // prefers the first commands
   })
 }
 

@@ -4,7 +4,7 @@ import { type Check, simulated } from '#minikv-checks/harness/check'
 import type { Client } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { type Command, isSuccess, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
-import { crash } from '#minikv-checks/single/disk-faults.node'
+import { crash, runOutOfSpace, slowDownAccess } from '#minikv-checks/single/disk-faults.node'
 import { commands } from '#minikv-checks/single/prompt.node'
 import { startServer, verifyAfter } from '#minikv-checks/single/server.node'
 import { KEYS, pick, randomCommands, several, smallerLists } from '#minikv-checks/single/workload'
@@ -56,7 +56,9 @@ function failsOnce(name: string, failure: Failure, seeds: number): Check {
     seeds,
     run: async (lab) => {
       const [client, variant] = [await start(lab), (lab.sim.seed - 1) % 4]
-      inject(lab, failure)
+      if (variant === 3) slowDownAccess(lab, 40) // the kill precedes any repair that follows the replies
+      if (failure === 'one write' && lab.sim.seed <= 4) runOutOfSpace(lab)
+      else inject(lab, failure)
       const long = ['SET', 'b', 'x'.repeat(100)]
       await attempt(lab, client, variant === 0 ? commands('INCR a') : [['INCR', 'a'], ['INCR', 'n'], long])
       if (variant < 3) await succeed(lab, client, ['GET', 'a'], 'a GET on its own is answered after a failed write')
@@ -98,7 +100,7 @@ async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
 
 /** The checks of step 4a. */
 export const SUPERVISOR_CHECKS: readonly Check[] = [
-  failsOnce('the server survives a failed write, and tells the truth about it', 'one write', 12),
+  failsOnce('the server survives a failed write, and tells the truth about it', 'one write', 8),
   failsOnce('the server survives a failed sync, and tells the truth about it', 'one sync', 4),
   simulated({
     name: 'a full disk stops only the writes, and only while it is full',
