@@ -37,7 +37,7 @@ export default defineConfig({
         test: {
           pool: 'threads',
           name: 'reference',
-          include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,sim,challenges,smoke}/**/*.test.ts'],
+          include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,sim,challenges,minikv,smoke}/**/*.test.ts'],
           isolate: false,
           testTimeout: 60_000, // for the slowest checks of exercises, which can't set their own
           setupFiles: [

@@ -40,12 +40,12 @@ const ODD_WRITES: readonly Command[] = [
   ['SET', 'last', '1'],
 ]
 
-/** Returns the bytes that the later writes have left as they were. */
+/** Returns the bytes that precede the later writes. In a file that was rewritten, the earlier data may be anywhere. */
 function positionsOf(earlier: Files, files: Files): readonly (readonly [path: string, offset: number])[] {
   return [...files].flatMap(([path, bytes]) => {
-    const old = earlier.get(path) ?? Buffer.alloc(0)
-    const changed = old.findIndex((byte, offset) => byte !== bytes[offset])
-    const length = changed < 0 ? old.length : changed
+    const old = earlier.get(path)
+    const changed = old?.findIndex((byte, offset) => byte !== bytes[offset]) ?? 0
+    const length = changed < 0 ? (old?.length ?? 0) : Math.min(bytes.length, changed + POSITIONS_MAX)
     const stride = Math.ceil((2 * length) / POSITIONS_MAX)
     const offsets = Array.from({ length }, (_, offset) => offset)
     return offsets

@@ -11,7 +11,7 @@ const text = { type: 'string' } as const
 const { dir = 'data', port, host } = parseArgs({ options: { dir: text, port: text, host: text } }).values
 const file = join(dir, 'snapshot')
 const digest = (json: string) => createHash('md5').update(json).digest('hex')
-let data = new Map<string, string>()
+const store = { data: new Map<string, string>() }
 
 function sync(path: string): void {
   const descriptor = fs.openSync(path, 'r')
@@ -27,7 +27,7 @@ function load(): void {
   const content = fs.readFileSync(file, 'latin1')
   if (content.slice(0, 32) !== digest(content.slice(32))) throw new Error(`${file} is damaged`)
   sync(dir)
-  data = new Map(JSON.parse(content.slice(32)))
+  store.data = new Map(JSON.parse(content.slice(32)))
 }
 
 function apply(next: Map<string, string>, [word = '', key = '', value = '', ...rest]: string[], count: number): string {
@@ -52,7 +52,7 @@ function apply(next: Map<string, string>, [word = '', key = '', value = '', ...r
 }
 
 function execute(commands: string[][]): string[] {
-  const next = new Map(data)
+  const next = new Map(store.data)
   const replies = commands.map((words) => apply(next, words, words.length))
   if (!commands.some(([name = '']) => /^(?:set|del|incr)$/i.test(name))) return replies
   try {
@@ -64,7 +64,7 @@ function execute(commands: string[][]): string[] {
     return commands.map(() => '-NOTDONE the disk failed')
   }
   sync(dir)
-  data = next
+  store.data = next
   return replies
 }
 

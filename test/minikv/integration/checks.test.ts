@@ -1,0 +1,87 @@
+/** The checks of stages 1 to 4 on a program in another design than the book's, as it is and with mistakes. */
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { checkStep } from '#minikv-checks/check.node'
+
+const original = join(import.meta.dirname, '../other-design')
+
+function copyWith(text: string, replacement: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  cpSync(original, folder, { recursive: true })
+  const source = readFileSync(join(folder, 'main.ts'), 'utf8')
+  expect(source.split(text), `main.ts contains ${text} once`).toHaveLength(2)
+  writeFileSync(join(folder, 'main.ts'), source.replace(text, replacement))
+  return { folder, line: source.slice(0, source.indexOf(text)).split('\n').length }
+}
+
+async function failureOf(options: Parameters<typeof checkStep>[0]) {
+  const { checks } = await checkStep(options)
+  const failure = checks.find(({ state }) => state === 'failed')?.failure
+  if (failure === undefined) return expect.fail('every check passed')
+  const lines = failure.text.split('\n')
+  expect(lines.length).toBeLessThanOrEqual(16)
+  expect(lines.filter((line) => line.length > 76 || line.includes(tmpdir()))).toEqual([])
+  return failure
+}
+
+test('a store with synchronous calls and snapshots passes steps 1a to 4b', async () => {
+  const { passed, checks } = await checkStep({ folder: original, step: '4b' })
+  expect(checks.filter(({ state }) => state !== 'passed')).toEqual([])
+  expect([...new Set(checks.map(({ step }) => step))]).toEqual(['4b', '1a', '1b', '2a', '2b', '3a', '3b', '4a'])
+  expect(passed).toBe(true)
+})
+
+test.for([
+  ['2a', 'has no checksum', 'content.slice(0, 32) !== digest(content.slice(32))', 'false', 'after damage'],
+  ['2b', 'does not sync after a kill', 'sync(dir)\n  store.data = new Map', 'store.data = new Map', 'survives a power'],
+  [
+    '3a',
+    'decodes a chunk as UTF-8',
+    "input += chunk.toString('latin1')",
+    'input += chunk',
+    'keys and values are bytes',
+  ],
+  ['3b', 'buffers without a limit', 'input.length > LIMIT', 'false', 'more than 1 MiB'],
+  [
+    '4a',
+    'changes its data before the disk',
+    'const next = new Map(store.data)',
+    'const next = store.data',
+    'replies stay true',
+  ],
+  ['4b', 'ignores backpressure', 'socket.pause()', 'socket.resume()', 'stops reading'],
+] as const)('step %s fails a store that %s', async ([step, , text, replacement, promise]) => {
+  const failure = await failureOf({ folder: copyWith(text, replacement).folder, step, only: true })
+  expect(failure.text).toContain(promise)
+})
+
+test.for([
+  ['a synchronous loop', 'for (;;) Math.sqrt(2)', 'endless loop'],
+  ['a loop of microtasks', 'void (async () => { for (;;) await null })()', 'endless loop'],
+  ['an exception', 'setTimeout(() => JSON.parse("{"))', 'crashed: SyntaxError'],
+  ['a syntax error', 'const = 1', 'cannot be loaded'],
+  ['the import of a package', "await import('ioredis')", 'imports "ioredis"'],
+] as const)('%s is reported with its line', async ([, code, message]) => {
+  const { folder, line } = copyWith('const LIMIT =', `${code}\nconst LIMIT =`)
+  const failure = await failureOf({ folder, step: '1a' })
+  expect(failure.text).toContain(message)
+  expect(failure.place).toEqual({ file: 'main.ts', line })
+})
+
+test('a failure has a replay file, and its seed repeats it', async () => {
+  const { folder } = copyWith('sync(dir)\n  store.data = new Map', 'store.data = new Map')
+  const options = { folder, step: '2b', names: /after a kill/, replayFolder: join(folder, 'replays') }
+  const failure = await failureOf(options)
+  expect(existsSync(failure.replayFile ?? '')).toBe(true)
+  expect(await failureOf({ ...options, seed: failure.seed })).toEqual(failure)
+})
+
+test('a signal ends the checks', async () => {
+  const controller = new AbortController()
+  const onResult = () => controller.abort(new Error('saved again'))
+  const running = checkStep({ folder: original, step: '4b', signal: controller.signal, onResult })
+  await expect(running).rejects.toThrow('saved again')
+})
