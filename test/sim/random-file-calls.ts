@@ -64,7 +64,8 @@ class Caller {
       ['mkdir', join(this.#folder, this.#pick(['d', 'd/e']))],
       ['readdir', this.#pick([path, this.#folder]), { withFileTypes: this.#random.chance(0.5) }],
       ['readdir', this.#folder, { recursive: true }],
-      [this.#pick(['rename', 'rename', 'link', 'copyFile']), path, other],
+      [this.#pick(['rename', 'rename', 'link']), path, other],
+      [isFolder(path) ? 'rename' : 'copyFile', path, other], // libuv deletes the target when it fails to copy a folder
       [this.#pick(['unlink', 'rmdir', 'access', 'realpath', 'readlink']), path],
       [this.#pick(['stat', 'lstat']), path, { bigint: recursive }],
       ['rm', join(this.#folder, this.#pick(['a', 'd', 'b'])), { recursive, force: this.#random.chance(0.5) }],
@@ -109,6 +110,10 @@ class Caller {
   #pick<T>(choices: readonly T[]): T {
     return choices[this.#random.integer(0, choices.length)] as T // the index is in range
   }
+}
+
+function isFolder(path: string): boolean {
+  return fs.existsSync(path) && fs.statSync(path).isDirectory()
 }
 
 function call(style: string, method: string, args: readonly unknown[]): unknown {

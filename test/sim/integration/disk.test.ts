@@ -63,7 +63,7 @@ test('random calls have the same results as on a real disk', async () => {
     return all
   }
   const [simulated, folder] = [await inClient(inSimulation, hosts()), application({})]
-  for (const seed of seeds) expect(simulated[seed], `seed ${seed}`).toEqual(await makeRandomCalls(folder, seed))
+  for (const seed of seeds) expect.soft(simulated[seed], `seed ${seed}`).toEqual(await makeRandomCalls(folder, seed))
 })
 
 describe('a disk', () => {
