@@ -89,6 +89,8 @@ export class HostProcess {
   hasUnixSockets = false
   /** Only a program of `sim.process` has one. It outlasts the process, so that a late callback can't reach the real disk. */
   files: FileSystem | undefined
+  /** Whether the end of the process closes its real files and kills its children. */
+  releasesResources = false
   #isIdleCheckDue = false
   #isExiting = false
   #os: OperatingSystem | undefined

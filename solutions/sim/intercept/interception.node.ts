@@ -8,6 +8,7 @@ import timers from 'node:timers'
 import type { Setup } from '#sim/api'
 import { currentProcess } from '#sim/host-process.node'
 import { patchAgents } from '#sim/intercept/agents.node'
+import { patchChildProcesses } from '#sim/intercept/children.node'
 import { patchClock } from '#sim/intercept/clock.node'
 import { GlobalDispatchers } from '#sim/intercept/dispatchers.node'
 import { patchDns, patchUdp } from '#sim/intercept/dns.node'
@@ -89,6 +90,7 @@ class Interception {
     for (const patch of [patchNet, patchAgents, patchDns, patchUdp, patchFileSystem]) patch(this.#networkPatches)
     this.#dispatchers.patch(this.#networkPatches)
     for (const patch of [patchClock, patchGlobalRandom, patchProcess, patchWebAssembly]) patch(this.#patches, realms)
+    patchChildProcesses(this.#patches)
     this.#patchRefresh()
     syncBuiltinESMExports()
     this.#sharedTimers.adoptKnown()

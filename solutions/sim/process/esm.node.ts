@@ -63,6 +63,29 @@ export function rewriteScript(source: string): string {
   return rewriter.result()
 }
 
+/**
+ * Completes the value of `IMPORT`, for `import()` in code that is evaluated at run time. Programs write
+ * `new Function('name', 'return import(name)')` so that TypeScript doesn't turn the call into `require`.
+ */
+export function withEvaluators(dynamicImport: (specifier: unknown) => Promise<unknown>): object {
+  const rewrite = (code: unknown) => (typeof code === 'string' ? rewriteScript(code) : code)
+  const evaluate = (code: unknown, unchanged: () => unknown): unknown => {
+    const rewritten = rewrite(code)
+    return rewritten === code ? unchanged() : Function(IMPORT, 'return eval(arguments[1])')(dynamicImport, rewritten)
+  }
+  const createFunction = (_: unknown, args: string[]) => {
+    const plain = Function(...args)
+    return Object(evaluate(`(${plain})`, () => plain))
+  }
+  const wrap = (callee: unknown): unknown => {
+    if (callee === Function)
+      return new Proxy(Function, { construct: createFunction, apply: (_, __, args) => createFunction(_, args) })
+    if (typeof callee !== 'function' || callee.name !== 'eval') return callee
+    return (code: unknown) => evaluate(code, () => callee(code))
+  }
+  return Object.assign(dynamicImport, { rewrite, wrap })
+}
+
 class Rewriter {
   readonly links: Links = { specifiers: [], imports: [], reexports: [], stars: [] }
   readonly exports: (readonly [name: string, local: string])[] = []
@@ -100,7 +123,24 @@ class Rewriter {
       const callee = type.endsWith('CallExpression') ? Reflect.get(node, 'callee') : undefined
       if (imported.has(callee?.name))
         this.#replace(callee.start, callee.end, `${statementStarts.has(callee.start) ? '0,' : ''}(0,${callee.name})`)
+      else if (callee !== undefined || type === 'NewExpression') this.#rewriteEvaluation(node)
       for (const child of Object.values(node).flat()) if (typeof child?.type === 'string') nodes.push(child)
+    }
+  }
+
+  /** Passes the code that `Function` or `eval` gets through the helpers of `withEvaluators`. */
+  #rewriteEvaluation(call: SyntaxNode): void {
+    const { callee, arguments: args } = Object(call)
+    const named = callee.type === 'SequenceExpression' ? callee.expressions.at(-1) : callee
+    if (named.type !== 'Identifier' || (named.name !== 'Function' && named.name !== 'eval')) return
+    const [code] = args
+    if (callee.name !== 'eval') {
+      const wrapped = `${IMPORT}.wrap(${named.name})`
+      this.#replace(named.start, named.end, call.type === 'NewExpression' ? `(${wrapped})` : wrapped)
+    } else if (code !== undefined && code.type !== 'SpreadElement') {
+      // A direct `eval` has to stay one, and sees the variable itself.
+      this.#replace(code.start, code.start, `${IMPORT}.rewrite((`)
+      this.#replace(code.end, code.end, '))')
     }
   }
 

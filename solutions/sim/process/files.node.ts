@@ -1,6 +1,6 @@
 /** What a program of `sim.process` has to itself in the file system: its working directory, its open files and its disk. */
 import fs from 'node:fs'
-import { resolve, sep } from 'node:path'
+import { isAbsolute, join, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isUint8Array } from 'node:util/types'
 import type { Disk } from '#sim/disk/disk'
@@ -24,10 +24,9 @@ export class ProcessFiles implements FileSystem {
   readonly #realFolder = process.cwd()
   #folder = this.#realFolder
 
-  /** Without `closesFiles`, the real files that the process opens stay open after its end. */
-  constructor(host: HostProcess, disk: Disk | undefined, closesFiles: boolean) {
+  constructor(host: HostProcess, disk: Disk | undefined) {
     this.#mount = disk && new Mount(host, disk)
-    this.#realFiles = closesFiles ? new RealFiles(host) : undefined
+    this.#realFiles = host.releasesResources ? new RealFiles(host) : undefined
   }
 
   get hasDisk(): boolean {
@@ -48,12 +47,19 @@ export class ProcessFiles implements FileSystem {
     const mount = this.#mount
     const count = TWO_PATHS.has(call.method) ? 2 : 1
     const paths = given.slice(0, count).map((each) => this.#resolve(each, call))
-    const args = [...paths, ...given.slice(count)]
-    if (mount !== undefined && isOnDisk(mount, call, paths, given[1])) return callDisk(mount, call, args)
-    const realArgs = this.#folder === this.#realFolder ? given : args
-    // The target of a symbolic link is relative to the link.
-    const kept = call.method === 'symlink' ? realArgs.with(0, given[0]) : realArgs
-    return this.#realFiles === undefined ? real(...kept) : this.#realFiles.call(call, kept, real)
+    if (mount !== undefined && isOnDisk(mount, call, paths, given[1]))
+      return callDisk(mount, call, [...paths, ...given.slice(count)])
+    const first = call.method === 'symlink' || call.method === 'glob' ? 1 : 0 // a link's target and a pattern are not paths
+    const realArgs = given.map((each, index) => (index >= first && index < count ? this.#forNode(each) : each))
+    return this.#realFiles === undefined ? real(...realArgs) : this.#realFiles.call(call, realArgs, real)
+  }
+
+  /** Node would look for a relative path in the real working directory. */
+  #forNode(path: unknown): unknown {
+    if (this.#folder === this.#realFolder || !(typeof path === 'string' || isUint8Array(path))) return path
+    if (path.length === 0 || isAbsolute(Buffer.from(path).toString())) return path
+    const prefix = join(this.#folder, sep)
+    return typeof path === 'string' ? prefix + path : Buffer.concat([Buffer.from(prefix), path])
   }
 
   /** Makes a path absolute, and leaves anything else as it is, for Node to use or reject. */

@@ -5,6 +5,7 @@ import { dirname, join, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { outsideHosts } from '#sim/host-process.node'
 import type { Compiler } from '#sim/process/compiler.node'
+import { withEvaluators } from '#sim/process/esm.node'
 import { overlay, type ProcessGlobals } from '#sim/process/globals.node'
 import { EsModule, type ModuleRecord, type Namespace, requiredModule } from '#sim/process/module-record.node'
 import { packageNameOf } from '#sim/process/resolve.node'
@@ -173,7 +174,7 @@ export class Loader {
     const { process, global } = this.#globals
     return this.#compiler
       .compile(file)
-      .instantiate(process, global, global, dynamicImport, imports && this.#metaOf(file), imports)
+      .instantiate(process, global, global, withEvaluators(dynamicImport), imports && this.#metaOf(file), imports)
   }
 
   #metaOf(filename: string): object {

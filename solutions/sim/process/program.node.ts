@@ -24,8 +24,8 @@ export function prepareProgram(
       host.hasActed = true
       host.exitsWhenIdle = true
       host.checkIdle()
-      // A shared package may keep a file open for later processes.
-      const files = new ProcessFiles(host, disk, share.length === 0)
+      host.releasesResources = share.length === 0 // a shared package may keep them for later processes
+      const files = new ProcessFiles(host, disk)
       host.files = files
       const own = globals.create(host, [file, ...args], env, files)
       const loader = new Loader(compiler, file, own, share, files.hasDisk)

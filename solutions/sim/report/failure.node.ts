@@ -48,7 +48,7 @@ export function createFailure(failed: FailedSeed): SimulationFailure {
   ]
   const violated = [
     [`seed ${seed} ${headline(violation)}`, ...indent(`At ${untilMs.toFixed(1)} ms: ${explain(failed)}`.split('\n'))],
-    failed.hints ?? [],
+    [...(failed.hints ?? []), ...outsideWork(failed)],
     faults.length === 0 ? ['It needs no random fault.'] : [faultsTitle, ...indent(faults.map(({ text }) => text))],
     ...history,
     [`Replay it with the option { seed: ${seed} }, or with:`, ...indent([command]), ...files],
@@ -95,6 +95,14 @@ function explain({ violation: { kind, seen, cause }, outcome }: FailedSeed): str
   if (outcome.hits.length > 0 && NETWORK_ERROR.test(lines.join()))
     lines.push('A fault can make any request fail. Catch the error, and retry or give up as a real program would.')
   return lines.join('\n')
+}
+
+/** The reports of a stuck or nondeterministic run already name everything that is not simulated. */
+function outsideWork({ violation: { kind }, outcome }: FailedSeed): readonly string[] {
+  const used = outcome.suspects.filter((suspect) => /a child process|a worker thread/.test(suspect))
+  if (used.length === 0 || kind === 'stuck' || kind === 'nondeterminism') return []
+  const problem = `Note that ${used.join(', and ')}, which runs outside the simulation. Simulated time does not wait for it.`
+  return [problem, 'Do that work in the process itself, or give it a host of its own with sim.process.']
 }
 
 function indent(lines: readonly string[]): readonly string[] {

@@ -1,8 +1,9 @@
 /** `sim.process`: what a process has to itself, how it ends, and its errors. `fidelity.test.ts` covers the module system. */
+import { fstatSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { type ProcessOptions, type Setup, simulate } from 'quorum/sim'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { application, CALM, failureOf, inClient } from '../support.ts'
 
 const get = async (host: string) => (await fetch(`http://${host}`, { headers: { connection: 'close' } })).json()
@@ -65,7 +66,70 @@ describe('a process has its own', () => {
   })
 })
 
+test('a process has its own working directory, which a restart resets, and which its children inherit', async () => {
+  const main = `const [fs, children] = [require('fs'), require('child_process')], before = process.cwd()
+    process.chdir(__dirname)
+    process.chdir('assets')
+    const child = children.execFileSync(process.execPath, ['-p', 'fs.readdirSync(".")[0]'], { encoding: 'utf8' }).trim()
+    ${serve("[before, require('path').resolve('..') === __dirname, await fs.promises.readFile('page', 'utf8'), child]")}`
+  const folder = process.cwd()
+  const seen = await inClient(
+    async () => [await get('b'), process.cwd()],
+    replicas({ 'main.js': main, 'assets/page': 'hi' }),
+  )
+  expect(seen).toEqual([[folder, true, 'hi', 'page'], folder])
+})
+
+test.each([
+  "new Function('name', 'return import(name)')('./state.mjs')",
+  'Function(\'return import("./state.mjs")\')()',
+  "((name) => eval('import(name)'))('./state.mjs')",
+  '(0, eval)(\'import("./state.mjs")\')',
+])('%s loads the module for the process', async (load) => {
+  const files = {
+    'main.cjs': serve(`[(await ${load}).next(), new Function('a', 'return a')(7), (0, eval)('typeof require')]`),
+    'state.mjs': 'let count = 0; export const next = () => ++count',
+  }
+  const seen = await inClient(async () => [await get('a'), await get('a'), await get('b')], replicas(files))
+  expect(seen).toEqual([1, 2, 1].map((count) => [count, 7, 'undefined']))
+})
+
+test('a failure report names a child process, which ends with its parent', async () => {
+  const main = serve("require('child_process').fork(__dirname + '/job.js', { execArgv: [], stdio: 'ignore' }).pid")
+  const [setup, children] = [
+    replicas({ 'main.js': main, 'job.js': 'setTimeout(() => {}, 60_000)' }),
+    Array.of<number>(),
+  ]
+  const { message } = await failureOf(CALM, (sim) => {
+    setup(sim)
+    sim.client('ada', async () => [children.push(Number(await get('a'))), await get('b')])
+    sim.atEnd('the job is done', () => false)
+  })
+  expect(message).toMatch(/a used a child process/)
+  for (const pid of children) await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow('ESRCH'))
+})
+
 describe('a process that ends', () => {
+  test('closes its real files', async () => {
+    const main = `const fs = require('fs'), opened = [fs.openSync(__filename)]
+      fs.open(__filename, (_, descriptor) => opened.push(descriptor))
+      fs.promises.open(__filename).then((handle) => opened.push((globalThis.handle = handle).fd))
+      ${serve('opened')}`
+    const inodeOf = (descriptor: number) => {
+      try {
+        return fstatSync(descriptor).ino
+      } catch {
+        return undefined
+      }
+    }
+    const files = await inClient(
+      async () => Array.from<number>(Object(await get('a'))).map((fd) => [fd, inodeOf(fd)] as const),
+      replicas({ 'main.js': main }),
+    )
+    expect(files.map(([, inode]) => typeof inode)).toEqual(['number', 'number', 'number'])
+    await vi.waitFor(() => expect(files.filter(([fd, inode]) => inodeOf(fd) === inode)).toEqual([]))
+  })
+
   const ending = (how: string, options?: ProcessOptions) =>
     replicas({ 'main.js': serve(`request.url === '/end' ? ${how} : process.pid`) }, options)
   const endAfterFault = async (sim: Parameters<Setup>[0]) => {
