@@ -57,7 +57,7 @@ export function rewriteModule(source: string): { readonly code: string; readonly
 
 /** Redirects the `import()` calls of a CommonJS module. */
 export function rewriteScript(source: string): string {
-  if (!/(?<![\w$.])import\s*\(/.test(source.replace(JSDOC_TYPE, ''))) return source
+  if (!mentionsImport(source)) return source
   const rewriter = new Rewriter(source)
   rewriter.rewriteExpressions(parse(source, { allowReturnOutsideFunction: true, attachComment: false }).program)
   return rewriter.result()
@@ -86,6 +86,10 @@ export function withEvaluators(dynamicImport: (specifier: unknown) => Promise<un
   return Object.assign(dynamicImport, { rewrite, wrap })
 }
 
+function mentionsImport(source: string): boolean {
+  return /(?<![\w$.])import\s*\(/.test(source.replace(JSDOC_TYPE, ''))
+}
+
 class Rewriter {
   readonly links: Links = { specifiers: [], imports: [], reexports: [], stars: [] }
   readonly exports: (readonly [name: string, local: string])[] = []
@@ -112,6 +116,7 @@ class Rewriter {
 
   rewriteExpressions(program: Program): void {
     const imported = new Set(this.links.imports.map(({ name }) => name))
+    const mayEvaluateImport = mentionsImport(this.#source)
     const statementStarts = new Set<unknown>()
     const nodes: SyntaxNode[] = [program]
     for (let node = nodes.pop(); node !== undefined; node = nodes.pop()) {
@@ -123,7 +128,7 @@ class Rewriter {
       const callee = type.endsWith('CallExpression') ? Reflect.get(node, 'callee') : undefined
       if (imported.has(callee?.name))
         this.#replace(callee.start, callee.end, `${statementStarts.has(callee.start) ? '0,' : ''}(0,${callee.name})`)
-      else if (callee !== undefined || type === 'NewExpression') this.#rewriteEvaluation(node)
+      else if (mayEvaluateImport && (callee !== undefined || type === 'NewExpression')) this.#rewriteEvaluation(node)
       for (const child of Object.values(node).flat()) if (typeof child?.type === 'string') nodes.push(child)
     }
   }

@@ -29,10 +29,6 @@ export class ProcessFiles implements FileSystem {
     this.#realFiles = host.releasesResources ? new RealFiles(host) : undefined
   }
 
-  get hasDisk(): boolean {
-    return this.#mount !== undefined
-  }
-
   readonly cwd = (): string => this.#folder
 
   readonly chdir = (folder: unknown): void => {

@@ -30,7 +30,6 @@ export class Loader {
   readonly #entry: string
   readonly #globals: ProcessGlobals
   readonly #shared: ReadonlySet<string>
-  readonly #hasDisk: boolean
   readonly #cache: Record<string, CommonJsModule | undefined> = Object.create(null)
   readonly #records = new Map<string, ModuleRecord>()
   /** What differs in the process's `node:module`. Packages such as module-alias replace `_resolveFilename`. */
@@ -46,11 +45,10 @@ export class Loader {
     register: () => {},
   }
   readonly #nodeModule = overlay(Module, this.#hooks)
-  /** The real graceful-fs may have copied Node's functions before the simulation, and would then bypass the disk. */
+  /** The real graceful-fs may have copied Node's functions before the simulation, and would then bypass `ProcessFiles`. */
   readonly #gracefulFs = overlay(fs, { gracefulify: (target: unknown) => target })
 
-  constructor(compiler: Compiler, entry: string, globals: ProcessGlobals, shared: readonly string[], hasDisk: boolean) {
-    this.#hasDisk = hasDisk
+  constructor(compiler: Compiler, entry: string, globals: ProcessGlobals, shared: readonly string[]) {
     this.#compiler = compiler
     this.#entry = entry
     this.#globals = globals
@@ -76,7 +74,7 @@ export class Loader {
     if (known !== undefined) return known.exports
     if (file === 'node:process') return this.#globals.process
     if (file === 'node:module') return this.#nodeModule
-    if (this.#hasDisk && specifier === 'graceful-fs') return this.#gracefulFs
+    if (specifier === 'graceful-fs') return this.#gracefulFs
     if (this.#isShared(file, specifier)) return outsideHosts(() => createRequire(this.#entry)(file))
     const isEsm = this.#compiler.compile(file).links !== undefined
     const module = this.#createModule(file, parent)
