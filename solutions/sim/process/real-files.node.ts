@@ -61,7 +61,7 @@ export class RealFiles {
         this.#descriptors.set(descriptor, undefined)
       }
       for (const handle of this.#handles) {
-        handle.close().catch(() => {}) // nobody is left to tell
+        handle.close().catch(() => {}) // the process that would get the error has ended
       }
     })
   }
