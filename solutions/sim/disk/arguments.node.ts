@@ -38,6 +38,7 @@ export function optionsOf(value: unknown): Options {
   return options
 }
 
+/** Returns the bits for a string such as `a+`. The default is `r`. */
 export function flagsOf(flags: unknown): number {
   if (typeof flags === 'number') return flags
   const text = flags ?? 'r'
@@ -47,6 +48,7 @@ export function flagsOf(flags: unknown): number {
   return Object.entries(letters).reduce((all, [letter, bits]) => (text.includes(letter) ? all | bits : all), access)
 }
 
+/** Reads a mode, which is a number or a string of octal digits. */
 export function permissionsOf(mode: unknown): number {
   const number = typeof mode === 'string' && /^[0-7]+$/.test(mode) ? Number.parseInt(mode, 8) : mode
   return checkedInteger(number, 'mode', 0, 2 ** 32 - 1) & 0o7777
@@ -58,17 +60,20 @@ export function positionOf(position: unknown): number | undefined {
   return typeof number === 'number' && Number.isSafeInteger(number) && number >= 0 ? number : undefined
 }
 
+/** Returns a buffer's bytes without copying them. */
 export function viewOf(buffer: unknown): Uint8Array {
   if (!ArrayBuffer.isView(buffer)) throw invalidType('buffer', 'an instance of Buffer, TypedArray, or DataView', buffer)
   return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength)
 }
 
+/** Reads the buffers of `readv` or `writev`, without copying them. */
 export function viewsOf(buffers: unknown): readonly Uint8Array[] {
   if (!Array.isArray(buffers)) throw invalidType('buffers', 'an array of buffers', buffers)
   return buffers.map(viewOf)
 }
 
-export function bytesOf(data: unknown, { encoding }: Options): Uint8Array {
+/** Encodes a string, in UTF-8 by default. A buffer is not copied. */
+export function toBytes(data: unknown, { encoding }: Options): Uint8Array {
   if (typeof data === 'string') return Buffer.from(data, encoding && encoding !== 'buffer' ? encoding : 'utf8')
   if (ArrayBuffer.isView(data)) return viewOf(data)
   throw invalidType('data', 'of type string or an instance of Buffer, TypedArray, or DataView', data)
@@ -85,20 +90,24 @@ export function rangeOf(buffer: unknown, rest: readonly unknown[]): readonly [Ui
   return [view.subarray(offset, offset + length), positionOf(given.position)]
 }
 
+/** Throws Node's `AbortError`, with the signal's reason as its cause. */
 export function throwIfAborted({ signal }: Options): void {
   if (!signal?.aborted) return
   const error = new Error('The operation was aborted', { cause: signal.reason })
   throw Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' })
 }
 
+/** Returns a file name in the encoding that the caller has asked for. */
 export function encodedName(name: string, { encoding }: Options): string | Buffer {
   return encoding === 'buffer' ? Buffer.from(name) : Buffer.from(name).toString(encoding ?? 'utf8')
 }
 
+/** Returns an instance of Node's own class, for `readdir` with `withFileTypes`. */
 export function direntOf(name: string | Buffer, entry: Entry, parentPath: string): fs.Dirent {
   return Reflect.construct(fs.Dirent, [name, entry instanceof DiskFile ? DIRENT_FILE : DIRENT_DIRECTORY, parentPath])
 }
 
+/** The times of access and of change equal the time of modification. */
 export function statsOf(entry: Entry, { bigint }: Options): fs.Stats | fs.BigIntStats {
   const isFile = entry instanceof DiskFile
   const size = isFile ? entry.bytes.length : BLOCK_BYTES

@@ -20,11 +20,13 @@ export function notSimulated(method: string, path?: string): Error {
   return fileError('ENOSYS', [method, path], `the simulated disk of sim.process does not support ${method}`)
 }
 
+/** Returns `ERR_INVALID_ARG_TYPE`. `wanted` follows the words "must be". */
 export function invalidType(name: string, wanted: string, value: unknown): Error {
   const error = new TypeError(`The "${name}" argument must be ${wanted}. Received ${show(value)}`)
   return Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' })
 }
 
+/** Returns `ERR_INVALID_ARG_VALUE`. */
 export function invalidValue(name: string, value: unknown): Error {
   const error = new TypeError(`The argument '${name}' is invalid. Received ${show(value)}`)
   return Object.assign(error, { code: 'ERR_INVALID_ARG_VALUE' })

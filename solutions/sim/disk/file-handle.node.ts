@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events'
 import fs from 'node:fs'
 import { createInterface, type Interface } from 'node:readline'
-import { bytesOf, optionsOf } from '#sim/disk/arguments.node'
+import { optionsOf, toBytes } from '#sim/disk/arguments.node'
 import { notSimulated } from '#sim/disk/errors.node'
 import type { Mount } from '#sim/disk/mount.node'
 
@@ -62,7 +62,7 @@ export class FileHandle extends EventEmitter {
   async writeFile(data: unknown, given?: unknown): Promise<void> {
     const options = { ...optionsOf(given), flush: false }
     if (!isChunked(data)) return void (await this.#call('writeFile', data, options))
-    for await (const chunk of data) await this.#call('writeFile', bytesOf(chunk, options), options)
+    for await (const chunk of data) await this.#call('writeFile', toBytes(chunk, options), options)
   }
 
   appendFile(data: unknown, options?: unknown): Promise<void> {

@@ -75,7 +75,7 @@ export class DiskFile extends Inode {
     if (bytes.length > 0) this.#change({ offset, bytes: new Uint8Array(bytes) })
   }
 
-  truncate(size: number): void {
+  resize(size: number): void {
     if (size !== this.bytes.length) this.#change({ offset: size })
   }
 

@@ -6,7 +6,6 @@
 import { constants, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
-  bytesOf,
   direntOf,
   encodedName,
   flagsOf,
@@ -17,6 +16,7 @@ import {
   SYNCED_WRITES,
   statsOf,
   throwIfAborted,
+  toBytes,
   viewsOf,
 } from '#sim/disk/arguments.node'
 import { checkedInteger, fileError, invalidType } from '#sim/disk/errors.node'
@@ -60,7 +60,7 @@ function* writeBytes(calls: SystemCalls, descriptor: number, bytes: Uint8Array, 
 
 function write(calls: SystemCalls, descriptor: number, data: unknown, ...rest: unknown[]): Steps<number> {
   if (typeof data !== 'string') return writeBytes(calls, descriptor, ...rangeOf(data, rest))
-  return writeBytes(calls, descriptor, bytesOf(data, optionsOf(rest[1])), positionOf(rest[0]))
+  return writeBytes(calls, descriptor, toBytes(data, optionsOf(rest[1])), positionOf(rest[0]))
 }
 
 function readInto(calls: SystemCalls, descriptor: number, views: readonly Uint8Array[], position?: number) {
@@ -104,7 +104,7 @@ function readFile(calls: SystemCalls, target: Target, given?: unknown): Steps<Bu
 
 function writeFile(calls: SystemCalls, target: Target, data: unknown, given: unknown, flag = 'w'): Steps<void> {
   const options = optionsOf(given)
-  const bytes = bytesOf(data, options)
+  const bytes = toBytes(data, options)
   return (function* () {
     throwIfAborted(options)
     yield* withFile(calls, target, [options.flag ?? flag, options.mode], function* (descriptor) {

@@ -15,6 +15,7 @@ const NAME_BYTES_MAX = 255
 /** The descriptors of simulated files start here, far above the real ones. */
 export const FIRST_DESCRIPTOR = 2 ** 30
 
+/** What a descriptor stands for. It keeps its file through a rename or a removal. */
 export interface OpenFile {
   readonly entry: Entry
   readonly flags: number
@@ -180,7 +181,7 @@ export class SystemCalls {
   }
 
   #resize(file: DiskFile, size: number): void {
-    file.truncate(size)
+    file.resize(size)
     file.modifiedMs = this.#wallMs()
   }
 

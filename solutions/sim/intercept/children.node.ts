@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Patches } from '#sim/intercept/patches.node'
 
+/** Affects only the programs of `sim.process`. A detached child outlives its parent. */
 export function patchChildProcesses(patches: Patches): void {
   // All asynchronous functions of `node:child_process` call this method.
   patches.inHosts<[SpawnOptions], ChildProcess>(ChildProcess.prototype, 'spawn', (host, [options], child, real) => {

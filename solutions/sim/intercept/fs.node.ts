@@ -3,6 +3,7 @@ import fs from 'node:fs'
 import type { FileCall } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
 
+/** Patches every function that this version of Node has, so that a new one can't bypass the disk. */
 export function patchFileSystem(patches: Patches): void {
   const patch = (owner: object, key: string, call: FileCall) =>
     patches.inHosts(owner, key, ({ files }, args, _, real) => (files ? files.call(call, args, real) : real(...args)))
