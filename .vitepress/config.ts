@@ -7,6 +7,7 @@ import { exerciseChecks } from './checks/plugin.ts'
 import { challengeProgress } from './dev-server/challenge-progress.ts'
 import { readerFiles } from './dev-server/files.ts'
 import { loadingPage } from './dev-server/loading-page.ts'
+import { minikvChecks } from './dev-server/minikv.ts'
 import { liveChecks } from './dev-server/plugin.ts'
 import { replayFiles } from './dev-server/replays.ts'
 import { dottedRoutesPlugin } from './dotted-routes.ts'
@@ -16,6 +17,7 @@ import { continuedLines, literalInlineCode, noHighlightTimeout, unstyledBlocks }
 import { diagramFences } from './markdown/diagrams/fence.ts'
 import { quotingFences } from './markdown/fences.ts'
 import { numberedTitles } from './markdown/heading.ts'
+import { selectedRows } from './markdown/minikv.ts'
 import { outageCards } from './markdown/outages.ts'
 import { quizContainer } from './markdown/quiz.ts'
 import { runItNotes } from './markdown/run-it.ts'
@@ -47,7 +49,7 @@ export default defineConfigWithTheme<BookTheme>({
   head: [['meta', { name: 'color-scheme', content: 'light dark' }]],
   markdown: {
     theme: syntaxTheme,
-    codeTransformers: [noHighlightTimeout, unstyledBlocks, continuedLines],
+    codeTransformers: [noHighlightTimeout, unstyledBlocks, continuedLines, selectedRows],
     emoji: false,
     headers: { level: [2] },
     config(md) {
@@ -98,6 +100,7 @@ export default defineConfigWithTheme<BookTheme>({
       exerciseChecks(root),
       liveChecks(root),
       challengeProgress(root),
+      minikvChecks(root),
       readerFiles(root),
       replayFiles(root),
       stubFiles(root),

@@ -3,6 +3,7 @@
  *
  * - ` ```ts quote #message-passing/channel Channel.trySend `: the declaration with that name.
  * - ` ```ts signatures #message-passing/channel Channel `: the same, without bodies.
+ * - ` ```ts minikv 5b raft.ts `: what a step of minikv changes in that file.
  * - ` ```text golden 01-message-passing/balance.txt 3-9 `: a program's output.
  * - ` ```text measured 01-message-passing sleeping tasks `: the benchmark table with that title.
  *
@@ -16,6 +17,7 @@ import { readText } from '../../chapters/commands/text-file.ts'
 import { readBenchmarkTable } from './benchmark-tables.ts'
 import { memberMark } from './code.ts'
 import { quoteDeclarations } from './declarations.ts'
+import { quoteStep } from './minikv.ts'
 import { outputBlock } from './program-output.ts'
 import { resolveQuoted } from './resolve-quote.ts'
 
@@ -24,15 +26,18 @@ export interface Quoted {
   /** The source file's path from the root. */
   readonly file: string
   readonly text: string
-  /** Whether the text is code, class members without their class, or a program's output. */
-  readonly kind: 'code' | 'members' | 'output'
+  /** Whether the text is code, class members without their class, a step of minikv, or a program's output. */
+  readonly kind: 'code' | 'members' | 'step' | 'output'
   /** Describes the source to the reader. */
   readonly caption: string
+  /** The language and the options for the highlighter (default: `ts`). */
+  readonly info?: string
 }
 
 /** Reads the content that a fence's first line names. Returns `undefined` for an ordinary fence. */
 export function readFence(root: string, firstLine: string): Quoted | undefined {
   const [, kind, target, ...rest] = firstLine.trim().split(/\s+/)
+  if (kind === 'minikv') return quoteStep(root, [target ?? '', ...rest])
   if (kind !== 'quote' && kind !== 'signatures' && kind !== 'golden' && kind !== 'measured') return undefined
   if (target === undefined) throw new Error(`\`${kind}\` must be followed by a file`)
   if (kind === 'golden') return readGolden(root, target, rest[0])
@@ -84,8 +89,6 @@ function linesOf(text: string, range: string, file: string): string {
   return lines.slice(first - 1, last).join('\n')
 }
 
-const fenceInfo = { code: 'ts', members: `ts ${memberMark}` } as const
-
 /** What VitePress passes to the Markdown plugins of a page. */
 export interface PageEnvironment {
   readonly relativePath?: string
@@ -111,10 +114,10 @@ export function quotingFences(root: string): (md: MarkdownRenderer) => void {
           tokens.push(html(outputBlock(quoted.text, quoted.caption)))
           continue
         }
-        token.info = fenceInfo[quoted.kind]
+        token.info = quoted.info ?? (quoted.kind === 'members' ? `ts ${memberMark}` : 'ts')
         token.content = `${quoted.text}\n`
         const caption = `<figcaption>${quoted.caption}</figcaption></figure>\n`
-        tokens.push(html('<figure class="quoted">\n'), token, html(caption))
+        tokens.push(html(`<figure class="quoted${quoted.kind === 'step' ? ' is-step' : ''}">\n`), token, html(caption))
       }
       state.tokens = tokens
     })

@@ -16,6 +16,7 @@ const Challenge = defineAsyncComponent(() => import('./challenges/Challenge.vue'
 const ChallengeLevels = defineAsyncComponent(() => import('./challenges/ChallengeLevels.vue'))
 const ChallengeList = defineAsyncComponent(() => import('./challenges/ChallengeList.vue'))
 const Layers = defineAsyncComponent(() => import('./components/Layers.vue'))
+const MinikvChecks = defineAsyncComponent(() => import('./components/MinikvChecks.vue'))
 const Mistakes = defineAsyncComponent(() => import('./components/Mistakes.vue'))
 const RequestPath = defineAsyncComponent(() => import('./components/RequestPath.vue'))
 const WrittenModules = defineAsyncComponent(() => import('./components/WrittenModules.vue'))
@@ -34,6 +35,7 @@ const theme: Theme = {
       Quiz,
       RunItNote,
       Layers,
+      MinikvChecks,
       Mistakes,
       RequestPath,
       WrittenModules,

@@ -7,6 +7,8 @@ import { dirname, join } from 'node:path'
 import { backupFor } from './backup.ts'
 import { readCommand, runMain } from './command-line.ts'
 import { type Exercise, findExercise, readBook } from './exercises.ts'
+import { findStep } from './minikv/find-step.ts'
+import { startAt } from './minikv/start.ts'
 import { forgetProgress } from './progress.ts'
 import { readStarters, type Starter } from './starters.ts'
 import { isPristine, makeStub } from './stub.ts'
@@ -57,6 +59,7 @@ async function main(root: string, args: readonly string[]): Promise<number> {
     return values.help ? 0 : 1
   }
   const chosen = positionals.map((word) => {
+    if (word === 'minikv') return word
     const starter = starters.find(({ name }) => name === word)
     if (starter === undefined && names !== '' && /^[a-z]/i.test(word)) {
       throw new Error(
@@ -65,8 +68,10 @@ async function main(root: string, args: readonly string[]): Promise<number> {
     }
     return starter ?? findExercise(book, word)
   }) // validate all before resetting any
-  for (const each of chosen)
-    console.log('mine' in each ? resetChallenge(root, each) : resetExercise(root, each).join('\n'))
+  for (const each of chosen) {
+    if (each === 'minikv') console.log(startAt(root, findStep('1a')))
+    else console.log('mine' in each ? resetChallenge(root, each) : resetExercise(root, each).join('\n'))
+  }
   return 0
 }
 

@@ -8,6 +8,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readCommand, runMain } from './command-line.ts'
 import { type Chapter, readBook } from './exercises.ts'
+import { MINE, OURS } from './minikv/folder.ts'
+import { programBefore } from './minikv/program.ts'
 import { readStarters } from './starters.ts'
 import { isPristine, makeStub } from './stub.ts'
 
@@ -20,7 +22,7 @@ export interface StubState {
   readonly state: 'in step' | 'missing' | 'stale' | 'edited'
 }
 
-/** Compares each reader's file with the stub generated from its reference, or with the challenge's starter. */
+/** Compares each reader's file with the stub generated from its reference, or with its starter. */
 export function compareStubs(root: string, book: readonly Chapter[] = readBook(root)): readonly StubState[] {
   const stubs = book
     .flatMap((chapter) => chapter.exercises)
@@ -30,7 +32,9 @@ export function compareStubs(root: string, book: readonly Chapter[] = readBook(r
         text: makeStub(exercise, module, readFileSync(join(root, module.reference), 'utf8')),
       })),
     )
-  return [...stubs, ...readStarters(root)].map(({ mine, text }) => ({
+  const minikv = existsSync(join(root, OURS)) ? [...programBefore(root, '1a')] : []
+  const starters = [...readStarters(root), ...minikv.map(([name, text]) => ({ mine: `${MINE}/${name}`, text }))]
+  return [...stubs, ...starters].map(({ mine, text }) => ({
     file: mine,
     expected: text,
     state: stateOf(join(root, mine), text),

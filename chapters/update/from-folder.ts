@@ -5,12 +5,14 @@
  *
  *     tsx chapters/update/from-folder.ts OLDER
  */
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import pc from 'picocolors'
 import { runMain } from '../commands/command-line.ts'
 import { type Exercise, readBook } from '../commands/exercises.ts'
 import { isPristine } from '../commands/fingerprint.ts'
+import { clearProgram, entriesOf, hasOnly, MINE } from '../commands/minikv/folder.ts'
+import { programBefore } from '../commands/minikv/program.ts'
 import { progressFile } from '../commands/progress.ts'
 import { readStarters } from '../commands/starters.ts'
 import { makeStub } from '../commands/stub.ts'
@@ -45,10 +47,26 @@ export function importFromFolder(older: string, root: string): string {
     }
   }
   const added = copyAdded(older, root, new Set([...olderStubs.keys(), ...newerStubs.keys()]))
+  const minikv = importMinikv(older, root)
+  if (minikv === 'brought') brought.push(`${MINE}/`)
+  if (minikv === 'left') left.push(`${MINE}/`)
   if (!existsSync(join(root, progressFile)) && existsSync(join(older, progressFile))) {
     copyFileSync(join(older, progressFile), join(root, progressFile))
   }
   return formatReport({ older, settled, exercises, brought: [...brought, ...added], left })
+}
+
+/** Copies the reader's minikv as a whole, unless they have started one here too. */
+function importMinikv(older: string, root: string): 'brought' | 'left' | 'unchanged' {
+  const [from, to] = [join(older, MINE), join(root, MINE)]
+  if (entriesOf(from).length === 0) return 'unchanged'
+  const starter = programBefore(root, '1a')
+  if (hasOnly(from, starter)) return 'unchanged'
+  if (entriesOf(to).length > 0 && !hasOnly(to, starter)) return 'left'
+  clearProgram(to)
+  mkdirSync(to, { recursive: true })
+  cpSync(realpathSync(from), realpathSync(to), { recursive: true, dereference: true, force: false })
+  return 'brought'
 }
 
 function readExercises(root: string): readonly Exercise[] {

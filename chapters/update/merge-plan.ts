@@ -41,6 +41,10 @@ export function planMerge(mine: Texts, versions: Versions): ReadonlyMap<string, 
   const works = findEditedFiles(mine, versions)
   const settled = new Map<string, FilePlan>()
   for (const [file, text] of mine) {
+    if (file.startsWith('chapters/minikv/')) {
+      settled.set(file, { as: 'mine', notes: [] }) // the whole program is the reader's, whatever happens to the starter
+      continue
+    }
     const isWork = works.some((work) => work.file === file)
     const as = isWork ? 'book' : undefined // assume that the file moved; the next loop overrides this otherwise
     settled.set(file, as ? { as, notes: [] } : settleOther(versions.older.get(file), text, versions.newer.get(file)))

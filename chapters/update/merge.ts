@@ -43,7 +43,7 @@ function isSame(one: Lines, other: Lines): boolean {
 }
 
 /** Maps each line of `old` to its index in `text`, if it has one, using a longest common subsequence (LCS). */
-function matches(old: Lines, text: Lines): readonly (number | undefined)[] {
+export function matches(old: Lines, text: Lines): readonly (number | undefined)[] {
   const found: (number | undefined)[] = old.map(() => undefined)
   const shorter = Math.min(old.length, text.length)
   let start = 0

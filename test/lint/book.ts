@@ -11,7 +11,7 @@ export const demo = /^chapters\/\d\d-[\w-]+\/demo\.ts$/
 
 /** A file that the reader edits. It is exempt from the rules, which apply to the solution that it is generated from. */
 export const readersFile =
-  /^chapters\/(?:\d\d-[\w-]+|challenges|examples\/services)\/(?!demo\.ts$|ladder\/)(?:[\w-]+\/)*[\w.-]+\.ts$/
+  /^chapters\/(?:\d\d-[\w-]+|challenges|examples\/services)\/(?!demo\.ts$|ladder\/)(?:[\w-]+\/)*[\w.-]+\.ts$|^chapters\/minikv[./]/
 
 /** Only these files may use the real clock, randomness, network, disk or threads. */
 export const edge = /\.(?:node|browser)\.ts$/

@@ -82,7 +82,7 @@ export const namesFitEverySystem: Rule = {
   check: (tree) => {
     const known = new Map<string, string>()
     return tree.paths.flatMap((path): readonly Violation[] => {
-      if (/^chapters\/\d\d-/.test(path)) return [] // readers may add any file here
+      if (/^chapters\/(?:\d\d-|minikv[./])/.test(path)) return [] // readers may add any file here
       const twin = known.get(path.toLowerCase())
       known.set(path.toLowerCase(), path)
       const instead = 'rename the file, using ASCII letters, digits and hyphens'

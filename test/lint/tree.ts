@@ -15,7 +15,7 @@ const manifestPath = 'package.json'
 const textual = /\.(?:ts|vue|md|json|css|txt|yml|yaml)$|(?:^|\/)(?:\.[a-z]+rc|\.gitignore|run|LICENSE)$/
 
 /** Files that a reader may edit or delete. `npm run reset` restores them. */
-const readersFile = /^chapters\/\d\d-/
+const readersFile = /^chapters\/(?:\d\d-|minikv\/)/
 
 const neverRead = new Set(['.git', 'node_modules', 'dist', 'cache', '.mine-backups'])
 

@@ -1,0 +1,124 @@
+/** `npm run minikv` checks, runs and exports the key-value service that the reader writes in chapters 1 to 6. */
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { CommandLineError, flagsConsumedByNpm, readCommand, runMain } from './command-line.ts'
+import { forShell } from './for-shell.ts'
+import { findStep } from './minikv/find-step.ts'
+import { MINE, OURS } from './minikv/folder.ts'
+import { currentStep } from './minikv/passes.ts'
+import { STEPS } from './minikv/steps.ts'
+import { isLinked, root } from './root.ts'
+
+const USAGE = `npm run minikv                 checks your current step, again on every save
+npm run minikv check [STEP]    checks a step once
+    -- --seed N                replays one run
+    -- --seeds N               tries N seeds for each random check
+npm run minikv run [-- FLAGS]  runs your main.ts with these flags
+npm run minikv cluster         starts three nodes that you can kill
+    -- --port N                moves their ports (default: 6401 to 6403)
+npm run minikv start STEP      backs up your code, and gives you ours from
+                               before that step
+npm run minikv compare [STEP]  compares your code with ours after that step
+npm run minikv export FOLDER   writes your service as a project of its own
+
+Add the word ours to check, run or cluster to use our finished program.
+Your program is in ${MINE}/. Its steps are:
+${STEPS.map(({ id, title }) => `  ${id}  ${title}`).join('\n')}`
+
+/** npm runs a script in the book's folder, but paths are relative to where the user typed them. */
+const cwd = isLinked ? root : (process.env.INIT_CWD ?? process.cwd())
+
+async function main([command, ...args]: readonly string[]): Promise<number> {
+  if (command === 'help' || [command, ...args].includes('--help')) {
+    console.log(forShell(USAGE))
+    return 0
+  }
+  const name = `npm run minikv ${command}`
+  const word = (what: string) => readCommand(args, { name, options: {}, positionals: [1, what] }).positionals[0]
+  switch (command) {
+    case undefined: {
+      const { untilInterrupted } = await import('./minikv/check-once.ts')
+      await (await import('./minikv/check.ts')).watch(root, untilInterrupted())
+      return 0
+    }
+    case 'check':
+      return checkOnce(args)
+    case 'cluster':
+      return startCluster(args)
+    case 'start': {
+      const id = word('one step')
+      if (id === undefined) throw new CommandLineError(`${name} needs a step, such as 2a`)
+      console.log((await import('./minikv/start.ts')).startAt(root, findStep(id)))
+      return 0
+    }
+    case 'compare': {
+      const id = word('one step')
+      const { compareWithOurs } = await import('./minikv/compare.ts')
+      const text = compareWithOurs(root, id === undefined ? currentStep(root) : findStep(id))
+      await new Promise((done) => process.stdout.write(`${text}\n`, done)) // a pager takes its time
+      return 0
+    }
+    default: {
+      const meant = /^\d[a-z]$|^ours$|^--seed/.test(command) ? `; try npm run minikv check ${command}` : ''
+      throw new CommandLineError(`npm run minikv has no command "${command}"${meant}\n\n${USAGE.split('\n\n')[0]}`)
+    }
+  }
+}
+
+async function checkOnce(args: readonly string[]): Promise<number> {
+  const { parseSeeds, SEED_FLAGS, untilInterrupted } = await import('./minikv/check-once.ts')
+  const { isOurs, rest } = takeOurs(args)
+  const name = 'npm run minikv check'
+  const { values, positionals } = readCommand(rest, { name, options: SEED_FLAGS, positionals: [1, 'one step'] })
+  const step = positionals[0] === undefined ? undefined : findStep(positionals[0])
+  const { check } = await import('./minikv/check.ts')
+  return (await check(root, { step, isOurs, ...parseSeeds(values), signal: untilInterrupted() })) ? 0 : 1
+}
+
+async function startCluster(args: readonly string[]): Promise<number> {
+  const { isOurs, rest } = takeOurs(args)
+  const command = `npm run minikv cluster${isOurs ? ' ours' : ''}`
+  const options = { port: { type: 'string' } } as const
+  const { values } = readCommand(rest, { name: command, options, positionals: [0, 'only the word ours'] })
+  const { runCluster } = await import('./minikv/cluster.ts')
+  const advice = 'A cluster needs step 5a. To try our program, run npm run minikv cluster ours'
+  return runCluster({
+    program: [...process.execArgv, mainFileOf(isOurs)], // these flags load TypeScript
+    cwd: root,
+    data: `.data/minikv-cluster${isOurs ? '/ours' : ''}`, // the reader's log may have another format
+    port: values.port,
+    command,
+    advice: `All nodes have exited.${isOurs ? '' : ` ${advice}`}`,
+  })
+}
+
+/** Runs the program in this process, so that it gets the terminal, the signals and the exit code without a go-between. */
+async function runProgram([first, ...others]: readonly string[]): Promise<void> {
+  const typed = first === undefined ? [] : [first, ...others]
+  const text = { type: 'string' } as const
+  const consumed = flagsConsumedByNpm('npm run minikv run', { dir: text, port: text, host: text, id: text, peers: text })
+  const file = mainFileOf(first === 'ours')
+  process.argv = [process.execPath, file, ...consumed, ...(first === 'ours' ? others : typed)]
+  process.chdir(cwd)
+  await import(pathToFileURL(file).href).catch((error: unknown) => {
+    console.error(error) // with its stack, as Node would
+    process.exit(1)
+  })
+}
+
+/** Removes the word `ours`. `mine`, which other commands take, is the default here. */
+function takeOurs(args: readonly string[]): { readonly isOurs: boolean; readonly rest: readonly string[] } {
+  return { isOurs: args.includes('ours'), rest: args.filter((arg) => arg !== 'ours' && arg !== 'mine') }
+}
+
+function mainFileOf(isOurs: boolean): string {
+  const file = `${isOurs ? OURS : MINE}/main.ts`
+  if (existsSync(join(root, file))) return join(root, file)
+  throw new Error(`${file} is missing. Restore it, or begin again with npm run minikv start 1a`)
+}
+
+const words = process.argv.slice(2)
+if (process.env.npm_config_ours) throw new CommandLineError('ours is a word, not a flag; write it without dashes')
+if (words[0] === 'run') await runProgram(words.slice(1))
+else runMain(() => main(words))

@@ -1,0 +1,79 @@
+/** Reads and writes the folder of a minikv program. */
+import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { backupFor } from '../backup.ts'
+import { fingerprint } from '../fingerprint.ts'
+import { readText } from '../text-file.ts'
+
+/** The reader's program, relative to the root. */
+export const MINE = 'chapters/minikv'
+/** Our finished program, relative to the root. */
+export const OURS = 'solutions/minikv'
+
+/** The texts of a program's files, by their paths in its folder. */
+export type Files = ReadonlyMap<string, string>
+
+const SOURCE_FILE = /\.(?:[cm]?[jt]s|json)$/
+/** Stops the search in a cycle of symlinks. */
+const DEPTH_MAX = 8
+
+/** Whether an entry of the folder can be part of the program. Hidden entries, such as `.git`, are not. */
+export function isProgramEntry(name: string): boolean {
+  return !name.startsWith('.') && name !== 'node_modules' && !name.includes('.mine-backup')
+}
+
+/** Returns the source files below a folder, with LF line endings. A missing folder has none. */
+export function readSources(folder: string): Files {
+  const files = new Map<string, string>()
+  const visit = (path: string, depth: number): void => {
+    try {
+      const stats = statSync(join(folder, path))
+      if (stats.isFile() && SOURCE_FILE.test(path)) files.set(path, readText(join(folder, path)))
+      if (!stats.isDirectory() || depth === DEPTH_MAX) return
+      for (const name of readdirSync(join(folder, path)).filter(isProgramEntry).sort()) {
+        visit(path === '' ? name : `${path}/${name}`, depth + 1)
+      }
+    } catch {
+      // An editor is replacing the file, or it is unreadable. The checks report it if the program needs it.
+    }
+  }
+  visit('', 0)
+  return files
+}
+
+/** Returns a hash that changes with any of the files' names or texts. */
+export function fingerprintOfFiles(files: Files): string {
+  return fingerprint(JSON.stringify([...files.keys()].sort().map((name) => [name, files.get(name)])))
+}
+
+/** Whether the folder has exactly these files, apart from hidden entries. */
+export function hasOnly(folder: string, files: Files): boolean {
+  const isKnown = entriesOf(folder).every((name) => files.has(name))
+  return isKnown && fingerprintOfFiles(readSources(folder)) === fingerprintOfFiles(files)
+}
+
+/** Writes the files into a folder, which is created if necessary. */
+export function writeFiles(folder: string, files: ReadonlyMap<string, string | Uint8Array>): void {
+  for (const [name, content] of files) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), content)
+  }
+}
+
+/** Copies the reader's whole folder to an unused path beside it, and returns that path. */
+export function backUpMine(root: string): string {
+  const backup = backupFor(root, MINE)
+  mkdirSync(join(root, backup)) // throws if another process has just taken the name
+  cpSync(realpathSync(join(root, MINE)), join(root, backup), { recursive: true, verbatimSymlinks: true })
+  return backup
+}
+
+/** Removes the program from a folder, and leaves hidden entries. */
+export function clearProgram(folder: string): void {
+  for (const name of entriesOf(folder)) rmSync(join(folder, name), { recursive: true })
+}
+
+/** Returns the names at the top of the folder that belong to the program. */
+export function entriesOf(folder: string): readonly string[] {
+  return existsSync(folder) ? readdirSync(folder).filter(isProgramEntry) : []
+}
