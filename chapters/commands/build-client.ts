@@ -78,8 +78,8 @@ interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>
 }
 
-/** Returns an entry point and its imports as one JavaScript module. */
-export function bundle(root: string, entry: string, format: 'esm' | 'cjs' = 'esm'): string {
+/** Returns an entry point and its imports as one JavaScript module. The `external` packages stay imports. */
+export function bundle(root: string, entry: string, format: 'esm' | 'cjs' = 'esm', external: readonly string[] = CLIENT_DEPENDENCIES): string {
   const tsx = createRequire(join(root, 'package.json')).resolve('tsx')
   const esbuild = createRequire(tsx)('esbuild') as typeof Esbuild // installed with tsx; `require` is untyped
   const { outputFiles, metafile } = esbuild.buildSync({
@@ -92,7 +92,7 @@ export function bundle(root: string, entry: string, format: 'esm' | 'cjs' = 'esm
     format,
     logOverride: { 'empty-import-meta': 'error' },
     target: 'node20',
-    external: [...CLIENT_DEPENDENCIES, REDIS_STORE],
+    external: [...external, REDIS_STORE],
   })
   const foreign = Object.keys(metafile.inputs).find((path) => path.includes('node_modules/') && !BUNDLED.test(path))
   if (foreign !== undefined)

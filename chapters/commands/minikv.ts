@@ -59,6 +59,13 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
       await new Promise((done) => process.stdout.write(`${text}\n`, done)) // a pager takes its time
       return 0
     }
+    case 'export': {
+      const folder = word('one folder')
+      if (folder === undefined) throw new CommandLineError(`${name} needs a folder, such as ../minikv`)
+      const { untilInterrupted } = await import('./minikv/check-once.ts')
+      console.log(await (await import('./minikv/export.ts')).exportMine(root, cwd, folder, untilInterrupted()))
+      return 0
+    }
     default: {
       const meant = /^\d[a-z]$|^ours$|^--seed/.test(command) ? `; try npm run minikv check ${command}` : ''
       throw new CommandLineError(`npm run minikv has no command "${command}"${meant}\n\n${USAGE.split('\n\n')[0]}`)
@@ -94,12 +101,12 @@ async function startCluster(args: readonly string[]): Promise<number> {
 }
 
 /** Runs the program in this process, so that it gets the terminal, the signals and the exit code without a go-between. */
-async function runProgram([first, ...others]: readonly string[]): Promise<void> {
-  const typed = first === undefined ? [] : [first, ...others]
+async function runProgram(args: readonly string[]): Promise<void> {
+  const [first, ...others] = args
   const text = { type: 'string' } as const
   const consumed = flagsConsumedByNpm('npm run minikv run', { dir: text, port: text, host: text, id: text, peers: text })
   const file = mainFileOf(first === 'ours')
-  process.argv = [process.execPath, file, ...consumed, ...(first === 'ours' ? others : typed)]
+  process.argv = [process.execPath, file, ...consumed, ...(first === 'ours' || first === 'mine' ? others : args)]
   process.chdir(cwd)
   await import(pathToFileURL(file).href).catch((error: unknown) => {
     console.error(error) // with its stack, as Node would
@@ -119,6 +126,6 @@ function mainFileOf(isOurs: boolean): string {
 }
 
 const words = process.argv.slice(2)
-if (process.env.npm_config_ours) throw new CommandLineError('ours is a word, not a flag; write it without dashes')
-if (words[0] === 'run') await runProgram(words.slice(1))
+if (process.env.npm_config_ours) runMain(() => Promise.reject(new Error('ours is a word, not a flag; omit the dashes')))
+else if (words[0] === 'run') await runProgram(words.slice(1)).catch((error) => runMain(() => Promise.reject(error)))
 else runMain(() => main(words))

@@ -1,0 +1,128 @@
+/** `npm run minikv export FOLDER` writes the reader's service as a project that needs nothing from the book. */
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { dirname, join, resolve, sep } from 'node:path'
+import { writeWorkers } from '#minikv-checks/check.node'
+import { bundle, readManifest } from '../build-client.ts'
+import { readText } from '../text-file.ts'
+import { advance } from './check.ts'
+import type { Step } from './find-step.ts'
+import { entriesOf, MINE, writeFiles } from './folder.ts'
+import { fingerprintOfMine, isVerified, passedSteps } from './passes.ts'
+import { STEPS } from './steps.ts'
+
+/** The file that the macOS Finder leaves in folders that it has shown. */
+const FINDER = '.DS_Store'
+
+/** What `npm start` runs, and what the README says about it, by the last stage that it is for. */
+const STARTS = [
+  {
+    stage: 2,
+    script: 'node --import tsx src/main.ts',
+    what: 'reads commands at a prompt',
+    use: 'Type `SET greeting hello`, and then `GET greeting`. Ctrl+D ends the program.',
+  },
+  {
+    stage: 4,
+    script: 'node --import tsx src/main.ts --dir .data/minikv --port 6401',
+    what: 'starts a server on port 6401',
+    use: 'Connect with any Redis client, such as `redis-cli -p 6401`. The data is in `.data/minikv/`.',
+  },
+  {
+    stage: 6,
+    script: 'node tools/minikv.mjs cluster',
+    what: 'starts three nodes, on ports 6401 to 6403',
+    use: "Connect to the leader's port with any Redis client, such as `redis-cli -p 6401`. In the terminal of `npm start`, type `kill a`, `stop a` or `start a`. `npm start -- --port 7401` moves the ports. The data is in `.data/minikv-cluster/`.",
+  },
+] as const
+
+const COMPILER_OPTIONS = {
+  ...{ target: 'ES2023', module: 'ESNext', moduleResolution: 'bundler', moduleDetection: 'force', types: ['node'] },
+  lib: ['ES2023', 'ESNext.Disposable'],
+  ...{ strict: true, noEmit: true, allowImportingTsExtensions: true, resolveJsonModule: true, skipLibCheck: true },
+}
+
+/** Exports the reader's program at the last step that it passes, and returns the next steps to print. */
+export async function exportMine(root: string, cwd: string, name: string, signal: AbortSignal): Promise<string> {
+  const target = resolve(cwd, name)
+  requireEmpty(target, name)
+  if (`${target}${sep}`.startsWith(`${join(root, MINE)}${sep}`))
+    throw new Error(`${name} is inside ${MINE}/: choose a folder outside the book, such as ../minikv`)
+  const step = await lastPassingStep(root, signal)
+  if (step === undefined)
+    throw new Error(`${MINE}/ does not pass step 1a yet, so nothing was exported; run npm run minikv check 1a`)
+  requireEmpty(target, name) // the checks took a while
+  await writeProject(root, join(root, MINE), step, target)
+  return `Your service is in ${name}, with the checks up to step ${step.id}. Next:
+
+  cd ${/^[\w./\\:-]+$/.test(name) ? name : `"${name}"`}
+  npm install
+  npm start     ${startOf(step).what}
+  npm test      runs the checks`
+}
+
+function requireEmpty(target: string, name: string): void {
+  if (!existsSync(target)) return
+  if (!statSync(target).isDirectory()) throw new Error(`${name} is a file: choose another name`)
+  if (readdirSync(target).some((file) => file !== FINDER)) throw new Error(`${name} is not empty: choose another folder`)
+}
+
+async function lastPassingStep(root: string, signal: AbortSignal): Promise<Step | undefined> {
+  const recorded = passedSteps(root).at(-1)
+  const verified = recorded !== undefined && isVerified(root, recorded) ? recorded : undefined
+  console.log('Finding the last step that your program passes…')
+  const failing = await advance(root, verified, fingerprintOfMine(root), signal)
+  return STEPS[(failing === undefined ? STEPS.length : STEPS.indexOf(failing)) - 1]
+}
+
+/** Writes the program in `source` as a project into `target`, which is empty or missing. A failure leaves it empty. */
+export async function writeProject(root: string, source: string, step: Step, target: string): Promise<void> {
+  const require = createRequire(join(root, 'package.json'))
+  const parserLicense = readFileSync(join(dirname(require.resolve('@babel/parser/package.json')), 'LICENSE'))
+  const files = new Map<string, string | Uint8Array>([
+    ['package.json', json(manifestOf(root, step))],
+    ['tsconfig.json', json({ compilerOptions: COMPILER_OPTIONS, include: ['src'] })],
+    ['.gitignore', 'node_modules/\n.data/\n'],
+    ['README.md', readmeOf(root, step)],
+    ['tools/minikv.mjs', bundle(root, 'chapters/commands/minikv/exported.ts', 'esm', ['picocolors'])],
+    ['tools/license.txt', readFileSync(join(root, 'LICENSE'))],
+    ['tools/babel-parser-license.txt', parserLicense],
+  ])
+  mkdirSync(target, { recursive: true })
+  try {
+    writeFiles(target, files)
+    await writeWorkers(join(target, 'tools'))
+    for (const entry of entriesOf(source))
+      cpSync(join(source, entry), join(target, 'src', entry), { recursive: true, dereference: true })
+  } catch (error) {
+    for (const each of [...files.keys(), 'tools', 'src']) rmSync(join(target, each), { recursive: true, force: true })
+    throw error
+  }
+}
+
+function manifestOf(root: string, step: Step): object {
+  const { engines, dependencies } = readManifest(root)
+  const pinned = (...names: readonly string[]) => Object.fromEntries(names.map((each) => [each, dependencies[each]]))
+  return {
+    ...{ name: 'minikv', version: '1.0.0', private: true, type: 'module', engines },
+    scripts: { start: startOf(step).script, test: `node tools/minikv.mjs check ${step.id}`, typecheck: 'tsc' },
+    dependencies: pinned('picocolors', 'tsx'),
+    devDependencies: pinned('@types/node', 'typescript'),
+  }
+}
+
+function readmeOf(root: string, step: Step): string {
+  const rows = STEPS.map((each) => `| ${each.id} | ${each.title} | ${each.id <= step.id ? 'passed' : 'to do'} |`)
+  const { what, use } = startOf(step)
+  const values: Readonly<Record<string, string>> = { what, use, step: step.id, steps: rows.join('\n') }
+  const template = readText(join(root, 'chapters/commands/minikv/exported-readme.md'))
+  return template.replaceAll(/\{\{(\w+)\}\}/g, (_, key) => values[key] ?? '')
+}
+
+function startOf(step: Step): (typeof STARTS)[number] {
+  return STARTS.find(({ stage }) => step.stage <= stage) ?? STARTS[2]
+}
+
+function json(value: object): string {
+  return `${JSON.stringify(value, undefined, 2)}\n`
+}

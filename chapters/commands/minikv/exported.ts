@@ -1,0 +1,40 @@
+/** The entry point of `tools/minikv.mjs` in an exported project, which `npm start` and `npm test` run there. */
+import { join } from 'node:path'
+import { CommandLineError, readCommand, runMain } from '../command-line.ts'
+import { checkAndPrint, parseSeeds, SEED_FLAGS, untilInterrupted } from './check-once.ts'
+import { runCluster } from './cluster.ts'
+import { findStep } from './find-step.ts'
+import type { Subject } from './print.ts'
+
+const project = join(import.meta.dirname, '..')
+
+const SUBJECT: Subject = {
+  folder: 'src',
+  command: (step, seed) => `npm test -- ${step}${seed === undefined ? '' : ` --seed ${seed}`}`,
+}
+
+async function main([command, ...args]: readonly string[]): Promise<number> {
+  if (command === 'check') {
+    const { values, positionals } = readCommand(args, {
+      name: 'npm test',
+      options: SEED_FLAGS,
+      positionals: [2, 'one step'],
+    })
+    const step = findStep(positionals.at(-1) ?? '6c') // a step that the user adds follows the one in package.json
+    const options = { ...parseSeeds(values), folder: join(project, 'src'), signal: untilInterrupted() }
+    return (await checkAndPrint(step, SUBJECT, options)).passed ? 0 : 1
+  }
+  if (command !== 'cluster') throw new CommandLineError('usage: minikv.mjs check [STEP], or minikv.mjs cluster')
+  const options = { port: { type: 'string' } } as const
+  const { values } = readCommand(args, { name: 'npm start', options, positionals: [0, 'no arguments'] })
+  return runCluster({
+    program: ['--import', 'tsx', 'src/main.ts'],
+    cwd: project,
+    data: '.data/minikv-cluster',
+    port: values.port,
+    command: 'npm start',
+    advice: 'All nodes have exited. A cluster needs step 5a; npm test -- 5a checks it.',
+  })
+}
+
+runMain(() => main(process.argv.slice(2)))
