@@ -1,0 +1,127 @@
+/** The reader's minikv folder: what replaces it, what keeps it, and which steps it has passed. */
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import type { StepReport } from '#minikv-checks/report'
+import { compareWithOurs } from '../../chapters/commands/minikv/compare.ts'
+import { findStep } from '../../chapters/commands/minikv/find-step.ts'
+import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
+import { currentStep, fingerprintOfMine, isVerified, passedSteps, recordReport } from '../../chapters/commands/minikv/passes.ts'
+import { formatEnding } from '../../chapters/commands/minikv/print.ts'
+import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
+import { startAt } from '../../chapters/commands/minikv/start.ts'
+import { importFromFolder } from '../../chapters/update/from-folder.ts'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
+
+const book = join(import.meta.dirname, '../..')
+const WORK = { 'main.ts': '// mine\r\n', 'raft/log.ts': 'export {}\n', 'notes.txt': Buffer.from([0xff, 0xfe, 0]) }
+
+/** Returns a copy of the book in which the reader has added these files to the starter. */
+function copyWith(files: Record<string, string | Buffer> = {}): string {
+  const root = temporaryFolder('minikv')
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  for (const folder of [OURS, 'chapters/commands/minikv']) cpSync(join(book, folder), join(root, folder), { recursive: true })
+  writeFiles(root, new Map(Object.entries({ 'package.json': '{ "imports": {} }', 'chapters/tsconfig.json': '' })))
+  writeFiles(join(root, MINE), new Map([...programBefore(book, '1a'), ...Object.entries(files)]))
+  return root
+}
+
+function expectWork(folder: string): void {
+  for (const [name, content] of Object.entries(WORK)) expect(readFileSync(join(folder, name))).toEqual(Buffer.from(content))
+}
+
+/** Returns a report with one check for each step. The first step is the one that was checked. */
+function reportOf(states: Record<string, 'passed' | 'failed' | 'skipped'>): StepReport {
+  const checks = Object.entries(states).map(([step, state]) => ({ step, name: 'it works', state }))
+  return { step: checks[0]?.step ?? '', passed: checks.every(({ state }) => state === 'passed'), checks }
+}
+
+function record(root: string, states: Parameters<typeof reportOf>[0]): string {
+  recordReport(root, reportOf(states), fingerprintOfMine(root))
+  return currentStep(root).id
+}
+
+describe('starting at a step', () => {
+  test('backs up every file, never into an earlier backup, and leaves hidden files in place', () => {
+    const root = copyWith({ ...WORK, '.git/HEAD': 'mine' })
+    expect(startAt(root, findStep('5b'))).toContain(`saved in ${MINE}.mine-backup/`)
+    expect(readSources(join(root, MINE))).toEqual(programBefore(book, '5b'))
+    expect([currentStep(root).id, existsSync(join(root, MINE, '.git/HEAD'))]).toEqual(['5b', true])
+    writeFiles(join(root, MINE), new Map([['plan.md', 'second']]))
+    expect(startAt(root, findStep('5b'))).toContain(`saved in ${MINE}.mine-backup-2/`)
+    expectWork(join(root, `${MINE}.mine-backup`))
+    expect(readFileSync(join(root, `${MINE}.mine-backup-2/plan.md`), 'utf8')).toBe('second')
+  })
+
+  test('makes no backup of the starter, and recreates a deleted folder', () => {
+    const root = copyWith()
+    startAt(root, findStep('2a'))
+    rmSync(join(root, MINE), { recursive: true })
+    startAt(root, findStep('1a'))
+    expect(readdirSync(join(root, 'chapters')).filter((name) => name.startsWith('minikv'))).toEqual(['minikv'])
+    expect(readSources(join(root, MINE))).toEqual(programBefore(book, '1a'))
+  })
+})
+
+describe('a comparison', () => {
+  test('shows only the differences, whatever the line endings, and keeps edits in its own folder', () => {
+    const ours = programAfter(book, '1b')
+    const root = copyWith(Object.fromEntries([...ours].map(([name, text]) => [name, text.replaceAll('\n', '\r\n')])))
+    expect(compareWithOurs(root, findStep('1b'))).toContain('Your program is the same.')
+    writeFiles(join(root, MINE), new Map([['main.ts', `${ours.get('main.ts')}mine()\n`]]))
+    writeFiles(join(root, '.data/minikv-compare/1b'), new Map(Object.entries(WORK)))
+    const text = stripVTControlCharacters(compareWithOurs(root, findStep('1b')))
+    expect(text.match(/^[-+].*|^\w+\.ts.*/gm)).toEqual(['main.ts', '- mine()'])
+    expect(readSources(join(root, '.data/minikv-compare/1b'))).toEqual(ours)
+    expectWork(join(root, '.data/minikv-compare/1b.mine-backup'))
+  })
+})
+
+describe('an update from a folder', () => {
+  test('brings the whole program, unless the reader has started one here', () => {
+    const [older, newer, started] = [copyWith(WORK), copyWith(), copyWith({ 'main.ts': '// newer' })]
+    expect(importFromFolder(older, newer)).toMatch(/Imported your work.*\n {2}chapters\/minikv\//)
+    expectWork(join(newer, MINE))
+    expect(importFromFolder(older, started)).toMatch(/Skipped.*\n {2}chapters\/minikv\//)
+    expect([...readSources(join(started, MINE))]).toEqual([['main.ts', '// newer']])
+  })
+})
+
+describe('the current step', () => {
+  test('follows passes, and stays when the reader breaks an earlier step or tries a later one', () => {
+    const root = copyWith(WORK)
+    expect(record(root, { '1b': 'passed', '1a': 'passed' })).toBe('2a')
+    expect(record(root, { '2b': 'failed', '1a': 'skipped', '1b': 'skipped', '2a': 'skipped' })).toBe('2a')
+    expect(record(root, { '2a': 'passed', '1a': 'failed', '1b': 'skipped' })).toBe('2a')
+    expect(passedSteps(root).map(({ id }) => id)).toEqual(['1b'])
+  })
+
+  test('is verified only for the code that passed, and is the first again for the starter', () => {
+    const root = copyWith(WORK)
+    record(root, { '1a': 'passed' })
+    expect(isVerified(root, findStep('1a'))).toBe(true)
+    writeFiles(join(root, MINE), new Map([['raft/vote.ts', '']]))
+    expect([isVerified(root, findStep('1a')), currentStep(root).id]).toEqual([false, '1b'])
+    rmSync(join(root, MINE), { recursive: true })
+    writeFiles(join(root, MINE), programBefore(book, '1a'))
+    expect([passedSteps(root), currentStep(root).id]).toEqual([[], '1a'])
+  })
+})
+
+test('a long failure is shortened to the screen, and ends with its place and its replay', () => {
+  const text = Array.from({ length: 40 }, (_, line) => `event ${line}`).join('\n')
+  const failure = { text, seed: 7, place: { file: 'log.ts', line: 3 } }
+  const checks = [{ step: '2b', name: 'it syncs', state: 'failed', failure } as const, ...reportOf({ '2a': 'skipped' }).checks]
+  const subject = { folder: MINE, command: (step: string, seed?: number) => `check ${step} ${seed}` }
+  const lines = formatEnding({ step: '2b', passed: false, checks }, subject, 22).split('\n')
+  expect([lines.length, lines[0], ...lines.slice(-5)]).toEqual([
+    22,
+    '✗ it syncs',
+    'event 39',
+    '',
+    'Step 2b fails. 0 checks passed, and 1 more did not run.',
+    'place:  chapters/minikv/log.ts:3',
+    'replay: check 2b 7',
+  ])
+})
