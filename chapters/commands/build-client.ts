@@ -79,7 +79,12 @@ interface Manifest {
 }
 
 /** Returns an entry point and its imports as one JavaScript module. The `external` packages stay imports. */
-export function bundle(root: string, entry: string, format: 'esm' | 'cjs' = 'esm', external: readonly string[] = CLIENT_DEPENDENCIES): string {
+export function bundle(
+  root: string,
+  entry: string,
+  format: 'esm' | 'cjs' = 'esm',
+  external: readonly string[] = CLIENT_DEPENDENCIES,
+): string {
   const tsx = createRequire(join(root, 'package.json')).resolve('tsx')
   const esbuild = createRequire(tsx)('esbuild') as typeof Esbuild // installed with tsx; `require` is untyped
   const { outputFiles, metafile } = esbuild.buildSync({

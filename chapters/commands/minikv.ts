@@ -1,6 +1,6 @@
 /** `npm run minikv` checks, runs and exports the key-value service that the reader writes in chapters 1 to 6. */
 import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { CommandLineError, flagsConsumedByNpm, readCommand, runMain } from './command-line.ts'
 import { forShell } from './for-shell.ts'
@@ -104,7 +104,13 @@ async function startCluster(args: readonly string[]): Promise<number> {
 async function runProgram(args: readonly string[]): Promise<void> {
   const [first, ...others] = args
   const text = { type: 'string' } as const
-  const consumed = flagsConsumedByNpm('npm run minikv run', { dir: text, port: text, host: text, id: text, peers: text })
+  const consumed = flagsConsumedByNpm('npm run minikv run', {
+    dir: text,
+    port: text,
+    host: text,
+    id: text,
+    peers: text,
+  })
   const file = mainFileOf(first === 'ours')
   process.argv = [process.execPath, file, ...consumed, ...(first === 'ours' || first === 'mine' ? others : args)]
   process.chdir(cwd)

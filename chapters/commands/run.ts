@@ -17,6 +17,7 @@ import {
   respawn,
   withMine,
 } from './mine.ts'
+import { stageDemo } from './minikv/stage-demo.ts'
 import { type DemoModule, loadDemo, play } from './play.ts'
 import { type Progress, readProgress } from './progress.ts'
 import { finishedExercises, isUnchecked } from './recheck.ts'
@@ -55,7 +56,10 @@ export async function runChapter(args: readonly string[], command = 'npm run cha
   }
   const options = optionsFor(`the demo of chapter ${number}`, { seed: '', ...demo.flags }, line)
   if (isMine) console.log(describeModuleSources(book, chapter, mine, progress))
-  return play(root, book, demo, { seed: seedOf(line), options, ...(isMine && { rewrite: withMine }) })
+  const code = await play(root, book, demo, { seed: seedOf(line), options, ...(isMine && { rewrite: withMine }) })
+  const stage = code === 0 ? await stageDemo(root, chapter.number, isMine) : undefined
+  if (stage !== undefined) console.log(`\n${stage}`)
+  return code
 }
 
 function overviewFor(command: string): string {

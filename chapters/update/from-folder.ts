@@ -5,7 +5,16 @@
  *
  *     tsx chapters/update/from-folder.ts OLDER
  */
-import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import pc from 'picocolors'
 import { runMain } from '../commands/command-line.ts'

@@ -7,7 +7,13 @@ import type { StepReport } from '#minikv-checks/report'
 import { compareWithOurs } from '../../chapters/commands/minikv/compare.ts'
 import { findStep } from '../../chapters/commands/minikv/find-step.ts'
 import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
-import { currentStep, fingerprintOfMine, isVerified, passedSteps, recordReport } from '../../chapters/commands/minikv/passes.ts'
+import {
+  currentStep,
+  fingerprintOfMine,
+  isVerified,
+  passedSteps,
+  recordReport,
+} from '../../chapters/commands/minikv/passes.ts'
 import { formatEnding } from '../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
 import { startAt } from '../../chapters/commands/minikv/start.ts'
@@ -21,14 +27,16 @@ const WORK = { 'main.ts': '// mine\r\n', 'raft/log.ts': 'export {}\n', 'notes.tx
 function copyWith(files: Record<string, string | Buffer> = {}): string {
   const root = temporaryFolder('minikv')
   onTestFinished(() => rmSync(root, { recursive: true }))
-  for (const folder of [OURS, 'chapters/commands/minikv']) cpSync(join(book, folder), join(root, folder), { recursive: true })
+  for (const folder of [OURS, 'chapters/commands/minikv'])
+    cpSync(join(book, folder), join(root, folder), { recursive: true })
   writeFiles(root, new Map(Object.entries({ 'package.json': '{ "imports": {} }', 'chapters/tsconfig.json': '' })))
   writeFiles(join(root, MINE), new Map([...programBefore(book, '1a'), ...Object.entries(files)]))
   return root
 }
 
 function expectWork(folder: string): void {
-  for (const [name, content] of Object.entries(WORK)) expect(readFileSync(join(folder, name))).toEqual(Buffer.from(content))
+  for (const [name, content] of Object.entries(WORK))
+    expect(readFileSync(join(folder, name))).toEqual(Buffer.from(content))
 }
 
 /** Returns a report with one check for each step. The first step is the one that was checked. */
@@ -112,9 +120,12 @@ describe('the current step', () => {
 test('a long failure is shortened to the screen, and ends with its place and its replay', () => {
   const text = Array.from({ length: 40 }, (_, line) => `event ${line}`).join('\n')
   const failure = { text, seed: 7, place: { file: 'log.ts', line: 3 } }
-  const checks = [{ step: '2b', name: 'it syncs', state: 'failed', failure } as const, ...reportOf({ '2a': 'skipped' }).checks]
+  const checks = [
+    { step: '2b', name: 'it syncs', state: 'failed', failure } as const,
+    ...reportOf({ '2a': 'skipped' }).checks,
+  ]
   const subject = { folder: MINE, command: (step: string, seed?: number) => `check ${step} ${seed}` }
-  const lines = formatEnding({ step: '2b', passed: false, checks }, subject, 22).split('\n')
+  const lines = formatEnding({ step: '2b', passed: false, checks }, subject, { columns: 80, rows: 22 }).split('\n')
   expect([lines.length, lines[0], ...lines.slice(-5)]).toEqual([
     22,
     '✗ it syncs',
@@ -122,6 +133,6 @@ test('a long failure is shortened to the screen, and ends with its place and its
     '',
     'Step 2b fails. 0 checks passed, and 1 more did not run.',
     'place:  chapters/minikv/log.ts:3',
-    'replay: check 2b 7',
+    'rerun:  check 2b 7',
   ])
 })

@@ -23,12 +23,16 @@ describe('a difference', () => {
     const lines = fc.array(fc.constantFrom('', '}', '  }', 'a', 'b', '  c'), { maxLength: 12 })
     fc.assert(
       fc.property(lines, lines, (before, after) => {
-        const diff = diffLines(...([before, after].map((each) => each.map((line) => `${line}\n`).join('')) as [string, string]))
+        const diff = diffLines(
+          ...([before, after].map((each) => each.map((line) => `${line}\n`).join('')) as [string, string]),
+        )
         const without = (kind: string, side: 'old' | 'new') =>
           diff.filter((line) => line.kind !== kind).map((line) => [line[side], line.text])
         expect(without('added', 'old')).toEqual([...before.entries()])
         expect(without('removed', 'new')).toEqual([...after.entries()])
-        expect(hunksOf(diff).flat()).toEqual(expect.arrayContaining(diff.filter((line) => line.kind !== 'same' && line.text)))
+        expect(hunksOf(diff).flat()).toEqual(
+          expect.arrayContaining(diff.filter((line) => line.kind !== 'same' && line.text)),
+        )
       }),
       { seed: 1, numRuns: 500 },
     )

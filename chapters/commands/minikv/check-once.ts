@@ -2,6 +2,7 @@
 import pc from 'picocolors'
 import { type CheckOptions, type CheckReport, checkStep, type StepReport } from '#minikv-checks/check.node'
 import { CommandLineError } from '../command-line.ts'
+import { terminalScreen } from '../screen.ts'
 import type { Step } from './find-step.ts'
 import { formatEnding, formatPass, type Subject } from './print.ts'
 
@@ -10,9 +11,6 @@ export const SEED_FLAGS = { seed: { type: 'string' }, seeds: { type: 'string' } 
 
 /** The seeds that the user asked for. */
 export type Seeds = Pick<CheckOptions, 'seed' | 'seeds'>
-
-/** The lines that stay free below a report, for the prompt and for a note. */
-const SPARE_ROWS = 2
 
 /** Converts the values of `SEED_FLAGS`. `checkStep` validates their range. */
 export function parseSeeds(values: { readonly seed?: string; readonly seeds?: string }): Seeds {
@@ -41,8 +39,9 @@ export async function checkAndPrint(
     hasReachedEarlier ||= check.step !== step.id
   }
   const report = await checkStep({ ...options, step: step.id, onResult })
-  const mustFit = process.stdout.isTTY && process.stdout.rows > 0 && options.seed === undefined
-  const ending = formatEnding(report, subject, mustFit ? process.stdout.rows - SPARE_ROWS : undefined)
+  const { columns, rows } = terminalScreen()
+  const screen = process.stdout.isTTY && options.seed === undefined ? { columns, rows: rows - 1 } : undefined // one row for a note
+  const ending = formatEnding(report, subject, screen)
   console.log(`\n${report.passed ? pc.green(ending) : colored(ending)}`)
   return report
 }
@@ -56,5 +55,5 @@ export function untilInterrupted(): AbortSignal {
 }
 
 function colored(text: string): string {
-  return text.replace(/^✓/, pc.green).replace(/^✗ [^]*?(?=\n\n)/, (name) => pc.red(pc.bold(name)))
+  return text.replace(/^✓/, pc.green).replace(/^✗ .*?(?=\n\n)/s, (name) => pc.red(pc.bold(name)))
 }

@@ -68,7 +68,8 @@ export async function watch(root: string, signal: AbortSignal): Promise<void> {
     if (process.stdout.isTTY) process.stdout.write(CLEAR_SCREEN)
     try {
       const step = currentStep(root)
-      if (!hasSaved && isUnstarted(root)) console.log(`${pc.bold(`Step ${step.id}: ${step.title}`)}\n${readingOf(step)}`)
+      if (!hasSaved && isUnstarted(root))
+        console.log(`${pc.bold(`Step ${step.id}: ${step.title}`)}\n${readingOf(step)}`)
       else await check(root, { step: undefined, isOurs: false, signal: run.signal })
     } catch (error) {
       if (!run.signal.aborted) console.error(error instanceof Error ? error.message : error)

@@ -1,4 +1,6 @@
 /** `npm run minikv compare 5b` shows how the reader's program differs from ours after that step. */
+
+import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import pc from 'picocolors'
 import { backupFor } from '../backup.ts'
@@ -6,7 +8,6 @@ import { type DiffLine, diffLines, hunksOf } from './diff.ts'
 import type { Step } from './find-step.ts'
 import { entriesOf, hasOnly, MINE, readSources, writeFiles } from './folder.ts'
 import { programAfter } from './program.ts'
-import { renameSync } from 'node:fs'
 
 /** Writes our code after the step to a folder under `.data/`, and returns the difference to print. */
 export function compareWithOurs(root: string, step: Step): string {
@@ -20,7 +21,9 @@ export function compareWithOurs(root: string, step: Step): string {
   }
   writeFiles(join(root, place), ours)
   const mine = readSources(join(root, MINE))
-  const names = [...new Set([...ours.keys(), ...mine.keys()])].sort().filter((name) => mine.get(name) !== ours.get(name))
+  const names = [...new Set([...ours.keys(), ...mine.keys()])]
+    .sort()
+    .filter((name) => mine.get(name) !== ours.get(name))
   const changes = names.flatMap((name) => {
     const hunks = hunksOf(diffLines(mine.get(name) ?? '', ours.get(name) ?? ''))
     const only = !mine.has(name) ? ' (only in ours)' : ours.has(name) ? '' : ' (only in yours)'

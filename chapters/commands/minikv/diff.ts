@@ -97,7 +97,11 @@ export function hunksOf(
 /** Returns the indexes of the unchanged lines that open the two outermost blocks around a line. */
 function enclosingLines(lines: readonly DiffLine[], index: number): readonly number[] {
   const found: number[] = []
-  let indent = lines.slice(index).find(({ text }) => text !== '')?.text.search(/\S/) ?? 0
+  let indent =
+    lines
+      .slice(index)
+      .find(({ text }) => text !== '')
+      ?.text.search(/\S/) ?? 0
   for (let at = index - 1; at >= 0 && indent > 0; at--) {
     const depth = lines[at]?.kind === 'removed' ? undefined : /^ *(?=[\w#])/.exec(lines[at]?.text ?? '')?.[0].length
     if (depth === undefined || depth >= indent) continue

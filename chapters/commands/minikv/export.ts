@@ -64,7 +64,8 @@ export async function exportMine(root: string, cwd: string, name: string, signal
 function requireEmpty(target: string, name: string): void {
   if (!existsSync(target)) return
   if (!statSync(target).isDirectory()) throw new Error(`${name} is a file: choose another name`)
-  if (readdirSync(target).some((file) => file !== FINDER)) throw new Error(`${name} is not empty: choose another folder`)
+  if (readdirSync(target).some((file) => file !== FINDER))
+    throw new Error(`${name} is not empty: choose another folder`)
 }
 
 async function lastPassingStep(root: string, signal: AbortSignal): Promise<Step | undefined> {

@@ -61,7 +61,8 @@ export function recordReport(root: string, report: StepReport, files: string): v
 /** Forgets all passes, because the code was replaced, and puts the reader at this step. */
 export function recordStart(root: string, step: Step): void {
   forgetSteps(root)
-  if (step !== STEPS[0]) storeOutcome(root, progressKeyOf(step), { state: 'failed', passed: 0, failed: 0 }, console.warn)
+  if (step !== STEPS[0])
+    storeOutcome(root, progressKeyOf(step), { state: 'failed', passed: 0, failed: 0 }, console.warn)
 }
 
 function forgetSteps(root: string): void {

@@ -2,6 +2,7 @@
 import { basename } from 'node:path'
 import type { CheckReport, StepReport } from '#minikv-checks/report'
 import { forShell } from '../for-shell.ts'
+import { fitOnScreen, type Screen } from '../screen.ts'
 import { wrap } from '../wrap.ts'
 
 /** Where the checked program is, and how the user checks it. */
@@ -33,32 +34,26 @@ export function formatSuccess({ step, checks }: StepReport): string {
 
 /**
  * Returns the end of a failed report: the first failure, its place, a count of the rest, and the command that replays
- * it. If that needs more than `rowsMax` lines, the middle of the message is left out.
+ * it. If that doesn't fit on the `screen`, the middle of the message is left out.
  */
-export function formatEnding(report: StepReport, subject: Subject, rowsMax = Number.POSITIVE_INFINITY): string {
+export function formatEnding(report: StepReport, subject: Subject, screen?: Screen): string {
   const failed = report.checks.find(({ state }) => state === 'failed')
   if (failed === undefined) return formatSuccess(report)
   const { place, seed, replayFile } = failed.failure ?? {}
   const passed = report.checks.filter(({ state }) => state === 'passed').length
   const rest = report.checks.length - passed - 1
-  const which = failed.step === report.step ? `Step ${failed.step} fails` : `Step ${failed.step}, an earlier step, fails`
+  const which =
+    failed.step === report.step ? `Step ${failed.step} fails` : `Step ${failed.step}, an earlier step, fails`
   const footer = [
     '',
     `${which}. ${count(passed, 'check')} passed, and ${rest} more did not run.`,
     ...(place === undefined ? [] : [`place:  ${subject.folder}/${place.file}:${place.line}`]),
-    ...(replayFile === undefined ? [] : [`view:   npm start, then /replay?run=${basename(replayFile, '.jsonl')}`]),
-    `replay: ${forShell(subject.command(failed.step, seed))}`,
-  ]
-  return [...shorten(formatFailure(failed).split('\n'), rowsMax - footer.length), ...footer].join('\n')
-}
-
-/** Keeps the start, which says what broke, and the last events before it. */
-function shorten(lines: readonly string[], rowsMax: number): readonly string[] {
-  const kept = Math.max(rowsMax - 1, 8)
-  if (lines.length <= kept + 1) return lines
-  const head = Math.ceil(kept / 2)
-  const note = `    … ${lines.length - kept} more lines, which the replay command prints`
-  return [...lines.slice(0, head), note, ...lines.slice(head - kept)]
+    ...(replayFile === undefined ? [] : [`replay: npm start, then\n  /replay?run=${basename(replayFile, '.jsonl')}`]),
+    `rerun:  ${forShell(subject.command(failed.step, seed))}`,
+  ].join('\n')
+  const [head = '', ...body] = formatFailure(failed).split('\n')
+  if (screen === undefined) return [head, ...body, footer].join('\n')
+  return fitOnScreen(screen, [head, body, footer], '    … the rerun command prints every line')
 }
 
 function count(number: number, noun: string): string {

@@ -20,7 +20,9 @@ export function saveResults(root: string, report: StepReport, files: string): vo
   try {
     mkdirSync(join(root, RESULTS), { recursive: true })
     for (const id of reached) {
-      const checks = report.checks.filter(({ step, state }) => step === id || (id === report.step && state === 'failed'))
+      const checks = report.checks.filter(
+        ({ step, state }) => step === id || (id === report.step && state === 'failed'),
+      )
       writeFileSync(join(root, RESULTS, `${id}.json`), JSON.stringify({ files, checks } satisfies StepResult))
     }
   } catch (error) {

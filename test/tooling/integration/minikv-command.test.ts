@@ -1,0 +1,173 @@
+/** `npm run minikv`, as a reader runs it. */
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { dirname, join } from 'node:path'
+import { Redis } from 'ioredis'
+import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { writeProject } from '../../../chapters/commands/minikv/export.ts'
+import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
+import { clearProgram, MINE, OURS, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
+import { readResult } from '../../../chapters/commands/minikv/results.ts'
+import { stageDemo } from '../../../chapters/commands/minikv/stage-demo.ts'
+import { TemporaryClone } from '../../harness/temporary-clone.ts'
+import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { notOnWindows } from '../../harness/windows.ts'
+import { freePort } from '../../service/cluster-command.ts'
+
+const book = join(import.meta.dirname, '../../..')
+const clone = new TemporaryClone({ without: ['docs', 'test'] })
+clone.restore('LICENSE')
+const COMMAND = ['chapters/commands/launch.mjs', 'chapters/commands/minikv.ts']
+const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', FORCE_COLOR: undefined, INIT_CWD: undefined }
+
+afterAll(() => clone[Symbol.dispose]())
+beforeEach(() => {
+  rmSync(join(clone.root, '.progress.json'), { force: true })
+  writeMine(programBefore(book, '1a'))
+})
+
+function writeMine(files: ReadonlyMap<string, string>): void {
+  clearProgram(join(clone.root, MINE))
+  writeFiles(join(clone.root, MINE), files)
+}
+
+function node(args: readonly string[], cwd = clone.root, input = '') {
+  return spawnSync(process.execPath, args, { cwd, env, input, encoding: 'utf8' })
+}
+
+const minikv = (...args: readonly string[]) => node([...COMMAND, ...args])
+
+/** Starts a command that keeps running. `next` waits for a pattern in the output that follows the previous match. */
+function start(args: readonly string[], cwd = clone.root) {
+  const child = spawn(process.execPath, args, { cwd, env })
+  const closed = once(child, 'close')
+  onTestFinished(async () => {
+    child.kill()
+    await closed
+  })
+  let output = ''
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text) => {
+      output += text
+    })
+  }
+  const next = async (pattern: RegExp) => {
+    await vi.waitFor(() => expect(output).toMatch(pattern), { timeout: 60_000 })
+    const match = pattern.exec(output)
+    output = output.slice((match?.index ?? 0) + (match?.[0].length ?? 0))
+    return match?.slice(1) ?? []
+  }
+  return { child, closed, next }
+}
+
+test('a failed check exits with 1, fits a screen, and ends with the command that replays it', () => {
+  const { status, stdout } = minikv('check')
+  const lines = stdout.trimEnd().split('\n')
+  expect([status, lines.length < 24, lines.at(-1)]).toEqual([
+    1,
+    true,
+    expect.stringMatching(/^rerun: +npm run minikv check 1a/),
+  ])
+  expect(lines.filter((line) => line.length > 80)).toEqual([])
+})
+
+test('the watcher checks a save, recognises the solved steps, and names the next page', async () => {
+  const { next } = start(COMMAND)
+  await next(/docs\/01-message-passing\/minikv\.md#step-1a\nSave a file/)
+  writeMine(new Map([...programAfter(book, '1b'), ['main.ts', 'let = = 1']]))
+  await next(/place: +chapters\/minikv\/main\.ts:1\n/)
+  writeMine(programAfter(book, '1b'))
+  await next(
+    /Step 1a passes.*\nStep 1b passes too\.\n\nNext is step 2a.*\nRead docs\/02-serialization\/minikv\.md#step-2a/,
+  )
+  expect(readResult(clone.root, '1b')?.checks[0]?.state).toBe('passed')
+})
+
+test('run passes flags, input and the exit code through, and prints nothing of its own', () => {
+  const code = 'console.log(process.argv.slice(2).join("|"))\nprocess.stdin.pipe(process.stdout)\nprocess.exitCode = 3'
+  writeMine(new Map([['main.ts', code]]))
+  const { status, stdout } = node([...COMMAND, 'run', '--dir', 'a b', '--help'], clone.root, 'typed')
+  expect([status, stdout]).toEqual([3, '--dir|a b|--help\ntyped'])
+})
+
+test('npm run reset minikv keeps the files that the reader has added', () => {
+  writeMine(new Map([['raft/log.ts', '// mine']]))
+  const { stdout } = node(['chapters/commands/launch.mjs', 'chapters/commands/reset.ts', 'minikv'])
+  expect(clone.read(`${/saved in (\S+)\./.exec(stdout)?.[1]}raft/log.ts`)).toBe('// mine')
+  expect(readdirSync(join(clone.root, MINE))).toEqual(['main.ts'])
+})
+
+test('a cluster reports a taken port, and a program that cannot form one', async () => {
+  const port = await freePort()
+  const server = createServer().listen(port + 1, '127.0.0.1')
+  await once(server, 'listening')
+  const taken = minikv('cluster', '--port', `${port}`)
+  await once(server.close(), 'close')
+  expect([taken.status, taken.stderr]).toEqual([1, expect.stringContaining(`Port ${port + 1} is in use`)])
+  const early = minikv('cluster', '--port', `${port}`)
+  expect([early.status, early.stderr]).toEqual([1, expect.stringContaining('A cluster needs step 5a')])
+})
+
+test('export refuses a folder that is not empty', () => {
+  const { status, stderr } = minikv('export', 'solutions')
+  expect([status, stderr]).toEqual([1, 'solutions is not empty: choose another folder\n'])
+  expect(existsSync(join(clone.root, 'solutions/src'))).toBe(false)
+})
+
+test('an exported project runs its checks and a cluster with only the packages that it lists', async (context) => {
+  notOnWindows(context, 'has no signals')
+  const project = temporaryFolder('exported')
+  onTestFinished(() => rmSync(project, { recursive: true }))
+  await writeProject(book, join(book, OURS), findStep('6c'), project)
+  const { dependencies, devDependencies, scripts } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))
+  for (const name of Object.keys({ ...dependencies, ...devDependencies })) {
+    mkdirSync(dirname(join(project, 'node_modules', name)), { recursive: true })
+    symlinkSync(join(book, 'node_modules', name), join(project, 'node_modules', name), 'junction')
+  }
+  const argsOf = (script: string) => script.split(' ').slice(1)
+  expect(node([...argsOf(scripts.test), '1b'], project)).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining('Step 1b passes'),
+  })
+
+  const port = await freePort()
+  const { child, closed, next } = start([...argsOf(scripts.start), '--port', `${port}`], project)
+  const pids = (await next(/a started.* (\d+)\nb started.* (\d+)\nc started.* (\d+)\n/)).map(Number)
+  const leader = async () => 'abc'.indexOf((await next(/(\w) is leader in term \d+/))[0] ?? '')
+  const ask = async (index: number, command: string, ...args: string[]) => {
+    const redis = new Redis(port + index, '127.0.0.1')
+    return redis.call(command, ...args).finally(() => redis.disconnect())
+  }
+  const first = await leader()
+  expect(await ask(first, 'SET', 'seat', 'ada')).toBe('OK')
+  process.kill(pids[first] ?? Number.NaN, 'SIGKILL')
+  expect(await ask(await leader(), 'GET', 'seat')).toBe('ada')
+  const id = 'abc'[first]
+  child.stdin.write(`start ${id}\n`)
+  await next(new RegExp(`${id} started[\\s\\S]*${id} is `))
+  child.stdin.write(`stop ${id}\n`)
+  await next(new RegExp(`${id} exited with code 0`))
+  child.kill('SIGINT')
+  expect(await closed).toEqual([0, null])
+  for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow('ESRCH')
+})
+
+test.each([
+  [1, /INCR sold +\(integer\) 1\n +INCR seat:12 +\(error\) ERR/],
+  [2, /power fails.*\n +GET seat:12 +"ada"/],
+  [3, /SET seat:12 ada +OK\n.*\n +GET seat:12 +"ada"/],
+  [4, /SET seat:13 ben +\(error\) [\s\S]*"ada"[\s\S]*SET seat:13 ben +OK/],
+  [5, /kill -9\.\n.* is the leader.*\n +GET seat:12 +"ada"/],
+  [6, /retries it\.\n +INCR sold +\(integer\) 2\n +GET sold +"2"/],
+])('the demo of chapter %i ends with that stage of our minikv', async (stage, pattern) => {
+  expect(await stageDemo(book, stage, false)).toMatch(pattern)
+})
+
+test('with mine, a demo runs the reader’s minikv only if it passes the stage', async () => {
+  expect(await stageDemo(clone.root, 1, true)).toMatch(/^Our minikv .*yours doesn't pass step 1b/)
+  writeMine(programAfter(book, '1b'))
+  expect(await stageDemo(clone.root, 1, true)).toMatch(/^Your minikv [\s\S]*"ada"/)
+})
