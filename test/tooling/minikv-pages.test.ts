@@ -23,9 +23,8 @@ describe('a difference', () => {
     const lines = fc.array(fc.constantFrom('', '}', '  }', 'a', 'b', '  c'), { maxLength: 12 })
     fc.assert(
       fc.property(lines, lines, (before, after) => {
-        const diff = diffLines(
-          ...([before, after].map((each) => each.map((line) => `${line}\n`).join('')) as [string, string]),
-        )
+        const textOf = (each: readonly string[]) => each.map((line) => `${line}\n`).join('')
+        const diff = diffLines(textOf(before), textOf(after))
         const without = (kind: string, side: 'old' | 'new') =>
           diff.filter((line) => line.kind !== kind).map((line) => [line[side], line.text])
         expect(without('added', 'old')).toEqual([...before.entries()])

@@ -109,6 +109,7 @@ function manifestOf(root: string, step: Step): object {
     scripts: { start: startOf(step).script, test: `node tools/minikv.mjs check ${step.id}`, typecheck: 'tsc' },
     dependencies: pinned('picocolors', 'tsx'),
     devDependencies: pinned('@types/node', 'typescript'),
+    allowScripts: { esbuild: false }, // it works without its install script, about which npm would warn
   }
 }
 

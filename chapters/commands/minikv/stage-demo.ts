@@ -29,9 +29,9 @@ export async function stageDemo(root: string, stage: number, wantsMine: boolean)
     mkdirSync(join(scratch, 'data'))
     const lines = await playScene(root, [String(stage), folder], join(scratch, 'data'))
     const title = isMine ? `Your minikv at stage ${stage}` : `Our minikv after stage ${stage}`
-    const why = wantsMine && !isMine ? ` (yours doesn't pass step ${step.id} yet)` : ''
+    const why = wantsMine && !isMine ? ` (you haven't passed ${step.id} yet)` : ''
     const invitation = isMine ? [] : [`Build it yourself: docs/${pageOf(step)}.md`]
-    return [`${title}, in the simulator${why}:`, lines.trimEnd().replaceAll(/^/gm, '  '), ...invitation].join('\n')
+    return [`${title}, in the simulator${why}:`, lines.trimEnd(), ...invitation].join('\n')
   } finally {
     rmSync(scratch, { recursive: true, force: true, maxRetries: 5 })
   }

@@ -167,7 +167,7 @@ test.each([
 })
 
 test('with mine, a demo runs the reader’s minikv only if it passes the stage', async () => {
-  expect(await stageDemo(clone.root, 1, true)).toMatch(/^Our minikv .*yours doesn't pass step 1b/)
+  expect(await stageDemo(clone.root, 1, true)).toMatch(/^Our minikv .*you haven't passed 1b/)
   writeMine(programAfter(book, '1b'))
   expect(await stageDemo(clone.root, 1, true)).toMatch(/^Your minikv [\s\S]*"ada"/)
 })

@@ -45,7 +45,7 @@ describe('the scripts of the book', () => {
 
   test('npm run chapter with a number runs that demo, with its seed and flags', () => {
     const { status, stdout } = run('chapters/commands/run.ts', '1', '--seed', '5', '--capacity', '3')
-    expect(stdout).toBe('seed 5, capacity 3\ntaken: true\n')
+    expect(stdout).toMatch(/^seed 5, capacity 3\ntaken: true\n\nOur minikv after stage 1/)
     expect(status).toBe(0)
   })
 

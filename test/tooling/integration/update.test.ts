@@ -124,17 +124,20 @@ afterAll(() => first.remove())
 
 /** An update runs git about thirty times, which is slow on a busy machine. */
 describe('an update', { timeout: 120_000 }, () => {
-  test.each(['committed', 'uncommitted'])('leaves a %s minikv as it is, even if the starter has changed', (state) => {
-    const reader = new Clone()
-    onTestFinished(() => reader.remove())
-    const [main, added] = ['chapters/minikv/main.ts', 'chapters/minikv/store.ts']
-    reader.begin({ [main]: '// Start here.\n' }, { [main]: '// Begin here.\n', [added]: '// ours\n' })
-    const work = { [main]: 'run()\r\n', [added]: '// mine\n', 'chapters/minikv/raft/notes.txt': 'notes' }
-    for (const [file, text] of Object.entries(work)) reader.write(file, text)
-    if (state === 'committed') reader.commit('minikv')
-    expect(reader.update()).toBe('You have the newer version.')
-    expect(Object.keys(work).map((file) => reader.read(file))).toEqual(Object.values(work))
-  })
+  test.each(['committed', 'uncommitted'])(
+    'leaves the reader’s %s minikv as it is, even if the starter has changed',
+    (state) => {
+      const reader = new Clone()
+      onTestFinished(() => reader.remove())
+      const [main, added] = ['chapters/minikv/main.ts', 'chapters/minikv/store.ts']
+      reader.begin({ [main]: '// Start here.\n' }, { [main]: '// Begin here.\n', [added]: '// ours\n' })
+      const work = { [main]: 'run()\r\n', [added]: '// mine\n', 'chapters/minikv/raft/notes.txt': 'notes' }
+      for (const [file, text] of Object.entries(work)) reader.write(file, text)
+      if (state === 'committed') reader.commit('minikv')
+      expect(reader.update()).toBe('You have the newer version.')
+      expect(Object.keys(work).map((file) => reader.read(file))).toEqual(Object.values(work))
+    },
+  )
 
   test('merges the book’s changes into uncommitted work, which stays uncommitted', () => {
     const mine = written(older[one], 'a')
