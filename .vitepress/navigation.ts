@@ -144,6 +144,7 @@ function pagesOf(root: string, chapter: Chapter): readonly PageEntry[] {
 /** The sort key of a page in its chapter. A lesson with `follows: 7.3` in its front matter comes right after 7.3. */
 function positionOf(folder: string, name: string): number {
   if (name === 'index.md') return 0
+  if (name === 'minikv.md') return 0.25 // a stage comes right after the chapter's opening
   const exercise = /^\d+\.(\d+)/.exec(name)?.[1]
   if (exercise !== undefined) return Number(exercise)
   const previous = /^follows: \d+\.(\d+)\s*$/m.exec(readText(join(folder, name)))?.[1]

@@ -7,6 +7,9 @@ import type { Tree } from './tree.ts'
 /** A reference module: `solutions/NN-name/module.ts`, or a file in a subfolder. */
 export const solution = /^solutions\/[\w-]+\/(?:[\w-]+\/)*[\w.-]+\.ts$/
 
+/** minikv is a program of its own: it uses Node's modules directly, and imports its files by relative paths. */
+export const minikvFile = /^solutions\/minikv\//
+
 export const demo = /^chapters\/\d\d-[\w-]+\/demo\.ts$/
 
 /** A file that the reader edits. It is exempt from the rules, which apply to the solution that it is generated from. */

@@ -1,5 +1,5 @@
 /** Rules about imports: modules are imported by `#specifier`, only from lower layers, and without cycles. */
-import { chapterOf, isOurCode, readersFile, resolveSpecifier, ruleFile, solution } from './book.ts'
+import { chapterOf, isOurCode, minikvFile, readersFile, resolveSpecifier, ruleFile, solution } from './book.ts'
 import { importsOf } from './imports.ts'
 import type { Files, Rule, Violation } from './rule.ts'
 import type { Tree } from './tree.ts'
@@ -45,6 +45,7 @@ export const importsByName: Rule = {
       importsOf(tree, path).flatMap(({ specifier, line }) => {
         if (!specifier.startsWith('.')) return []
         const target = new URL(specifier, `file:///${path}`).pathname.slice(1)
+        if (minikvFile.test(path) && minikvFile.test(target)) return []
         const leadsIntoBook = solution.test(target) || readersFile.test(target)
         if (!solution.test(path) && !leadsIntoBook) return []
         const [, module] = /([^/]+?)(?:\.ts)?$/.exec(target) ?? []

@@ -4,7 +4,7 @@
  */
 import { builtinModules } from 'node:module'
 import ts from 'typescript'
-import { demo, edge, solution } from './book.ts'
+import { demo, edge, minikvFile, solution } from './book.ts'
 import { importsOf } from './imports.ts'
 import type { Rule, Violation } from './rule.ts'
 import { lineOf, type Tree } from './tree.ts'
@@ -57,7 +57,7 @@ export const worldIsAnArgument: Rule = {
   name: 'only *.node.ts and *.browser.ts use real time, randomness, the network, disks or threads',
   check: (tree) =>
     tree.paths
-      .filter((path) => (solution.test(path) || demo.test(path)) && !edge.test(path))
+      .filter((path) => (solution.test(path) || demo.test(path)) && !edge.test(path) && !minikvFile.test(path))
       .filter((path) => !path.startsWith('solutions/compat/')) // a shim's name is the released one
       .flatMap((path) => [...platformUses(path, tree), ...outsideImports(path, tree)]),
   bad: [

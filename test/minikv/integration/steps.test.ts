@@ -1,0 +1,38 @@
+/** Our code for each step passes that step and all earlier ones, and the code before it does not. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { checkStep } from '#minikv-checks/check.node'
+import { STEP_IDS } from '#minikv-checks/report'
+import { formatFailure } from '../../../chapters/commands/minikv/print.ts'
+import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
+import { root } from '../../../chapters/commands/root.ts'
+
+/** The steps whose pages quote the failure. */
+const QUOTED = ['2a', '2b', '3b', '4a', '4b']
+
+function folderWith(files: ReadonlyMap<string, string>) {
+  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  for (const [name, text] of files) writeFileSync(join(folder, name), text)
+  return folder
+}
+
+describe.for(STEP_IDS)('step %s', (step) => {
+  test('our code passes its checks and all earlier ones', async () => {
+    const { checks } = await checkStep({ folder: folderWith(programAfter(root, step)), step })
+    expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
+    expect(checks[0]?.step).toBe(step)
+  })
+
+  test('the code before it fails one of its checks', async () => {
+    const { checks } = await checkStep({ folder: folderWith(programBefore(root, step)), step, only: true })
+    const failed = checks.find(({ state }) => state === 'failed')
+    expect(failed?.step).toBe(step)
+    if (QUOTED.includes(step))
+      await expect(`${formatFailure(failed ?? expect.unreachable())}\n`).toMatchFileSnapshot(
+        `../golden/before-${step}.txt`,
+      )
+  })
+})
