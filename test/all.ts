@@ -1,7 +1,8 @@
 /**
  * Runs one tier of the tests, two jobs at a time, and changes no file.
  *
- * - `npm test` runs the exercises' checks on the reference code, and three smoke tests. It loads no file of a reader.
+ * - `npm test` runs the exercises' checks on the reference code, and quick tests of the documented promises. It loads no
+ *   file of a reader.
  * - `npm run test:book` runs lint, type checks, and the other tests that need nothing but Node.
  * - `npm run test:integration` runs the tests in `integration/` folders, and type-checks the Vue components.
  *

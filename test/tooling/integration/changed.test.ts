@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest'
 import { changedFiles, testFiles, testsReachedBy } from '../../harness/changed.ts'
 import { ImportGraph } from '../../harness/import-graph.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
-import { tierOf } from '../../harness/tiers.ts'
+import { GUARD_FILES, tierOf } from '../../harness/tiers.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const clone = new TemporaryClone({ without: ['docs', 'solutions', 'test'] })
@@ -58,4 +58,9 @@ test('the fast tier covers every chapter, and depends on no file that a reader e
   const graph = new ImportGraph(root)
   const reached = new Set(fast.flatMap((file) => graph.from(file)))
   expect([...reached].filter((file) => /^chapters\/(?:\d\d-|challenges\/|examples\/)/.test(file))).toEqual([])
+})
+
+test('every test that the fast tier lists exists', () => {
+  const tests = testFiles(root)
+  expect(GUARD_FILES.filter((file) => !tests.includes(file))).toEqual([])
 })
