@@ -1,6 +1,7 @@
 /** Estimates the time that pages, chapters and routes take, from their words, their figures and the lines to write. */
 import { join } from 'node:path'
 import { readBook } from '../chapters/commands/exercises.ts'
+import { STEPS } from '../chapters/commands/minikv/steps.ts'
 import { readText } from '../chapters/commands/text-file.ts'
 import { readDesigns } from './challenges.ts'
 import { linesOfCode, linesToWrite } from './line-counts.ts'
@@ -65,7 +66,7 @@ export function readCosts(root: string): readonly PageCost[] {
       ...page,
       part,
       readingMinutes: readingMinutesOf(readText(join(root, 'docs', fileOf(page)))),
-      writingMinutes: linesOf(page) * RATES.minutesPerLine,
+      writingMinutes: page.link.endsWith('/minikv') ? stageMinutesOf(part) : linesOf(page) * RATES.minutesPerLine,
     }))
   const others = readOthers(root)
   return [
@@ -110,6 +111,10 @@ export function formatMinutes(minutes: number): string {
   if (minutes < 5) return plural(Math.max(1, Math.round(minutes)), 'minute')
   if (minutes < 87.5) return plural(Math.round(minutes / 5) * 5, 'minute')
   return `${minutes < 300 ? Math.round(minutes / 30) / 2 : Math.round(minutes / 60)} hours`
+}
+
+function stageMinutesOf(part: PageCost['part']): number {
+  return STEPS.filter(({ stage }) => stage === part).reduce((total, { minutes }) => total + minutes, 0)
 }
 
 function inFull({ readingMinutes, writingMinutes }: PageCost): number {
