@@ -1,5 +1,5 @@
 /**
- * Our minikv as it stands at each step. `solutions/minikv/` holds the finished program, and an earlier version is that
+ * Our minikv as it is at each step. `solutions/minikv/` holds the finished program, and an earlier version is that
  * program with the later steps undone. So a fix to the finished program reaches every step and every page.
  */
 import { readdirSync } from 'node:fs'

@@ -8,7 +8,7 @@ export const NEW_FILE = 'new file'
 /** For each file that a step changes, the edits that lead from the end of the step back to its start. */
 export type Undo = Readonly<Record<string, readonly Edit[] | typeof NEW_FILE>>
 
-/** Replaces a piece of text with what stood there before. */
+/** Replaces a piece of text with its earlier version. */
 export function text(now: string, before: string): Edit {
   return (source) => {
     const start = find(source, now)
