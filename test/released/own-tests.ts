@@ -1,0 +1,76 @@
+/**
+ * `tsx test/released/own-tests.ts [VITEST FLAGS]` runs the last two releases' own tests of `quorum/client`, `quorum/sim`
+ * and the commands against the current code. It omits a file that is identical to the current one or to a newer
+ * release's, and whatever `excluded-tests.json` lists.
+ */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { runMain } from '../../chapters/commands/command-line.ts'
+import { filesBelow } from '../../chapters/commands/files.ts'
+import { root } from '../../chapters/commands/root.ts'
+import { readText } from '../../chapters/commands/text-file.ts'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
+import { extractRelease, RELEASES } from './checkout.ts'
+import excluded from './excluded-tests.json' with { type: 'json' }
+
+/** The folders of `test/` that come from the release, with their fixtures. The rest is part of what the tests run. */
+const FOLDERS = ['challenges', 'service', 'sim', 'tooling'].map((folder) => `test/${folder}`)
+
+const PUBLIC_TESTS = [
+  /^test\/sim\//,
+  /^test\/service\/(?:cli|client|transactions|backup)\//,
+  /^test\/(?:service|challenges)\/.*\/(?:user-)?command(?:-line|-failures)?\.test\.ts$/,
+  /^test\/tooling\/integration\/(?:challenge-progress|check-command|command-line|launch|learn|reader-files|scripts|update)\./,
+]
+
+/** For each commit and reason, the excluded files, and the excluded tests as `file > name`. */
+const EXCLUDED: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = excluded
+
+/** Copies the current book, with its uncommitted changes, and puts the release's tests over the current ones. */
+function bookWithTestsOf(release: string): string {
+  const book = temporaryFolder('own-tests')
+  const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: root })
+  for (const file of String(listed).split('\0'))
+    if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(book, file))
+  for (const folder of FOLDERS) cpSync(join(release, folder), join(book, folder), { recursive: true })
+  symlinkSync(join(root, 'node_modules'), join(book, 'node_modules'), 'junction')
+  return book
+}
+
+/** Returns whether the release's tests pass. `seen` has the texts of the files that need not run again. */
+function passes(commit: string, release: string, seen: Set<string>): boolean {
+  const exclusions = Object.values(EXCLUDED[commit] ?? {}).flat()
+  const unseen = filesBelow(join(release, 'test'), '.test.ts')
+    .map((file) => `test/${file}`)
+    .filter((file) => PUBLIC_TESTS.some((pattern) => pattern.test(file)))
+    .filter((file) => !seen.has(readText(join(release, file))))
+  for (const file of unseen) seen.add(readText(join(release, file)))
+  const files = unseen.filter((file) => !exclusions.includes(file))
+  console.log(`Release ${commit}: ${files.length} changed test files to run`)
+  if (files.length === 0) return true
+  const names = exclusions.flatMap((entry) => entry.split(' > ')[1]?.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&') ?? [])
+  const filter = names.length === 0 ? [] : ['--testNamePattern', `^(?!.*(?:${names.join('|')})$)`]
+  const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--project', 'reference', '--project', 'book']
+  const cwd = bookWithTestsOf(release)
+  try {
+    const args = [...vitest, ...files, ...filter, ...process.argv.slice(2)]
+    return spawnSync(process.execPath, args, { cwd, stdio: 'inherit' }).status === 0
+  } finally {
+    rmSync(cwd, { recursive: true })
+  }
+}
+
+runMain(async () => {
+  const seen = new Set(filesBelow(join(root, 'test'), '.test.ts').map((file) => readText(join(root, 'test', file))))
+  const results = RELEASES.slice(0, 2).map((commit) => {
+    const release = extractRelease(commit, FOLDERS)
+    if (release === undefined) throw new Error(`the git history lacks the release ${commit}`)
+    try {
+      return passes(commit, release, seen)
+    } finally {
+      rmSync(release, { recursive: true })
+    }
+  })
+  return results.every(Boolean) ? 0 : 1
+})
