@@ -25,7 +25,7 @@ await stock.run(async (each) => [each.set('shelf:2', (await each.get('shelf:1'))
 await stock.collectGarbage()
 console.log('shelves:', await stock.run((each) => Promise.all([each.get('shelf:1'), each.get('shelf:2')])))
 
-// A stocktaking outlasts its lease, and nobody else has wanted the lock. A later one fails inside its work.
+// A stocktaking outlasts its lease, and no other job wants the lock. A later one fails inside its work.
 const lock = quorum.distributedLock(kv, 'stocktaking')
 const lease = await lock.acquire(300, 0)
 if (lease === undefined) throw new Error('the stocktaking is already running')
