@@ -1,0 +1,221 @@
+/**
+ * The nodes of one run, with the faults and the commands that a scenario can aim at them.
+ *
+ * A scenario reacts to what the nodes do, so its run is shrunk by skipping its actions. Skipping never adds a fault, and
+ * a leader is demanded only of a majority that can communicate. So a correct program passes whatever is skipped.
+ */
+import type { Random } from '#message-passing/random'
+import { Monitor } from '#minikv-checks/cluster/monitor.node'
+import { list, type Nodes, PeerNetwork } from '#minikv-checks/cluster/network.node'
+import type { ClientOptions } from '#minikv-checks/harness/client.node'
+import type { Lab } from '#minikv-checks/harness/lab.node'
+import { SERVER_ARGS } from '#minikv-checks/harness/program.node'
+import type { Command } from '#minikv-checks/harness/reply'
+
+const PEER_PORT = 7401
+/** The time within which a majority must have a leader that answers. */
+export const RECOVERY_MS = 5_000
+/** The reply to a command that shrinking has left out. */
+export const SKIPPED = '(no reply: not sent)'
+
+/** The ways in which a node can go down. */
+export type Crash = 'kill' | 'power failure' | 'torn write'
+
+export class Cluster {
+  readonly lab: Lab
+  readonly nodes: Nodes
+  readonly random: Random
+  readonly network: PeerNetwork
+  readonly monitor: Monitor
+  /** How long to wait for an election that need not happen. It grows with the time that the first one took. */
+  patienceMs = 1_500
+  /** Numbers the next action, and returns false if it is skipped. */
+  readonly acts: () => boolean
+
+  constructor(lab: Lab, nodes: Nodes, random: Random, acts: () => boolean) {
+    this.lab = lab
+    this.nodes = nodes
+    this.random = random
+    this.acts = acts
+    this.network = new PeerNetwork(lab, nodes)
+    this.monitor = new Monitor(lab, nodes)
+    this.network.onNews = (node) => this.monitor.poll(node)
+  }
+
+  get nowMs(): number {
+    return this.lab.sim.nowMs
+  }
+
+  pick<const T>(choices: readonly T[]): T {
+    return choices[this.random.integer(0, choices.length)] as T // the index is in range
+  }
+
+  /** Returns the nodes other than `excluded`, in random order. */
+  others(...excluded: Nodes): string[] {
+    const order: string[] = []
+    for (const node of this.nodes)
+      if (!excluded.includes(node)) order.splice(this.random.integer(0, order.length + 1), 0, node)
+    return order
+  }
+
+  /** Starts those of the nodes that are down. */
+  async start(...nodes: Nodes): Promise<void> {
+    const peers = this.nodes.map((node) => `${node}=${node}:${PEER_PORT}`).join()
+    const start = async (node: string) => {
+      await this.lab.program(node).start([...SERVER_ARGS, '--id', node, '--peers', peers])
+      await this.lab.listening(node)
+      this.monitor.refresh(node)
+    }
+    await Promise.all(nodes.filter((node) => !this.lab.program(node).isRunning).map(start))
+  }
+
+  crash(how: Crash, ...nodes: Nodes): void {
+    for (const node of nodes) {
+      if (!this.acts()) continue
+      if (how === 'kill') this.lab.program(node).kill()
+      else this.lab.program(node).powerFailure({ loseAll: how === 'power failure' })
+    }
+  }
+
+  /** Crashes nodes, and starts them at once with a working disk. Their peers notice at once, too. */
+  async reboot(how: Crash, ...nodes: Nodes): Promise<void> {
+    for (const node of nodes) {
+      if (!this.acts()) continue
+      this.network.reset(node)
+      if (how === 'kill') this.lab.program(node).kill()
+      else this.lab.program(node).powerFailure({ loseAll: how === 'power failure' })
+    }
+    this.repairDisks(...nodes)
+    await this.start(...nodes)
+  }
+
+  breakDisk(node: string, fault: 'stalls' | 'is full' | 'fails a sync'): void {
+    if (!this.acts()) return
+    const { disk } = this.lab.program(node)
+    this.monitor.faultyDisks.add(node)
+    if (fault === 'stalls') disk.delaySyncs(Infinity)
+    else if (fault === 'is full') disk.failWrites(Infinity)
+    else disk.failSyncs(1)
+  }
+
+  repairDisks(...nodes: Nodes): void {
+    for (const node of nodes.filter((each) => this.monitor.faultyDisks.has(each))) {
+      const { disk } = this.lab.program(node)
+      disk.delaySyncs(0)
+      disk.failWrites(0)
+      disk.failSyncs(0)
+    }
+  }
+
+  pause(...nodes: Nodes): void {
+    for (const node of nodes) if (this.acts()) this.lab.sim.pause(node)
+  }
+
+  resume(...nodes: Nodes): void {
+    for (const node of nodes) this.lab.sim.resume(node)
+  }
+
+  reset(...nodes: Nodes): void {
+    if (!this.acts()) return
+    this.lab.noteFault(`the peer connections of ${list(nodes)} are reset`)
+    for (const node of nodes) this.network.reset(node)
+  }
+
+  /** From now on, only nodes of the same group can communicate. A node that is in no group is alone. */
+  split(...groups: readonly Nodes[]): void {
+    if (!this.acts()) return this.heal()
+    const alone = this.nodes.filter((node) => !groups.some((group) => group.includes(node)))
+    const sides = [...groups, ...alone.map((node) => [node])].map(list)
+    const isOneAlone = groups.length === 1 && alone.length === 1
+    const text = isOneAlone ? `only ${alone} is cut off` : `the network splits: ${sides.toSorted().join(' | ')}`
+    this.network.set((from, to) => !groups.some((group) => group.includes(from) && group.includes(to)), text)
+  }
+
+  /** Cuts one node off, and connects all others. */
+  isolate(node: string): void {
+    this.split(this.nodes.filter((other) => other !== node))
+  }
+
+  /** Also blocks the messages from some nodes to others. */
+  block(some: Nodes, others: Nodes): void {
+    if (!this.acts()) return
+    const isBlocked = (from: string, to: string) =>
+      !this.network.isOpen(from, to) || (some.includes(from) && others.includes(to))
+    this.network.set(isBlocked, `messages from ${list(some)} to ${list(others)} are held up`)
+  }
+
+  unblock(some: Nodes, others: Nodes): void {
+    const isBlocked = (from: string, to: string) =>
+      !this.network.isOpen(from, to) && !(some.includes(from) && others.includes(to))
+    this.network.set(isBlocked, `messages from ${list(some)} to ${list(others)} arrive again`)
+  }
+
+  heal(): void {
+    this.network.set(() => false, 'the network heals')
+  }
+
+  /** Ends every fault. */
+  async recover(): Promise<void> {
+    this.heal()
+    this.resume(...this.nodes)
+    this.repairDisks(...this.nodes)
+    await this.start(...this.nodes)
+  }
+
+  /** Returns the node among these that leads the latest term that has had a leader. */
+  leaderAmong(nodes: Nodes): string | undefined {
+    const { monitor } = this
+    return nodes.find((node) => monitor.isLeader(node) && monitor.term(node) >= monitor.lastTerm)
+  }
+
+  /** The nodes that run, and are not paused. */
+  get working(): Nodes {
+    return this.nodes.filter((node) => this.lab.program(node).isRunning && !this.lab.world.isPaused(node))
+  }
+
+  /** A majority of working nodes with working disks that can all communicate, and have no link to another working node. */
+  get majority(): Nodes | undefined {
+    const { working, network } = this
+    const sideOf = (node: string) => working.filter((other) => network.isOpen(node, other))
+    const fits = (node: string, side: Nodes) => {
+      const disk = this.lab.world.disks.get(node)
+      if (disk?.syncDelayMs === Infinity || disk?.failing.writes === Infinity) return false
+      return working.every((other) =>
+        [network.isOpen(node, other), network.isOpen(other, node)].every((isOpen) => isOpen === side.includes(other)),
+      )
+    }
+    return working
+      .map(sideOf)
+      .find((side) => side.length > this.nodes.length / 2 && side.every((node) => fits(node, side)))
+  }
+
+  /** Waits for a leader. Fails if a majority can communicate and elects none. Without such a majority, returns any node. */
+  async leader(): Promise<string> {
+    const { majority } = this
+    const nodes = majority ?? this.working
+    await this.lab.until(() => this.leaderAmong(nodes) !== undefined, majority ? RECOVERY_MS : this.patienceMs)
+    const leader = this.leaderAmong(nodes)
+    if (leader !== undefined || majority === undefined) return leader ?? this.pick(this.nodes)
+    const states = majority.map((node) => `${node} is in term ${this.monitor.term(node)}`.replace('term -1', 'no term'))
+    const seen = `${list(majority)} could communicate for 5 s, and elected no leader. By INFO, ${states.join(', ')}.`
+    return this.lab.fail('a majority has a leader within 5 s', seen)
+  }
+
+  /** Sends a command on a connection of its own, unless shrinking skips it. */
+  async send(node: string, ...command: Command): Promise<string> {
+    return this.acts() ? this.request(node, command) : SKIPPED
+  }
+
+  /** Sends a command on a connection of its own. */
+  async request(node: string, command: Command, options: ClientOptions = {}): Promise<string> {
+    const client = this.lab.connect(node, { name: `at ${node}`, timeoutMs: 30_000, ...options })
+    const reply = await client.send(...command)
+    client.close()
+    return reply
+  }
+
+  /** Waits for a promise, but not for longer than `timeoutMs`. */
+  within<T>(timeoutMs: number, promise: Promise<T>): Promise<T | undefined> {
+    return Promise.race([promise, this.lab.sleep(timeoutMs).then(() => undefined)])
+  }
+}

@@ -1,0 +1,169 @@
+/** Step 5a: electing a leader. */
+import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { boot, ROUND_MS } from '#minikv-checks/cluster/moves.node'
+import { list, type Nodes } from '#minikv-checks/cluster/network.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import type { Check } from '#minikv-checks/harness/check'
+import { bulkOf, showReply } from '#minikv-checks/harness/reply'
+
+/** Several election timeouts of most designs. */
+const WATCH_MS = 2_500
+
+async function requireLocalAnswers(cluster: Cluster, node: string): Promise<void> {
+  const promise = 'a node answers PING and INFO by itself, even without a majority'
+  const options = { timeoutMs: 1_000, isQuiet: true }
+  cluster.lab.expect(promise, ['PING'], await cluster.request(node, ['PING'], options), 'PONG')
+  const reply = await cluster.request(node, ['INFO'], options)
+  const lines = bulkOf(reply)?.split('\r\n') ?? []
+  if (lines.some((line) => /^role:\S+$/.test(line)) && lines.some((line) => /^term:\d+$/.test(line))) return
+  cluster.lab.fail('INFO has the lines role:WORD and term:N', `At ${node}, INFO returned ${showReply(reply)}.`)
+}
+
+/** Fails if one of these nodes, which have no way to a majority, wins a term. */
+async function requireNoWinner(cluster: Cluster, minority: Nodes): Promise<void> {
+  const { lab, monitor } = cluster
+  const isApart = (node: string) => cluster.working.filter((other) => cluster.network.isOpen(other, node)).length
+  if (minority.some((node) => isApart(node) > cluster.nodes.length / 2)) return
+  const known = new Set(monitor.leaders.keys())
+  const win = () => [...monitor.leaders].find(([term, node]) => minority.includes(node) && !known.has(term))
+  await lab.until(() => win() !== undefined, WATCH_MS)
+  const [term, node] = win() ?? []
+  if (node === undefined) return
+  const seen = `${node} became the leader of term ${term}, but only ${list(minority)} of ${cluster.nodes.length} nodes could vote for it.`
+  lab.fail('a node needs a majority to become leader', seen)
+}
+
+/** Lets the time pass that the cluster has to settle, and then requires one leader that stays. */
+async function requireStableLeader(cluster: Cluster): Promise<void> {
+  const { lab, monitor, nodes } = cluster
+  const state = () =>
+    nodes.flatMap((node) => (monitor.isLeader(node) ? `${node} in term ${monitor.term(node)}` : [])).join(' and ')
+  await lab.sleep(RECOVERY_MS)
+  const before = state()
+  if (nodes.filter((node) => monitor.isLeader(node)).length !== 1)
+    lab.fail('5 s after the last fault, exactly one node leads', `INFO showed role:leader on ${before || 'no node'}.`)
+  if (await lab.until(() => state() !== before, WATCH_MS))
+    lab.fail('without faults, the leader stays', `${before} lost its role, although there had been no fault for 5 s.`)
+}
+
+/** Returns the next of these nodes to raise its term. */
+async function nextCandidate(cluster: Cluster, nodes: Nodes): Promise<string | undefined> {
+  const { lab, monitor } = cluster
+  await lab.until(() => nodes.every((node) => monitor.term(node) >= 0), ROUND_MS)
+  const term = Math.max(...nodes.map((node) => monitor.term(node)))
+  const find = () => nodes.find((node) => monitor.term(node) > term)
+  await lab.until(() => find() !== undefined, cluster.patienceMs)
+  return find()
+}
+
+export const ELECTION_CHECKS: readonly Check[] = [
+  scenario({
+    name: 'three nodes elect one leader, and keep it',
+    seeds: 2,
+    async run(cluster, seed) {
+      if (seed % 2 === 0 && cluster.acts()) {
+        cluster.lab.splitWrites()
+        cluster.network.slowDown(19)
+      }
+      await cluster.start(...cluster.nodes)
+      await cluster.lab.sleep(ROUND_MS)
+      for (const node of cluster.nodes) await requireLocalAnswers(cluster, node)
+      await cluster.leader()
+      await requireStableLeader(cluster)
+    },
+  }),
+  scenario({
+    name: 'nodes may start in any order, and one alone never leads',
+    seeds: 2,
+    async run(cluster) {
+      const [first = '', second = '', third = ''] = cluster.others()
+      cluster.lab.note(`only ${first} starts`)
+      await cluster.start(first)
+      await requireNoWinner(cluster, [first])
+      await requireLocalAnswers(cluster, first)
+      for (const node of [second, third]) {
+        cluster.lab.note(`${node} starts`)
+        await cluster.start(node)
+        await cluster.leader()
+      }
+      cluster.crash('kill', await cluster.leader())
+      await cluster.leader()
+    },
+  }),
+  scenario({
+    name: 'a leader that is killed, paused or cut off is replaced',
+    seeds: 6,
+    async run(cluster, seed) {
+      cluster.network.dropsPackets = true
+      const [leader] = await boot(cluster)
+      const fault = variant(seed, ['kill', 'pause', 'cut', 'reset', 'reset', 'power failure'])
+      for (let count = 0; fault === 'reset' && count < 3; count++) {
+        cluster.reset(...cluster.nodes)
+        await cluster.lab.sleep(cluster.random.integer(1, 400))
+      }
+      if (fault === 'pause') cluster.pause(leader)
+      else if (fault === 'cut') cluster.isolate(leader)
+      else cluster.crash(fault === 'reset' ? 'kill' : fault, await cluster.leader())
+      await cluster.leader()
+      if (fault !== 'pause' && fault !== 'cut') return
+      cluster.resume(leader)
+      cluster.heal()
+      await requireStableLeader(cluster)
+    },
+  }),
+  scenario({
+    name: 'two of five nodes never elect a leader, and three do',
+    seeds: 2,
+    size: 5,
+    async run(cluster, seed) {
+      const [leader, first, second, third, fourth] = await boot(cluster)
+      const minority = [first, variant(seed, [second, leader])]
+      cluster.split(minority, cluster.others(...minority))
+      await requireNoWinner(cluster, minority)
+      await cluster.leader()
+      cluster.heal()
+      cluster.crash('kill', third, fourth)
+      await cluster.leader()
+    },
+  }),
+  scenario({
+    name: 'two candidates never win the same term',
+    seeds: 10,
+    async run(cluster, seed) {
+      const { lab, monitor } = cluster
+      const [voter = '', ...rivals] = cluster.others()
+      const [one = '', other = ''] = rivals
+      // Both rivals ask the voter in the same term: at once, or the second after the first has won.
+      cluster.split()
+      await cluster.start(...cluster.nodes)
+      cluster.pause(voter)
+      await lab.until(() => monitor.term(one) > 0 && monitor.term(one) === monitor.term(other), cluster.patienceMs)
+      cluster.resume(voter)
+      if (variant(seed, [true, false])) {
+        cluster.split([voter, one])
+        await lab.until(() => monitor.lastTerm >= 0, ROUND_MS)
+        await lab.sleep(cluster.pick([0, 20]))
+      }
+      cluster.split([voter, one], [voter, other])
+      await lab.sleep(ROUND_MS)
+      cluster.heal()
+      await cluster.leader()
+    },
+  }),
+  scenario({
+    name: 'a vote that arrives late does not count in a later term',
+    seeds: 8,
+    async run(cluster) {
+      const { lab, monitor } = cluster
+      await cluster.start(...cluster.nodes)
+      const candidate = (await nextCandidate(cluster, cluster.nodes)) ?? cluster.pick(cluster.nodes)
+      const voters = cluster.others(candidate)
+      cluster.block(voters, [candidate])
+      await lab.sleep(20)
+      cluster.block([candidate], voters)
+      await nextCandidate(cluster, [candidate])
+      cluster.unblock(voters.slice(0, 1), [candidate])
+      await lab.until(() => voters.some((voter) => monitor.isLeader(voter)), cluster.patienceMs)
+    },
+  }),
+]

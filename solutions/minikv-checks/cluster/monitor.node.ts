@@ -1,0 +1,149 @@
+/**
+ * Follows each node's role and term through `INFO`, and checks the promises about them.
+ *
+ * A node that campaigns, votes or wins sends something new, so the monitor asks then. It uses the simulated kernel
+ * directly, which costs less than a socket, and keeps its requests out of the replay.
+ */
+import type { Nodes } from '#minikv-checks/cluster/network.node'
+import { CLIENT_HOST, type Lab } from '#minikv-checks/harness/lab.node'
+import { type Life, PORT } from '#minikv-checks/harness/program.node'
+import { encode } from '#minikv-checks/harness/reply'
+import { Broken } from '#minikv-checks/harness/story'
+import type { KernelSocket } from '#sim/network/socket'
+
+const INFO = Buffer.from(encode(['INFO']))
+const POLL_MS = 100
+/** After this many unchanged answers, a node is asked again only by the next regular poll. */
+const UNCHANGED_MAX = 6
+/** A node may report a term before it has stored it, but not for this long. */
+const STORE_MS_MAX = 100
+
+/** What is known about one process. */
+interface View {
+  readonly life: Life | undefined
+  socket: KernelSocket | 'connecting' | undefined
+  input: string
+  request: 'none' | 'sent' | 'outdated'
+  unchanged: number
+  isLeader: boolean
+  term: number
+  /** When the node first reported `term`, or when its disk last had a fault. */
+  sinceMs: number
+}
+
+export class Monitor {
+  /** The leader of each term. */
+  readonly leaders = new Map<number, string>()
+  /** When the latest leader was first seen. */
+  electedMs = 0
+  /** The nodes whose disk has a fault. They may fall back to the term that they have stored. */
+  readonly faultyDisks = new Set<string>()
+  readonly #lab: Lab
+  readonly #views = new Map<string, View>()
+  readonly #storedTerms = new Map<string, number>()
+
+  constructor(lab: Lab, nodes: Nodes) {
+    this.#lab = lab
+    const pollAll = () => {
+      for (const node of nodes) this.refresh(node)
+      lab.world.at(lab.world.nowMs + POLL_MS, pollAll)
+    }
+    pollAll()
+  }
+
+  /** The highest term that has had a leader, or -1. */
+  get lastTerm(): number {
+    return Math.max(-1, ...this.leaders.keys())
+  }
+
+  /** The term that the node's current process last reported, or -1. */
+  term(node: string): number {
+    return this.#view(node).term
+  }
+
+  isLeader(node: string): boolean {
+    return this.#view(node).isLeader && this.#lab.program(node).isRunning
+  }
+
+  /** Asks a node, however often it was asked before. */
+  refresh(node: string): void {
+    this.#view(node).unchanged = 0
+    this.poll(node)
+  }
+
+  poll(node: string): void {
+    const view = this.#view(node)
+    if (view.unchanged >= UNCHANGED_MAX || view.socket === 'connecting') return
+    if (view.socket === undefined) return this.#connect(node, view)
+    if (view.request === 'none') view.socket.write(INFO)
+    view.request = view.request === 'none' ? 'sent' : 'outdated'
+  }
+
+  #view(node: string): View {
+    const { life } = this.#lab.program(node)
+    let view = this.#views.get(node)
+    if (view === undefined || view.life !== life) {
+      view = {
+        life,
+        socket: undefined,
+        input: '',
+        request: 'none',
+        unchanged: 0,
+        isLeader: false,
+        term: -1,
+        sinceMs: 0,
+      }
+      this.#views.set(node, view)
+    }
+    return view
+  }
+
+  #connect(node: string, view: View): void {
+    if (!this.#lab.program(node).isListening || this.#lab.world.process(CLIENT_HOST) === undefined) return
+    view.socket = 'connecting'
+    const onClose = () => void Object.assign(view, { socket: undefined, input: '', request: 'none' })
+    const accept = (socket: KernelSocket) => {
+      view.socket = socket
+      return { onBytes: (bytes: Uint8Array) => this.#read(node, view, bytes), onEnd: () => socket.end(), onClose }
+    }
+    const kernel = this.#lab.world.tcp.kernelOf(CLIENT_HOST)
+    kernel.connect({ host: node, port: PORT }, accept).then(() => this.poll(node), onClose)
+  }
+
+  #read(node: string, view: View, bytes: Uint8Array): void {
+    view.input += Buffer.from(bytes).toString('latin1')
+    const [header, length] = /^(?:\$(\d+)|.*)\r\n/.exec(view.input) ?? []
+    if (header === undefined || (length !== undefined && view.input.length < header.length + Number(length) + 2)) return
+    const { input, request } = view
+    Object.assign(view, { input: '', request: 'none' })
+    const term = /^term:(\d+)\r$/m.exec(input)?.[1]
+    if (term !== undefined) this.#update(node, view, Number(term), /^role:leader\r$/m.test(input))
+    if (request === 'outdated') this.poll(node)
+  }
+
+  #update(node: string, view: View, term: number, isLeader: boolean): void {
+    const { nowMs } = this.#lab.world
+    const [stored, isFaulty] = [this.#storedTerms.get(node) ?? 0, this.faultyDisks.has(node)]
+    const least = Math.max(stored, isFaulty ? 0 : view.term)
+    if (term < least)
+      this.#fail(
+        "a node's term never decreases",
+        `${node} reports term ${term}, but has reported term ${least} before.`,
+      )
+    if (term !== view.term || isFaulty) view.sinceMs = nowMs
+    if (nowMs - view.sinceMs >= STORE_MS_MAX) this.#storedTerms.set(node, term)
+    view.unchanged = term === view.term && isLeader === view.isLeader ? view.unchanged + 1 : 0
+    Object.assign(view, { term, isLeader })
+    const rival = this.leaders.get(term)
+    if (!isLeader || rival === node) return
+    this.#lab.note(`${node} leads term ${term}`)
+    this.leaders.set(term, node)
+    this.electedMs = this.#lab.sim.nowMs
+    if (rival !== undefined)
+      this.#fail('a term has at most one leader', `Both ${rival} and ${node} reported role:leader in term ${term}.`)
+  }
+
+  #fail(promise: string, seen: string): void {
+    this.#lab.record(new Broken(promise, seen))
+  }
+}

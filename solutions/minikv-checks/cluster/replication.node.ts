@@ -1,0 +1,246 @@
+/** Step 5b: replicating the log. */
+import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { audit, boot, bulk, favour, offer, ROUND_MS, read, serve, startLoad } from '#minikv-checks/cluster/moves.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import type { Check } from '#minikv-checks/harness/check'
+import { type Command, isSuccess } from '#minikv-checks/harness/reply'
+
+const KEEPS_WRITES = 'an acknowledged write is never lost'
+const EVERY_BYTE = String.fromCharCode(...Array.from({ length: 256 }, (_, byte) => byte))
+
+/** Sends `count` writes to other keys, from many clients at once. */
+export async function writeMany(cluster: Cluster, node: string, count: number, timeoutMs: number): Promise<void> {
+  if (!cluster.acts()) return
+  cluster.lab.note(`${count} writes to other keys are sent to ${node}`)
+  const work = async (_: unknown, index: number) => {
+    const client = cluster.lab.connect(node, { isQuiet: true, isUnrecorded: true })
+    for (let sent = index; sent < count; sent += 50) await client.send('SET', `other-${sent}`, '.')
+    client.close()
+  }
+  await cluster.within(timeoutMs, Promise.all(Array.from({ length: 50 }, work)))
+}
+
+/** Sends a pipeline, whose successful commands must take effect in order. */
+export async function requireOrder(cluster: Cluster, node: string): Promise<void> {
+  const client = cluster.lab.connect(node, { name: `at ${node}` })
+  const commands: Command[] = [
+    ['SET', 'p', '5'],
+    ['INCR', 'p'],
+    ['GET', 'p'],
+    ['DEL', 'p'],
+    ['INCR', 'p'],
+    ['GET', 'p'],
+  ]
+  const expected = ['OK', '(integer) 6', '"6"', '(integer) 1', '(integer) 1', '"1"']
+  const replies = await client.pipeline(commands)
+  client.close()
+  if (!replies.every(isSuccess)) return
+  for (const [index, command] of commands.entries())
+    cluster.lab.expect(
+      "one connection's commands take effect in order",
+      command,
+      replies[index] ?? '',
+      expected[index] ?? '',
+    )
+}
+
+/** Figure 8 of the Raft paper: a leader spreads entries of its earlier term, and a rival's entry still replaces them. */
+async function spreadOldEntries(cluster: Cluster, seed: number): Promise<void> {
+  const { lab, network } = cluster
+  const [first] = await boot(cluster)
+  cluster.isolate(first)
+  await offer(cluster, first, ['SET', 'x', 'old'])
+  // Entries that need several messages arrive before the entry with which the leader opens its new term.
+  if (seed % 2 === 1) await offer(cluster, first, ['SET', 'y', bulk('y')], ['SET', 'z', bulk('z')])
+  else for (let round = 0; round < 3; round++) await writeMany(cluster, first, 50, 15)
+  const second = await cluster.leader()
+  const [voter = ''] = cluster.others(first, second)
+  cluster.split([first, voter])
+  await offer(cluster, second, ['SET', 'x', 'new'])
+  const third = await favour(cluster, first, [voter])
+  const follower = third === voter ? first : voter
+  const answers = network.sent(follower, third) + variant(seed, [2, 2, 3, 3, 1, 1])
+  await lab.until(() => network.sent(follower, third) >= answers, 3 * ROUND_MS)
+  cluster.block([third], [follower])
+  await cluster.within(30, cluster.send(third, 'GET', 'x'))
+  await favour(cluster, second, [follower])
+  await read(cluster, 'x')
+  await audit(cluster, third, 'x')
+}
+
+/** A leader shares entries with one follower, loses them, and leads again. That follower's answers no longer count. */
+async function reelect(cluster: Cluster, seed: number): Promise<void> {
+  const [leader, witness, ...rest] = await boot(cluster)
+  cluster.split([leader, witness], rest)
+  if (seed % 2 === 0) cluster.block([witness], [leader])
+  for (let count = 0; count < 6; count++) await offer(cluster, leader, ['SET', 'y', `${count}`])
+  cluster.pause(witness)
+  await serve(cluster, 'SET', 'x', '1')
+  cluster.isolate(witness)
+  await cluster.lab.sleep(3 * ROUND_MS)
+  const winner = await favour(cluster, leader, rest)
+  const [helper = '', ...absent] = cluster.others(winner, witness)
+  cluster.split([winner, helper, witness])
+  await cluster.within(ROUND_MS, cluster.send(winner, 'SET', 'x', '2'))
+  cluster.split([witness, ...absent])
+  cluster.resume(witness)
+  await read(cluster, 'x', 'y')
+}
+
+export const REPLICATION_CHECKS: readonly Check[] = [
+  scenario({
+    name: 'the leader executes commands, and its successor has the data',
+    seeds: 3,
+    promise: KEEPS_WRITES,
+    async run(cluster, seed) {
+      if (seed > 1 && cluster.acts()) cluster.lab.splitWrites()
+      await boot(cluster)
+      await serve(cluster, 'SET', 'x', '1')
+      await serve(cluster, 'SET', 'ÿ\n', EVERY_BYTE)
+      for (const command of ['INCR', 'DEL', 'DEL', 'GET']) await serve(cluster, command, 'n')
+      await serve(cluster, 'INCR', 'ÿ\n')
+      await requireOrder(cluster, await cluster.leader())
+      await serve(cluster, 'INCR', 'x')
+      cluster.crash('kill', await cluster.leader())
+      await cluster.within(ROUND_MS, cluster.send(await cluster.leader(), 'GET', 'x'))
+      await read(cluster, 'x', 'ÿ\n', 'n')
+    },
+  }),
+  scenario({
+    name: 'a deposed leader answers nothing from its own copy',
+    seeds: 4,
+    promise: 'a read returns the latest acknowledged write',
+    async run(cluster, seed) {
+      const [old, ...followers] = await boot(cluster)
+      await serve(cluster, 'SET', 'x', '1')
+      if (seed % 2 === 0) {
+        cluster.block(followers.slice(0, 2), [old]) // when these answers arrive, they no longer prove that it leads
+        await cluster.within(2 * ROUND_MS, cluster.send(old, 'GET', 'y'))
+      }
+      cluster.isolate(old)
+      if (seed % 4 > 1) cluster.pause(old)
+      await serve(cluster, 'SET', 'x', '2')
+      const reading = cluster.send(old, 'GET', 'x')
+      cluster.resume(old)
+      await cluster.within(ROUND_MS, reading)
+      cluster.heal()
+      await cluster.within(ROUND_MS, reading)
+    },
+  }),
+  scenario({
+    name: 'a node that missed a write cannot win an election',
+    seeds: 6,
+    promise: KEEPS_WRITES,
+    async run(cluster, seed) {
+      const [old, follower] = await boot(cluster)
+      // The stale log is shorter, or longer but from an earlier term.
+      const stale = variant(seed, [follower, old])
+      await serve(cluster, 'SET', 'x', '1')
+      await cluster.lab.sleep(ROUND_MS)
+      cluster.isolate(stale)
+      for (let count = 0; stale === old && count < 5; count++) await offer(cluster, old, ['SET', 'y', `${count}`])
+      await serve(cluster, 'SET', 'x', '2')
+      const leader = await cluster.leader()
+      cluster.reset(stale)
+      cluster.crash('kill', leader)
+      await favour(cluster, stale, cluster.others(stale, leader))
+      await read(cluster, 'x')
+    },
+  }),
+  scenario({
+    name: "a deposed leader's commands get true replies, or none",
+    seeds: 8,
+    async run(cluster, seed) {
+      const [old, ...followers] = await boot(cluster)
+      const reaches = variant(seed, ['nobody', 'followers', 'nobody', 'nobody'])
+      await serve(cluster, 'SET', 'n', '10')
+      if (seed % 4 === 3) await serve(cluster, 'SET', 'y', bulk('y'))
+      if (reaches === 'nobody') cluster.isolate(old)
+      else cluster.block(followers.slice(0, 2), [old])
+      await offer(cluster, old, ['INCR', 'n'], ['SET', 'x', 'old'], ['GET', 'n'])
+      cluster.isolate(old)
+      for (const command of [
+        ['SET', 'x', 'new'],
+        ['INCR', 'm'],
+        ['SET', 'n', '20'],
+      ].slice(0, seed % 8 < 4 ? 2 : 3))
+        await serve(cluster, ...command)
+      const leader = await cluster.leader()
+      if (seed % 4 === 0) await favour(cluster, cluster.others(old, leader)[0] ?? old, [leader])
+      if (seed % 4 !== 1) cluster.reset(old)
+      cluster.heal()
+      await cluster.lab.sleep(5 * ROUND_MS)
+      await audit(cluster, old, 'x', 'n', 'm')
+    },
+  }),
+  scenario({
+    name: 'a follower catches up, also after many writes or large ones',
+    seeds: 2,
+    promise: KEEPS_WRITES,
+    async run(cluster, seed) {
+      const [leader, behind] = await boot(cluster)
+      cluster.network.dropsPackets = true
+      cluster.isolate(behind)
+      if (seed % 2 === 1) await writeMany(cluster, leader, 300, 2_000)
+      await serve(cluster, 'SET', 'x', seed % 2 === 1 ? '1' : 'large'.repeat(200_000))
+      cluster.reset(behind)
+      const absent = cluster.pick(cluster.others(behind))
+      cluster.isolate(absent)
+      await serve(cluster, 'INCR', 'n')
+      cluster.split([behind, absent])
+      await read(cluster, 'n', 'x')
+    },
+  }),
+  scenario({
+    name: 'a message that arrives late erases no newer write',
+    seeds: 3,
+    promise: KEEPS_WRITES,
+    async run(cluster) {
+      const [leader, follower, absent] = await boot(cluster)
+      cluster.block([leader], [follower])
+      await serve(cluster, 'SET', 'x', '1')
+      const deliver = cluster.network.strand(leader, follower)
+      cluster.lab.noteFault(`${leader}'s connection to ${follower} breaks, with messages on their way`)
+      cluster.isolate(absent)
+      await serve(cluster, 'SET', 'x', '2')
+      cluster.split([follower, absent])
+      cluster.lab.noteFault(`the old connection's messages reach ${follower}`)
+      deliver()
+      cluster.reset(absent)
+      await read(cluster, 'x')
+    },
+  }),
+  scenario({
+    name: "an earlier term's entry is not committed by counting its copies",
+    seeds: 6,
+    run: spreadOldEntries,
+  }),
+  scenario({
+    name: 'a leader that is elected again counts only new answers',
+    seeds: 4,
+    size: 5,
+    promise: KEEPS_WRITES,
+    run: reelect,
+  }),
+  scenario({
+    name: 'commands are linearizable while one leader after another fails',
+    seeds: 6,
+    async run(cluster, seed) {
+      const { lab, random } = cluster
+      cluster.network.dropsPackets = seed % 3 === 0
+      if (seed % 2 === 0) cluster.network.slowDown(19)
+      await boot(cluster)
+      const stop = startLoad(cluster, 250)
+      for (let round = 0; round < 4; round++) {
+        const leader = await cluster.leader()
+        await lab.sleep(cluster.pick([0, random.integer(1, 30), random.integer(30, 300)]))
+        cluster.resume(...cluster.nodes)
+        cluster.isolate(leader)
+        if (random.chance(0.3)) cluster.pause(leader)
+        if (random.chance(0.4)) cluster.reset(cluster.pick(cluster.nodes))
+      }
+      await stop()
+      await audit(cluster, cluster.pick(cluster.nodes), 'x', 'n')
+    },
+  }),
+]

@@ -1,0 +1,64 @@
+/** Declares a check of a cluster, and shrinks its failures. */
+import { Random } from '#message-passing/random'
+import { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { type Check, simulated } from '#minikv-checks/harness/check'
+
+const EVENTS_MAX = 400_000
+const SHRINK_RUNS_MAX = 40
+
+interface Plan {
+  readonly seed: number
+  /** The numbers of the actions to leave out, in ascending order. */
+  readonly skipped: readonly number[]
+}
+
+/** A check in which a script aims faults and commands at a cluster. */
+export interface Scenario {
+  readonly name: string
+  readonly seeds: number
+  /** Default: 3. */
+  readonly size?: 3 | 5
+  /** The promise that a wrong reply breaks. Default: that the replies are linearizable. */
+  readonly promise?: string
+  /** No node has been started. The seeds count from 1, so a script can take turns at its variants. */
+  run(cluster: Cluster, seed: number): Promise<void>
+}
+
+/** Returns the variant that a seed takes. */
+export function variant<const T>(seed: number, variants: readonly T[]): T {
+  return variants[(seed - 1) % variants.length] as T // the index is in range
+}
+
+/** Returns the check. Every run also checks the terms, the leaders, and that the replies are linearizable. */
+export function scenario({
+  name,
+  seeds,
+  size = 3,
+  promise = 'the cluster behaves like one store',
+  run,
+}: Scenario): Check {
+  const hosts = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
+  /** How many actions the run of each plan has reached. */
+  const reached = new WeakMap<Plan, number>()
+  return simulated<Plan>({
+    name,
+    seeds,
+    hosts,
+    eventsMax: EVENTS_MAX,
+    shrinkRunsMax: SHRINK_RUNS_MAX,
+    plan: (_, seed) => ({ seed, skipped: [] }),
+    async run(lab, plan) {
+      let count = 0
+      const acts = () => {
+        reached.set(plan, ++count)
+        return !plan.skipped.includes(count)
+      }
+      await run(new Cluster(lab, hosts, new Random(plan.seed).fork(name), acts), plan.seed)
+      lab.requireLinearizable(promise)
+    },
+    *smaller(plan) {
+      for (let action = (plan.skipped.at(-1) ?? 0) + 1; action <= (reached.get(plan) ?? 0); action++)
+        yield { ...plan, skipped: [...plan.skipped, action] }
+    },
+  })
+}
