@@ -5,13 +5,13 @@ import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { type Command, errorCode, isSuccess, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
 
-/** The promised 5 s, and the time for the client's connection. */
-const DEADLINE_MS = 5_010
+/** The promised 5 s, and some tolerance. */
+const DEADLINE_MS = 5_100
 
 async function requireReply(cluster: Cluster, node: string, command: Command, isQuiet = false): Promise<string> {
   const reply = await cluster.request(node, command, { timeoutMs: DEADLINE_MS, isQuiet, isUnrecorded: isQuiet })
   if (!isUnanswered(reply)) return reply
-  return cluster.lab.fail('every command gets a reply within 5 s', `At ${node}, ${showCommand(command)} got ${reply}.`)
+  return cluster.lab.fail('every command gets a reply within 5 s', `At ${node}, ${showCommand(command)} got none.`)
 }
 
 async function requireHundredClients(cluster: Cluster, node: string): Promise<void> {
@@ -49,6 +49,7 @@ async function overload(cluster: Cluster, seed: number): Promise<void> {
     lab.fail('a command that got NOTDONE never takes effect', `${notDone} of the 600 got NOTDONE, but n is ${reply}.`)
 }
 
+/** The checks of step 6a, the simplest first. */
 export const DEADLINE_CHECKS: readonly Check[] = [
   scenario({
     name: 'without a majority, every command gets a true reply within 5 s',

@@ -56,6 +56,7 @@ async function nextCandidate(cluster: Cluster, nodes: Nodes): Promise<string | u
   return find()
 }
 
+/** The checks of step 5a, the simplest first. */
 export const ELECTION_CHECKS: readonly Check[] = [
   scenario({
     name: 'three nodes elect one leader, and keep it',

@@ -12,9 +12,10 @@ async function requireSuccess(cluster: Cluster, node: string, ...command: Comman
   if (isSuccess(reply)) return
   const role = cluster.monitor.isLeader(node) ? 'leader' : 'follower'
   const seen = `At the ${role} ${node}, ${showCommand(command)} returned ${showReply(reply)}.`
-  cluster.lab.fail('in a healthy cluster, every node executes commands within 1 s', seen)
+  cluster.lab.fail('every node of a healthy cluster executes commands in 1 s', seen)
 }
 
+/** The checks of step 5d, the simplest first. */
 export const FORWARDING_CHECKS: readonly Check[] = [
   scenario({
     name: 'every node executes commands, also after the leader has changed',

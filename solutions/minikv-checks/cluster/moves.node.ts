@@ -3,7 +3,7 @@ import { type Cluster, RECOVERY_MS, SKIPPED } from '#minikv-checks/cluster/clust
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
 import { type Command, errorCode, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
 
-const RETRY_MS = 50
+const RETRY_MS = { least: 20, most: 400 } as const
 const ATTEMPT_MS = 1_000
 /** Long enough for a few round trips with their syncs. */
 export const ROUND_MS = 80
@@ -32,16 +32,18 @@ export async function serve(cluster: Cluster, ...command: Command): Promise<stri
   if (!cluster.acts()) return SKIPPED
   const { majority, lab } = cluster
   const untilMs = cluster.nowMs + (majority ? RECOVERY_MS : ATTEMPT_MS)
-  for (;;) {
+  for (let [pauseMs, previous] = [RETRY_MS.least, '']; ; pauseMs = Math.min(2 * pauseMs, RETRY_MS.most)) {
     const leader = await cluster.leader()
-    const reply = await cluster.request(leader, command, { timeoutMs: ATTEMPT_MS })
+    const reply = await cluster.request(leader, command, { timeoutMs: ATTEMPT_MS, isQuiet: true })
+    if (reply !== previous) lab.note(`at ${leader}: ${showCommand(command)} → ${showReply(reply)}`, command[1])
+    previous = reply
     if (isSuccess(reply) || errorCode(reply) === 'ERR') return reply
     if (cluster.nowMs >= untilMs) {
       if (majority === undefined) return reply
       const seen = `${list(majority)} could communicate for 5 s, but at their leader ${leader}, ${showCommand(command)} still returned ${showReply(reply)}.`
       lab.fail("a majority's leader answers commands within 5 s", seen)
     }
-    await lab.sleep(RETRY_MS)
+    await lab.sleep(pauseMs)
   }
 }
 

@@ -87,6 +87,7 @@ async function reelect(cluster: Cluster, seed: number): Promise<void> {
   await read(cluster, 'x', 'y')
 }
 
+/** The checks of step 5b, the simplest first. */
 export const REPLICATION_CHECKS: readonly Check[] = [
   scenario({
     name: 'the leader executes commands, and its successor has the data',

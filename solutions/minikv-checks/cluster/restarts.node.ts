@@ -89,6 +89,7 @@ async function damageAFile(cluster: Cluster): Promise<void> {
     if (!now.get(name)?.equals(old)) program.failWithExit(promise, `The file ${name} has changed.`)
 }
 
+/** The checks of step 5c, the simplest first. */
 export const RESTART_CHECKS: readonly Check[] = [
   scenario({
     name: 'the data and the terms survive a crash of all nodes',

@@ -28,6 +28,7 @@ async function warmUp(cluster: Cluster, follower: string): Promise<void> {
   await cluster.within(4 * ROUND_MS, cluster.send(follower, 'GET', 'n'))
 }
 
+/** The checks of step 6b, the simplest first. */
 export const RETRY_CHECKS: readonly Check[] = [
   scenario({
     name: 'a command at a follower gets its result, whenever the leader dies',

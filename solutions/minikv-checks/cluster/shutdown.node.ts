@@ -70,6 +70,7 @@ async function restartInTurn(cluster: Cluster, seed: number): Promise<void> {
   requireCount(lab, await cluster.request(await cluster.leader(), ['GET', 'n'], { isUnrecorded: true }), count)
 }
 
+/** The checks of step 6c, the simplest first. */
 export const SHUTDOWN_CHECKS: readonly Check[] = [
   simulated<NodeJS.Signals>({
     name: 'SIGTERM and SIGINT end an idle server with code 0',

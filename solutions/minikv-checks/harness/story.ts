@@ -84,6 +84,8 @@ function lineOf(entry: Entry, key: string | undefined, focus: string | undefined
   if (entry.kind === 'fault') return [{ atMs, text: `*** ${text}`, rank: 2 }]
   if (entry.kind === 'repair') return [{ atMs, text, rank: 2 }]
   if (NOISE.test(text) || (focus !== undefined && key !== undefined && key !== focus)) return []
+  // In a cluster, the nodes' syncs would crowd out the commands and the faults.
+  if ('host' in entry && entry.host !== 'minikv' && text.startsWith('has synced ')) return []
   const host = 'host' in entry && entry.host !== 'client' ? `${entry.host} ` : ''
   return [{ atMs, text: `${host}${text}`, rank: host === '' ? 2 : 1 }]
 }
