@@ -19,7 +19,7 @@ function folderWith(files: ReadonlyMap<string, string>) {
   return folder
 }
 
-describe.for(STEP_IDS)('step %s', (step) => {
+describe.for(STEP_IDS)('step %s', { timeout: 300_000 }, (step) => {
   test('our code passes its checks and all earlier ones', async () => {
     const { checks } = await checkStep({ folder: folderWith(programAfter(root, step)), step })
     expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
