@@ -3,7 +3,7 @@ import { type Cluster, RECOVERY_MS, SKIPPED } from '#minikv-checks/cluster/clust
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
 import { type Command, errorCode, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
 
-const RETRY_MS = { least: 20, most: 400 } as const
+const RETRY_MS = { least: 20, most: 400 }
 const ATTEMPT_MS = 1_000
 /** Long enough for a few round trips with their syncs. */
 export const ROUND_MS = 80
