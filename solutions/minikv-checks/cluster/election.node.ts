@@ -134,16 +134,17 @@ export const ELECTION_CHECKS: readonly Check[] = [
       const { lab, monitor } = cluster
       const [voter = '', ...rivals] = cluster.others()
       const [one = '', other = ''] = rivals
-      // Both rivals ask the voter in the same term: at once, or the second after the first has won.
+      // The rivals campaign in the same term. They reach the voter at once, or one after the other, or each other first.
       cluster.split()
       await cluster.start(...cluster.nodes)
       cluster.pause(voter)
       await lab.until(() => monitor.term(one) > 0 && monitor.term(one) === monitor.term(other), cluster.patienceMs)
       cluster.resume(voter)
-      if (variant(seed, [true, false])) {
-        cluster.split([voter, one])
+      const first = variant(seed, [undefined, [voter, one], [one, other]])
+      if (first !== undefined) {
+        cluster.split(first)
         await lab.until(() => monitor.lastTerm >= 0, ROUND_MS)
-        await lab.sleep(cluster.pick([0, 20]))
+        await lab.sleep(cluster.pick([0, 30]))
       }
       cluster.split([voter, one], [voter, other])
       await lab.sleep(ROUND_MS)
@@ -153,14 +154,20 @@ export const ELECTION_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a vote that arrives late does not count in a later term',
-    seeds: 8,
+    seeds: 12,
     async run(cluster) {
       const { lab, monitor } = cluster
-      await cluster.start(...cluster.nodes)
-      const candidate = (await nextCandidate(cluster, cluster.nodes)) ?? cluster.pick(cluster.nodes)
-      const voters = cluster.others(candidate)
+      const [candidate = '', ...voters] = cluster.others()
+      const headStartMs = cluster.patienceMs / 8
       cluster.block(voters, [candidate])
-      await lab.sleep(20)
+      cluster.block([candidate], voters)
+      await cluster.start(candidate)
+      await lab.sleep(headStartMs)
+      await cluster.start(...voters)
+      await nextCandidate(cluster, [candidate])
+      await lab.sleep(cluster.pick([0, headStartMs / 2])) // the later they vote, the later they campaign themselves
+      cluster.unblock([candidate], voters)
+      await lab.sleep(40)
       cluster.block([candidate], voters)
       await nextCandidate(cluster, [candidate])
       cluster.unblock(voters.slice(0, 1), [candidate])

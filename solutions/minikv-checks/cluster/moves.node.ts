@@ -69,7 +69,7 @@ export async function favour(cluster: Cluster, node: string, voters: Nodes): Pro
   }
   if (monitor.isLeader(node) || monitor.term(node) < monitor.lastTerm) {
     cluster.unblock([node, ...voters], [node, ...voters])
-    await lab.until(() => monitor.term(node) >= monitor.lastTerm, ROUND_MS * 3)
+    await lab.until(() => monitor.term(node) >= monitor.lastTerm, cluster.patienceMs)
   }
   cluster.split()
   cluster.pause(...voters)
@@ -87,7 +87,8 @@ export async function audit(cluster: Cluster, node: string, ...keys: readonly st
   await cluster.recover()
   await read(cluster, ...keys)
   await cluster.lab.sleep(2 * ROUND_MS)
-  for (const key of keys) await cluster.within(ROUND_MS, cluster.send(node, 'GET', key))
+  for (const key of keys)
+    await cluster.within(ROUND_MS, Promise.all(cluster.nodes.map((each) => cluster.send(each, 'GET', key))))
   cluster.lab.requireLinearizable('the cluster behaves like one store')
   await favour(cluster, node, cluster.others(node))
   await read(cluster, ...keys)

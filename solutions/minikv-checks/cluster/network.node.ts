@@ -84,7 +84,10 @@ export class PeerNetwork {
     const held = this.#blocked.get(`${from} ${to}`)
     if (held === undefined || held === 'cut') return () => {}
     const releases = [...held.values()]
-    for (const socket of held.keys()) socket.lose('timed out')
+    for (const socket of held.keys()) {
+      releases.push(socket.peer.pipe.hold()) // or the receiver's next write would reset the connection
+      socket.lose('timed out')
+    }
     held.clear()
     return () => {
       for (const release of releases) release()

@@ -56,7 +56,7 @@ async function spreadOldEntries(cluster: Cluster, seed: number): Promise<void> {
   const second = await cluster.leader()
   const [voter = ''] = cluster.others(first, second)
   cluster.split([first, voter])
-  await offer(cluster, second, ['SET', 'x', 'new'])
+  await offer(cluster, second, ['SET', 'w', 'new'])
   const third = await favour(cluster, first, [voter])
   const follower = third === voter ? first : voter
   const answers = network.sent(follower, third) + variant(seed, [2, 2, 3, 3, 1, 1])

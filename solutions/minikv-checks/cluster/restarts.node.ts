@@ -120,19 +120,20 @@ export const RESTART_CHECKS: readonly Check[] = [
     async run(cluster, seed) {
       const [old] = await boot(cluster)
       cluster.isolate(old)
-      for (let count = 0; count < variant(seed, [6, 2]); count++)
-        await offer(cluster, old, ['SET', 'x', `old-${count}`])
+      for (let count = 0; count < variant(seed, [6, 2]); count++) await offer(cluster, old, ['INCR', 'y'])
       await cluster.reboot('kill', old) // or it would submit those commands again
       await serve(cluster, 'SET', 'x', 'new')
       const leader = await cluster.leader()
       const [absent = ''] = cluster.others(old, leader)
       cluster.isolate(absent)
       await serve(cluster, 'INCR', 'n')
+      await read(cluster, 'y')
+      if (seed % 4 === 3) return audit(cluster, old, 'y', 'x')
       cluster.reset(absent)
       cluster.isolate(leader)
       await cluster.reboot(seed % 4 < 2 ? 'kill' : 'power failure', old)
-      await read(cluster, 'x', 'n')
-      await audit(cluster, old, 'x', 'n')
+      await read(cluster, 'y', 'x', 'n')
+      await audit(cluster, seed % 4 === 1 ? leader : old, 'y', 'x', 'n')
     },
   }),
   scenario({

@@ -53,6 +53,32 @@ export const RETRY_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: 'a retry applies once, whether it reaches the same leader or the next',
+    seeds: 8,
+    promise: ONCE,
+    async run(cluster, seed) {
+      const { lab, network } = cluster
+      const [leader, follower, other] = await boot(cluster)
+      await warmUp(cluster, follower)
+      cluster.block([leader], [follower])
+      const writing = cluster.send(follower, 'INCR', 'n')
+      await lab.sleep(40)
+      if (seed % 4 !== 1) {
+        // The follower hears of the new leader, but not yet of its command's result.
+        cluster.crash('kill', leader)
+        await cluster.leader()
+        const answers = network.sent(follower, other)
+        await lab.until(() => network.sent(follower, other) > answers, ROUND_MS)
+        cluster.block([other], [follower])
+      }
+      await cluster.within(cluster.patienceMs / 2, writing)
+      cluster.heal()
+      await cluster.within(5_000, writing)
+      await lab.sleep(ROUND_MS)
+      await read(cluster, 'n')
+    },
+  }),
+  scenario({
     name: 'a retry is answered although a later command has overtaken it',
     seeds: 2,
     promise: ONCE,
