@@ -134,7 +134,7 @@ export const ELECTION_CHECKS: readonly Check[] = [
       const { lab, monitor } = cluster
       const [voter = '', ...rivals] = cluster.others()
       const [one = '', other = ''] = rivals
-      // The rivals campaign in the same term. They reach the voter at once, or one after the other, or each other first.
+      // The rivals campaign in the same term. They reach the voter at once, or sequentially, or each other first.
       cluster.split()
       await cluster.start(...cluster.nodes)
       cluster.pause(voter)

@@ -18,7 +18,7 @@ export async function roles(cluster: Cluster): Promise<Roles> {
   return [leader, first, second, third, fourth]
 }
 
-/** Starts all nodes, and waits until the followers have heard from a leader. */
+/** Starts all nodes, and waits until the followers know the leader. */
 export async function boot(cluster: Cluster): Promise<Roles> {
   await cluster.start(...cluster.nodes)
   await cluster.leader()

@@ -64,7 +64,7 @@ export const RETRY_CHECKS: readonly Check[] = [
       const writing = cluster.send(follower, 'INCR', 'n')
       await lab.sleep(40)
       if (seed % 4 !== 1) {
-        // The follower hears of the new leader, but not yet of its command's result.
+        // The follower learns of the new leader, but not yet of its command's result.
         cluster.crash('kill', leader)
         await cluster.leader()
         const answers = network.sent(follower, other)
