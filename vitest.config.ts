@@ -40,6 +40,7 @@ export default defineConfig({
           include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,sim,challenges,minikv,smoke}/**/*.test.ts'],
           isolate: false,
           testTimeout: 60_000, // for the slowest checks of exercises, which can't set their own
+          hookTimeout: 60_000, // deleting a copy of the book is slow while other tests sync to the same disk
           setupFiles: [
             'chapters/commands/exercise-runner/random-cases.ts',
             'chapters/commands/exercise-runner/replays.ts',
@@ -67,6 +68,7 @@ export default defineConfig({
           globalSetup: 'test/site/builds.ts',
           isolate: false,
           testTimeout: 60_000,
+          hookTimeout: 60_000,
           expect: { poll: { timeout: 15_000 } }, // pages respond slowly on a busy machine
         },
       },
