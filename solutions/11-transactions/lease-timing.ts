@@ -7,8 +7,11 @@ export const DEFAULT_LEASE_MS = 10_000
 /** The holder renews when this share of the lease has passed, which leaves the rest for a failover. */
 const RENEWAL_SHARE = 1 / 3
 
-/** The delay after a failed renewal, as a share of the lease. */
+/** The longest delay after a failed renewal, as a share of the lease. */
 const RETRY_SHARE = 1 / 10
+
+/** The resolution of Node's timers. */
+const RETRY_MS_MIN = 1
 
 /**
  * How long a saga's runner gets to renew a lease that may have expired during an outage of the store. It covers the
@@ -49,11 +52,18 @@ export async function keepRenewing(clock: Clock, lease: RenewableLease, over: Ab
   while (!over.aborted) {
     const dueMs = lease.sentMs() + renewalMsOf(lease.leaseMs)
     try {
-      await sleep(clock, hasFailed ? RETRY_SHARE * lease.leaseMs : Math.max(0, dueMs - clock.now()), over)
+      await sleep(clock, hasFailed ? retryDelayMs(clock, lease) : Math.max(0, dueMs - clock.now()), over)
       await lease.renew()
       hasFailed = false
     } catch {
       hasFailed = true
     }
   }
+}
+
+/** Halves the delay as the holder runs out of time, so that it keeps the lease if an outage ends at the last moment. */
+function retryDelayMs(clock: Clock, lease: RenewableLease): number {
+  const leftMs = lease.sentMs() + reliableMsOf(lease.leaseMs) - clock.now()
+  const halfMs = leftMs > RETRY_MS_MIN ? Math.max(RETRY_MS_MIN, leftMs / 2) : Infinity
+  return Math.min(RETRY_SHARE * lease.leaseMs, halfMs)
 }

@@ -93,7 +93,7 @@ test('the signal aborts before the store ends the lease, however late the respon
 test('an outage that ends within the lease goes unnoticed', async () => {
   const { clock, network, hold, finish } = setUp()
   clock.schedule(100, () => Object.assign(network, { isDown: true }))
-  clock.schedule(LEASE_MS - 200, () => Object.assign(network, { isDown: false }))
+  clock.schedule(LEASE_MS - 100, () => Object.assign(network, { isDown: false }))
   expect(await finish(hold(({ signal }) => sleep(clock, 5_000, signal).then(() => 'done')))).toBe('done')
 })
 
