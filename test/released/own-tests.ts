@@ -1,10 +1,10 @@
 /**
  * `tsx test/released/own-tests.ts [VITEST FLAGS]` runs the last two releases' own tests of `quorum/client`, `quorum/sim`
- * and the commands against the current code. It omits a file that is identical to the current one or to a newer
+ * and the commands against the current code. It skips a test that is identical to a current one or to a newer
  * release's, and whatever `excluded-tests.json` lists.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs'
+import { cpSync, existsSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runMain } from '../../chapters/commands/command-line.ts'
 import { filesBelow } from '../../chapters/commands/files.ts'
@@ -13,6 +13,7 @@ import { readText } from '../../chapters/commands/text-file.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 import { extractRelease, RELEASES } from './checkout.ts'
 import excluded from './excluded-tests.json' with { type: 'json' }
+import { fingerprintsOf, skippingSeen } from './repeated-tests.ts'
 
 /** The folders of `test/` that come from the release, with their fixtures. The rest is part of what the tests run. */
 const FOLDERS = ['challenges', 'service', 'sim', 'tooling'].map((folder) => `test/${folder}`)
@@ -30,6 +31,7 @@ const EXCLUDED: Readonly<Record<string, Readonly<Record<string, readonly string[
 /** Copies the current book, with its uncommitted changes, and puts the release's tests over the current ones. */
 function bookWithTestsOf(release: string): string {
   const book = temporaryFolder('own-tests')
+  execFileSync('git', ['clone', '--quiet', '--shared', '--no-checkout', root, book]) // some tests extract a release
   const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: root })
   for (const file of String(listed).split('\0'))
     if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(book, file))
@@ -38,16 +40,26 @@ function bookWithTestsOf(release: string): string {
   return book
 }
 
-/** Returns whether the release's tests pass. `seen` has the texts of the files that need not run again. */
-function passes(commit: string, release: string, seen: Set<string>): boolean {
-  const exclusions = Object.values(EXCLUDED[commit] ?? {}).flat()
-  const unseen = filesBelow(join(release, 'test'), '.test.ts')
+/** Returns the paths and texts of the public tests in a book. */
+function publicTestsOf(book: string): readonly (readonly [file: string, text: string])[] {
+  return filesBelow(join(book, 'test'), '.test.ts')
     .map((file) => `test/${file}`)
     .filter((file) => PUBLIC_TESTS.some((pattern) => pattern.test(file)))
-    .filter((file) => !seen.has(readText(join(release, file))))
-  for (const file of unseen) seen.add(readText(join(release, file)))
-  const files = unseen.filter((file) => !exclusions.includes(file))
-  console.log(`Release ${commit}: ${files.length} changed test files to run`)
+    .map((file) => [file, readText(join(book, file))])
+}
+
+/** Returns whether the release's tests pass. `seen` has the fingerprints of the tests that need not run again. */
+function passes(commit: string, release: string, seen: Set<string>): boolean {
+  const exclusions = Object.values(EXCLUDED[commit] ?? {}).flat()
+  const files: string[] = []
+  for (const [file, text] of publicTestsOf(release)) {
+    const changed = skippingSeen(text, seen)
+    for (const fingerprint of fingerprintsOf(text)) seen.add(fingerprint)
+    if (changed === undefined || exclusions.includes(file)) continue
+    writeFileSync(join(release, file), changed)
+    files.push(file)
+  }
+  console.log(`Release ${commit}: ${files.length} files with changed tests to run`)
   if (files.length === 0) return true
   const names = exclusions.flatMap((entry) => entry.split(' > ')[1]?.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&') ?? [])
   const filter = names.length === 0 ? [] : ['--testNamePattern', `^(?!.*(?:${names.join('|')})$)`]
@@ -62,7 +74,7 @@ function passes(commit: string, release: string, seen: Set<string>): boolean {
 }
 
 runMain(async () => {
-  const seen = new Set(filesBelow(join(root, 'test'), '.test.ts').map((file) => readText(join(root, 'test', file))))
+  const seen = new Set(publicTestsOf(root).flatMap(([, text]) => fingerprintsOf(text)))
   const results = RELEASES.slice(0, 2).map((commit) => {
     const release = extractRelease(commit, FOLDERS)
     if (release === undefined) throw new Error(`the git history lacks the release ${commit}`)

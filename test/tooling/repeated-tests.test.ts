@@ -1,0 +1,28 @@
+/** Which tests of an earlier release count as repeats of the current ones. */
+import { expect, test } from 'vitest'
+import { fingerprintsOf, skippingSeen } from '../released/repeated-tests.ts'
+
+const OLD = `import { open } from 'quorum/client'
+const LIMIT = 1
+const limit = () => LIMIT
+describe('a client', () => {
+  beforeEach(open)
+  test('reads', () => read(limit()))
+  test.each([1])('writes', write)
+})`
+
+const toRun = (current: string) => skippingSeen(OLD, new Set(fingerprintsOf(current)))
+
+test('a file does not run again if only imports, unused helpers and other tests were added', () => {
+  expect(toRun(`import 'more'\nconst unused = 1\n${OLD}\ntest('new', run)`)).toBeUndefined()
+})
+
+test('a test runs again if its text or a helper that it reaches has changed, and the others are skipped', () => {
+  expect(toRun(OLD.replace('[1]', '[2]'))).toBe(OLD.replace("test('reads'", "test.skip('reads'"))
+  expect(toRun(OLD.replace('LIMIT = 1', 'LIMIT = 2'))).toBe(OLD.replace('test.each', 'test.skip.each'))
+})
+
+test('all tests of a suite run again if its hook or its heading has changed', () => {
+  expect(toRun(OLD.replace('beforeEach(open)', ''))).toBe(OLD)
+  expect(toRun(OLD.replace('describe(', 'describe.each([1])('))).toBe(OLD)
+})
