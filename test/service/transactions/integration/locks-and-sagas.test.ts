@@ -133,10 +133,15 @@ describe('on one node', LIMIT, () => {
     ])
 
     const controller = new AbortController()
-    const hang = stepThat(() => new Promise(() => controller.abort()))
+    const hang = stepThat(() => {
+      controller.abort()
+      return once(events, 'end')
+    })
     await expect(saga(kv, 'stop', [hang], { signal: controller.signal })).rejects.toMatchObject(failure('ABORTED'))
     await expect(forgetSaga(kv, 'stop')).rejects.toMatchObject(failure('FAILED_PRECONDITION', /still running/))
     expect(await sagaStatus(kv, 'stop')).toMatchObject({ phase: 'running', step: 'act' })
+    events.emit('end') // until then, the runner renews its lease, also on a later test's node with the same port
+    await expect.poll(async () => (await kv.list('saga-lease:')).entries, POLLING).toEqual([])
   })
 
   test('a waiting call gets the outcome of a saga that is forgotten at once, and the ID is free again', async () => {
