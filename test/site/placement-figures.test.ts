@@ -52,8 +52,9 @@ test('an order is drawn overtaking an earlier one, which stays in the slow worke
 test('tokens move without shifting the layout, and stop while the figure is paused', async () => {
   const { page, figure } = await openFigure('workers')
   const tokens = () => figure.locator('.traffic-tokens').innerHTML()
+  const whileLoading = await layoutShift(page) // the browser may have painted a half-parsed page
   for (let frames = 0; frames < 5; frames++) await expect.poll(tokens).not.toBe(await tokens())
-  expect(await layoutShift(page)).toBe(0)
+  expect(await layoutShift(page)).toBe(whileLoading)
 
   await figure.focus()
   await page.keyboard.press('Space')

@@ -44,7 +44,7 @@ const links = computed(() =>
   <div class="traffic" :class="{ 'is-playing': playing }">
     <p class="traffic-ends"><span>{{ from }}</span> <span>{{ to }}</span></p>
     <div class="traffic-lanes">
-      <ul>
+      <ul :style="`--lane-count:${lanes.length}`">
         <li v-for="lane in lanes" :key="lane.name">
           <div class="traffic-track"><slot name="track" :lane="lane" /></div>
           <slot :lane="lane" />
