@@ -7,4 +7,5 @@
 
 export type * from '#sim/api'
 export { type FailureKind, SimulationFailure } from '#sim/failure'
+export { fetchWithRetries } from '#sim/http-client.node'
 export { simulate } from '#sim/simulate.node'

@@ -38,7 +38,7 @@ export function buildClient(root: string, folder: string): void {
     ['client.js', bundle(root, 'chapters/client.ts')],
     ['simulator.cjs', bundle(root, 'chapters/sim.ts', 'cjs').replace(REDIS_STORE, './redis/store.js')],
     ['sim.cjs', SIM_LOADER],
-    ['sim.js', "import sim from './sim.cjs'\nexport const { simulate, SimulationFailure } = sim\n"],
+    ['sim.js', "import sim from './sim.cjs'\nexport const { fetchWithRetries, simulate, SimulationFailure } = sim\n"],
     ...redisEngine(root),
     ...declarations(root),
   ])

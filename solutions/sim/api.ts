@@ -38,9 +38,14 @@ export interface SimulateOptions {
    * Default: `'all'` if the test uses `sim.process`, and otherwise all kinds except `split`, `half-open`, `deploy` and `skew`.
    */
   readonly faults?: readonly FaultKind[] | AllFaults | undefined
+  /**
+   * Adds further faults: a reply that never comes, a connection that breaks inside a message,
+   * faults during the first start-up, and outages of up to two minutes. It implies the full set. Default: false.
+   */
+  readonly harsh?: boolean | undefined
   /** The maximum number of random faults in one run. Default: 5. */
   readonly faultsMax?: number | undefined
-  /** The maximum length of a random fault. Default: 8,000, and 50,000 for long pauses and clock skew. */
+  /** The maximum length of a random fault. Default: 8,000, 50,000 for long pauses and clock skew, and 120,000 for harsh outages. */
   readonly faultMsMax?: number | undefined
   /** The time between a deploy's `SIGTERM` and its kill. Default: 30,000. */
   readonly graceMs?: number | undefined
@@ -72,6 +77,20 @@ export interface SimulationSummary {
   readonly sometimes: Readonly<Record<string, number>>
   /** What may make the pass mean less than it seems to. */
   readonly warnings: readonly string[]
+  /** Each distinct uncaught exception, and each exit with an error code, the rarest first. Absent if there was none. */
+  readonly exceptions?: readonly UncaughtError[]
+}
+
+/** An error that failed no run, because of `restartOnError`, a `process.on` handler or the restart after an exit. */
+export interface UncaughtError {
+  /** The host on which it first occurred. */
+  readonly host: string
+  /** The error's name, message and place, or the exit code and the last output. */
+  readonly text: string
+  /** The first seed that shows it. */
+  readonly seed: number
+  /** The number of seeds in which it occurred. */
+  readonly runs: number
 }
 
 /**
@@ -80,6 +99,18 @@ export interface SimulationSummary {
  */
 // biome-ignore lint/suspicious/noConfusingVoidType: the result type of a function without a return statement
 export type CheckResult = boolean | string | undefined | void
+
+/** The options of `fetchWithRetries`: those of `fetch`, and these. */
+export interface RetryInit extends RequestInit {
+  /** A value to send as the body, with the content type `application/json`. */
+  readonly json?: unknown
+  /** The time for one attempt, including the response's body. Default: 5,000. */
+  readonly timeoutMs?: number | undefined
+  /** The time between two attempts. Default: 1,000. */
+  readonly delayMs?: number | undefined
+  /** No attempt begins after this time. It may be `Infinity`. Default: 300,000. */
+  readonly retryForMs?: number | undefined
+}
 
 /** A simulated Quorum cluster. */
 export interface KvCluster {

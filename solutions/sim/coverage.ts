@@ -4,25 +4,25 @@
  */
 import type { Allowance, FaultKind, SimulationSummary } from '#sim/api'
 import type { ScriptedAction } from '#sim/declarations.node'
+import { Exceptions } from '#sim/exceptions'
 import type { Violation } from '#sim/failure'
 import type { Settings } from '#sim/options'
 import { type Sent, timelineOf } from '#sim/report/timeline'
 import { type FailingRoute, Routes, SERVER_ERROR } from '#sim/routes'
 import type { Outcome } from '#sim/run.node'
 import { sharedModulesWarning } from '#sim/shared-modules'
+import { type FailingStatement, Statements, unsupportedCommand } from '#sim/statements'
 import type { Attempt } from '#sim/tcp'
 
-const UNSUPPORTED =
-  /^ERR (?:unknown (?:sub)?command '|Unknown Redis command called from script|Malformed function registration|.* is not supported here)/
-/** Libraries send these to find out what a server can do, and cope with an error. Timelines omit the handshake's commands. */
-const PROBE = /^(?:CONFIG|CLUSTER|MODULE|ROLE|READONLY|READWRITE|MEMORY|SCRIPT)\b/
 const SIMULATED_STORE_PORTS: readonly number[] = [5432, 6379, 8380]
 /** SQL Server, etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Quorum, Cassandra, Kafka, Elasticsearch, memcached and MongoDB. */
 const STORE_PORTS: readonly number[] = [1433, 2379, 3306, 4222, 5432, 5672, 6379, 8380, 9042, 9092, 9200, 11211, 27017]
 /** An action that never ran can be classified only by its source text. */
 const FAULT_CALL = /\b(?:crash|pause|partition|reset|deploy|skew)\(/
 const REPAIR_CALL = /\b(?:heal|resume|restart)\(/
-const ROUTE_WARNINGS_MAX = 3
+/** For routes, and again for statements. */
+const WARNINGS_MAX = 3
+const REPLY_LENGTH_MAX = 240
 const ANY_SUCCESS = 'a request succeeds'
 const ERROR_REMEDY = "The service's output is in the timeline. Does it lack a variable in env, or data in its store?"
 
@@ -53,6 +53,8 @@ export class Coverage {
   readonly #networked = new Set<string>()
   readonly #unreached: readonly Gap[]
   readonly #routes: Routes
+  readonly #statements: Statements
+  readonly #exceptions = new Exceptions()
   #runs = 0
 
   constructor(calm: Outcome, settings: Settings) {
@@ -62,17 +64,21 @@ export class Coverage {
     const firstFaultMs = (calm.hits[0]?.atMs ?? Infinity) - calm.originMs
     const isUndisturbed = ({ atMs, isUnanswered }: Sent) =>
       isUnanswered ? calm.hits.length === 0 : atMs < firstFaultMs
-    this.#routes = new Routes(messages.filter(isUndisturbed), calm.topology.clients)
+    const undisturbed = messages.filter(isUndisturbed)
+    this.#routes = new Routes(undisturbed, calm.topology.clients)
+    this.#statements = new Statements(undisturbed, calm.topology, calm.clientsStartMs - calm.originMs)
+    if (settings.seed === undefined) this.#exceptions.add(calm.uncaught, 0, false)
     this.#observe(calm, messages)
     this.#unreached = findUnreached(calm, messages, this.#routes.failing)
     if (settings.seed !== undefined) this.#ranActions.clear() // a replay is about its own seed
   }
 
   /** Adds the first run of a seed. */
-  add(outcome: Outcome): void {
+  add(outcome: Outcome, seed: number): void {
     const { servers, nodes, clients } = outcome.topology
     const messages = messagesOf(outcome)
     this.#runs += 1
+    this.#exceptions.add(outcome.uncaught, seed, true)
     if (this.#settings.seed !== undefined) this.replay = { seed: this.#settings.seed, outcome }
     this.#observe(outcome, messages)
     for (const { kind } of outcome.hits) increase(this.#faults, kind)
@@ -90,13 +96,11 @@ export class Coverage {
 
   #observe(outcome: Outcome, messages: readonly Sent[]): void {
     this.#routes.add(messages)
+    this.#statements.add(messages)
     for (const warning of outcome.databaseWarnings) this.#databaseWarnings.add(warning)
-    for (const { from, to, text, answers = '' } of messages) {
-      if (!UNSUPPORTED.test(text) || PROBE.test(answers) || !outcome.topology.nodes.includes(from)) continue
-      const command =
-        /^ERR (.*) is not supported here$/.exec(text)?.[1] ??
-        (/subcommand|from script/.test(text) ? answers : answers.split(' ')[0])
-      this.#unsupported.add(`${to} sent ${command}`)
+    for (const message of messages) {
+      const command = outcome.topology.nodes.includes(message.from) ? unsupportedCommand(message) : undefined
+      if (command !== undefined) this.#unsupported.add(`${message.to} sent ${command}`)
     }
     for (const host of [...outcome.listeners, ...outcome.attempts.map(({ host }) => host)]) this.#networked.add(host)
     for (const action of outcome.scripted) {
@@ -135,21 +139,27 @@ export class Coverage {
     const idle = this.#calm.topology.processes.filter((name) => !this.#networked.has(name)).map(idleProcess)
     const isExplained = this.#unreached.some(({ rule }) => rule === ANY_SUCCESS)
     const routes = (isExplained ? [] : this.#routes.failing).map((route) => failingRoute(route, this.#calm))
-    const shown = routes.filter(({ isFatal }, index) => isFatal || index < ROUTE_WARNINGS_MAX)
+    const statements = this.#statements.failing.map((each) => failingStatement(each, this.#settings))
+    const shown = [routes, statements].flatMap((gaps) =>
+      gaps.filter(({ isFatal }, index) => isFatal || index < WARNINGS_MAX),
+    )
+    const stores = this.#statements.isUsed ? [] : unusedStores(this.#calm)
     return [
       ...this.certainGaps,
-      ...this.#unintended([...shown, ...actions, ...idle, ...sharedModules(this.#calm)]),
+      ...this.#unintended([...shown, ...stores, ...actions, ...idle, ...sharedModules(this.#calm)]),
       ...conditions,
     ]
   }
 
   get summary(): SimulationSummary {
+    const exceptions = this.#exceptions.list
     return {
       runs: this.#runs,
       faults: Object.fromEntries([...this.#faults].sort(([, left], [, right]) => right - left)),
       answered: Object.fromEntries(this.#answered),
       sometimes: Object.fromEntries(this.#sometimes),
       warnings: [...this.gaps.map(({ problem }) => problem), ...this.#databaseWarnings],
+      ...(exceptions.length > 0 && { exceptions }),
     }
   }
 
@@ -200,12 +210,12 @@ function findUnreached(calm: Outcome, messages: readonly Sent[], failing: readon
       problem: `${host} never reached ${nameOf(attempt)}, even without faults: ${problem}`,
       remedy: isServer
         ? `Check that ${peer} listens on that port in every run, by the time its start function has finished. Or start its entry file with sim.process, which waits for it.`
-        : `Declare that host, or use one of ${[...servers, ...nodes].join(', ')}. In a simulation, localhost is ${host} itself.`,
+        : remedyForUnknown(attempt, calm),
       isFatal: !mayBeIntended && (isMissed || isNeeded || (isIdle && servers.length + nodes.length > 0)),
       allowance: 'unreached-hosts',
     })
   }
-  const problem = `the clients got only server errors, even without faults, such as "${replies[0]?.text.slice(0, 80)}"`
+  const problem = `the clients got only server errors, even without faults, such as "${replies[0]?.text.slice(0, REPLY_LENGTH_MAX)}"`
   const errors: Gap = {
     rule: ANY_SUCCESS,
     problem,
@@ -215,6 +225,12 @@ function findUnreached(calm: Outcome, messages: readonly Sent[], failing: readon
     allowance: 'unreached-hosts',
   }
   return [...gaps.values(), ...(replies.length > 0 && !isServed ? [errors] : [])]
+}
+
+function remedyForUnknown({ host, address: { port } }: Attempt, { topology: { servers, nodes } }: Outcome): string {
+  if (STORE_PORTS.includes(port) && !SIMULATED_STORE_PORTS.includes(port))
+    return `Port ${port} belongs to a database or broker that is not simulated: only PostgreSQL, Redis and Quorum are. Configure the service to use one of those, or put a fake behind its own interface.`
+  return `Declare that host, or use one of ${[...servers, ...nodes].join(', ')}. In a simulation, localhost is ${host} itself.`
 }
 
 /**
@@ -251,7 +267,7 @@ function isLeftOut(attempt: Attempt, reached: readonly Attempt[], messages: read
 }
 
 function failingRoute({ host, request, reply, isBroken }: FailingRoute, { topology }: Outcome): Gap {
-  const answer = reply === undefined ? 'sent no reply' : `replied "${reply.slice(0, 80)}"`
+  const answer = reply === undefined ? 'sent no reply' : `replied "${reply.slice(0, REPLY_LENGTH_MAX)}"`
   return {
     rule: `${request} succeeds on ${host}`,
     problem: `${request} succeeded in no run. Without faults, ${host} ${answer}`,
@@ -259,6 +275,23 @@ function failingRoute({ host, request, reply, isBroken }: FailingRoute, { topolo
     isFatal: isBroken && topology.processes.includes(host),
     allowance: 'unreached-hosts',
   }
+}
+
+function failingStatement({ host, store, statement, error, isBroken }: FailingStatement, { harsh }: Settings): Gap {
+  return {
+    rule: `${statement} succeeds in ${store}`,
+    problem: `${statement} from ${host} succeeded in no run. Without faults, ${store} replied "${error.slice(0, REPLY_LENGTH_MAX)}"`,
+    remedy: 'Does init lack a migration?',
+    isFatal: isBroken && harsh,
+    allowance: 'unreached-hosts',
+  }
+}
+
+/** A service that rejects every request early never gets as far as its store. */
+function unusedStores({ topology: { processes, nodes } }: Outcome): readonly Gap[] {
+  if (processes.length === 0 || nodes.length === 0) return []
+  const problem = `no server or client sent a request to ${nodes.join(', ')} in any run`
+  return [{ rule: 'a request reaches a store', problem, remedy: '', isFatal: false, allowance: 'unreached-hosts' }]
 }
 
 /** No client tries a worker, so nothing else shows that it never started. It may also have had no work. */

@@ -75,6 +75,8 @@ export class HostProcess {
   onExit = (code: number): void => this.#os?.fail(new Error(`${this.name} called process.exit(${code})`))
   /** Called for an exception or a rejection that the program doesn't handle. */
   onError = (error: unknown): void => this.#os?.fail(error)
+  /** Called for an exception or a rejection that a `process.on` handler is about to receive. */
+  onHandled = (_error: unknown): void => {}
   /** Receives what the program writes to standard output (1) and standard error (2), instead of the timeline. */
   onOutput: ((descriptor: 1 | 2, chunk: string | Uint8Array) => void) | undefined
   /** For each timer and socket, whether it keeps the process alive. */
@@ -169,6 +171,7 @@ export class HostProcess {
         if (event !== 'unhandledRejection') this.events.emit('uncaughtExceptionMonitor', error, origin)
         if (event === undefined) throw error
         this.#os?.log(`${origin}: ${errorMessage(error)}`)
+        this.onHandled(error)
         this.events.emit(event, error, event === 'unhandledRejection' ? rejected : origin)
       })
     } catch (unhandled) {
@@ -223,6 +226,6 @@ export class HostProcess {
     this.servers.clear()
     this.handles.clear()
     this.events.removeAllListeners()
-    this.onExit = this.onError = () => {}
+    this.onExit = this.onError = this.onHandled = () => {}
   }
 }

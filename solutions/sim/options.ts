@@ -12,10 +12,11 @@ export type Settings = {
 /** The bounds of the random faults. */
 export interface FaultSettings {
   readonly isFullSet: boolean
+  readonly isHarsh: boolean
   readonly kinds: readonly FaultKind[]
   readonly faultsMax: number
   readonly faultMsMax: number
-  /** Whether some pauses and skews exceed `faultMsMax`. */
+  /** Whether some pauses, skews and harsh outages exceed `faultMsMax`. */
   readonly hasLongFaults: boolean
   /** For how long after the clients have finished a fault may begin. If undefined, all faults end with the clients. */
   readonly backgroundMs: number | undefined
@@ -38,6 +39,7 @@ const DEFAULTS: Settings = {
   seeds: 100,
   seed: undefined,
   faults: undefined,
+  harsh: false,
   faultsMax: 5,
   faultMsMax: undefined,
   graceMs: 30_000,
@@ -66,7 +68,7 @@ export function settingsOf(options: SimulateOptions, seedVariable = ''): Setting
   for (const name of ['graceMs', 'timeLimitMs', 'eventsMax'] as const) requireInteger(settings[name], name, 1)
   if (faults !== 'all') requireList(faults, 'faults', FAULT_KINDS, 'the kinds of fault')
   requireList(settings.allow, 'allow', ALLOWANCES, 'its values')
-  for (const name of ['verbose', 'quiet'] as const) {
+  for (const name of ['harsh', 'verbose', 'quiet'] as const) {
     if (typeof settings[name] !== 'boolean')
       throw new TypeError(`${name} must be true or false, got ${show(settings[name])}`)
   }
@@ -80,12 +82,13 @@ export function settingsOf(options: SimulateOptions, seedVariable = ''): Setting
  * a reply.
  */
 export function faultSettingsOf(
-  { faults, faultsMax, faultMsMax, settleMs }: Settings,
+  { faults, harsh, faultsMax, faultMsMax, settleMs }: Settings,
   hasProcesses: boolean,
 ): FaultSettings {
-  const isExtended = hasProcesses || faults === 'all'
+  const isExtended = hasProcesses || harsh || faults === 'all'
   return {
     isFullSet: isExtended,
+    isHarsh: harsh,
     kinds: typeof faults === 'object' ? faults : isExtended ? FAULT_KINDS : BASIC_KINDS,
     faultsMax,
     faultMsMax: faultMsMax ?? FAULT_MS_MAX,

@@ -15,6 +15,8 @@ export interface FailingRoute {
 const REQUEST = /^[A-Z]+ \/[^\s?]*/
 /** With these, a server turns a request away before the application has handled it. */
 const REJECTION = /^(?:40[01345]|415|42[29])\b/
+/** GraphQL reports a failure with the status 200. */
+const GRAPHQL_ERROR = /^200 \{(?:"data":.*,)?"errors":\[\{"message"/
 /** Matches the text of a reply with a 5xx status. */
 export const SERVER_ERROR = /^5\d\d\b/
 
@@ -40,7 +42,7 @@ export class Routes {
   add(messages: readonly Sent[]): void {
     if (this.#failing.size === 0) return
     for (const { host, request, reply } of this.#exchangesOf(messages)) {
-      if (reply === undefined || SERVER_ERROR.test(reply) || REJECTION.test(reply)) continue
+      if (reply === undefined || SERVER_ERROR.test(reply) || isRejection(reply)) continue
       const route = routeOf(host, request)
       if (reply.startsWith('4') && SERVER_ERROR.test(this.#failing.get(route)?.reply ?? '')) this.#doubtful.add(route)
       else this.#failing.delete(route)
@@ -52,7 +54,7 @@ export class Routes {
     return [...this.#failing.values()].flatMap((route) => {
       const { request, reply = '' } = route
       const isFamilyFailing = this.#failingFamilies.has(familyOf(request))
-      if (REJECTION.test(reply) && !isFamilyFailing) return []
+      if (isRejection(reply) && !isFamilyFailing) return []
       if (this.#doubtful.has(routeOf(route.host, request))) return [{ ...route, isBroken: false }]
       return [{ ...route, isBroken: SERVER_ERROR.test(reply) && (isFamilyFailing || !reply.startsWith('503')) }]
     })
@@ -66,6 +68,10 @@ export class Routes {
       return [{ host, request, reply: isReply ? text : undefined }]
     })
   }
+}
+
+function isRejection(reply: string): boolean {
+  return REJECTION.test(reply) || GRAPHQL_ERROR.test(reply)
 }
 
 /** A path segment that contains a digit is taken for an ID. */

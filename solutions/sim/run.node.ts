@@ -8,6 +8,7 @@ import { RunStuck } from '#message-passing/simulation/run-failures'
 import type { Setup } from '#sim/api'
 import { checkInvariants, violationOf } from '#sim/checks.node'
 import { Declarations, type Named, type ScriptedAction, TEST_HOST } from '#sim/declarations.node'
+import type { Uncaught } from '#sim/exceptions'
 import type { Violation } from '#sim/failure'
 import type { Fault, Hit, Topology } from '#sim/faults/fault'
 import { FaultInjector } from '#sim/faults/injector'
@@ -18,6 +19,8 @@ import { TICK_MS } from '#sim/intercept/shared-timers.node'
 import { type FaultSettings, faultSettingsOf, type Settings } from '#sim/options'
 import { startDatabases } from '#sim/postgres/host.node'
 import type { Entry } from '#sim/recording'
+import { decompress } from '#sim/report/decompress.node'
+import type { Decompress } from '#sim/report/http'
 import type { Scripts } from '#sim/report/redis-text'
 import type { Attempt } from '#sim/tcp'
 import { World } from '#sim/world.node'
@@ -36,6 +39,8 @@ const IMPORT_MS_MAX = 5_000
 /** The maximum number of consecutive event loop turns in which `setImmediate` callbacks are pending. */
 const TURNS_MAX = 10_000
 const BASIC_KEEP_ALIVE_MS = 30_000
+/** Enough for a keep-alive of 30 seconds to fail, or for a driver's longest usual backoff. */
+const HARSH_RECOVERY_MS = 45_000
 
 /** Thrown from the simulator's check after an event, to leave its loop. */
 const INTERRUPT = new Error('interrupt')
@@ -57,6 +62,8 @@ export interface Outcome {
   readonly violation: Violation | undefined
   readonly recording: readonly Entry[]
   readonly scripts: Scripts
+  readonly decompress: Decompress
+  readonly uncaught: readonly Uncaught[]
   states: HostStates
   readonly topology: Topology
   /** The hosts of `sim.server`. */
@@ -130,8 +137,10 @@ class Run {
       await this.#until(() => declared.clusters.every(({ isReady }) => isReady), 'the clusters start')
       declared.begin()
       for (const server of declared.servers) this.#addHost(server)
+      const schedule = new FaultSchedule(world, this.#injector, declared.topology, faults, this.#faultSettings.isHarsh)
+      if (faults.length > 0) world.tcp.onMessage = (message) => schedule.onMessage(message)
+      schedule.onPhase('servers start')
       await this.#awaitServers()
-      const schedule = new FaultSchedule(world, this.#injector, declared.topology, faults)
       await this.#runClients(schedule)
       await this.#endFaults(schedule)
       await this.#finish()
@@ -158,6 +167,8 @@ class Run {
       violation: world.violation,
       recording: world.recording,
       scripts: new Map(declared.redisHosts.flatMap(({ scripts }) => [...scripts])),
+      decompress,
+      uncaught: world.uncaught,
       states: world.states,
       topology: declared.topology,
       functionServers: declared.servers.filter(([name]) => !declared.processes.has(name)),
@@ -238,7 +249,6 @@ class Run {
     if (world.violation !== undefined) return
     this.#clientsStartMs = world.nowMs
     for (const client of declared.clients) this.#addHost(client, true)
-    world.tcp.onMessage = (message) => schedule.onMessage(message)
     schedule.onPhase('clients start')
     const isBusy = ([name]: Named<unknown>) => this.#busy.has(name)
     const waiting = () => declared.clients.filter(isBusy).map(([name]) => name)
@@ -269,7 +279,11 @@ class Run {
     await outlast(({ kind }) => kind === 'deploy')
     // A clock that was ahead has left timestamps in the future. Recovery can't be expected before they have passed.
     const aheadMs = Math.max(0, ...injector.hits.map(({ planned }) => (planned?.kind === 'skew' ? planned.byMs : 0)))
-    if (aheadMs > 0) await this.#advance(() => false, aheadMs)
+    const recoveryMs = Math.max(
+      aheadMs,
+      injector.hits.some(({ planned }) => planned?.isSlowToHeal) ? HARSH_RECOVERY_MS : 0,
+    )
+    if (recoveryMs > 0) await this.#advance(() => false, recoveryMs)
   }
 
   async #finish(): Promise<void> {

@@ -48,7 +48,7 @@ async function judge(experiment: Experiment): Promise<SimulationSummary> {
   const coverage = new Coverage(calm, settings)
   const failOn = (violation: Violation | undefined, details?: Partial<FailedSeed>) => {
     if (violation === undefined) return
-    const hints = coverage.certainGaps.map(({ problem }) => `Note that ${problem}.`)
+    const hints = coverage.certainGaps.map(({ problem, remedy }) => `Note that ${problem}. ${remedy}`)
     const { replayFolder } = settings
     throw createFailure({ seed: CALM_SEED, planned: [], outcome: calm, hints, replayFolder, ...details, violation })
   }
@@ -78,7 +78,7 @@ function exploreSeeds(experiment: Experiment, calm: Outcome, coverage: Coverage)
       showProgress(progress)
       const outcome = await run(experiment, progress.seed, faults, progress.phase !== 'running')
       if (progress.phase !== 'running') return outcome
-      coverage.add(outcome)
+      coverage.add(outcome, progress.seed)
       if (settings.verbose) console.log([`seed ${progress.seed}`, ...formatTimeline(timelineOf(outcome))].join('\n'))
       return outcome
     },

@@ -31,6 +31,9 @@ export interface SentMessage {
   readonly type: string
   readonly flow: Flow
   readonly socket: KernelSocket
+  readonly bytes: Uint8Array
+  /** How many bytes the socket had sent before. */
+  readonly offset: number
 }
 
 /** An attempt to connect. `peer` is undefined if the simulation has no such host, and `problem` if the attempt succeeded. */
@@ -229,8 +232,9 @@ export class TcpNetwork {
         wroteMs = world.nowMs
         if (isClient) dialogue.lastRequestType = type ?? dialogue.lastRequestType
         world.recording.push({ atMs: world.nowMs, kind: 'write', flow: sent, bytes, type })
+        const offset = connection.writtenBytes
         const hasRoom = this.isSplitting ? this.#writeSplit(connection, bytes) : connection.write(bytes)
-        if (type !== undefined) this.onMessage({ type, flow: sent, socket: connection })
+        if (type !== undefined) this.onMessage({ type, flow: sent, socket: connection, bytes, offset })
         return hasRoom
       },
       localPort: Number(connection.peer.remote.split(':').at(-1)),

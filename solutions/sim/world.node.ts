@@ -5,6 +5,7 @@ import { Simulation } from '#message-passing/simulation'
 import type { Host, HostProgram } from '#message-passing/simulation/host'
 import type { Segment } from '#networking/transport/segment'
 import type { Disk } from '#sim/disk/disk'
+import { placeOf, type Uncaught } from '#sim/exceptions'
 import type { Violation } from '#sim/failure'
 import { currentProcess, HostProcess } from '#sim/host-process.node'
 import { HostStates } from '#sim/host-states'
@@ -32,6 +33,8 @@ export class World extends Simulation<Segment> {
   readonly disks = new Map<string, Disk>()
   /** What the processes used that is not simulated, such as `shop used the file system`. */
   readonly suspects = new Set<string>()
+  /** The errors that have not failed the run. */
+  readonly uncaught: Uncaught[] = []
   /** The first reason for the run to fail. */
   violation: Violation | undefined
   /** The process that handled the latest event. */
@@ -130,6 +133,13 @@ export class World extends Simulation<Segment> {
     this.#processes.delete(name)
   }
 
+  /** Records an exception that doesn't fail the run, for the summary. */
+  recordUncaught(host: string, error: unknown): void {
+    const { name, message } = Object(error)
+    const text = typeof name === 'string' && typeof message === 'string' ? `${name}: ${message}` : errorMessage(error)
+    this.uncaught.push({ host, text, place: placeOf(error) })
+  }
+
   /** Ends all processes. */
   end(): void {
     for (const process of this.#processes.values()) process.end()
@@ -154,6 +164,7 @@ export class World extends Simulation<Segment> {
       waitForImport: () => this.onImport(name),
       suspect: (what) => void this.suspects.add(`${name} used ${what}`),
     })
+    process.onHandled = (error) => this.recordUncaught(name, error)
     this.#processes.set(name, process)
     this.latest = process
     return process

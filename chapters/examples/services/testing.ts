@@ -1,24 +1,14 @@
 /** What the simulations share: a customer's browser, and the function that runs a simulation and prints its result. */
-import { setTimeout } from 'node:timers/promises'
-import { type Setup, type SimulateOptions, SimulationFailure, simulate } from 'quorum/sim'
+import { fetchWithRetries, type Setup, type SimulateOptions, SimulationFailure, simulate } from 'quorum/sim'
 import type { Reply } from './http.ts'
 
-const TIMEOUT_MS = 3_000
-const RETRY_DELAY_MS = 500
+const PATIENCE = { timeoutMs: 3_000, delayMs: 500, retryForMs: Infinity }
 const CALM_SEEDS = 3
 
 /** Sends a request until it gets a status below 500, as a customer would who keeps pressing the button. */
 export async function send(method: string, url: string, body?: string): Promise<Reply> {
-  for (;;) {
-    try {
-      const response = await fetch(url, { method, body: body ?? null, signal: AbortSignal.timeout(TIMEOUT_MS) })
-      const content = await response.text()
-      if (response.status < 500) return [response.status, content]
-    } catch {
-      // No response arrived. The report's timeline shows why.
-    }
-    await setTimeout(RETRY_DELAY_MS)
-  }
+  const response = await fetchWithRetries(url, { ...PATIENCE, method, body: body ?? null })
+  return [response.status, await response.text()]
 }
 
 /** Runs a simulation without faults, and then with faults. The program's argument is the number of seeds. */

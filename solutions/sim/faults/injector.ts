@@ -2,12 +2,20 @@
 import { injectFault } from '#message-passing/simulation/fault'
 import type { TraceEvent } from '#message-passing/simulation/trace'
 import type { FaultKind } from '#sim/api'
-import type { Fault, Hit, Topology } from '#sim/faults/fault'
+import type { Cut, Fault, Hit, Topology } from '#sim/faults/fault'
 import type { SentMessage } from '#sim/tcp'
 import type { World } from '#sim/world.node'
 
 /** The time between the exit of the old process and the start of the new one, in a scripted deploy. */
 const DEPLOY_DOWNTIME_MS = 100
+
+/** The share of the cuts that fall into an HTTP message's body, because a small message consists mostly of headers. */
+const BODY_SHARE = 0.75
+const ENDINGS: Readonly<Record<Cut['ending'], string>> = {
+  reset: 'is reset',
+  end: 'is closed',
+  silence: 'drops all packets from then on',
+}
 
 type Names = readonly string[]
 
@@ -55,10 +63,12 @@ export class FaultInjector {
     const isSecond = this.isOngoing(({ kind, planned }) => kind === fault.kind && planned !== undefined)
     switch (fault.kind) {
       case 'crash':
+        if (fault.losesReply && message && this.#world.isUp(host)) return this.#failBeforeReply(host, message)
         return fault.isSilent && this.#world.isUp(host) ? this.powerFailure(host) : this.crash(host)
       case 'pause':
+        return this.pause(host)
       case 'reset':
-        return this[fault.kind](host)
+        return fault.cut && message ? this.#cut(fault.kind, message, fault.cut) : this.reset(host)
       case 'partition': {
         const others = fault.others.filter((other) => other !== host)
         return isSecond || others.length === 0 ? undefined : this.partition([host], others)
@@ -70,7 +80,7 @@ export class FaultInjector {
       case 'delay':
         return message ? this.#hold(message) : this.#delay(host, [...clients, ...servers, ...nodes], fault.byMsMax)
       case 'lost-reply':
-        return message && this.#loseReply(message)
+        return message && (fault.cut ? this.#cut(fault.kind, message, fault.cut) : this.#loseReply(message))
       case 'half-open':
         return this.#dropConnections(host)
       case 'split':
@@ -82,10 +92,10 @@ export class FaultInjector {
     if (this.#world.isUp(host)) this.#crash(host, false)
   }
 
-  #crash(host: string, isSilent: boolean): void {
+  #crash(host: string, isSilent: boolean, detail = ''): void {
     this.#forget(`pause ${host}`)
     this.#forget(`process ${host}`)
-    const start = event('crash', host, isSilent ? 'loses power' : 'crashes')
+    const start = event('crash', host, isSilent ? `loses power${detail}` : 'crashes')
     this.#begin('crash', host, start, this.#restarting(host))
     this.#world.crash(host, isSilent ? 'power failure' : 'kill')
   }
@@ -95,6 +105,14 @@ export class FaultInjector {
     if (this.#world.isUp(host)) this.#crash(host, true)
     else this.#record('fault', note(host, `${host} loses power`))
     this.#world.disks.get(host)?.losePower(losesAll)
+  }
+
+  /** The request has been acknowledged, so its sender has nothing to retransmit, and notices nothing. */
+  #failBeforeReply(host: string, { socket, flow }: SentMessage): void {
+    socket.pipe.hold()
+    this.#world.recording.push({ atMs: this.#world.nowMs, kind: 'close', flow })
+    this.#crash(host, true, ` before its reply to ${flow.to} has left`)
+    this.#world.disks.get(host)?.losePower(false)
   }
 
   /** Ends a process that exits by itself, which is not a fault. What it has written is still delivered. */
@@ -221,6 +239,14 @@ export class FaultInjector {
     })
   }
 
+  /** The text has no byte counts, because headers may differ between two runs. */
+  #cut(kind: FaultKind, message: SentMessage, { share, ending }: Cut): void {
+    const { socket, flow, offset } = message
+    const what = `a ${flow.requests === undefined ? 'request' : 'reply'} from ${flow.from} to ${flow.to}`
+    const text = `${what} ${share === 0 ? 'is lost' : 'breaks off in the middle'}, and its connection ${ENDINGS[ending]}`
+    if (socket.cutAt(offset + keptBytes(message, share), ending)) this.#begin(kind, flow.to, note(flow.to, text))
+  }
+
   #split(): void {
     const { tcp } = this.#world
     tcp.isSplitting = true
@@ -275,6 +301,16 @@ export class FaultInjector {
   #record(kind: 'fault' | 'repair', [text, events]: Description): void {
     this.#world.recording.push({ atMs: this.#world.nowMs, kind, text, events })
   }
+}
+
+/** Returns how many bytes of a message precede its cut. The message includes the later writes of the same instant. */
+function keptBytes({ socket, offset, bytes }: SentMessage, share: number): number {
+  if (share === 0) return 0
+  const length = socket.writtenBytes - offset
+  const headEnd = bytes.findIndex((byte, at) => byte === 10 && bytes[at - 1] === 13 && bytes[at - 2] === 10) + 1
+  if (headEnd > 0 && headEnd < length && share < BODY_SHARE)
+    return headEnd + Math.floor((share / BODY_SHARE) * (length - headEnd))
+  return Math.min(length - 1, Math.ceil(((share * 4) % 1) * length) || 1)
 }
 
 function event(kind: 'crash' | 'restart' | 'pause' | 'resume', host: string, text: string): Description {

@@ -9,10 +9,11 @@
  */
 import { Random } from '#message-passing/random'
 import type { FaultKind } from '#sim/api'
-import { type Effect, type Fault, messageKey, type Topology, type Trigger } from '#sim/faults/fault'
-import { type Aim, ROTATION, type Scenario } from '#sim/faults/scenarios'
+import type { Effect, Fault, Topology, Trigger } from '#sim/faults/fault'
+import { HARSH_ROTATION, ROTATION, type Rotation, type Scenario } from '#sim/faults/scenarios'
+import { type CalmRun, choose, type Target, TargetFinder } from '#sim/faults/targets'
 import type { FaultSettings } from '#sim/options'
-import type { Entry, Flow } from '#sim/recording'
+import type { Flow } from '#sim/recording'
 
 const FAULT_MS_MIN = 50
 const DELAY_MS_MAX = 500
@@ -20,18 +21,15 @@ const DELAY_MS_MAX = 500
 const SHORT_MS = { least: 100, most: 1_500 } as const
 /** Longer than a lease of 30 seconds, with time for another host to take the lease over and use it. */
 const LONG_MS = { least: 35_000, end: 50_000 } as const
+/** With its defaults, ioredis gives up on a command after 10 seconds in version 5, and after about 75 in version 6. */
+const OUTAGE_MS = { least: 15_000, end: 120_000 } as const
 /** An aimed fault that doesn't hit at once lets the host work for up to this long first. */
 const WORK_MS_MAX = 300
 const SILENT_CRASH_PROBABILITY = 0.25
 const MESSAGES_PER_STALL = { short: 8, long: 16 } as const
-const EDGE_SHARE = 0.1
 const SPLIT_EVERY = 7
 /** Its multiples spread evenly over the unit interval, so consecutive seeds cover the targets without gaps. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2
-
-const READ = /^(?:GET|HEAD|MGET|HGET|HGETALL|EXISTS|PING|SELECT|BEGIN|ROLLBACK)\b/
-/** A reply such as 409 or nil, after which little has changed. */
-const REFUSAL = /: (?:HTTP\S+ [45]\d\d|[$*]-1|\*0|\[\]|_|-)$/
 
 /** The kinds of a scenario's second fault. A kind that is listed twice is twice as likely. */
 const DEATHS: readonly FaultKind[] = ['crash', 'crash', 'crash', 'deploy']
@@ -47,47 +45,26 @@ const IN_RECOVERY: readonly FaultKind[] = [
 ]
 const RECOVERY_MESSAGES_MAX = 6
 
-/** What the planner needs to know about the run without faults. */
-export interface CalmRun {
-  readonly recording: readonly Entry[]
-  readonly topology: Topology
-  readonly clientsStartMs: number
-  readonly clientsEndMs: number
-}
-
-/** A type of message, of which the calm run had `count`. */
-interface Traffic {
-  /** The result of `messageKey`. */
-  readonly message: string
-  readonly type: string
-  /** One of the connections that carried it. */
-  readonly flow: Flow
-  readonly count: number
-  /** Whether it is a reply after which its receiver has sent another request. */
-  hasNextStep: boolean
-}
-
-interface Target extends Traffic {
-  readonly aim: Aim
-  readonly weight: number
-}
-
 /** Plans each seed's faults from the hosts, messages and duration of the calm run. */
 export class FaultPlanner {
   readonly #topology: Topology
   readonly #settings: FaultSettings
+  readonly #finder: TargetFinder
   readonly #windowMs: number
+  readonly #startUpMs: number
   readonly #targets = new Map<Scenario, readonly Target[]>()
   /** Without the scenarios that have no target. */
-  readonly #rotation: typeof ROTATION
+  readonly #rotation: Rotation
 
   constructor(calm: CalmRun, settings: FaultSettings) {
     this.#topology = calm.topology
     this.#settings = settings
     this.#windowMs = roundUp(calm.clientsEndMs - calm.clientsStartMs)
-    const traffic = this.#trafficOf(calm)
-    for (const each of ROTATION) if (each !== 'random times') this.#targets.set(each, this.#findTargets(each, traffic))
-    this.#rotation = ROTATION.filter((each) => each === 'random times' || this.#targets.get(each)?.length)
+    this.#startUpMs = roundUp(calm.clientsStartMs - calm.originMs)
+    this.#finder = new TargetFinder(calm, settings)
+    const rotation = settings.isHarsh ? HARSH_ROTATION : ROTATION
+    for (const each of rotation) if (typeof each !== 'string') this.#targets.set(each, this.#finder.find(each))
+    this.#rotation = rotation.filter((each) => typeof each === 'string' || this.#targets.get(each)?.length)
   }
 
   /** Returns the faults for a seed. The first seeds have few of them, which makes for short reports. */
@@ -96,11 +73,15 @@ export class FaultPlanner {
     const random = new Random(seed).fork('faults')
     const [rotation, slot] = [this.#rotation, (seed - 1) % this.#rotation.length]
     const scenario = rotation[slot] ?? 'random times'
-    const turnsIn = (slots: typeof ROTATION) => slots.filter((each) => each === scenario).length
+    const turnsIn = (slots: Rotation) => slots.filter((each) => each === scenario).length
     const turn = Math.floor((seed - 1) / rotation.length) * turnsIn(rotation) + turnsIn(rotation.slice(0, slot))
     const most = Math.min(seed, faultsMax)
     const faults =
-      scenario === 'random times' ? this.#atRandomTimes(random, most) : this.#play(random, scenario, turn, most)
+      scenario === 'random times'
+        ? this.#atRandomTimes(random, most)
+        : scenario === 'start-up times'
+          ? this.#atStartUp(random)
+          : this.#play(random, scenario, turn, most)
     if (kinds.includes('split') && (seed % SPLIT_EVERY === 2 || kinds.length === 1))
       faults.unshift({ kind: 'split', trigger: { event: 'clients start', host: '' }, afterMs: 0, lengthMs: 0 })
     // Outside the full set, faults don't follow a client that waits them out.
@@ -112,21 +93,35 @@ export class FaultPlanner {
   /** Each seed uses only some kinds of fault, as in `simulation/scenario`. */
   #atRandomTimes(random: Random, most: number): Fault[] {
     const usable = this.#settings.kinds.filter(
-      (kind) => kind !== 'split' && kind !== 'lost-reply' && this.#victims(kind).length > 0,
+      (kind) => kind !== 'split' && kind !== 'lost-reply' && this.#finder.victims(kind).length > 0,
     )
     const some = usable.filter(() => random.chance(0.5))
     const length = usable.length === 0 ? 0 : Math.ceil(most * Math.sqrt(random.uniform()))
     return Array.from({ length }, () => this.#timed(random, pick(random, some.length > 0 ? some : usable)))
   }
 
+  /** Crashes a host while the servers start, or keeps it down from the beginning, like a database that is not ready. */
+  #atStartUp(random: Random): Fault[] {
+    const victims = this.#finder.victims('crash')
+    if (!this.#settings.kinds.includes('crash') || victims.length === 0) return []
+    const host = pick(random, pick(random, victims))
+    const isEarly = random.chance(this.#topology.processes.includes(host) ? 0 : 0.7)
+    const afterMs = isEarly ? 0 : random.uniform() * this.#startUpMs
+    return [this.#draw(random, 'crash', { event: 'servers start', host }, afterMs)]
+  }
+
   /** `turn` counts the earlier seeds with this scenario. */
   #play(random: Random, scenario: Scenario, turn: number, most: number): Fault[] {
-    const { length, sequel } = scenario
+    const { length, sequel, loss } = scenario
     const targets = this.#targets.get(scenario) ?? []
     // If all of a few operations are held up, none overtakes another, and their retries repair the damage.
     const messages = targets.reduce((sum, { count }) => sum + count, 0)
     const room =
-      length === undefined || sequel === 'death' ? most : Math.min(most, messages / MESSAGES_PER_STALL[length])
+      length === 'outage'
+        ? 1
+        : length === undefined || sequel === 'death'
+          ? most
+          : Math.min(most, messages / MESSAGES_PER_STALL[length])
     const times = Math.ceil(room * Math.sqrt(random.uniform()))
     const shares = Array.from({ length: times }, (_, index) => (turn * GOLDEN_RATIO + index / times) % 1)
     return shares.flatMap((share) => {
@@ -139,6 +134,8 @@ export class FaultPlanner {
       const at = (nth: number) => this.#draw(random, kind, { event, message, nth, party }, afterMs, length)
       if (sequel === 'retries') return Array.from({ length: most }, (_, index) => at(nth + index))
       const fault = at(nth)
+      if (length === 'outage') return [{ ...fault, isSlowToHeal: true }]
+      if (loss !== undefined) return [withLoss(random, fault, loss)]
       const next = sequel && this.#following(random, fault, target.flow, sequel)
       return next === undefined ? [fault] : [fault, next]
     })
@@ -158,7 +155,7 @@ export class FaultPlanner {
     const isStopped = party === trigger.party && (before === 'crash' || before === 'deploy' || before === 'pause')
     const isMeanwhile = sequel === 'death' && !isStopped
     const kinds = (isMeanwhile ? DEATHS : IN_RECOVERY).filter(
-      (kind) => party && this.#settings.kinds.includes(kind) && this.#victims(kind).flat().includes(flow[party]),
+      (kind) => party && this.#settings.kinds.includes(kind) && this.#finder.victims(kind).flat().includes(flow[party]),
     )
     if (party === undefined || kinds.length === 0) return undefined
     const fault = this.#draw(random, pick(random, kinds), { ...trigger, party }, afterMs)
@@ -178,87 +175,8 @@ export class FaultPlanner {
     }
   }
 
-  #trafficOf({ recording, clientsStartMs, clientsEndMs }: CalmRun): readonly Traffic[] {
-    const { backgroundMs = 0 } = this.#settings
-    const messages = new Map<string, Traffic>()
-    const lastReplies = new Map<string, string>()
-    for (const entry of recording) {
-      if (entry.kind !== 'write' || entry.atMs < clientsStartMs || entry.atMs > clientsEndMs + backgroundMs) continue
-      const { type, flow } = entry
-      if (type === undefined) continue
-      const key = messageKey(type, flow, this.#topology)
-      if (key === undefined) continue
-      const known = messages.get(key)
-      messages.set(key, {
-        message: key,
-        type,
-        flow,
-        count: (known?.count ?? 0) + 1,
-        hasNextStep: known?.hasNextStep ?? false,
-      })
-      const previous = messages.get(lastReplies.get(flow.from) ?? '')
-      if (previous !== undefined && flow.requests === undefined) previous.hasNextStep = true
-      lastReplies.delete(flow.from)
-      if (flow.requests !== undefined && !this.#topology.clients.includes(flow.to)) lastReplies.set(flow.to, key)
-    }
-    return [...messages.values()]
-  }
-
-  #findTargets({ requests = [], replies = [] }: Scenario, traffic: readonly Traffic[]): readonly Target[] {
-    const { kinds } = this.#settings // without `lost-reply`, a reset can still overtake a reply
-    const targets = traffic.flatMap((each) =>
-      (each.flow.requests === undefined ? requests : replies)
-        .map(
-          (aim): Aim => (aim[0] === 'lost-reply' && !kinds.includes(aim[0]) ? ['reset', 'from', 'sent', aim[3]] : aim),
-        )
-        .filter(([kind]) => kinds.includes(kind))
-        .map((aim) => ({
-          ...each,
-          aim,
-          weight:
-            this.#weigh(aim, each.type, each.flow) * (each.hasNextStep ? 1.7 : 1) * Math.min(3, Math.sqrt(each.count)),
-        })),
-    )
-    return targets.filter(({ weight }) => weight > 0).sort((left, right) => right.weight - left.weight)
-  }
-
-  #weigh([kind, party, event, weight]: Aim, type: string, flow: Flow): number {
-    const isOnConnection = kind === 'delay' || kind === 'lost-reply'
-    if (!isOnConnection && !this.#victims(kind).flat().includes(flow[party])) return 0
-    // A cluster hides the failure of a node, and a client has no state that a late message could corrupt.
-    const isMasked = isOnConnection
-      ? kind === 'delay' && this.#topology.clients.includes(flow.to)
-      : this.#topology.nodes.includes(flow[party])
-    const { servers, processes } = this.#topology
-    // A fake usually keeps its data through a crash.
-    const isFake =
-      kind === 'crash' &&
-      event === 'delivered' &&
-      processes.length > 0 &&
-      servers.includes(flow[party]) &&
-      !processes.includes(flow[party])
-    // A read can go stale, but repeating it does no harm.
-    const isHarmless = READ.test(type) && !['delay', 'pause', 'partition', 'skew', 'half-open'].includes(kind)
-    // A call from one server to another is a step of a larger operation, which a fault leaves half done.
-    const isStep = !this.#topology.clients.some((client) => client === flow.from || client === flow.to)
-    return (
-      weight *
-      (isStep ? 2.5 : 1) *
-      (isMasked ? 0.2 : isFake ? 0.3 : 1) *
-      (isHarmless ? 0.25 : 1) *
-      (REFUSAL.test(type) ? 0.4 : 1)
-    )
-  }
-
-  /** The groups of hosts that a kind of fault may hit. Next to real processes, a `sim.server` is a fake, which is not deployed. */
-  #victims(kind: FaultKind): readonly (readonly string[])[] {
-    const { servers, processes, nodes } = this.#topology
-    const own = processes.length > 0 ? processes : servers
-    return (kind === 'deploy' || kind === 'skew' ? [own] : [servers, nodes]).filter((hosts) => hosts.length > 0)
-  }
-
   #timed(random: Random, kind: FaultKind): Fault {
-    const host = pick(random, pick(random, this.#victims(kind)))
+    const host = pick(random, pick(random, this.#finder.victims(kind)))
     const { backgroundMs = 0 } = this.#settings
     if (backgroundMs > 0 && random.chance(0.25))
       return this.#draw(random, kind, { event: 'clients finish', host }, between(1, backgroundMs, random.uniform()))
@@ -274,6 +192,7 @@ export class FaultPlanner {
   #drawLength(random: Random, kind: FaultKind, isAimed: boolean, length: Scenario['length']): number {
     const { faultMsMax, hasLongFaults, isFullSet } = this.#settings
     if (kind === 'reset' || kind === 'half-open' || (kind === 'lost-reply' && random.chance(0.6))) return 0
+    if (length === 'outage') return hasLongFaults ? random.integer(OUTAGE_MS.least, OUTAGE_MS.end) : faultMsMax
     if ((kind === 'pause' || kind === 'skew') && hasLongFaults && random.chance(length === 'long' ? 0.75 : 0.3))
       return random.integer(LONG_MS.least, LONG_MS.end)
     const isBrief = kind === 'deploy' || (kind === 'delay' && isAimed && !isFullSet)
@@ -307,17 +226,13 @@ export class FaultPlanner {
   }
 }
 
-/** Returns the target at `share` of the targets' total weight, and the number of its message at that share. */
-function choose(targets: readonly Target[], share: number): readonly [target: Target, nth: number] {
-  let rest = share * targets.reduce((sum, { weight }) => sum + weight, 0)
-  for (const target of targets) {
-    const { weight, count } = target
-    // The first message of a type often takes a path of its own, and nothing overwrites the damage to the last.
-    const stretched = (rest / weight - EDGE_SHARE) / (1 - 2 * EDGE_SHARE)
-    if (rest < weight) return [target, Math.max(1, Math.min(count, Math.ceil(stretched * count)))]
-    rest -= weight
-  }
-  throw new RangeError(`none of ${targets.length} targets is at the share ${share}`)
+/** Makes a fault drop all or part of the message that triggers it. */
+function withLoss(random: Random, fault: Fault, loss: 'whole' | 'part'): Fault {
+  if (fault.kind === 'crash') return { ...fault, isSilent: true, losesReply: true, isSlowToHeal: true }
+  if (fault.kind !== 'reset' && fault.kind !== 'lost-reply') return fault
+  if (loss === 'whole') return { ...fault, cut: { share: 0, ending: 'silence' }, isSlowToHeal: true }
+  const ending = pick(random, ['reset', 'end', 'silence'] as const)
+  return { ...fault, cut: { share: random.integer(1, 1_000) / 1_000, ending }, isSlowToHeal: ending === 'silence' }
 }
 
 /** Interpolates on a logarithmic scale. */

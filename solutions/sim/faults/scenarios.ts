@@ -15,8 +15,12 @@ export interface Scenario {
   readonly requests?: readonly Aim[]
   /** At a reply, the request has taken effect, but the caller has not taken its next step. */
   readonly replies?: readonly Aim[]
-  /** A short fault ends before the usual timeouts, and a long one outlasts them. */
-  readonly length?: 'short' | 'long'
+  /** A short fault ends before the usual timeouts, and a long one outlasts them. An outage also outlasts a driver's retries. */
+  readonly length?: 'short' | 'long' | 'outage'
+  /** How much of the message its fault drops, instead of resetting the connection between two messages. */
+  readonly loss?: 'whole' | 'part'
+  /** Whether it aims at the messages that precede the clients, instead of the later ones. */
+  readonly isStartUp?: boolean
   /** What follows: the caller dies meanwhile, another fault hits its recovery, or the same fault hits the retries. */
   readonly sequel?: 'death' | 'recovery' | 'retries'
 }
@@ -97,8 +101,11 @@ function anyOf(...scenarios: readonly Scenario[]): Scenario {
 
 const MIXED = anyOf(LOST_REPLY, CRASH, RACE, PAUSE, OUTAGE, LOST_CONNECTION, DEPLOY, SKEW)
 
-/** The seeds take these in turn. Random times also reach what the calm run didn't show. */
-export const ROTATION: readonly (Scenario | 'random times')[] = [
+/** Random times also reach what the calm run didn't show, and what sends no message, such as a write to the disk. */
+export type Rotation = readonly (Scenario | 'random times' | 'start-up times')[]
+
+/** The seeds take these in turn. */
+export const ROTATION: Rotation = [
   LOST_REPLY,
   CRASH,
   RACE,
@@ -120,3 +127,51 @@ export const ROTATION: readonly (Scenario | 'random times')[] = [
   LATE_MESSAGE,
   MIXED,
 ]
+
+/** A request has arrived, so its sender has nothing to retransmit, and no reply or reset follows. */
+const UNANSWERED: Scenario = {
+  replies: [
+    ['lost-reply', 'from', 'sent', 2],
+    ['crash', 'from', 'sent', 1],
+  ],
+  loss: 'whole',
+}
+
+/** A parser is left with half a message. */
+const CUT: Scenario = {
+  requests: [['reset', 'from', 'sent', 1]],
+  replies: [['lost-reply', 'from', 'sent', 3]],
+  loss: 'part',
+}
+
+/** A migration is left half done, or another replica's overtakes it. */
+const START_UP: Scenario = { ...anyOf(LOST_REPLY, CRASH, RACE, DEPLOY), isStartUp: true }
+
+/** A driver gives up, and the program has to cope with that. */
+const LONG_OUTAGE: Scenario = {
+  requests: [
+    ['crash', 'to', 'sent', 3],
+    ['partition', 'to', 'sent', 1],
+  ],
+  replies: [['crash', 'from', 'delivered', 1]],
+  length: 'outage',
+}
+
+const HARSH: Rotation = [
+  UNANSWERED,
+  START_UP,
+  LONG_OUTAGE,
+  CUT,
+  'start-up times',
+  UNANSWERED,
+  START_UP,
+  LONG_OUTAGE,
+  CUT,
+  { ...UNANSWERED, isStartUp: true },
+]
+
+/** With the option `harsh`, every third seed plays a harsh scenario. */
+export const HARSH_ROTATION: Rotation = HARSH.flatMap((harsh, index) => [
+  ...ROTATION.slice(2 * index, 2 * index + 2),
+  harsh,
+])

@@ -1,5 +1,5 @@
 /** Starts each of a run's random faults when its trigger occurs. */
-import { type Fault, messageKey, type Topology } from '#sim/faults/fault'
+import { type Fault, messageKey, type Phase, type Topology } from '#sim/faults/fault'
 import type { FaultInjector } from '#sim/faults/injector'
 import type { Wire } from '#sim/network/pipe'
 import type { SentMessage } from '#sim/tcp'
@@ -17,9 +17,11 @@ export class FaultSchedule {
   readonly #counts = new Map<string, number>()
   /** The faults that wait for further messages of their host. */
   readonly #countdowns = new Map<Fault, { readonly host: string; left: number }>()
+  readonly #stage: { readonly isHarsh: boolean; isStartUp: boolean }
   #clientsStartMs = 0
 
-  constructor(world: Wire, injector: FaultInjector, topology: Topology, faults: readonly Fault[]) {
+  constructor(world: Wire, injector: FaultInjector, topology: Topology, faults: readonly Fault[], isHarsh: boolean) {
+    this.#stage = { isHarsh, isStartUp: true }
     this.#world = world
     this.#injector = injector
     this.#topology = topology
@@ -36,14 +38,15 @@ export class FaultSchedule {
     this.#pending.clear()
   }
 
-  onPhase(event: 'clients start' | 'clients finish'): void {
+  onPhase(event: Phase): void {
+    this.#stage.isStartUp = event === 'servers start'
     if (event === 'clients start') this.#clientsStartMs = this.#world.nowMs
     for (const fault of this.#pending)
       if (fault.trigger.event === event) this.#start(fault, this.#world.nowMs, fault.trigger.host)
   }
 
   onMessage(message: SentMessage): void {
-    const key = this.isDone ? undefined : messageKey(message.type, message.flow, this.#topology)
+    const key = this.isDone ? undefined : messageKey(message.type, message.flow, this.#topology, this.#stage)
     if (key === undefined) return
     this.#countDown(message)
     const count = (this.#counts.get(key) ?? 0) + 1

@@ -15,6 +15,9 @@ const RECEIVE_WINDOW_BYTES = 64 * 1_024
 /** A list of writes is data. `open` completes the handshake, and `probe` is a keep-alive. */
 type Packet = Uint8Array[] | 'open' | 'end' | 'reset' | 'probe'
 
+/** What follows a cut: a reset, the end of the stream, as when a proxy closes it, or nothing, as when a firewall forgets it. */
+export type Ending = 'reset' | 'end' | 'silence'
+
 /** The parts of the simulation that sockets use. */
 export interface Machines extends Wire {
   /** Whether a machine has power, even if its process is dead. */
@@ -42,6 +45,11 @@ export class KernelSocket implements Connection {
   #tail: { readonly writes: Uint8Array[]; readonly sentMs: number; length: number } | undefined
   /** The bytes that this end has written, and that the peer's process has not read. */
   #unreadBytes = 0
+  #writtenBytes = 0
+  #deliveredBytes = 0
+  #cut: { readonly offset: number; readonly ending: Ending } | undefined
+  /** Whether the network drops all of this end's packets, including its resets. */
+  #isSilenced = false
   #keepAliveMs: number | undefined
   #probeAtMs: number | undefined
   #heardAtMs = 0
@@ -63,7 +71,7 @@ export class KernelSocket implements Connection {
       to,
       deliver: (packet) => {
         if (packet === this.#tail?.writes) this.#tail = undefined
-        return machines.isPowered(to) && this.peer.#receive(packet)
+        return machines.isPowered(to) && !this.#isSilenced && this.#deliver(packet)
       },
       onTimeout: () => this.lose('timed out'),
     })
@@ -71,6 +79,10 @@ export class KernelSocket implements Connection {
 
   get unsentBytes(): number {
     return Math.max(0, this.#unreadBytes - RECEIVE_WINDOW_BYTES)
+  }
+
+  get writtenBytes(): number {
+    return this.#writtenBytes
   }
 
   get isOpen(): boolean {
@@ -97,6 +109,7 @@ export class KernelSocket implements Connection {
       this.#tail.length += part.length
       at += part.length
     }
+    this.#writtenBytes += bytes.length
     this.#unreadBytes += bytes.length
     this.#owesDrain ||= this.unsentBytes > UNSENT_BYTES_MAX
     return this.unsentBytes <= UNSENT_BYTES_MAX
@@ -122,6 +135,14 @@ export class KernelSocket implements Connection {
     if (!this.isOpen) return
     this.#sendReset()
     this.lose('connection reset')
+  }
+
+  /** Breaks the connection once `offset` of this end's bytes have arrived. Returns false if it is too late for that. */
+  cutAt(offset: number, ending: Ending): boolean {
+    if (this.#cut !== undefined || this.#isSilenced || this.#state === 'gone' || offset < this.#deliveredBytes)
+      return false
+    this.#cut = { offset, ending }
+    return true
   }
 
   /** Fails the connection on this end only. The peer finds out when it next sends something. */
@@ -164,6 +185,27 @@ export class KernelSocket implements Connection {
     })
   }
 
+  /** Returns false if the packet gets no response. */
+  #deliver(packet: Packet): boolean {
+    const [{ peer }, cut] = [this, this.#cut]
+    if (typeof packet === 'string') return peer.#receive(packet)
+    const end = packet.reduce((sum, { length }) => sum + length, this.#deliveredBytes)
+    if (cut === undefined || end <= cut.offset) {
+      if (!peer.#receive(packet)) return false
+      this.#deliveredBytes = end
+      return true
+    }
+    const part = concatenate(packet).subarray(0, cut.offset - this.#deliveredBytes)
+    if (cut.ending === 'silence') this.#isSilenced = peer.#isSilenced = true
+    else {
+      this.pipe.clear()
+      this.lose('connection reset')
+    }
+    if (part.length > 0) peer.#receive([part])
+    if (cut.ending !== 'silence') peer.#receive(cut.ending)
+    return cut.ending !== 'silence'
+  }
+
   #receive(packet: Packet): boolean {
     if (packet === 'open') this.onOpen()
     if (packet === 'reset') this.lose('connection reset by peer')
@@ -179,7 +221,7 @@ export class KernelSocket implements Connection {
 
   /** Returns false if a partition drops the reset. */
   #sendReset(earliestMs = 0): boolean {
-    const arrivalMs = this.#machines.arrivalMs(this.host, this.peer.host)
+    const arrivalMs = this.#isSilenced ? undefined : this.#machines.arrivalMs(this.host, this.peer.host)
     if (arrivalMs === undefined) return false
     this.#machines.at(Math.max(arrivalMs, earliestMs + 1), () => this.peer.#receive('reset'))
     return true

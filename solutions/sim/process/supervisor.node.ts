@@ -10,17 +10,25 @@ const RESTART_DELAY_MS = 1_000
 export function supervise(host: HostProcess, world: World, injector: FaultInjector, restartOnError: boolean): void {
   const { name, onError: failRun } = host
   const isCalm = () => !world.recording.some(({ kind }) => kind === 'fault')
+  const [firstEntry, firstError] = [world.recording.length, world.uncaught.length]
+  const recordExit = (code: number) => {
+    const log = world.recording.slice(firstEntry).findLast((entry) => entry.kind === 'log' && entry.host === name)
+    const output = log?.kind === 'log' ? `, after the output "${log.text.trim().split('\n')[0]}"` : ''
+    world.uncaught.push({ host: name, text: `exit code ${code}${output}` })
+  }
   host.onExit = (code) => {
     if (code !== 0 && isCalm()) {
       const advice = 'Its output is in the timeline. Does it lack a variable in env, or a host that it connects to?'
       return failRun(new Error(`${name} exited with code ${code} before any fault. ${advice}`))
     }
+    if (code !== 0 && !world.uncaught.slice(firstError).some((error) => error.host === name)) recordExit(code)
     injector.exit(name, code)
     if (code !== 0) world.at(world.nowMs + RESTART_DELAY_MS, () => world.isUp(name) || injector.restart(name))
   }
   host.onError = (error) => {
     if (!restartOnError || isCalm()) return failRun(error)
     host.os?.log(`uncaught exception: ${errorMessage(error)}`)
+    world.recordUncaught(name, error)
     host.exit(1)
   }
 }

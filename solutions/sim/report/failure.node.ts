@@ -92,7 +92,7 @@ function explain({ violation: { kind, seen, cause }, outcome }: FailedSeed): str
     .split('\n')
     .filter((line) => /^\s+at .*[\\/]/.test(line) && !/node:|node_modules|solutions[\\/]/.test(line))
   const lines = [`${cause.name}: ${cause.message}`, ...frames.slice(0, STACK_FRAMES_MAX), ...causes]
-  if (outcome.hits.length > 0 && NETWORK_ERROR.test(lines.join()))
+  if (outcome.hits.length > 0 && cause.name !== 'RetriesExhausted' && NETWORK_ERROR.test(lines.join()))
     lines.push('A fault can make any request fail. Catch the error, and retry or give up as a real program would.')
   return lines.join('\n')
 }

@@ -13,6 +13,8 @@ const LANDMARKS_MAX = 10
 const SQL_WRITE = /^#\d+ (?:insert|update|delete|merge) /i
 const SQL_WRITES_MAX = 12
 const TEXT_LENGTH_MAX = 120
+/** The last lines of output get more room, because an error at start-up often ends with its remedy. */
+const LAST_LOGS = { count: 3, lengthMax: 1_000 } as const
 /** A message's arrival time is shown if it took longer than this. */
 const SLOW_MS = 50
 
@@ -26,8 +28,9 @@ const MARKS = [
 /** Returns one line for each event. */
 export function formatTimeline(events: readonly Event[], textLengthMax = Infinity): readonly string[] {
   const width = events.reduce((most, event) => Math.max(most, actorOf(event).length), 0)
+  const lastLogs = events.filter(({ kind }) => kind === 'log').slice(-LAST_LOGS.count)
   return events.map((event) => {
-    const text = shorten(event.text, textLengthMax)
+    const text = shorten(event.text, Math.max(textLengthMax, lastLogs.includes(event) ? LAST_LOGS.lengthMax : 0))
     const time = `${event.atMs.toFixed(1).padStart(9)} ms`
     if ('events' in event) return `${time}  *** ${text}`
     const start = `${time}  ${actorOf(event).padEnd(width)}  `

@@ -7,8 +7,15 @@ import { type Message, type Messages, oneLine, printable } from '#sim/report/mes
 const LATIN_1 = new TextDecoder('latin1')
 const CONTROL_FRAMES: Readonly<Record<number, string>> = { 8: 'close', 9: 'ping', 10: 'pong' }
 
+/** Decodes a body. `encoding` is the value of `Content-Encoding`, in lowercase. */
+export type Decompress = (body: Uint8Array, encoding: string) => Uint8Array
+
 /** Throws if the bytes are not HTTP. */
-export function decodeHttp(requestWrites: readonly Uint8Array[], responseWrites: readonly Uint8Array[]): Messages {
+export function decodeHttp(
+  requestWrites: readonly Uint8Array[],
+  responseWrites: readonly Uint8Array[],
+  decompress: Decompress = (body) => body,
+): Messages {
   const [client, server] = [new Cursor(requestWrites), new Cursor(responseWrites)]
   const requests: Message[] = []
   const responses: Message[] = []
@@ -17,9 +24,9 @@ export function decodeHttp(requestWrites: readonly Uint8Array[], responseWrites:
     const head = client.until('\r\n\r\n')
     const line = /^(\S+ \S+) HTTP\/1/.exec(head)?.[1]
     if (line === undefined) throw new SyntaxError('not an HTTP request')
-    const text = withBody(oneLine(line), readBody(client, head, 0))
+    const text = withBody(oneLine(line), readBody(client, head, 0, decompress))
     requests.push({ start, end: client.offset, text, isUnanswered: server.isAtEnd })
-    if (readResponses(server, oneLine(line), responses) === 101) {
+    if (readResponses(server, oneLine(line), responses, decompress) === 101) {
       for (const frame of readFrames(client)) requests.push(frame)
       for (const frame of readFrames(server)) responses.push(frame)
     }
@@ -28,7 +35,7 @@ export function decodeHttp(requestWrites: readonly Uint8Array[], responseWrites:
 }
 
 /** Reads the interim responses and the final response to one request, and returns the last status. */
-function readResponses(server: Cursor, request: string, responses: Message[]): number {
+function readResponses(server: Cursor, request: string, responses: Message[], decompress: Decompress): number {
   let status = 100
   while (status < 200 && status !== 101 && !server.isAtEnd) {
     const start = server.offset
@@ -36,13 +43,19 @@ function readResponses(server: Cursor, request: string, responses: Message[]): n
     status = Number(/^HTTP\/1\.\d (\d{3})/.exec(head)?.[1])
     if (Number.isNaN(status)) throw new SyntaxError('not an HTTP response')
     const hasBody = status >= 200 && status !== 204 && status !== 304 && !request.startsWith('HEAD ')
-    const text = withBody(`${status}`, hasBody ? readBody(server, head, Infinity) : new Uint8Array())
+    const text = withBody(`${status}`, hasBody ? readBody(server, head, Infinity, decompress) : new Uint8Array())
     responses.push({ start, end: server.offset, text, answers: request })
   }
   return status
 }
 
-function readBody(cursor: Cursor, head: string, defaultLength: number): Uint8Array {
+function readBody(cursor: Cursor, head: string, defaultLength: number, decompress: Decompress): Uint8Array {
+  const body = readEncodedBody(cursor, head, defaultLength)
+  const encoding = /^content-encoding:[ \t]*(\S+)/im.exec(head)?.[1]
+  return encoding === undefined ? body : decompress(body, encoding.toLowerCase())
+}
+
+function readEncodedBody(cursor: Cursor, head: string, defaultLength: number): Uint8Array {
   if (!/^transfer-encoding:.*chunked/im.test(head))
     return cursor.take(Number(/^content-length:\s*(\d+)/im.exec(head)?.[1] ?? defaultLength))
   const chunks: Uint8Array[] = []

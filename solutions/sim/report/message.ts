@@ -9,6 +9,8 @@ export interface Message {
   readonly text: string
   /** A short form of the request that this message answers. */
   readonly answers?: string | undefined
+  /** The SQL statement that this message answers, without its values. */
+  readonly shape?: string | undefined
   /** Whether this is a request to which the server never started a response. */
   readonly isUnanswered?: boolean
 }

@@ -131,7 +131,9 @@ class Decoder implements Messages {
         parts ??= splitStatements(statement?.sql ?? '').values()
         const part = type === 'A' ? undefined : parts.next().value
         const answers = part && oneLine(statementType(part))
-        this.responses.push({ start, end, text: oneLine(this.#prefix + formatReply(reply, rows.splice(0))), answers })
+        const shape = part?.map(({ kind, value }) => (kind === 'word' || kind === 'name' ? value : '')).join('')
+        const text = oneLine(this.#prefix + formatReply(reply, rows.splice(0)))
+        this.responses.push({ start, end, text, answers, shape })
       }
       if (types.includes(type)) return type
     }

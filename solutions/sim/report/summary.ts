@@ -3,8 +3,12 @@ import type { Progress } from '#message-passing/simulation/explore'
 import type { SimulationSummary } from '#sim/api'
 import { oneLine } from '#sim/report/message'
 
+const EXCEPTIONS_MAX = 20
+
 /** Returns the lines of a summary. */
-export function formatSummary({ runs, faults, answered, sometimes, warnings }: SimulationSummary): string {
+export function formatSummary(summary: SimulationSummary): string {
+  const { runs, faults, answered, sometimes, warnings, exceptions = [] } = summary
+  const omitted = exceptions.length - EXCEPTIONS_MAX
   const list = (counts: object) =>
     Object.entries(counts)
       .map(([name, count]) => `${name} ${count}`)
@@ -15,6 +19,13 @@ export function formatSummary({ runs, faults, answered, sometimes, warnings }: S
     `  faults that hit:    ${list(faults)}`,
     `  requests answered:  ${list(answered)}`,
     ...Object.entries(sometimes).map(([condition, count]) => `  sometimes:          ${condition} (${inRuns(count)})`),
+    ...exceptions
+      .slice(0, EXCEPTIONS_MAX)
+      .map(
+        ({ host, text, seed, runs }) =>
+          `  uncaught error:     ${host}: ${text} (${inRuns(runs)}, first in seed ${seed})`,
+      ),
+    ...(omitted > 0 ? [`  uncaught errors:    ${omitted} more, in the summary's property exceptions`] : []),
     ...warnings.map((warning) => `  warning:            ${warning}`),
   ]
     .map(oneLine)

@@ -1,6 +1,7 @@
 /** Turns a recording into a timeline: the messages, each with its fate, between the faults and the hosts' notes. */
 import { abridge, NO_HOST, type ReplayEvent } from '#message-passing/simulation/replay'
 import type { Entry, Flow } from '#sim/recording'
+import type { Decompress } from '#sim/report/http'
 import { type Message, oneLine } from '#sim/report/message'
 import { decodeConnection } from '#sim/report/protocols'
 import type { Scripts } from '#sim/report/redis-text'
@@ -18,6 +19,7 @@ export interface Sent {
   /** Whether the connection's server sent it. */
   readonly isReply: boolean
   readonly answers: string | undefined
+  readonly shape?: string | undefined
   readonly isUnanswered: boolean
   arrivedMs: number | undefined
   isLost: boolean
@@ -43,12 +45,14 @@ export function timelineOf({
   recording,
   originMs,
   scripts,
+  decompress,
 }: {
   recording: readonly Entry[]
   originMs: number
   scripts?: Scripts
+  decompress?: Decompress
 }): readonly Event[] {
-  const flows = decodeFlows(recording, scripts)
+  const flows = decodeFlows(recording, scripts, decompress)
   const events: Event[] = []
   for (const entry of recording) {
     const atMs = Math.max(0, entry.atMs - originMs)
@@ -62,7 +66,7 @@ export function timelineOf({
     if (entry.kind === 'write') {
       progress.writtenBytes += entry.bytes.length
       for (let next = messages[sent.length]; next && next.start < progress.writtenBytes; next = messages[sent.length]) {
-        const [{ from, to }, { text, answers, isUnanswered = false }] = [entry.flow, next]
+        const [{ from, to }, { text, answers, shape, isUnanswered = false }] = [entry.flow, next]
         const event: Sent = {
           kind: 'message',
           atMs,
@@ -71,6 +75,7 @@ export function timelineOf({
           text,
           isReply: entry.flow.requests !== undefined,
           answers,
+          shape,
           isUnanswered,
           arrivedMs: undefined,
           isLost: progress.isClosed,
@@ -90,7 +95,11 @@ export function timelineOf({
   return events
 }
 
-function decodeFlows(recording: readonly Entry[], scripts: Scripts | undefined): ReadonlyMap<Flow, Progress> {
+function decodeFlows(
+  recording: readonly Entry[],
+  scripts?: Scripts,
+  decompress?: Decompress,
+): ReadonlyMap<Flow, Progress> {
   const flows = new Map<Flow, Progress>()
   const progressOf = (flow: Flow) => {
     const fresh = { writes: [], messages: [], sent: [], writtenBytes: 0, readBytes: 0, arrived: 0, isClosed: false }
@@ -108,7 +117,7 @@ function decodeFlows(recording: readonly Entry[], scripts: Scripts | undefined):
   }
   for (const [flow, responses] of responsesTo) {
     const requests = progressOf(flow)
-    const decoded = decodeConnection(requests.writes, responses?.writes ?? [], scripts)
+    const decoded = decodeConnection(requests.writes, responses?.writes ?? [], scripts, decompress)
     requests.messages = decoded.requests
     if (responses !== undefined) responses.messages = decoded.responses
   }
