@@ -65,6 +65,7 @@ const appendixPages = [
   'rust',
   'mistakes',
   'replay',
+  'sim-guide',
   'sim',
   'short-path-end',
 ]

@@ -67,6 +67,11 @@ export const movedSections: Readonly<Record<string, string>> = {
   '/handbook/data-directory#value-types': '/handbook/file-formats#value-types',
   '/handbook/data-directory#when-a-node-refuses-its-directory': '/handbook/exit-codes',
   '/handbook/data-directory#one-node-by-itself': '/handbook/manual-setup',
+  '/sim#from-your-service-to-a-first-verdict': '/sim-guide#from-your-service-to-a-first-verdict',
+  '/sim#install': '/sim-guide#install',
+  '/sim#_2-list-what-the-service-needs': '/sim-guide#_2-list-what-the-service-needs',
+  '/sim#a-test': '/sim-guide#a-test',
+  '/sim#_4-run-it-without-faults-and-then-with-them': '/sim-guide#_4-run-it-without-faults-and-then-with-them',
   '/handbook/rolling-upgrades#during-an-upgrade': '/handbook/upgrade-notes#command-version-5',
 }
 

@@ -33,7 +33,7 @@ const visiting = (path) => (sim) => {
 test('broken', () => simulate({ seeds: 2, faults: [] }, visiting('/broken')))
 test('sound', () => simulate({ seeds: 2, faults: [] }, visiting('/')))`
 
-/** A shop for the test on the reference page. Without a constraint, two replicas can both find the seat free. */
+/** A shop for the test in the guide. Without a constraint, two replicas can both find the seat free. */
 const SHOP = `import express from 'express'
 import pg from 'pg'
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })
@@ -94,8 +94,8 @@ describe('an application with the installed package', { timeout: 180_000 }, () =
     expect(node([file], { SIM_SEED }).output).toBe(output)
   })
 
-  test("finds a bug on PostgreSQL with the reference page's test, and repeats the seed in a new process", () => {
-    const page = readFileSync(join(root, 'docs/sim.md'), 'utf8')
+  test("finds a bug on PostgreSQL with the guide's test, and repeats the seed in a new process", () => {
+    const page = readFileSync(join(root, 'docs/sim-guide.md'), 'utf8')
     mkdirSync(join(folder, 'src'))
     writeFileSync(join(folder, 'src/server.js'), SHOP)
     writeFileSync(join(folder, 'schema.sql'), SCHEMA)
