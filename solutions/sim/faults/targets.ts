@@ -38,6 +38,7 @@ export interface Target extends Traffic {
   readonly weight: number
 }
 
+/** Groups the calm run's messages by type once, for all scenarios. */
 export class TargetFinder {
   readonly #topology: Topology
   readonly #settings: FaultSettings

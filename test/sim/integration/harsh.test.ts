@@ -48,7 +48,7 @@ function migrating(isIdempotent: boolean): Setup {
   const source = `const call = async (path) => (await fetch('http://db/' + path, { method: 'POST', signal: AbortSignal.timeout(2000) })).text()
     async function main() {
       if (await call('version') === 'false') {
-        if (await call('alter') === 'exists' && ${!isIdempotent}) throw new Error('the column exists')
+        if (await call('alter') === 'exists' && ${!isIdempotent}) return console.error('the column exists')
         await call('record')
       }
       require('http').createServer((_, response) => response.end()).listen(80)
