@@ -62,7 +62,7 @@ describe('a summary', { timeout: 60_000 }, () => {
     ['a constraint that refuses one write', ['insert into orders values (1)', 'update orders set seat = 1'], []],
     ['one bad value', ["select 'x'::int", "select '1'::int"], []],
     ['a table that exists', ['create table orders ()'], []],
-  ])('judges %s', async (_, statements, warnings) => {
+  ])('has the right warnings for %s', async (_, statements, warnings) => {
     const summary = await simulate(CALM, hiding(...statements))
     expect(summary.warnings).toEqual(warnings.map((warning) => expect.stringMatching(warning)))
   })
