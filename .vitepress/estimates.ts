@@ -1,12 +1,11 @@
 /** Estimates the time that pages, chapters and routes take, from their words, their figures and the lines to write. */
 import { join } from 'node:path'
 import { readBook } from '../chapters/commands/exercises.ts'
-import { STEPS } from '../chapters/commands/minikv/steps.ts'
 import { readText } from '../chapters/commands/text-file.ts'
 import { readDesigns } from './challenges.ts'
 import { linesOfCode, linesToWrite } from './line-counts.ts'
 import { type PageEntry, readChapters, readOthers } from './navigation.ts'
-import { SHORT_PATH, SHORT_PATH_EXERCISES } from './theme/page-links.ts'
+import { isStage, ROUTE, SHORT_PATH, SHORT_PATH_EXERCISES, stepsOn } from './theme/page-links.ts'
 import { plural } from './theme/plural.ts'
 
 /**
@@ -27,7 +26,7 @@ export interface PageCost extends PageEntry {
 export interface RouteMinutes {
   readonly start: number
   readonly shortPath: number
-  /** From the first page to the conclusion, without side paths and optional exercises. */
+  /** From the first page to the conclusion, without minikv, side paths and optional exercises. */
   readonly mainPath: number
   /** The side paths and the optional exercises. */
   readonly optional: number
@@ -66,7 +65,10 @@ export function readCosts(root: string): readonly PageCost[] {
       ...page,
       part,
       readingMinutes: readingMinutesOf(readText(join(root, 'docs', fileOf(page)))),
-      writingMinutes: page.link.endsWith('/minikv') ? stageMinutesOf(part) : linesOf(page) * RATES.minutesPerLine,
+      writingMinutes: stepsOn(page).reduce(
+        (total, { minutes }) => total + minutes,
+        linesOf(page) * RATES.minutesPerLine,
+      ),
     }))
   const others = readOthers(root)
   return [
@@ -77,7 +79,7 @@ export function readCosts(root: string): readonly PageCost[] {
   ]
 }
 
-/** Returns the line that states a page's estimate. `file` is relative to `docs`. An overview adds its chapter's. */
+/** Returns the line that states a page's estimate. `file` is relative to `docs`. An overview adds its exercises'. */
 export function estimateFor(costs: readonly PageCost[], file: string): string | undefined {
   const page = costs.find((each) => fileOf(each) === file)
   if (page === undefined || UNTIMED.includes(page.link)) return undefined
@@ -85,14 +87,21 @@ export function estimateFor(costs: readonly PageCost[], file: string): string | 
   if (page.part === 'before') return `Estimated: ${formatMinutes(inFull(page))}`
   if (page.writingMinutes > 0) return `Estimated: ${reading} to read, ${formatMinutes(page.writingMinutes)} to code`
   if (typeof page.part !== 'number' || !page.link.endsWith('/')) return `Estimated: ${reading}`
-  const chapter = costs.filter(({ part }) => part === page.part)
+  const chapter = costs.filter((each) => each.part === page.part && !isStage(each))
   const [main, all] = [formatMinutes(sum(chapter, onMainPath)), formatMinutes(sum(chapter, inFull))]
   return `Estimated: ${reading} for this page, ${main} for the chapter${main === all ? '' : ` (${all} with its optional parts)`}`
 }
 
-/** Adds up the routes. */
+/** Returns the minutes of each page of the recommended route, in order. */
+export function minutesOnRoute(costs: readonly PageCost[]): readonly number[] {
+  return ROUTE.map((link) => sum(costs, (page) => (page.link === link ? inFull(page) : 0)))
+}
+
+/** Adds up the other ways through the book. */
 export function routeMinutesOf(costs: readonly PageCost[]): RouteMinutes {
-  const book = costs.filter(({ part, link }) => typeof part === 'number' || part === 'before' || link === '/end')
+  const book = costs
+    .filter(({ part, link }) => typeof part === 'number' || part === 'before' || link === '/end')
+    .filter((page) => !isStage(page))
   const onShortPath = (page: PageCost) => {
     if (!SHORT_PATH.includes(page.link)) return 0
     return SHORT_PATH_EXERCISES.includes(page.exercise ?? '') ? inFull(page) : page.readingMinutes
@@ -111,10 +120,6 @@ export function formatMinutes(minutes: number): string {
   if (minutes < 5) return plural(Math.max(1, Math.round(minutes)), 'minute')
   if (minutes < 87.5) return plural(Math.round(minutes / 5) * 5, 'minute')
   return `${minutes < 300 ? Math.round(minutes / 30) / 2 : Math.round(minutes / 60)} hours`
-}
-
-function stageMinutesOf(part: PageCost['part']): number {
-  return STEPS.filter(({ stage }) => stage === part).reduce((total, { minutes }) => total + minutes, 0)
 }
 
 function inFull({ readingMinutes, writingMinutes }: PageCost): number {

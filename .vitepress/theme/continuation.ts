@@ -1,20 +1,73 @@
-/** Finds where a returning reader continues. */
+/** Finds how far a returning reader is, and where they continue. */
+import { pageOf, progressKeyOf, unfinishedStep } from '../../chapters/commands/minikv/find-step.ts'
+import { STEPS } from '../../chapters/commands/minikv/steps.ts'
 import type { Progress } from '../../chapters/commands/progress.ts'
 import type { PageEntry } from '../navigation.ts'
+import { ROUTE_END } from './page-links.ts'
+
+/** A place to continue at. */
+export interface Continuation {
+  readonly page: PageEntry
+  /** Empty, or the anchor of a step with its `#`. */
+  readonly hash: string
+  /** For example `'step 2a'`, `'5.1'` or `'broadcast'`. */
+  readonly name: string
+  readonly title: string
+}
+
+/** How much of one part of the book the reader has finished. */
+export interface Tally {
+  readonly done: number
+  readonly total: number
+  /** For example `'steps'` or `'in chapter 5'`. */
+  readonly unit: string
+}
+
+const STEP_KEYS = STEPS.map(progressKeyOf)
 
 /**
- * Returns the exercise or challenge that was checked last, unless it has passed. Otherwise returns the next unfinished
- * challenge after a challenge, and the next unfinished exercise of the main reading path after an exercise. The search
- * starts there because a reader may start anywhere in the book.
+ * Stays with what was checked last. After a step of minikv, returns the unfinished step, or the end of the route. After
+ * an exercise or a challenge, returns the same one unless it has passed, and otherwise the next unfinished challenge, or
+ * the next unfinished exercise that is not optional. The search starts there because a reader may start anywhere.
  */
-export function continuationOf(order: readonly PageEntry[], progress: Progress): PageEntry | undefined {
-  const keyOf = (page: PageEntry): string => page.exercise ?? page.challenge ?? ''
+export function continuationOf(order: readonly PageEntry[], progress: Progress): Continuation | undefined {
   const latestKey = Object.keys(progress).at(-1)
-  const latest = order.find((page) => keyOf(page) === latestKey)
   if (latestKey === undefined) return undefined
+  if (STEP_KEYS.includes(latestKey)) return continuationOfRoute(order, progress)
+  const latest = order.find((page) => keyOf(page) === latestKey)
   const isCandidate = (page: PageEntry): boolean =>
     latest?.challenge === undefined ? page.way === 'do' : page.challenge !== undefined
   const pages = order.filter((page) => page === latest || isCandidate(page))
   const from = latest === undefined ? 0 : pages.indexOf(latest)
-  return [...pages.slice(from), ...pages.slice(0, from)].find((page) => progress[keyOf(page)]?.state !== 'passed')
+  const page = [...pages.slice(from), ...pages.slice(0, from)].find((each) => progress[keyOf(each)]?.state !== 'passed')
+  return page && { page, hash: '', name: keyOf(page), title: page.title }
+}
+
+/** Counts what was checked last with its own kind: minikv's steps, the exercises of one chapter, or the challenges. */
+export function tallyOf(order: readonly PageEntry[], progress: Progress): Tally | undefined {
+  const exercises = order.flatMap(({ exercise }) => exercise ?? [])
+  const challenges = order.flatMap(({ challenge }) => challenge ?? [])
+  const latest = Object.keys(progress).findLast((key) => [...STEP_KEYS, ...exercises, ...challenges].includes(key))
+  if (latest === undefined) return undefined
+  const count = (keys: readonly string[], unit: string): Tally => ({
+    done: keys.filter((key) => progress[key]?.state === 'passed').length,
+    total: keys.length,
+    unit,
+  })
+  if (STEP_KEYS.includes(latest)) return count(STEP_KEYS, 'steps')
+  if (challenges.includes(latest)) return count(challenges, 'challenges')
+  const [chapter] = latest.split('.')
+  const inChapter = exercises.filter((number) => number.startsWith(`${chapter}.`))
+  return count(inChapter, `in chapter ${chapter}`)
+}
+
+function continuationOfRoute(order: readonly PageEntry[], progress: Progress): Continuation | undefined {
+  const step = unfinishedStep(progress)
+  const page = order.find(({ link }) => link === (step === undefined ? ROUTE_END : `/${pageOf(step)}`))
+  if (step === undefined) return page && { page, hash: '', name: 'chapter 7', title: 'The full service' }
+  return page && { page, hash: `#step-${step.id}`, name: `step ${step.id}`, title: step.title }
+}
+
+function keyOf(page: PageEntry): string {
+  return page.exercise ?? page.challenge ?? ''
 }

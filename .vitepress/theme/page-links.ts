@@ -1,4 +1,6 @@
-/** A page's links: the previous and next pages on the main reading path, and the side paths that start here. */
+/** The recommended route and the short path, and the links that lead from a page to the previous and the next one. */
+import { pageOf } from '../../chapters/commands/minikv/find-step.ts'
+import { STEPS, type Step } from '../../chapters/commands/minikv/steps.ts'
 import type { PageEntry } from '../navigation.ts'
 
 /** The links in a page's footer. */
@@ -10,16 +12,39 @@ export interface PageLinks {
   readonly aside: readonly PageEntry[]
 }
 
-/** Returns the links of the page at `index`. For -1, a page outside the reading order, the next page is the first. */
+/** The last page of the route, which compares minikv with the full service. */
+export const ROUTE_END = '/07-key-value-service/'
+
+/** The pages of the recommended route, in order. A stage explains all that it needs, so no chapter's opening precedes it. */
+export const ROUTE: readonly string[] = ['/start', ...new Set(STEPS.map((step) => `/${pageOf(step)}`)), ROUTE_END]
+
+/** Returns the steps of minikv that a page describes. Only a stage has any. */
+export function stepsOn(page: PageEntry | undefined): readonly Step[] {
+  return STEPS.filter((step) => `/${pageOf(step)}` === page?.link)
+}
+
+/** Whether the page is a stage of minikv. */
+export function isStage(page: PageEntry | undefined): boolean {
+  return stepsOn(page).length > 0
+}
+
+/**
+ * Returns the links of the page at `index`. A page of the route links to its neighbours there. Any other page skips the
+ * stages, so that a reader who does the exercises stays with them. For -1, a page outside the reading order, the next
+ * page is the first.
+ */
 export function pageLinksAt(order: readonly PageEntry[], index: number): PageLinks {
   if (index < 0) return { previous: undefined, next: order[0], aside: [] }
-  const isOnMainPath = (entry: PageEntry) => entry.way !== 'side'
+  const place = ROUTE.indexOf(order[index]?.link ?? '')
+  const onRoute = (offset: number) => (place < 0 ? undefined : order.find(({ link }) => link === ROUTE[place + offset]))
+  const isOnMainPath = (entry: PageEntry) => entry.way !== 'side' && !isStage(entry)
   const following = order.slice(index + 1)
-  const nextOnMainPath = following.findIndex(isOnMainPath)
+  const next = onRoute(1) ?? following.find(isOnMainPath)
+  const skipped = next === undefined ? following : following.slice(0, following.indexOf(next))
   return {
-    previous: order.slice(0, index).findLast(isOnMainPath),
-    next: following[nextOnMainPath] ?? order[0],
-    aside: nextOnMainPath < 0 ? following : following.slice(0, nextOnMainPath),
+    previous: onRoute(-1) ?? order.slice(0, index).findLast(isOnMainPath),
+    next: next ?? order[0],
+    aside: onRoute(1) === undefined ? skipped.filter(({ way }) => way === 'side') : [],
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * `npm run learn` reruns the checks of the current exercise whenever one of its files is saved, and accepts single-key
- * commands. It starts where you last worked, and follows the main reading path, or with `-- --all` includes the optional exercises.
+ * commands. It starts where you last worked, which may be minikv, and skips optional exercises unless you pass `-- --all`.
  */
 import { join } from 'node:path'
 import pc from 'picocolors'
@@ -10,6 +10,7 @@ import { CheckRunner } from './exercise-runner/runner.ts'
 import { withTypeCheck } from './exercise-runner/type-errors.ts'
 import { type Exercise, findExercise, readBook } from './exercises.ts'
 import { forShell } from './for-shell.ts'
+import { subjectOf, watchMinikv } from './learn/minikv.ts'
 import { readHints, readSolution } from './learn/page.ts'
 import { begin, type Effect, keys, type SessionEvent, type Step, step } from './learn/session.ts'
 import { Watcher } from './learn/watcher.ts'
@@ -19,9 +20,9 @@ import { resetExercise } from './reset.ts'
 import { rowsOf, type Screen, terminalScreen } from './screen.ts'
 import { wrap } from './wrap.ts'
 
-const usage = `npm run learn            check the current exercise whenever you save it
+const usage = `npm run learn            check your current step or exercise on every save
 npm run learn 1.6        start with exercise 1.6, even if it is optional
-npm run learn -- --all   include the optional exercises
+npm run learn -- --all   do the exercises, including the optional ones
 npm run learn -- --poll  poll the files, for file systems that do not report changes`
 
 const command = {
@@ -167,10 +168,14 @@ function say(text: string): void {
 }
 
 /** Returns the exercise to continue with. If all on the way are finished, that is the one that was worked on last. */
-async function continuation(root: string, runner: CheckRunner, all: boolean): Promise<Exercise | undefined> {
-  const exercises = readBook(root).flatMap((chapter) => chapter.exercises)
+async function continuation(
+  root: string,
+  runner: CheckRunner,
+  exercises: readonly Exercise[],
+  way: readonly Exercise[],
+): Promise<Exercise | undefined> {
   const rechecker = new Rechecker({ root, exercises, check: (each) => runner.check(each), print: say })
-  const next = await rechecker.continuation(exercises.filter(({ way }) => all || way === 'do'))
+  const next = await rechecker.continuation(way)
   return next ?? lastWorkedOn(root, exercises, readProgress(root, say))
 }
 
@@ -184,8 +189,13 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
   }
   if (named !== undefined) findExercise(readBook(root), named)
   const { all = false, poll = false } = values
+  const exercises = readBook(root).flatMap((chapter) => chapter.exercises)
+  const subject = named !== undefined || all ? 'exercises' : subjectOf(root, exercises, readProgress(root, say))
+  const chosen = subject === 'minikv' ? await watchMinikv(root, exercises, { poll, say }) : named
+  if (subject === 'minikv' && chosen === undefined) return 0
   const runner = new CheckRunner(root)
-  const first = named ?? (await continuation(root, runner, all))?.number
+  const way = exercises.filter((each) => (all || each.way === 'do') && (subject !== 'chapter 7' || each.chapter >= 7))
+  const first = chosen ?? (await continuation(root, runner, exercises, way))?.number
   await new Promise<void>((quit) => new Terminal(root, runner, { all, poll, first }, quit))
   return 0
 }

@@ -38,7 +38,7 @@ test('a solution passes, is counted in the index and the header, and can be expo
   await settle(page, `${book.site.address}/challenges/`)
   await page.locator('.challenge-list .dot.passed').waitFor()
   expect(await page.locator('.challenge-list tbody tr').count()).toBe(CHALLENGES.length)
-  expect(await page.locator('.bar-progress').textContent()).toMatch(/^1 of \d+Continue with unique-ids$/)
+  expect(await page.locator('.bar-progress').textContent()).toMatch(/^1 of \d+ challengesContinue with unique-ids$/)
 
   const { page: other } = await book.open()
   await openChallenge(other, book.site.address, 'echo')

@@ -1,6 +1,7 @@
 /** Every page of the built site, in a real browser: narrow and wide, light and dark. */
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { ROUTE } from '../../.vitepress/theme/page-links.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 import { type Visit, visitAll } from './visits.ts'
@@ -80,21 +81,27 @@ describe('every page, narrow and wide,', () => {
   })
 })
 
-test('following Next from the home page visits or offers every page except coverage, and returns home', async () => {
+test('following Next along the route and through the exercises visits or offers every page except coverage', async () => {
   const { page } = await book.open()
   await page.goto(book.site.address)
   await page.getByRole('link', { name: 'Start here', exact: true }).click()
   const seen = ['/']
-  for (let path = await pathOf(page, '/'); path !== '/' && seen.length <= book.site.pages.length; ) {
-    seen.push(path)
-    const asides = page.locator('.page-footer .aside')
-    const links = await asides.evaluateAll((all) =>
-      all.map((link) => (link instanceof HTMLAnchorElement ? link.href : '')),
-    )
-    seen.push(...links.map((link) => book.site.pathOf(link) ?? link))
-    await page.locator('a[rel=next]').click()
-    path = await pathOf(page, path)
+  const follow = async () => {
+    for (let path = await pathOf(page, '/'); !seen.includes(path) && seen.length <= book.site.pages.length; ) {
+      seen.push(path)
+      const asides = page.locator('.page-footer .aside')
+      const links = await asides.evaluateAll((all) =>
+        all.map((link) => (link instanceof HTMLAnchorElement ? link.href : '')),
+      )
+      seen.push(...links.map((link) => book.site.pathOf(link) ?? link))
+      await page.locator('a[rel=next]').click()
+      path = await pathOf(page, path)
+    }
   }
+  await follow()
+  expect(seen.slice(1, 9)).toEqual(ROUTE.map((link) => link.replace(/\w$/, '$&.html')))
+  await page.getByRole('link', { name: 'Foundations' }).click()
+  await follow() // until the exercises join the route in chapter 7
   const forReaders = book.site.pages.filter((path) => path !== '/coverage.html')
   expect(seen.toSorted()).toEqual(forReaders.toSorted())
 }, 120_000)

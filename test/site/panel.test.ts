@@ -88,7 +88,7 @@ test('a forged message from a page cannot start a run, write a file or change th
   expect(Object.keys(JSON.parse(local.site.read('.progress.json')).exercises)).toEqual(['1.1'])
 }, 180_000)
 
-test('the home page offers the exercise that was started last, and then the next one on the main reading path', async () => {
+test('the home page offers the exercise that was started last, then the next one, and a step after work on minikv', async () => {
   const { page } = await local.open()
   await page.goto(local.site.address)
   const progress = (exercises: object) => local.site.write('.progress.json', JSON.stringify({ version: 1, exercises }))
@@ -97,6 +97,9 @@ test('the home page offers the exercise that was started last, and then the next
   await expect.poll(() => offer.textContent()).toMatch(/^Continue with 2\.1, /)
   progress({ '1.1': { state: 'failed', passed: 0, failed: 9 }, '2.1': { state: 'passed', passed: 4, failed: 0 } })
   await expect.poll(() => offer.textContent()).toMatch(/^Continue with 2\.6, /)
+  progress({ '2.1': { state: 'failed', passed: 3, failed: 1 }, 'minikv-1a': { state: 'passed', passed: 4, failed: 0 } })
+  await expect.poll(() => page.locator('.bar-progress').textContent()).toBe('1 of 15 stepsContinue with step 1b')
+  expect(await offer.getAttribute('href')).toBe('/01-message-passing/minikv.html#step-1b')
 })
 
 async function summaryIs(page: Page, text: string | RegExp): Promise<void> {

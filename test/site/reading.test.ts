@@ -97,6 +97,7 @@ test('on a narrow screen the table of contents opens and closes by keyboard, and
   await rail.getByRole('link', { name: 'How a send waits' }).press('Enter')
   await rail.waitFor({ state: 'hidden' })
   await page.getByRole('button', { name: 'Contents' }).press('Enter')
+  await rail.locator('summary', { hasText: 'Reference' }).press('Enter')
   await rail.getByRole('link', { name: 'Glossary' }).press('Enter')
   await page.waitForURL(/glossary/)
   await rail.waitFor({ state: 'hidden' })
@@ -106,12 +107,20 @@ test('the contents link the design notes by title, expand only the current chapt
   const { page } = await book.open()
   await page.goto(book.site.address)
   expect(await page.locator('.design-notes a').count()).toBe(12)
+  await page.locator('summary', { hasText: 'Design notes' }).click()
   await page.getByRole('link', { name: 'Why Raft and not Paxos' }).click()
   await page.locator('#rail').getByRole('link', { name: 'Why Raft and not Paxos design note' }).waitFor()
   expect(await page.locator('.rail-pages').count()).toBe(1)
   await page.goto(`${book.site.address}/glossary.html`)
   expect(await page.locator('.rail-pages').count()).toBe(0)
   expect(await page.locator('#rail').textContent()).not.toContain('`')
+})
+
+test('on a stage, the contents show the route and fold everything else', async () => {
+  const { page } = await book.open({ viewport: { width: 1280, height: 800 } })
+  await page.goto(`${book.site.address}/05-raft/minikv.html`)
+  expect(await page.locator('.rail-entry:visible').count()).toBe(8)
+  expect(await page.locator('.rail [aria-current]').textContent()).toContain('Three nodes with Raft')
 })
 
 describe('program output', () => {

@@ -1,4 +1,4 @@
-/** The first page on the published site, from the home page's button to the choice of a route. */
+/** The first page on the published site, from the home page's button to minikv's first stage. */
 import type { Route } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { settle } from './browser.ts'
@@ -7,7 +7,7 @@ import { inBrowser } from './in-browser.ts'
 
 const book = inBrowser(builtSite)
 
-test('a new reader sells a seat twice, fixes the rule, attacks it, and chooses a route', async () => {
+test('a new reader sells a seat twice, fixes the rule, attacks it, and goes on to minikv', async () => {
   const { page } = await book.open({ reducedMotion: 'reduce' })
   const figure = async (index: number) => {
     await page
@@ -60,7 +60,11 @@ test('a new reader sells a seat twice, fixes the rule, attacks it, and chooses a
     'the page must store nothing but its own texts',
   ).toEqual([])
 
-  await page.locator('.routes').getByRole('link', { name: 'The short path' }).click()
+  await page.locator('a[rel=next]').click()
+  await see('npm run minikv check 1a')
+  await page.locator('a[rel=prev]').click()
+  await page.getByText('If you have only a browser').click()
+  await page.getByRole('main').getByRole('link', { name: 'The short path' }).click()
   await page.getByRole('link', { name: 'Next on the short path' }).click()
   await see('for the chapter')
   await page.getByRole('link', { name: 'Next on the short path' }).click()

@@ -1,29 +1,60 @@
 <script setup lang="ts">
-/** The table of contents at the side: the chapters, the current chapter's pages, and the current page's sections. */
-import { useData, withBase } from 'vitepress'
-import { computed } from 'vue'
-import type { BookTheme } from '../../navigation.ts'
-import { pageUrl, usePageContext } from '../book.ts'
-import { useLive } from '../live.ts'
-import StateDot from './StateDot.vue'
+/** The table of contents at the side. It shows the route, and folds every other part unless the reader is in it. */
+import { useData } from 'vitepress'
+import { computed, onMounted, useTemplateRef, watch } from 'vue'
+import type { BookTheme, PageEntry } from '../../navigation.ts'
+import { usePageContext } from '../book.ts'
+import { isStage, ROUTE, ROUTE_END, SHORT_PATH } from '../page-links.ts'
+import RailChapter from './RailChapter.vue'
+import RailEntry from './RailEntry.vue'
 
 defineProps<{ readonly open: boolean }>()
 const emit = defineEmits<(event: 'close') => void>()
 
-const { page, theme } = useData<BookTheme>()
+const { theme } = useData<BookTheme>()
 const place = usePageContext()
-const live = useLive()
-const sections = computed(() => page.value.headers.filter((header) => header.level === 2))
+const rail = useTemplateRef('rail')
+const current = computed(() => place.value.page)
 
-/** Outside the handbook, only its index is listed. */
-const handbookEntries = computed(() => {
-  const { handbook, isInHandbook } = place.value
-  return isInHandbook ? handbook : handbook.slice(0, 1)
+const route = computed(() => place.value.order.filter(({ link }) => ROUTE.includes(link)))
+
+/** Each group lists `before`, then its chapters, and then `after`. */
+const groups = computed(() => {
+  const { before, chapters, after, challenges, handbook, appendix } = theme.value
+  const isOnShortPath = ({ link }: PageEntry) => SHORT_PATH.includes(link)
+  const all = [
+    {
+      title: 'Exercises, chapters 1 to 6',
+      before: before.filter(({ link }) => !ROUTE.includes(link)),
+      chapters: chapters.filter(({ pages }) => pages.some(isStage)),
+      after: appendix.filter(isOnShortPath),
+    },
+    { title: 'Chapters 7 to 12, and outages', chapters: chapters.filter(({ pages }) => !pages.some(isStage)), after },
+    { title: 'Challenges', after: challenges },
+    { title: 'Handbook', after: handbook },
+    { title: 'Reference', after: appendix.filter((entry) => !isOnShortPath(entry)) },
+  ]
+  return all.map(({ title, before = [], chapters = [], after }) => {
+    const entries = [...before, ...chapters.flatMap(({ pages }) => pages), ...after]
+    return { title, before, chapters, after, isOpen: entries.some((each) => each === current.value && !isStage(each)) }
+  })
 })
-const hasSidePaths = computed(() => place.value.chapter?.pages.some(({ way }) => way === 'side'))
 
-const stateOf = (exercise: string | undefined) =>
-  exercise === undefined ? undefined : live.state.value.progress[exercise]?.state
+/** Shortens a title of the route: `Stage 2: A log on disk` loses its first part, and `Start here: …` its second. */
+function titleOnRoute(entry: PageEntry): string | undefined {
+  return entry.link === ROUTE_END ? 'The full service' : entry.title.split(': ')[isStage(entry) ? 1 : 0]
+}
+
+/** Scrolls only the rail. `scrollIntoView` could move the page too. */
+function revealCurrent(): void {
+  const link = rail.value?.querySelector<HTMLElement>('[aria-current]')
+  if (!rail.value || !link) return
+  const top = link.offsetTop - rail.value.scrollTop
+  if (top < 0 || top + link.offsetHeight > rail.value.clientHeight)
+    rail.value.scrollTop = link.offsetTop - rail.value.clientHeight / 3
+}
+onMounted(revealCurrent)
+watch(current, revealCurrent, { flush: 'post' })
 
 /** Closes the drawer after a click on a link, because on a small screen it would cover a section of the same page. */
 function closeAfterLink({ target }: MouseEvent): void {
@@ -33,82 +64,26 @@ function closeAfterLink({ target }: MouseEvent): void {
 
 <template>
   <div v-if="open" class="rail-shade" @click="emit('close')"></div>
-  <nav id="rail" class="rail" :class="{ open }" aria-label="Contents" @click="closeAfterLink" @keydown.esc="emit('close')">
-    <ol class="rail-chapters">
-      <li v-for="entry in theme.before" :key="entry.link">
-        <a class="rail-chapter" :href="withBase(pageUrl(entry.link))" :aria-current="entry === place.page ? 'page' : undefined">
-          <span class="rail-number"></span>{{ entry.title }}
-        </a>
-      </li>
-      <li
-        v-for="chapter in place.chapters"
-        :key="chapter.number"
-        :class="{ here: chapter === place.chapter }"
-      >
-        <a v-if="chapter.pages[0]" class="rail-chapter" :href="withBase(pageUrl(chapter.pages[0].link))">
-          <span class="rail-number">{{ chapter.number }}</span>{{ chapter.title }}
-        </a>
-        <ol v-if="chapter === place.chapter" class="rail-pages">
-          <li v-for="entry in chapter.pages" :key="entry.link">
-            <a :href="withBase(pageUrl(entry.link))" :aria-current="entry === place.page ? 'page' : undefined">
-              <span class="rail-number">{{ entry.exercise }}</span>
-              <span>
-                {{ entry === chapter.pages[0] && !entry.exercise ? 'Overview' : entry.title }}
-                <small v-if="entry.way === 'side'">side path</small>
-                <small v-else-if="entry.way === 'read'">optional exercise</small>
-              </span>
-              <StateDot v-if="entry.exercise && (live.served || stateOf(entry.exercise))" :state="stateOf(entry.exercise)" />
-            </a>
-            <ol v-if="entry === place.page && sections.length > 1" class="rail-sections">
-              <li v-for="section in sections" :key="section.slug"><a :href="`#${section.slug}`">{{ section.title }}</a></li>
-            </ol>
-          </li>
-          <li v-if="chapter.designNote">
-            <a :href="withBase(chapter.designNote.url)">
-              <span class="rail-number"></span>
-              <span>{{ chapter.designNote.title }} <small>design note</small></span>
-            </a>
-          </li>
-        </ol>
-        <p v-if="chapter === place.chapter && hasSidePaths" class="rail-note">
-          Side paths are optional: no later exercise needs your solutions to them.
-        </p>
-      </li>
-      <li v-for="entry in theme.after" :key="entry.link">
-        <a class="rail-chapter" :href="withBase(pageUrl(entry.link))" :aria-current="entry === place.page ? 'page' : undefined">
-          <span class="rail-number"></span>{{ entry.title }}
-        </a>
-      </li>
-      <li v-if="place.challenges[0]" :class="{ here: place.isInChallenges }">
-        <a class="rail-chapter" :href="withBase(pageUrl(place.challenges[0].link))" :aria-current="place.challenges[0] === place.page ? 'page' : undefined">
-          <span class="rail-number"></span>{{ place.challenges[0].title }}
-        </a>
-        <ol v-if="place.isInChallenges" class="rail-pages">
-          <li v-for="entry in place.challenges.slice(1)" :key="entry.link">
-            <a :href="withBase(pageUrl(entry.link))" :aria-current="entry === place.page ? 'page' : undefined">
-              <span class="rail-number"></span>
-              <span>{{ entry.title }}</span>
-              <StateDot v-if="entry.challenge && (live.served || stateOf(entry.challenge))" :state="stateOf(entry.challenge)" />
-            </a>
-            <ol v-if="entry === place.page && sections.length > 1" class="rail-sections">
-              <li v-for="section in sections" :key="section.slug"><a :href="`#${section.slug}`">{{ section.title }}</a></li>
-            </ol>
-          </li>
-        </ol>
-      </li>
+  <nav id="rail" ref="rail" class="rail" :class="{ open }" aria-label="Contents" @click="closeAfterLink" @keydown.esc="emit('close')">
+    <p id="rail-route" class="rail-heading">Build a key-value service</p>
+    <ol class="rail-route" aria-labelledby="rail-route">
+      <!-- The route's last page is marked in its chapter instead, which is open then. -->
+      <RailEntry
+        v-for="(entry, index) in route"
+        :key="entry.link"
+        :entry
+        :current="entry.link === ROUTE_END ? undefined : current"
+        :number="index || undefined"
+        :title="titleOnRoute(entry)"
+      />
     </ol>
-    <ul class="rail-appendix rail-handbook" aria-label="Handbook">
-      <li v-for="entry in handbookEntries" :key="entry.link">
-        <a :href="withBase(pageUrl(entry.link))" :aria-current="entry === place.page ? 'page' : undefined">{{ entry.title }}</a>
-        <ol v-if="entry === place.page && sections.length > 1" class="rail-sections">
-          <li v-for="section in sections" :key="section.slug"><a :href="`#${section.slug}`">{{ section.title }}</a></li>
-        </ol>
-      </li>
-    </ul>
-    <ul class="rail-appendix">
-      <li v-for="entry in place.appendix" :key="entry.link">
-        <a :href="withBase(pageUrl(entry.link))" :aria-current="entry === place.page ? 'page' : undefined">{{ entry.title }}</a>
-      </li>
-    </ul>
+    <details v-for="group in groups" :key="group.title" class="rail-group fold" :open="group.isOpen">
+      <summary>{{ group.title }}</summary>
+      <ol>
+        <RailEntry v-for="entry in group.before" :key="entry.link" :entry :current />
+        <RailChapter v-for="chapter in group.chapters" :key="chapter.number" :chapter :place />
+        <RailEntry v-for="entry in group.after" :key="entry.link" :entry :current :title="entry.title === group.title ? 'Overview' : undefined" />
+      </ol>
+    </details>
   </nav>
 </template>

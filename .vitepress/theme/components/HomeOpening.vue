@@ -24,7 +24,7 @@ const next = computed(() => continuationOf(place.value.order, live.state.value.p
       <p class="opening-subtitle">A book that you run: distributed systems in TypeScript, from a message to a replicated key-value service.</p>
       <p class="opening-ways">
         <a class="way-in" :href="withBase(pageUrl('/start'))">Start here</a>
-        <a v-if="next" class="way-on" :href="withBase(pageUrl(next.link))">Continue with {{ next.exercise ?? 'the challenge' }}, {{ next.title }}</a>
+        <a v-if="next" class="way-on" :href="withBase(pageUrl(next.page.link) + next.hash)">Continue with {{ next.page.challenge ? 'the challenge' : next.name }}, {{ next.title }}</a>
         <span v-else class="way-cost">About {{ duration }}, with nothing to install</span>
       </p>
     </div>

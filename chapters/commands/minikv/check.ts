@@ -39,7 +39,8 @@ export async function check(root: string, { step: named, isOurs, ...options }: C
 }
 
 const FINISHED = `\nYour minikv passes every step. To keep it as a project of its own, run
-npm run minikv export ../minikv`
+npm run minikv export ../minikv
+Next, read docs/07-key-value-service/index.md`
 
 /**
  * Checks the steps after one that has passed, and returns the first that fails. Usually that is the very next one, but a
@@ -59,8 +60,11 @@ export async function advance(
   return undefined
 }
 
-/** Checks the current step now and after every save, until the signal aborts. A save cancels a run in progress. */
-export async function watch(root: string, signal: AbortSignal): Promise<void> {
+/**
+ * Checks the current step now and after every save, until the signal aborts. A save cancels a run in progress.
+ * `firstAdvice` is shown to a reader who has not started.
+ */
+export async function watch(root: string, signal: AbortSignal, firstAdvice?: string): Promise<void> {
   let hasSaved = false
   while (!signal.aborted) {
     const run = new AbortController()
@@ -75,6 +79,7 @@ export async function watch(root: string, signal: AbortSignal): Promise<void> {
       if (!run.signal.aborted) console.error(error instanceof Error ? error.message : error)
     }
     if (!run.signal.aborted) console.log(pc.dim(`Save a file in ${MINE}/ to run the checks. Ctrl+C quits.`))
+    if (firstAdvice !== undefined && !hasSaved && isUnstarted(root)) console.log(pc.dim(firstAdvice))
     await saved
     hasSaved = true
   }

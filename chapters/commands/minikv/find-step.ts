@@ -1,4 +1,5 @@
 /** Looks up minikv's steps. This module does no I/O, so that the site can use it too. */
+import type { Progress } from '../progress.ts'
 import { STEPS } from './steps.ts'
 
 /** One entry of `STEPS`. */
@@ -26,4 +27,11 @@ export function pageOf(step: Step): string {
 /** Returns the key of the step's record in `.progress.json`: `'minikv-5b'`. */
 export function progressKeyOf(step: Step): string {
   return `minikv-${step.id}`
+}
+
+/** Returns the step that the records say is next, or `undefined` once the last step has passed. */
+export function unfinishedStep(progress: Progress): Step | undefined {
+  const furthest = STEPS.findLast((step) => progressKeyOf(step) in progress)
+  if (furthest === undefined) return STEPS[0]
+  return progress[progressKeyOf(furthest)]?.state === 'passed' ? stepAfter(furthest) : furthest
 }

@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import type { StepReport } from '#minikv-checks/check.node'
 import { forgetProgress, readProgress, storeOutcome } from '../progress.ts'
-import { findStep, progressKeyOf, type Step, stepAfter } from './find-step.ts'
+import { findStep, progressKeyOf, type Step, unfinishedStep } from './find-step.ts'
 import { fingerprintOfFiles, MINE, readSources } from './folder.ts'
 import { programBefore } from './program.ts'
 import { STEPS } from './steps.ts'
@@ -37,10 +37,7 @@ export function isVerified(root: string, step: Step): boolean {
 
 /** Returns the step that the reader is working on. That remains the last step once it has passed. */
 export function currentStep(root: string): Step {
-  const progress = readProgress(root)
-  const furthest = STEPS.findLast((step) => progressKeyOf(step) in progress)
-  if (furthest === undefined || isUnstarted(root)) return findStep('1a')
-  return progress[progressKeyOf(furthest)]?.state === 'passed' ? (stepAfter(furthest) ?? furthest) : furthest
+  return isUnstarted(root) ? findStep('1a') : (unfinishedStep(readProgress(root)) ?? findStep('6c'))
 }
 
 /** Records a run of the code with the fingerprint `files`. A failed check of a step far ahead doesn't move the reader. */

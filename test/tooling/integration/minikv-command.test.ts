@@ -86,6 +86,16 @@ test('the watcher checks a save, recognises the solved steps, and names the next
   expect(readResult(clone.root, '1b')?.checks[0]?.state).toBe('passed')
 })
 
+test('npm run learn begins with minikv, and changes to an exercise that the reader saves', async () => {
+  const { next } = start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts'])
+  await next(/Step 1a: A store at a prompt.*npm run learn 1\.1/s)
+  const file = 'chapters/01-message-passing/task-group.ts'
+  const stub = clone.read(file)
+  onTestFinished(() => clone.write(file, stub))
+  clone.write(file, `${stub}// mine\n`)
+  await next(/1\.3/)
+})
+
 test('run passes flags, input and the exit code through, and prints nothing of its own', () => {
   const code = 'console.log(process.argv.slice(2).join("|"))\nprocess.stdin.pipe(process.stdout)\nprocess.exitCode = 3'
   writeMine(new Map([['main.ts', code]]))
