@@ -31,6 +31,7 @@ export class Cluster {
   patienceMs = 1_500
   /** Numbers the next action, and returns false if it is skipped. */
   readonly acts: () => boolean
+  readonly #faultyDisks = new Set<string>()
 
   constructor(lab: Lab, nodes: Nodes, random: Random, acts: () => boolean) {
     this.lab = lab
@@ -92,14 +93,14 @@ export class Cluster {
   breakDisk(node: string, fault: 'stalls' | 'is full' | 'fails a sync'): void {
     if (!this.acts()) return
     const { disk } = this.lab.program(node)
-    this.monitor.faultyDisks.add(node)
+    this.#faultyDisks.add(node)
     if (fault === 'stalls') disk.delaySyncs(Infinity)
     else if (fault === 'is full') disk.failWrites(Infinity)
     else disk.failSyncs(1)
   }
 
   repairDisks(...nodes: Nodes): void {
-    for (const node of nodes.filter((each) => this.monitor.faultyDisks.has(each))) {
+    for (const node of nodes.filter((each) => this.#faultyDisks.has(each))) {
       const { disk } = this.lab.program(node)
       disk.delaySyncs(0)
       disk.failWrites(0)

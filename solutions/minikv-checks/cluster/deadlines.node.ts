@@ -41,6 +41,11 @@ async function overload(cluster: Cluster, seed: number): Promise<void> {
       `After 500 ms, only ${notDone} of the 600 clients had got NOTDONE.`,
     )
   await replies
+  if (node === follower) {
+    lab.note(`600 more clients each send INCR m to ${node}`)
+    await Promise.all(Array.from({ length: 600 }, () => requireReply(cluster, node, ['INCR', 'm'], true)))
+    cluster.reset(node) // so that no request that timed out is applied later, which might free its place
+  }
   cluster.heal()
   await lab.sleep(RECOVERY_MS)
   await requireHundredClients(cluster, node)

@@ -15,8 +15,6 @@ const INFO = Buffer.from(encode(['INFO']))
 const POLL_MS = 100
 /** After this many unchanged answers, a node is asked again only by the next regular poll. */
 const UNCHANGED_MAX = 6
-/** A node may report a term before it has stored it, but not for this long. */
-const STORE_MS_MAX = 100
 
 /** What is known about one process. */
 interface View {
@@ -27,8 +25,6 @@ interface View {
   unchanged: number
   isLeader: boolean
   term: number
-  /** When the node first reported `term`, or when its disk last had a fault. */
-  sinceMs: number
 }
 
 export class Monitor {
@@ -36,11 +32,10 @@ export class Monitor {
   readonly leaders = new Map<number, string>()
   /** When the latest leader was first seen. */
   electedMs = 0
-  /** The nodes whose disk has a fault. They may fall back to the term that they have stored. */
-  readonly faultyDisks = new Set<string>()
   readonly #lab: Lab
   readonly #views = new Map<string, View>()
-  readonly #storedTerms = new Map<string, number>()
+  /** The last term that each node has reported, in any of its processes. */
+  readonly #terms = new Map<string, number>()
 
   constructor(lab: Lab, nodes: Nodes) {
     this.#lab = lab
@@ -91,7 +86,6 @@ export class Monitor {
         unchanged: 0,
         isLeader: false,
         term: -1,
-        sinceMs: 0,
       }
       this.#views.set(node, view)
     }
@@ -122,16 +116,13 @@ export class Monitor {
   }
 
   #update(node: string, view: View, term: number, isLeader: boolean): void {
-    const { nowMs } = this.#lab.world
-    const [stored, isFaulty] = [this.#storedTerms.get(node) ?? 0, this.faultyDisks.has(node)]
-    const least = Math.max(stored, isFaulty ? 0 : view.term)
+    const least = this.#terms.get(node) ?? 0
     if (term < least)
       this.#fail(
         "a node's term never decreases",
         `${node} reports term ${term}, but has reported term ${least} before.`,
       )
-    if (term !== view.term || isFaulty) view.sinceMs = nowMs
-    if (nowMs - view.sinceMs >= STORE_MS_MAX) this.#storedTerms.set(node, term)
+    this.#terms.set(node, term)
     view.unchanged = term === view.term && isLeader === view.isLeader ? view.unchanged + 1 : 0
     Object.assign(view, { term, isLeader })
     const rival = this.leaders.get(term)

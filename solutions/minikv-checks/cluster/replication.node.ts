@@ -87,6 +87,35 @@ async function reelect(cluster: Cluster, seed: number): Promise<void> {
   await read(cluster, 'x', 'y')
 }
 
+/**
+ * A deposed leader has large entries that it shares with the others, and then some of its own. Its repair takes several
+ * messages, so for a moment only the first part of its log is known to match. It must neither apply nor confirm the rest.
+ */
+async function repairInParts(cluster: Cluster, seed: number): Promise<void> {
+  const { lab, network } = cluster
+  const [old, ...followers] = await boot(cluster)
+  cluster.block(followers.slice(0, 2), [old])
+  await offer(cluster, old, ['SET', 'y', bulk('y').repeat(2)])
+  await lab.sleep(ROUND_MS)
+  cluster.isolate(old)
+  for (let count = 0; count < 6; count++) await offer(cluster, old, ['INCR', 'n'])
+  await serve(cluster, 'SET', 'x', '1')
+  const leader = await cluster.leader()
+  const [third = ''] = cluster.others(old, leader)
+  if (seed % 2 === 0) cluster.block([leader], [third])
+  await offer(cluster, leader, ['SET', 'z', bulk('z').repeat(2)], ['SET', 'x', '2'])
+  cluster.reset(old)
+  cluster.split([leader, old])
+  const answers = network.sent(old, leader) + variant(Math.ceil(seed / 2), [2, 3, 4])
+  await lab.until(() => network.sent(old, leader) >= answers, 5 * ROUND_MS)
+  cluster.block([leader], [old])
+  await lab.sleep(ROUND_MS)
+  cluster.reset(leader)
+  cluster.isolate(leader)
+  await read(cluster, 'x', 'n')
+  await audit(cluster, old, 'x', 'n')
+}
+
 /** The checks of step 5b, the simplest first. */
 export const REPLICATION_CHECKS: readonly Check[] = [
   scenario({
@@ -216,6 +245,7 @@ export const REPLICATION_CHECKS: readonly Check[] = [
     seeds: 6,
     run: spreadOldEntries,
   }),
+  scenario({ name: 'a follower trusts only the part of its log that matches', seeds: 6, run: repairInParts }),
   scenario({
     name: 'a leader that is elected again counts only new answers',
     seeds: 4,

@@ -109,6 +109,18 @@ export const RESTART_CHECKS: readonly Check[] = [
   }),
   scenario({ name: 'a node that restarts does not vote twice in a term', seeds: 18, run: forgetVote }),
   scenario({
+    name: 'INFO shows only a term that is on disk',
+    seeds: 2,
+    async run(cluster, seed) {
+      const [, follower] = await boot(cluster)
+      cluster.breakDisk(follower, variant(seed, ['stalls', 'is full']))
+      cluster.isolate(follower)
+      await cluster.lab.sleep(cluster.patienceMs)
+      await cluster.reboot('power failure', follower)
+      await cluster.lab.sleep(2 * ROUND_MS)
+    },
+  }),
+  scenario({
     name: 'a write is acknowledged only once a majority has synced it',
     seeds: 8,
     promise: DURABLE,
@@ -155,6 +167,7 @@ export const RESTART_CHECKS: readonly Check[] = [
       cluster.split([victim, other])
       await cluster.reboot('power failure', victim)
       await read(cluster, 'n')
+      await audit(cluster, victim, 'n')
     },
   }),
   scenario({

@@ -1,7 +1,7 @@
 /** Step 6b: retries that apply once. */
 import { type Cluster, SKIPPED } from '#minikv-checks/cluster/cluster.node'
 import { boot, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
-import { writeMany } from '#minikv-checks/cluster/replication.node'
+import { requireOrder, writeMany } from '#minikv-checks/cluster/replication.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
@@ -97,6 +97,21 @@ export const RETRY_CHECKS: readonly Check[] = [
       }
       await Promise.all(results)
       await read(cluster, 'n', 'm')
+    },
+  }),
+  scenario({
+    name: "retries keep the order of a connection's commands",
+    seeds: 3,
+    async run(cluster, seed) {
+      const [leader, follower] = await boot(cluster)
+      await warmUp(cluster, follower)
+      cluster.block([follower], [leader])
+      const ordering = requireOrder(cluster, follower)
+      await cluster.lab.sleep(30)
+      if (seed % 3 === 0) cluster.reset(follower)
+      else cluster.crash('kill', leader)
+      cluster.heal()
+      await ordering
     },
   }),
   scenario({

@@ -101,6 +101,29 @@ export const SHUTDOWN_CHECKS: readonly Check[] = [
     },
   }),
   simulated({
+    name: 'a server that is stopping begins no command on an open connection',
+    isExhaustive: true,
+    async run(lab) {
+      const program = lab.program()
+      await program.start()
+      await lab.listening()
+      const [busy, idle] = [lab.connect(undefined, { name: 'ada' }), lab.connect(undefined, { name: 'ben' })]
+      await Promise.all([busy.send('GET', 'x'), idle.send('GET', 'x')])
+      program.disk.delaySyncs(500)
+      const writing = busy.send('SET', 'x', '1')
+      await lab.sleep(ROUND_MS)
+      const stopping = stop(lab, program.name, 'SIGTERM', EXIT_MS)
+      await lab.sleep(ROUND_MS)
+      const [late, begun] = await Promise.all([idle.send('INCR', 'n'), writing, stopping])
+      if (!isSuccess(begun)) lab.fail(ANSWERS, `SET x 1 was waiting for its sync, and returned ${showReply(begun)}.`)
+      if (isSuccess(late)) lab.fail(ANSWERS, `${program.name} executed an INCR n that was sent after the signal.`)
+      program.disk.delaySyncs(0)
+      await program.start()
+      await lab.listening()
+      requireCount(lab, await lab.connect().send('GET', 'n'), 0)
+    },
+  }),
+  simulated({
     name: 'a client that does not read cannot keep a server from stopping',
     isExhaustive: true,
     async run(lab) {

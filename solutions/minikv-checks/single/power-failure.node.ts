@@ -1,7 +1,9 @@
 /** Step 2b: power failures and kills at any moment. */
+import { join } from 'node:path'
 import { sublists } from '#message-passing/simulation/explore'
 import { type Check, simulated } from '#minikv-checks/harness/check'
 import type { Lab } from '#minikv-checks/harness/lab.node'
+import { DIR } from '#minikv-checks/harness/program.node'
 import type { Command } from '#minikv-checks/harness/reply'
 import { beforeDiskCalls, type Crash, crash, readFiles, replaceFile } from '#minikv-checks/single/disk-faults.node'
 import { commands, Prompt } from '#minikv-checks/single/prompt.node'
@@ -20,24 +22,26 @@ interface Life {
   readonly atCall?: number
 }
 
-async function live(lab: Lab, { commands: list, crash: how, atCall }: Life): Promise<void> {
+async function live(lab: Lab, { commands: list, crash: how, atCall }: Life, args: readonly string[]): Promise<void> {
   let calls = 0
   const stop = beforeDiskCalls(lab, (call) => {
     if (++calls !== atCall) return
     lab.note(`minikv is about to ${call}`)
     crash(lab, how)
   })
-  const prompt = await Prompt.start(lab)
+  const prompt = await Prompt.start(lab, args)
   for (const command of list) await prompt.send(command)
   if (list.length === 0) await lab.until(() => !lab.program().isRunning, 100)
   stop()
   if (lab.program().isRunning) crash(lab, how)
 }
 
-async function runLives(lab: Lab, lives: readonly Life[]): Promise<void> {
+async function runLives(lab: Lab, lives: readonly Life[], folder = ''): Promise<void> {
+  const args = ['--dir', join(DIR, folder)]
+  if (folder !== '') lab.note(`every start has --dir DIR/${folder}`)
   lab.program().promiseToRun = STARTS
-  for (const life of lives) await live(lab, life)
-  const prompt = await Prompt.start(lab)
+  for (const life of lives) await live(lab, life, args)
+  const prompt = await Prompt.start(lab, args)
   const keys = new Set(lab.history.operations.map(({ input: [, key = ''] }) => key))
   for (const key of keys) await prompt.send(['GET', key])
   lab.requireLinearizable(DURABLE)
@@ -49,9 +53,16 @@ function smaller(lives: readonly Life[]): Iterable<readonly Life[]> {
   })
 }
 
-function listed(name: string, cases: readonly (readonly Life[])[]): Check {
+function listed(name: string, cases: readonly (readonly Life[])[], folder = ''): Check {
   const plan = (_: unknown, seed: number) => cases[(seed - 1) % cases.length] ?? []
-  return simulated({ name, seeds: cases.length, isExhaustive: true, plan, run: runLives, smaller })
+  return simulated({
+    name,
+    seeds: cases.length,
+    isExhaustive: true,
+    plan,
+    run: (lab, lives) => runLives(lab, lives, folder),
+    smaller,
+  })
 }
 
 function untilPowerFails(...lines: readonly string[]): Life {
@@ -59,7 +70,7 @@ function untilPowerFails(...lines: readonly string[]): Life {
 }
 
 /** Cuts the power before a write's sync, and leaves a part of what the write appended to each file. */
-async function tearWrite(lab: Lab, prompt: Prompt, length: number, hasZeros: boolean): Promise<void> {
+export async function tearWrite(lab: Lab, prompt: Prompt, length: number, hasZeros: boolean): Promise<void> {
   const before = readFiles(lab)
   let written = before
   const stop = beforeDiskCalls(lab, (call) => {
@@ -111,6 +122,17 @@ export const POWER_FAILURE_CHECKS: readonly Check[] = [
         untilPowerFails(next),
       ]),
     ),
+  ),
+  listed(
+    'a new directory and its new parents survive a power failure',
+    [
+      [untilPowerFails('SET a 1')],
+      ...[1, 2, 3, 4].map((atCall): readonly Life[] => [
+        { commands: [], crash: 'kill', atCall },
+        untilPowerFails('SET a 1'),
+      ]),
+    ],
+    'x/y/z',
   ),
   listed(
     'a power failure during recovery loses nothing',

@@ -3,9 +3,11 @@ import { sublists } from '#message-passing/simulation/explore'
 import { type Check, simulated } from '#minikv-checks/harness/check'
 import type { Client } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
+import { SERVER_ARGS } from '#minikv-checks/harness/program.node'
 import { type Command, isSuccess, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
 import { crash, runOutOfSpace, slowDownAccess } from '#minikv-checks/single/disk-faults.node'
-import { commands } from '#minikv-checks/single/prompt.node'
+import { tearWrite } from '#minikv-checks/single/power-failure.node'
+import { commands, Prompt } from '#minikv-checks/single/prompt.node'
 import { startServer, verifyAfter } from '#minikv-checks/single/server.node'
 import { KEYS, pick, randomCommands, several, smallerLists } from '#minikv-checks/single/workload'
 
@@ -18,7 +20,7 @@ const RECOVERS = 'writes succeed again within 2 s after the disk works'
 type Failure = 'one write' | 'one sync' | 'all writes'
 
 async function start(lab: Lab): Promise<Client> {
-  await startServer(lab)
+  await startServer(lab, SERVER_ARGS)
   lab.program().promiseToRun = 'the process outlives a failed write or sync'
   const client = lab.connect(undefined, { timeoutMs: REPLY_MS_MAX })
   await succeed(lab, client, ['SET', 'a', '1'], 'a write to a working disk succeeds')
@@ -102,6 +104,26 @@ async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
 export const SUPERVISOR_CHECKS: readonly Check[] = [
   failsOnce('the server survives a failed write, and tells the truth about it', 'one write', 8),
   failsOnce('the server survives a failed sync, and tells the truth about it', 'one sync', 4),
+  simulated<Failure>({
+    name: 'the log stays whole when failures follow a recovery, or each other',
+    seeds: 2,
+    plan: (_, seed) => (seed % 2 === 1 ? 'one write' : 'one sync'),
+    run: async (lab, failure) => {
+      const prompt = await Prompt.start(lab)
+      await prompt.send(['SET', 'a', '0'])
+      await tearWrite(lab, prompt, -3, false)
+      const client = await start(lab)
+      await succeed(lab, client, ['SET', 'b', 'é'.repeat(50)], 'a write to a working disk succeeds')
+      for (let round = 0; round < 2; round++) {
+        if (failure === 'one write') runOutOfSpace(lab)
+        else inject(lab, failure)
+        await attempt(lab, client, [['SET', 'n', '1'.repeat(200)]])
+        await repair(lab, client, ['INCR', 'a'])
+      }
+      lab.program().promiseToRun = 'the program starts again after a failed write or sync'
+      await verifyAfter(lab, 'total loss', KEYS, TRUTHFUL)
+    },
+  }),
   simulated({
     name: 'a full disk stops only the writes, and only while it is full',
     seeds: 2,

@@ -46,6 +46,7 @@ function open(calls: SystemCalls, path: string, flags: unknown, mode?: unknown):
 
 function* sync(calls: SystemCalls, descriptor: number, syscall: string): Steps<void> {
   const { entry, name } = calls.opened(descriptor, syscall)
+  if (entry.number === 0) return // a directory above the disk's folder, whose path would differ between machines
   const finish = calls.disk.beginSync(entry, name)
   yield { syncs: name }
   if (!finish()) throw fileError('EIO', [syscall])

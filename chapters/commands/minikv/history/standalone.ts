@@ -97,6 +97,7 @@ export const UNDO_STANDALONE: Readonly<Record<string, Undo>> = {
     'log.ts': [
       text(', truncate }', ' }'),
       text('{ dirname, join, resolve }', '{ join }'),
+      line('import { existsSync }'),
       text('createDirectory(resolve(directory))', 'mkdir(directory, { recursive: true })'),
       text('const { records, length } = recover', 'const { records } = recover'),
       lines('await truncate(', 'await syncDirectory(directory)'),
