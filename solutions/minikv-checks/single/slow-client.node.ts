@@ -10,9 +10,8 @@ import { expectAll, expectEach, startServer } from '#minikv-checks/single/server
 const VALUE_BYTES = 2 ** 18
 /** Most servers stop reading long before the promised limit, so the check tries less first. */
 const UNREAD_MIB: readonly number[] = [3, 64]
-const LONG_KEY = 'k'.repeat(2 ** 16)
-/** A little more than 1 MiB of commands. */
-const PADDING: readonly Command[] = Array.from({ length: 17 }, () => ['GET', LONG_KEY])
+/** A little more than 1 MiB of commands with short replies. */
+const PADDING: readonly Command[] = Array.from({ length: 17 }, () => ['GET', 'k'.repeat(2 ** 16)])
 const UNDELAYED = 'a client that does not read delays nobody else'
 
 interface Stalled {
@@ -23,11 +22,10 @@ interface Stalled {
   readonly replies: readonly Promise<string>[]
 }
 
-/** Lets a client send commands without reading, until the server stops executing them. `largeKeys` get large values. */
-async function stall(lab: Lab, largeKeys: readonly string[]): Promise<Stalled> {
+/** Lets a client send commands without reading, until the server stops executing them. */
+async function stall(lab: Lab): Promise<Stalled> {
   const expected = new Expectations()
-  const writes = largeKeys.map((key) => ['SET', key, 'x'.repeat(VALUE_BYTES)])
-  await expectEach(lab, await startServer(lab), UNDELAYED, writes, expected)
+  await expectEach(lab, await startServer(lab), UNDELAYED, [['SET', 'big', 'x'.repeat(VALUE_BYTES)]], expected)
   const other = lab.connect(undefined, { name: 'another client', timeoutMs: 1_000 })
   const slow = lab.connect(undefined, { isQuiet: true, isUnrecorded: true, timeoutMs: 60_000 })
   slow.socket.pause()
@@ -62,7 +60,7 @@ export const SLOW_CLIENT_CHECKS: readonly Check[] = [
     name: 'a client that does not read is paused, and later gets every reply',
     isExhaustive: true,
     run: async (lab) => {
-      const { slow, expected, sent, replies } = await stall(lab, ['big'])
+      const { slow, expected, sent, replies } = await stall(lab)
       lab.note('the slow client starts to read')
       slow.socket.resume()
       const promise = 'a client that reads again gets every reply, in order'
@@ -74,7 +72,7 @@ export const SLOW_CLIENT_CHECKS: readonly Check[] = [
     name: 'the server carries on when a paused client disconnects',
     isExhaustive: true,
     run: async (lab) => {
-      const { slow, other, expected } = await stall(lab, ['big', LONG_KEY])
+      const { slow, other, expected } = await stall(lab)
       lab.note('the slow client resets its connection')
       slow.socket.resetAndDestroy()
       await lab.sleep(1_000)

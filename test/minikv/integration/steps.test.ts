@@ -10,7 +10,7 @@ import { programAfter, programBefore } from '../../../chapters/commands/minikv/p
 import { root } from '../../../chapters/commands/root.ts'
 
 /** The steps whose pages quote the failure. */
-const QUOTED = ['2a', '2b', '3b', '4a', '4b']
+const QUOTED = ['2a', '2b', '3b', '4a', '4b', '5c', '6a', '6b']
 
 function folderWith(files: ReadonlyMap<string, string>) {
   const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
