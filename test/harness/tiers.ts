@@ -8,49 +8,44 @@ const EXERCISE_CHECK = /^test\/\d\d-[^/]+\/\d+\.\d+-/
 /** This test is slow, but can't move to an `integration/` folder: a page prints its path. */
 const SCENARIOS = 'test/07-key-value-service/scenarios.test.ts'
 
-/**
- * The tests that guard the documented promises of the service, the client and the simulator, by their folder in
- * `test/`. Each needs only Node and little CPU time. They are in the fast tier even if they are in `integration/`.
- */
-const GUARDS: Readonly<Record<string, readonly string[]>> = {
-  '05-raft/': [
-    'given-driver',
-    'given-proposals',
-    'given-storage',
-    'given-wal-format',
-    'open-file',
-    'snapshot-file',
-    'wal-lost-writes',
-  ],
+/** The tests of the service, the client and the simulator, and of the given code on which the service relies. */
+const GUARD = /^test\/(?:service\/|sim\/|smoke\/|(?:05|07|09)-[^/]+\/given-)/
+
+/** Guards that take too much CPU time for the fast tier. */
+const SLOW = [
+  'service/auth/users-order',
+  'service/health/shard-health',
+  'service/redis/scan',
+  'service/replica/catching-up',
+  'service/store/decimal',
+  'service/streams/replication',
+  'service/workers/once-on-service',
+].map((name) => `test/${name}.test.ts`)
+
+/** Further tests of the fast tier, by their folder in `test/`. Each needs only Node and little CPU time. */
+const QUICK: Readonly<Record<string, readonly string[]>> = {
+  '05-raft/': ['open-file', 'snapshot-file', 'wal-lost-writes'],
   '11-transactions/': ['transaction'],
-  'service/auth/': ['failed-logins', 'user-store', 'users-http', 'integration/users-redis', 'integration/users-watch'],
-  'service/backup/': ['backup-file', 'restored-cluster', 'integration/restore'],
-  'service/configuration/': ['settings'],
-  'service/data-directory/': ['documented-format', 'full-disk', 'ownership'],
-  'service/health/': ['readiness'],
-  'service/http/': ['api', 'cache-control', 'origin-check', 'sessions', 'transactions'],
-  'service/limits/': ['admission-control', 'connection-limit', 'max-memory'],
-  'service/peers/': ['peer-verifier'],
-  'service/quota/': ['quota'],
-  'service/redis/': ['api', 'flow-control', 'glob', 'long-commands', 'rename', 'transactions'],
-  'service/replica/': ['key-expiry', 'log-command', 'pending-requests', 'read-index', 'stale-reads'],
-  'service/shards/': ['routing', 'slots'],
-  'service/simulation/': ['directed-scenarios'],
-  'service/store/': ['expiry', 'operations', 'snapshot', 'value-types'],
-  'service/streams/': ['blocking-reads'],
-  'service/transactions/': ['held-lock', 'saga-lease', 'saga-orchestrator', 'integration/cluster-transactions'],
-  'service/watch/': ['watches'],
-  'sim/': ['client'],
+  'service/auth/integration/': ['users-redis', 'users-watch'],
+  'service/backup/integration/': ['restore', 'stream-backup'],
+  'service/client/integration/': ['resilience', 'tracing'],
+  'service/http/integration/': ['listener'],
+  'service/replica/integration/': ['cluster-time'],
+  'service/transactions/integration/': ['cluster-transactions'],
+  'service/watch/integration/': ['watch-socket'],
   'sim/integration/': ['faults', 'node-apis', 'process', 'report', 'vacuous'],
 }
 
-/** The paths of those tests, from the root. */
-export const GUARD_FILES: readonly string[] = Object.entries(GUARDS).flatMap(([folder, names]) =>
+const QUICK_FILES = Object.entries(QUICK).flatMap(([folder, names]) =>
   names.map((name) => `test/${folder}${name}.test.ts`),
 )
 
+/** The paths of the tests that this file names, from the root. */
+export const LISTED_FILES: readonly string[] = [SCENARIOS, ...SLOW, ...QUICK_FILES]
+
 /** Returns the tier of a test file, given its path from the root. */
 export function tierOf(file: string): Tier {
-  if (EXERCISE_CHECK.test(file) || file.startsWith('test/smoke/') || GUARD_FILES.includes(file)) return 'fast'
-  return file.includes('/integration/') || file === SCENARIOS ? 'integration' : 'book'
+  if (EXERCISE_CHECK.test(file) || QUICK_FILES.includes(file)) return 'fast'
+  if (file.includes('/integration/') || file === SCENARIOS) return 'integration'
+  return GUARD.test(file) && !SLOW.includes(file) ? 'fast' : 'book'
 }

@@ -118,3 +118,37 @@ test('a saga has one runner, compensates in reverse, and stalls after its point 
     expect(await failureOf(quorum.saga(kv, 'payment', final))).toBe('SAGA_STALLED true')
     expect(await failureOf(quorum.forgetSaga(kv, 'payment'))).toBe('FAILED_PRECONDITION false')
   }))
+
+test('a watch from the revision of a long listing delivers a change that was made between its pages', () =>
+  withCluster(async (kv) => {
+    for (const row of ['a', 'b'])
+      await kv.transaction({
+        steps: Array.from({ length: 501 }, (_, seat) => ({ kind: 'set', key: `seat:${row}${seat}`, value: '0' })),
+      })
+    let isListing = true
+    const listing = kv.list('seat:').finally(() => {
+      isListing = false
+    })
+    const changes = new Map<number, number>()
+    for (let value = 1; isListing; value++) changes.set(value, Number(await kv.set('seat:a0', `${value}`)))
+    const { entries, revision } = await listing
+    expect(entries).toHaveLength(1_002)
+    expect(revision).toBeLessThan(changes.get(Number(entries[0]?.value) + 1) ?? Infinity)
+  }))
+
+test('a watch survives the crash of each node, without a gap or a repeat, and ends with its client', () =>
+  withCluster(async (kv, sim) => {
+    const seen: (string | undefined)[] = []
+    const after = await kv.set('sold', '0')
+    const watching = (async () => {
+      for await (const { changes } of kv.watch('sold', { after })) seen.push(changes[0]?.value)
+    })()
+    for (const node of NODES) {
+      await kv.increment('sold')
+      sim.restart(node)
+      await setTimeout(1_500)
+    }
+    await kv.close()
+    await watching
+    expect(seen).toEqual(['1', '2', '3'])
+  }))

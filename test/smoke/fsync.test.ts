@@ -50,3 +50,15 @@ test('a disk syncs a file after each append, and its directory on request', asyn
   await disk.syncDirectory()
   if (process.platform !== 'win32') expect(withMetadata.calls, 'syncs of the directory').toHaveLength(1)
 })
+
+test('a disk waits for the system call, and reports its failure', async () => {
+  const { handle } = await countSyncs()
+  const folder = temporaryFolder('fsync')
+  const disk = await NodeDisk.open(folder)
+  onTestFinished(() => disk.close().then(() => fs.rmSync(folder, { recursive: true })))
+  await disk.create('log')
+  await disk.append('log', Uint8Array.of(1))
+  vi.mocked(handle.datasync).mockRejectedValueOnce(new Error('EIO'))
+  await expect(disk.sync('log')).rejects.toThrow('EIO')
+  await expect(disk.sync('log'), 'a second sync would not save the data').rejects.toThrow('EIO')
+})

@@ -95,3 +95,15 @@ test('a reply that exceeds the output limit is replaced by an error, and the con
     '-ERR the command was executed, but its reply is too large: 4024 bytes (limit: 2500)|+PONG',
   )
 })
+
+test.each(['WATCH a b', 'WATCH b'])('%s does not forget a change since an earlier WATCH', async (again) => {
+  await ask('WATCH a', 'SET a 1', again)
+  expect(await ask('MULTI', 'SET a 2', 'EXEC', 'GET a')).toBe('+OK|+QUEUED|*-1|$1|1')
+})
+
+test('the limit on queued arguments applies to each transaction by itself', async () => {
+  const command = `EXISTS${' k'.repeat(9_000)}`
+  const queue = () => ask('MULTI', ...Array<string>(14).fill(command), 'DISCARD')
+  expect(await queue()).not.toContain('-ERR')
+  expect(await queue(), 'both together have more than 250,000 arguments').not.toContain('-ERR')
+})

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest'
 import { changedFiles, testFiles, testsReachedBy } from '../../harness/changed.ts'
 import { ImportGraph } from '../../harness/import-graph.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
-import { GUARD_FILES, tierOf } from '../../harness/tiers.ts'
+import { LISTED_FILES, tierOf } from '../../harness/tiers.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const clone = new TemporaryClone({ without: ['docs', 'solutions', 'test'] })
@@ -60,7 +60,7 @@ test('the fast tier covers every chapter, and depends on no file that a reader e
   expect([...reached].filter((file) => /^chapters\/(?:\d\d-|challenges\/|examples\/)/.test(file))).toEqual([])
 })
 
-test('every test that the fast tier lists exists', () => {
+test('every test that the tiers list exists', () => {
   const tests = testFiles(root)
-  expect(GUARD_FILES.filter((file) => !tests.includes(file))).toEqual([])
+  expect(LISTED_FILES.filter((file) => !tests.includes(file))).toEqual([])
 })
