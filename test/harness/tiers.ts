@@ -11,15 +11,17 @@ const SCENARIOS = 'test/07-key-value-service/scenarios.test.ts'
 /** The tests of the service, the client and the simulator, and of the given code on which the service relies. */
 const GUARD = /^test\/(?:service\/|sim\/|smoke\/|(?:05|07|09)-[^/]+\/given-)/
 
-/** Guards that take too much CPU time for the fast tier. */
-const SLOW = [
+/** Guards that take too much CPU time for the fast tier, or that use a file that a reader may edit. */
+const EXCLUDED = [
   'service/auth/users-order',
   'service/health/shard-health',
   'service/redis/scan',
   'service/replica/catching-up',
   'service/store/decimal',
   'service/streams/replication',
+  'service/workers/event-worker',
   'service/workers/once-on-service',
+  'sim/example-on-page',
 ].map((name) => `test/${name}.test.ts`)
 
 /** Further tests of the fast tier, by their folder in `test/`. Each needs only Node and little CPU time. */
@@ -41,11 +43,11 @@ const QUICK_FILES = Object.entries(QUICK).flatMap(([folder, names]) =>
 )
 
 /** The paths of the tests that this file names, from the root. */
-export const LISTED_FILES: readonly string[] = [SCENARIOS, ...SLOW, ...QUICK_FILES]
+export const LISTED_FILES: readonly string[] = [SCENARIOS, ...EXCLUDED, ...QUICK_FILES]
 
 /** Returns the tier of a test file, given its path from the root. */
 export function tierOf(file: string): Tier {
   if (EXERCISE_CHECK.test(file) || QUICK_FILES.includes(file)) return 'fast'
   if (file.includes('/integration/') || file === SCENARIOS) return 'integration'
-  return GUARD.test(file) && !SLOW.includes(file) ? 'fast' : 'book'
+  return GUARD.test(file) && !EXCLUDED.includes(file) ? 'fast' : 'book'
 }
