@@ -7,7 +7,7 @@ import { inBrowser } from './in-browser.ts'
 
 const book = inBrowser(builtSite)
 
-test('a new reader sells a seat twice, fixes the rule, attacks it, and goes on to minikv', async () => {
+test('a new reader sells a seat twice, fixes the rule, attacks it, and continues with minikv', async () => {
   const { page } = await book.open({ reducedMotion: 'reduce' })
   const figure = async (index: number) => {
     await page

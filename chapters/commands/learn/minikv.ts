@@ -15,7 +15,7 @@ const QUIT_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /**
  * Returns what the reader continues with: minikv or the exercises, whichever they edited or checked last. A new reader
- * begins with minikv, and one who has finished it goes on to chapter 7.
+ * begins with minikv, and one who has finished it continues with chapter 7.
  */
 export function subjectOf(
   root: string,

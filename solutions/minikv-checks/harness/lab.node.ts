@@ -73,7 +73,7 @@ export class Lab {
     this.world.violation ??= { kind: 'invariant', rule: broken.promise, seen: broken.message, cause: broken }
   }
 
-  /** Fails unless `reply` is the expected one. An error is judged by its first word. */
+  /** Fails unless `reply` is the expected one. Only the first word of an error is compared. */
   expect(promise: string, command: Command, reply: string, expected: string): void {
     if (matches(reply, expected)) return
     const wanted = errorCode(expected) === undefined ? showReply(expected) : `${expected} …`

@@ -36,7 +36,7 @@ export function apply(
   }
 }
 
-/** Whether a reply is the expected one. An error is judged by its first word. */
+/** Whether a reply is the expected one. Only the first word of an error is compared. */
 export function matches(reply: string, expected: string): boolean {
   return reply === expected || (errorCode(reply) !== undefined && errorCode(reply) === errorCode(expected))
 }

@@ -58,7 +58,7 @@ function sample(beats: number, isFinal: boolean): void {
     try {
       writeSync(MESSAGE_DESCRIPTOR, `\n${JSON.stringify(message)}\n`)
     } finally {
-      process.kill(process.pid, 'SIGKILL') // even if nobody is left to read the message
+      process.kill(process.pid, 'SIGKILL') // even if no parent is left to read the message
     }
   })
   session.post('Debugger.enable', () => session.post('Debugger.pause'))
