@@ -159,7 +159,7 @@ export const REPLICATION_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a node that missed a write cannot win an election',
-    seeds: 6,
+    seeds: 7,
     promise: KEEPS_WRITES,
     async run(cluster, seed) {
       const [old, follower] = await boot(cluster)
@@ -169,6 +169,8 @@ export const REPLICATION_CHECKS: readonly Check[] = [
       await cluster.lab.sleep(ROUND_MS)
       cluster.isolate(stale)
       for (let count = 0; stale === old && count < 5; count++) await offer(cluster, old, ['SET', 'y', `${count}`])
+      // A design in which the winner fetches what it lacks needs several messages for these.
+      for (const key of seed % 7 === 0 ? 'abc' : '') await serve(cluster, 'SET', key, key.repeat(1_000_000))
       await serve(cluster, 'SET', 'x', '2')
       const leader = await cluster.leader()
       cluster.reset(stale)

@@ -48,6 +48,20 @@ export function runOutOfSpace(lab: Lab): void {
   }
 }
 
+/** Makes the next sync fail after it has saved the bytes. An error doesn't say how far a sync got. */
+export function failSyncAfterSaving(lab: Lab): void {
+  const disk = diskOf(lab)
+  const { beginSync } = disk
+  disk.beginSync = (...args) => {
+    disk.beginSync = beginSync
+    const finish = beginSync.apply(disk, args)
+    return () => {
+      if (finish()) disk.note('gets EIO from that sync, although the bytes are saved')
+      return false
+    }
+  }
+}
+
 /** Makes opening, reading and writing take up to `durationMs`, so that commands arrive during them. */
 export function slowDownAccess(lab: Lab, durationMs: number): void {
   const disk = diskOf(lab)

@@ -5,7 +5,7 @@ import type { Client } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { SERVER_ARGS } from '#minikv-checks/harness/program.node'
 import { type Command, isSuccess, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
-import { crash, runOutOfSpace, slowDownAccess } from '#minikv-checks/single/disk-faults.node'
+import { crash, failSyncAfterSaving, runOutOfSpace, slowDownAccess } from '#minikv-checks/single/disk-faults.node'
 import { tearWrite } from '#minikv-checks/single/power-failure.node'
 import { commands, Prompt } from '#minikv-checks/single/prompt.node'
 import { startServer, verifyAfter } from '#minikv-checks/single/server.node'
@@ -57,17 +57,18 @@ function failsOnce(name: string, failure: Failure, seeds: number): Check {
     name,
     seeds,
     run: async (lab) => {
-      const [client, variant] = [await start(lab), (lab.sim.seed - 1) % 4]
-      if (variant === 3) slowDownAccess(lab, 40) // the kill precedes any repair that follows the replies
-      if (failure === 'one write' && lab.sim.seed <= 4) runOutOfSpace(lab)
+      const [client, variant] = [await start(lab), (lab.sim.seed - 1) % 5]
+      if (variant >= 3) slowDownAccess(lab, 40) // the kill precedes any repair that follows the replies
+      if (failure === 'one write' && lab.sim.seed <= 5) runOutOfSpace(lab)
+      else if (failure === 'one sync' && variant === 4) failSyncAfterSaving(lab)
       else inject(lab, failure)
       const long = ['SET', 'b', 'x'.repeat(100)]
-      await attempt(lab, client, variant === 0 ? commands('INCR a') : [['INCR', 'a'], ['INCR', 'n'], long])
+      await attempt(lab, client, variant % 4 === 0 ? commands('INCR a') : [['INCR', 'a'], ['INCR', 'n'], long])
       if (variant < 3) await succeed(lab, client, ['GET', 'a'], 'a GET on its own is answered after a failed write')
       if (variant < 2) await repair(lab, client, ['SET', 'n', '5'])
       lab.program().disk.failWrites(0)
       lab.program().promiseToRun = 'the program starts again after a failed write or sync'
-      await verifyAfter(lab, variant === 3 ? 'kill' : 'total loss', KEYS, TRUTHFUL)
+      await verifyAfter(lab, variant >= 3 ? 'kill' : 'total loss', KEYS, TRUTHFUL)
     },
   })
 }
@@ -102,8 +103,8 @@ async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
 
 /** The checks of step 4a. */
 export const SUPERVISOR_CHECKS: readonly Check[] = [
-  failsOnce('the server survives a failed write, and tells the truth about it', 'one write', 8),
-  failsOnce('the server survives a failed sync, and tells the truth about it', 'one sync', 4),
+  failsOnce('the server survives a failed write, and tells the truth about it', 'one write', 10),
+  failsOnce('the server survives a failed sync, and tells the truth about it', 'one sync', 5),
   simulated<Failure>({
     name: 'the log stays whole when failures follow a recovery, or each other',
     seeds: 2,
