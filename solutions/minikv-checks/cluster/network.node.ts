@@ -29,6 +29,8 @@ export class PeerNetwork {
   readonly #nodes: Nodes
   /** For each blocked link, its held connections with the functions that release them. */
   readonly #blocked = new Map<string, Map<KernelSocket, () => void> | 'cut'>()
+  /** The connections on which a message has been held. */
+  readonly #carriers = new WeakSet<KernelSocket>()
   readonly #traffic = new Map<string, { readonly count: number; readonly last: Uint8Array }>()
 
   constructor(lab: Lab, nodes: Nodes) {
@@ -79,16 +81,17 @@ export class PeerNetwork {
     }
   }
 
-  /** Breaks the sender's connections on a held link. What they carry arrives when the returned function is called. */
+  /** Breaks the sender's connections that hold messages. Those arrive when the returned function is called. */
   strand(from: string, to: string): () => void {
     const held = this.#blocked.get(`${from} ${to}`)
     if (held === undefined || held === 'cut') return () => {}
-    const releases = [...held.values()]
-    for (const socket of held.keys()) {
-      releases.push(socket.peer.pipe.hold()) // or the receiver's next write would reset the connection
+    const releases: (() => void)[] = []
+    for (const [socket, release] of held) {
+      if (!this.#carriers.has(socket)) continue
+      releases.push(release, socket.peer.pipe.hold()) // or the receiver's next write would reset the connection
       socket.lose('timed out')
+      held.delete(socket)
     }
-    held.clear()
     return () => {
       for (const release of releases) release()
     }
@@ -130,6 +133,7 @@ export class PeerNetwork {
     if (held instanceof Map && !held.has(socket)) held.set(socket, socket.pipe.hold())
     const [before, entry] = [this.#traffic.get(link), this.#lab.world.recording.at(-1)]
     if (entry?.kind !== 'write') return
+    if (held instanceof Map) this.#carriers.add(socket)
     this.#traffic.set(link, { count: (before?.count ?? 0) + 1, last: entry.bytes })
     if (before === undefined || Buffer.compare(before.last, entry.bytes) !== 0) this.onNews(from)
   }
