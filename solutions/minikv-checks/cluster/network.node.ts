@@ -6,6 +6,9 @@ import type { KernelSocket } from '#sim/network/socket'
 /** The client is next to every node, so that it can act between two messages of the nodes. */
 const CLIENT_LATENCY_MS = 0.02
 
+/** A write of at most this size is a keepalive or a transport's acknowledgement, and doesn't count as a message. */
+const KEEPALIVE_BYTES_MAX = 4
+
 /** The names of some nodes. */
 export type Nodes = readonly string[]
 
@@ -132,7 +135,7 @@ export class PeerNetwork {
     const held = this.#blocked.get(link)
     if (held instanceof Map && !held.has(socket)) held.set(socket, socket.pipe.hold())
     const [before, entry] = [this.#traffic.get(link), this.#lab.world.recording.at(-1)]
-    if (entry?.kind !== 'write') return
+    if (entry?.kind !== 'write' || entry.bytes.length <= KEEPALIVE_BYTES_MAX) return
     if (held instanceof Map) this.#carriers.add(socket)
     this.#traffic.set(link, { count: (before?.count ?? 0) + 1, last: entry.bytes })
     if (before === undefined || Buffer.compare(before.last, entry.bytes) !== 0) this.onNews(from)

@@ -59,7 +59,7 @@ async function spreadOldEntries(cluster: Cluster, seed: number): Promise<void> {
   await offer(cluster, second, ['SET', 'w', 'new'])
   const third = await favour(cluster, first, [voter])
   const follower = third === voter ? first : voter
-  const answers = network.sent(follower, third) + variant(seed, [2, 2, 3, 3, 1, 1])
+  const answers = network.sent(follower, third) + variant(seed, [2, 2, 3, 3, 4, 1])
   await lab.until(() => network.sent(follower, third) >= answers, 3 * ROUND_MS)
   cluster.block([third], [follower])
   await cluster.within(30, cluster.send(third, 'GET', 'x'))
@@ -244,7 +244,7 @@ export const REPLICATION_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: "an earlier term's entry is not committed by counting its copies",
-    seeds: 6,
+    seeds: 8,
     run: spreadOldEntries,
   }),
   scenario({ name: 'a follower trusts only the part of its log that matches', seeds: 6, run: repairInParts }),

@@ -124,9 +124,9 @@ export const LOG_CHECKS: readonly Check[] = [
     plan: (_, seed) => 1 << ((seed + 1) % 8),
     run: async (lab, mask) => {
       const [prompt, expected] = [await Prompt.start(lab), new Expectations()]
-      await prompt.expect(SURVIVES, commands('SET a 1', 'INCR n'), expected)
+      await prompt.expect(SURVIVES, commands('SET a 1', 'INCR n', 'SET b 2'), expected)
       const earlier = readFiles(lab)
-      await prompt.expect(SURVIVES, commands('SET b 2', 'SET c 3'), expected)
+      await prompt.expect(SURVIVES, commands('SET c 3'), expected)
       await prompt.end()
       const [files, { length }] = [readFiles(lab), lab.world.recording]
       for (const [path, offset] of positionsOf(earlier, files)) {
