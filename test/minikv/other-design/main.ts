@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import fs from 'node:fs'
 import { createServer, type Socket } from 'node:net'
-import { join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { stdin } from 'node:process'
 import { parseArgs } from 'node:util'
 
@@ -127,6 +127,7 @@ function print(lines: string[]): void {
 
 try {
   fs.mkdirSync(dir, { recursive: true })
+  for (let path = resolve(dir); path !== dirname(path); path = dirname(path)) sync(dirname(path))
   load()
   let rest = ''
   if (port !== undefined) createServer(serve).listen(Number(port), host)
