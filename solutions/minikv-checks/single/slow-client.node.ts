@@ -8,10 +8,12 @@ import { commands, Expectations } from '#minikv-checks/single/prompt.node'
 import { expectAll, expectEach, startServer } from '#minikv-checks/single/server.node'
 
 const VALUE_BYTES = 2 ** 18
-/** Most servers stop reading long before the promised limit, so the check tries less first. */
-const UNREAD_MIB: readonly number[] = [3, 64]
-/** A little more than 1 MiB of commands with short replies. */
-const PADDING: readonly Command[] = Array.from({ length: 17 }, () => ['GET', 'k'.repeat(2 ** 16)])
+const PROMISED_MIB = 64
+/** Most servers stop reading long before the promised limit, so the checks try less first. */
+const UNREAD_MIB: readonly number[] = [3, PROMISED_MIB]
+const LONG_KEY = 'k'.repeat(2 ** 16)
+/** A little more than 1 MiB of commands. Their replies are short, unless the long key has a value. */
+const PADDING: readonly Command[] = Array.from({ length: 17 }, () => ['GET', LONG_KEY])
 const UNDELAYED = 'a client that does not read delays nobody else'
 
 interface Stalled {
@@ -22,10 +24,11 @@ interface Stalled {
   readonly replies: readonly Promise<string>[]
 }
 
-/** Lets a client send commands without reading, until the server stops executing them. */
-async function stall(lab: Lab): Promise<Stalled> {
+/** Gives the keys large values. Then lets a client send commands without reading, until the server stops executing them. */
+async function stall(lab: Lab, keys: readonly string[] = ['big'], amounts = UNREAD_MIB): Promise<Stalled> {
   const expected = new Expectations()
-  await expectEach(lab, await startServer(lab), UNDELAYED, [['SET', 'big', 'x'.repeat(VALUE_BYTES)]], expected)
+  const writes = keys.map((key): Command => ['SET', key, 'x'.repeat(VALUE_BYTES)])
+  await expectEach(lab, await startServer(lab), UNDELAYED, writes, expected)
   const other = lab.connect(undefined, { name: 'another client', timeoutMs: 1_000 })
   const slow = lab.connect(undefined, { isQuiet: true, isUnrecorded: true, timeoutMs: 60_000 })
   slow.socket.pause()
@@ -37,7 +40,7 @@ async function stall(lab: Lab): Promise<Stalled> {
     replies.push(...list.map((command) => slow.send(...command)))
     await lab.sleep(2_000)
   }
-  for (const mebibytes of UNREAD_MIB) {
+  for (const mebibytes of amounts) {
     const [reads, marker] = [(mebibytes * 2 ** 20) / VALUE_BYTES, `marker${mebibytes}`]
     await send(
       Array.from({ length: reads }, () => ['GET', 'big']),
@@ -67,6 +70,11 @@ export const SLOW_CLIENT_CHECKS: readonly Check[] = [
       await expectAll(lab, promise, sent, replies, expected)
       await expectEach(lab, slow, promise, commands('INCR n'), expected)
     },
+  }),
+  simulated({
+    name: 'a client is also paused if all of its replies are large',
+    isExhaustive: true,
+    run: async (lab) => void (await stall(lab, ['big', LONG_KEY], [PROMISED_MIB])),
   }),
   simulated({
     name: 'the server carries on when a paused client disconnects',

@@ -53,6 +53,7 @@ test.for([
     'replies stay true',
   ],
   ['4b', 'ignores backpressure', 'socket.pause()', 'socket.resume()', 'stops reading'],
+  ['4b', 'pauses only after a short reply', 'socket.pause()', 'bytes.length < 99 && socket.pause()', 'stops reading'],
 ] as const)('step %s fails a store that %s', async ([step, , text, replacement, promise]) => {
   const failure = await failureOf({ folder: copyWith(text, replacement).folder, step, only: true })
   expect(failure.text).toContain(promise)
