@@ -8,8 +8,8 @@ const EXERCISE_CHECK = /^test\/\d\d-[^/]+\/\d+\.\d+-/
 /** This test is slow, but can't move to an `integration/` folder: a page prints its path. */
 const SCENARIOS = 'test/07-key-value-service/scenarios.test.ts'
 
-/** The tests of the service, the client and the simulator, and of the given code on which the service relies. */
-const GUARD = /^test\/(?:service\/|sim\/|smoke\/|(?:05|07|09)-[^/]+\/given-)/
+/** The tests of the service, the client, the simulator and minikv, and of the given code on which the service relies. */
+const GUARD = /^test\/(?:service\/|sim\/|minikv\/|smoke\/|(?:05|07|09)-[^/]+\/given-)/
 
 /** Guards that take too much CPU time for the fast tier, or that use a file that a reader may edit. */
 const EXCLUDED = [
@@ -32,6 +32,7 @@ const QUICK: Readonly<Record<string, readonly string[]>> = {
   'service/backup/integration/': ['restore', 'stream-backup'],
   'service/client/integration/': ['resilience', 'tracing'],
   'service/http/integration/': ['listener'],
+  'service/redis/integration/': ['rename-with-features'],
   'service/replica/integration/': ['cluster-time'],
   'service/transactions/integration/': ['cluster-transactions'],
   'service/watch/integration/': ['watch-socket'],

@@ -52,7 +52,7 @@ export const testsDoNotSleep: Rule = {
   name: 'no test sleeps: it advances a virtual clock or waits for an event',
   check: (tree) =>
     forEachNode(tree, testFile, (node, path) => {
-      if (path.startsWith('test/sim/')) return undefined // `quorum/sim` makes Node's own timers virtual
+      if (/^test\/(?:sim|minikv)\//.test(path)) return undefined // `quorum/sim` makes Node's own timers virtual
       if (ts.isImportDeclaration(node) && /^(?:node:)?timers/.test(node.moduleSpecifier.getText().slice(1))) {
         return ['the file imports timers', 'advance a `VirtualClock`, or wait for the event itself']
       }

@@ -116,7 +116,19 @@ test('a saga has one runner, compensates in reverse, and stalls after its point 
       { name: 'mail', run: async () => 'rejected' },
     ]
     expect(await failureOf(quorum.saga(kv, 'payment', final))).toBe('SAGA_STALLED true')
-    expect(await failureOf(quorum.forgetSaga(kv, 'payment'))).toBe('FAILED_PRECONDITION false')
+    const fail = () => Promise.reject(new Error('the bank is down'))
+    await expect(
+      quorum.saga(kv, 'refund', [{ ...step('card'), compensate: fail }, step('mail', 'rejected')]),
+    ).rejects.toThrow()
+    for (const id of ['payment', 'refund'])
+      expect(await failureOf(quorum.forgetSaga(kv, id))).toBe('FAILED_PRECONDITION false')
+    const listed: quorum.SagaStatus[] = []
+    for await (const status of quorum.listSagas(kv)) listed.push(status)
+    expect(listed).toMatchObject([
+      { id: 'payment', phase: 'running', step: 'mail', cause: undefined },
+      { id: 'refund', phase: 'compensating', step: 'card', cause: { step: 'mail', reason: 'rejected' } },
+    ])
+    expect([await quorum.sagaStatus(kv, 'order'), await quorum.forgetSaga(kv, 'order')]).toEqual([undefined, false])
   }))
 
 test('a watch from the revision of a long listing delivers a change that was made between its pages', () =>
@@ -151,4 +163,21 @@ test('a watch survives the crash of each node, without a gap or a repeat, and en
     await kv.close()
     await watching
     expect(seen).toEqual(['1', '2', '3'])
+  }))
+
+test('a watch without a position starts when it connects, and misses no change although its node fails first', () =>
+  withCluster(async (kv, sim) => {
+    await kv.set('sold', '0')
+    const seen: (string | undefined)[] = []
+    const watching = (async () => {
+      for await (const { changes } of kv.watch('sold')) seen.push(changes[0]?.value)
+    })()
+    await setTimeout(500)
+    sim.partition(['ada'], ['db-1'])
+    await new Redis('db-2:6379').incr('sold')
+    await setTimeout(12_000)
+    sim.heal()
+    await kv.close()
+    await watching
+    expect(seen).toEqual(['1'])
   }))

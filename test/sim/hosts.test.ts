@@ -1,28 +1,39 @@
 /** What a host keeps and loses when it ends. The tests in `integration/` cover the disk and Redis in depth. */
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { Redis } from 'ioredis'
-import type { Sim } from 'quorum/sim'
+import { type HostDisk, type Sim, simulate } from 'quorum/sim'
 import { expect, test } from 'vitest'
-import { application, inClient } from './support.ts'
+import { application, CALM, failureOf, inClient } from './support.ts'
 
-/** Runs the code as a process whose file `log` starts as `old`. Returns the disk's files after `end`. */
-function filesAfter(code: string, end: (sim: Sim) => unknown, prepare?: (sim: Sim) => unknown) {
+/** Returns a function that declares the process `a`. It appends `1` to its file `log`, which starts as `old`. */
+function processWith(code: string) {
   const main = `import fs from 'node:fs'
     const file = await fs.promises.open('/data/log', 'a')
     await file.write('1')
     ${code}`
   const entry = join(application({ 'main.mjs': main }), 'main.mjs')
+  return (sim: Sim) => {
+    sim.process('a', entry, { disk: '/data' })
+    sim.disk('a').write('log', 'old')
+  }
+}
+
+const filesOf = (disk: HostDisk) =>
+  disk.files().map((path) => `${path}=${Buffer.from(disk.read(path))}`.replaceAll('\0', '0'))
+
+/** Runs the code as the process `a`, and returns its files after `end`. */
+function filesAfter(code: string, end: (sim: Sim) => unknown, prepare?: (sim: Sim) => unknown) {
+  const declare = processWith(code)
   return inClient(
     async (sim) => {
       await setTimeout(3_000)
-      end(sim)
-      const disk = sim.disk('a')
-      return disk.files().map((path) => `${path}=${Buffer.from(disk.read(path))}`)
+      await end(sim)
+      return filesOf(sim.disk('a'))
     },
     (sim) => {
-      sim.process('a', entry, { disk: '/data' })
-      sim.disk('a').write('log', 'old')
+      declare(sim)
       prepare?.(sim)
     },
   )
@@ -40,6 +51,14 @@ test.each([
   ['await file.datasync()', 'log=old1'],
   ["const synced = file.sync(); fs.writeSync(file.fd, '2'); await synced", 'log=old1'],
   ["fs.writeFileSync('/data/log', '2', { flag: 'as' })", 'log=old12'],
+  ["fs.writeSync(fs.openSync('/data/log', fs.constants.O_WRONLY | fs.constants.O_DSYNC), '2', 4)", 'log=old12'],
+  ["await fs.promises.appendFile('/data/log', '2', { flush: true })", 'log=old12'],
+  ["fs.createWriteStream('/data/log', { flags: 'a', flush: true }).end('2')", 'log=old12'],
+  ["fs.fsyncSync(fs.openSync('/data'))", 'log=old'],
+  ['await file.truncate(1)', 'log=old'],
+  ['await file.truncate(1); await file.sync()', 'log=o'],
+  ["fs.rmSync('/data/log')", 'log=old'],
+  ["fs.mkdirSync('/data/d'); fs.writeFileSync('/data/d/x', ''); fs.fsyncSync(fs.openSync('/data/d'))", 'log=old'],
   [REPLACE, 'log=old'],
   [`${REPLACE} fs.fsyncSync(fs.openSync('/data'))`, 'log=x'],
 ])('a power failure after "%s" leaves %s', async (code, expected) => {
@@ -49,6 +68,92 @@ test.each([
 test('a second sync does not save the data of a failed one', async () => {
   const code = 'await file.sync().catch(() => file.sync())'
   expect(await filesAfter(code, cutPower, (sim) => sim.disk('a').failSyncs(1))).toEqual(['log=old'])
+})
+
+test('a kill keeps unsynced data, and a power failure loses it even if the process is already down', async () => {
+  const code = 'setInterval(() => {}, 1_000)'
+  expect(await filesAfter(code, (sim) => sim.crash('a'))).toEqual(['log=old1'])
+  expect(await filesAfter(code, (sim) => [sim.crash('a'), cutPower(sim)])).toEqual(['log=old'])
+})
+
+test('a stalled sync saves nothing until it is released', async () => {
+  const stall = (sim: Sim) => sim.disk('a').delaySyncs(Infinity)
+  expect(await filesAfter('await file.sync()', cutPower, stall)).toEqual(['log=old'])
+  const release = async (sim: Sim) => {
+    expect(sim.disk('a').pendingSyncs).toBe(1)
+    sim.disk('a').delaySyncs(0)
+    await setTimeout(10)
+    expect(sim.disk('a').pendingSyncs).toBe(0)
+    cutPower(sim)
+  }
+  expect(await filesAfter('await file.sync()', release, stall)).toEqual(['log=old1'])
+})
+
+test('a full disk fails the given number of writes, and no more', async () => {
+  const code = `await new Promise((resolve) => setTimeout(resolve, 5_000))
+    const results = []
+    for (const text of 'abc') results.push(await file.write(text).then(() => 'ok', ({ code }) => code))
+    fs.writeFileSync('/data/results', results.join())`
+  const fill = (sim: Sim) => {
+    sim.disk('a').failWrites(2)
+    return setTimeout(4_000)
+  }
+  expect(await filesAfter(code, fill)).toEqual(['log=old1c', 'results=ENOSPC,ENOSPC,ok'])
+})
+
+test('a power failure keeps a prefix of the unsynced writes and of the unsynced names, or zeros', async () => {
+  const declare = processWith(`await file.write('23'); for (const name of 'xy') fs.writeFileSync('/data/' + name, '')`)
+  const [logs, names] = [new Set<string>(), new Set<string>()]
+  await simulate({ ...CALM, seeds: 60 }, (sim) => {
+    declare(sim)
+    sim.client('ada', async () => {
+      await setTimeout(100)
+      sim.disk('a').powerFailure()
+      const [log = '', ...others] = filesOf(sim.disk('a'))
+      logs.add(log)
+      names.add(others.join(''))
+    })
+  })
+  expect([...names].sort()).toEqual(['', 'x=', 'x=y='])
+  expect([...logs].filter((log) => !/^log=old(?:1|12|123)?0*$/.test(log))).toEqual([])
+  expect([...logs]).toEqual(expect.arrayContaining(['log=old', 'log=old12', 'log=old123', expect.stringMatching(/0$/)]))
+})
+
+test.each([
+  ['without requests', ''],
+  ['that owes a reply', "net.createServer((socket) => socket.on('error', () => {}).end('ok')).listen(7)"],
+])('a random crash of a process %s is sometimes a power failure that loses unsynced data', async (_, code) => {
+  const declare = processWith(`import net from 'node:net'; setInterval(() => {}, 1_000); ${code}`)
+  const { faults } = await failureOf({ seeds: 40, faults: ['crash'], faultsMax: 1, quiet: true }, (sim) => {
+    declare(sim)
+    sim.client('ada', async () => {
+      if (code !== '')
+        connect(7, 'a')
+          .on('error', () => {})
+          .end('order')
+      await setTimeout(1_000)
+    })
+    let hasWritten = false
+    sim.always('a write stays on the disk', () => {
+      const isThere = filesOf(sim.disk('a'))[0]?.startsWith('log=old1')
+      hasWritten ||= isThere === true
+      return isThere === hasWritten
+    })
+  })
+  expect(faults.join()).toContain('a loses power')
+})
+
+test('random faults hit a process after the clients have finished', async () => {
+  const declare = processWith('setInterval(() => {}, 100)')
+  const { faults } = await failureOf({ seeds: 40, faults: ['crash'], quiet: true }, (sim) => {
+    declare(sim)
+    let isDone = false
+    sim.client('ada', () => {
+      isDone = true
+    })
+    sim.atEnd('the process has started once', () => isDone && filesOf(sim.disk('a'))[0] === 'log=old1')
+  })
+  expect(faults).toHaveLength(1)
 })
 
 test('Redis keeps data and deadlines through a crash, and loses scripts and its notification setting', async () => {

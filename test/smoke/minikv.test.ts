@@ -1,12 +1,30 @@
-/** The promises of our finished minikv. `test/minikv/integration/steps.test.ts` checks its earlier versions. */
+/**
+ * The promises of our finished minikv, with one seed of each check. `test/minikv/` tests the rules that need rarer runs, and
+ * `test/minikv/integration/steps.test.ts` runs all seeds.
+ */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
 import { STEP_IDS } from '#minikv-checks/report'
 import { root } from '../../chapters/commands/root.ts'
 
+/** Words from the names of the checks that take the most CPU time. */
+const SLOW = [
+  'rolling restart',
+  'concurrent clients share syncs',
+  'two of five nodes',
+  "deposed leader's commands",
+  'counting its copies',
+  'part of its log',
+  'elected again',
+  'commands are linearizable',
+  'overloaded',
+  '100 clients',
+]
+
 test('minikv passes the checks of every step', { timeout: 300_000 }, async () => {
-  const { checks } = await checkStep({ folder: join(root, 'solutions/minikv'), step: '6c' })
+  const names = new RegExp(`^(?!.*(?:${SLOW.join('|')}))`)
+  const { checks } = await checkStep({ folder: join(root, 'solutions/minikv'), step: '6c', seed: 1, names })
   expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
   expect(new Set(checks.map(({ step }) => step))).toEqual(new Set(STEP_IDS))
 })

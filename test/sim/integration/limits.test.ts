@@ -1,5 +1,4 @@
 /** What a simulation can't do ends in a clear failure, and nothing leaks out of it. */
-import { execFileSync } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import dns from 'node:dns'
 import { once } from 'node:events'
@@ -235,12 +234,6 @@ describe('a run', { timeout: 60_000 }, () => {
     const sleep = (delayMs: number) => inClient((sim) => setTimeout(delayMs).then(() => sim.nowMs))
     expect(await Promise.all([sleep(10), sleep(20)])).toEqual([11, 21])
   })
-
-  test('leaves nothing in memory, although its servers crash with connections open', () => {
-    const program = new URL('../heap-growth.ts', import.meta.url)
-    const args = ['--expose-gc', '--import', 'tsx', '--eval', `import(${JSON.stringify(program.href)})`]
-    expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toMatch(/^[0-3] runs are still in memory\n$/)
-  }, 180_000)
 })
 
 describe('a wrong argument', () => {

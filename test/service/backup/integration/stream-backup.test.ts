@@ -17,7 +17,7 @@ const QUESTIONS = [
   'TTL text',
   'XINFO STREAM orders FULL COUNT 0',
   'XINFO STREAM big',
-  'XRANGE big 4990 +',
+  'XRANGE big 240 +',
   'XPENDING orders billing - + 10',
   'DBSIZE',
 ].map((line) => `${line}\r\n`)
@@ -26,7 +26,7 @@ const QUESTIONS = [
 async function filled(): Promise<StreamingNode> {
   const node = new StreamingNode()
   const client = node.client()
-  const long = 'x'.repeat(500)
+  const long = 'x'.repeat(10_000)
   const lines = [
     'SET text \\x00 EX 100',
     'XADD orders 1 seat 5 customer ada',
@@ -37,7 +37,7 @@ async function filled(): Promise<StreamingNode> {
     'XDEL orders 1',
     'XACK orders billing 2',
     'EXPIRE orders 1000',
-    ...Array.from({ length: 5_000 }, (_, place) => `XADD big ${place + 1} text ${long}`),
+    ...Array.from({ length: 250 }, (_, place) => `XADD big ${place + 1} text ${long}`),
   ]
   for (const line of lines) await client.ask(`${line}\r\n`)
   return node

@@ -1,6 +1,7 @@
 /** `RENAME`, `SETRANGE` and the flushes together with permissions, the quota and older releases. */
 import { expect, test } from 'vitest'
 import { fromBinaryString } from '#key-value-service/store/binary-string'
+import { stream } from '#streams-and-shards/stream/value'
 import { askCluster } from '../../ask-cluster.ts'
 import { OPERATOR_TOKEN, ProtectedService } from '../../auth/protected-service.ts'
 import { ConfiguredCluster, NODES } from '../../configured-cluster.ts'
@@ -62,5 +63,21 @@ test('the commands work while other members run the previous release, and those 
   for (const id of NODES) {
     const keys = await cluster.read({ kind: 'keys', prefix: new Uint8Array(0) }, id)
     expect(keys).toEqual({ kind: 'keys', keys: [fromBinaryString('b')] })
+  }
+})
+
+test('RENAME moves a hash, a stream or a long string with its TTL, and replaces the target and its TTL', async () => {
+  const cluster = await ConfiguredCluster.start(NODES.map(() => ({ types: { ...valueTypes, stream } })))
+  for (const [create, measure, size] of [
+    ['HSET a f v', 'HLEN', 1],
+    ['XADD a 1-1 f v', 'XLEN', 1],
+    ['SETRANGE a 19999 x', 'STRLEN', 20_000],
+  ] as const) {
+    await askCluster(cluster, create, 'EXPIREAT a 4000000000', 'SET b old', 'SET c old EX 100')
+    const replies = await askCluster(cluster, 'RENAMENX a b', 'RENAME a b', 'EXPIRETIME b', 'EXISTS a', 'PERSIST b')
+    expect(replies, create).toBe(':0|+OK|:4000000000|:0|:1')
+    expect(await askCluster(cluster, 'RENAME b c', 'TTL c', `${measure} c`, 'DBSIZE'), create).toBe(
+      `+OK|:-1|:${size}|:1`,
+    )
   }
 })

@@ -1,0 +1,56 @@
+/** The limits and edge cases of our minikv's modules, of which one seed of its checks reaches only some. */
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { ClusterNode } from '#minikv/cluster'
+import { decodeRecords, encodeRecord } from '#minikv/record'
+import { CommandParser } from '#minikv/resp'
+
+const PING = '*1\r\n$4\r\nPING\r\n'
+const word = (length: number) => `$${length}\r\n${'x'.repeat(length)}\r\n`
+
+describe('the command parser', () => {
+  test.each([
+    ['a count that is no number', '*x\r\n'],
+    ['a negative length', '*1\r\n$-5\r\n'],
+    ['a word without $', '*1\r\n:4\r\nPING\r\n'],
+    ['a word without CRLF', '*1\r\n$4\r\nPINGxx'],
+    ['a header without CR', '*1\n'],
+    ['one large length', '*1\r\n$1048577\r\n'],
+    ['words that add up', `*2\r\n${word(600_000)}$600000\r\n`],
+    ['a header that never ends', `*${'1'.repeat(30)}`],
+  ])('returns the commands before %s, and an error', (_, input) => {
+    const error = { text: expect.stringMatching(/^ERR [^\r\n]*$/) }
+    expect(new CommandParser().push(PING + input)).toMatchObject({ commands: [['PING']], error })
+  })
+
+  test('limits each command, and not their sum', () => {
+    const { commands, error } = new CommandParser().push(`*1\r\n${word(1_000_000)}`.repeat(2))
+    expect([commands.length, error]).toEqual([2, undefined])
+  })
+})
+
+test('a record that is cut anywhere is incomplete, and one with any changed byte is damaged', () => {
+  const first = encodeRecord('first')
+  const both = Buffer.concat([first, encodeRecord('second')])
+  for (let at = first.length; at < both.length; at++) {
+    expect(decodeRecords(both.subarray(0, at)), `cut at ${at}`).toEqual({ records: ['first'], length: first.length })
+    const damaged = Buffer.from(both)
+    damaged.writeUInt8(both.readUInt8(at) ^ 1, at)
+    expect(() => decodeRecords(damaged), `byte ${at}`).toThrow('damaged')
+  }
+})
+
+test('a node lets 500 commands wait, refuses more at once, and has room again when they have ended', async () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const address = { host: 'a', port: 7000 }
+  const node = new ClusterNode({ id: 'a', address, members: new Map([['a', address]]) }, 'unused') // never runs
+  for (let round = 0; round < 2; round++) {
+    const replies: unknown[] = []
+    for (let count = 0; count < 501; count++)
+      void node.execute([{ name: 'INCR', key: 'sold' }]).then(([reply]) => replies.push(reply))
+    await vi.advanceTimersByTimeAsync(0)
+    expect(replies).toMatchObject([{ text: expect.stringMatching(/^NOTDONE/) }])
+    await vi.runAllTimersAsync()
+    expect(replies).toHaveLength(501)
+  }
+})

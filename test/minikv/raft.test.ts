@@ -1,0 +1,166 @@
+/** The rules of our minikv's Raft, one at a time. A simulated cluster reaches some of them only in rare runs. */
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { Raft } from '#minikv/raft'
+import { RaftState } from '#minikv/raft-state'
+
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => void vi.useRealTimers())
+
+const entriesOf = (...terms: number[]) => terms.map((term) => ({ term, request: null }))
+
+/** Node a, whose log has entries of these terms. Each method runs one turn, and returns the messages that it sent. */
+function nodeWith(terms: number[], members = 'abc') {
+  const state = new RaftState([])
+  state.setTerm(terms.at(-1) ?? 0, null)
+  for (const [offset, entry] of entriesOf(...terms).entries()) state.setEntry(offset + 1, entry)
+  const raft = new Raft('a', [...members], state)
+  function wait(forMs: number) {
+    vi.advanceTimersByTime(forMs)
+    raft.endTurn()
+    return raft.outbox.splice(0).map(({ to, message }) => ({ to, ...message }))
+  }
+  function receive(message: Parameters<Raft['receive']>[0]) {
+    raft.receive(message)
+    return wait(0)
+  }
+  return {
+    raft,
+    state,
+    wait,
+    receive,
+    log: () => Array.from({ length: state.lastIndex }, (_, offset) => state.termAt(offset + 1)),
+    timeOut: () => wait(Math.ceil(raft.timeoutAt - performance.now())),
+    grants: (from: string, term: number, lastIndex = 9, lastTerm = 9) =>
+      receive({ type: 'voteRequest', from, term, lastIndex, lastTerm }).length > 0,
+    append: (term: number, [previousIndex = 0, previousTerm = 0]: number[], added: number[], commitIndex = 0) =>
+      receive({
+        type: 'append',
+        from: 'b',
+        term,
+        previousIndex,
+        previousTerm,
+        entries: entriesOf(...added),
+        commitIndex,
+      }),
+    reply: (from: string, index: number, accepted = true, term = state.term) =>
+      receive({ type: 'appendReply', from, term, accepted, index }),
+  }
+}
+
+function leaderWith(terms: number[], members = 'abc') {
+  const node = nodeWith(terms, members)
+  node.timeOut()
+  for (const from of members.slice(1)) node.receive({ type: 'vote', from, term: node.state.term })
+  return node
+}
+
+describe('an election', () => {
+  test('a candidate saves its own vote, and votes for no rival', () => {
+    const node = nodeWith([1, 2, 2])
+    expect(node.timeOut()).toMatchObject([...'bc'].map((to) => ({ to, term: 3, lastIndex: 3, lastTerm: 2 })))
+    expect(node.grants('b', 3)).toBe(false)
+    const restarted = new RaftState(node.state.takeUnsaved())
+    expect([restarted.term, restarted.votedFor, restarted.lastIndex]).toEqual([3, 'a', 3])
+  })
+
+  test('a node votes once in each term, even after it has heard from the leader', () => {
+    const node = nodeWith([])
+    expect([node.grants('b', 1), node.grants('c', 1), node.grants('b', 1)]).toEqual([true, false, true])
+    node.append(1, [], [])
+    expect([node.grants('c', 1), node.grants('c', 2), node.grants('c', 1)]).toEqual([false, true, false])
+    expect(new RaftState(node.state.takeUnsaved()).votedFor).toBe('c')
+    expect([node.grants('stranger', 3), node.state.term]).toEqual([false, 2])
+  })
+
+  test.each([
+    [9, 1, false],
+    [2, 2, false],
+    [3, 2, true],
+    [1, 3, true],
+  ])('a log that ends at index %i in term %i is as new as 1, 2, 2: %s', (lastIndex, lastTerm, isGranted) => {
+    expect(nodeWith([1, 2, 2]).grants('b', 4, lastIndex, lastTerm)).toBe(isGranted)
+  })
+
+  test.each(['abcd', 'abcde'])('a candidate among %s needs three distinct votes of its current term', (members) => {
+    const node = nodeWith([], members)
+    node.timeOut()
+    node.receive({ type: 'vote', from: 'd', term: 1 })
+    node.timeOut()
+    node.receive({ type: 'vote', from: 'c', term: 1 })
+    for (const from of ['b', 'b', 'stranger']) node.receive({ type: 'vote', from, term: 2 })
+    expect(node.raft.leader).toBeNull()
+    node.receive({ type: 'vote', from: 'c', term: 2 })
+    expect(node.raft.leader).toBe('a')
+  })
+
+  test('a candidate follows a leader of its term, and a leader steps down in a newer term', () => {
+    const candidate = nodeWith([])
+    candidate.timeOut()
+    candidate.append(1, [], [])
+    candidate.receive({ type: 'vote', from: 'c', term: 1 })
+    expect(candidate.raft.leader).toBe('b')
+    const leader = leaderWith([1])
+    leader.reply('b', 0, false, 3)
+    expect([leader.raft.role.name, leader.state.term, leader.wait(399)]).toEqual(['follower', 3, []])
+  })
+
+  test('a vote or a heartbeat postpones the next election, and a refusal does not', () => {
+    const node = nodeWith([1])
+    for (const postpone of [() => node.grants('b', 2), () => node.append(2, [7, 2], [])]) {
+      vi.advanceTimersByTime(800)
+      postpone()
+      expect([node.wait(399), node.state.term]).toEqual([[], 2])
+    }
+    const { timeoutAt } = node.raft
+    expect([node.grants('c', 3, 0, 0), node.raft.timeoutAt]).toEqual([false, timeoutAt])
+  })
+})
+
+describe('a follower', () => {
+  test('rejects entries that do not continue its log, and ignores an old leader', () => {
+    const node = nodeWith([1, 2])
+    expect(node.append(3, [2, 3], [3], 2)).toMatchObject([{ accepted: false }])
+    expect(node.append(3, [500, 3], [3], 2)).toMatchObject([{ accepted: false, index: 2 }])
+    expect(node.append(2, [2, 2], [2], 2)).toEqual([])
+    expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2], 0])
+  })
+
+  test('removes entries only at a conflict, and commits only what it has compared', () => {
+    const node = nodeWith([1, 1, 1, 1])
+    expect(node.append(2, [], [1], 3)).toMatchObject([{ accepted: true, index: 1 }])
+    expect([node.log(), node.raft.commitIndex]).toEqual([[1, 1, 1, 1], 1])
+    node.append(2, [1, 1], [2, 2], 2)
+    node.append(2, [], [1])
+    node.raft.propose(null)
+    expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2, 2], 2])
+    expect(new RaftState(node.state.takeUnsaved()).lastIndex).toBe(3)
+  })
+})
+
+describe('a leader', () => {
+  test('commits what a majority has confirmed, and older entries only with one of its own', () => {
+    const node = leaderWith([1, 1], 'abcde')
+    expect(node.log()).toEqual([1, 1, 2])
+    node.reply('b', 2)
+    node.reply('c', 2)
+    node.reply('b', 3)
+    node.reply('d', 3, false)
+    node.reply('e', 3, true, 1)
+    node.reply('b', 1)
+    expect(node.raft.commitIndex).toBe(0)
+    expect(node.reply('c', 3)).toMatchObject([...'bcde'].map((to) => ({ to, commitIndex: 3 })))
+  })
+
+  test('sends heartbeats, and resends in bounded appends what a follower lacks', () => {
+    const node = leaderWith([1])
+    expect(node.wait(100)).toMatchObject([...'bc'].map((to) => ({ to, previousIndex: 2, entries: [] })))
+    const command = { name: 'SET', key: 'k', value: 'x'.repeat(300_000) } as const
+    for (const id of ['1', '2']) node.raft.propose({ id, commands: [command] })
+    const resent = node.reply('b', 1, false).find(({ to }) => to === 'b')
+    expect(resent).toMatchObject({
+      previousIndex: 1,
+      previousTerm: 1,
+      entries: [{ term: 2 }, { request: { id: '1' } }],
+    })
+  })
+})

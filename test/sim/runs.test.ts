@@ -1,0 +1,184 @@
+/** The phases, options and scripted faults of a run, as docs/sim.md describes them. */
+import { once } from 'node:events'
+import http from 'node:http'
+import net from 'node:net'
+import { setTimeout } from 'node:timers/promises'
+import { fetchWithRetries, type Sim, simulate } from 'quorum/sim'
+import { describe, expect, test } from 'vitest'
+import { faultSettingsOf, settingsOf } from '#sim/options'
+import { CALM, failureOf, inClient } from './support.ts'
+
+/** Declares a server that echoes what it receives. */
+const echo = (sim: Sim, name = 'shop') =>
+  sim.server(name, () => net.createServer((socket) => socket.on('error', () => {}).pipe(socket)).listen(7, '127.0.0.1'))
+
+/** Resolves with the echo of a byte, or with the error's code. */
+const ping = (socket: net.Socket) => once(socket.end('x'), 'data').then(String, ({ code }) => String(code))
+const within = (ms: number, reply: Promise<string>) => Promise.race([reply, setTimeout(ms, 'silence')])
+
+test('the options have the documented defaults', () => {
+  const settings = settingsOf({})
+  expect(settings).toMatchObject({ seeds: 100, harsh: false, graceMs: 30_000, settleMs: 3_000, allow: [] })
+  expect(settings).toMatchObject({ timeLimitMs: 600_000, eventsMax: 1_000_000, replayFolder: '.data/replays' })
+  expect([settingsOf({}, '7').seed, settingsOf({ seed: 3 }, '7').seed]).toEqual([7, 3])
+  const basic = { faultsMax: 5, faultMsMax: 8_000, hasLongFaults: false, backgroundMs: undefined, kinds: { length: 6 } }
+  const full = { ...basic, isFullSet: true, hasLongFaults: true, backgroundMs: 3_000, kinds: { length: 10 } }
+  for (const [options, hasProcesses, expected] of [
+    [{}, false, basic],
+    [{}, true, full],
+    [{ faults: 'all' }, false, full],
+    [{ harsh: true, faults: ['crash'] }, false, { ...full, isHarsh: true, kinds: { length: 1 } }],
+    [{ faultMsMax: 50 }, true, { ...full, faultMsMax: 50, hasLongFaults: false }],
+  ] as const) {
+    const { kinds, ...rest } = faultSettingsOf(settingsOf(options), hasProcesses)
+    expect({ ...rest, kinds: { length: kinds.length } }, JSON.stringify(options)).toMatchObject(expected)
+  }
+})
+
+describe('a run', () => {
+  test('heals all faults after the clients, waits for settleMs, and then checks in order', async () => {
+    await simulate({ ...CALM, settleMs: 700 }, (sim) => {
+      const checked: number[] = []
+      for (const name of ['a', 'b', 'c', 'd']) echo(sim, name)
+      sim.client('ada', async () => {
+        await setTimeout(1_000 - sim.nowMs)
+        sim.crash('a')
+        sim.pause('b')
+        sim.partition('c')
+      })
+      sim.atEnd('first', async () => void checked.push(sim.nowMs, await setTimeout(10, 0)))
+      sim.atEnd('second', async () => {
+        expect(checked).toEqual([expect.closeTo(1_700, -1), 0])
+        for (const name of 'abc') expect(await within(100, ping(net.connect(7, name))), name).toBe('x')
+      })
+    })
+  })
+
+  test('without clients lasts ten seconds, from the start of 2030', () =>
+    simulate(CALM, (sim) => {
+      echo(sim)
+      sim.atEnd('the time', () => void expect(Date.now() - Date.UTC(2030, 0)).toBeCloseTo(10_000, -2))
+    }))
+
+  test.each([
+    ['returns false', () => false],
+    ['returns a string', () => 'two seats'],
+    ['throws', () => expect.fail('two seats')],
+  ])('fails if a check %s', async (_, check) => {
+    for (const method of ['always', 'atEnd'] as const) {
+      const failure = await failureOf(CALM, (sim) => [
+        sim.client('ada', () => setTimeout(1)),
+        sim[method]('rule', check),
+      ])
+      expect(failure, method).toMatchObject({ kind: 'invariant', invariant: 'rule' })
+    }
+  })
+
+  test.each([
+    ['a client', (sim: Sim) => sim.client('ben', () => setTimeout(2_000))],
+    ['a check', (sim: Sim) => sim.atEnd('slow', () => setTimeout(2_000, true))],
+  ])('is stuck if %s exceeds timeLimitMs', async (_, add) => {
+    const failure = await failureOf({ ...CALM, timeLimitMs: 1_000 }, (sim) => [sim.client('ada', () => {}), add(sim)])
+    expect(failure.kind).toBe('stuck')
+  })
+
+  test('has the seeds from 1 or the one given, and random values that follow the seed', async () => {
+    const drawn = new Map<number, Set<string>>()
+    const setup = (sim: Sim) =>
+      sim.client('ada', () => {
+        drawn.set(sim.seed, (drawn.get(sim.seed) ?? new Set<string>()).add(`${Math.random()} ${crypto.randomUUID()}`))
+      })
+    expect((await simulate({ ...CALM, seeds: 3 }, setup)).runs).toBe(3)
+    for (const seed of [2, 9]) expect((await simulate({ ...CALM, seed }, setup)).runs).toBe(1)
+    expect([...drawn.keys()]).toEqual([0, 1, 2, 3, 9])
+    const values = [...drawn.values()].flatMap((each) => [...each].flatMap((text) => text.split(' ')))
+    expect([values.length, new Set(values).size]).toEqual([10, 10])
+  })
+
+  test('has at most faultsMax faults of at most faultMsMax, none of which stops a client', async () => {
+    const options = { seeds: 20, faults: ['crash', 'pause'], faultsMax: 1, faultMsMax: 200, quiet: true } as const
+    const { faults } = await simulate(options, (sim) => {
+      const gaps: Record<string, number[]> = { shop: [], ada: [] }
+      const lastMs: Record<string, number> = {}
+      async function tick(name: string, count: number) {
+        for (let round = 0; round < count; round++) {
+          const gapMs = sim.nowMs - (lastMs[name] ?? sim.nowMs)
+          if (gapMs > 51) gaps[name]?.push(gapMs)
+          lastMs[name] = sim.nowMs
+          await setTimeout(50)
+        }
+      }
+      sim.server('shop', () => void tick('shop', Infinity))
+      sim.client('ada', () => tick('ada', 20))
+      sim.atEnd('the gaps', () => {
+        expect(gaps.ada).toEqual([])
+        expect(gaps.shop).toSatisfy((all: number[]) => all.length <= 1 && Number(all[0] ?? 0) <= 255)
+      })
+    })
+    expect(Object.keys(faults).sort()).toEqual(['crash', 'pause'])
+  })
+})
+
+describe('the network', () => {
+  test('reaches a host by its name, and nothing else', async () => {
+    const hosts = ['shop', 'localhost', 'nowhere']
+    const replies = await inClient(() => Promise.all(hosts.map((host) => ping(net.connect(7, host)))), echo)
+    expect(replies).toEqual(['x', 'ECONNREFUSED', 'ENOTFOUND'])
+  })
+
+  test.each([
+    ['crash', 'restart', 'ECONNRESET', 'ECONNREFUSED'],
+    ['reset', 'resume', 'ECONNRESET', 'x'],
+    ['pause', 'resume', 'silence', 'silence'],
+    ['partition', 'heal', 'silence', 'silence'],
+  ] as const)(
+    'sim.%s lasts until sim.%s: an open connection gets %s, and a new one %s',
+    async (start, end, ...seen) => {
+      await inClient(async (sim) => {
+        const open = net.connect(7, 'shop')
+        await once(open, 'connect')
+        await setTimeout(20)
+        sim[start]('shop')
+        const replies = [ping(open), ping(net.connect(7, 'shop'))]
+        expect(await Promise.all(replies.map((reply) => within(1_000, reply)))).toEqual(seen)
+        sim[end]('shop')
+        const late = seen.map((reply) => (reply === 'silence' ? 'x' : reply))
+        expect(await Promise.all([...replies, ping(net.connect(7, 'shop'))])).toEqual([...late, 'x'])
+      }, echo)
+    },
+  )
+
+  test('a partition cuts only the named hosts, and a connection across it times out after about 12 seconds', () =>
+    inClient(
+      async (sim) => {
+        const open = net.connect(7, 'shop')
+        await once(open, 'connect')
+        sim.partition(['shop'], ['ada'])
+        expect(await Promise.all([ping(open), within(100, ping(net.connect(7, 'bank')))])).toEqual(['ETIMEDOUT', 'x'])
+        expect(sim.nowMs).toBeCloseTo(12_000, -3.5)
+      },
+      (sim) => [echo(sim), echo(sim, 'bank')],
+    ))
+})
+
+test('fetchWithRetries repeats a POST after a 5xx, a reset and a stalled body, until retryForMs', async () => {
+  const bodies: string[] = []
+  const serve: http.RequestListener = async (request, response) => {
+    const attempt = bodies.push(`${request.headers['content-type']} ${await once(request, 'data')}`)
+    if (attempt === 2) request.socket.resetAndDestroy()
+    else if (attempt === 3) response.write('half')
+    else response.writeHead(attempt === 4 ? 409 : 500).end()
+  }
+  await inClient(
+    async (sim) => {
+      bodies.length = 0
+      const order = { method: 'POST', json: [1] }
+      expect((await fetchWithRetries('https://shop', order)).status).toBe(409)
+      expect([bodies, sim.nowMs]).toEqual([Array(4).fill('application/json [1]'), expect.closeTo(8_000, -2.7)])
+      await expect(fetchWithRetries('http://shop', { ...order, delayMs: 100, retryForMs: 300 })).rejects.toThrow('500')
+      await expect(fetchWithRetries('http://nowhere')).rejects.toThrow()
+      expect(sim.nowMs).toBeLessThan(9_000)
+    },
+    (sim) => sim.server('shop', () => http.createServer(serve).listen(80)),
+  )
+})
