@@ -12,7 +12,8 @@ export const ENTRY_POINTS: readonly string[] = ['client', 'sim']
 export const CLIENT_DEPENDENCIES: readonly string[] = ['undici', 'ws']
 
 /** The packages that are compiled into the simulator, so that an application that uses only the client doesn't install them. */
-const BUNDLED = /node_modules\/(?:@babel\/parser|js-redis-server|lua-redis-wasm|cluster-key-slot)\//
+const BUNDLED =
+  /node_modules\/(?:@babel\/parser|js-redis-server|lua-redis-wasm|cluster-key-slot|libpg-query|@pgsql\/types)\//
 
 /** The module that `sim.redis` loads on demand. It gets a bundle of its own. */
 const REDIS_STORE = '#sim/redis/store.node'
@@ -26,6 +27,15 @@ const REDIS_FILES = {
   'cluster-key-slot-license.txt': 'cluster-key-slot/LICENSE',
 }
 
+/** The package that `sim.postgres` loads on demand. It too gets a bundle of its own. */
+const SQL_PARSER = 'libpg-query'
+const SQL_PARSER_FILES = {
+  'libpg-query.wasm': 'node_modules/libpg-query/wasm/libpg-query.wasm',
+  'libpg-query-license.txt': 'node_modules/libpg-query/LICENSE',
+  'libpg-query-notices.txt': 'chapters/commands/libpg-query-notices.txt',
+  'pgsql-types-license.txt': 'node_modules/@pgsql/types/LICENSE',
+}
+
 /** Loads the simulator with Node's own `require`. Jest's would put it in a sandbox, from where it can't patch the real process. */
 const SIM_LOADER = `const real = require('node:vm').runInThisContext('process')
 const { createRequire } = real.getBuiltinModule?.('node:module') ?? require('node:module')
@@ -34,12 +44,16 @@ module.exports = createRequire(__filename)('./simulator.cjs')
 
 /** Replaces `folder` with the bundles and the declarations. It always compiles the solutions, never a reader's files. */
 export function buildClient(root: string, folder: string): void {
+  const simulator = bundle(root, 'chapters/sim.ts', 'cjs')
+    .replace(REDIS_STORE, './redis/store.js')
+    .replace(`import("${SQL_PARSER}")`, 'import("./postgres/parser.cjs")')
   const files = new Map<string, string | Uint8Array>([
     ['client.js', bundle(root, 'chapters/client.ts')],
-    ['simulator.cjs', bundle(root, 'chapters/sim.ts', 'cjs').replace(REDIS_STORE, './redis/store.js')],
+    ['simulator.cjs', simulator],
     ['sim.cjs', SIM_LOADER],
     ['sim.js', "import sim from './sim.cjs'\nexport const { fetchWithRetries, simulate, SimulationFailure } = sim\n"],
     ...redisEngine(root),
+    ...sqlParser(root),
     ...declarations(root),
   ])
   const parser = dirname(createRequire(join(root, 'package.json')).resolve('@babel/parser/package.json')) // npm may hoist it
@@ -51,13 +65,26 @@ export function buildClient(root: string, folder: string): void {
   }
 }
 
-/** The engine is a devDependency. If npm has omitted it, the rest of the package still works. */
+/** The stores' packages are devDependencies. If npm has omitted one, the rest of the package still works. */
+function isInstalled(root: string, name: string, feature: string): boolean {
+  if (existsSync(join(root, 'node_modules', name))) return true
+  console.error(`${name} is not installed, so the package lacks ${feature}. npm ci --include=dev installs it.`)
+  return false
+}
+
+function sqlParser(root: string): readonly (readonly [name: string, content: string | Uint8Array])[] {
+  if (!isInstalled(root, SQL_PARSER, 'sim.postgres')) return []
+  return [
+    ['postgres/parser.cjs', bundle(root, `node_modules/${SQL_PARSER}/wasm/index.cjs`, 'cjs')],
+    ...Object.entries(SQL_PARSER_FILES).map(
+      ([name, path]) => [`postgres/${name}`, readFileSync(join(root, path))] as const,
+    ),
+  ]
+}
+
 function redisEngine(root: string): readonly (readonly [name: string, content: string | Uint8Array])[] {
   const modules = join(root, 'node_modules')
-  if (!existsSync(join(modules, 'js-redis-server'))) {
-    console.error('js-redis-server is not installed, so the package lacks sim.redis. npm ci --include=dev installs it.')
-    return []
-  }
+  if (!isInstalled(root, 'js-redis-server', 'sim.redis')) return []
   return [
     ['redis/store.js', bundle(root, 'solutions/sim/redis/store.node.ts')],
     ...Object.entries(REDIS_FILES).map(([name, path]) => [`redis/${name}`, readFileSync(join(modules, path))] as const),
@@ -97,7 +124,7 @@ export function bundle(
     format,
     logOverride: { 'empty-import-meta': 'error' },
     target: 'node20',
-    external: [...external, REDIS_STORE],
+    external: [...external, REDIS_STORE, SQL_PARSER],
   })
   const foreign = Object.keys(metafile.inputs).find((path) => path.includes('node_modules/') && !BUNDLED.test(path))
   if (foreign !== undefined)

@@ -131,7 +131,7 @@ class Run {
     const [world, declared] = [this.#world, this.#declared]
     try {
       await this.#setUp()
-      await startDatabases(declared.databases, this.#experiment)
+      await startDatabases(declared.databases, this.#experiment, this.#faultSettings.isHarsh)
       if (faults.length > 0 && !this.#faultSettings.isFullSet) this.#softenFaults()
       for (const host of declared.redisHosts) await host.start()
       await this.#until(() => declared.clusters.every(({ isReady }) => isReady), 'the clusters start')

@@ -60,7 +60,7 @@ export const dependenciesAreUsed: Rule = {
 }
 
 /** Applications install the whole book for its client, so they must not get these folders' packages. See DEPENDENCIES.md. */
-const mayUseDevDependencies = /^(?:solutions\/sim\/redis|chapters\/examples\/services)\//
+const mayUseDevDependencies = /^(?:solutions\/sim\/(?:redis|postgres)|chapters\/examples\/services)\//
 
 /** npm does not install devDependencies when `NODE_ENV=production` is set. */
 export const readersNeedNoAuthorsPackages: Rule = {

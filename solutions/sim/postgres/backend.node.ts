@@ -16,7 +16,6 @@ export class Backend {
   /** Resolves once the backend has exited, and so has released its locks. */
   readonly closed: Promise<void>
   isClosed = false
-  isInTransaction = false
   /** Zero until the server has accepted the connection. */
   pid = 0
   /** Receives notifications, and all messages that don't answer `ask`. */
@@ -86,10 +85,8 @@ export class Backend {
 
   #receive(reply: Frame): void {
     if (reply.type === 'K') this.pid = new Fields(reply).int32()
-    if (reply.type === 'Z') this.isInTransaction = reply.bytes.at(-1) !== 'I'.charCodeAt(0)
     if (this.#asked === undefined || reply.type === 'A') return this.onFrame(reply)
     this.#asked.replies.push(reply)
-    if (reply.type === 'G') this.send([frame('f', 'use INSERT statements, as pg_dump --inserts writes them')])
     if (reply.type === 'Z' && --this.#asked.queries <= 0) this.#answer()
   }
 

@@ -3,10 +3,13 @@
  *
  * Only one backend runs at a time, so one file tells it the time. It talks back with notices that have `REQUEST_CODE`.
  */
+import { RELEVANT } from '#sim/postgres/rewrite'
 import { TIMEOUTS } from '#sim/postgres/timeouts'
 
 /** In the data directory. */
 export const TURN_FILE = 'sim_turn'
+/** In the data directory. It contains the MD5 of some dynamic SQL, and then that SQL as it is to be executed. */
+export const REWRITTEN_FILE = 'sim_rewritten'
 /** The SQLSTATE of a notice such as `sleep 1.5`, which is meant for the simulator. */
 export const REQUEST_CODE = 'QS001'
 
@@ -51,7 +54,7 @@ const KEYWORDS = Object.entries({
 /** A transaction can begin in the middle of a turn, after a `COMMIT`. In a procedure, it is then younger than the statement. */
 const NOW = `if real_now() < real_statement_timestamp() then return ${time('transactionMs')}; end if;
   if real_now() = real_statement_timestamp() then return ${time('statementMs')}; end if;
-  return to_timestamp(coalesce(nullif(current_setting('sim.began', true), ''),
+  return to_timestamp(coalesce(nullif(real_current_setting('sim.began', true), ''),
     real_set_config('sim.began', (${field('clockMs')} * 1000)::bigint::text, true))::float8 / 1e6)`
 
 /**
@@ -74,11 +77,6 @@ const CLOCK = [
   ...['timestamp', 'timestamptz'].map((type) =>
     replace(`age(${type})`, 'interval stable', `return age(now()::date::${type}, $1)`),
   ),
-  define(
-    'sim_real_clock(text)',
-    'text',
-    `${request(`'clock ' || $1`)} raise 'the string ''%'' reads the real clock; use now() or CURRENT_DATE', $1`,
-  ),
   `create procedure pg_catalog.sim_pause() language plpgsql as $f$ ${yieldTurn(`'pause'`)} $f$;`,
   replace('pg_sleep(float8)', 'void strict', `if $1 <= 0 then return; end if; ${yieldTurn(`'sleep ' || $1`)}`),
   replace('pg_sleep_for(interval)', 'void strict', 'perform pg_sleep(extract(epoch from $1))'),
@@ -89,7 +87,71 @@ const CLOCK = [
     `if lower($1) <> all ('{${Object.keys(TIMEOUTS)}}') then return real_set_config($1, $2, $3); end if;
     $2 := real_set_config('sim.' || $1, $2, $3); ${request(`'set ' || lower($1) || ' ' || $2`)} return $2`,
   ),
+  ...['', ', $2'].map((rest) =>
+    replace(
+      `current_setting(text${rest && ', boolean'})`,
+      'text stable strict cost 1',
+      `return real_current_setting(case when lower($1) = any ('{${Object.keys(TIMEOUTS)}}') then 'sim.' || $1 else $1 end${rest})`,
+    ),
+  ),
 ]
+
+const RELATIVE_DAYS = Object.entries({ yesterday: -1, today: 0, tomorrow: 1 })
+
+/**
+ * A string such as `'now'` reads the clock only as a time, and only the server knows a string's type. It converts every literal,
+ * parameter and copied value with the type's input function, so those are replaced. PL/pgSQL accepts no `cstring`, but a copy of it.
+ */
+const TIME_INPUT = [
+  `create type pg_catalog.sim_cstring;
+  create function pg_catalog.sim_cstring_in(cstring) returns sim_cstring strict language internal as 'cstring_in';
+  create function pg_catalog.sim_cstring_out(sim_cstring) returns cstring strict language internal as 'cstring_out';
+  create type pg_catalog.sim_cstring (input = sim_cstring_in, output = sim_cstring_out, like = cstring);
+  create function pg_catalog.sim_text(sim_cstring) returns text strict immutable language internal as 'textin';`,
+  define(
+    'sim_absolute_time(text)',
+    'text stable',
+    `if $1 ~* '(?<![a-z])now(?![a-z])' then return to_char(now(), 'YYYY-MM-DD HH24:MI:SS.US TZH:TZM'); end if;
+    ${RELATIVE_DAYS.map(([word, days]) => `$1 := regexp_replace($1, '${word}', to_char(now()::date + ${days}, ' YYYY-MM-DD '), 'i');`).join('\n')}
+    return $1`,
+  ),
+  ...['date', 'time', 'timetz', 'timestamp', 'timestamptz'].flatMap((type) => {
+    const read = (text: string) =>
+      `pg_catalog.${type}_in(pg_catalog.textout(${text})${type === 'date' ? '' : ', $2, $3'})`
+    return [
+      define(
+        `sim_${type}_in(sim_cstring, oid, int)`,
+        `${type} stable strict cost 1`,
+        `declare given text := pg_catalog.sim_text($1); result ${type} := ${read('given')}; begin
+          if given !~* 'now|today|tomorrow|yesterday' then return result; end if;
+          return ${read('sim_absolute_time(given)')};
+        end`,
+      ),
+      `update pg_type set typinput = 'sim_${type}_in' where oid = '${type}'::regtype;`,
+    ]
+  }),
+  // PL/pgSQL can't report an error softly, as this function of version 16 expects.
+  replace(
+    'pg_input_is_valid(text, text)',
+    'boolean stable strict',
+    'return real_pg_input_is_valid($1, $2); exception when data_exception then return false',
+  ),
+]
+
+/** `rewrite` passes the operand of `EXECUTE` through this function, which has the simulator rewrite the finished statement. */
+const DYNAMIC_SQL = define(
+  'sim_rewrite(text)',
+  'text strict security definer',
+  `declare answer text; begin
+    if $1 !~* '${RELEVANT.source}' or ${field('pid')} <> real_pg_backend_pid() then return $1; end if;
+    ${request(`'rewrite ' || md5($1) || ' ' || encode(convert_to($1, 'UTF8'), 'hex')`)}
+    loop
+      answer := pg_read_file('${REWRITTEN_FILE}');
+      if left(answer, 32) = md5($1) then return substr(answer, 33); end if;
+      perform real_pg_sleep(0.001);
+    end loop;
+  end`,
+)
 
 const signal = (
   verb: string,
@@ -104,12 +166,16 @@ const SESSIONS = [
   replace('pg_terminate_backend(int, bigint = 0)', 'boolean strict', signal('terminate')),
 ]
 
-/** The functions of uuid-ossp and pgcrypto. A salt's prefix names its algorithm and cost. */
+/** The functions of uuid-ossp, pgcrypto and moddatetime. A salt's prefix names its algorithm and cost. */
 const EXTENSION_FUNCTIONS = `
   ('uuid_generate_v4', 'select pg_catalog.gen_random_uuid()'),
   ('gen_random_uuid', 'select pg_catalog.gen_random_uuid()'),
   ('gen_random_bytes', 'select sim_random_bytes($1)'),
-  ('gen_salt', 'select sim_salt(real_gen_salt(%s))')`
+  ('gen_salt', 'select sim_salt(real_gen_salt(%s))'),
+  ('moddatetime', $m$ begin
+    if not to_jsonb(new) ? tg_argv[0] then raise '"%%" has no attribute "%%"', tg_table_name, tg_argv[0] using errcode = '09000'; end if;
+    return jsonb_populate_record(new, jsonb_build_object(tg_argv[0], 'now'));
+  end $m$)`
 
 /** The time and the database keep values unique even if an application calls `setseed`. */
 const RANDOM_HEX = `md5(concat(random(), ${field('clockMs')}, current_database()))`
@@ -127,7 +193,7 @@ const RANDOMNESS = [
     'uuidv7(interval)',
     'uuid strict',
     `declare us bigint := extract(epoch from clock_timestamp() + $1) * 1e6;
-      counter int := coalesce(nullif(current_setting('sim.uuids', true), ''), '0')::int + 1;
+      counter int := coalesce(nullif(real_current_setting('sim.uuids', true), ''), '0')::int + 1;
     begin
       perform real_set_config('sim.uuids', counter::text, true);
       return (lpad(to_hex(us / 1000), 12, '0') || to_hex(28672 + us % 1000 * 4096 / 1000) || '8'
@@ -149,14 +215,15 @@ const RANDOMNESS = [
     'event_trigger security definer',
     `declare f record; begin
       for f in select p.*, body from (values ${EXTENSION_FUNCTIONS}) as v (name, body)
-        join pg_proc p on proname = name::name where probin ~ 'pgcrypto|uuid-ossp'
+        join pg_proc p on proname = name::name where probin ~ 'pgcrypto|uuid-ossp|moddatetime'
       loop
         if f.proname = 'gen_salt' then
           execute format('create or replace function pg_catalog.real_gen_salt(%s) returns text strict language c as %L, %L',
             pg_get_function_arguments(f.oid), f.probin, f.prosrc);
         end if;
-        execute format('create or replace function %s.%I(%s) returns %s strict language sql as %L',
+        execute format('create or replace function %s.%I(%s) returns %s strict language %s as %L',
           f.pronamespace::regnamespace, f.proname, pg_get_function_arguments(f.oid), f.prorettype::regtype,
+          case f.prorettype when 'trigger'::regtype then 'plpgsql' else 'sql' end,
           format(f.body, case f.pronargs when 1 then '$1' else '$1, $2' end));
       end loop;
     end`,
@@ -182,4 +249,12 @@ const CREATION = [
 ]
 
 /** Runs once, in the template of all databases. */
-export const CATALOG_SQL: string = [...CLOCK, ...KEYWORDS, ...SESSIONS, ...RANDOMNESS, ...CREATION].join('\n')
+export const CATALOG_SQL: string = [
+  ...CLOCK,
+  ...KEYWORDS,
+  ...TIME_INPUT,
+  DYNAMIC_SQL,
+  ...SESSIONS,
+  ...RANDOMNESS,
+  ...CREATION,
+].join('\n')

@@ -8,10 +8,10 @@ import { setImmediate } from 'node:timers/promises'
 import type { Backend } from '#sim/postgres/backend.node'
 import { REQUEST_CODE } from '#sim/postgres/catalog'
 import { awaitRollback, findDeadlock, type LockWait, lockWaits } from '#sim/postgres/locks.node'
-import { rewrite } from '#sim/postgres/rewrite'
+import type { Parser } from '#sim/postgres/parser'
+import { type Rewritten, rewrite } from '#sim/postgres/rewrite'
 import type { PostgresServer } from '#sim/postgres/server.node'
 import type { Deadline, Session } from '#sim/postgres/session.node'
-import { describeRelativeTime, findRelativeTime } from '#sim/postgres/time-literals.node'
 import {
   errorFrame,
   Fields,
@@ -21,7 +21,7 @@ import {
   OPENING,
   OPENING_CODES,
   ProtocolViolation,
-  readBind,
+  readQuery,
 } from '#sim/postgres/wire'
 
 /** In real time. */
@@ -66,8 +66,6 @@ export class Engine {
   readonly #signals: (readonly [verb: string, id: number])[] = []
   /** Whether a backend has run or ended since the server was last asked which locks it has granted. */
   #mayHaveGranted = false
-  /** What a function has reported during the current turn. */
-  #failure: Error | undefined
   #nowMs = 0
   #clockOffsetMs = 0
   #onProgress = (): void => {}
@@ -76,6 +74,11 @@ export class Engine {
     this.#server = server
     this.#database = database
     this.#observer = observer
+  }
+
+  /** When the next turn begins, unless `settle` is given a later time. */
+  get nextTurnMs(): number {
+    return this.#nowMs + TICK_MS
   }
 
   /** When `settle` has to be called next, if no input arrives. */
@@ -181,15 +184,15 @@ export class Engine {
     if ((last.type === OPENING) !== (session.backend === undefined))
       throw new ProtocolViolation('invalid startup packet')
     if (last.type === OPENING) return this.#open(session, new Fields(last))
-    const requests: Frame[] = []
-    for (const request of batch) requests.push(await this.#adapt(session, request))
-    await this.#send(session, session.beginBatch(requests, this.#nowMs + TICK_MS, this.#clockOffsetMs))
+    const requests = batch.map((request) => this.#adapt(session, request))
+    const first = session.beginBatch(this.#parserOf(session), requests, this.nextTurnMs, this.#clockOffsetMs)
+    await this.#send(session, first)
     for (const warning of this.#server.routines.get(this.#database)?.observe(session.sql) ?? [])
       this.#observer.warn(warning)
     for (const other of this.#sessions) {
       if (session.collidesWith(other))
         this.#observer.warn(
-          `two connections created the same ${other.created} at once. On a real server, one can fail unless both take a lock first`,
+          `two connections created the same ${other.created} at once. On a real server, one can fail unless both take a lock first. Set harsh: true to test that`,
         )
     }
   }
@@ -220,30 +223,33 @@ export class Engine {
     if (backend.isClosed) await this.#end(session)
   }
 
-  async #adapt(session: Session, request: Frame): Promise<Frame> {
-    if (request.type === 'B') {
-      const { statement, values } = readBind(request)
-      await this.#checkTimes(session, session.statements.get(statement) ?? '', values)
-    }
+  #parserOf({ hasEscapes }: Session): Parser {
+    return hasEscapes ? this.#server.parser.withEscapes : this.#server.parser
+  }
+
+  #adapt(session: Session, request: Frame): Frame {
     if (request.type !== 'Q' && request.type !== 'P') return request
-    const fields = new Fields(request)
-    const name = request.type === 'P' ? [fields.text()] : []
-    const original = fields.text()
-    const found = rewrite(original)
+    const { name, sql, withSql } = readQuery(request)
+    const found = this.#rewrite(session, sql)
     if (found.unsupported[0] !== undefined) throw unsupported(session.host, found.unsupported[0])
-    if (name[0] === undefined) await this.#checkTimes(session, original)
-    else session.statements.set(name[0], original)
+    if (name !== undefined) session.statements.set(name, sql)
+    return found.sql === sql ? request : withSql(found.sql)
+  }
+
+  #rewrite(session: Session, sql: string): Rewritten {
+    const found = rewrite(this.#parserOf(session), sql)
     for (const what of found.varying) this.#observer.suspect(what)
     for (const [setting, value] of found.timeouts) session.configure(setting, value)
     this.#server.hasHiddenListen ||= found.hasHiddenListen
-    if (found.sql === original) return request
-    session.setsTimeouts ||= /sim\.\w+_timeout/.test(found.sql)
-    return frame(request.type, ...name, found.sql, fields.take())
+    session.setsTimeouts ||= found.sql !== sql && /sim\.\w+_timeout/.test(found.sql)
+    return found
   }
 
-  async #checkTimes({ host }: Session, sql: string, values?: readonly (Uint8Array | undefined)[]): Promise<void> {
-    const problem = await findRelativeTime(this.#server, this.#database, sql, values, this.#observer.warn)
-    if (problem !== undefined) throw unsupported(host, problem)
+  #rewriteDynamic(session: Session, md5: string, sql: string): void {
+    const found = this.#rewrite(session, `${sql}\n;select`) // more work follows a `SET`
+    for (const what of found.unsupported) this.#observer.warn(`dynamic SQL used ${what}, which is not simulated`)
+    this.#server.hasHiddenListen ||= /\blisten\b/i.test(sql)
+    this.#server.setRewritten(md5, found.sql.slice(0, found.sql.lastIndexOf('\n')))
   }
 
   #onReply(session: Session, reply: Frame): void {
@@ -260,11 +266,11 @@ export class Engine {
   /** Handles a notice from one of the functions in `catalog`. */
   #onRequest(session: Session, text: string): void {
     const [verb = '', argument = '', ...value] = text.split(' ')
-    if (verb === 'sleep') session.wait = { kind: 'sleep', untilMs: this.#nowMs + Math.max(1, 1_000 * Number(argument)) }
+    const sleepMs = session.isScript ? 0 : Math.max(1, 1_000 * Number(argument))
+    if (verb === 'sleep') session.wait = { kind: 'sleep', untilMs: this.#nowMs + sleepMs }
     else if (verb === 'create') session.created ??= argument
     else if (verb === 'pause') session.onPauseCall(this.#nowMs)
-    else if (verb === 'clock')
-      this.#failure = unsupported(session.host, describeRelativeTime([argument, ...value].join(' ')))
+    else if (verb === 'rewrite') this.#rewriteDynamic(session, argument, Buffer.from(value.join(''), 'hex').toString())
     else if (verb !== 'set') this.#signals.push([verb, Number(argument)])
     else {
       session.setsTimeouts = true
@@ -296,13 +302,12 @@ export class Engine {
     const isRunning = () => !exchange.isAnswered && session.wait === undefined && !backend.isClosed
     for (const startMs = performance.now(); isRunning(); ) {
       const elapsedMs = performance.now() - startMs
-      if (elapsedMs > STATEMENT_MS_MAX)
+      if (elapsedMs > STATEMENT_MS_MAX && !session.isScript)
         throw new Error(`a statement of ${session.host} was still computing after ${STATEMENT_MS_MAX} ms of real time`)
       await this.#progress(Math.min(POLL_MS_MAX, pollMs + elapsedMs / 2))
       const wait = isRunning() && !isCancelled && (await lockWaits(this.#server.admin)).get(backend.pid)
       if (wait) await this.#block(session, wait)
     }
-    if (this.#failure !== undefined) throw this.#failure
     if (exchange.hasFailed) await awaitRollback(this.#server.admin, backend.pid)
     await this.#finishTurn(session)
   }
@@ -366,6 +371,6 @@ export class Engine {
 }
 
 /** Returns the error for something that the simulator would get wrong. */
-export function unsupported(host: string, what: string): Error {
+function unsupported(host: string, what: string): Error {
   return new Error(`${host} used ${what}. sim.postgres cannot simulate that, so avoid it in the test.`)
 }

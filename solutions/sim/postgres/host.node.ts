@@ -5,6 +5,7 @@ import type { PostgresDatabase, PostgresOptions } from '#sim/api'
 import { EPOCH_MS, type HostProcess } from '#sim/host-process.node'
 import { requireOptions, show } from '#sim/options'
 import { Engine } from '#sim/postgres/engine.node'
+import type { Pausing } from '#sim/postgres/pauses'
 import { provisioner } from '#sim/postgres/provisioner.node'
 import { POSTGRES_PORT, type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
 import { Session } from '#sim/postgres/session.node'
@@ -22,10 +23,14 @@ const TRUNCATE_UNLOGGED = `set session_replication_role = replica; do $$ begin e
 ); end $$`
 
 /** Resets a run's databases, and starts their hosts. Rejects if PostgreSQL can't start, or an `init` fails. */
-export async function startDatabases(hosts: readonly PostgresHost[], simulation: object): Promise<void> {
+export async function startDatabases(
+  hosts: readonly PostgresHost[],
+  simulation: object,
+  isHarsh: boolean,
+): Promise<void> {
   if (hosts.length === 0) return
   const server = await provisioner.provide(hosts, simulation)
-  for (const host of hosts) host.start(server)
+  for (const host of hosts) host.start(server, isHarsh ? 'all' : 'without-ddl')
 }
 
 export class PostgresHost {
@@ -64,7 +69,7 @@ export class PostgresHost {
     return { url: `postgres://${SUPERUSER}:${SUPERUSER}@${this.name}:${POSTGRES_PORT}/${this.name}` }
   }
 
-  start(server: PostgresServer): void {
+  start(server: PostgresServer, pausing: Pausing): void {
     const [world, { name }] = [this.#world, this]
     world.host(name, async () => {
       const process = world.process(name)
@@ -76,7 +81,9 @@ export class PostgresHost {
         this.#needsRecovery = false
         bridge.shutDown()
       })
-      await world.tcp.listen(name, POSTGRES_PORT, (connection) => bridge.accept(connection, ++this.#lastSessionId))
+      await world.tcp.listen(name, POSTGRES_PORT, (connection) =>
+        bridge.accept(connection, ++this.#lastSessionId, pausing),
+      )
     })
   }
 }
@@ -101,9 +108,9 @@ class Bridge {
     process.cleanups.add(() => void provisioner.enqueue(() => this.#engine.shutDown()))
   }
 
-  accept(connection: AppConnection, id: number): ConnectionEvents {
+  accept(connection: AppConnection, id: number, pausing: Pausing): ConnectionEvents {
     const [client = ''] = this.#world.tcp.hostsOf(connection.remote.replace(/:\d+$/, '')) ?? []
-    const session = new Session(id, client, this.#process.random.uniform())
+    const session = new Session(id, client, this.#process.random.uniform(), pausing)
     const disconnect = () => void (session.isEnded || this.step(() => this.#engine.disconnect(session)))
     this.#connections.set(session, connection)
     connection.setKeepAlive?.(KEEP_ALIVE_MS)

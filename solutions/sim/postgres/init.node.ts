@@ -5,21 +5,18 @@ import type { Connection, ConnectionHandler } from '#networking/transport'
 import type { PostgresOptions } from '#sim/api'
 import { EPOCH_MS, HostProcess, type OperatingSystem, outsideHosts } from '#sim/host-process.node'
 import type { Backend } from '#sim/postgres/backend.node'
-import { Engine, unsupported } from '#sim/postgres/engine.node'
-import { splitStatements } from '#sim/postgres/lexer'
+import { Engine } from '#sim/postgres/engine.node'
 import { rewrite } from '#sim/postgres/rewrite'
 import { Routines } from '#sim/postgres/routines'
+import { INIT_AGE_MS, runScript } from '#sim/postgres/script.node'
 import { POSTGRES_PORT, type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
 import { Session } from '#sim/postgres/session.node'
-import { findRelativeTime } from '#sim/postgres/time-literals.node'
 import { concatenate } from '#sim/postgres/wire'
 
-/** How long before the start of a run `init` seems to have run. */
-const AGE_MS = 1_000
 /** In real time. */
 const INIT_MS_MAX = 120_000
-/** The commands of psql that dumps and set-up scripts contain, and that make no difference here. */
-const IGNORED_COMMAND = /^\\(?:(?:un)?restrict|c|connect|echo|set on_error_stop)\b/
+/** How much of a function's last output an error shows. */
+const OUTPUT_LENGTH_MAX = 4_000
 const SOCKET_ADVICE =
   "\nThe program ignored the URL's ?host=. Call the migration library in the function itself, or give the program new URL(url).searchParams.get('host') as its database host."
 
@@ -48,54 +45,30 @@ const DEFINITIONS = `select definition from (
 
 /** Fills an empty database. */
 export async function initialize(server: PostgresServer, database: string, init: PostgresOptions['init'] = '') {
-  const atMs = EPOCH_MS - AGE_MS
+  const atMs = EPOCH_MS - INIT_AGE_MS
   server.setTurn({ transactionMs: atMs, statementMs: atMs, clockMs: atMs, session: 0, pid: 0 })
-  server.routines.set(database, new Routines())
+  server.routines.set(database, new Routines(server.parser))
+  let output = ''
+  const log = (text: string) => {
+    output = `${output}\n${text}`.slice(-OUTPUT_LENGTH_MAX)
+  }
   try {
-    if (typeof init !== 'string') await new InitHost(server, database).run(init)
-    await server.inDatabase(database, (backend) =>
-      typeof init === 'string'
-        ? runScript(server, database, backend, init.replace(/^\uFEFF/, ''))
-        : rewriteDefinitions(server, database, backend),
-    )
+    if (typeof init === 'string') return await runScript(server, database, init.replace(/^\uFEFF/, ''))
+    await new InitHost(server, database, log).run(init)
+    await server.inDatabase(database, (backend) => rewriteDefinitions(server, database, backend))
   } catch (cause) {
     const hint = `${errorMessage(cause)} ${Object(cause).stdout}`.includes(`${database}.invalid`) ? SOCKET_ADVICE : ''
-    throw new Error(`the init of sim.postgres("${database}") failed: ${errorMessage(cause)}${hint}`, { cause })
+    const printed = output && `\nIts output:${output}`
+    throw new Error(`the init of sim.postgres("${database}") failed: ${errorMessage(cause)}${hint}${printed}`, {
+      cause,
+    })
   }
-}
-
-async function runScript(server: PostgresServer, database: string, backend: Backend, script: string): Promise<void> {
-  if (/[\0\uFFFD]/.test(script))
-    throw new Error('the SQL contains U+0000 or U+FFFD. If it comes from a file, save the file as UTF-8.')
-  await backend.query('set seed = 0')
-  for (const tokens of splitStatements(script)) {
-    const statement = script.slice(tokens[0]?.start, tokens.at(-1)?.end)
-    const [verb = '', noun, name] = tokens.map(({ value }) => value)
-    if (
-      IGNORED_COMMAND.test(verb) ||
-      (/^(?:create|drop) database$/.test(`${verb} ${noun}`) && [name, tokens[4]?.value].includes(database))
-    )
-      continue
-    try {
-      if (verb.startsWith('\\')) throw new Error(`${statement} is a command of psql, and init accepts only SQL`)
-      const found = rewrite(statement)
-      const problem = found.unsupported[0] ?? (await findRelativeTime(server, database, statement))
-      if (problem !== undefined) throw unsupported('it', problem)
-      server.hasHiddenListen ||= found.hasHiddenListen
-      server.routines.get(database)?.observe(statement)
-      await backend.query(found.sql)
-    } catch (cause) {
-      if (/^role .* already exists$/.test(errorMessage(cause))) continue // another host's `init` has created it
-      throw new Error(`line ${script.slice(0, tokens[0]?.start).split('\n').length}: ${errorMessage(cause)}`)
-    }
-  }
-  if (backend.isInTransaction) throw new Error('it begins a transaction, and does not commit it')
 }
 
 /** A child process talks to the server directly, so its SQL has not been rewritten. */
 async function rewriteDefinitions(server: PostgresServer, database: string, backend: Backend): Promise<void> {
   for (const [definition = ''] of await backend.query(DEFINITIONS)) {
-    const { sql, hasHiddenListen } = rewrite(definition)
+    const { sql, hasHiddenListen } = rewrite(server.parser, definition)
     server.hasHiddenListen ||= hasHiddenListen
     server.routines.get(database)?.observe(definition)
     if (sql !== definition) await backend.query(sql)
@@ -115,11 +88,11 @@ class InitHost {
   #queue = Promise.resolve()
   #fail = (_error: unknown): void => {}
 
-  constructor(server: PostgresServer, database: string) {
+  constructor(server: PostgresServer, database: string, log: (text: string) => void) {
     this.#engine = new Engine(server, database, { note() {}, suspect() {}, warn() {} })
     // A child process that ignores the socket's folder must not find a real host instead.
     this.#url = `postgres://${SUPERUSER}:${SUPERUSER}@${database}.invalid:${POSTGRES_PORT}/${database}?host=${server.folder}`
-    this.#process = new HostProcess('init', this.#random.fork(database), this.#operatingSystem())
+    this.#process = new HostProcess('init', this.#random.fork(database), this.#operatingSystem(log))
     this.#process.hasUnixSockets = true
   }
 
@@ -138,19 +111,19 @@ class InitHost {
     }
   }
 
-  #operatingSystem(): OperatingSystem {
+  #operatingSystem(log: (text: string) => void): OperatingSystem {
     const schedule = (delayMs: number, wake: () => void) => {
       const timer = outsideHosts(() => setTimeout(wake, delayMs).unref())
       return () => clearTimeout(timer)
     }
     return {
       clock: { now: () => 0, schedule },
-      wallClockMs: () => -AGE_MS,
+      wallClockMs: () => -INIT_AGE_MS,
       lookUp: () => '127.0.0.1',
       connect: async (_address, _isTls, onConnection) => this.#connect(onConnection),
       listen: () => Promise.reject(new Error('init cannot listen on a port')),
       fail: (error) => this.#fail(error),
-      log() {},
+      log,
       waitFor() {},
       waitForImport() {},
       suspect() {},
@@ -158,8 +131,8 @@ class InitHost {
   }
 
   #connect(onConnection: ConnectionHandler): Connection {
-    const session = new Session(this.#process.nextId(), 'init', this.#random.uniform())
-    session.pauses = false // a long `init` would otherwise end after the start of the run
+    // With pauses, a long `init` would end after the start of the run.
+    const session = new Session(this.#process.nextId(), 'init', this.#random.uniform(), 'none')
     const end = () => this.#step(() => this.#engine.disconnect(session))
     const write = (bytes: Uint8Array) => {
       this.#step(() => this.#engine.receive(session, bytes))
@@ -185,9 +158,9 @@ class InitHost {
   #step(work: () => unknown): void {
     const step = async () => {
       await work()
-      await this.#engine.settle(0, EPOCH_MS - AGE_MS)
+      await this.#engine.settle(0, EPOCH_MS - INIT_AGE_MS)
       while ([...this.#flushes.keys()].some(({ wait, isEnded }) => wait && wait.kind !== 'lock' && !isEnded))
-        await this.#engine.settle(this.#engine.deadlineMs, EPOCH_MS - AGE_MS)
+        await this.#engine.settle(this.#engine.deadlineMs, EPOCH_MS - INIT_AGE_MS)
       for (const flush of this.#flushes.values()) flush()
     }
     this.#queue = outsideHosts(() => this.#queue.then(step).catch(this.#fail))

@@ -1,4 +1,7 @@
-/** Enough of PostgreSQL's lexical rules to tell keywords from strings, quoted names and comments. */
+/**
+ * Enough of PostgreSQL's lexical rules to name a statement in a report, a warning or a fault plan. Unlike `parser`, it needs no
+ * loading and accepts any text, but it must never decide how a query is changed.
+ */
 
 /** A token, and where it is in the text. Spaces and comments have none. */
 export interface Token {
@@ -36,19 +39,6 @@ export function tokenize(sql: string): readonly Token[] {
 /** Returns the text of a word or a symbol, and an empty string for anything in quotes. */
 export function syntaxOf(token: Token | undefined): string {
   return token?.kind === 'word' || token?.kind === 'other' ? token.value : ''
-}
-
-/** Returns the code in a string that is the body of a function or of a `DO` block. */
-export function codeOf({ value, start, end }: Token): string {
-  const isInQuotes = end - start === value.length + 2
-  return isInQuotes ? value.replaceAll("''", "'") : value
-}
-
-/** Returns the names that precede a parenthesis. Those of all called functions are among them. */
-export function calledNames(tokens: readonly Token[]): readonly string[] {
-  const isCalled = ({ kind }: Token, at: number) =>
-    (kind === 'word' || kind === 'name') && syntaxOf(tokens[at + 1]) === '('
-  return tokens.filter(isCalled).map(({ value }) => value)
 }
 
 /** Splits a script as psql does. Each statement has at least one token, and lacks its semicolon. */

@@ -1,9 +1,10 @@
 /**
  * A query is not atomic: another one can take its snapshot before the first commits, or commit between two of its statements.
- * That is why `INSERT … WHERE NOT EXISTS` can insert twice. To let such races happen, a query pauses at those points.
+ * That is why `INSERT … WHERE NOT EXISTS` can insert twice, and why `CREATE … IF NOT EXISTS` can fail.
+ * To let such races happen, a query pauses at those points.
  */
-import { calledNames, codeOf, splitStatements, syntaxOf, type Token, tokenize } from '#sim/postgres/lexer'
-import { Fields, type Frame, frame } from '#sim/postgres/wire'
+import { type Parser, PLAIN_WRITE, type Statement } from '#sim/postgres/parser'
+import { Fields, type Frame, frame, readQuery } from '#sim/postgres/wire'
 
 /** In simulated time. It is similar to a packet's latency. */
 export const PAUSE_MS = 3
@@ -11,12 +12,11 @@ export const PAUSE_MS = 3
 /** A script with more statements probably loads data, and would take long. */
 const PAUSES_MAX = 20
 /** A pause takes a snapshot, so it may follow only these statements, which have taken one already. */
-const USES_DATA = /^(?:select|insert|update|delete|merge|with|call|do|execute)$/
-/** Keywords and built-in functions that often precede a parenthesis. Any other name may be a function that writes. */
-const NEVER_WRITES = /^(?:select|from|join|on|where|and|or|not|in|any|exists|count|sum|min|max|coalesce|lower|now)$/
-const DDL = /^\s*(?:create|alter)\s+(?!temp)\w/i
-/** Text whose meaning depends on `standard_conforming_strings` or `client_encoding`, so the lexer may misread it. */
-const AMBIGUOUS = /\\'|\uFFFD/
+const USES_DATA = /^(?:Select|Insert|Update|Delete|Merge|Call|Do|Execute)Stmt$/
+const CREATES = /^(?:Create\w*|Index|View|Define|CompositeType|Rule)Stmt$/
+const DDL = /^(?:e?'|\$\w*\$)?\s*(?:create|alter)\s+(?!temp)["\w]/
+/** Common built-in functions. Any other one may write. */
+const NEVER_WRITES = /^(?:count|sum|min|max|lower|now)$/
 
 /** How a batch is sent. */
 export interface Plan {
@@ -25,23 +25,32 @@ export interface Plan {
   readonly rest?: readonly Frame[]
   /** Whether a simple query is sent in the extended protocol, where it is Sync that commits. */
   readonly isConverted?: boolean
-  /** Whether it creates an object, and commits before the pause. Otherwise, replicas that start together would collide. */
+  /** Whether it creates an object, and commits before the pause, so that it can't collide. */
   readonly isAtomicDdl?: boolean
 }
 
+/** Which queries pause. Replicas that start together can collide in a `CREATE`, so that pauses only with the option `harsh`. */
+export type Pausing = 'none' | 'without-ddl' | 'all'
+
 /** `sql` is what the batch executes. */
-export function planPauses(batch: readonly Frame[], sql: string, isAutocommit: boolean): Plan {
+export function planPauses(
+  parser: Parser,
+  batch: readonly Frame[],
+  sql: string,
+  isAutocommit: boolean,
+  pausing: Pausing,
+): Plan {
   const [first, last] = [batch[0], batch.at(-1)]
-  if (!isAutocommit && !sql.includes(';')) return { first: batch }
-  const statements = splitStatements(sql)
-  if (statements.some(createsObject))
+  if (pausing === 'none' || (!isAutocommit && (first?.type !== 'Q' || !sql.includes(';')))) return { first: batch }
+  const isPlainWrite = PLAIN_WRITE.test(sql)
+  const statements = isPlainWrite ? [] : (parser.parse(sql) ?? [])
+  if (pausing === 'without-ddl' && statements.some((each) => createsObject(parser, each)))
     return isAutocommit ? { first: batch, rest: [], isAtomicDdl: true } : { first: batch }
   if (first?.type === 'Q' && statements.length > 1)
-    return { first: AMBIGUOUS.test(sql) ? batch : [frame('Q', withPauses(sql, statements))] }
-  if (!isAutocommit || !statements.some(mayWrite)) return { first: batch }
+    return { first: [readQuery(first).withSql(withPauses(sql, statements))] }
+  if (!isAutocommit || !(isPlainWrite || statements.some(mayWrite))) return { first: batch }
   if (last?.type === 'S') return { first: batch.with(-1, frame('H')), rest: [last] }
-  const lacksParameters = statements[0]?.some((token) => syntaxOf(token).startsWith('$'))
-  if (first?.type !== 'Q' || lacksParameters) return { first: batch }
+  if (first?.type !== 'Q' || (statements[0]?.hasParameters && !statements[0].routine)) return { first: batch }
   const parse = frame('P', '', new Fields(first).take(), new Uint8Array(2))
   const steps = [parse, frame('B', '', '', new Uint8Array(6)), frame('D', 'P'), frame('E', '', 0), frame('H')]
   return { first: steps, rest: [frame('S')], isConverted: true }
@@ -53,28 +62,27 @@ export function asSimpleReplies(replies: readonly Frame[]): Frame[] {
   return replies.filter(({ type }) => !hidden.includes(type))
 }
 
-/** Whether a statement, or its `DO` block, creates something that other sessions see. */
-export function createsObject(tokens: readonly Token[]): boolean {
-  const [verb, noun] = [syntaxOf(tokens[0]), syntaxOf(tokens[1])]
-  if (verb === 'do') return tokens.some((token) => token.kind === 'string' && hasDdl(tokenize(codeOf(token))))
-  return verb === 'create' && !noun.startsWith('temp')
+/** Whether a statement, or its `DO` block, creates something that other sessions see. A string counts only next to `EXECUTE`. */
+export function createsObject(parser: Parser, { kind, isTemporary, body }: Statement): boolean {
+  if (kind !== 'DoStmt') return CREATES.test(kind) && !isTemporary
+  const words = parser.scan(body?.code ?? '').map(({ text }) => text)
+  const executes = words.includes('execute')
+  return words.some((text, at) => (executes || /^\w+$/.test(text)) && DDL.test(`${text} ${words[at + 1]}`))
 }
 
-/** Whether a block contains `CREATE` or `ALTER`. A string counts only if the block uses `EXECUTE`. */
-function hasDdl(block: readonly Token[]): boolean {
-  const executes = block.some((token) => syntaxOf(token) === 'execute')
-  return block.some((token, at) =>
-    DDL.test(executes && token.kind === 'string' ? token.value : `${syntaxOf(token)} ${syntaxOf(block[at + 1])}`),
-  )
+/** A statement may end in a line comment. */
+function withPauses(sql: string, statements: readonly Statement[]): string {
+  const paused = statements.filter(isPausable).slice(-PAUSES_MAX)
+  const cuts = [0, ...paused.map(({ end }) => end)]
+  return cuts.map((start, index) => sql.slice(start, cuts[index + 1])).join('\n;call pg_catalog.sim_pause()')
 }
 
-function withPauses(sql: string, statements: readonly (readonly Token[])[]): string {
-  const paused = statements.filter(([verb]) => USES_DATA.test(syntaxOf(verb))).slice(-PAUSES_MAX)
-  const cuts = [0, ...paused.map((tokens) => tokens.at(-1)?.end)]
-  return cuts.map((start, index) => sql.slice(start, cuts[index + 1])).join(';call pg_catalog.sim_pause()')
+function isPausable({ kind, isTemporary }: Statement): boolean {
+  return USES_DATA.test(kind) || (CREATES.test(kind) && !isTemporary)
 }
 
-function mayWrite(tokens: readonly Token[]): boolean {
-  const verb = syntaxOf(tokens[0])
-  return verb === 'select' ? calledNames(tokens).some((name) => !NEVER_WRITES.test(name)) : USES_DATA.test(verb)
+function mayWrite(statement: Statement): boolean {
+  const { kind, writes, calls } = statement
+  if (kind !== 'SelectStmt') return isPausable(statement)
+  return writes.length > 0 || calls.some((name) => !NEVER_WRITES.test(name))
 }

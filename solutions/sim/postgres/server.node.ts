@@ -1,11 +1,13 @@
 /** A private PostgreSQL server, which listens only on a socket in its own temporary folder, and ends with this process. */
 import { execFileSync, spawn } from 'node:child_process'
-import { existsSync, fchmodSync, openSync, statfsSync, writeSync } from 'node:fs'
+import { chmodSync, existsSync, fchmodSync, openSync, renameSync, statfsSync, writeFileSync, writeSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import { Backend } from '#sim/postgres/backend.node'
-import { CATALOG_SQL, formatTurn, TURN_FILE, type Turn } from '#sim/postgres/catalog'
+import { CATALOG_SQL, formatTurn, REWRITTEN_FILE, TURN_FILE, type Turn } from '#sim/postgres/catalog'
+import { loadLibpgQuery } from '#sim/postgres/libpg-query.node'
 import { PREPARE_WAITS } from '#sim/postgres/locks.node'
+import { Parser } from '#sim/postgres/parser'
 import { findPrograms, INSTALL_ADVICE } from '#sim/postgres/programs.node'
 import type { Routines } from '#sim/postgres/routines'
 import { TIMEOUTS } from '#sim/postgres/timeouts'
@@ -54,6 +56,9 @@ read -r line`
 
 export class PostgresServer {
   readonly folder: string
+  /** The folder of the installed programs. */
+  readonly programs: string
+  readonly parser: Parser
   /** The major version. */
   readonly version: number
   /** The simulator's own connection. It holds no lock or snapshot in a test's database. */
@@ -68,12 +73,15 @@ export class PostgresServer {
   /** The server forks a backend as soon as a socket connects, but no query can see it until it has logged in. */
   #spare: { readonly backend: Backend; readonly sinceMs: number } | undefined
 
-  private constructor(folder: string, version: number) {
+  private constructor(folder: string, programs: string, version: number, parser: Parser) {
+    this.programs = programs
+    this.parser = parser
     this.folder = folder
     this.version = version
     this.admin = this.connect()
     this.#turnFile = openSync(join(folder, TURN_FILE), 'wx')
     fchmodSync(this.#turnFile, 0o644) // the server may run as another user
+    this.setRewritten('', '')
   }
 
   static async start(): Promise<PostgresServer> {
@@ -81,8 +89,8 @@ export class PostgresServer {
     const banner = execFileSync(join(programs, 'postgres'), ['--version'], { encoding: 'utf8' }).trim()
     const version = Number(/\d+/.exec(banner)?.[0])
     if (!(version >= VERSION_MIN)) throw new Error(`sim.postgres found "${banner}" in ${programs}. ${INSTALL_ADVICE}`)
-    const { folder, stop } = await launch(programs, SETTINGS)
-    const server = new PostgresServer(folder, version)
+    const [{ folder, stop }, library] = await Promise.all([launch(programs, SETTINGS), loadLibpgQuery()])
+    const server = new PostgresServer(folder, programs, version, new Parser(library))
     void server.admin.closed.then(stop)
     await server.inDatabase('template1', (backend) =>
       backend.query(
@@ -119,6 +127,14 @@ export class PostgresServer {
     } finally {
       await backend.terminate()
     }
+  }
+
+  /** Answers a backend that waits to execute dynamic SQL. It must not read half a file. */
+  setRewritten(md5: string, sql: string): void {
+    const path = join(this.folder, REWRITTEN_FILE)
+    writeFileSync(`${path}.new`, md5 + sql)
+    chmodSync(`${path}.new`, 0o644)
+    renameSync(`${path}.new`, path)
   }
 
   setTurn(turn: Turn, sessions: readonly number[] = []): void {

@@ -2,15 +2,18 @@
 
 import type { Backend } from '#sim/postgres/backend.node'
 import { Exchange } from '#sim/postgres/exchange'
-import { asSimpleReplies, PAUSE_MS, type Plan, planPauses } from '#sim/postgres/pauses'
+import type { Parser } from '#sim/postgres/parser'
+import { asSimpleReplies, PAUSE_MS, type Pausing, type Plan, planPauses } from '#sim/postgres/pauses'
 import { type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
 import { isTimeout, parseTimeoutMs, TIMEOUTS, type Timeout } from '#sim/postgres/timeouts'
-import { Fields, type Frame, FrameReader, frame, noticeFields, readBind, rowsOf } from '#sim/postgres/wire'
+import { Fields, type Frame, FrameReader, frame, noticeFields, readBind, readQuery, rowsOf } from '#sim/postgres/wire'
 
 const UNKNOWN_ROLE = /^role .* does not exist$/
 const OWN_NAME = 'quorum/sim'
 const TO_SAVEPOINT = /\brollback\s+(?:\w+\s+)?to\b/i
 const TAKES_LOCK = /pg_\w*advisory|\block\s/i
+/** The line that one of the functions in `catalog` adds to an error's context. */
+const OWN_CONTEXT = /^PL\/pgSQL function (?:sim_\w+|current_setting)\(.*\n?/gm
 
 /** `SHOW` takes no snapshot, and a named statement leaves the client's unnamed one alone. */
 const SHOW_TIMEOUTS = Object.keys(TIMEOUTS).flatMap((name) => [
@@ -56,24 +59,30 @@ export class Session {
   idleSinceMs = 0
   /** `transactionMs` and `statementMs` as times of day, which a later jump of the clock doesn't change. */
   readonly timestamps = { transactionMs: 0, statementMs: 0 }
-  /** Whether other sessions get a turn in the middle of its queries. */
-  pauses = true
   /** What the current batch executes. */
   sql = ''
+  /** The server's summary of the last completed statement, such as `INSERT 0 1`. */
+  lastTag = ''
   /** The kind of the first object that the current batch has created. */
   created: string | undefined
+  /** Whether it loads the SQL of `init`, which has no timeouts and whose sleeps take no time. */
+  isScript = false
+  /** Whether `standard_conforming_strings` is off. */
+  hasEscapes = false
   #plan: Plan | undefined
   /** The part of the plan that has not been scheduled yet. */
   #rest: readonly Frame[] | undefined
   #isInPauseCall = false
   readonly #seed: number
+  readonly #pausing: Pausing
   readonly #timeoutsMs = new Map<string, number>()
 
   /** `seed` is between 0 and 1. */
-  constructor(id: number, host: string, seed: number) {
+  constructor(id: number, host: string, seed: number, pausing: Pausing) {
     this.id = id
     this.host = host
     this.#seed = seed
+    this.#pausing = pausing
   }
 
   /** Connects to `database`, whichever the client names. A user for whom there is no role becomes the superuser. */
@@ -86,10 +95,16 @@ export class Session {
       greeting = await backend.start({ ...parameters, user: SUPERUSER })
     }
     this.backend = backend
+    for (const reply of greeting) this.#noteSetting(reply)
     this.output.push(...greeting.map((reply) => (reply.type === 'K' ? frame('K', this.id, 0) : reply).bytes))
     const shows = Object.keys(TIMEOUTS).map((name) => `show sim.${name}`)
     await this.#readTimeouts([frame('Q', [`set seed = ${this.#seed}`, ...shows].join(';'))])
     return backend
+  }
+
+  #noteSetting(reply: Frame): void {
+    const fields = new Fields(reply)
+    if (reply.type === 'S' && fields.text() === 'standard_conforming_strings') this.hasEscapes = fields.text() === 'off'
   }
 
   async #readTimeouts(requests = [...SHOW_TIMEOUTS, frame('S')]): Promise<void> {
@@ -105,20 +120,20 @@ export class Session {
   /** Returns whether the value is valid. */
   configure(name: string, value: string): boolean {
     const lengthMs = parseTimeoutMs(value)
-    if (lengthMs !== undefined) this.#timeoutsMs.set(name, lengthMs)
+    if (lengthMs !== undefined && !this.isScript) this.#timeoutsMs.set(name, lengthMs)
     return lengthMs !== undefined
   }
 
   /** Returns the part of a batch that is to be sent now. */
-  beginBatch(batch: readonly Frame[], nowMs: number, clockOffsetMs: number): readonly Frame[] {
+  beginBatch(parser: Parser, batch: readonly Frame[], nowMs: number, clockOffsetMs: number): readonly Frame[] {
     const { exchange } = this
     this.statementMs = nowMs
     this.timestamps.statementMs = nowMs + clockOffsetMs
     if (exchange.isIdle) this.#beginTransaction()
     this.sql = batch.flatMap((request) => this.#sqlOf(request) ?? []).join('\n;')
-    this.#plan = this.pauses ? planPauses(batch, this.sql, exchange.isAutocommit) : { first: batch }
-    this.#rest = this.#plan.rest
+    this.#plan = planPauses(parser, batch, this.sql, exchange.isAutocommit, this.#pausing)
     this.created = undefined
+    this.#rest = this.#plan.rest
     return this.#plan.first
   }
 
@@ -129,7 +144,7 @@ export class Session {
 
   #sqlOf(request: Frame): string | undefined {
     if (request.type === 'B') return this.statements.get(readBind(request).statement)
-    return request.type === 'Q' ? new Fields(request).text() : undefined
+    return request.type === 'Q' ? readQuery(request).sql : undefined
   }
 
   /** Called when the backend has reached a pause between two statements. The client doesn't see that call's result. */
@@ -167,7 +182,8 @@ export class Session {
       return
     }
     if (this.#plan?.isConverted) this.#held = asSimpleReplies(this.#held)
-    if (this.setsTimeouts && this.exchange.isReady && this.exchange.status !== 'E') await this.#readTimeouts()
+    if (this.setsTimeouts && !this.isScript && this.exchange.isReady && this.exchange.status !== 'E')
+      await this.#readTimeouts()
   }
 
   /** Moves the replies to the output, unless their batch is unfinished. */
@@ -186,10 +202,12 @@ export class Session {
       const tag = new Fields(reply).text()
       if (tag === 'COMMIT' || (tag === 'ROLLBACK' && !TO_SAVEPOINT.test(this.sql))) this.#beginTransaction()
       this.isListening ||= tag === 'LISTEN'
+      this.lastTag = tag
     }
     this.exchange.onReply(reply)
+    if (reply.type === 'S') this.#noteSetting(reply)
     if (reply.type === 'T' && this.setsTimeouts) this.#held.push(withoutPrefix(reply))
-    else this.#held.push(reply.type === 'E' ? (this.cancelReason ?? reply) : reply)
+    else this.#held.push(reply.type === 'E' ? (this.cancelReason ?? withoutOwnContext(reply)) : reply)
   }
 
   /** A timeout that is disabled is due at `Infinity`. */
@@ -223,6 +241,14 @@ function parametersOf(startup: readonly string[]): Readonly<Record<string, strin
   }
   parameters.delete('host') // postgres.js passes it on from the URL that `init` receives
   return Object.fromEntries(parameters)
+}
+
+function withoutOwnContext(error: Frame): Frame {
+  const { W: context = '' } = noticeFields(error)
+  const rest = context.replace(OWN_CONTEXT, '').trimEnd()
+  if (rest === context.trimEnd()) return error
+  const fields = new Fields(error).texts().flatMap((field) => (!field.startsWith('W') ? field : rest ? `W${rest}` : []))
+  return frame('E', ...fields, '')
 }
 
 /** `SHOW` names its column after the setting. */

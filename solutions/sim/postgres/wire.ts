@@ -59,6 +59,24 @@ export function rowsOf(replies: readonly Frame[]): readonly (readonly string[])[
   return rows.map((row) => new Fields(row).values().map((value) => decoder.decode(value)))
 }
 
+/** Reads a Query or a Parse message. `withSql` builds the same message with other SQL, in which unchanged text keeps its bytes. */
+export function readQuery(request: Frame): { name: string | undefined; sql: string; withSql(sql: string): Frame } {
+  const fields = new Fields(request)
+  const names = request.type === 'P' ? [fields.text()] : []
+  const body = fields.take()
+  const end = body.indexOf(0)
+  if (end < 0) throw new ProtocolViolation('invalid message format')
+  const [bytes, rest] = [body.subarray(0, end), body.subarray(end)]
+  const text = decoder.decode(bytes)
+  const isUtf8 = !text.includes('\uFFFD')
+  const encode = (sql: string) => (isUtf8 ? encoder.encode(sql) : Uint8Array.from(sql, (each) => each.charCodeAt(0)))
+  return {
+    name: names[0],
+    sql: isUtf8 ? text : Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''),
+    withSql: (sql) => frame(request.type, ...names, encode(sql), rest),
+  }
+}
+
 /** Reads a Bind message. An undefined parameter is `NULL`. */
 export function readBind(bind: Frame): { portal: string; statement: string; values: (Uint8Array | undefined)[] } {
   const fields = new Fields(bind)

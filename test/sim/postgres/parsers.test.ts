@@ -3,7 +3,9 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Exchange } from '#sim/postgres/exchange'
 import { splitStatements } from '#sim/postgres/lexer'
+import { loadLibpgQuery } from '#sim/postgres/libpg-query.node'
 import { PostgresMessageTypes } from '#sim/postgres/message-type'
+import { Parser } from '#sim/postgres/parser'
 import { createsObject } from '#sim/postgres/pauses'
 import { findPrograms } from '#sim/postgres/programs.node'
 import { rewrite } from '#sim/postgres/rewrite'
@@ -11,6 +13,7 @@ import { Routines } from '#sim/postgres/routines'
 import { concatenate, errorFrame, FrameReader, frame } from '#sim/postgres/wire'
 
 const FUZZING = { seed: 1, numRuns: 300 }
+const parser = new Parser(await loadLibpgQuery())
 
 test.each([
   `select 'it''s current_date', E'\\' current_date', $a$ $$ current_date $a$, "current_date", écurrent_date`,
@@ -18,33 +21,32 @@ test.each([
   'select 1 current_date',
   'do $$ declare current_time timestamptz; begin current_time := now(); end $$',
   'update jobs set lock_timeout = 5',
+  'select $é$ $è$ current_date $è$ $é$',
+  'do $$ begin revoke grant option for execute on function f from clerk; end $$',
+  `create function f() returns text language plperl as 'return current_date'`,
   `do $$ begin insert into notes values ('set lock_timeout = 5; current_date'); end $$`,
 ])('data, names and comments are not rewritten: %s', (sql) => {
-  expect(rewrite(sql)).toMatchObject({ sql, timeouts: [] })
+  expect(rewrite(parser, sql)).toMatchObject({ sql, timeouts: [] })
 })
 
 test.each([
   `create function f() returns text as 'select ''a'' || @' language sql`,
-  `do $$ begin execute 'select ' || '@'; end $$`,
-  `do $$ begin q := 'select @'; execute q; end $$`,
-  `do $$ begin execute format('select @ from %I', 'a'); end $$`,
-])('a keyword in quoted code is rewritten: %s', (sql) => {
-  expect(rewrite(sql.replace('@', 'CURRENT_DATE')).sql).toBe(sql.replace('@', '"current_date"()'))
+  `select '🍵é', @, system_user from system_user`,
+  `do e'begin\\n perform \\'a\\', @; end'`,
+  `do $$ declare r t%rowtype; begin r.at := @; end $$`,
+  `do $$ begin select 1 as current_time, @ into a, b; end $$`,
+])('a keyword in code is rewritten: %s', (sql) => {
+  expect(rewrite(parser, sql.replace('@', 'CURRENT_DATE')).sql).toBe(sql.replace('@', ' "current_date"()'))
 })
 
 test.each([
   ['select a into x from t; select b into y from u', ['races between its queries']],
   ['update t set a = 1; update u set a = 2', ['races between its queries']],
   ['if (select n from s) > 0 then update s set n = n - 1; end if', ['races between its queries']],
-  [`delete from t where at <= 'yesterday'`, [`'yesterday', probably`]],
-  [`x := timestamp 'now'`, [`'now', probably`]],
-  [`x := 'at < current_date'; execute 'delete from t where ' || x`, ['CURRENT_DATE in dynamic SQL']],
   ['perform pid from pg_locks', ['the column pid']],
   ['update t set a = 1; insert into log values (extract(epoch from now()), a is distinct from b)', []],
-  [`if period = 'today' or period <> 'tomorrow' then return json_build_object('now', x ->> 'now'); end if`, []],
-  [`execute 'select current_date'; raise notice 'current_date'`, []],
 ])('a function gets its warnings only once it is called, even indirectly: %s', (body, expected) => {
-  const routines = new Routines()
+  const routines = new Routines(parser)
   const schema = `create function public.f() as $$ begin ${body}; end $$; create procedure "P"() as 'select f()'`
   expect(routines.observe(`${schema}; grant all on function f() to clerk; select f from t`)).toEqual([])
   expect(routines.observe('call "P"()')).toEqual(expected.map((text) => expect.stringContaining(text)))
@@ -57,8 +59,8 @@ test.each([
   ['-- create the order\n insert into orders values (1)', false],
   [`raise 'create failed'`, false],
   [`execute q; raise 'cannot create order'`, false],
-])('only DDL keeps a DO block from racing: %s', (body, expected) => {
-  expect(splitStatements(`do $$ begin ${body}; end $$`).map(createsObject)).toEqual([expected])
+])('a DO block counts as DDL only if it creates or alters an object: %s', (body, expected) => {
+  expect(parser.parse(`do $$ begin ${body}; end $$`)?.map((each) => createsObject(parser, each))).toEqual([expected])
 })
 
 test('a script is not split inside a rule or an atomic body', () => {
@@ -83,7 +85,7 @@ test('rewriting any text changes nothing but the keywords', () => {
     ';',
     'é',
   )
-  const isRestored = (sql: string) => rewrite(sql).sql.replaceAll('"localtime"()', 'localtime') === sql
+  const isRestored = (sql: string) => rewrite(parser, sql).sql.replaceAll(' "localtime"()', 'localtime') === sql
   expect(fc.check(fc.property(fc.string({ unit, maxLength: 12 }), isRestored), FUZZING).counterexample).toBeNull()
 })
 

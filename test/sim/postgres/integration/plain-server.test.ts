@@ -1,18 +1,40 @@
 /** Compares `sim.postgres` with a server that has PostgreSQL's own functions, timers and default settings. */
+import { execFileSync } from 'node:child_process'
+import fc from 'fast-check'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { findPrograms } from '#sim/postgres/programs.node'
 import { launch } from '#sim/postgres/server.node'
 import { ANOMALIES, FEATURES, SCHEMA, transcripts } from '../interleavings.ts'
 import { connect, withDatabase } from '../support.ts'
+import { readTexts, TEXT_CASE, TEXT_SCHEMA } from '../texts.ts'
+
+/** A database with what a dump has to carry: owners, privileges, settings, rows, sequences and stored code. */
+const SHOP = String.raw`create table items (id serial primary key, name text, day date default current_date);
+  insert into items (name, day) values (e'O\'Brien; \\.\n\\connect x\r\n\t🍵\uFFFD', '2020-02-29'), ('today', null), (null, 'infinity');
+  create view fresh as select * from items where day = current_date;
+  create function stamp() returns trigger language plpgsql as $$ declare copy items%rowtype;
+    begin copy.day := current_date; new.name := copy.day; return new; end $$;
+  create trigger stamp before insert on items for each row execute function stamp();
+  grant select on items to auditor`
 
 let plainUrl = ''
+let dump = (_program: string, ..._flags: string[]) => ''
 
 beforeAll(async () => {
   const { folder, stop } = await launch(findPrograms(process.env, process.platform), ['listen_addresses=', 'port=5432'])
   plainUrl = `postgres://postgres@localhost:5432/postgres?host=${folder}`
   const client = await connect(plainUrl)
-  await client.query(SCHEMA)
-  await client.end()
+  await client.query(`${SCHEMA}; ${TEXT_SCHEMA}; create role shop login; create role auditor`)
+  await client.query('create database shop owner shop')
+  await client.query(`alter database shop set default_transaction_isolation = serializable;
+    alter role shop in database shop set statement_timeout = '7s'; alter role shop set work_mem = '5MB'`)
+  const owner = await connect(`postgres://shop@localhost:5432/shop?host=${folder}`)
+  await owner.query(SHOP)
+  await Promise.all([client.end(), owner.end()])
+  dump = (program, ...flags) =>
+    execFileSync(program, ['-h', folder, '-p', '5432', '-U', 'postgres', ...flags], {
+      encoding: 'utf8',
+    })
   return stop
 }, 180_000)
 
@@ -31,6 +53,40 @@ describe('like a plain server, sim.postgres', { timeout: 180_000 }, () => {
     const anomalies = Object.entries(ANOMALIES)
     const seen = await compare(level, Object.fromEntries(anomalies.map(([name, { steps }]) => [name, steps])))
     expect(anomalies.filter(([name, { sign }]) => sign.test(seen[name] ?? '')).map(([name]) => name)).toEqual(allowed)
+  })
+
+  test("never changes a user's text", async () => {
+    const cases = fc.sample(TEXT_CASE, { seed: 1, numRuns: 100 })
+    const plain = await readTexts(plainUrl, cases)
+    expect(plain.map(({ found }) => found)).toEqual(cases.map(({ text }) => text))
+    expect(await withDatabase(TEXT_SCHEMA, () => readTexts('postgres://postgres@db/db', cases))).toEqual(plain)
+  })
+
+  test.each([
+    ['pg_dump shop', 'read committed; 0; 4MB'],
+    ['pg_dump --create --clean --if-exists shop', 'serializable; 7s; 4MB'],
+    ['pg_dumpall', 'serializable; 7s; 5MB'],
+  ])('loads the output of %s', async (command, settings) => {
+    const [program = '', ...flags] = command.split(' ')
+    const seen = await withDatabase(dump(program, ...flags), async () => {
+      const db = await connect('postgres://shop@db/shop')
+      return [
+        await db.ask('table items'),
+        await db.ask('insert into items default values; table fresh; create table added ()'),
+        await db.ask(`select current_user, has_table_privilege('auditor', 'items', 'select')`),
+        await db.ask('show transaction_isolation; show statement_timeout; show work_mem'),
+      ]
+    })
+    expect(seen).toEqual([
+      "1,O'Brien; \\.\n\\connect x\r\n\t🍵\uFFFD,2020-02-29 2,today, 3,,infinity",
+      'INSERT 1; 4,2030-01-01,2030-01-01; CREATE',
+      'shop,t',
+      settings,
+    ])
+  })
+
+  test('keeps an init script from connecting to another server', async () => {
+    await expect(withDatabase(`\\connect ${plainUrl}`, async () => {})).rejects.toThrow('only_to_sim_postgres')
   })
 
   test('grants locks, ends waits and evaluates the clock keywords', async () => {

@@ -39,6 +39,66 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(seen).toEqual(['2030-01-01 00:02:00+00', '2030-01-02,2029-12-31 23:59:59+00'])
   })
 
+  test("strings such as 'now' are simulated wherever they become a time, and are text elsewhere", async () => {
+    const cases: [sql: string, expected: string, values?: string[]][] = [
+      ['update orders set item = $1, at = $2 returning item, at = now()', 'today,t', ['today', 'NOW()']],
+      [
+        `select 'now'::text::timestamp = localtimestamp, 'now'::time = localtime, 'now'::timetz = current_time`,
+        't,t,t',
+      ],
+      [
+        `select '{yesterday,tomorrow}'::date[], 'today 12:30'::timestamp`,
+        '{2029-12-31,2030-01-02},2030-01-01 12:30:00',
+      ],
+      [`select lower('[now,)'::tstzrange) = now()`, 't'],
+      [
+        `create temp table a (at date default 'today'); insert into a default values returning at`,
+        'CREATE; 2030-01-01',
+      ],
+      [`begin; set local timezone = 'America/Lima'; select 'today'::date; commit`, 'BEGIN; SET; 2029-12-31; COMMIT'],
+      [`begin; truncate cache; insert into cache values ('Now') returning *; commit`, 'BEGIN; TRUNCATE; Now; COMMIT'],
+      [`select evaluate('current_' || 'date'), evaluate('''current_date''')`, '2030-01-01,current_date'],
+      ['update stamps set id = 2 returning id, at = now()', '2,t'],
+      [`select 'nowhere'::date`, 'error 22007'],
+    ]
+    const init = `${INIT}; create extension moddatetime; create table stamps as select 1 as id, now() as at;
+      create trigger touch before update on stamps for each row execute function moddatetime(at);
+      create function evaluate(code text, out result text) language plpgsql as $$ begin execute 'select ' || code into result; end $$`
+    const seen = await withDatabase(init, async () => {
+      const db = await connect()
+      const results: string[] = []
+      for (const [sql, , values] of cases) results.push(await db.ask(sql, values))
+      return results
+    })
+    expect(seen).toEqual(cases.map(([, expected]) => expected))
+  })
+
+  test.each([
+    ['create table if not exists jobs (); create index if not exists by_id on orders (id)', ['error 23505']],
+    ['create schema if not exists jobs', ['error 23505']],
+    ['do $$ begin create type mood as enum (); exception when duplicate_object then end $$', ['error 23505']],
+    ['select pg_advisory_xact_lock(1); create schema if not exists jobs', []],
+  ])('with harsh, two connections collide unless they take a lock: %s', async (sql, expected) => {
+    const errors = new Set<string>()
+    const { warnings } = await simulate({ ...CALM, harsh: true }, (sim) => {
+      sim.postgres('db', { init: INIT })
+      sim.client('ada', async () => {
+        const results = await Promise.all([await connect(), await connect()].map((db) => db.ask(sql)))
+        for (const result of results) if (result.startsWith('error')) errors.add(result)
+      })
+    })
+    expect({ errors: [...errors], warnings }).toEqual({ errors: expected, warnings: [] })
+  })
+
+  test('an init script has the commands of psql, a running clock, and the settings of its database', async () => {
+    const init = String.raw`\set price 120
+      create database shop; alter database shop set work_mem = '5MB'; alter database db set work_mem = '6MB';
+      select 'create table prices (cents int, since timestamptz primary key default now())' \gexec
+      insert into prices values (100); select pg_sleep(3600); insert into prices values (:price)`
+    const sql = 'select cents, since < now() from prices order by since desc limit 1; show work_mem'
+    expect(await withDatabase(init, async () => (await connect()).ask(sql))).toBe('120,t; 5MB')
+  })
+
   test('each run starts from the state after init, and its random values depend only on its seed', async () => {
     const values = new Set<string>()
     await simulate(CALM, (sim) => {
@@ -167,7 +227,8 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
   })
 
   test('the summary of a pass says what was not simulated', async () => {
-    const init = `create table a (at date); create function stamp() returns trigger language plpgsql as $$ begin new.at := 'now'; return new; end $$;
+    const init = `create table a (at date); create function stamp() returns trigger language plpgsql as $$
+      begin perform pid from pg_locks; delete from a; return new; end $$;
       create trigger stamp before insert on a for each row execute function stamp()`
     const { warnings } = await simulate({ ...CALM, seeds: 4 }, (sim) => {
       sim.postgres('db', { init })
@@ -179,16 +240,15 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
           'select pg_advisory_xact_lock(1); create schema if not exists locked',
           'create table if not exists b ()',
           'insert into a default values',
-          `create temp table c (at date); insert into c values ('today')`,
         ])
           await Promise.all(both.map((db) => db.query(sql)))
       })
     })
     expect(warnings.toSorted()).toMatchInlineSnapshot(`
       [
-        "in db, the function stamp contains 'now', probably as a time, which is not simulated",
-        "in db, the string 'today' was used with a temporary or new table. If it is a time, it read the real clock",
-        "in db, two connections created the same table at once. On a real server, one can fail unless both take a lock first",
+        "in db, the function stamp contains the column pid of pg_stat_activity or pg_locks, which is not simulated",
+        "in db, the function stamp ran without interruption, so races between its queries were not tested",
+        "in db, two connections created the same table at once. On a real server, one can fail unless both take a lock first. Set harsh: true to test that",
       ]
     `)
   })
@@ -261,16 +321,6 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
 
   test.each([
     ['select txid_current()', [], /runs first differ.*db used txid_current/s],
-    ['update orders set item = $1, at = $2', ['today', 'NOW()'], /ada used the string 'NOW\(\)' as a time/],
-    [`select 'now'::text::date`, [], /the string 'now'/],
-    [`create table a (at date default 'today')`, [], /the string 'today'/],
-    [`select '[now,)'::tstzrange`, [], /the string '\[now,\)'/],
-    [`do $$ begin perform cast('now' as date); exception when others then end $$`, [], /ada used the string 'now'/],
-    [
-      `create function f() returns date as 'select ''today''::date' language sql; select f()`,
-      [],
-      /ada used the string 'today'/,
-    ],
     ['select pg_blocking_pids(1)', [], /ada used pg_blocking_pids/],
     ['select pid from pg_stat_activity', [], /ada used the column pid/],
   ])('what cannot repeat fails, even if the client ignores errors: %s', async (sql, values, expected) => {
@@ -311,12 +361,16 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
       'the init of sim.postgres("db") failed: line 3: syntax error at or near "tabel"',
     ],
     ['begin; create table a ()', 'does not commit'],
-    ['\\i other.sql', 'is a command of psql'],
-    ['create table a (b int); copy a from stdin;\n1\n\\.', 'pg_dump --inserts'],
+    ['\\i other.sql', 'line 1: other.sql: No such file'],
+    ['create table a (b int); copy a from stdin;\n1\nx\n\\.', 'COPY a, line 2, column b'],
+    ['select 1;\nalter system set work_mem = 64', 'line 2: it used ALTER SYSTEM'],
+    ['grant all on schema public to clerk', 'role "clerk" does not exist'],
+    ['PGDMP\u0001\0', 'pg_restore -f'],
     [Buffer.from('select 1', 'utf16le').toString(), 'save the file as UTF-8'],
     [Buffer.from('select 1') as never, "read the file with the encoding 'utf8'"], // JavaScript can pass it
     [() => Promise.reject(new Error('getaddrinfo ENOTFOUND db.invalid')), "ignored the URL's ?host="],
     [() => Promise.reject(new Error('no such migration')), 'failed: no such migration'],
+    [() => process.exit(Number(process.stderr.write('SIGNING_KEY is missing\n'))), 'SIGNING_KEY is missing'],
   ])('a bad init is rejected with its cause: %#', async (init, expected) => {
     await expect(withDatabase(init, async () => {})).rejects.toThrow(expected)
   })
