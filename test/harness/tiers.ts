@@ -14,11 +14,9 @@ const GUARD = /^test\/(?:service\/|sim\/|minikv\/|smoke\/|(?:05|07|09)-[^/]+\/gi
 /** Guards that take too much CPU time for the fast tier, or that use a file that a reader may edit. */
 const EXCLUDED = [
   'service/auth/users-order',
+  'service/compat/shims',
   'service/health/shard-health',
-  'service/redis/scan',
   'service/replica/catching-up',
-  'service/store/decimal',
-  'service/streams/replication',
   'service/workers/event-worker',
   'service/workers/once-on-service',
   'sim/example-on-page',
@@ -26,17 +24,31 @@ const EXCLUDED = [
 
 /** Further tests of the fast tier, by their folder in `test/`. Each needs only Node and little CPU time. */
 const QUICK: Readonly<Record<string, readonly string[]>> = {
-  '05-raft/': ['open-file', 'snapshot-file', 'wal-lost-writes'],
+  '05-raft/': [
+    'known-snapshot',
+    'open-file',
+    'removed-leader',
+    'snapshot-file',
+    'stability-transcripts',
+    'transcripts',
+    'wal-lost-writes',
+  ],
   '11-transactions/': ['transaction'],
-  'service/auth/integration/': ['users-redis', 'users-watch'],
-  'service/backup/integration/': ['restore', 'stream-backup'],
+  '12-eventual-consistency/': ['given-store'],
+  'service/auth/integration/': ['credentials', 'users-redis', 'users-watch'],
+  'service/backup/integration/': ['restore', 'sharded-backup', 'stream-backup'],
   'service/client/integration/': ['resilience', 'tracing'],
+  'service/hashes/integration/': ['with-other-features'],
   'service/http/integration/': ['listener'],
+  'service/limits/integration/': ['client-memory'],
+  'service/membership/integration/': ['remove-node'],
+  'service/peers/integration/': ['peer-client'],
   'service/redis/integration/': ['rename-with-features'],
   'service/replica/integration/': ['cluster-time'],
+  'service/shards/integration/': ['cluster-topology'],
   'service/transactions/integration/': ['cluster-transactions'],
   'service/watch/integration/': ['watch-socket'],
-  'sim/integration/': ['faults', 'node-apis', 'process', 'report', 'vacuous'],
+  'sim/integration/': ['faults', 'limits', 'node-apis', 'process', 'report', 'vacuous'],
 }
 
 const QUICK_FILES = Object.entries(QUICK).flatMap(([folder, names]) =>
