@@ -63,7 +63,7 @@ describe('an election', () => {
     expect([restarted.term, restarted.votedFor, restarted.lastIndex]).toEqual([3, 'a', 3])
   })
 
-  test('a node votes once in each term, even after it has heard from the leader', () => {
+  test('a node votes once in each term, even after a heartbeat', () => {
     const node = nodeWith([])
     expect([node.grants('b', 1), node.grants('c', 1), node.grants('b', 1)]).toEqual([true, false, true])
     node.append(1, [], [])

@@ -1,4 +1,4 @@
-/** What `kv restore` promises. The cluster is a bare store behind the HTTP API, whose clock stands still. */
+/** What `kv restore` promises. The cluster is a bare store behind the HTTP API, with a fixed clock. */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
