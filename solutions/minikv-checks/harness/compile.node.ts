@@ -1,7 +1,7 @@
 /** Compiles the program under test, and the checks' workers, to JavaScript. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
-import { basename, dirname, join, posix, resolve } from 'node:path'
+import { dirname, join, posix, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type * as Esbuild from 'esbuild'
 import type { Entry } from '#minikv-checks/harness/messages'
@@ -24,20 +24,11 @@ function loadEsbuild(): typeof Esbuild {
   return createRequire(createRequire(import.meta.url).resolve('tsx'))('esbuild') // installed with tsx
 }
 
-/** Built once, because a reader's every save runs the checks again. */
-let workerFiles: readonly Esbuild.OutputFile[] | undefined
-
 /**
  * Writes the workers' files into a folder. They import only Node's modules, and start several times faster than their sources.
  * A bundle of `checkStep` expects them next to itself.
  */
 export async function writeWorkers(folder: string): Promise<void> {
-  workerFiles ??= await bundleWorkers()
-  mkdirSync(folder, { recursive: true })
-  for (const { path, contents } of workerFiles) writeFileSync(join(folder, basename(path)), contents)
-}
-
-async function bundleWorkers(): Promise<readonly Esbuild.OutputFile[]> {
   const source = (name: string) => fileURLToPath(new URL(`${name}.node.ts`, import.meta.url))
   const withoutUnused: Esbuild.Plugin = {
     name: 'without unused modules',
@@ -46,15 +37,13 @@ async function bundleWorkers(): Promise<readonly Esbuild.OutputFile[]> {
       build.onLoad({ filter: /^/, namespace: 'absent' }, () => ({ contents: UNUSED_EXPORTS }))
     },
   }
-  const { outputFiles } = await loadEsbuild().build({
+  await loadEsbuild().build({
     entryPoints: { 'minikv-worker': source('worker'), 'minikv-watchdog': source('watchdog') },
-    outdir: '.',
-    write: false,
+    outdir: folder,
     outExtension: { '.js': '.mjs' },
     ...{ bundle: true, platform: 'node', format: 'esm', target: 'node20', logLevel: 'silent' },
     plugins: [withoutUnused],
   })
-  return outputFiles
 }
 
 /**
