@@ -96,7 +96,7 @@ export class Dump {
       : `create database ${name(dbname)} owner ${role}`
   }
 
-  /** Without `--create`, a dump doesn't name the database's owner, who may create tables. The first table's owner stands in. */
+  /** Without `--create`, a dump doesn't name the database's owner, who may create tables. So the first table's owner gets that role. */
   async #adoptOwner(statement: Node, backend: Backend): Promise<void> {
     const [owner] = 'AlterTableStmt' in statement && this.#visited.size === 1 ? rolesOf(statement) : []
     if (owner === undefined) return

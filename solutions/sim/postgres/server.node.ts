@@ -129,7 +129,7 @@ export class PostgresServer {
     }
   }
 
-  /** Answers a backend that waits to execute dynamic SQL. It must not read half a file. */
+  /** Passes rewritten dynamic SQL to the backend that waits for it, which must not read half a file. */
   setRewritten(md5: string, sql: string): void {
     const path = join(this.folder, REWRITTEN_FILE)
     writeFileSync(`${path}.new`, md5 + sql)
