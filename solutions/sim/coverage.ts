@@ -23,6 +23,7 @@ const REPAIR_CALL = /\b(?:heal|resume|restart)\(/
 /** For routes, and again for statements. */
 const WARNINGS_MAX = 3
 const REPLY_LENGTH_MAX = 240
+const OUTSIDE_WORK = /child process|worker thread/
 const ANY_SUCCESS = 'a request succeeds'
 const ERROR_REMEDY = "The service's output is in the timeline. Does it lack a variable in env, or data in its store?"
 
@@ -45,6 +46,8 @@ export class Coverage {
   readonly #answered = new Map<string, number>()
   readonly #sometimes = new Map<string, number>()
   readonly #databaseWarnings = new Set<string>()
+  /** Such as `shop used a child process`. */
+  readonly #outsideWork = new Set<string>()
   readonly #unsupported = new Set<string>()
   /** The source texts of the actions of `sim.at` that have run, and of those that were skipped in some run. */
   readonly #ranActions = new Set<string>()
@@ -98,6 +101,7 @@ export class Coverage {
     this.#routes.add(messages)
     this.#statements.add(messages)
     for (const warning of outcome.databaseWarnings) this.#databaseWarnings.add(warning)
+    for (const suspect of outcome.suspects) if (OUTSIDE_WORK.test(suspect)) this.#outsideWork.add(suspect)
     for (const message of messages) {
       const command = outcome.topology.nodes.includes(message.from) ? unsupportedCommand(message) : undefined
       if (command !== undefined) this.#unsupported.add(`${message.to} sent ${command}`)
@@ -153,12 +157,15 @@ export class Coverage {
 
   get summary(): SimulationSummary {
     const exceptions = this.#exceptions.list
+    const outside = [...this.#outsideWork].map(
+      (use) => `${use}, which runs outside the simulation, so its work is not tested`,
+    )
     return {
       runs: this.#runs,
       faults: Object.fromEntries([...this.#faults].sort(([, left], [, right]) => right - left)),
       answered: Object.fromEntries(this.#answered),
       sometimes: Object.fromEntries(this.#sometimes),
-      warnings: [...this.gaps.map(({ problem }) => problem), ...this.#databaseWarnings],
+      warnings: [...this.gaps.map(({ problem }) => problem), ...this.#databaseWarnings, ...outside],
       ...(exceptions.length > 0 && { exceptions }),
     }
   }

@@ -26,7 +26,26 @@ export function patchClock(patches: Patches, realms: readonly Realm[]): void {
     host.schedule(Math.max(1, delayMs), abort, () => false)
     return controller.signal
   })
+  patchUserTiming(patches)
   patchDateHeader(patches)
+}
+
+/** Node's marks and measures read the real clock unless they are given a time, and stay until they are cleared. */
+function patchUserTiming(patches: Patches): void {
+  patches.inHosts<[name: string, options?: { startTime?: number }]>(performance, 'mark', (host, args, _, real) => {
+    const [name, options] = args
+    const mark = real(name, { ...options, startTime: options?.startTime ?? host.nowMs })
+    host.cleanups.add(() => performance.clearMarks(name))
+    return mark
+  })
+  patches.inHosts<[name: string, from?: unknown, end?: string]>(performance, 'measure', (host, args, _, real) => {
+    const [name, from, end] = args
+    const options = typeof from === 'object' ? Object(from) : { start: from }
+    const hasEnd = [end, options.end, options.duration].some((each) => each !== undefined)
+    const measure = hasEnd ? real(...args) : real(name, { ...options, end: host.nowMs })
+    host.cleanups.add(() => performance.clearMeasures(name))
+    return measure
+  })
 }
 
 /** It has no stack, which would be costly and would show only the simulator. */

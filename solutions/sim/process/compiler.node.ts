@@ -29,22 +29,29 @@ export interface Compiled {
   /** Takes the values of `PARAMETERS`, and returns Node's CommonJS wrapper or the generator that `esm.node.ts` describes. */
   readonly instantiate: (...scope: unknown[]) => (...args: unknown[]) => Iterator<unknown> | AsyncIterator<unknown>
   readonly links: Links | undefined
+  /** Whether the function needs a value for `IMPORT`. */
+  readonly usesImport: boolean
 }
 
 export class Compiler {
-  readonly #resolved = new Map<string, string>()
+  /** By the importing file, and then by the specifier. A combined key would have to be built and hashed at every `require`. */
+  readonly #resolved = {
+    import: new Map<string, Map<string, string>>(),
+    require: new Map<string, Map<string, string>>(),
+  }
   readonly #compiled = new Map<string, Compiled>()
   readonly #options = new Map<string, CompilerOptions>()
   readonly #maps = new Map<string, SourceMap>()
 
   /** Forgets the application's own files, which may have changed since the last simulation. */
   refresh(): void {
-    for (const cache of [this.#resolved, this.#compiled, this.#options, this.#maps])
+    for (const cache of [...Object.values(this.#resolved), this.#compiled, this.#options, this.#maps])
       for (const key of cache.keys()) if (!DEPENDENCY.test(key)) cache.delete(key)
   }
 
   resolve(specifier: string, parent: string, kind: LoadKind): string {
-    return cached(this.#resolved, `${kind} ${parent}\0${specifier}`, () => {
+    const known = cached(this.#resolved[kind], parent, () => new Map<string, string>())
+    return cached(known, specifier, () => {
       const mayBeAlias = TYPESCRIPT_FILE.test(parent) && !specifier.startsWith('.') && !isBuiltin(specifier)
       return (mayBeAlias && resolveAlias(specifier, this.#optionsOf(parent))) || resolveModule(specifier, parent, kind)
     })
@@ -103,7 +110,8 @@ export class Compiler {
     }
     // The wrapper takes the first line. V8 applies no offset to a `sourceURL`, so `patchStackTraces` does.
     const instantiate = compileFunction(body, PARAMETERS, { filename: file, lineOffset: map === undefined ? -1 : 0 })
-    return { instantiate: instantiate as Compiled['instantiate'], links: esm?.links } // `body` returns such a function
+    const usesImport = body.includes(IMPORT)
+    return { instantiate: instantiate as Compiled['instantiate'], links: esm?.links, usesImport } // `body` returns such a function
   }
 
   #javaScriptOf(file: string, isEsm: boolean): Transpiled {

@@ -5,6 +5,7 @@
 import os from 'node:os'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
+import { BuiltIns } from '#sim/process/built-ins.node'
 import type { ProcessFiles } from '#sim/process/files.node'
 
 /** The variables that a process inherits. Others, such as `NODE_ENV=test`, would make a run depend on its test runner. */
@@ -43,6 +44,7 @@ export function overlay(real: object, own: object, onDefine = (_key: string | sy
 
 /** Creates the overlays for one simulation, and makes their properties visible through the real objects too. */
 export class Globals {
+  readonly builtIns = new BuiltIns()
   readonly #patches: Patches
   /** The global variables whose value depends on the process. */
   readonly #variables = new Set<string>()
@@ -54,6 +56,7 @@ export class Globals {
   }
 
   create(host: HostProcess, argv: readonly string[], variables: object, { cwd, chdir }: ProcessFiles): ProcessGlobals {
+    this.builtIns.addProgram(host)
     const env = new Proxy({}, { set: (target, key, value) => Reflect.set(target, key, String(value)) })
     const inherited = Object.entries(process.env).filter(([name]) => INHERITED.test(name))
     const given = Object.entries({ ...Object.fromEntries(inherited), HOSTNAME: host.name, ...variables })

@@ -3,11 +3,13 @@ import fs from 'node:fs'
 import Module, { createRequire } from 'node:module'
 import { dirname, join, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { outsideHosts } from '#sim/host-process.node'
+import { type HostProcess, outsideHosts } from '#sim/host-process.node'
+import type { BuiltIns } from '#sim/process/built-ins.node'
 import type { Compiler } from '#sim/process/compiler.node'
 import { withEvaluators } from '#sim/process/esm.node'
 import { overlay, type ProcessGlobals } from '#sim/process/globals.node'
 import { EsModule, type ModuleRecord, type Namespace, requiredModule } from '#sim/process/module-record.node'
+import { ownModule } from '#sim/process/own-modules.node'
 import { packageNameOf } from '#sim/process/resolve.node'
 import { TYPESCRIPT_FILE } from '#sim/process/typescript.node'
 
@@ -22,25 +24,38 @@ interface CommonJsModule {
   exports: unknown
   loaded: boolean
   readonly filename: string
+  readonly path: string
   readonly children: CommonJsModule[]
+  require(specifier: string): unknown
+}
+
+/** The process that a loader belongs to, and what it shares with other processes. */
+export interface LoaderContext {
+  readonly compiler: Compiler
+  readonly builtIns: BuiltIns
+  readonly host: HostProcess
+  readonly globals: ProcessGlobals
 }
 
 export class Loader {
+  readonly #context: LoaderContext
   readonly #compiler: Compiler
   readonly #entry: string
-  readonly #globals: ProcessGlobals
-  readonly #shared: ReadonlySet<string>
+  readonly #sharedPackages: ReadonlySet<string>
   readonly #cache: Record<string, CommonJsModule | undefined> = Object.create(null)
+  /** The exports of the built-in and shared modules that the process has required. */
+  readonly #shared = new Map<string, unknown>()
   readonly #records = new Map<string, ModuleRecord>()
-  /** What differs in the process's `node:module`. Packages such as module-alias replace `_resolveFilename`. */
+  /** What differs in the process's `node:module`. module-alias replaces `_resolveFilename`, and Next.js `prototype.require`. */
   readonly #hooks = {
     _cache: this.#cache,
+    prototype: this.#createPrototype(),
     _extensions: { ...Reflect.get(Module, '_extensions') },
     _resolveFilename: (specifier: string, { filename }: CommonJsModule) =>
       this.#compiler.resolve(specifier, filename, 'require'),
     createRequire: (from: string | URL) => {
       const path = String(from).startsWith('file:') ? fileURLToPath(from) : String(from)
-      return this.#createModule(path.endsWith(sep) ? join(path, 'index.js') : path).require
+      return this.#createRequire(this.#createModule(path.endsWith(sep) ? join(path, 'index.js') : path))
     },
     register: () => {},
   }
@@ -48,11 +63,12 @@ export class Loader {
   /** The real graceful-fs may have copied Node's functions before the simulation, and would then bypass `ProcessFiles`. */
   readonly #gracefulFs = overlay(fs, { gracefulify: (target: unknown) => target })
 
-  constructor(compiler: Compiler, entry: string, globals: ProcessGlobals, shared: readonly string[]) {
-    this.#compiler = compiler
+  constructor(context: LoaderContext, entry: string, shared: readonly string[]) {
+    this.#context = context
+    this.#compiler = context.compiler
     this.#entry = entry
-    this.#globals = globals
-    this.#shared = new Set([...ALWAYS_SHARED, ...shared])
+    this.#sharedPackages = new Set([...ALWAYS_SHARED, ...shared])
+    Object.assign(this.#hooks.prototype, { constructor: this.#nodeModule })
   }
 
   /** Links the entry file. A module with top-level `await` is ready to start one microtask later. */
@@ -66,22 +82,44 @@ export class Loader {
   }
 
   #isShared(file: string, specifier: string): boolean {
-    return file.startsWith('node:') || file.endsWith('.node') || this.#shared.has(packageNameOf(specifier))
+    if (file.startsWith('node:') || file.endsWith('.node')) return true
+    return !specifier.startsWith('.') && this.#sharedPackages.has(packageNameOf(specifier))
+  }
+
+  #requireShared(file: string, specifier: string): unknown {
+    const { builtIns, globals, host } = this.#context
+    if (file === 'node:process') return globals.process
+    if (file === 'node:module') return this.#nodeModule
+    if (specifier === 'graceful-fs') return this.#gracefulFs
+    const require = createRequire(this.#entry)
+    const load = () => outsideHosts(() => require(file))
+    if (!file.startsWith('node:')) return file in require.cache ? load() : builtIns.keepingChanges(load)
+    const exports = ownModule(file, host) ?? load()
+    builtIns.addModule(exports)
+    return exports
   }
 
   #require(file: string, specifier: string, parent?: CommonJsModule): unknown {
     const known = this.#cache[file]
     if (known !== undefined) return known.exports
-    if (file === 'node:process') return this.#globals.process
-    if (file === 'node:module') return this.#nodeModule
-    if (specifier === 'graceful-fs') return this.#gracefulFs
-    if (this.#isShared(file, specifier)) return outsideHosts(() => createRequire(this.#entry)(file))
+    if (this.#isShared(file, specifier)) {
+      if (!this.#shared.has(file)) this.#shared.set(file, this.#requireShared(file, specifier))
+      return this.#shared.get(file)
+    }
     const isEsm = this.#compiler.compile(file).links !== undefined
     const module = this.#createModule(file, parent)
     this.#cache[file] = module
     try {
       if (isEsm) module.exports = this.#requireEsm(file)
-      else this.#instantiate(file).call(module.exports, module.exports, module.require, module, file, module.path)
+      else
+        this.#instantiate(file).call(
+          module.exports,
+          module.exports,
+          this.#createRequire(module),
+          module,
+          file,
+          module.path,
+        )
     } catch (error) {
       delete this.#cache[file]
       throw error
@@ -103,32 +141,47 @@ export class Loader {
     return Object.create(null, { __esModule: { value: true }, ...Object.getOwnPropertyDescriptors(namespace) })
   }
 
-  #createModule(filename: string, parent?: CommonJsModule) {
-    const find = (specifier: string): string => this.#hooks._resolveFilename(specifier, module)
-    const require = (specifier: string): unknown => this.#require(find(specifier), specifier, module)
-    const resolve = (specifier: string, options?: { paths?: string[] }): string =>
-      options !== undefined || Module.isBuiltin(specifier)
-        ? createRequire(filename).resolve(specifier, options)
-        : find(specifier)
-    resolve.paths = (specifier: string) => createRequire(filename).resolve.paths(specifier)
+  #createPrototype(): Record<string, unknown> {
+    const load = (specifier: string, parent: CommonJsModule = this.#createModule(this.#entry)): unknown =>
+      this.#require(this.#hooks._resolveFilename(specifier, parent), specifier, parent)
+    return {
+      __proto__: Module.prototype,
+      constructor: Module,
+      require(this: CommonJsModule | undefined, specifier: string): unknown {
+        return load(specifier, this?.filename === undefined ? undefined : this)
+      },
+    }
+  }
+
+  #createModule(filename: string, parent?: CommonJsModule): CommonJsModule {
     const isMain = filename === this.#entry
     const module = {
+      __proto__: this.#hooks.prototype,
       id: isMain ? '.' : filename,
       filename,
       path: dirname(filename),
-      paths: Array.of<string>(),
-      exports: {} as unknown, // the module may replace it with any value
+      paths: [],
+      exports: {},
       loaded: false,
       parent: isMain ? null : parent,
-      children: Array.of<CommonJsModule>(),
-      constructor: this.#nodeModule,
-      require,
+      children: [],
     }
+    return module as unknown as CommonJsModule // it inherits `require`
+  }
+
+  #createRequire(module: CommonJsModule): (specifier: string) => unknown {
+    const { filename } = module
+    const require = (specifier: string): unknown => module.require(specifier)
+    const resolve = (specifier: string, options?: { paths?: string[] }): string =>
+      options !== undefined || Module.isBuiltin(specifier)
+        ? createRequire(filename).resolve(specifier, options)
+        : this.#hooks._resolveFilename(specifier, module)
+    resolve.paths = (specifier: string) => createRequire(filename).resolve.paths(specifier)
     require.resolve = resolve
     require.cache = this.#cache
     require.extensions = this.#hooks._extensions
-    require.main = (isMain ? module : this.#cache[this.#entry]) as CommonJsModule | undefined // ends a cycle of inferred types
-    return module
+    require.main = filename === this.#entry ? module : this.#cache[this.#entry]
+    return require
   }
 
   #find(specifier: string, parent: string): ModuleRecord {
@@ -169,10 +222,10 @@ export class Loader {
       await record.evaluate()
       return record.namespace
     }
-    const { process, global } = this.#globals
-    return this.#compiler
-      .compile(file)
-      .instantiate(process, global, global, withEvaluators(dynamicImport), imports && this.#metaOf(file), imports)
+    const { process, global } = this.#context.globals
+    const { instantiate, usesImport } = this.#compiler.compile(file)
+    const ownImport = usesImport ? withEvaluators(dynamicImport) : undefined
+    return instantiate(process, global, global, ownImport, imports && this.#metaOf(file), imports)
   }
 
   #metaOf(filename: string): object {

@@ -28,7 +28,7 @@ export function prepareProgram(
       const files = new ProcessFiles(host, disk)
       host.files = files
       const own = globals.create(host, [file, ...args], env, files)
-      const loader = new Loader(compiler, file, own, share)
+      const loader = new Loader({ compiler, builtIns: globals.builtIns, host, globals: own }, file, share)
       loader.linkMain()
       const main = () => {
         const pending = globals.claimingVariables(own, () => loader.runMain())

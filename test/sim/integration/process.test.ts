@@ -1,9 +1,14 @@
 /** `sim.process`: what a process has to itself, how it ends, and its errors. `fidelity.test.ts` covers the module system. */
+import { randomUUID } from 'node:crypto'
 import { fstatSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import Module from 'node:module'
 import { join } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
+import querystring from 'node:querystring'
+import { setImmediate, setTimeout } from 'node:timers/promises'
+import { inspect } from 'node:util'
 import { type ProcessOptions, type Setup, simulate } from 'quorum/sim'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { application, CALM, failureOf, inClient } from '../support.ts'
 
 const get = async (host: string) => (await fetch(`http://${host}`, { headers: { connection: 'close' } })).json()
@@ -109,7 +114,114 @@ test('a failure report names a child process, which ends with its parent', async
   for (const pid of children) await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow('ESRCH'))
 })
 
+test.each([
+  ['a child process', "require('child_process').spawn(process.execPath, ['--version']).pid > 0"],
+  ['a synchronous child process', "require('child_process').spawnSync(process.execPath, ['--version']).status"],
+  ['a worker thread', "!new (require('worker_threads').Worker)('', { eval: true, execArgv: [] })"],
+])('a pass warns about %s', async (what, start) => {
+  const setup = replicas({ 'main.js': serve(start) })
+  const { warnings } = await simulate(CALM, (sim) => [setup(sim), sim.client('ada', () => get('a'))])
+  expect(warnings).toEqual([`a used ${what}, which runs outside the simulation, so its work is not tested`])
+})
+
+test('a hook on Module.prototype.require affects its own process, and only that', async () => {
+  const main = `const { prototype } = require('module'), original = prototype.require
+    if (require('os').hostname() === 'a')
+      prototype.require = function (name) { return original.call(this, name.replace('alias', 'real')) }
+    ${serve("require('./lib')")}`
+  const files = {
+    'main.js': main,
+    'lib/index.js': "module.exports = require('./alias.json')",
+    'lib/alias.json': '"alias"',
+    'lib/real.json': '"real"',
+  }
+  const original = Module.prototype.require
+  expect(await inClient(async () => [await get('a'), await get('b')], replicas(files))).toEqual(['real', 'alias'])
+  expect(Module.prototype.require).toBe(original)
+})
+
+test('marks and measures use simulated time, and do not outlast the run', async () => {
+  const main = `if (performance.getEntriesByName('start').length === 0) performance.mark('start')
+    let durations
+    setTimeout(() => {
+      performance.mark('ready')
+      durations = [['start'], ['start', 'ready'], [{ start: 'start' }]].map((args) => performance.measure('boot', ...args).duration)
+      ${serve('durations')}
+    }, 250)`
+  expect(await inClient(() => get('a'), replicas({ 'main.js': main }))).toEqual([250, 250, 250])
+  expect([...performance.getEntriesByName('start'), ...performance.getEntriesByName('boot')]).toEqual([])
+})
+
+describe('a built-in function', () => {
+  const wrap = `const wrap = (real) => Object.assign(new Proxy(function () {}, {
+      apply: (_, self, args) => real.apply(self, args),
+      construct: (_, args) => new real(...args),
+    }), { now: real.now, depth: (real.depth ?? 0) + 1 })`
+
+  test('that programs replace is restored for the next run, and for the test', async () => {
+    const names = [
+      'Math.random',
+      'Date',
+      'crypto.randomUUID',
+      "require('crypto').randomUUID",
+      'Error.prepareStackTrace',
+    ]
+    const main = `${wrap}
+      ${names.map((name) => `;${name} = wrap(${name})`).join('\n')}
+      Error.prototype[require('util').inspect.custom] = () => 'hidden'
+      ${serve(`[${names.map((name) => `${name}.depth`)}]`)}`
+    const current = () => [Math.random, Date, crypto.randomUUID, randomUUID, Error.prepareStackTrace]
+    const before = current()
+    expect(await inClient(() => get('a'), replicas({ 'main.js': main }))).toEqual(names.map(() => 2))
+    expect(current()).toEqual(before)
+    expect(inspect(new Error('shown'))).toContain('shown')
+  })
+
+  test('that a shared package replaces stays replaced, because the package loads once', async () => {
+    const files = {
+      'main.js': `const text = require('querystring'); require('agent'); ${serve('text.escape.depth')}`,
+      'node_modules/agent/index.js': `${wrap}; const text = require('querystring'); text.escape = wrap(text.escape)`,
+    }
+    const original = querystring.escape
+    onTestFinished(() => void Object.assign(querystring, { escape: original }))
+    expect(await inClient(() => get('a'), replicas(files, { share: ['agent'] }))).toBe(1)
+  })
+})
+
 describe('a process that ends', () => {
+  if (process.platform === 'linux')
+    test("kills its children's children, and detached ones", async () => {
+      const main = `const [fs, file] = [require('fs'), __dirname + '/' + process.env.HOSTNAME]
+      fs.writeFileSync(file, '')
+      require('child_process').spawn('sh', ['-c', 'sleep 60 & echo $! > "$0"; wait', file], { detached: true })
+      while (fs.readFileSync(file).length === 0);
+      ${serve('file')}`
+      const file = await inClient(() => get('a'), replicas({ 'main.js': main }))
+      const pid = Number(await readFile(String(file), 'utf8'))
+      const stateOf = () => readFile(`/proc/${pid}/stat`, 'utf8').catch(() => 'gone')
+      expect(pid).toBeGreaterThan(0)
+      await expect.poll(stateOf, { timeout: 30_000 }).toMatch(/^gone$|\) Z /)
+    })
+
+  test('stops its worker threads, async hooks and observers', async () => {
+    const main = `const [hooks, { PerformanceObserver }] = [require('async_hooks'), require('perf_hooks')]
+      const own = Object.assign(require('probe'), { calls: 0, storage: new hooks.AsyncLocalStorage() })
+      own.storage.run('request', () => {})
+      hooks.createHook({ init: () => own.calls++ }).enable()
+      new PerformanceObserver(() => own.calls++).observe({ type: 'mark' })
+      own.worker = new (require('worker_threads').Worker)('setInterval(() => {}, 1000)', { eval: true, execArgv: [] })
+      ${serve('own.calls > 0')}`
+    const entry = join(application({ 'main.js': main, 'node_modules/probe/index.js': '' }), 'main.js')
+    const setup: Setup = (sim) => sim.process('a', entry, { share: ['probe'] })
+    expect(await inClient(() => get('a'), setup)).toBe(true)
+    const probe = Module.createRequire(entry)('probe')
+    const { calls } = probe
+    performance.mark('after the end')
+    await expect.poll(() => probe.worker.threadId, { timeout: 30_000 }).toBe(-1)
+    await setImmediate()
+    expect([probe.calls, probe.storage.enabled ?? false]).toEqual([calls, false])
+  })
+
   test('closes its real files', async () => {
     const main = `const fs = require('fs'), opened = [fs.openSync(__filename)]
       fs.open(__filename, (_, descriptor) => opened.push(descriptor))
