@@ -1,7 +1,6 @@
 /** Dialogues that must get the same replies from `sim.redis` as from redis-server, and the client that holds them. */
 import { on, once } from 'node:events'
 import { connect } from 'node:net'
-import { Random } from '#message-passing/random'
 import { ReplyReader } from '#networking/resp/reply-reader'
 import { formatReply } from '#sim/report/redis-text'
 import { encodeCommand } from '../service/redis/redis-server.ts'
@@ -49,25 +48,17 @@ export const CASES: Readonly<Record<string, string>> = {
     lua #!lua\\nreturn 1|lua #!lua flags=no-writes\\nreturn redis.pcall('del', 'h').err ~= nil and 1
     lua return redis.call('select', 1)|get half
     script load return(1)|evalsha ffffffffffffffffffffffffffffffffffffffff 0|eval return{KEYS[1],ARGV[1]} 1 k v`,
-  'random commands': randomSteps(Number(process.env.REDIS_STEPS ?? 600)),
-}
-
-/** In a template, `K` is a key of any type, `N` a small integer and `V` a value. Other capitals are keys of one type. */
-function randomSteps(length: number): string {
-  const templates = `set S V|set S V nx|set K V xx get|get K|incrby S N|append S V|del K|exists K K|type K|mget K K|persist K
-    lpush L V V|rpush L V|lpop K|rpop L N|lrange L N N|lrem L N V|ltrim L N N|lindex L N|lset L N V|lpos L V|rpoplpush L K
-    linsert L before V V|lmove L L left right|hset H V V|hsetnx H V V|hdel H V|hincrby H V N|hgetall H|hmget K V V
-    sadd E V V|srem E V|scard K|sismember E V|smove E E V|zadd Z N V N V|zadd Z xx ch N V|zadd Z lt N V|zincrby Z N V|zrem Z V
-    zrange Z N N withscores|zrevrange Z N N|zrangebyscore Z N N limit 0 N|zrevrangebyscore Z +inf N withscores|zcount Z N N
-    zremrangebyrank Z N N|zremrangebyscore Z N N|zpopmin Z|zpopmax Z 2|zrank Z V|zscore K V|zunionstore Z 2 Z Z
-    zinterstore K 2 Z E|sunionstore K E E|sdiffstore E E K|rename K K|copy K K|expireat K 4000000000|expiretime K|getset S V`
-  const random = new Random(1)
-  const pick = (choices: ArrayLike<string>) => choices[random.integer(0, choices.length)] ?? ''
-  const fill = (mark: string) => {
-    if (mark === 'N') return String(random.integer(-3, 5))
-    return mark === 'V' ? pick('12abc') : `${mark === 'K' ? pick('SLHEZ') : mark}${pick('12')}`
-  }
-  return Array.from({ length }, () => pick(stepsOf(templates)).replace(/[A-Z]/g, fill)).join('|')
+  'numbers beyond 32 bits, and infinite scores': `lua return string.format('%d %5.1f%% %x', 1893456000123, 2, 2^40)
+    lua local f = '%s:%015d' return {f:format('):format(', ('%d'):format(-2^40)), ("'"):format()} -- it's :format(
+    lua local t = {} function t:format(x) return x end return t:format(7)|lua return tonumber('1b8dac5b47b', 16)
+    zadd z -Infinity a 1 b Infinity c|zrangebyscore z -Infinity (Infinity|zadd z 0b1 d|incrbyfloat f 0.1|incrbyfloat f 0.2`,
+  'a bad value in a transaction': `multi|incr k|expire k 1.5|set k 1 ex|exec|ttl k|multi|incr k|expire k|exec|get k`,
+  'results and errors of scripts': `lua return string.gsub('a', 'a', 'b')|lua return {1, cjson.null, 2}|lua error({err = 'MINE no'})
+    lua return redis.error_reply('no seats')|sadd s a|lua local n = 1\\nredis.call('incr', 's')|lua return redis.call('spop', 's')`,
+  'deliveries and approximate trimming': `lua for i = 1, 250 do redis.call('xadd', 's', 'maxlen', '~', 120, i, 'a', 1) end|xlen s
+    xtrim s maxlen ~ 60|xtrim s minid ~ 210|xgroup create s g 0|xreadgroup group g d count 1 streams s >
+    xreadgroup group g c count 1 streams s >|xpending s g|xreadgroup group g c streams s 0|xclaim s g c 60000 250 force
+    lua local all = redis.call('xpending', 's', 'g', '-', '+', 9) for i, each in ipairs(all) do all[i] = each[4] end return all`,
 }
 
 function stepsOf(dialogue: string): readonly string[] {

@@ -7,7 +7,7 @@
 import { RedisScriptCache, RedisServerState } from 'js-redis-server/core'
 import type { Clock } from '#message-passing/clock'
 import type { Connection, ConnectionEvents } from '#networking/transport'
-import { createExecutor, type ExecutionPolicy } from '#sim/redis/commands.node'
+import { type ExecutionPolicy, Executor } from '#sim/redis/executor.node'
 import { luaForNewServer } from '#sim/redis/lua.node'
 import { FairTurnQueue, Session } from '#sim/redis/session.node'
 
@@ -36,7 +36,7 @@ export class Store {
     activeExpiryIntervalMs: false,
     scriptCache: this.scripts,
   })
-  readonly #executor = createExecutor([this.#traceScripts(), this.#expireKeys()])
+  readonly #executor = new Executor([this.#traceScripts(), this.#expireKeys()])
   readonly #turns = new FairTurnQueue()
   #clock: Clock | undefined
   #isSweeping = false

@@ -7,10 +7,18 @@ import type { Sim } from 'quorum/sim'
 import { afterAll, describe, expect, test } from 'vitest'
 import { RedisServer } from '../../service/redis/redis-server.ts'
 import { CASES, converse } from '../redis-cases.ts'
+import { playOnServer, playOnStore } from '../redis-comparison.ts'
+import { generateCases } from '../redis-generator.ts'
 import { CALM, failureOf, inClient } from '../support.ts'
 
 const real = await RedisServer.start()
 afterAll(() => real?.stop())
+
+/** The seed is fixed, because versions of Redis differ in a few rare cases. Set these variables to search further. */
+const SEED = Number(process.env.REDIS_SEED ?? 0)
+const CASE_COUNT = Number(process.env.REDIS_CASES ?? 800)
+/** The errors that `sim.redis` may give where Redis has another answer. Redis reads `+1` as a stream ID, for example. */
+const REJECTION = /is not supported here|Invalid stream ID/
 
 const open = (url = 'redis://cache') => new Redis(url, { maxRetriesPerRequest: null }).on('error', () => {})
 
@@ -34,6 +42,21 @@ describe.each([2, 3])('with RESP%i, sim.redis answers as redis-server does', { t
     if (real === undefined) return context.skip('redis-server is not installed')
     const expected = await converse('127.0.0.1', real.port, protocol, dialogue)
     expect(await withRedis(() => converse('cache', 6379, protocol, dialogue))).toEqual(expected)
+  })
+
+  test('generated commands, transactions and scripts', async (context) => {
+    if (real === undefined) return context.skip('redis-server is not installed')
+    const cases = generateCases(SEED + protocol, CASE_COUNT)
+    const [actual, expected] = [
+      await playOnStore(protocol)(cases),
+      await (await playOnServer(real.port, protocol))(cases),
+    ]
+    const compared = cases
+      .map((commands, at) => ({ commands, actual: actual[at] ?? [], expected: expected[at] ?? [] }))
+      .filter(({ actual }) => !REJECTION.test(actual.join()))
+    const withCodesOnly = (replies: string[]) => replies.join().replace(/<(\S+) [^>]*>/g, '<$1>')
+    expect(compared.filter((each) => withCodesOnly(each.actual) !== withCodesOnly(each.expected))).toEqual([])
+    expect(compared.length).toBeGreaterThan(0.95 * CASE_COUNT)
   })
 })
 
@@ -109,6 +132,19 @@ describe('sim.redis', { timeout: 60_000 }, () => {
       )
     })
     expect(failure).toMatchObject({ kind: 'vacuous', message: expect.stringContaining(`ada sent ${name}`) })
+  })
+
+  test('names the part of Lua that it lacks, even if the program ignores the error', async () => {
+    const { kind, message } = await failureOf(CALM, (sim) => {
+      sim.redis('cache')
+      sim.client('ada', () =>
+        open()
+          .eval('redis.setresp(3)', 0)
+          .catch(() => {}),
+      )
+    })
+    expect(kind).toBe('vacuous')
+    expect(message).toContain('ada sent redis.setresp(3), which the simulated store does not support')
   })
 
   test("runs BullMQ's delayed jobs in order, and its retries on simulated time", async () => {
