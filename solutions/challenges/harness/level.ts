@@ -114,16 +114,8 @@ export async function runLevel(
       if (result.violation !== undefined && (found === undefined || isAboutSafety(result))) found = result
       return result
     },
-    // After a lack of progress under faults, the search continues for a while, for a run that shows the cause.
-    violation({ scenario: { seed } }) {
-      const { violation, scenario } = found ?? {}
-      const mayImprove =
-        violation?.isLiveness &&
-        scenario?.faults.length &&
-        seed < scenario.seed + SAFETY_MAX.seeds &&
-        furtherEvents < SAFETY_MAX.events
-      return mayImprove ? undefined : violation?.rule
-    },
+    violation: ({ scenario: { seed } }) =>
+      mayImprove(found, seed, furtherEvents) ? undefined : found?.violation?.rule,
     smaller: [],
   })
   const searched = found === undefined ? searchNumber : undefined
@@ -141,7 +133,24 @@ export async function runLevel(
     simulatedMs,
     tried: [coverage.describeRuns(), coverage.describeFaults(), ...skippedBudget(level, options.seed)],
   }
-  if (found === undefined) return { ...verdict, failure: undefined }
+  return { ...verdict, failure: found && (await report(challenge, number, test, { found, searched }, options)) }
+}
+
+/** After a lack of progress under faults, the seeds continue for a while, for a run that shows the cause. */
+function mayImprove(found: RecordedRun | undefined, seed: number, furtherEvents: number): boolean {
+  if (!found?.violation?.isLiveness || found.scenario.faults.length === 0) return false
+  return seed < found.scenario.seed + SAFETY_MAX.seeds && furtherEvents < SAFETY_MAX.events
+}
+
+/** Shrinks and describes a failed run. `searched` is the number of the search that found it, if one did. */
+async function report(
+  challenge: Challenge,
+  number: number,
+  test: Test,
+  { found, searched }: { readonly found: RecordedRun; readonly searched: number | undefined },
+  options: LevelOptions,
+): Promise<Failure> {
+  const level = levelOf(challenge, number)
   if (options.search !== undefined && options.onLog !== undefined) {
     const { seed } = found.scenario
     const onTime = (_nowMs: number, isChecking = false): void =>
@@ -153,7 +162,7 @@ export async function runLevel(
   const selector = searched === undefined ? `--seed ${found.scenario.seed}` : `--search ${searched}`
   // A level's own lesson is about its faults, if it has any.
   const needsNoFault = smallest.scenario.faults.length === 0 && found.scenario.faults.length > 0
-  const failure = failureOf(smallest, trace, {
+  return failureOf(smallest, trace, {
     name: `${challenge.name}-level-${number}`,
     check: `${challenge.name}, level ${number}: ${level.title}`,
     command: `npm run challenge ${challenge.name} -- --level ${number} ${selector}${options.commandSuffix ?? ''}`,
@@ -161,7 +170,6 @@ export async function runLevel(
     found: found.scenario,
     lesson: needsNoFault ? undefined : level.lesson,
   })
-  return { ...verdict, failure }
 }
 
 /** Returns how many seeds to run, and which search. Throws a `RangeError` if the options ask for a missing search. */
