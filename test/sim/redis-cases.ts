@@ -23,7 +23,8 @@ export const CASES: Readonly<Record<string, string>> = {
   streams: `xadd s 1-1 a 1|xadd s 2-1 a 2|xadd s 2-1 a 3|xgroup create s g 0|xgroup create s g 0|xreadgroup group g c streams s >
     xpending s g|xack s g 1-1|xautoclaim s g d 60000 0|blpop none 0.05|xautoclaim s g d 20 0|xreadgroup group g d streams s 0
     b: xread block 0 streams s $ &|c: xreadgroup group g c block 0 streams s > &|xadd s 3-1 a 3|b: read|c: read
-    xtrim s maxlen = 2|xadd s nomkstream minid = 3 4-1 maxlen =|xrange s - +|xread block 10 streams s $`,
+    xtrim s maxlen = 2|xadd s nomkstream minid = 3 4-1 maxlen =|xrange s - +|xread block 10 streams s $
+    xadd new maxlen = 0 1-1 a 1|xadd none nomkstream maxlen = 0 0-0 a 1|xadd none nomkstream maxlen = 0 1-1 a 1`,
   'results that replace a key': `zadd z 1 a|sadd s a|set d x|zunionstore d 2 z s|expire d 100|zinterstore d 2 d z|ttl d|sunionstore d s
     expire d 100|sinterstore d d s|ttl d|zrangestore d z 0 -1|expire d 100|zrangestore d z 0 -1|ttl d|sdiffstore d z|type d`,
   transactions: `watch k|b: set k 1|multi|incr k|exec|watch k|multi|incr k|lpush k x|blpop none 0|exec|multi|set k|incr k|exec

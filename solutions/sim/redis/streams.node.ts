@@ -21,14 +21,15 @@ import {
 /** Redis's default for `stream-node-max-entries`. */
 const NODE_ENTRIES = 100
 const BOUND = /^(?:[-+]|\(?\d+(?:-\d+)?)$/
+/** With `NOMKSTREAM`, the engine doesn't look at the ID if the stream is missing. */
+const ZERO_ID = /^nomkstream (?:(?:maxlen|minid) (?:[=~] )?[\d-]+ )?0(?:-0)? /i
 const NO_KEY =
   'The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.'
 
 /** The corrections by the name of their command. */
 export const STREAM_CORRECTIONS: Readonly<Record<string, Correction>> = {
   xadd: (call) => {
-    // With NOMKSTREAM, the engine doesn't look at the ID if the stream is missing.
-    if (isMissing(call) && /^0(?:-0)?$/.test(Object(call.parse().args).id)) throw new StreamIdNotGreaterThanZeroError()
+    if (ZERO_ID.test(call.words.slice(1, 8).join(' '))) throw new StreamIdNotGreaterThanZeroError()
     return trim(call)
   },
   xtrim: trim,
