@@ -37,7 +37,11 @@ export async function runProgram({
 }: Program): Promise<Measured> {
   const esbuild = createRequire(createRequire(import.meta.url).resolve('tsx'))('esbuild') as typeof Esbuild // tsx installs it
   const setup = (build: Esbuild.PluginBuild) => {
-    build.onResolve({ filter: /^quorum\/sim$/ }, () => ({ path: join(checkout, 'chapters/sim.ts') }))
+    // The lesson's clients need `fetchWithRetries`, which releases before 0.4.0 lack.
+    const sim = `export * from ${JSON.stringify(join(checkout, 'chapters/sim.ts'))}
+      export { fetchWithRetries } from './solutions/sim/http-client.node.ts'`
+    build.onResolve({ filter: /^quorum\/sim$/ }, () => ({ path: 'sim', namespace: 'lesson' }))
+    build.onLoad({ filter: /^sim$/, namespace: 'lesson' }, () => ({ contents: sim, resolveDir: root }))
     build.onResolve({ filter: /^\.\/testing\.ts$/ }, () => ({ path: 'testing', namespace: 'lesson' }))
     build.onLoad({ filter: /^testing$/, namespace: 'lesson' }, () => ({ contents: TESTING, resolveDir: root }))
     build.onLoad({ filter: /examples.services/ }, ({ path }) => ({
