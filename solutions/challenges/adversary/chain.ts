@@ -60,7 +60,7 @@ export class Chain {
     adversary.probe(adversary.pick(adversary.nodes), 2)
     const first = await this.#messages.next(0.1, 100)
     const theme = this.#drawTheme()
-    // Nodes that can reach each other often repair a race before a client can see it.
+    // Nodes that hear from each other often repair a race before a client can see it.
     if (theme === 'races' && adversary.random.chance(0.5))
       isolate(adversary, [adversary.pick(adversary.nodes)], Infinity)
     await this.#run(theme, first)
