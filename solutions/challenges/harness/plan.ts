@@ -117,7 +117,7 @@ export function planRun(
 }
 
 /** Requests arrive as a Poisson process, each at a random node. */
-export function planActions(
+function planActions(
   { rate, durationMs }: RunSettings,
   hosts: readonly string[],
   random: Random,
