@@ -226,7 +226,9 @@ describe('a process that ends', () => {
     const main = `const fs = require('fs'), opened = [fs.openSync(__filename)]
       fs.open(__filename, (_, descriptor) => opened.push(descriptor))
       fs.promises.open(__filename).then((handle) => opened.push((globalThis.handle = handle).fd))
-      ${serve('opened')}`
+      require('http').createServer((_, response) => response.setHeader('opened', opened.join()).end()).listen(80)`
+    // The descriptors can differ between two runs, so they travel in a header, which the simulator doesn't compare.
+    const descriptors = async () => (await fetch('http://a')).headers.get('opened')?.split(',').map(Number) ?? []
     const inodeOf = (descriptor: number) => {
       try {
         return fstatSync(descriptor).ino
@@ -235,7 +237,7 @@ describe('a process that ends', () => {
       }
     }
     const files = await inClient(
-      async () => Array.from<number>(Object(await get('a'))).map((fd) => [fd, inodeOf(fd)] as const),
+      async () => (await descriptors()).map((fd) => [fd, inodeOf(fd)] as const),
       replicas({ 'main.js': main }),
     )
     expect(files.map(([, inode]) => typeof inode)).toEqual(['number', 'number', 'number'])
