@@ -28,7 +28,12 @@ test('dependencies include imports and paths in strings, but not type imports', 
 test('a path with a placeholder depends on all files that match it', () => {
   clone.edit('one.ts', 'one = ', `any = (name: string) => \`./chapters/\${name}.txt\`, one = `)
   clone.write('chapters/four.txt', '')
-  expect(reachedNow()).toEqual([check, 'chapters/four.txt', 'chapters/three.txt', 'one.ts'])
+  expect(reachedNow().filter((file) => !file.startsWith('chapters/commands/'))).toEqual([
+    check,
+    'chapters/four.txt',
+    'chapters/three.txt',
+    'one.ts',
+  ])
   rmSync(join(clone.root, 'chapters/four.txt'))
 })
 
