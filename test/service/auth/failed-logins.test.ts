@@ -18,3 +18,19 @@ test('a flood of failed logins is counted in full, and adds a bounded number of 
   await clock.advance(WINDOW_MS)
   expect(entries).toMatchObject([{ leftOut: 1_000 - ENTRIES_MAX }, { from: 'one' }])
 })
+
+test('failures that differ in any field are logged separately, up to 20 in a minute', async () => {
+  const clock = new VirtualClock()
+  const entries: unknown[] = []
+  const logins = new FailedLogins(clock, (_, fields) => entries.push(fields))
+  const first = { protocol: 'redis', reason: 'wrong_token', from: 'one', user: 'ada' } as const
+  const changes = [{}, { protocol: 'http' }, { reason: 'rate_limited' }, { from: 'other' }, { user: 'ben' }] as const
+  for (const change of changes) logins.record({ ...first, ...change })
+  expect(entries.splice(0)).toMatchObject(changes.map((change) => ({ audit: 'login.failed', ...first, ...change })))
+  expect([...logins.series()].map(([, count]) => count)).toEqual([3, 1, 1, 0])
+  await clock.advance(59_999)
+  for (let n = 0; n < 16; n++) logins.record({ ...first, from: `host ${n}` })
+  expect(entries.splice(0)).toHaveLength(15)
+  await clock.advance(1)
+  expect(entries).toMatchObject([{ leftOut: 1 }])
+})

@@ -106,3 +106,37 @@ test('a restore writes nothing from a file that is cut off or damaged', async ()
   }
   expect(await ask(node, 'DBSIZE')).toBe(':0')
 })
+
+test('a restore is not resumed over a key that a client has changed', async () => {
+  await saveBackupOf(...DATA)
+  const node = new StreamingNode()
+  await expect(restore(node, {}, async (count) => count < 2)).rejects.toThrow()
+  await ask(node, 'SET a 2')
+  await expect(restore(node)).rejects.toThrow('another client wrote "a"')
+})
+
+test('a restore stays incomplete if its file is overwritten meanwhile', async () => {
+  await saveBackupOf('SET a 1', 'SET b 1')
+  const node = new StreamingNode()
+  const overwrite = async (count: number) => count > 1 || saveBackupOf('SET a 2', 'SET b 2').then(() => true)
+  await expect(restore(node, { shards: 2 }, overwrite)).rejects.toThrow('was modified after it had been verified')
+  expect(await ask(node, 'EXISTS quorum:restore')).toBe(':1')
+})
+
+test('a backup that was taken during a restore causes a warning, and leaves no marker', async () => {
+  await saveBackupOf('SET quorum:restore abc', 'SET a 1')
+  const node = new StreamingNode()
+  await restore(node)
+  expect(await ask(node, 'KEYS *')).toBe('*1 $1 a')
+  expect(console.error).toHaveBeenCalledWith(expect.stringContaining('may lack keys'))
+})
+
+test.each([
+  [DATA, 'supports only plain values'],
+  [['SET a 1', `SET b ${LARGE}`, 'SET c 1'], '"b" with 20000 bytes'],
+])('a restore into etcd writes nothing if one value does not fit (%#)', async (lines, reason) => {
+  await saveBackupOf(...lines)
+  const node = new StreamingNode()
+  await expect(restore(node, { transactionMax: { keys: 128, bytes: 20_000 } })).rejects.toThrow(reason)
+  expect(await ask(node, 'DBSIZE')).toBe(':0')
+})

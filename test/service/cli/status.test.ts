@@ -70,6 +70,9 @@ test.each([
   ['nodes on etcd', { a: { ...FOLLOWER, transactionMax: {} } }, [], {}, []],
   ['a failed leader', { a: null, b: FOLLOWER }, [], {}, ['MEMBER_MISSING', 'NO_LEADER']],
   ['a certificate with 13 days left', { a: expiring(13) }, [], {}, ['CERTIFICATE_EXPIRING']],
+  ['an expired certificate', { a: expiring(-1) }, [], { 'certificate-days': '0' }, ['CERTIFICATE_EXPIRING']],
+  ['a lagging replica that is listed first', { a: using(90), b: using(100) }, [], {}, ['STORE_FULL']],
+  ['a store without a quota', { a: { ...LEADER, health: { storage: [{ usedBytes: 1, quotaBytes: 0 }] } } }, [], {}, []],
   ['a certificate above a lower threshold', { a: expiring(13) }, [], { 'certificate-days': '12' }, []],
   ['a node that responds but cannot serve', { a: using(79), b: cutOff }, [], {}, ['NOT_SERVING']],
   ['a full store with a lagging replica', { a: using(100), b: using(90) }, [], {}, ['STORE_FULL']],
@@ -100,6 +103,9 @@ test.each([
   [new AdminRequestError('no'), 'INCOMPLETE'],
   [new AdminRequestError('no', 504), 'INCOMPLETE'],
   [new AdminRequestError('no', 401), 'DENIED'],
+  [new AdminRequestError('no', 403), 'DENIED'],
+  [new AdminRequestError('no', 400), 'REJECTED'],
+  [new AdminRequestError('no', 429), 'INCOMPLETE'],
   [new AdminRequestError('no', 404), 'REJECTED'],
   [new Error('no'), 'FAILED'],
 ])('with --json, a failed command prints one document with its partial result (%#)', async (error, code) => {
@@ -133,4 +139,15 @@ test('add-node follows the shards until the last one has moved to the new node',
   })
   await advanceUntil(() => held !== undefined)
   expect(held).toBe(2)
+})
+
+test('status names the leader of the latest term, the learners, and the shards that are moving', async () => {
+  const statuses = { a: sharded, b: { ...LEADER, leader: 'b', term: 3 }, c: { ...FOLLOWER, learners: [{ id: 'c' }] } }
+  const placed = [['b', 'a'], ['a', 'c'], ['a']].map((wanted) => ({ ...shard(0, 'a'), slots: [0, 1], wanted }))
+  const [, result] = await asJson(() => printStatus(clientOf(statuses, placed).client))
+  expect(result).toMatchObject({
+    leader: 'b',
+    nodes: [{}, { role: 'leader' }, { role: 'learner' }],
+    shards: [{ movingTo: null }, { movingTo: ['a', 'c'] }, { movingTo: ['a'] }],
+  })
 })

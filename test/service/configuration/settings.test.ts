@@ -138,3 +138,34 @@ test('an empty data setting does not make the settings folder a new store', () =
 test.each(['\uFEFFQUORUM_DATA', 'QUORUM_DATA '])('the variable %j is not silently ignored', (name) => {
   expect(() => read(complete, { [name]: '/real' })).toThrow('has an invisible character in its name')
 })
+
+test('a node has the documented defaults, and each setting changes its own field', () => {
+  const defaults = { founders: ['a', 'b'], mustExist: false, leases: false, playground: false, logsJson: false }
+  expect(read(complete)).toMatchObject({ ...defaults, http: undefined, listenPeers: undefined })
+  const saved = {
+    founders: 'b, c',
+    existing: true,
+    log: 'json',
+    'listen-peers': '0.0.0.0:1',
+    release: 'false',
+    'max-memory': 0,
+  }
+  expect(read({ ...complete, ...saved }, { QUORUM_LOG_BYTES: '100000' })).toMatchObject({
+    ...{ ...defaults, founders: ['b', 'c'], mustExist: true, logsJson: true },
+    ...{ listenPeers: { port: 1 }, release: 'false', maxMemoryBytes: 0, logBytesMin: 100_000 },
+  })
+  expect(() => read(complete, { QUORUM_LOG_BYTES: '99999' })).toThrow('at least 100000')
+})
+
+test('a named settings file replaces the one beside the program, and cannot name another', () => {
+  const other = join(folder, 'other.json')
+  writeFileSync(other, JSON.stringify({ ...complete, cluster: 'green' }))
+  expect(read(complete, { QUORUM_SETTINGS: other }).cluster).toBe('green')
+  expect(() => read({ ...complete, settings: other })).toThrow('unknown setting "settings"')
+})
+
+test.each(['listen', 'http', 'members'])('a node warns if only its %s address is exposed', (name) => {
+  const local = { ...complete, members: 'a=127.0.0.1:1', listen: '127.0.0.1:2' }
+  const config = read({ ...local, [name]: `${name === 'members' ? 'a=' : ''}0.0.0.0:3` })
+  expect(exposureWarning(config, { isEncrypted: true, hasUsers: false })).toContain('has no users')
+})

@@ -105,3 +105,16 @@ describe('a node’s requests', () => {
     expect([metrics.failed, basic.failed]).toMatchObject([[[5, 1]], [[expect.any(Number), 1]]])
   })
 })
+
+test.each<[Outcome, string, number]>([
+  [{ kind: 'perhaps done', reason: 'a timeout' }, 'perhaps_done', 1],
+  [{ kind: 'not done', reason: 'a redirect', elsewhere: 'b' }, 'moved', 0],
+  [{ kind: 'not done', reason: 'no permission', isFinal: true }, 'refused', 0],
+  [{ kind: 'refused', reason: 'out of memory' }, 'refused', 0],
+])('the outcome %j is labelled %s, and counts as %i errors', async (outcome, label, errors) => {
+  const { service, settle, answer, lines } = setUp()
+  service.update({ kind: 'delete', keys: [KEY] }, settle)
+  await answer(1, outcome)
+  expect(lines('distributed_requests_total')).toEqual([expect.stringContaining(`outcome="${label}"`)])
+  expect(lines('distributed_errors_total').map((line) => Number(line.split(' ')[1]))).toEqual([0, errors])
+})

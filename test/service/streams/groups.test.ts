@@ -80,3 +80,34 @@ test('IDs only rise, and ranges and trimming respect their bounds', () =>
     ['XADD none NOMKSTREAM * f v', '$-1'],
     ['GET s', /^-WRONGTYPE/],
   ))
+
+test('the options of a claim set the idle time and the delivery count', async () => {
+  await ask('XREADGROUP GROUP g ada COUNT 2 STREAMS s >')
+  node.service.nowMs = 100
+  await expectReplies(
+    ['XCLAIM s g ben 0 1 3 JUSTID', '1-0'],
+    ['XAUTOCLAIM s g ben 50 0 JUSTID', '0-0 2-0'],
+    ['XPENDING s g - + 9', '1-0 ben :0 :1 2-0 ben :0 :1'],
+    ['XCLAIM s g eve 0 3 9 FORCE IDLE 40 RETRYCOUNT 7', '3-0'],
+    ['XPENDING s g IDLE 40 - + 9', '3-0 eve :40 :7'],
+    ['XPENDING s g 2 2 9', '2-0 ben :0 :1'],
+    ['XGROUP SETID s g +', '+OK'],
+    ['XSETID s 2', /^-ERR/],
+    ['XGROUP SETID s g -', '+OK'],
+    ['XREADGROUP GROUP g ada COUNT 1 STREAMS s >', 's 1-0'],
+  )
+})
+
+test.each([
+  [4, 8],
+  [7, 4],
+  [8, 3],
+  [28, 1],
+  [29, 0],
+])('XREADGROUP on %i streams returns %i entries from each', async (count, each) => {
+  const keys = Array.from({ length: count }, (_, index) => `k${index}`)
+  const lines = [...keys.map((key) => `XGROUP CREATE ${key} g 0 MKSTREAM`), ...Array(8).fill('XADD k0 * f v')]
+  await ask(lines.join('\r\n'))
+  const reply = await ask(`XREADGROUP GROUP g ada STREAMS ${keys.join(' ')}${' >'.repeat(count)}`)
+  expect([reply.startsWith('-ERR'), reply.match(/\d-\d/g)?.length ?? 0]).toEqual([each === 0, each])
+})

@@ -63,3 +63,32 @@ test.each(['missing.pem', import.meta.filename])('an unusable CA file turns the 
   const { target, warnings } = loadOtelConfig(undefined, environmentOf({ ENDPOINT: 'https://c', CERTIFICATE: file }))
   expect([target, warnings]).toEqual([undefined, [expect.stringContaining(file)]])
 })
+
+test.each([
+  ['https://collector:4318/other', { key: 'secret' }],
+  ['https://collector:4319', {}],
+  ['http://collector:4318', {}],
+])('--traces %s gets the headers only if scheme, host and port are those of the endpoint', (flag, headers) => {
+  for (const name of ['ENDPOINT', 'TRACES_ENDPOINT'])
+    expect(read({ [name]: 'https://collector:4318', HEADERS: 'key=secret' }, flag).target?.headers).toEqual(headers)
+})
+
+test('--traces exports although the variables ask for grpc', () => {
+  expect(read({ PROTOCOL: 'grpc' }, ENDPOINT).target?.url.href).toBe(`${ENDPOINT}/v1/traces`)
+})
+
+test('a timeout of 0 means none, each TLS variable names its own file, and the instance is not configurable', () => {
+  const files = { CERTIFICATE: 'ca', CLIENT_CERTIFICATE: 'cert', TRACES_CLIENT_KEY: 'key' }
+  const { target, resource } = read({
+    ENDPOINT,
+    TIMEOUT: '0',
+    ...files,
+    OTEL_RESOURCE_ATTRIBUTES: 'service.instance.id=x',
+  })
+  expect(target).toMatchObject({
+    timeoutMs: 2 ** 31 - 1,
+    isGzipped: false,
+    tlsFiles: { ca: 'ca', cert: 'cert', key: 'key' },
+  })
+  expect(resource).toEqual({})
+})

@@ -82,3 +82,22 @@ test('resuming from an offset whose successors were trimmed is an error, not a s
     'till é 31: order 31',
   )
 })
+
+test('an entry without a sender, or whose serial is not a positive integer, is never a duplicate', async () => {
+  const entries = [{ serial: '1' }, ...['0', '-1', '1.5'].map((serial) => ({ sender: 'till', serial }))]
+  const steps = [...entries, ...entries].map((fields) => appendTo(event('orders{2}'), fields))
+  await store.transact({ guards: [], steps, otherwise: [] })
+  const found = await log.read(0, '')
+  expect(new Set(found.map(({ sender, serial }) => `${sender} ${serial}`)).size).toBe(8)
+})
+
+test('trimming only the events that a reader has seen is no gap', async () => {
+  const [, second] = await log.read(1, '')
+  const change = changeCodec.encode({ kind: 'trim', lengthMax: 38 })
+  await store.transact({
+    guards: [],
+    steps: [{ kind: 'other', key: event('orders{1}'), type: STREAM, change }],
+    otherwise: [],
+  })
+  expect((await log.read(1, second?.at ?? ''))[0]?.serial).toBe(3)
+})

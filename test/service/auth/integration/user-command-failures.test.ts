@@ -1,8 +1,6 @@
 /** `npm run kv user` when nodes are down, when it is interrupted at each step, and when it runs twice. */
 import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { beforeEach, describe, expect, test, vi } from 'vitest'
 import type { Query, Update } from '#key-value-service/operation'
 import type { OutcomeCallback } from '#key-value-service/service'
 import { VirtualClock } from '#message-passing/virtual-clock'
@@ -11,7 +9,6 @@ import { manageUsers } from '#operations/users/command.node'
 import { TOKEN_DIGEST_HEADER } from '#production/auth/user-routes'
 import { decodeUsers } from '#production/auth/users'
 import { UsersKeys } from '#production/auth/users-keys'
-import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { PromptService } from '../../redis/redis-client.ts'
 import { OPERATOR_TOKEN, ProtectedService, settled } from '../protected-service.ts'
 
@@ -239,42 +236,4 @@ test.each([
   const headers = { authorization: `Bearer ${OPERATOR_TOKEN}`, [TOKEN_DIGEST_HEADER]: digest() }
   expect(await service.send('PUT /users/ben', headers, { grants: [] })).toMatchObject({ status })
   expect(await stored()).toEqual(BEFORE)
-})
-
-describe('user operator', () => {
-  let folder = ''
-  const read = (name: string) => readFileSync(join(folder, name), 'utf8')
-  const run = () => manageUsers(new AdminClient(1), `operator ${folder}`, {})
-  const sha256 = (text: string) => `${createHash('sha256').update(text).digest('hex')}\n`
-
-  beforeEach(() => {
-    printed = []
-    folder = temporaryFolder('operator')
-    onTestFinished(() => rmSync(folder, { recursive: true }))
-  })
-
-  test('writes the SHA-256 of the token file, and changes nothing the second time', async () => {
-    await run()
-    const token = read('token')
-    await expect(run()).rejects.toThrow('already exists, and nothing was changed')
-    expect([read('token'), read('operator.sha256')]).toEqual([token, sha256(token)])
-  })
-
-  test('completes a run that was interrupted between the two files', async () => {
-    writeFileSync(join(folder, 'token'), 'secret\r\n')
-    await run()
-    expect([read('token'), read('operator.sha256')]).toEqual(['secret\r\n', sha256('secret')])
-  })
-
-  test('writes no token beside the digest of another one', async () => {
-    writeFileSync(join(folder, 'operator.sha256'), sha256('secret'))
-    await expect(run()).rejects.toThrow('already exists')
-    expect(readdirSync(folder)).toEqual(['operator.sha256'])
-  })
-
-  test('leaves no token if the digest cannot be written', async () => {
-    mkdirSync(join(folder, 'operator.sha256.part'))
-    await expect(run()).rejects.toThrow('nothing was changed')
-    expect(readdirSync(folder)).toEqual(['operator.sha256.part'])
-  })
 })

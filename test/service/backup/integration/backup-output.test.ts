@@ -1,7 +1,7 @@
-/** `npm run kv backup FILE`, where FILE is not a regular file. */
+/** `npm run kv backup FILE`, where FILE is a named pipe. */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { lstat, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { lstat, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
@@ -37,29 +37,4 @@ test('a backup to a named pipe reaches its reader, and the pipe is not replaced'
   expect(Buffer.concat(pieces)).toEqual(backup)
   expect((await lstat(pipe)).isFIFO()).toBe(true)
   expect(console.log, 'the pipe may be the standard output').not.toHaveBeenCalled()
-})
-
-test('a backup to a device is not started again, because its first bytes are already written', async (context) => {
-  notOnWindows(context, 'has no /dev/null')
-  const ask = vi.fn(
-    async () => new Response(new ReadableStream({ pull: (body) => body.error(new Error('terminated')) })),
-  )
-  await expect(backUp({ ask }, '/dev/null')).rejects.toThrow(/terminated.*Discard any output/)
-  expect(ask).toHaveBeenCalledOnce()
-})
-
-test('a backup through a symbolic link replaces the target, which stays private', async (context) => {
-  notOnWindows(context, 'restricts who can create symbolic links')
-  const at = (name: string) => join(directory, name)
-  await writeFile(at('monday'), 'older', { mode: 0o600 })
-  await symlink('monday', at('latest'))
-  await backUp(nodes, at('latest'))
-  expect(await readFile(at('monday'))).toEqual(backup)
-  expect((await stat(at('monday'))).mode & 0o777).toBe(0o600)
-  await rm(at('latest'))
-  await symlink('tuesday', at('latest')) // a dangling link
-  await backUp(nodes, at('latest'))
-  expect(await readFile(at('tuesday'))).toEqual(backup)
-  expect((await lstat(at('latest'))).isSymbolicLink()).toBe(true)
-  expect((await readdir(directory)).sort()).toEqual(['latest', 'monday', 'tuesday'])
 })

@@ -4,7 +4,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
-import { exitStatusOf } from '#key-value-service/process/exit-codes'
 import { certificateOf } from '#networking/transport/tls.node'
 import type { TlsSettings } from '#networking/transport/tls-context.node'
 import {
@@ -13,14 +12,12 @@ import {
   saveSigned,
   sign,
 } from '#operations/deployment/certificate-authority.node'
-import { nameOf, readFiles, verifyFiles } from '#production/tls/certificate-files.node'
+import { readFiles, verifyFiles } from '#production/tls/certificate-files.node'
 import { checkPeerCertificate } from '#production/tls/transports.node'
-import { CA, issue, KeyUsageFlags, LEAF } from '../external-ca.ts'
+import { CA, issue, KeyUsageFlags, LEAF } from './external-ca.ts'
+import { NODE, OWN, rejectionOf } from './rejection.ts'
 
 const DAY_MS = 24 * 60 * 60 * 1_000
-const OWN = { cluster: 'blue', from: 'a' }
-const NODE = { cluster: 'blue', kind: 'node', name: 'a' } as const
-
 /** Validity periods with fixed dates, for the messages that quote them. */
 const PAST = { fromMs: Date.parse('2020-06-14T12:00:00Z'), days: 30 }
 const FUTURE = { fromMs: Date.parse('2130-06-14T12:00:00Z'), days: 30 }
@@ -32,18 +29,6 @@ const settingsWith = ({ certificate: cert, key }: CertificateAndKey, by = author
   ...{ cert, key },
   ca: by.certificate,
 })
-
-/** The line with which a node exits if it is started with these files. */
-async function rejectionOf(settings: TlsSettings, own = OWN): Promise<string | undefined> {
-  try {
-    await verifyFiles('/tls', settings, own)
-    return undefined
-  } catch (error) {
-    const { exitCode, line } = exitStatusOf(error, '')
-    expect(exitCode, line).toBe(7)
-    return line
-  }
-}
 
 describe('the files of --tls', () => {
   test('are accepted if they match each other, even with CRLF line endings', async () => {
@@ -85,50 +70,12 @@ describe('the files of --tls', () => {
     }
     const lines = []
     for (const [name, settings] of Object.entries(wrong)) lines.push(`${name}\n  ${await rejectionOf(settings)}\n`)
-    await expect(lines.join('')).toMatchFileSnapshot('../../golden/certificates-refused.txt')
+    await expect(lines.join('')).toMatchFileSnapshot('../golden/certificates-refused.txt')
   })
 
   test('never appear in a message', async () => {
     const key = node.key.replace('PRIVATE', 'PRlVATE')
     expect(await rejectionOf(settingsWith({ ...node, key }))).not.toContain(node.key.slice(40, 60))
-  })
-})
-
-describe('a certificate chain', () => {
-  test('may have its intermediate CA in node.pem or in ca.pem, and expires with it', async () => {
-    const root = await issue('root', CA)
-    const intermediate = await issue('intermediate', { ...CA, by: root, untilDays: 2 })
-    const leaf = settingsWith(await issue('a', { ...LEAF, by: intermediate }), root)
-    expect(await rejectionOf(leaf)).toContain('was not issued by a CA in ca.pem')
-    for (const file of ['cert', 'ca'] as const) {
-      const trust = await verifyFiles('/tls', { ...leaf, [file]: leaf[file] + intermediate.certificate }, OWN)
-      expect(trust.caUntilMs, file).toBe(Date.parse(new X509Certificate(intermediate.certificate).validTo))
-      expect(trust.trusts, file).toContain(trust.shows)
-    }
-  })
-
-  test('is accepted if ca.pem has an expired and a renewed certificate of the same CA, in either order', async () => {
-    const renewed = await issue('root', CA)
-    const expired = await issue('root', { ...CA, keys: renewed.keys, untilDays: -1 })
-    const leaf = settingsWith(await issue('a', { ...LEAF, by: renewed }))
-    for (const ca of [expired.certificate + renewed.certificate, renewed.certificate + expired.certificate]) {
-      const { shows, caUntilMs } = await verifyFiles('/tls', { ...leaf, ca }, OWN)
-      expect(shows).toBe(nameOf(new X509Certificate(renewed.certificate)))
-      expect(caUntilMs).toBeGreaterThan(Date.now())
-    }
-  })
-
-  test('is rejected if an issuer is not a CA, or if it is longer than its root allows', async () => {
-    const root = await issue('root', CA)
-    const strictRoot = await issue('root', { ...CA, pathLength: 0 })
-    for (const [anchor, issuer] of [
-      [root, await issue('not a CA', { by: root })],
-      [strictRoot, await issue('intermediate', { ...CA, by: strictRoot })],
-    ] as const) {
-      const { certificate, key } = await issue('a', { ...LEAF, by: issuer })
-      const settings = { ca: anchor.certificate, cert: certificate + issuer.certificate, key }
-      expect(await rejectionOf(settings)).toMatch(/^\/tls\/node.pem fails a TLS handshake against ca.pem \([A-Z_]+\)$/)
-    }
   })
 })
 
@@ -142,19 +89,6 @@ describe('the rules of SPIFFE', () => {
     const leaf = await issue('a', { ...LEAF, ...profile, by: root })
     expect(await rejectionOf(settingsWith(leaf, root))).toContain(`is a CA certificate (${field})`)
     expect(checkPeerCertificate(certificateOf(new X509Certificate(leaf.certificate)), OWN, 'a')).toContain(field)
-  })
-
-  test.each([
-    ['blue', () => createAuthority('Blue')],
-    ['Blue', () => issue('a CA without a SPIFFE ID', CA)],
-  ])('let the cluster Blue use certificates that name %s', async (trustDomain, createCa) => {
-    const [ca, own] = [await createCa(), { ...OWN, cluster: 'Blue' }]
-    const leaf = await sign(ca, { ...NODE, cluster: 'Blue' })
-    const presented = certificateOf(new X509Certificate(leaf.certificate))
-    expect(presented.uris).toEqual([`spiffe://${trustDomain}/node/a`])
-    expect(await rejectionOf(settingsWith(leaf, ca), own)).toBeUndefined()
-    expect(checkPeerCertificate(presented, own, 'a')).toBeUndefined()
-    expect(checkPeerCertificate(presented, { ...OWN, cluster: 'Green' }, 'a')).toBeDefined()
   })
 
   test.each(['.', '..', 'x'.repeat(256)])('forbid the name %# in a SPIFFE ID', async (name) => {

@@ -1,0 +1,177 @@
+/** Changes to the users of a cluster with two nodes and three shards. */
+import { beforeEach, expect, test } from 'vitest'
+import { auditRoutes } from '#key-value-service/http/audit'
+import type { RouteContext } from '#key-value-service/http/route'
+import type { Query, Update } from '#key-value-service/operation'
+import type { OutcomeCallback } from '#key-value-service/service'
+import { digestOf } from '#production/auth/token.node'
+import { UserCache } from '#production/auth/user-cache'
+import { USER_ACTIONS } from '#production/auth/user-routes'
+import { type PendingOperation, UserSession } from '#production/auth/user-session'
+import { UserStore } from '#production/auth/user-store'
+import { UsersKeys } from '#production/auth/users-keys'
+import { HeldService, PromptService } from '../redis/redis-client.ts'
+import { OPERATOR_TOKEN, ProtectedService, settled } from './protected-service.ts'
+
+const USERS = new UsersKeys(3)
+/** One key in each shard. */
+const KEYS = ['b', 'c', 'a']
+const NO_MAJORITY = { kind: 'not done', reason: 'no majority' } as const
+const bytes = (text: string) => new TextEncoder().encode(text)
+
+class FaultyStore extends PromptService {
+  /** The users key of a shard that accepts no writes. */
+  stuck: Uint8Array | undefined
+  isCutOff = false
+  /** While this is set, it collects the reads of the key `a` before they run. */
+  delayed: (() => void)[] | undefined
+
+  override update(update: Update, settle: OutcomeCallback): void {
+    if (update.kind === 'transaction' && `${update.guards[0]?.key}` === `${this.stuck}`) settle(NO_MAJORITY)
+    else super.update(update, settle)
+  }
+
+  override query(query: Query, settle: OutcomeCallback): void {
+    if (this.isCutOff) queueMicrotask(() => settle(NO_MAJORITY))
+    else if (this.delayed && 'key' in query && query.key.length === 1)
+      this.delayed.push(() => super.query(query, settle))
+    else super.query(query, settle)
+  }
+}
+
+let store: FaultyStore
+let one: ProtectedService
+let other: ProtectedService
+let token: string
+
+const statusOf = async (node: ProtectedService, ...request: Parameters<ProtectedService['ask']>) =>
+  (await node.ask(...request))[0]
+const inAllShards = (method: string) => Promise.all(KEYS.map((key) => statusOf(other, `${method} /keys/${key}`, token)))
+
+beforeEach(async () => {
+  store = new FaultyStore()
+  one = new ProtectedService(store, 3)
+  other = new ProtectedService(store, 3)
+  token = await one.add('ada')
+  expect(KEYS.map((key) => USERS.shardOf({ kind: 'get', key: bytes(key) }))).toEqual([0, 1, 2])
+  expect(await inAllShards('GET'), 'the other node has cached the users').toEqual([404, 404, 404])
+})
+
+test.each([
+  ['DELETE', 'GET', 401],
+  ['DELETE', 'PUT', 401],
+  ['POST', 'GET', 403],
+  ['POST', 'PUT', 403],
+])('after %s /users/ada, another node rejects her %s in every shard', async (change, method, status) => {
+  await one.ask(`${change} /users/ada`, OPERATOR_TOKEN, { grants: [] })
+  expect(await inAllShards(method)).toEqual([status, status, status])
+})
+
+test('a removal that one shard has not confirmed is uncertain, and a second run completes it', async () => {
+  store.stuck = USERS.all.findLast((_, shard) => shard !== USERS.first)
+  expect(await statusOf(one, 'DELETE /users/ada')).toBe(504)
+  store.stuck = undefined
+  expect(await statusOf(one, 'DELETE /users/ada')).toBe(404)
+  expect(await inAllShards('GET')).toEqual([401, 401, 401])
+})
+
+test('a connection of a removed user stays rejected when the name is added again', async () => {
+  const send = other.connect()
+  expect(await send(`AUTH ada ${token}`)).toBe('+OK')
+  await one.ask('DELETE /users/ada')
+  await one.add('ada')
+  expect(await send('GET a')).toMatch(/^-NOAUTH/)
+})
+
+test('a read that is in flight during a removal returns nothing', async () => {
+  store.delayed = []
+  const reading = statusOf(other, 'GET /keys/a', token)
+  await settled()
+  await one.ask('DELETE /users/ada')
+  expect(store.delayed).toHaveLength(1)
+  store.delayed[0]?.()
+  expect(await reading).toBe(401)
+})
+
+test('a node that is cut off shows a removed user its status but no keys, until it is back', async () => {
+  await one.ask('DELETE /users/ada')
+  store.isCutOff = true
+  expect([await statusOf(other, 'GET /cluster', token), await inAllShards('GET')]).toEqual([200, [503, 503, 503]])
+  store.isCutOff = false
+  expect(await statusOf(other, 'GET /cluster', token)).toBe(401)
+})
+
+test('users that two nodes add at the same time both exist', async () => {
+  await Promise.all([one.add('ben'), other.add('eve')])
+  expect((await one.ask('GET /users'))[1]).toMatchObject({ users: { length: 3 } })
+})
+
+test('adding a user with token-sha256 is safe to retry, and returns no token', async () => {
+  const add = (name: string, digest: string) =>
+    one.send(
+      `PUT /users/${name}`,
+      { authorization: `Bearer ${OPERATOR_TOKEN}`, 'token-sha256': digest },
+      { grants: [] },
+    )
+  for (const _ of ['first', 'retry'])
+    expect(await add('ben', digestOf('own'))).toMatchObject({ status: 201, body: expect.not.stringContaining('token') })
+  const rejected = [await add('ben', digestOf('new')), await add('eve', digestOf('own')), await add('eve', 'abc')]
+  expect(rejected.map(({ status }) => status)).toEqual([412, 412, 400])
+  expect(await statusOf(other, 'GET /cluster', 'own')).toBe(200)
+})
+
+test('a user has at most 100 permissions and no reserved name, and a cluster has at most 1,000 users', async () => {
+  const add = (name: string, count = 0) =>
+    statusOf(one, `PUT /users/${name}`, OPERATOR_TOKEN, { grants: Array(count).fill({ right: 'read', prefix: 'a' }) })
+  expect([await add('ben', 101), await add('ben', 100), await add('default'), await add('node')]).toEqual([
+    400, 201, 400, 400,
+  ])
+  store = new FaultyStore()
+  one = new ProtectedService(store)
+  const all = new Map(Array.from({ length: 999 }, (_, n) => [`${n}`, { name: `${n}`, digest: '', grants: [] }]))
+  await new UserStore(new UserCache(new UsersKeys(1), store, store), store).change(() => ({
+    users: { version: 1, all },
+    result: true,
+  }))
+  expect([await add('last'), await add('eve')]).toEqual([201, 412])
+})
+
+test('each change to a user has an audit entry with its permissions', async () => {
+  const entries: unknown[] = []
+  const methods = auditRoutes(one.access.routes, USER_ACTIONS, (_, fields) => entries.push(fields))['/users/{name}']
+  const request = '{"grants":[]}'
+  const call = { key: bytes('ben'), body: bytes(request), headers: {} } as RouteContext // the routes use nothing else
+  for (const method of ['PUT', 'PUT', 'POST', 'DELETE', 'DELETE'] as const)
+    await new Promise((resolve) => methods?.[method]?.(call, resolve))
+  const common = { level: 'info', target: 'ben', outcome: 'done', request }
+  expect(entries).toEqual(['add', 'change', 'remove'].map((action) => ({ audit: `user.${action}`, ...common })))
+})
+
+test('operations that are authorized again keep their order, ahead of a later one', async () => {
+  const known = new UserCache(USERS, store, store)
+  const session = new UserSession('ada', '', known)
+  const begun: { name: string; end: Parameters<PendingOperation['begin']>[1] }[] = []
+  const submit = (name: string) =>
+    session.submit({ shard: 0, begin: (_, end) => begun.push({ name, end }), settle: () => {} })
+  submit('first')
+  submit('second')
+  await settled()
+  await new Promise((resolve) => known.load(0, resolve)) // as another client would
+  submit('third')
+  for (const { end } of begun.splice(0).reverse()) {
+    end('users changed')
+    await settled()
+  }
+  expect(begun.map(({ name }) => name)).toEqual(['first', 'second', 'third'])
+})
+
+test('a load of the users does not share the result of a load that began before it', () => {
+  const held = new HeldService()
+  const known = new UserCache(USERS, held, held)
+  const ended: string[] = []
+  for (const name of ['first', 'second', 'third']) known.load(0, () => ended.push(name))
+  held.settleAll()
+  expect(ended).toEqual(['first'])
+  held.settleAll()
+  expect(ended).toEqual(['first', 'second', 'third'])
+})

@@ -1,0 +1,96 @@
+/** How `kv backup` treats its file. */
+import { lstat, open, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { Store } from '#key-value-service/store'
+import { encodeBackup } from '#key-value-service/store/backup'
+import { snapshotChunks } from '#key-value-service/store/snapshot'
+import { backUp } from '#operations/backup/backup.node'
+import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { notOnWindows } from '../../harness/windows.ts'
+
+const backup = Buffer.concat([...encodeBackup(snapshotChunks(new Store()))])
+const nodes = { ask: async () => new Response(backup) }
+let [directory, file] = ['', '']
+
+beforeEach(async () => {
+  directory = temporaryFolder('backup')
+  file = join(directory, 'monday')
+  await writeFile(file, 'older', { mode: 0o644 })
+  for (const stream of ['log', 'error'] as const) vi.spyOn(console, stream).mockReturnValue()
+})
+
+afterEach(async () => {
+  vi.restoreAllMocks()
+  await rm(directory, { recursive: true })
+})
+
+/** A download that breaks off after a few bytes. */
+function brokenOff(): Response {
+  const start = (body: ReadableStreamDefaultController) => body.enqueue(backup.subarray(0, 20))
+  return new Response(new ReadableStream({ start, pull: (body) => body.error(new Error('terminated')) }))
+}
+
+test.each([
+  ['breaks off five times', brokenOff, 5, /terminated.*monday is unchanged$/],
+  ['ends early', () => new Response(backup.subarray(0, -1)), 1, /truncated/],
+  ['is damaged', () => new Response(Buffer.from(backup).fill(255, 30, 31)), 1, /^the backup received for /],
+])('the file stays as it is if the download %s', async (_, respond, downloads, message) => {
+  const ask = vi.fn(async () => respond())
+  await expect(backUp({ ask }, file)).rejects.toThrow(message)
+  expect(ask).toHaveBeenCalledTimes(downloads)
+  expect([await readdir(directory), await readFile(file, 'utf8')]).toEqual([['monday'], 'older'])
+})
+
+test('a download that breaks off starts over, without the bytes of the first attempt', async () => {
+  await backUp({ ask: vi.fn(nodes.ask).mockResolvedValueOnce(brokenOff()) }, file)
+  expect([await readdir(directory), await readFile(file)]).toEqual([['monday'], backup])
+  expect(console.error).not.toHaveBeenCalledWith(expect.stringContaining('warning'))
+})
+
+test('a backup is synced before it replaces the file', async () => {
+  const handle = await open(file)
+  await handle.close()
+  const seen: string[] = []
+  vi.spyOn(Object.getPrototypeOf(handle), 'sync').mockImplementation(async () =>
+    seen.push(await readFile(file, 'utf8')),
+  )
+  await backUp(nodes, file)
+  expect(seen[0]).toBe('older')
+})
+
+test('a backup deletes the temporary file of a killed run, and no other file', async () => {
+  const others = [`monday.${process.pid}-0123abcd.part`, 'monday.part', `sunday.${2 ** 30}-0123abcd.part`]
+  for (const name of [...others, `monday.${2 ** 30}-0123abcd.part`]) await writeFile(join(directory, name), '')
+  await backUp(nodes, file)
+  expect((await readdir(directory)).sort()).toEqual(['monday', ...others])
+})
+
+test('a backup warns if the shards were captured at different times', async () => {
+  await backUp({ ask: async () => new Response(backup, { headers: { consistent: 'false' } }) }, file)
+  expect(console.error).toHaveBeenCalledWith(expect.stringMatching(/^warning: .* different times/))
+})
+
+test('a backup to a device is not started again, because its first bytes are already written', async (context) => {
+  notOnWindows(context, 'has no /dev/null')
+  const ask = vi.fn(
+    async () => new Response(new ReadableStream({ pull: (body) => body.error(new Error('terminated')) })),
+  )
+  await expect(backUp({ ask }, '/dev/null')).rejects.toThrow(/terminated.*Discard any output/)
+  expect(ask).toHaveBeenCalledOnce()
+})
+
+test('a backup through a symbolic link replaces the target, and makes it private', async (context) => {
+  notOnWindows(context, 'restricts who can create symbolic links')
+  const at = (name: string) => join(directory, name)
+  await symlink('monday', at('latest'))
+  await backUp(nodes, at('latest'))
+  expect(await readFile(at('monday'))).toEqual(backup)
+  expect((await stat(at('monday'))).mode & 0o777).toBe(0o600)
+  await rm(at('latest'))
+  await symlink('tuesday', at('latest')) // a dangling link
+  await backUp(nodes, at('latest'))
+  expect(await readFile(at('tuesday'))).toEqual(backup)
+  expect((await lstat(at('latest'))).isSymbolicLink()).toBe(true)
+  expect((await readdir(directory)).sort()).toEqual(['latest', 'monday', 'tuesday'])
+})

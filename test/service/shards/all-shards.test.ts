@@ -1,0 +1,99 @@
+/** Requests that cover all shards: how they are divided among the masters, and how the results are merged. */
+import { expect, test } from 'vitest'
+import type { HttpResponse } from '#key-value-service/http/message'
+import { json } from '#key-value-service/http/message'
+import type { RouteContext } from '#key-value-service/http/route'
+import type { Outcome } from '#key-value-service/service'
+import type { ShardedBackups } from '#streams-and-shards/sharding/backup'
+import { shardedRoutes } from '#streams-and-shards/sharding/http-routes'
+import { mergeOutcomes } from '#streams-and-shards/sharding/merge-results'
+import { PromptService } from '../redis/redis-client.ts'
+
+const bytes = (text: string) => new TextEncoder().encode(text)
+const page = (keys: string, next?: string) =>
+  ({ kind: 'keys', keys: [...keys].map(bytes), next: next === undefined ? undefined : bytes(next) }) as const
+const count = (number: number) => ({ kind: 'number', number }) as const
+
+test.each([
+  [[page('ae', 'g'), page('b', 'c')], page('ab', 'c')],
+  [[page('b', 'c'), page('ae', 'g')], page('ab', 'c')],
+  [[page('', 'a'), page('b')], page('', 'a')],
+  [[page('ad'), page('bc')], page('abcd')],
+  [[page('ade'), page('bc')], page('abcd', 'e')],
+])('a merged page skips no key of a shard whose own page is short (%#)', (pages, merged) => {
+  expect(mergeOutcomes({ kind: 'keys', prefix: bytes(''), from: undefined, limit: 4 }, pages)).toEqual(merged)
+})
+
+test('counts are added up, and the failure of one shard fails the whole request', () => {
+  expect(mergeOutcomes({ kind: 'size' }, [count(2), count(3)])).toEqual(count(5))
+  expect(mergeOutcomes(undefined, [count(2), count(7), count(3)]), 'an update').toEqual(count(7))
+  for (const kind of ['not done', 'perhaps done', 'refused']) {
+    // Merging looks only at the kind.
+    const failure = { kind, reason: 'no majority' } as Outcome
+    for (const query of [{ kind: 'size' } as const, undefined])
+      expect(mergeOutcomes(query, [count(2), failure])).toBe(failure)
+  }
+})
+
+/** Sends a request to node z, which has no shard. The nodes a and b have one each. */
+async function ask(line: string, respond: (request: string) => HttpResponse, down = '') {
+  const [method = '', target = ''] = line.split(' ')
+  const [path = '', query = ''] = target.split('?')
+  const view = {
+    id: 'z',
+    members: [...'abz'],
+    places: [...'ab'].map((node) => ({ wanted: [node], replicas: [`${node}.1`], leaving: [] })),
+    isUp: (node: string) => node !== down,
+    addressOf: () => ({ host: '', port: 0 }),
+  }
+  const sent: string[] = []
+  const request = async (node: string, asked: RouteContext) => {
+    sent.push(`${node} ${asked.method} ${asked.target}`)
+    return respond(sent.at(-1) ?? '')
+  }
+  const call = { method, target, query, headers: {}, body: bytes(''), service: { others: { request } } }
+  const store = new PromptService()
+  // No test here takes a backup, and each names a method that its route has.
+  const handler = shardedRoutes(view, () => store, {} as ShardedBackups)[path]?.[method as 'GET']
+  const { status, body } = await new Promise<HttpResponse>((resolve) =>
+    // The routes use no other part of a request.
+    handler?.(call as unknown as RouteContext, resolve),
+  )
+  return { status, body: JSON.parse(String(body)), sent }
+}
+
+const keysOf = (keys: string) => [...keys].map((key) => ({ key }))
+
+test('GET /keys merges the pages of all masters, and links to the first key that may be missing', async () => {
+  const respond = (request: string) =>
+    json(request.startsWith('a') ? { keys: keysOf('bf') } : { keys: keysOf('a'), next: '/keys?from=c&limit=3' })
+  const { body } = await ask('GET /keys?limit=3', respond)
+  expect(body).toEqual({ revision: 0, keys: keysOf('ab'), next: '/keys?prefix=&from=c&limit=3' })
+})
+
+test('GET /keys fails instead of leaving out a shard that does not respond', async () => {
+  const empty = json({ keys: [] })
+  expect(await ask('GET /keys', () => empty, 'b')).toMatchObject({ status: 503 })
+  expect(await ask('GET /keys', (request) => (request.startsWith('a') ? empty : json({}, 503)))).toMatchObject({
+    status: 503,
+  })
+})
+
+test.each([
+  ['is empty', json({ keys: [] }), 200, 2],
+  ['has a key', json({ keys: keysOf('a') }), 412, 0],
+  ['does not respond', json({}, 503), 503, 0],
+])('POST /restore changes all shards or none, if the second shard %s', async (_, listed, status, resets) => {
+  const respond = (request: string) =>
+    request.startsWith('b GET') ? listed : json({ keys: [], revision: request.startsWith('a') ? 5 : 9 })
+  const response = await ask('POST /restore', respond)
+  expect([response.status, response.sent.filter((each) => each.includes('POST')).length]).toEqual([status, resets])
+  expect(response.body.revision).toBe(status === 200 ? 9 : undefined)
+})
+
+test('a session opens in every shard, and is closed again if one of them fails', async () => {
+  const opened = await ask('POST /sessions', () => json({}))
+  expect(opened.sent).toEqual([...'ab'].map((node) => `${node} PUT /sessions/${opened.body.session}`))
+  const failed = await ask('POST /sessions', (request) => json({}, request.startsWith('b') ? 503 : 200))
+  expect([failed.status, failed.sent[2]]).toEqual([503, expect.stringContaining('a DELETE /sessions/')])
+})

@@ -1,0 +1,72 @@
+/** When a rolling restart stops the next node, and when it gives up. */
+import { beforeEach, expect, test, vi } from 'vitest'
+import { restartAll } from '#operations/rollout/restart.node'
+import { ScriptedNodes } from '../cli/scripted-nodes.ts'
+
+beforeEach(() => {
+  vi.spyOn(console, 'log').mockReturnValue()
+  vi.spyOn(process, 'kill').mockImplementation(() => expect.fail('the nodes run on other machines'))
+  return () => vi.restoreAllMocks()
+})
+
+interface Scenario {
+  /** The release that `restart` is given. A restarted node runs the release `new`. */
+  readonly release?: string
+  readonly upgraded?: string
+  readonly down?: string
+  readonly catchUpMs?: number
+  readonly shardLeader?: string | null
+}
+
+/** Node a leads. Every node has the pid 1, as in a container, and is back 5 s after it stops. */
+async function restart({ release, upgraded = '', down = '', catchUpMs = 5_000, shardLeader = 'a' }: Scenario) {
+  const stoppedAtMs = new Map<string, number>()
+  const nodes = new ScriptedNodes((request, nowMs) => {
+    const [id = '', , path] = request.split(' ')
+    const upMs = (node: string) => nowMs - (stoppedAtMs.get(node) ?? -Infinity) - 5_000
+    if (down.includes(id) || upMs(id) < 0) return 0
+    if (path === '/ready') return upMs(id) < catchUpMs ? 503 : 200
+    if (path === '/shards') return [200, { shards: [{ shard: 0, nodes: [...'abc'], leader: shardLeader }] }]
+    if (path === '/cluster/stop') {
+      expect(
+        [...'abc'].filter((node) => upMs(node) < catchUpMs),
+        `the nodes that are not ready when ${id} stops`,
+      ).toEqual([])
+      stoppedAtMs.set(id, nowMs)
+      return 204
+    }
+    const members = [...'abc'].map((each) => ({ id: each }))
+    const runs = stoppedAtMs.has(id) || upgraded.includes(id) ? 'new' : 'old'
+    const status = { id, pid: 1, startedMs: stoppedAtMs.get(id) ?? 0, release: runs, leader: 'a', members, shards: 2 }
+    return path === '/cluster' ? [200, status] : 404
+  }, 1_000)
+  const [text, seconds] = await nodes.finish(restartAll(nodes.client, '', release ? { release } : {}, nodes.clock))
+  return { text, seconds, stopped: [...stoppedAtMs.keys()].join('') }
+}
+
+test.each<[string, Scenario, string, RegExp]>([
+  ['restarts one node at a time, and the leader last', {}, 'bca', /^ok$/],
+  ['waits for a node that takes 50 s to catch up', { release: 'new', upgraded: 'ab', catchUpMs: 50_000 }, 'c', /^ok$/],
+  ['skips the nodes that run the release', { release: 'new', upgraded: 'b' }, 'ca', /^ok$/],
+  [
+    'stops if a node comes back with another release',
+    { release: 'newer' },
+    'b',
+    /^b restarted with new instead of newer.*Restarted: b$/,
+  ],
+  ['stops no node while one is down', { down: 'c' }, '', /^no response from c .*No node was restarted$/],
+  [
+    'stops no second node if one is not ready in time',
+    { catchUpMs: 70_000 },
+    'b',
+    /^b is not back after 60 s.*not back yet: b$/,
+  ],
+  [
+    'stops no node while a shard has no leader',
+    { shardLeader: null },
+    '',
+    /^no progress for 120 s, because shard 0 has no leader/,
+  ],
+])('a rolling restart %s', async (_, scenario, stopped, text) => {
+  expect(await restart(scenario)).toMatchObject({ stopped, text: expect.stringMatching(text) })
+})

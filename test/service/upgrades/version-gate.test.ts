@@ -1,0 +1,62 @@
+/** Which commands may enter the log while the members run different releases. */
+import { expect, test } from 'vitest'
+import type { LogCommand } from '#key-value-service/replica/log-command'
+import { ClusterVersionGate, type ClusterVersionGateOptions, versionOf } from '#key-value-service/replica/version-gate'
+
+/** The gate of node a, which reads version 7. Node b is a voter, and node c is a learner. */
+function gateWith(versions: Readonly<Record<string, number>>, commandVersion = 2) {
+  const allowed: unknown[] = []
+  const gate = new ClusterVersionGate({
+    version: 7,
+    peers: { lastVersionOf: (id: string) => versions[id] },
+    machine: { store: { types: {}, revision: 1, commandVersion } },
+    driver: { state: { id: 'a', configuration: { voters: ['a', 'b'], formerVoters: [], learners: ['c'] } } },
+    allow: ({ version }: { version: number }) => allowed.push(version),
+    atTurnEnd: queueMicrotask,
+  } as unknown as ClusterVersionGateOptions) // the gate uses no other part of the store or of Raft
+  return { gate, allowed }
+}
+
+test.each<[string, Record<string, number>, number, boolean, number[]]>([
+  ['all members support it', { b: 7, c: 8 }, 2, true, [7]],
+  ['a voter is older', { b: 6, c: 7 }, 2, false, []],
+  ['a learner is older', { b: 7, c: 6 }, 2, false, []],
+  ['a member has not connected', { b: 7 }, 2, false, []],
+  ['the log allows it already', {}, 7, true, []],
+])('the gate decides on a new command if %s', (_, versions, commandVersion, isAllowed, logged) => {
+  const { gate, allowed } = gateWith(versions, commandVersion)
+  expect([gate.allows(7), allowed]).toEqual([isAllowed, logged])
+})
+
+test.each([
+  [{ b: 7, c: 6 }, [6]],
+  [{ b: 7 }, []],
+])('with the members %j, the leader enables only what a rollback can read', (versions, logged) => {
+  const { gate, allowed } = gateWith(versions)
+  gate.allowAll()
+  gate.allowAll()
+  expect(allowed).toEqual(logged)
+})
+
+test('a server may join unless it is known to be too old for the log', () => {
+  const { gate } = gateWith({ d: 5, e: 6 }, 6)
+  expect([...'def'].map((id) => gate.allowsChange({ kind: 'add', id, address: '' }, () => {}))).toEqual([
+    false,
+    true,
+    true,
+  ])
+  expect(gate.allowsChange({ kind: 'remove', id: 'd' }, () => {})).toBe(true)
+})
+
+test('a new command counts wherever it is nested', () => {
+  const typed = { kind: 'other', key: new Uint8Array(1), type: 'stream', change: new Uint8Array(0) } as const
+  const plain = { guards: [], steps: [], otherwise: [] }
+  const commands: LogCommand[] = [
+    typed,
+    { kind: 'transaction', ...plain, steps: [typed] },
+    { kind: 'transaction', ...plain, otherwise: [typed] },
+    { kind: 'batch', guards: [], transactions: [plain, { ...plain, steps: [typed] }] },
+    { kind: 'inSession', session: 1, serial: 1, firstOpen: 1, write: typed },
+  ]
+  expect(commands.map(versionOf)).toEqual([7, 7, 7, 7, 7])
+})

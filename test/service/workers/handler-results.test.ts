@@ -1,0 +1,98 @@
+/** What a worker does with the result of a module's `decide`. */
+import { expect, test } from 'vitest'
+import { VirtualClock } from '#message-passing/virtual-clock'
+import { MemoryLog } from '#streams-and-shards/events/memory-log'
+import { DeadLetterPolicy } from '#streams-and-shards/workers/dead-letter-policy'
+import { DeadLetterQueue } from '#streams-and-shards/workers/dead-letter-queue'
+import type { Effect } from '#streams-and-shards/workers/effect'
+import { groupPartition, stateKey } from '#streams-and-shards/workers/group-partition'
+import { putInOutbox, relay } from '#streams-and-shards/workers/outbox'
+import { parseEffect } from '#streams-and-shards/workers/validate-effect'
+import { BillingStore, orderAt, share } from '../../09-streams-and-shards/billing-store.ts'
+
+const NOTHING: Effect = { writes: new Map(), events: [] }
+const bytes = (text: string) => new TextEncoder().encode(text)
+const write = (store: BillingStore, steps: Effect['changes'] = []) => store.apply({ guards: [], steps, otherwise: [] })
+
+/** Gives an event to a worker that has just started. */
+async function decideOnce(store: BillingStore, effect: Effect, event = orderAt(1, 'ada')): Promise<Effect> {
+  const clock = new VirtualClock()
+  const policy = new DeadLetterPolicy(
+    clock,
+    store,
+    share,
+    async () => effect,
+    () => 'ada',
+  )
+  const [decided] = await Promise.all([policy.decide(event, async () => undefined), clock.runUntilIdle()])
+  return decided
+}
+
+test('numbers and booleans are written as strings, and only undefined deletes a key', () => {
+  const { writes } = parseEffect({ writes: Object.entries({ a: 0, b: false, c: '', d: undefined }), events: [] })
+  expect(Object.fromEntries(writes)).toStrictEqual({ a: '0', b: 'false', c: '', d: undefined })
+})
+
+test.each<[string, unknown]>([
+  ['no result', undefined],
+  ['a plain object as writes', { writes: { ada: '1' }, events: [] }],
+  ['no list of events', { writes: [] }],
+  ...[null, Number.NaN, Infinity, {}].map((value): [string, unknown] => [
+    `the value ${value}`,
+    { writes: [['a', value]], events: [] },
+  ]),
+  ['a string as event', { writes: [], events: [{ partition: 0, event: 'text' }] }],
+  ['an unknown change', { ...NOTHING, changes: [{ kind: 'paint' }] }],
+])('a handler that returns %s fails its event', (_, result) => {
+  expect(() => parseEffect(result)).toThrow('decide returned a malformed result')
+})
+
+test('an event fails before anything is written if the store would reject one of its changes', async () => {
+  const store = new BillingStore()
+  const key = stateKey(share, 'ada')
+  const increment = { ...NOTHING, changes: [{ kind: 'increment', key, by: 1n }] } as const
+  write(store, [{ kind: 'set', key, value: bytes('1') }])
+  expect(await decideOnce(store, increment)).toEqual(increment)
+  await expect(decideOnce(store, { ...increment, writes: new Map([['ada', 'text']]) })).rejects.toThrow('would reject')
+  write(store, [{ kind: 'set', key, value: bytes('text') }])
+  await expect(decideOnce(store, increment)).rejects.toThrow('would reject')
+})
+
+test('an event is parked after five attempts, and attempts at an earlier event do not count', async () => {
+  const store = new BillingStore()
+  const queue = new DeadLetterQueue(store, share)
+  const isParked = async (at: string, count: number) => {
+    await queue.recordAttempts({ at, count, isOpen: false })
+    return (await decideOnce(store, NOTHING, orderAt(2, 'ada'))).changes?.length !== 0
+  }
+  expect([await isParked('2', 4), await isParked('2', 5), await isParked('1', 5)]).toEqual([false, true, false])
+})
+
+test('one instruction retries 100 parked events', async () => {
+  const store = new BillingStore()
+  const queue = new DeadLetterQueue(store, share)
+  for (let at = 1; at <= 101; at++) write(store, await queue.add('ada', orderAt(at, 'ada'), 'failed'))
+  const instruction = { at: '102', sender: 'billing:retries', serial: 1, event: bytes('ada') }
+  write(store, (await decideOnce(store, NOTHING, instruction)).changes)
+  expect(await queue.peek('ada', 9)).toMatchObject([{ serial: 101 }])
+})
+
+test('outgoing events are sent in order, and stay in the outbox until the log has them', async () => {
+  const [store, log] = [new BillingStore(), new MemoryLog()]
+  write(
+    store,
+    [9, 10].map((serial) => putInOutbox(share, serial, { partition: 0, event: bytes('x') })),
+  )
+  const unavailable = Object.assign(new MemoryLog(), { append: () => Promise.reject(new Error('no leader')) })
+  await expect(relay(store, unavailable, share)).rejects.toThrow('no leader')
+  await relay(store, log, share)
+  expect([await log.read(0, ''), store.outbox]).toMatchObject([[{ serial: 9 }, { serial: 10 }], []])
+})
+
+test.each(['0', '2 1', '3 1 4', '3 2 5 4', '3 2 12 5 4', '3 43 2 42 5 41 8 40'])(
+  'the partitions have the documented tags %s',
+  (row) => {
+    const tags = row.split(' ')
+    expect(tags.map((_, partition) => `${groupPartition('orders', partition, tags.length).tag}`)).toEqual(tags)
+  },
+)
