@@ -1,6 +1,6 @@
 /** Which commands may enter the log while the members run different releases. */
 import { expect, test } from 'vitest'
-import type { LogCommand } from '#key-value-service/replica/log-command'
+import type { LogCommand } from '#key-value-service/operation'
 import { ClusterVersionGate, type ClusterVersionGateOptions, versionOf } from '#key-value-service/replica/version-gate'
 
 /** The gate of node a, which reads version 7. Node b is a voter, and node c is a learner. */
