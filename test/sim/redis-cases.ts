@@ -53,6 +53,15 @@ export const CASES: Readonly<Record<string, string>> = {
     lua local f = '%s:%015d' return {f:format('):format(', ('%d'):format(-2^40)), ("'"):format()} -- it's :format(
     lua local t = {} function t:format(x) return x end return t:format(7)|lua return tonumber('1b8dac5b47b', 16)
     zadd z -Infinity a 1 b Infinity c|zrangebyscore z -Infinity (Infinity|zadd z 0b1 d|incrbyfloat f 0.1|incrbyfloat f 0.2`,
+  'wide integers in struct': `lua return {struct.pack('>I8<i6!bl', 5, -1893456000123, 1, 2), struct.size('!bl')}
+    lua return {struct.unpack('dLc0xs>i8', struct.pack('dLc0xs>i8', 1, 3, 'abc', 'd', -1893456000123))}`,
+  'scripts that use RESP3': `hset h a 1|sadd s a|zadd z 2.5 a|lua redis.setresp(3) return redis.call('incr', 'n')
+    lua redis.setresp(3) return {redis.call('hgetall', 'h'), redis.call('hgetall', 'h').map.a, tostring(redis.call('get', 'x'))}
+    lua redis.setresp(3) return {tostring(redis.call('smembers', 's').set.a), redis.call('zscore', 'z', 'a').double * 2}
+    lua redis.setresp(3) redis.setresp(2) return {redis.call('hgetall', 'h'), redis.pcall('incr', 'h').err}`,
+  'names that look like something else': `set x 1|sadd s a|sort s alpha get x get #|lua return {tonumber('0x1', 36), tonumber('1.5', '10')}
+    lua local function echo(_, x) return x end local t = {format = echo} return t:format(7)`,
+  'a loop over a library': `lua local n = 0 for _ in pairs(string) do n = n+1 end return string.format('%d', n)`,
   'a bad value in a transaction': `multi|incr k|expire k 1.5|set k 1 ex|exec|ttl k|multi|incr k|expire k|exec|get k`,
   'results and errors of scripts': `lua return string.gsub('a', 'a', 'b')|lua return {1, cjson.null, 2}|lua error({err = 'MINE no'})
     lua return redis.error_reply('no seats')|sadd s a|lua local n = 1\\nredis.call('incr', 's')|lua return redis.call('spop', 's')`,

@@ -1,7 +1,6 @@
 /** Corrections of the commands for connections, keys, and all types but streams. */
 import { createHash } from 'node:crypto'
 import { RedisCommandError, RedisResult, RedisValue } from 'js-redis-server/core'
-import { sumOf } from '#key-value-service/store/decimal'
 import {
   type Call,
   type Correction,
@@ -14,8 +13,11 @@ import {
   replyOf,
   textOf,
 } from '#sim/redis/correction.node'
+import { formatSum, parseLongDouble } from '#sim/redis/long-double'
 
 const SCAN_COUNT = 10
+/** A pattern of `SORT` that names no key of a real program. */
+const NO_KEY_PATTERN = encodeWord('\0no key\0*')
 
 /** The corrections by the name of their command. */
 export const COMMAND_CORRECTIONS: Readonly<Record<string, Correction>> = {
@@ -39,12 +41,13 @@ export const COMMAND_CORRECTIONS: Readonly<Record<string, Correction>> = {
     const old = numberOf(run([key, offset], 'getbit'))
     return String(old) === bit && Number(offset) < 8 * numberOf(run([key], 'strlen')) ? integerReply(old) : undefined
   },
-  ...forAll('sort sort_ro', ({ words }) => {
-    if (words.some((word, at) => at > 1 && /^get$/i.test(words[at - 1] ?? '') && !/^#$|\*/.test(word)))
-      throw new RedisCommandError('SORT with a GET pattern that has no * is not supported here')
-    return undefined
+  // Without a `*`, a pattern finds nothing. The engine would read the key of that name.
+  ...forAll('sort sort_ro', ({ parse, context }) => {
+    const { args, execute } = parse()
+    const get = Object(args).get.map((pattern: Buffer) => (/^#$|\*/.test(String(pattern)) ? pattern : NO_KEY_PATTERN))
+    return execute({ ...Object(args), get }, context)
   }),
-  ...forAll('incrbyfloat hincrbyfloat', addDecimals),
+  ...forAll('incrbyfloat hincrbyfloat', addLongDoubles),
   ...forAll('rpoplpush lmove blmove', keepTtlOfRotatedList),
   ...forAll('sunionstore sinterstore sdiffstore zunionstore zinterstore zdiffstore', replaceDestination),
   ...forAll('scan hscan sscan zscan', stableScan),
@@ -59,14 +62,19 @@ function hello({ words, context, run }: Call): RedisResult {
   return RedisResult.create(value)
 }
 
-/** The engine adds doubles. Redis has more digits and rounds, so that 0.1 + 0.2 is 0.3. */
-function addDecimals({ name, words, context: { db }, run }: Call): RedisResult | undefined {
+/** The engine adds doubles, which have fewer digits and a smaller range. */
+function addLongDoubles({ name, words, context: { db }, run }: Call): RedisResult {
   const [key, field, isHash] = [encodeWord(words[0]), encodeWord(words[1]), name === 'hincrbyfloat']
   const old = replyOf(run(words.slice(0, -1), isHash ? 'hget' : 'get'))
-  const value = old.kind === 'bulk-string' && old.value !== null ? old.value : encodeWord('0')
-  const sum = sumOf({ kind: 'value', value }, encodeWord(words.at(-1)))
-  if (sum.kind !== 'value') return undefined
-  const bytes = Buffer.from(sum.value)
+  const texts = [old.kind === 'bulk-string' && old.value !== null ? textOf(old) : '0', words.at(-1) ?? '']
+  const [value, increment] = texts.map(parseLongDouble)
+  const sum = value && increment && formatSum(value, increment)
+  if (sum === undefined) {
+    if ((value && increment) || texts.some((text) => /^[+-]?inf(?:inity)?$/i.test(text)))
+      throw new RedisCommandError('increment would produce NaN or Infinity')
+    throw new RedisCommandError(isHash && increment ? 'hash value is not a float' : 'value is not a valid float')
+  }
+  const bytes = encodeWord(sum)
   if (isHash) db.updateHash(key, (hash) => hash.setField(field, bytes, { forceDirty: true, keepTtl: true }))
   else db.setString(key, bytes, { keepTtl: true })
   return RedisResult.create(RedisValue.bulkString(bytes))

@@ -3,9 +3,43 @@
  * the same names. All of it is put into the script's first line, so that errors keep their line numbers.
  */
 
+const COMMON = `
+  local function __unsupported(what) error('ERR ' .. what .. ' is not supported here', 0) end
+  local function __extend(library, own)
+    for name, value in pairs(library) do own[name] = own[name] or value end
+    return own
+  end
+  local __isResp3 = false`
+
+/** A script that matches this gets each reply as a pair: in RESP2, and with the name of each RESP3 type before its contents. */
+export const USES_RESP3: RegExp = /setresp/
+
+/** Whatever `setresp` says, the engine gives a script its replies in RESP2. */
+const RESP3 = `
+  local redis = redis do
+    local send, setresp = redis.pcall, redis.setresp
+    local function decode(reply)
+      if type(reply) ~= 'table' or not reply[1] then return reply or nil end
+      local kind, items = reply[1].ok, {}
+      if kind == 'double' then return {double = tonumber(reply[2])} end
+      for i = 2, #reply, kind == 'map' and 2 or 1 do
+        if kind == 'map' then items[decode(reply[i])] = decode(reply[i + 1])
+        elseif kind == 'set' then items[decode(reply[i])] = true
+        else items[i - 1] = decode(reply[i]) end
+      end
+      return kind == 'array' and items or {[kind] = items}
+    end
+    redis = __extend(redis, {
+      setresp = function(version) setresp(version) __isResp3 = tonumber(version) == 3 end,
+      pcall = function(...)
+        local reply = send(...)
+        if reply.err then return reply elseif __isResp3 then return decode(reply[2]) else return reply[1] end
+      end,
+    })
+  end`
+
 /** The engine passes a number to a command with 14 significant digits, and Redis with 17. BullMQ's scores have 16. */
 const REDIS = `
-  local function __unsupported(what) error('ERR ' .. what .. ' is not supported here', 0) end
   local redis = redis do
     local send = redis.pcall
     local function attempt(...)
@@ -17,7 +51,7 @@ const REDIS = `
       end
       return send(unpack(words, 1, count))
     end
-    redis = setmetatable({
+    redis = __extend(redis, {
       pcall = attempt,
       call = function(...)
         local reply = attempt(...)
@@ -28,8 +62,7 @@ const REDIS = `
         text = string.gsub(text, '^%-', '')
         return {err = string.find(text, ' ') and text or 'ERR ' .. text}
       end,
-      setresp = function(version) if tonumber(version) ~= 2 then __unsupported('redis.setresp(3)') end end,
-    }, {__index = redis})
+    })
   end`
 
 /**
@@ -43,7 +76,7 @@ const RUN = `
       if type(value) ~= 'table' then return value end
       if type(value.double) == 'number' or type(value.map) == 'table' or type(value.set) == 'table'
         or type(value.big_number) == 'string' or type(value.verbatim_string) == 'table'
-      then __unsupported('a RESP3 type as the result of a script') end
+      then return __isResp3 and value or __unsupported('a RESP3 type as a result without redis.setresp(3)') end
       local copy = {err = value.err, ok = value.ok}
       for i, item in ipairs(value) do copy[i] = convert(item) end
       return copy
@@ -69,7 +102,7 @@ const FORMAT = `
       while value > 0 do digits, value = format('%' .. kind, value % base) .. digits, math.floor(value / base) end
       return digits
     end
-    string = setmetatable({format = function(template, ...)
+    string = __extend(string, {format = function(template, ...)
       local args, at = {...}, 0
       template = string.gsub(template, '%%([-+ #0]*)(%d*)(%.?%d*)(.)', function(flags, width, precision, kind)
         if kind == '%' then return end
@@ -85,7 +118,7 @@ const FORMAT = `
         return '%' .. (flags:match('%-') or '') .. width .. 's'
       end)
       return format(template, unpack(args, 1, select('#', ...)))
-    end}, {__index = string})
+    end})
   end
   local function __format(...)
     local args, count = {...}, select('#', ...)
@@ -96,10 +129,11 @@ const FORMAT = `
 const TO_NUMBER = `
   local tonumber = function(text, base)
     local value = tonumber(text, base)
+    base = base and tonumber(base)
     if not base or base == 10 or not value then return value end
     if string.find(text, '-', 1, true) then __unsupported('tonumber with a base and a negative number') end
     value = 0
-    for digit in string.gmatch(string.gsub(text, '^%s*0[xX]', ''), '%w') do value = value * base + tonumber(digit, base) end
+    for digit in string.gmatch(base == 16 and string.gsub(text, '^%s*0[xX]', '') or text, '%w') do value = value * base + tonumber(digit, base) end
     if value > 2^53 then __unsupported('tonumber with a base and more than 53 bits') end
     return value
   end`
@@ -113,36 +147,82 @@ const MESSAGE_PACK = `
       then __unsupported('a number of more than 63 bits in cmsgpack.pack') end
       if type(value) == 'table' and depth <= 16 then for _, item in pairs(value) do check(item, depth + 1) end end
     end
-    cmsgpack = setmetatable({pack = function(...) check({...}, 0) return pack(...) end}, {__index = cmsgpack})
+    cmsgpack = __extend(cmsgpack, {pack = function(...) check({...}, 0) return pack(...) end})
   end`
 
-/** In `struct`, a `long` has 4 bytes, and a larger value is capped where Redis keeps its low bits. */
+/** The engine's `struct` computes with 32 bits, and its `long` has 4 bytes. So it gets one option at a time, and no integer. */
 const STRUCT = `
   local struct = struct do
-    local pack, read = struct.pack, struct.unpack
-    local function narrow(layout)
-      if string.find(layout, '[lLT]') or string.find(layout, '[iI][5-9]') or string.find(layout, '[iI]%d%d')
-      then __unsupported('an integer of more than 4 bytes in struct') end
-      return layout
-    end
-    struct = setmetatable({
-      unpack = function(layout, ...) return read(narrow(layout), ...) end,
-      pack = function(layout, ...)
-        local args, at = {...}, 0
-        for option in string.gmatch(narrow(layout), '[bBhHiIfdcs]') do
-          at = at + 1
-          local value = option:find('[bBhHiI]') and tonumber(args[at])
-          if value and not (math.abs(value) < 2^63) then __unsupported('packing a number of more than 64 bits') end
-          if value then args[at] = math.modf(value) % 2^32 end
+    local pack, read, measure = struct.pack, struct.unpack, struct.size
+    local SIZES = {b = 1, h = 2, i = 4, l = 8, t = 8, x = 1, f = 4, d = 8, c = 1}
+    local function each(layout, at, visit)
+      local order, alignment = '<', 1
+      for kind, digits in string.gmatch(layout, '(%S)(%d*)') do
+        if kind == '<' or kind == '>' then order = kind
+        elseif kind == '!' then alignment = tonumber(digits) or 8
+        else
+          local size = tonumber(digits) or SIZES[string.lower(kind)] or 0
+          local unit = (size == 0 or kind == 'c') and 1 or math.min(size, alignment)
+          at = at + bit.band(unit - bit.band(at, unit - 1), unit - 1)
+          at = visit(at, order .. kind .. digits, size, string.find(kind, '[bBhHiIlLT]'))
         end
-        return pack(layout, unpack(args, 1, select('#', ...)))
+      end
+      return at
+    end
+    local function inOrder(option, bytes) return string.find(option, '>') and string.reverse(bytes) or bytes end
+    local function encode(value, size)
+      if not (value >= -2^63 and value < 2^64) then __unsupported('packing a number of more than 64 bits') end
+      local bytes, rest = '', math.modf(value)
+      for i = 1, size do bytes, rest = bytes .. string.char(i <= 8 and rest % 256 or 0), math.floor(rest / 256) end
+      return bytes
+    end
+    local function decode(bytes, isSigned)
+      local low, high, size = 0, 0, math.min(#bytes, 8)
+      for i = 1, size do
+        local byte = string.byte(bytes, i)
+        if isSigned and i == size and byte >= 128 then byte = byte - 256 end
+        if i <= 4 then low = low + byte * 256^(i - 1) else high = high + byte * 256^(i - 1) end
+      end
+      return high + low
+    end
+    struct = {
+      size = function(layout)
+        return each(layout, 0, function(at, option, size) return at + (size > 0 and size or measure(option)) end)
       end,
-    }, {__index = struct})
+      pack = function(layout, ...)
+        local args, used, packed = {...}, 0, ''
+        each(layout, 0, function(at, option, size, isInteger)
+          if not string.find(option, 'x') then used = used + 1 end
+          local bytes = isInteger and tonumber(args[used]) and inOrder(option, encode(tonumber(args[used]), size))
+          packed = packed .. string.rep('\\0', at - #packed) .. (bytes or pack(option, args[used]))
+          return #packed
+        end)
+        return packed
+      end,
+      unpack = function(layout, data, from)
+        local values = {}
+        local last = each(layout, (from or 1) - 1, function(at, option, size, isInteger)
+          if string.find(option, 'c0+$') then
+            size = assert(tonumber(table.remove(values)), "format 'c0' needs a previous size")
+            if size == 0 then table.insert(values, '') return at end
+            option = 'c' .. size
+          end
+          local value, following = read(isInteger and 'c' .. size or option, data, at + 1)
+          if isInteger then value = decode(inOrder(option, value), string.find(option, '%l')) end
+          if following then table.insert(values, value) end
+          return (following or value) - 1
+        end)
+        table.insert(values, last + 1)
+        return unpack(values)
+      end,
+    }
   end`
 
 /** Each part is compiled with every call of a script, so a script gets only those whose pattern it matches. */
 const PARTS = (
   [
+    [/^/, COMMON],
+    [USES_RESP3, RESP3],
     [/^/, REDIS + RUN],
     [/format/, FORMAT],
     [/tonumber/, TO_NUMBER],
@@ -154,7 +234,7 @@ const PARTS = (
 /** Comments, strings, parentheses, and the start of a call of the method `format`. */
 const TOKEN =
   /(?:--)?\[(=*)\[[\s\S]*?(?:\]\1\]|$)|--.*|"(?:\\[\s\S]|[^"\\])*"?|'(?:\\[\s\S]|[^'\\])*'?|:\s*format\s*\(|[()]/g
-const OWN_FORMAT_METHOD = /function\s+[\w.]+[.:]format\b|[.{,]\s*format\s*=\s*function/
+const OWN_FORMAT_METHOD = /function\s+[\w.]+[.:]format\b|(?:[.{,]\s*format|['"]format['"]\s*\])\s*=\s*[a-z_]/i
 
 /** Returns the code to run in place of `script`. Both have one character per byte. */
 export function withPrelude(script: string): string {

@@ -3,10 +3,13 @@ import { createHash } from 'node:crypto'
 import {
   createRedisLuaRuntime,
   type RedisLuaRuntime,
+  RedisResult,
+  RedisValue,
   resolveCompatibilityProfile,
   setLuaWasmLoadOptions,
 } from 'js-redis-server/core'
-import { withPrelude } from '#sim/redis/lua-prelude'
+import type { Context } from '#sim/redis/correction.node'
+import { USES_RESP3, withPrelude } from '#sim/redis/lua-prelude'
 
 type LuaReply = ReturnType<RedisLuaRuntime['eval']>
 
@@ -16,6 +19,8 @@ const RESET = Buffer.from(`math.randomseed(0)
   cjson.encode_max_depth(1000) cjson.encode_invalid_numbers(false)
   cjson.decode_max_depth(1000) cjson.decode_invalid_numbers(true)`)
 const INSTRUCTIONS_MAX = 10_000_000
+/** The engine replies to these with an array, and Redis with a set. */
+const SET_COMMAND = /^(?:smembers|sinter|sunion|sdiff|spop)$/
 const CONSTANTS = {
   REPL_NONE: 0,
   REPL_AOF: 1,
@@ -47,11 +52,43 @@ export function luaForNewServer(): RedisLuaRuntime {
     const readOnly = options?.readOnly === true || shebang.includes('no-writes')
     const source = Buffer.from(withPrelude(text.slice(shebang.length)), 'latin1')
     const { selectedDatabase } = context.session
-    const reply = runtime.eval(source, keys, args, context, { readOnly })
+    const reply = runtime.eval(source, keys, args, USES_RESP3.test(text) ? withBothProtocols(context) : context, {
+      readOnly,
+    })
     context.session.selectDatabase(selectedDatabase)
     return withSourceOfError(reply, script)
   }
   return Object.assign(Object.create(runtime), { eval: evaluate })
+}
+
+/** Makes each command reply with the pair that the prelude expects. */
+function withBothProtocols(context: Context): Context {
+  const { executor } = context
+  const executePlanSync: typeof executor.executePlanSync = (plan, ...rest) => {
+    const { value } = executor.executePlanSync(plan, ...rest)
+    const typed = value.kind === 'array' && SET_COMMAND.test(plan.definition.name) ? RedisValue.set(value.items) : value
+    return RedisResult.create(value.kind === 'error' ? value : RedisValue.array([value, withTypeNames(typed)]))
+  }
+  return Object.create(context, { executor: { value: { plan: executor.plan.bind(executor), executePlanSync } } })
+}
+
+function withTypeNames(value: RedisValue): RedisValue {
+  const named = (name: string, items: readonly RedisValue[]) =>
+    RedisValue.array([RedisValue.simpleString(name), ...items])
+  switch (value.kind) {
+    case 'double':
+      return named('double', [value])
+    case 'array':
+    case 'set':
+      return named(value.kind, value.items.map(withTypeNames))
+    case 'map':
+    case 'map-pairs':
+      return named('map', value.entries.flat().map(withTypeNames))
+    case 'flat-pairs':
+      return withTypeNames(RedisValue.array(value.entries.map((pair) => RedisValue.array(pair))))
+    default:
+      return value
+  }
 }
 
 /** Makes an error name the script that the client sent, and the line that the prelude has appended. */

@@ -109,6 +109,27 @@ describe('sim.redis', { timeout: 60_000 }, () => {
     expect(seen).toEqual([10, 10, 5])
   })
 
+  test('adds floats as redis-server does on x86-64', async () => {
+    const cases = [
+      ['0.1', '0.2', '0.3'],
+      ['1000', '0.1', '1000.09999999999999998'],
+      ['9007199254740992', '1', '9007199254740993'],
+      ['9007199254740993', '0.1', '9007199254740993.099609375'],
+      ['18446744073709551616', '1', '18446744073709551616'],
+      ['0', '1e30', '1000000000000000000024696061952'],
+      ['0x1.8p3', '-12', '0'],
+      ['1e4932', '1e4932', 'ERR increment would produce NaN or Infinity'],
+      ['1', '0b1', 'ERR value is not a valid float'],
+    ] as const
+    const seen = await withRedis(async (redis) => {
+      const batch = redis.pipeline()
+      for (const [value, by] of cases)
+        batch.set('k', value).incrbyfloat('k', by).hset('h', 'f', value).hincrbyfloat('h', 'f', by)
+      return (await batch.exec())?.filter((_, at) => at % 2 === 1).map(([error, sum]) => error?.message ?? sum)
+    })
+    expect(seen).toEqual(cases.flatMap(([, , sum]) => [sum, sum]))
+  })
+
   test('accepts any user and password', async () => {
     expect(await withRedis(() => open('rediss://shop:secret@cache:6379/3').ping())).toBe('PONG')
   })
@@ -139,12 +160,12 @@ describe('sim.redis', { timeout: 60_000 }, () => {
       sim.redis('cache')
       sim.client('ada', () =>
         open()
-          .eval('redis.setresp(3)', 0)
+          .eval("return string.format('%x', -1)", 0)
           .catch(() => {}),
       )
     })
     expect(kind).toBe('vacuous')
-    expect(message).toContain('ada sent redis.setresp(3), which the simulated store does not support')
+    expect(message).toContain('ada sent formatting -1 with %x, which the simulated store does not support')
   })
 
   test("runs BullMQ's delayed jobs in order, and its retries on simulated time", async () => {
