@@ -46,6 +46,18 @@ test('a process that exits with code 0 stays down, and its unsynced write remain
   expect(await filesAfter('process.exit(0)', () => {})).toEqual(['log=old1'])
 })
 
+test('a process that exits with an error after a fault restarts a second later', () => {
+  const declare = processWith("if (fs.readFileSync('/data/log').length < 5) setTimeout(() => process.exit(3), 500)")
+  return simulate(CALM, (sim) => {
+    declare(sim)
+    sim.at(100, () => sim.disk('a').failSyncs(1))
+    const seen: string[] = []
+    for (const atMs of [1_450, 1_550]) sim.at(atMs, () => seen.push(...filesOf(sim.disk('a'))))
+    sim.client('ada', () => setTimeout(2_000))
+    sim.atEnd('the starts', () => void expect(seen).toEqual(['log=old1', 'log=old11']))
+  })
+})
+
 test.each([
   ['', 'log=old'],
   ['await file.datasync()', 'log=old1'],
@@ -87,6 +99,16 @@ test('a stalled sync saves nothing until it is released', async () => {
     cutPower(sim)
   }
   expect(await filesAfter('await file.sync()', release, stall)).toEqual(['log=old1'])
+})
+
+test('a stalled sync ends when the faults heal', () => {
+  const declare = processWith("await file.sync(); await file.write('2')")
+  return simulate({ ...CALM, settleMs: 100 }, (sim) => {
+    declare(sim)
+    sim.disk('a').delaySyncs(Infinity)
+    sim.client('ada', () => expect(filesOf(sim.disk('a'))).toEqual(['log=old1']))
+    sim.atEnd('the process has continued', () => void expect(filesOf(sim.disk('a'))).toEqual(['log=old12']))
+  })
 })
 
 test('a full disk fails the given number of writes, and no more', async () => {

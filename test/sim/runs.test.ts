@@ -1,4 +1,5 @@
 /** The phases, options and scripted faults of a run, as docs/sim.md describes them. */
+import { AsyncResource } from 'node:async_hooks'
 import { once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'
@@ -74,6 +75,38 @@ describe('a run', () => {
     }
   })
 
+  test('reports the first violation, although other checks pass or fail after it', async () => {
+    const failure = await failureOf(CALM, (sim) => {
+      sim.client('ada', () => setTimeout(1))
+      sim.always('first', () => false)
+      sim.always('passing', () => true)
+      sim.always('throwing', () => expect.fail('second'))
+      sim.sometimes('held', () => true)
+    })
+    expect(failure.invariant).toBe('first')
+  })
+
+  test('starts its clients after one second if a server neither listens nor finishes starting', async () => {
+    const setup = (sim: Sim) => [echo(sim), sim.server('worker', () => setTimeout(5_000))]
+    expect(await inClient((sim) => sim.nowMs, setup)).toBeCloseTo(1_000, -1)
+  })
+
+  test('waits for its slowest client, and corrects a skewed clock before its checks', () =>
+    simulate(CALM, (sim) => {
+      const offsets: number[] = []
+      let offsetMs = () => Number.NaN
+      sim.client('ada', () => {})
+      sim.client('ben', async () => {
+        offsetMs = AsyncResource.bind(() => Math.round((Date.now() - Date.UTC(2030, 0) - sim.nowMs) / 100) * 100 + 0)
+        await setTimeout(100)
+        for (const byMs of [5_000, -2_000]) {
+          sim.skew('ben', byMs)
+          offsets.push(offsetMs())
+        }
+      })
+      sim.atEnd('the clock', () => void expect([...offsets, offsetMs()]).toEqual([5_000, -2_000, 0]))
+    }))
+
   test.each([
     ['a client', (sim: Sim) => sim.client('ben', () => setTimeout(2_000))],
     ['a check', (sim: Sim) => sim.atEnd('slow', () => setTimeout(2_000, true))],
@@ -148,6 +181,31 @@ describe('the network', () => {
     },
   )
 
+  test('sim.heal ends every partition, and no other fault', () =>
+    inClient(
+      async (sim) => {
+        sim.partition('a')
+        sim.partition('b')
+        sim.pause('c')
+        sim.crash('d')
+        sim.heal()
+        const replies = await Promise.all([...'abcd'].map((name) => within(100, ping(net.connect(7, name)))))
+        expect(replies).toEqual(['x', 'x', 'silence', 'ECONNREFUSED'])
+      },
+      (sim) => [...'abcd'].map((name) => echo(sim, name)),
+    ))
+
+  test('the grace period of a deploy does not kill the process that follows', () =>
+    simulate({ ...CALM, graceMs: 500 }, (sim) => {
+      let starts = 0
+      sim.server('shop', () => void starts++)
+      sim.client('ada', async () => {
+        sim.deploy('shop')
+        await setTimeout(1_000)
+      })
+      sim.atEnd('one restart', () => starts === 2)
+    }))
+
   test('a partition cuts only the named hosts, and a connection across it times out after about 12 seconds', () =>
     inClient(
       async (sim) => {
@@ -182,3 +240,27 @@ test('fetchWithRetries repeats a POST after a 5xx, a reset and a stalled body, u
     (sim) => sim.server('shop', () => http.createServer(serve).listen(80)),
   )
 })
+
+test('fetchWithRetries passes on a response without a body, and rejects at once after an abort or for a mistake', () =>
+  inClient(
+    async (sim) => {
+      expect((await fetchWithRetries('http://shop/204', { method: 'PUT', json: 0 })).status).toBe(204)
+      for (const path of ['503', 'silence']) {
+        const aborted = fetchWithRetries(`http://shop/${path}`, { signal: AbortSignal.timeout(100), retryForMs: 1_500 })
+        await expect(aborted, path).rejects.toMatchObject({ name: 'TimeoutError' })
+      }
+      await expect(fetchWithRetries('http://shop/503', { body: 'a GET has none' })).rejects.toThrow(TypeError)
+      expect(sim.nowMs).toBeLessThan(300)
+      const failing = fetchWithRetries('http://shop/503', { delayMs: 100_001 })
+      await expect(failing).rejects.toThrow('at attempt 3: 503')
+    },
+    (sim) =>
+      sim.server('shop', () =>
+        http
+          .createServer(({ url = '', headers }, response) => {
+            const status = url === '/204' && headers['content-length'] !== '1' ? 400 : Number(url.slice(1))
+            if (status > 0) response.writeHead(status).end()
+          })
+          .listen(80),
+      ),
+  ))

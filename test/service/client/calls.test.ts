@@ -1,0 +1,269 @@
+/** What each call of `quorum/client` sends, and what it makes of the responses. */
+import { describe, expect, test } from 'vitest'
+import type { CallOptions, Client } from '#production/client/api'
+import { type Answer, outcomeOf, type SentRequest, scriptedClient } from './scripted-client.ts'
+
+type Calls = Readonly<Record<string, (kv: Client, options?: CallOptions) => Promise<unknown>>>
+
+const READS: Calls = {
+  get: (kv, options) => kv.get('a', options),
+  getMany: (kv, options) => kv.getMany(['a'], options),
+  list: (kv, options) => kv.list('a', options),
+  scan: (kv, options) => kv.scan('a', options).next(),
+}
+const WRITES: Calls = {
+  set: (kv, options) => kv.set('a', '1', options),
+  delete: (kv, options) => kv.delete('a', options),
+  increment: (kv, options) => kv.increment('a', 1, options),
+  transaction: (kv, options) => kv.transaction({ steps: [] }, options),
+}
+const CALLS = Object.entries({ ...READS, ...WRITES })
+
+const isForData = ({ path }: SentRequest) => /^\/(?:keys|transactions)/.test(path)
+
+/** Returns a client whose requests for data get these answers in turn. The last one repeats. */
+function answering(...answers: Answer[]) {
+  return scriptedClient((request) => {
+    if (isForData(request)) return answers.length > 1 ? answers.shift() : answers[0]
+    return undefined
+  })
+}
+
+const page = (revision: number, keys: string, next?: string) => ({
+  body: {
+    revision,
+    keys: [...keys].map((key) => ({ key, value: '', modified: 1 })),
+    next: next && `/keys?prefix=&from=${next}&limit=1`,
+  },
+})
+
+describe('a read', () => {
+  test.each([
+    [undefined, 0],
+    [999, 0],
+    [1_000, 1],
+    [2_999, 2],
+  ])('with a maxAgeMs of %s accepts data that is %i s old', async (maxAgeMs, seconds) => {
+    const { kv, sent, finish } = answering(404)
+    await finish(Promise.all([kv.get('a', { maxAgeMs }), kv.getMany(['a'], { maxAgeMs })]))
+    expect(sent.map(({ headers }) => headers?.['cache-control'])).toEqual(Array(2).fill(`max-age=${seconds}`))
+  })
+
+  test.each(['', '\ufeffa'])('returns the value %j as it is', async (value) => {
+    const { kv, finish } = answering({ body: value })
+    expect(await finish(kv.get('a'))).toMatchObject({ key: 'a', value, revision: 7 })
+  })
+
+  test('of many keys has 32 requests in flight, and keeps the order of the keys', async () => {
+    const keys = Array.from({ length: 40 }, (_, index) => `${index}`)
+    const { kv, clock, sent, finish } = scriptedClient(({ path }) => ({ delayMs: 100 - Number(path.slice(6)) }))
+    const entries = kv.getMany(keys)
+    await clock.advance(1)
+    expect(sent).toHaveLength(32)
+    expect((await finish(entries)).map((entry) => entry?.key)).toEqual(keys)
+  })
+})
+
+describe('a listing', () => {
+  test('has the revision of its first page, and asks for no more keys than its limit leaves', async () => {
+    const { kv, sent, finish } = answering(page(0, 'ab', 'c%26'), page(8, 'c', 'd'), 400)
+    const { entries, revision, next } = await finish(kv.list('&', { limit: 3, from: 'a+' }))
+    expect([entries.map(({ key }) => key), revision, next]).toEqual([['a', 'b', 'c'], 0, Uint8Array.of(0x64)])
+    expect(sent.map(({ path }) => path)).toEqual([
+      '/keys?prefix=%26&from=a%2B&limit=3',
+      '/keys?prefix=%26&from=c%26&limit=1',
+    ])
+  })
+
+  test('continues after an empty page, and asks for pages of 1,000 keys', async () => {
+    const { kv, sent, finish } = answering(page(1, '', 'a'), page(2, 'a'))
+    expect(await finish(kv.list(''))).toMatchObject({ entries: [{ key: 'a' }], next: undefined })
+    expect(sent.at(-1)?.path).toMatch(/&limit=1000$/)
+  })
+
+  test('with scan reads a page only when it needs it, and stops within a page at an abort', async () => {
+    const { kv, sent, finish } = answering(page(1, 'a', 'b'), page(1, '', 'c'), page(1, 'cd'))
+    const controller = new AbortController()
+    const entries = kv.scan('', { signal: controller.signal })
+    expect([(await finish(entries.next())).value?.key, sent.length]).toEqual(['a', 1])
+    expect((await finish(entries.next())).value?.key).toBe('c')
+    controller.abort()
+    expect(await outcomeOf(entries.next())).toBe('ABORTED false')
+  })
+})
+
+describe('a write', () => {
+  test.each([
+    [{}, '/keys/a', {}],
+    [{ ttlMs: 1, useHeadroom: false }, '/keys/a?expiresAfterMs=1', {}],
+    [{ ifRevision: 0, useHeadroom: true }, '/keys/a', { 'if-none-match': '*', headroom: 'true' }],
+    [{ ifRevision: 5, ttlMs: 1_500 }, '/keys/a?expiresAfterMs=1500', { 'if-match': '"5"' }],
+  ])('with the options %j sends exactly those', async (options, path, headers) => {
+    const { kv, sent, finish } = answering(201)
+    expect(await finish(kv.set('a', '1', options))).toBe(7)
+    expect([sent.at(-1)?.path, sent.at(-1)?.headers]).toEqual([path, { ...headers, session: expect.any(String) }])
+  })
+
+  test('sends the bytes that it was given, although the caller reuses its buffer', async () => {
+    const { kv, sent, finish } = answering(201)
+    const value = Buffer.from('a')
+    const written = kv.set('a', value)
+    value.fill('b')
+    await finish(written)
+    expect(Buffer.from(sent.at(-1)?.body ?? '').toString()).toBe('a')
+  })
+
+  test.each([0, -5, 2n ** 53n + 1n])('increments by %s, and returns that sum exactly', async (by) => {
+    const { kv, sent, finish } = answering({ body: { held: true, answers: [{ number: `${by}` }] } })
+    expect(await finish(kv.increment('a', by))).toBe(BigInt(by))
+    expect(sent.at(-1)?.body).toContain(`"by":"${by}"`)
+  })
+
+  test('with a failed guard returns the results of the other steps', async () => {
+    const answers = [{ value: '', modified: 3 }, null, { number: '0' }]
+    const { kv, sent, finish } = answering({ body: { held: false, revision: 9, answers } })
+    const otherwise = [
+      { kind: 'get', key: 'b' },
+      { kind: 'expire', key: 'b', atMs: 0 },
+      { kind: 'append', key: 'c', value: '' },
+    ] as const
+    const guards = [{ key: 'a', value: '' }]
+    const result = await finish(kv.transaction({ guards, steps: [{ kind: 'get', key: 'a' }], otherwise }))
+    const results = [{ entry: { key: 'b', value: '', revision: 3 } }, {}, { number: 0n }]
+    expect(result).toMatchObject({ succeeded: false, revision: 9, results })
+    const body = { guards: [{ valueBase64: '' }], otherwise: [{}, { atMs: 0 }, { kind: 'append', valueBase64: '' }] }
+    expect(JSON.parse(String(sent.at(-1)?.body))).toMatchObject(body)
+  })
+})
+
+describe('a failed call', () => {
+  test.each([
+    [400, 'INVALID_ARGUMENT false'],
+    [401, 'UNAUTHENTICATED false'],
+    [403, 'PERMISSION_DENIED false'],
+    [409, 'FAILED_PRECONDITION true'],
+    [413, 'INVALID_ARGUMENT false'],
+    [429, 'UNAUTHENTICATED false'],
+    [500, 'UNAVAILABLE true'],
+    [507, 'QUOTA_EXCEEDED false'],
+  ])('with status %i is %s', async (status, outcome) => {
+    const { kv, finish } = answering(status)
+    expect(await finish(outcomeOf(kv.set('a', '1')))).toBe(outcome)
+  })
+
+  test.each([403, 410, 507])('may have happened if status %i follows an attempt that timed out', async (status) => {
+    const { kv, sent, finish } = answering(504, 503, status, 201)
+    expect(await finish(outcomeOf(kv.set('a', '1')))).toMatch(/ true$/)
+    const sessions = sent.filter(isForData).map(({ headers }) => headers?.session)
+    expect(sessions, 'every attempt is the same command').toEqual(Array(3).fill(sessions[0]))
+  })
+
+  test('has not happened if every attempt was refused', async () => {
+    const { kv, finish } = answering(503, 503, 403)
+    expect(await finish(outcomeOf(kv.set('a', '1')))).toBe('PERMISSION_DENIED false')
+  })
+
+  test.each(CALLS)('of %s may have happened only if it is a write', async (name, call) => {
+    const { kv, finish } = answering(500)
+    expect(await finish(outcomeOf(call(kv)))).toBe(`UNAVAILABLE ${name in WRITES}`)
+  })
+
+  test.each([
+    [500, 'UNAVAILABLE false'],
+    [401, 'UNAUTHENTICATED false'],
+  ])('that got status %i for its session is %s, and the next write asks again', async (status, outcome) => {
+    const nodes: { answer: Answer | undefined } = { answer: status }
+    const { kv, finish } = scriptedClient(() => nodes.answer)
+    expect(await finish(outcomeOf(kv.set('a', '1')))).toBe(outcome)
+    nodes.answer = undefined
+    expect(await finish(kv.set('a', '1'))).toBe(7)
+  })
+
+  test('was retried for ten seconds in all', async () => {
+    const { kv, clock, finish } = answering({ delayMs: 1e6 })
+    expect(await finish(kv.get('a').catch(() => clock.now()))).toBe(10_000)
+  })
+
+  test.each([
+    ['an empty key', (kv: Client) => kv.getMany(['a', new Uint8Array(0)])],
+    ['a TTL of 0', (kv: Client) => kv.set('a', '1', { ttlMs: 0 })],
+    ['a revision that is no number', (kv: Client) => kv.delete('a', { ifRevision: Number.NaN })],
+    ['a misspelled condition', (kv: Client) => kv.set('a', '1', Object({ ifrevision: 1 }))],
+    ['a misspelled list of guards', (kv: Client) => kv.transaction(Object({ guard: [], steps: [] }))],
+    ['a misspelled guard', (kv: Client) => kv.transaction({ guards: [Object({ key: 'a', rev: 1 })], steps: [] })],
+    ['an inexact increment', (kv: Client) => kv.increment('a', 2 ** 53)],
+    ['a limit of 0', (kv: Client) => kv.list('', { limit: 0 })],
+  ])('with %s sends nothing', async (_, call) => {
+    const { kv, sent, finish } = scriptedClient()
+    expect([await finish(outcomeOf(call(kv))), sent]).toEqual(['INVALID_ARGUMENT false', []])
+  })
+})
+
+describe('every call', () => {
+  test.each(CALLS)('%s ends at an abort, with the reason as its cause', async (name, call) => {
+    const { kv, clock, sent, finish } = answering({ delayMs: 1_000 })
+    const [controller, cause] = [new AbortController(), new Error('the customer has left')]
+    const { signal } = controller
+    clock.schedule(100, () => controller.abort(cause))
+    const failure = () => finish(call(kv, { signal }).catch((error: unknown) => error))
+    expect(await failure()).toMatchObject({ code: 'ABORTED', cause, mayHaveHappened: name in WRITES })
+    sent.length = 0
+    expect([await failure(), sent]).toMatchObject([{ code: 'ABORTED', cause, mayHaveHappened: false }, []])
+  })
+
+  test.each(CALLS)('%s forwards only the trace context of the headers of fetch', async (_, call) => {
+    const { kv, sent, finish } = answering(400)
+    const trace = { traceparent: '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01', tracestate: 'a=1' }
+    await finish(outcomeOf(call(kv, { headers: new Headers({ ...trace, authorization: 'secret' }) })))
+    expect(sent.at(-1)?.headers).toMatchObject(trace)
+    expect(JSON.stringify(sent)).not.toContain('secret')
+  })
+
+  test.each([
+    ['the leader that the others report', 'c', 'c'],
+    ['the next node if there is no leader', undefined, 'b'],
+  ])('leaves a silent node for %s, and stays there', async (_, leader, next) => {
+    const { kv, sent, finish } = scriptedClient(({ node }) =>
+      node === 'a' ? { delayMs: 1e6 } : { body: { role: node === leader ? 'leader' : 'follower', term: 2 } },
+    )
+    await finish(kv.get('a'))
+    expect([...new Set(sent.filter(isForData).map(({ node }) => node))]).toEqual(['a', next])
+    sent.length = 0
+    await finish(kv.get('a'))
+    expect(sent.map(({ node }) => node)).toEqual([next])
+  })
+})
+
+describe('a session', () => {
+  const linesOf = (sent: readonly SentRequest[]) => sent.map(({ method, path }) => `${method} ${path}`)
+
+  test('is opened at the first write, is shared, and is closed after the calls in flight', async () => {
+    const { kv, clock, sent, connection, finish } = answering({ delayMs: 100 })
+    await finish(kv.get('a'))
+    const calls = Promise.all([kv.set('b', '1'), kv.set('c', '1'), kv.close(), kv.close()])
+    await clock.advance(100)
+    expect(linesOf(sent)).toEqual(['GET /keys/a', 'POST /sessions', 'PUT /keys/b', 'PUT /keys/c'])
+    await finish(calls)
+    expect([linesOf(sent).slice(4), connection.closings]).toEqual([['DELETE /sessions/2'], 1])
+  })
+
+  test('that cannot be closed does not keep the connections open', async () => {
+    const { kv, connection, finish } = scriptedClient(({ method }) => ({ delayMs: method === 'DELETE' ? 1e6 : 1 }))
+    await finish(kv.set('a', '1').then(() => kv.close()))
+    expect(connection.closings).toBe(1)
+  })
+
+  test('stays open for a call that the work of keepOpen has not awaited', async () => {
+    const { kv, clock, connection, finish } = answering({ delayMs: 100 })
+    void kv.keepOpen(async (open) => {
+      await open.get('a')
+      void open.get('b')
+    })
+    const closed = kv.close()
+    await clock.advance(150)
+    expect(connection.closings).toBe(0)
+    await finish(closed)
+    for (const call of [kv.keepOpen(async () => {}), kv.watch('').next()])
+      expect(await outcomeOf(call)).toBe('CLOSED false')
+  })
+})

@@ -1,0 +1,152 @@
+/** The options and limits of the client library's transactions, and how long they keep versions and deleted keys. */
+import { describe, expect, test } from 'vitest'
+import { sleep } from '#message-passing/clock'
+import { QuorumError } from '#production/client/quorum-error'
+import { Tombstones } from '#transactions/cluster/garbage'
+import { settingsFrom, type TransactionsOptions } from '#transactions/cluster/options'
+import { decodeRecord } from '#transactions/cluster/record-format'
+import type { ClusterTransactions } from '#transactions/cluster/transactions'
+import { outcomeOf } from '../client/scripted-client.ts'
+import { MemoryCluster } from './memory-cluster.ts'
+
+const keysOf = ({ entries }: MemoryCluster, kind: string) =>
+  [...entries.keys()].flatMap((key) => key.split(`txn:${kind}:`).slice(1))
+const versionsOf = ({ entries }: MemoryCluster) =>
+  decodeRecord('a', entries.get('txn:key:a')?.value ?? '').history.versions.length
+
+/** Runs `body` in virtual time, on a cluster in which the key a has the empty string as its value. */
+function withStore(
+  options: TransactionsOptions,
+  body: (store: ClusterTransactions, cluster: MemoryCluster) => Promise<void>,
+): Promise<void> {
+  const cluster = new MemoryCluster()
+  const store = cluster.transactions(options)
+  return cluster.finish(store.run((each) => each.set('a', '')).then(() => body(store, cluster)))
+}
+
+test('the options have the documented defaults and bounds', () => {
+  const defaults = { attemptsMax: 50, lockTimeoutMs: 3_000, retentionMs: 5_000, retentionBytes: 65_536 }
+  expect(settingsFrom({})).toMatchObject({ ...defaults, prefix: 'txn:', migrate: false })
+  expect(settingsFrom({ migrate: false, retentionMs: 0 })).toMatchObject({ migrate: false, retentionMs: 0 })
+  const namespace = '{Az_09}.-'.padEnd(64, 'x')
+  expect(settingsFrom({ namespace }).prefix).toBe(`${namespace}:txn:`)
+  for (const options of [{ namespace: `${namespace}x` }, { namespace: 'é' }, { retentionBytes: 524_289 }])
+    expect(() => settingsFrom(options)).toThrow(Object.keys(options).join())
+})
+
+test('keys and values are measured in bytes after JSON escaping, and a repeated key counts once', () =>
+  withStore({}, async (store) => {
+    const transaction = await store.begin()
+    const [key, value] = ['"é'.repeat(64), '\n'.repeat(16_384)]
+    expect(() => transaction.set(`${key}x`, '')).toThrow('at most 256 bytes')
+    expect(() => transaction.set(key, `${value}x`)).toThrow('at most 32768 bytes')
+    for (let other = 1; other < 100; other++) transaction.delete(`${other}`)
+    for (const each of ['', value]) transaction.set(key, each)
+    expect(await transaction.get(key)).toBe(value)
+  }))
+
+test.each([
+  [{ retentionMs: 0 }, 8],
+  [{ retentionBytes: 0 }, 8],
+  [{ retentionBytes: 10_000 }, 9],
+  [{}, 12],
+])('with the options %j, a key with 11 values of 1,000 bytes keeps %i versions', (options, versions) =>
+  withStore(options, async (store, cluster) => {
+    for (let count = 0; count < 11; count++) await store.run((each) => each.set('a', 'é'.repeat(500)))
+    expect(versionsOf(cluster)).toBe(versions)
+  }),
+)
+
+describe('collectGarbage', () => {
+  test('keeps a version for retentionMs after it was overwritten, and an empty value for good', () =>
+    withStore({}, async (store, cluster) => {
+      await sleep(cluster.clock, 60_000)
+      await store.run((each) => each.set('a', ''))
+      await sleep(cluster.clock, 4_900)
+      expect(await store.collectGarbage()).toEqual({ removed: 0, pruned: 0 })
+      await sleep(cluster.clock, 100)
+      expect([await store.collectGarbage(), versionsOf(cluster)]).toEqual([{ removed: 0, pruned: 1 }, 1])
+    }))
+
+  test('counts more than one batch of deleted keys', () =>
+    withStore({}, async (store, cluster) => {
+      await store.run((each) => each.delete('a'))
+      for (let key = 0; key < 201; key++) cluster.put(`txn:key:${key}`, cluster.entries.get('txn:key:a')?.value ?? '')
+      await sleep(cluster.clock, 5_000)
+      expect([await store.collectGarbage(), keysOf(cluster, 'key')]).toEqual([{ removed: 202, pruned: 0 }, []])
+    }))
+
+  test('spares a deleted key that is set again during its scan', () =>
+    withStore({ retentionMs: 0 }, async (store, cluster) => {
+      await store.run((each) => each.delete('a'))
+      const client = cluster.client()
+      const { delete: remove } = client
+      client.delete = (...args) => store.run((each) => each.set('a', 'new')).then(() => remove(...args))
+      expect((await cluster.transactions({ retentionMs: 0 }, client).collectGarbage()).removed).toBe(0)
+      expect(await store.run((each) => each.get('a'))).toBe('new')
+    }))
+
+  test('may have happened once its scan has begun', () =>
+    withStore({ retentionMs: 0 }, async (store, cluster) => {
+      await store.run((each) => each.delete('a'))
+      const client = cluster.client()
+      client.delete = () => Promise.reject(new QuorumError('UNAVAILABLE', 'no leader'))
+      const collector = cluster.transactions({ retentionMs: 0 }, client)
+      expect(await outcomeOf(collector.collectGarbage({ signal: AbortSignal.abort() }))).toBe('ABORTED false')
+      expect(await outcomeOf(collector.collectGarbage())).toBe('UNAVAILABLE true')
+    }))
+})
+
+describe('a later run', () => {
+  test('removes only the keys that were deleted retentionMs ago, and none if it is read-only', () =>
+    withStore({}, async (store, cluster) => {
+      for (const key of 'ab') {
+        await store.run((each) => each.delete(key))
+        await sleep(cluster.clock, 4_000)
+      }
+      await store.run(() => {}, { readOnly: true })
+      expect(keysOf(cluster, 'key')).toEqual(['a', 'b'])
+      await store.run(() => {})
+      expect(keysOf(cluster, 'key')).toEqual(['b'])
+    }))
+
+  test('stops waiting for slow transactions at 50,000 removals', () => {
+    const tombstones = new Tombstones()
+    tombstones.add(
+      Array.from({ length: 49_999 }, (_, key) => `${key}`),
+      0,
+    )
+    expect(tombstones.isCrowded).toBe(false)
+    tombstones.add(['last'], 0)
+    expect(tombstones.isCrowded).toBe(true)
+  })
+})
+
+test.each([
+  ['run', false, [0, 1, 0]],
+  ['run', true, [0, 0, 0]],
+  ['begin', false, [0, 1, 0]],
+  ['begin', true, [0, 0, 0]],
+])(
+  'a slow transaction of %s with readOnly %s is announced after 0.9 s, 3 s and its failure: %j',
+  (how, readOnly, seen) =>
+    withStore({}, async (store, cluster) => {
+      const counts: number[] = []
+      const countAfter = async (delayMs: number) => {
+        await sleep(cluster.clock, delayMs)
+        counts.push(keysOf(cluster, 'running').length)
+      }
+      const work = () => countAfter(900).then(() => countAfter(2_200))
+      const controller = new AbortController()
+      const options = { readOnly, signal: controller.signal }
+      if (how === 'run') await outcomeOf(store.run(() => work().then(() => Promise.reject(new Error('no'))), options))
+      else {
+        const transaction = await store.begin(options)
+        await work()
+        controller.abort()
+        await outcomeOf(transaction.commit())
+      }
+      await countAfter(1_100)
+      expect(counts).toEqual(seen)
+    }),
+)

@@ -1,0 +1,123 @@
+/** How `quorum/client` connects and watches, against nodes that follow a script. */
+import { createServer } from 'node:http'
+import { setTimeout } from 'node:timers/promises'
+import { type Client, connect, type WatchOptions } from 'quorum/client'
+import type { Sim } from 'quorum/sim'
+import { describe, expect, test } from 'vitest'
+import { WebSocketServer } from 'ws'
+import { outcomeOf } from '../service/client/scripted-client.ts'
+import { inClient } from './support.ts'
+
+/** How a node treats a watch: it rejects it with a status, or sends messages and closes the connection. */
+type Turn = number | readonly object[]
+
+const ended = (reason: string): Turn => [{ ended: reason, detail: reason }]
+const COMPACTED = ended('compacted')
+const batch = (...revisions: number[]) => ({
+  revision: revisions.at(-1),
+  updates: revisions.map((revision) => ({ revision, changes: [{ key: 'a', value: '' }, { key: 'b' }] })),
+})
+
+/** Runs the program with a client of two nodes, which take the turns one after another. The last turn repeats. */
+function withTurns(turns: readonly Turn[], program: (kv: Client, asked: string[], sim: Sim) => Promise<void>) {
+  const asked: string[] = []
+  const serve = () => {
+    const sockets = new WebSocketServer({ noServer: true })
+    createServer((_, response) => response.end('{}'))
+      .on('upgrade', (request, socket, head) => {
+        const turn = turns[asked.length] ?? turns.at(-1) ?? []
+        asked.push(`${request.headers.host} ${request.headers.authorization} ${request.url?.split('?')[1]}`)
+        socket.on('error', () => {})
+        if (typeof turn === 'number') return void socket.end(`HTTP/1.1 ${turn} No\r\ncontent-length: 0\r\n\r\n`)
+        sockets.handleUpgrade(request, socket, head, (watcher) => {
+          for (const message of turn) watcher.send(JSON.stringify(message))
+          watcher.close()
+        })
+      })
+      .listen(80)
+  }
+  return inClient(
+    async (sim) => program(await connect({ nodes: ['a:80', 'b:80'], token: 'secret' }), asked, sim),
+    (sim) => {
+      asked.length = 0
+      for (const name of 'ab') sim.server(name, serve)
+    },
+  )
+}
+
+/** Returns the revisions that a watch delivers, up to `last`, and then its error if it fails. */
+async function watchUntil(kv: Client, last: number, options: WatchOptions = { after: 0 }): Promise<unknown[]> {
+  const seen: unknown[] = []
+  try {
+    for await (const { revision } of kv.watch('', options)) if (seen.push(revision) && revision === last) break
+  } catch (error) {
+    seen.push(Object(error).code)
+  }
+  return seen
+}
+
+describe('a watch', () => {
+  test.each<[string, Turn[], unknown[]]>([
+    ['passes a node that has lost its history, each time', [COMPACTED, [batch(1)], COMPACTED, [batch(2)]], [1, 2]],
+    ['passes nodes that are not ready', [503, 500, ended('behind'), [batch(1, 2)]], [1, 2]],
+    ['fails once every node has lost its history', [COMPACTED, COMPACTED, [batch(2)]], ['WATCH_INTERRUPTED']],
+    ['fails if one node is down and the other has no history', [COMPACTED, 503, COMPACTED, 503], ['WATCH_INTERRUPTED']],
+    ['fails at a wrong token', [401, [batch(2)]], ['WATCH_INTERRUPTED']],
+    ['fails at a missing permission', [403, [batch(2)]], ['WATCH_INTERRUPTED']],
+    ['fails at an invalid request', [400, [batch(2)]], ['WATCH_INTERRUPTED']],
+    ['fails at a revoked permission', [ended('not allowed'), [batch(2)]], ['WATCH_INTERRUPTED']],
+  ])('%s', (_, turns, seen) => withTurns(turns, async (kv) => expect(await watchUntil(kv, 2)).toEqual(seen)))
+
+  test('sends its token, and resumes at the next node after the last revision that it has heard of', () =>
+    withTurns([[batch(1, 2)], [{ revision: 5, updates: [] }], [batch(6)]], async (kv, asked) => {
+      expect(await watchUntil(kv, 6)).toEqual([1, 2, 6])
+      const requests = ['a 0', 'b 2', 'a 5'].map((each) => each.replace(' ', ' Bearer secret prefix=&after='))
+      expect(asked.map((each) => each.replace(':80', ''))).toEqual(requests)
+    }))
+
+  test('tries every node, even with a retryMs of 0', () =>
+    withTurns([[batch(1)], 503, [batch(2)]], async (kv) => {
+      expect(await watchUntil(kv, 2, { retryMs: 0 })).toEqual([1, 2])
+    }))
+
+  test('gives up after 30 seconds, not counting the time in which its loop was busy', () =>
+    withTurns([[batch(1)], 503], async (kv, _, sim) => {
+      const events = kv.watch('')
+      await events.next()
+      await setTimeout(40_000)
+      for (const name of 'ab') sim.pause(name)
+      const startMs = sim.nowMs
+      expect(await outcomeOf(events.next())).toBe('UNAVAILABLE false')
+      expect(sim.nowMs - startMs).toSatisfy((ms) => ms >= 30_000 && ms < 31_000)
+    }))
+
+  test('tells an empty value from a deletion, and delivers nothing after an abort', () =>
+    withTurns([[batch(1, 2)]], async (kv) => {
+      const controller = new AbortController()
+      const events = kv.watch('', { signal: controller.signal })
+      expect((await events.next()).value?.changes.map(({ value }) => value)).toEqual(['', undefined])
+      controller.abort()
+      expect((await events.next()).done).toBe(true)
+    }))
+})
+
+test('connect needs one node that accepts it, and otherwise says why each has failed', () =>
+  inClient(
+    async (sim) => {
+      const attempt = async (names: string, options = {}) => {
+        const startMs = sim.nowMs
+        const outcome = await outcomeOf(connect({ nodes: names.split(' ').map((name) => `${name}:80`), ...options }))
+        return `${outcome} after ${Math.round((sim.nowMs - startMs) / 1_000)} s`
+      }
+      expect(await attempt('silent strict foreign node')).toBe('no error after 0 s')
+      expect(await attempt('foreign strict')).toBe('UNAUTHENTICATED false after 0 s')
+      expect(await attempt('silent')).toBe('UNAVAILABLE false after 10 s')
+      expect(await attempt('silent', { signal: AbortSignal.timeout(1_000) })).toBe('ABORTED false after 1 s')
+      const failing = connect({ nodes: ['silent:80', 'foreign:80'], timeoutMs: 100 })
+      await expect(failing).rejects.toThrow(/silent:80.*; http:\/\/foreign:80: .* not a Quorum node/)
+    },
+    (sim) => {
+      for (const [name, status] of Object.entries({ silent: 0, strict: 401, foreign: 404, node: 200 }))
+        sim.server(name, () => createServer((_, response) => status && response.writeHead(status).end()).listen(80))
+    },
+  ))

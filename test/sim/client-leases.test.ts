@@ -1,0 +1,267 @@
+/** The lock and saga functions that `quorum/client` exports, on fake timers and a mock of a client. */
+import { performance as realPerformance } from 'node:perf_hooks'
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { sleep } from '#message-passing/clock'
+import { RealClock } from '#message-passing/clock.node'
+import type { BasicClient, SetOptions } from '#production/client/api'
+import { QuorumError } from '#production/client/quorum-error'
+import { throwIfAborted } from '#production/client/translate-error'
+import { reliableMsOf } from '#transactions/lease-timing'
+import { distributedLock, fencedValue, withLock } from '#transactions/locks.node'
+import type { StepDefinition } from '#transactions/saga-orchestrator'
+import { forgetSaga, listSagas, saga, sagaStatus } from '#transactions/sagas.node'
+import { outcomeOf, scriptedClient } from '../service/client/scripted-client.ts'
+import { expiringStore } from '../service/transactions/expiring-store.ts'
+
+const HOUR_MS = 3_600_000
+const clock = new RealClock()
+
+beforeEach(() => {
+  vi.useFakeTimers()
+  vi.spyOn(realPerformance, 'now').mockImplementation(() => performance.now()) // fake timers replace only the global
+})
+
+afterEach(() => {
+  vi.restoreAllMocks()
+  vi.useRealTimers()
+})
+
+/** The mock has no `scan`, and lists one key on each page. `rules.refuse` can reject a `set` with an error's code. */
+function setUp() {
+  const { client, entries, network, keys } = expiringStore(clock)
+  const { kv: real, connection } = scriptedClient()
+  const sets: (SetOptions & { readonly key: string; readonly atMs: number })[] = []
+  const rules = { refuse: (_key: string, _options: SetOptions): QuorumError['code'] | false => false }
+  const kv: BasicClient = Object({
+    ...client,
+    get: (key: string) => client.get(key).then((entry) => entry && { ...entry, key }),
+    async set(key: string, value: string, options: SetOptions = {}) {
+      throwIfAborted(options.signal)
+      sets.push({ ...options, key, atMs: clock.now() })
+      const code = rules.refuse(key, options)
+      if (code) throw new QuorumError(code, 'refused')
+      return client.set(key, value, options)
+    },
+    async list(prefix: string, { from = '' }) {
+      const [key, next] = keys()
+        .filter((each) => each.startsWith(prefix) && each >= from)
+        .sort()
+      return { entries: key === undefined ? [] : [{ ...entries.get(key), key }], next }
+    },
+    keepOpen: real.keepOpen.bind(real),
+    close: () => real.close(),
+  })
+  return { kv, entries, network, keys, sets, rules, connection }
+}
+
+const onlyHeadroom = (_: string, { useHeadroom }: SetOptions) => !useHeadroom && 'QUOTA_EXCEEDED'
+
+/** Advances the time, and returns the call's result if it has one by then. */
+async function after<T>(durationMs: number, call: Promise<T>): Promise<T | 'pending'> {
+  await vi.advanceTimersByTimeAsync(durationMs)
+  return Promise.race([call, Promise.resolve('pending' as const)])
+}
+
+test.each([
+  [10_000, 9_800],
+  [500, 445],
+])('a holder relies on a lease of %i ms for %i ms', (leaseMs, reliableMs) => {
+  expect(reliableMsOf(leaseMs)).toBeCloseTo(reliableMs)
+})
+
+describe('withLock', () => {
+  test('has a lease of ten seconds, and renews it after each third', async () => {
+    const { kv, sets } = setUp()
+    const startMs = clock.now()
+    await after(
+      7_000,
+      withLock(kv, 'job', {}, () => sleep(clock, 7_000)),
+    )
+    expect(sets.map(({ key, ttlMs, atMs }) => [key, ttlMs, Math.round((atMs - startMs) / 100)])).toEqual(
+      [0, 33, 65].map((tenths) => ['lock:job', 10_000, tenths]),
+    )
+  })
+
+  test('makes one attempt with a waitMs of 0, and by default polls every 50 ms until the lock is free', async () => {
+    const { kv } = setUp()
+    void withLock(kv, 'job', { leaseMs: HOUR_MS }, () => sleep(clock, 12_010))
+    await vi.advanceTimersByTimeAsync(0)
+    expect(await after(0, outcomeOf(withLock(kv, 'job', { waitMs: 0 }, () => {})))).toBe('LOCK_HELD false')
+    const startMs = clock.now()
+    expect(
+      await after(
+        13_000,
+        withLock(kv, 'job', {}, () => clock.now() - startMs),
+      ),
+    ).toBe(12_050)
+  })
+
+  test.each(['ABORTED', 'CLOSED'])('ends a wait with %s, and only asks work that has started to stop', async (code) => {
+    const { kv, keys } = setUp()
+    const controller = new AbortController()
+    const hold = () =>
+      outcomeOf(
+        withLock(kv, 'job', { signal: controller.signal }, async ({ signal }) => {
+          await sleep(clock, 1_000)
+          signal.throwIfAborted()
+        }),
+      )
+    const [holding, waiting] = [hold(), hold()]
+    await vi.advanceTimersByTimeAsync(100)
+    void (code === 'CLOSED' ? kv.close() : controller.abort())
+    expect([await after(0, waiting), keys()]).toEqual([`${code} false`, ['lock:job']])
+    expect([await after(900, holding), keys()]).toEqual([`${code} true`, []])
+  })
+
+  test('releases a lock whose grant arrives after an abort', async () => {
+    const { kv, network, keys } = setUp()
+    network.respond = () => sleep(clock, 100)
+    const controller = new AbortController()
+    const waiting = outcomeOf(withLock(kv, 'job', { signal: controller.signal }, () => expect.fail('aborted')))
+    await vi.advanceTimersByTimeAsync(150)
+    controller.abort()
+    expect([await waiting, keys()]).toEqual(['ABORTED false', ['lock:job']])
+    await vi.advanceTimersByTimeAsync(200)
+    expect(keys()).toEqual([])
+  })
+
+  test('passes on the error of its work, although the lock was lost too', async () => {
+    const { kv, entries } = setUp()
+    const failing = withLock(kv, 'job', {}, async () => {
+      entries.clear()
+      await sleep(clock, 5_000)
+      throw new RangeError('sold out')
+    })
+    expect(await after(5_000, outcomeOf(failing))).toBe('RangeError')
+  })
+
+  test('uses the headroom of a full store to renew, but not to acquire or to write a fenced value', async () => {
+    const { kv, rules } = setUp()
+    const holding = withLock(kv, 'job', {}, async ({ token }) => {
+      rules.refuse = onlyHeadroom
+      await sleep(clock, 20_000)
+      return outcomeOf(fencedValue(kv, 'report').write(token, 'x'))
+    })
+    expect(await after(20_000, holding)).toBe('QUOTA_EXCEEDED false')
+    expect(await outcomeOf(withLock(kv, 'job', {}, () => {}))).toBe('QUOTA_EXCEEDED false')
+  })
+})
+
+describe('the lease of a distributedLock', () => {
+  test.each([
+    [HOUR_MS - 1, true],
+    [HOUR_MS, false],
+  ])('that ended %i ms ago can be renewed and released: %s', async (lateMs, isKept) => {
+    const lock = distributedLock(setUp().kv, 'job')
+    let lease = (await lock.acquire(1_000, 0)) ?? expect.fail('the lock is free')
+    await vi.advanceTimersByTimeAsync(1_000 + lateMs)
+    const renewed = await lock.renew(lease)
+    expect(renewed?.token).toBe(isKept ? lease.token : undefined)
+    lease = renewed ?? lease
+    await vi.advanceTimersByTimeAsync(1_000 + lateMs)
+    expect(await lock.release(lease)).toBe(isKept)
+  })
+
+  test('is rejected by another lock, and if it is incomplete', async () => {
+    const { kv } = setUp()
+    const [lock, other] = [distributedLock(kv, 'job'), distributedLock(kv, 'other')]
+    const lease = (await lock.acquire(1_000, 0)) ?? expect.fail('the lock is free')
+    const renewed = (await lock.renew(lease)) ?? expect.fail('the lease runs')
+    for (const call of [other.release(lease), other.renew(renewed), lock.release(Object({ token: lease.token }))])
+      expect(await outcomeOf(call)).toBe('INVALID_ARGUMENT false')
+  })
+})
+
+test('a fenced value is stored under fenced:NAME, and is not written after an abort', async () => {
+  const { kv, keys } = setUp()
+  const value = fencedValue(kv, 'report')
+  await value.write(2 ** 40, '')
+  expect(await outcomeOf(value.write(2 ** 40, 'late', { signal: AbortSignal.abort() }))).toBe('ABORTED false')
+  expect([await value.read(2 ** 40), keys()]).toEqual(['', ['fenced:report']])
+})
+
+describe('a saga', () => {
+  const step = (name: string, run: () => unknown = () => {}): StepDefinition => ({
+    name,
+    run: async () => ((await run()) === 'rejected' ? 'rejected' : 'done'),
+    compensate: async () => {},
+  })
+  const slow = (durationMs: number) => [step('seat', () => sleep(clock, durationMs))]
+
+  test('undoes each step with the key of its run, and tries a compensation three times, 200 ms apart', async () => {
+    const calls: string[] = []
+    const startMs = clock.now()
+    const log = (what: string, key: string) => calls.push(`${what} ${key} at ${clock.now() - startMs}`)
+    const steps = (['done', 'rejected'] as const).map((result) => ({
+      name: result,
+      async run(key: string) {
+        log('run', key)
+        return result
+      },
+      async compensate(key: string) {
+        if (log('undo', key) > 3) throw new RangeError('the bank is down')
+      },
+    }))
+    expect(await after(1_000, outcomeOf(saga(setUp().kv, 'x', steps)))).toBe('RangeError')
+    const undone = [0, 200, 400].map((atMs) => `undo x/0 at ${atMs}`)
+    expect(calls).toEqual(['run x/0 at 0', 'run x/1 at 0', 'undo x/1 at 0', ...undone])
+  })
+
+  test('that has started ends within the headroom of a full store, where no new one starts', async () => {
+    const { kv, rules, keys } = setUp()
+    const steps = [step('seat', () => Object.assign(rules, { refuse: onlyHeadroom })), step('card', () => 'rejected')]
+    expect(await saga(kv, 'old', steps)).toBe('compensated')
+    expect((await sagaStatus(kv, 'old'))?.cause).toEqual({ step: 'card', reason: 'rejected' })
+    expect(await outcomeOf(saga(kv, 'new', steps))).toBe('QUOTA_EXCEEDED false')
+    expect([await forgetSaga(kv, 'old'), keys()]).toEqual([true, []])
+  })
+
+  test.each([
+    ['for a minute', false, ['saga:x']],
+    ['only if the store has room', 'QUOTA_EXCEEDED', []],
+  ] as const)('that was waited for keeps its forgotten key %s', async (_, code, kept) => {
+    const { kv, rules, keys } = setUp()
+    await after(1_000, Promise.all([saga(kv, 'x', slow(500)), saga({ ...kv }, 'x', slow(500))]))
+    rules.refuse = () => code
+    expect([await forgetSaga(kv, 'x'), await forgetSaga(kv, 'x')]).toEqual([true, false])
+    await vi.advanceTimersByTimeAsync(59_000)
+    expect(keys()).toEqual(kept)
+    await vi.advanceTimersByTimeAsync(1_000)
+    expect(keys()).toEqual([])
+  })
+
+  test('is not listed if it has ended and been forgotten while the loop was busy', async () => {
+    const { kv, entries } = setUp()
+    const stalled: StepDefinition[] = [{ ...step('pay'), pointOfNoReturn: true }, step('mail', () => 'rejected')]
+    for (const id of 'abcd') await outcomeOf(saga(kv, id, stalled))
+    const page = { entries: [...entries].map(([key, entry]) => ({ ...entry, key })) }
+    const listed: string[] = []
+    for await (const { id } of listSagas(Object({ ...kv, list: async () => page }))) {
+      listed.push(id)
+      entries.delete('saga:c')
+      await vi.advanceTimersByTimeAsync(60)
+    }
+    expect(listed).toEqual(['a', 'b', 'd'])
+  })
+
+  test('of a user without permission on saga-lease: is denied once, and its timer is not listed', async () => {
+    const { kv, rules, sets } = setUp()
+    rules.refuse = (key) => key.startsWith('saga-lease:') && 'PERMISSION_DENIED'
+    await saga(kv, 'a', [step('seat')])
+    const running = saga(kv, 'b', slow(100))
+    await vi.advanceTimersByTimeAsync(0)
+    const listed: string[] = []
+    for await (const { id, phase } of listSagas(kv)) listed.push(`${id} ${phase}`)
+    expect([listed, await after(100, running)]).toEqual([['a completed', 'b running'], 'completed'])
+    expect(sets.filter(({ key }) => key.startsWith('saga-lease:'))).toHaveLength(1)
+  })
+
+  test('holds up close for a second, and keeps the connections until its step has ended', async () => {
+    const { kv, connection } = setUp()
+    const running = saga(kv, 'x', slow(5_000))
+    const closed = kv.close()
+    expect([await after(999, closed), await after(1, closed), connection.closings]).toEqual(['pending', undefined, 0])
+    await vi.advanceTimersByTimeAsync(4_000)
+    expect([await running, connection.closings]).toEqual(['completed', 1])
+  })
+})
