@@ -1,6 +1,11 @@
 /** The hash commands, as a transcript. `integration/against-redis.test.ts` compares far more cases with Redis. */
 import { expect, test } from 'vitest'
-import { fieldNames, HashNode, hset } from './hash-node.ts'
+import { Store } from '#key-value-service/store'
+import { fromBinaryString } from '#key-value-service/store/binary-string'
+import { restore, snapshotChunks } from '#key-value-service/store/snapshot'
+import { usedBytesOf } from '#key-value-service/store/usage'
+import { changeCodec, type HashChange } from '#production/hashes/format'
+import { fieldNames, HashNode, hdel, hset, query, valueTypes } from './hash-node.ts'
 
 test('the hash commands reply as documented', async () => {
   const ask = new HashNode().connect()
@@ -41,4 +46,34 @@ test('HSCAN pages through a large hash, and misses no field while others are del
     await ask(`HDEL h ${names[0]}`)
   } while (cursor !== '0')
   expect([pages.length > 1, new Set(pages.flat()).size]).toEqual([true, 600])
+})
+
+const [name, value] = [fromBinaryString('a'), fromBinaryString('1')]
+
+test.each<readonly [HashChange, string]>([
+  [{ kind: 'set', fields: [{ name, value }] }, '01000101610131'],
+  [{ kind: 'setIfAbsent', name, value }, '010101610131'],
+  [{ kind: 'delete', names: [name] }, '0102010161'],
+  [{ kind: 'increment', name, by: -2n }, '0103016103'],
+  [{ kind: 'restore', nextPosition: 5, fields: [{ position: 4, name, value }] }, '010405010401610131'],
+])('the stored format of version 1 is fixed: %#', (operation, hex) => {
+  expect(Buffer.from(changeCodec.encode(operation)).toString('hex')).toBe(hex)
+})
+
+test('a snapshot has a hash as it was at the start, with the same cursors and usage', async () => {
+  const [store, copy] = [new Store(valueTypes), new Store(valueTypes)]
+  for (const each of [hset(fieldNames(520)), hdel(['f3', 'f519'])]) store.apply(1, each)
+  const summaryOf = (each: Store) => [usedBytesOf(each), each.query(query({ kind: 'scan', cursor: 6, count: 4 }))]
+  const [before, chunks] = [summaryOf(store), snapshotChunks(store)]
+  for (const each of [hset(['f4'], 'new'), hdel(['f2'])]) store.apply(1, each)
+  await restore(
+    copy,
+    (async function* () {
+      yield* chunks
+    })(),
+  )
+  expect(summaryOf(copy)).toEqual(before)
+  for (const each of [store, copy]) each.apply(1, hset(['new']))
+  const newest = query({ kind: 'scan', cursor: 0, count: 1 })
+  expect(copy.query(newest), 'new fields get the same positions').toEqual(store.query(newest))
 })

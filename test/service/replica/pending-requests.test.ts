@@ -1,5 +1,11 @@
 import { beforeEach, describe, expect, test } from 'vitest'
-import { batchesOf, PendingRequests, type ProposedRequest } from '#key-value-service/replica/pending-requests'
+import { AdmissionController } from '#key-value-service/limits/admission-control'
+import {
+  batchesOf,
+  PendingRequests,
+  type ProposedRequest,
+  settleTimedOut,
+} from '#key-value-service/replica/pending-requests'
 
 const FIRST = 100
 const key = Uint8Array.of(7)
@@ -117,4 +123,43 @@ test('updates for the leader are batched up to a megabyte, and a larger update i
   const sizes = [600_000, 600_000, 10, 2_000_000, 10, 20]
   const batches = batchesOf(sizes.map((size, serial) => ({ serial, update: new Uint8Array(size) })))
   expect(batches.map((batch) => batch.map(({ serial }) => serial))).toEqual([[0], [1, 2], [3], [4, 5]])
+})
+
+test.each([
+  [true, ['perhaps done', 'not done']],
+  [false, ['not done', 'not done']],
+])('if it is %s that they were sent, an update and its query time out as %j', (wasSent, kinds) => {
+  requests.add(key, ({ kind }) => settled.push(kind), 10)
+  requests.addQuery({ kind: 'get', key }, ({ kind }) => settled.push(kind), 10)
+  if (wasSent) requests.take({})
+  requests.expire(10, (request, isSent) => settleTimedOut(request, isSent, 'late'))
+  expect(settled).toEqual(kinds)
+})
+
+test('after a snapshot, sent updates fail and are never sent again, but their queries are', () => {
+  const route = {}
+  add(1)
+  addQuery('a')
+  requests.take(route)
+  add(2)
+  requests.abandonSent((settle) => settle({ kind: 'absent' }))
+  expect(format(requests.take(route))).toBe('101:0 102:2')
+  for (const serial of [100, 101, 102]) requests.settle(serial, { kind: 'done' }, () => ({ kind: 'absent' }))
+  expect(settled).toEqual(['1', 'a', '2'])
+})
+
+test.each<[string, () => void]>([
+  ['is applied', () => void requests.applied(FIRST)],
+  ['times out', () => requests.expire(10, () => {})],
+  ['is abandoned', () => requests.abandonSent(() => {})],
+])('a large update that %s makes room for the next one', (_, end) => {
+  const [admission, route] = [new AdmissionController(), {}]
+  requests = new PendingRequests(FIRST, Uint8Array.of(0), admission)
+  requests.add(new Uint8Array(2 * 2 ** 20), () => {}, 10)
+  add(1)
+  expect(format(requests.take(route))).toBe('100:0')
+  end()
+  expect(format(requests.take(route))).toBe('101:1')
+  requests.applied(101)
+  expect(admission.bytes).toBe(0)
 })

@@ -1,5 +1,6 @@
 /** Reads that need no log entry (ReadIndex), and which responses from the leader may serve them. */
 import { describe, expect, test } from 'vitest'
+import { AdmissionController } from '#key-value-service/limits/admission-control'
 import { ReadIndexQueue } from '#key-value-service/replica/read-index-queue'
 import type { Outcome } from '#key-value-service/service'
 import { constant } from '#message-passing/distributions'
@@ -128,4 +129,24 @@ describe('a response to a request from before a restart', () => {
     reads.onAnswer(serial, 5)
     expect(answers).toHaveLength(1)
   })
+})
+
+test('the age of the store counts from when the read index was requested, once that index is applied', () => {
+  const { reads, add } = heldReads()
+  add('read')
+  reads.onAnswer(reads.startRequest(100), 6)
+  reads.startRequest(200)
+  expect(reads.ageMs(300)).toBe(Infinity)
+  reads.noteApplied(6)
+  expect(reads.ageMs(300)).toBe(200)
+})
+
+test('reads return their budget whether they are served or time out', () => {
+  const admission = new AdmissionController()
+  const reads = new ReadIndexQueue(1_000, 5, () => ({ kind: 'absent' }), admission)
+  for (const dueMs of [10, 10, 99, 99]) reads.add({ kind: 'get', key }, () => {}, dueMs)
+  const serial = reads.startRequest(0)
+  reads.expire(10, 'late')
+  reads.onAnswer(serial, 5)
+  expect([admission.bytes, reads.size]).toEqual([0, 0])
 })

@@ -1,0 +1,110 @@
+/** What a compacted log has on its disk, whenever the power fails. */
+import { expect, test } from 'vitest'
+import { VirtualClock } from '#message-passing/virtual-clock'
+import type { Save } from '#raft/core/effects'
+import { CompactingStorage } from '#raft/disk/compacting-storage'
+import { createDraft, keepLatest } from '#raft/disk/generation-folder'
+import { readChunks, writeSnapshot } from '#raft/disk/snapshot-file'
+import { syncsTaking } from '#raft/simulated/disk'
+import { SimulatedFolders } from '#raft/simulated/folders'
+
+const onFatal = (error: unknown) => expect.fail(`${error}`)
+const START = { index: 2, term: 1 }
+
+/** A save in which each letter is one entry of the term `term`. */
+function saveOf(term: number, from: number | undefined, letters: string, more: Partial<Save> = {}): Save {
+  const entries = Array.from(letters, (letter) => ({ term, command: Buffer.from(letter) }))
+  return { kind: 'save', save: 0, term, votedFor: undefined, from, entries, ...more }
+}
+
+/** Returns the term, the vote, and the letters in the snapshot and the log, after a restart. */
+async function recovered(folders: SimulatedFolders): Promise<string> {
+  const { latest, saved } = await CompactingStorage.open(folders.open(), { onFatal })
+  const parts: Uint8Array[] = []
+  if (latest !== undefined) for await (const chunk of readChunks(latest)) parts.push(chunk)
+  for (const { command } of saved?.log.entries ?? []) if (command !== undefined) parts.push(command)
+  return `${saved?.term} ${saved?.votedFor ?? '-'} ${Buffer.concat(parts)}`
+}
+
+/** Saves the log `log`, and finishes a snapshot of two entries with the letters `state`. Each sync takes 1 ms. */
+async function withSnapshot(log: string, state: string, start = START) {
+  const [folders, clock] = [new SimulatedFolders(), new VirtualClock()]
+  const preparing = CompactingStorage.open(folders.open(syncsTaking(clock, 1)), { onFatal }).then(async (storage) => {
+    await new Promise<void>((resolve) => storage.save(saveOf(1, 1, log), resolve))
+    await writeSnapshot(await storage.draft(start), [Buffer.from(state)])
+    return storage
+  })
+  await clock.advance(20)
+  return { folders, clock, storage: await preparing }
+}
+
+const LEADERS = { index: 2, term: 2 }
+
+test.each([
+  {
+    name: 'its own snapshot',
+    state: 'ab',
+    start: START,
+    saves: [
+      [saveOf(1, 1, 'cd', { start: START }), '1 - abcd'],
+      [saveOf(2, 2, 'x'), '2 - abcx'],
+      [saveOf(2, 3, 'y'), '2 - abcxy'],
+      [saveOf(3, undefined, '', { votedFor: 'b' }), '3 b abcxy'],
+      [saveOf(3, 4, 'z', { votedFor: 'b' }), '3 b abcxyz'],
+    ] as const,
+  },
+  {
+    name: "a leader's snapshot that conflicts with it",
+    state: 'aB',
+    start: LEADERS,
+    saves: [
+      [saveOf(2, 1, '', { start: LEADERS }), '2 - aB'],
+      [saveOf(2, 1, 'x'), '2 - aBx'],
+    ] as const,
+  },
+])(
+  'a log that adopts $name keeps every acknowledged save, whenever the power fails',
+  async ({ state, start, saves }) => {
+    const states = ['1 - abcd', ...saves.map(([, after]) => after)]
+    for (let crashMs = 0; crashMs <= 10; crashMs++) {
+      const { folders, clock, storage } = await withSnapshot('abcd', state, start)
+      const acknowledged: number[] = []
+      for (const [at, [save]] of saves.entries())
+        clock.schedule(at, () => storage.save(save, () => acknowledged.push(at)))
+      await clock.advance(crashMs)
+      if (crashMs === 10) expect([folders.names, acknowledged]).toEqual([['log-2'], [...saves.keys()]])
+      folders.crash(() => 0)
+      expect(states.slice(acknowledged.length), `at ${crashMs} ms`).toContain(await recovered(folders))
+    }
+  },
+)
+
+test('a snapshot that has lost whole records is rejected', async () => {
+  const { folders, clock, storage } = await withSnapshot('ab', 'ab')
+  storage.save(saveOf(1, 1, '', { start: START }), () => {})
+  await clock.advance(20)
+  const disk = folders.disk('log-2').open()
+  await disk.truncate('snapshot', (await disk.length('snapshot')) - 12 - 2)
+  await expect(recovered(folders)).rejects.toThrow('the snapshot is damaged')
+})
+
+test('a starting node keeps the complete log with the highest number, and leaves other folders alone', async () => {
+  const folders = new SimulatedFolders()
+  for (const name of ['log', 'log-9', 'log-10', 'log-10.copy']) await folders.disk(name).open().create('complete')
+  folders.disk('log-11')
+  expect([await keepLatest(folders.open()), folders.names]).toEqual(['log-10', ['log-10', 'log-10.copy']])
+})
+
+test.each([
+  [16 * 2 ** 20, []],
+  [16 * 2 ** 20 - 1, ['removed', 'ENOSPC']],
+])('a snapshot leaves 16 MiB for the log: with %i free bytes, it reports %j', async (free, expected) => {
+  const events: string[] = []
+  const draft = await createDraft(new SimulatedFolders().disk('log-2').open(), START, {
+    freeBytes: async () => free,
+    onFinished() {},
+    onFailed: async () => void events.push('removed'),
+  })
+  await draft.append(new Uint8Array(2 ** 20)).catch(({ code }) => events.push(code))
+  expect(events).toEqual(expected)
+})

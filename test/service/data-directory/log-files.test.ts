@@ -1,0 +1,92 @@
+/** What a log file on a real file system contains after syncs, failures and closing. No sync reaches the disk. */
+import fs from 'node:fs'
+import { type FileHandle, open } from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { NodeFolders } from '#raft/disk/folders.node'
+import { FsyncStrategy } from '#raft/disk/fsync.node'
+import { temporaryFolder } from '../../harness/temporary-folder.ts'
+
+let folder: string
+let folders: NodeFolders
+let fileHandle: FileHandle
+
+beforeEach(async () => {
+  folder = temporaryFolder('log-files')
+  folders = new NodeFolders(folder)
+  const handle = await open(import.meta.filename)
+  await handle.close()
+  fileHandle = Object.getPrototypeOf(handle)
+  for (const method of ['sync', 'datasync'] as const) vi.spyOn(fileHandle, method).mockResolvedValue()
+  vi.spyOn(fs, 'fdatasyncSync').mockReturnValue()
+  syncBuiltinESMExports()
+})
+afterEach(async () => {
+  await folders.close()
+  vi.restoreAllMocks()
+  syncBuiltinESMExports()
+  fs.rmSync(folder, { recursive: true })
+})
+
+const stored = (name: string) => fs.readFileSync(join(folder, 'log', name))
+
+async function logWith(name: string) {
+  const disk = await folders.open('log')
+  await disk.create(name)
+  await disk.append(name, Uint8Array.of(1, 2, 3))
+  return disk
+}
+
+test('a failed sync removes all bytes that no earlier sync covered', async () => {
+  const disk = await logWith('1.wal')
+  vi.mocked(fileHandle.datasync).mockImplementationOnce(() => disk.append('1.wal', Uint8Array.of(4)))
+  await disk.sync('1.wal')
+  vi.mocked(fileHandle.datasync).mockRejectedValueOnce(new Error('ENOSPC'))
+  await expect(disk.sync('1.wal')).rejects.toThrow('ENOSPC')
+  await expect(disk.append('1.wal', Uint8Array.of(5))).rejects.toThrow('ENOSPC')
+  expect(stored('1.wal').toString('hex', 0, 8)).toBe('010203')
+})
+
+test('a segment loses its preallocated zeros, and is synced, before the next one is created', async () => {
+  const disk = await logWith('1.wal')
+  expect([stored('1.wal').length, (await disk.read('1.wal')).length]).toEqual([256 * 1_024, 3])
+  const synced: unknown[] = []
+  vi.mocked(fileHandle.datasync).mockImplementation(async () => {
+    synced.push(stored('1.wal').length, await disk.list())
+  })
+  await disk.create('2.wal')
+  expect(synced).toEqual([3, ['1.wal']])
+})
+
+test('a restarted node rewrites its last segment, and appends where it truncated a torn record', async () => {
+  await logWith('1.wal')
+  const disk = await folders.open('log')
+  const write = vi.spyOn(fileHandle, 'write')
+  await disk.truncate('1.wal', 2)
+  await disk.sync('1.wal')
+  expect(write, 'the earlier process may have failed to sync it').toHaveBeenCalledOnce()
+  await disk.append('1.wal', Uint8Array.of(9))
+  expect([...(await disk.read('1.wal'))]).toEqual([1, 2, 9])
+})
+
+test('a new log folder is private, and its name is synced', async () => {
+  await logWith('1.wal')
+  expect(fileHandle.sync, 'the data directory and its parent').toHaveBeenCalledTimes(2)
+  const modes = ['log', 'log/1.wal'].map((name) => fs.statSync(join(folder, name)).mode & 0o777)
+  if (process.platform !== 'win32') expect(modes).toEqual([0o700, 0o600])
+})
+
+test('only writes of up to 256 KiB are synced on the main thread, and on a slow disk only one in 65', async () => {
+  let [nowMs, tookMs] = [0, 0.5]
+  const strategy = new FsyncStrategy(() => (nowMs += tookMs))
+  const blockingIn = async (count: number, bytes = 1) => {
+    vi.mocked(fs.fdatasyncSync).mockClear()
+    const handle = Object.create(fileHandle, { fd: { value: -1 } })
+    for (let sync = 0; sync < count; sync++) await strategy.sync(handle, bytes)
+    return vi.mocked(fs.fdatasyncSync).mock.calls.length
+  }
+  expect([await blockingIn(64), await blockingIn(9, 262_144), await blockingIn(9, 262_145)]).toEqual([0, 9, 0])
+  tookMs = 10
+  expect([await blockingIn(65), await blockingIn(1), await blockingIn(64)]).toEqual([1, 1, 0])
+})

@@ -1,0 +1,124 @@
+/** The parts of a replica that decide when to expire keys, apply entries and take snapshots. */
+import { describe, expect, test } from 'vitest'
+import { ApplySlices, SLICE_WORK_MAX } from '#key-value-service/replica/apply-slices'
+import { ExpiryTimer } from '#key-value-service/replica/expiry-timer'
+import { Snapshots } from '#key-value-service/replica/snapshots'
+import { Store } from '#key-value-service/store'
+import { VirtualClock } from '#message-passing/virtual-clock'
+import { CompactingStorage } from '#raft/disk/compacting-storage'
+import { SimulatedFolders } from '#raft/simulated/folders'
+import { set } from '../../07-key-value-service/store-fixture.ts'
+
+describe('the expiry timer', () => {
+  /** The timer's no-ops fail while `node.isStuck` is set, and otherwise remove the key. */
+  function timerFor(nextMs: number) {
+    const clock = new VirtualClock()
+    const node = { nextMs: nextMs as number | undefined, isLeader: true, isStuck: false, proposedAt: [] as number[] }
+    const timer = new ExpiryTimer({
+      clock,
+      nowMs: () => clock.now(),
+      nextExpiryMs: () => node.nextMs,
+      isLeader: () => node.isLeader,
+      proposeNoOp(settle) {
+        node.proposedAt.push(clock.now())
+        if (!node.isStuck) node.nextMs = undefined
+        settle()
+      },
+    })
+    timer.schedule()
+    return { clock, node, timer }
+  }
+
+  test('fires for a key that expires before the earlier ones, and later for a distant one', async () => {
+    const { clock, node, timer } = timerFor(5_000)
+    for (const nextMs of [100, 25_000]) {
+      node.nextMs = nextMs
+      timer.schedule()
+      await clock.advance(nextMs - clock.now())
+    }
+    expect([node.proposedAt, clock.pending]).toEqual([[100, 25_000], 0])
+  })
+
+  test('proposes nothing on a follower, and retries on a leader until the key is gone', async () => {
+    const { clock, node } = timerFor(100)
+    node.isLeader = false
+    await clock.advance(105)
+    Object.assign(node, { isLeader: true, isStuck: true })
+    await clock.advance(20)
+    expect(node.proposedAt).toEqual([110, 120])
+  })
+
+  test('stays off once it is stopped', () => {
+    const { clock, node, timer } = timerFor(100)
+    timer.stop()
+    node.nextMs = 50
+    timer.schedule()
+    expect(clock.pending).toBe(0)
+  })
+})
+
+describe('a backlog of costly entries', () => {
+  /** Adds two entries of three updates each. Every update uses up a slice. */
+  function backlog() {
+    const [clock, applied] = [new VirtualClock(), [] as string[]]
+    const slices: ApplySlices = new ApplySlices({
+      clock,
+      apply(index, _, from) {
+        for (let at = from; at < 3; at++) {
+          if (slices.isPaused) return at
+          applied.push(`${index}.${at}`)
+          slices.charge(SLICE_WORK_MAX)
+        }
+        return undefined
+      },
+      onSlice() {},
+    })
+    for (const index of [1, 2]) slices.add(index, { term: 1 })
+    return { clock, applied, slices }
+  }
+
+  test('is applied over several turns, each update once and in order', async () => {
+    const { clock, applied } = backlog()
+    expect(applied).toEqual(['1.0'])
+    await clock.advance(10)
+    expect(applied).toEqual(['1.0', '1.1', '1.2', '2.0', '2.1', '2.2'])
+  })
+
+  test('is dropped when a snapshot replaces the store', async () => {
+    const { clock, applied, slices } = backlog()
+    slices.clear()
+    slices.add(9, { term: 1 })
+    await clock.advance(10)
+    expect(applied).toEqual(['1.0', '9.0', '9.1', '9.2'])
+  })
+})
+
+describe('the next snapshot', () => {
+  const onFatal = (error: unknown) => expect.fail(`${error}`)
+  const open = () => CompactingStorage.open(new SimulatedFolders().open(), { onFatal })
+
+  test('is due after 64 MiB, or after the size of the last snapshot if that is larger', async () => {
+    const storage = await open()
+    expect(new Snapshots({ storage, onFatal }, queueMicrotask).dueBytes).toBe(64 * 2 ** 20)
+    const [store, snapshots] = [new Store(), new Snapshots({ storage, logBytesMin: 1_000, onFatal }, (task) => task())]
+    store.apply(1, set('a', 'x'.repeat(2_000)))
+    snapshots.logBytes = 1_000
+    const taken = new Promise((resolve) => snapshots.take(store, { index: 7, term: 1 }, resolve))
+    expect([snapshots.dueBytes, snapshots.logBytes], 'one snapshot at a time').toEqual([Infinity, 0])
+    expect([await taken, Math.floor(snapshots.dueBytes / 100)]).toEqual([7, 20])
+  })
+
+  test.each([
+    ['ENOSPC', 'full', 1_000],
+    ['EIO', 'fatal', Infinity],
+  ])('after %s, which is reported as %s, is due in %d bytes', async (code, report, remainingBytes) => {
+    const storage = await open()
+    storage.draft = () => Promise.reject(Object.assign(new Error(code), { code }))
+    const reports: string[] = []
+    const handlers = { onFatal: () => reports.push('fatal'), onFull: () => reports.push('full') }
+    const snapshots = new Snapshots({ storage, logBytesMin: 8_000, ...handlers }, (task) => task())
+    snapshots.take(new Store(), { index: 7, term: 1 }, () => reports.push('taken'))
+    await new Promise(setImmediate)
+    expect([reports, snapshots.dueBytes - snapshots.logBytes]).toEqual([[report], remainingBytes])
+  })
+})
