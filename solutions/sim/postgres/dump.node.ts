@@ -5,6 +5,8 @@ import { nodesOf, textOf } from '#sim/postgres/parser'
 import { type PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
 
 const HEADER = /^-- PostgreSQL database (?:cluster )?dump/m
+/** Every server has this database, so a table in it doesn't show which database the service uses. */
+const MAINTENANCE_DATABASE = 'postgres'
 /** Only these statements are parsed. */
 const RELEVANT = /\b(?:database|role|user|group|owner|grant|revoke|policy|authorization|client_encoding|names)\b/i
 
@@ -21,6 +23,10 @@ export class Dump {
   readonly #created = new Set<string>()
   /** The databases that the script believes it has been in, with the current one last. */
   readonly #visited = new Set<string>()
+  /** The database in which the script has created its first table. */
+  #main: string | undefined
+  /** The statement that undoes `#promote`. */
+  #demotion: string | undefined
 
   constructor(server: PostgresServer, database: string, script: string) {
     this.#server = server
@@ -28,25 +34,46 @@ export class Dump {
     this.#createsRoles = HEADER.test(script)
   }
 
-  /** Every name leads to the host's database, which therefore gets the settings, owner and privileges of the named one. */
-  async connect(database: string): Promise<void> {
+  /** Every name leads to the host's database. Until there is a table, it takes over what the script has given the named one. */
+  async connect(database: string, user: string): Promise<void> {
     this.#visited.delete(database)
     this.#visited.add(database)
-    await this.#inheritFrom(database)
+    if (this.#main === undefined) await this.#inheritFrom(database)
+    await this.#promote(user)
   }
 
-  /** A script that creates one database and stays where it is has prepared that database for the service. */
+  /** Call it with the tag of each statement that has succeeded. */
+  observe(tag: string): void {
+    const current = [...this.#visited].at(-1)
+    if (tag === 'CREATE TABLE' && current !== MAINTENANCE_DATABASE) this.#main ??= current
+  }
+
+  /** A script that creates one database and no table, and stays where it is, has prepared that database for the service. */
   async finish(): Promise<void> {
+    await this.#promote(SUPERUSER)
     const others = [...this.#visited].filter((each) => each !== this.#database)
-    for (const source of others.length === 0 && this.#created.size === 1 ? this.#created : others)
-      await this.#inheritFrom(source)
+    const candidates = others.length === 0 && this.#created.size === 1 ? this.#created : others
+    for (const source of this.#main === undefined ? candidates : [this.#main]) await this.#inheritFrom(source)
   }
 
+  /** The script's current user owns what it creates, but lacks no right: on the real server, it may have got some elsewhere. */
+  async #promote(user: string): Promise<void> {
+    const { admin } = this.#server
+    if (this.#demotion !== undefined) await admin.query(this.#demotion)
+    const [[demotion] = []] =
+      await admin.query(`update pg_authid set rolsuper = true, rolcanlogin = true from pg_roles as was
+      where was.oid = pg_authid.oid and was.rolname = ${literal(user)} and not (was.rolsuper and was.rolcanlogin)
+      returning format('update pg_authid set rolsuper = %L, rolcanlogin = %L where oid = %s', was.rolsuper, was.rolcanlogin, was.oid)`)
+    this.#demotion = demotion
+  }
+
+  /** Privileges are only added, because the host's database also stands for all other databases of the script. */
   async #inheritFrom(source: string): Promise<void> {
     if (source === this.#database) return
     const [from, to] = [source, this.#database].map(
       (each) => `(select oid from pg_database where datname = ${literal(each)})`,
     )
+    const privileges = (row: string) => `coalesce(${row}.datacl, acldefault('d', ${row}.datdba))`
     await this.#server.admin.query(
       `with settings as (select distinct on (setrole, split_part(setting, '=', 1)) setrole, setting
           from pg_db_role_setting, unnest(setconfig) as setting where setdatabase = ${from} or setdatabase = ${to}
@@ -54,8 +81,9 @@ export class Dump {
         deleted as (delete from pg_db_role_setting where setdatabase = ${to} returning 1)
       insert into pg_db_role_setting select ${to}, setrole, array_agg(setting) from settings, (select count(*) from deleted) as first
         group by setrole;
-      update pg_database set datdba = source.datdba, datacl = source.datacl from pg_database source
-        where source.oid = ${from} and pg_database.oid = ${to} and not source.datistemplate
+      update pg_database host set datdba = coalesce(nullif(source.datdba, '${SUPERUSER}'::regrole), host.datdba),
+          datacl = ${privileges('host')} || ${privileges('source')}
+        from pg_database source where source.oid = ${from} and host.oid = ${to} and not source.datistemplate
         and (source.datacl is not null or source.datdba <> '${SUPERUSER}'::regrole)`,
     )
   }
@@ -90,6 +118,7 @@ export class Dump {
       'DefElem' in each && each.DefElem.defname === 'owner' ? [each.DefElem.arg] : [],
     )
     this.#created.add(dbname)
+    if (dbname === this.#database && !(await exists('pg_roles', 'rolname', textOf(owner) ?? SUPERUSER))) return ''
     const role = name(textOf(owner) ?? SUPERUSER)
     return (await exists('pg_database', 'datname', dbname))
       ? `alter database ${name(dbname)} owner to ${role}`

@@ -136,6 +136,14 @@ describe('an application with the installed package', { timeout: 180_000 }, () =
     expect(node(['--input-type=module', '--eval', program])).toEqual({ status: 0, output: '42\n' })
   })
 
+  test.each([
+    ['postgres/libpg-query-license.txt', 'Permission is hereby granted'],
+    ['postgres/libpg-query-notices.txt', 'PostgreSQL Global Development Group'],
+    ['redis/lua-redis-wasm-notices.md', 'Lua'],
+  ])('has the licence of what is compiled into it: %s', (file, text) => {
+    expect(readFileSync(join(folder, 'node_modules/quorum/dist', file), 'utf8')).toContain(text)
+  })
+
   test("doesn't load the simulator with the client", () => {
     expect(readFileSync(join(folder, 'node_modules/quorum/dist/client.js'), 'utf8')).not.toMatch(
       /solutions\/sim\/|sim\.js/,

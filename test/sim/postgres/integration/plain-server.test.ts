@@ -86,7 +86,8 @@ describe('like a plain server, sim.postgres', { timeout: 180_000 }, () => {
   })
 
   test('keeps an init script from connecting to another server', async () => {
-    await expect(withDatabase(`\\connect ${plainUrl}`, async () => {})).rejects.toThrow('only_to_sim_postgres')
+    const init = `\\set url ${plainUrl}\n\\connect :url`
+    await expect(withDatabase(init, async () => {})).rejects.toThrow('only_to_sim_postgres')
   })
 
   test('grants locks, ends waits and evaluates the clock keywords', async () => {

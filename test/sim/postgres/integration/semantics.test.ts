@@ -93,6 +93,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
   test('an init script has the commands of psql, a running clock, and the settings of its database', async () => {
     const init = String.raw`\set price 120
       create database shop; alter database shop set work_mem = '5MB'; alter database db set work_mem = '6MB';
+      \connect shop
       select 'create table prices (cents int, since timestamptz primary key default now())' \gexec
       insert into prices values (100); select pg_sleep(3600); insert into prices values (:price)`
     const sql = 'select cents, since < now() from prices order by since desc limit 1; show work_mem'

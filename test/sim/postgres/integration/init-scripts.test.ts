@@ -1,0 +1,72 @@
+/** Scripts that were written for a server with several databases and users, loaded with `psql` and without it. */
+import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { basename } from 'node:path'
+import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { connect, withDatabase } from '../support.ts'
+
+const TABLE = 'create table items (); grant select on items to public;'
+const SHOP = `create database shop; alter database shop set work_mem = '5MB';`
+const REPORTS = `create database reports; alter database reports set work_mem = '6MB'; revoke all on database reports from public;`
+const STATE = `show work_mem; select rolname, rolsuper from pg_tables join pg_roles on rolname = tableowner where tablename = 'items'`
+
+/** Each script, and what `STATE` then returns. The server's address is a folder that doesn't exist. */
+const SCRIPTS = {
+  'a database beside that of the tables': [`${REPORTS} ${TABLE}`, '4MB; postgres,t'],
+  'two databases with tables': [
+    `${SHOP} ${REPORTS}\n\\c shop;\n${TABLE}\n\\c reports\ncreate table sums ()`,
+    '5MB; postgres,t',
+  ],
+  'one database and no table': [REPORTS, '6MB; SELECT 0'],
+  'a user without rights': [`${SHOP} create role clerk;\n\\c shop clerk /nowhere 1\n${TABLE}`, '5MB; clerk,f'],
+  'a connection string': [
+    `${SHOP} create role clerk;\n\\connect -reuse-previous=on "dbname='shop' user=clerk host=/nowhere" -- it's here\n${TABLE}`,
+    '5MB; clerk,f',
+  ],
+  'a URL': [`${SHOP} create role clerk;\n\\c postgres://clerk:secret@/shop?host=/nowhere\n${TABLE}`, '5MB; clerk,f'],
+  "an unknown owner of the host's database": [
+    `create database db owner clerk;\n\\echo Tables\n${TABLE}`,
+    '4MB; postgres,t',
+  ],
+} as const
+
+function testScripts(loader: string): void {
+  test.each(Object.entries(SCRIPTS))('loads a script with %s', async (_name, [script, expected]) => {
+    const init = `create role app login; ${script} -- ${loader}, so that it is loaded again`
+    expect(await withDatabase(init, async () => (await connect('postgres://app@db/db')).ask(STATE))).toBe(expected)
+  })
+}
+
+describe('with psql, init', { timeout: 180_000 }, () => {
+  testScripts('psql')
+
+  test('keeps a text that looks like a command', async () => {
+    const text = '\n\\c shop clerk /nowhere\n'
+    const init = `\\c shop\ncreate table notes as select '${text}' as quoted, $$${text}$$ as dollars`
+    expect(await withDatabase(init, async () => (await connect()).ask('table notes'))).toBe(`${text},${text}`)
+  })
+})
+
+describe('without psql, init', { timeout: 180_000 }, () => {
+  beforeAll(() => {
+    const { existsSync } = fs
+    const spy = vi
+      .spyOn(fs, 'existsSync')
+      .mockImplementation((path) => basename(String(path)) !== 'psql' && existsSync(path))
+    syncBuiltinESMExports()
+    return () => {
+      spy.mockRestore()
+      syncBuiltinESMExports()
+    }
+  })
+
+  testScripts('no psql')
+
+  test.each([
+    ['select 1;\n\\set price 120', 'line 2: this needs psql'],
+    ['create table a (b int);\ncopy a from stdin;\n1\n\\.', 'line 2: this needs psql'],
+    ['select 1;\n\ncreate tabel a ()', 'line 3: syntax error'],
+  ])('names the line that it cannot load: %#', async (init, expected) => {
+    await expect(withDatabase(init, async () => {})).rejects.toThrow(expected)
+  })
+})
