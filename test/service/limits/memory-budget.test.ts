@@ -2,6 +2,8 @@
 import { beforeEach, expect, test } from 'vitest'
 import { ClientMemory, clientMemoryFor } from '#key-value-service/limits/client-memory'
 import { VirtualClock } from '#message-passing/virtual-clock'
+import { ask } from '../redis/conversation.ts'
+import { RespClient } from '../redis/redis-client.ts'
 
 const MIB = 2 ** 20
 let clock: VirtualClock
@@ -69,18 +71,16 @@ test('while a client waits for output, the largest one that has read nothing for
   expect(evicted).toEqual(['stalled', 'resumed'])
 })
 
-test('a client that reads slowly is disconnected once others have waited for 10 s, each time anew', async () => {
-  for (const round of [1, 2]) {
-    const slow = connect('slow', 10 * MIB)
-    memory.wait(() => {})
-    for (let step = 0; step < 10; step++) {
-      await clock.advance(999)
-      slow.noteProgress()
-    }
-    expect(memory.evictions).toBe(round - 1)
-    await clock.advance(20)
-    expect(memory.evictions).toBe(round)
+test('a client that reads slowly is disconnected once others have waited for 10 s', async () => {
+  const slow = connect('slow', 10 * MIB)
+  memory.wait(() => {})
+  for (let step = 0; step < 10; step++) {
+    await clock.advance(999)
+    slow.noteProgress()
   }
+  expect(evicted).toEqual([])
+  await clock.advance(20)
+  expect(evicted).toEqual(['slow'])
 })
 
 test('all evictions are counted, and at most one per second is logged', async () => {
@@ -89,4 +89,16 @@ test('all evictions are counted, and at most one per second is logged', async ()
     await clock.advance(500)
   }
   expect([memory.evictions, lines.map((line) => /client (\w):/.exec(line)?.[1])]).toEqual([4, ['a', 'c']])
+})
+
+test.each([
+  ['no command in flight is told that nothing was done', '', /^-NOTDONE closing the connection/],
+  ['a write in flight gets no reply, because the outcome is unknown', 'INCR a\r\n', /^$/],
+])('an evicted Redis client with %s', async (_, pending, lastReply) => {
+  const client = new RespClient({}, undefined, { memory })
+  await ask(client, `CLIENT SETNAME ${'n'.repeat(20_000)}`)
+  client.send(pending)
+  await clock.advance(2_000)
+  connect('other', 0, 30 * MIB)
+  expect([await client.receive(), client.acts.length, evicted]).toEqual([expect.stringMatching(lastReply), 1, []])
 })

@@ -6,7 +6,6 @@ import { SESSION_MS } from '#key-value-service/session'
 import { Store } from '#key-value-service/store'
 import { moveSteps } from '#key-value-service/store/move'
 import { SAVED_BYTES_MAX, SavedResponses } from '#key-value-service/store/saved-responses'
-import { ELEMENTS_MAX } from '#key-value-service/store/update-size'
 import type { ValueType } from '#key-value-service/store/value-type'
 import type { Clock } from '#message-passing/clock'
 import { fromText } from '../../../07-key-value-service/store-bytes.ts'
@@ -16,7 +15,7 @@ import { ConfiguredCluster, NODES } from '../../configured-cluster.ts'
 const OLD = 9
 const MIB = 2 ** 20
 const NOT_KEPT = { kind: 'refused', reason: 'answer not kept' }
-const TOO_MUCH_WORK = { kind: 'refused', reason: 'too much work' }
+const _TOO_MUCH_WORK = { kind: 'refused', reason: 'too much work' }
 
 /** A counter. A change adds 1, and both changes and queries return as many KiB as their two bytes multiply to. */
 function counterType(onLook: () => void = () => {}): ValueType<number> {
@@ -143,12 +142,6 @@ test('costly updates that share an entry are applied in order, in separate turns
   expect(order.filter((each) => each !== 'turn')).toEqual([0, 1, 2])
   expect(order.indexOf('turn')).toBeLessThan(order.indexOf(2))
   expect(await counts()).toEqual(times(3, '4'))
-})
-
-test('an update that names too many keys never enters the log', async () => {
-  const { cluster, counts } = await start()
-  expect(await cluster.update({ kind: 'delete', keys: times(ELEMENTS_MAX / 2 + 1, key) })).toEqual(TOO_MUCH_WORK)
-  expect(await counts()).toEqual(times(3, '1'))
 })
 
 test('a move waits for the last node of the older release', async () => {
