@@ -228,7 +228,8 @@ test('a PUT can have 1 MiB and a key of 16,383 decoded bytes, and a transaction 
 })
 
 test('a connection can queue 100 requests, which begin one at a time and in order', () => {
-  const [queue, begun] = [new PipelineQueue(), [] as number[]]
+  const queue = new PipelineQueue()
+  const begun: number[] = []
   const queued = Array.from({ length: 102 }, (_, at) => queue.enqueue(() => begun.push(at)))
   queue.finish()
   queue.finish()

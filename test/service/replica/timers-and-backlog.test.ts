@@ -9,11 +9,18 @@ import { CompactingStorage } from '#raft/disk/compacting-storage'
 import { SimulatedFolders } from '#raft/simulated/folders'
 import { set } from '../../07-key-value-service/store-fixture.ts'
 
+interface Node {
+  nextMs: number | undefined
+  isLeader: boolean
+  isStuck: boolean
+  readonly proposedAt: number[]
+}
+
 describe('the expiry timer', () => {
   /** The timer's no-ops fail while `node.isStuck` is set, and otherwise remove the key. */
   function timerFor(nextMs: number) {
     const clock = new VirtualClock()
-    const node = { nextMs: nextMs as number | undefined, isLeader: true, isStuck: false, proposedAt: [] as number[] }
+    const node: Node = { nextMs, isLeader: true, isStuck: false, proposedAt: [] }
     const timer = new ExpiryTimer({
       clock,
       nowMs: () => clock.now(),
@@ -60,7 +67,8 @@ describe('the expiry timer', () => {
 describe('a backlog of costly entries', () => {
   /** Adds two entries of three updates each. Every update uses up a slice. */
   function backlog() {
-    const [clock, applied] = [new VirtualClock(), [] as string[]]
+    const clock = new VirtualClock()
+    const applied: string[] = []
     const slices: ApplySlices = new ApplySlices({
       clock,
       apply(index, _, from) {

@@ -8,7 +8,8 @@ import { VirtualClock } from '#message-passing/virtual-clock'
 
 /** A client that reads only when the test calls `read`. Each frame counts as 300,000 unread bytes. */
 function slowClient() {
-  const [events, memory] = [[] as string[], new ClientMemory({ clock: new VirtualClock() })]
+  const events: string[] = []
+  const memory = new ClientMemory({ clock: new VirtualClock() })
   let onSent = () => {}
   const socket = Object.assign(new EventEmitter(), {
     OPEN: 1,
