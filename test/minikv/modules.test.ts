@@ -1,5 +1,7 @@
 /** The limits and edge cases of our minikv's modules, of which one seed of its checks reaches only some. */
+import { crc32 } from 'node:zlib'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { Channel } from '#minikv/channel'
 import { ClusterNode } from '#minikv/cluster'
 import { decodeRecords, encodeRecord } from '#minikv/record'
 import { CommandParser } from '#minikv/resp'
@@ -22,6 +24,21 @@ describe('the command parser', () => {
     expect(new CommandParser().push(PING + input)).toMatchObject({ commands: [['PING']], error })
   })
 
+  test('finds the same commands wherever a chunk ends', () => {
+    const input = `*0\r\n*3\r\n${word(10)}${word(0)}$2\r\n\r\n\r\n${PING}`
+    const parser = new CommandParser()
+    const results = [...input].map((byte) => parser.push(byte))
+    expect(results.flatMap(({ commands }) => commands)).toEqual([['xxxxxxxxxx', '', '\r\n'], ['PING']])
+  })
+
+  test.each([
+    [0, 1],
+    [1, 0],
+  ])('given a command of 1 MiB plus %i bytes as sent, returns %i commands', (extra, count) => {
+    const framing = '*1\r\n$1048560\r\n\r\n'.length
+    expect(new CommandParser().push(`*1\r\n${word(2 ** 20 - framing + extra)}`).commands.length).toBe(count)
+  })
+
   test('limits each command, and not their sum', () => {
     const { commands, error } = new CommandParser().push(`*1\r\n${word(1_000_000)}`.repeat(2))
     expect([commands.length, error]).toEqual([2, undefined])
@@ -39,6 +56,34 @@ test('a record that is cut anywhere is incomplete, and one with any changed byte
   }
 })
 
+test('a record of another format version is rejected, although its checksums are right', () => {
+  const record = encodeRecord('first')
+  record.writeUInt8(2, 0)
+  record.writeUInt32BE(crc32(record.subarray(0, 9)), 9)
+  expect(() => decodeRecords(record)).toThrow('unknown format version 2')
+})
+
+describe('a channel', () => {
+  test('hands over at most its capacity, and lets no sender overtake a waiting one', async () => {
+    const channel = new Channel<number>(2)
+    const sent: number[] = []
+    for (const message of [1, 2, 3, 4, 5]) void channel.send(message).then(() => sent.push(message))
+    await Promise.resolve()
+    expect(sent).toEqual([1, 2])
+    const first = channel.receive()
+    expect(channel.trySend(6)).toBe(false)
+    expect([await first, await channel.receive(), await channel.receive()]).toEqual([[1, 2], [3, 4], [5]])
+    expect(sent).toEqual([1, 2, 3, 4, 5])
+  })
+
+  test('wakes its receiver for any message', async () => {
+    const channel = new Channel<undefined>(1)
+    const received = channel.receive()
+    await Promise.resolve()
+    expect([channel.trySend(undefined), await received]).toEqual([true, [undefined]])
+  })
+})
+
 test('a node lets 500 commands wait, refuses more at once, and has room again when they have ended', async () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
@@ -50,7 +95,8 @@ test('a node lets 500 commands wait, refuses more at once, and has room again wh
       void node.execute([{ name: 'INCR', key: 'sold' }]).then(([reply]) => replies.push(reply))
     await vi.advanceTimersByTimeAsync(0)
     expect(replies).toMatchObject([{ text: expect.stringMatching(/^NOTDONE/) }])
-    await vi.runAllTimersAsync()
+    vi.advanceTimersByTime(5_000)
+    await vi.advanceTimersByTimeAsync(0)
     expect(replies).toHaveLength(501)
   }
 })

@@ -7,6 +7,7 @@ import { expect, test } from 'vitest'
 import { Link, listenToPeers } from '#minikv/peers'
 import type { Input } from '#minikv/replica'
 import { inClient } from '../sim/support.ts'
+import { encode, openConnection } from './redis-connection.ts'
 
 const MAIN = new URL('../../solutions/minikv/main.ts', import.meta.url)
 const ARGS = ['--dir', '/data/a', '--port', '6379', '--id', 'a', '--peers', 'a=a:7000,b=ada:7000,c=ada:7001']
@@ -14,7 +15,7 @@ const HEARTBEAT = { type: 'append', from: 'b', term: 9, previousIndex: 0, previo
 
 async function ask(...words: string[]): Promise<string> {
   const socket = connect(6379, 'a')
-  socket.end(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`)
+  socket.end(encode(words.join(' ')))
   return String(await once(socket, 'data'))
 }
 
@@ -77,4 +78,61 @@ test('a vote leaves the node only after its sync, and survives a power failure',
     sim.restart('a')
     await setTimeout(200)
     expect(await ask('INFO')).toContain('term:9\r\n')
+  }))
+
+test('a pipelined batch is one request, which is retried with backoff and answered before a graceful stop', () =>
+  withNode(async (link, received, sim) => {
+    link.send({ ...HEARTBEAT, entries: [] })
+    await setTimeout(50)
+    const { exchange } = openConnection()
+    await exchange(encode('INCR a', 'INCR b'))
+    const first = received.find(({ type }) => type === 'proposal')
+    expect(first).toMatchObject({ request: { commands: [{ key: 'a' }, { key: 'b' }] } })
+    sim.deploy('a')
+    const proposals = () => received.filter(({ type }) => type === 'proposal').length
+    const counts: number[] = []
+    for (let beat = 0; beat < 24; beat++) {
+      link.send({ ...HEARTBEAT, entries: [] })
+      await setTimeout(200)
+      counts.push(proposals())
+    }
+    expect(await exchange('')).toMatch(/^-UNCERTAIN .* -UNCERTAIN /)
+    expect(counts[0], 'the first retry comes soon').toBeGreaterThan(1)
+    expect(proposals(), 'later retries are 400 to 800 ms apart').toSatisfy((count) => count >= 7 && count <= 12)
+    expect(proposals(), 'they continue in the fourth second').toBeGreaterThan(counts[14] ?? Infinity)
+  }))
+
+test('a node whose write fails sends nothing of that turn, keeps its clients, and takes part again', () =>
+  withNode(async (link, received, sim) => {
+    const { exchange } = openConnection()
+    const append = { ...HEARTBEAT, entries: [{ term: 9, request: null }] }
+    const replies = () => received.filter(({ type }) => type === 'appendReply')
+    await setTimeout(100)
+    sim.disk('a').failSyncs(1)
+    link.send(append)
+    await setTimeout(200)
+    expect([await exchange(encode('INFO')), replies()]).toEqual([expect.stringContaining('role:follower term:0'), []])
+    link.send(append)
+    await setTimeout(50)
+    expect(replies()).toMatchObject([{ accepted: true, index: 1, term: 9 }])
+  }))
+
+test('a committed request of an earlier process is applied, and answers no new client', () =>
+  withNode(async (link, received, sim) => {
+    async function propose(via: Link<Input>, line: string) {
+      via.send({ ...HEARTBEAT, entries: [] })
+      await setTimeout(50)
+      const { exchange } = openConnection()
+      await exchange(encode(line))
+      return exchange
+    }
+    await propose(link, 'INCR sold')
+    sim.crash('a')
+    sim.restart('a')
+    await setTimeout(100)
+    const newLink = new Link<Input>({ host: 'a', port: 7000 })
+    const exchange = await propose(newLink, 'GET sold')
+    const entries = received.flatMap((input) => ('request' in input ? [{ term: 9, request: input.request }] : []))
+    newLink.send({ ...HEARTBEAT, entries, commitIndex: entries.length })
+    expect(await exchange('')).toBe('$1 1')
   }))

@@ -104,6 +104,27 @@ describe('an election', () => {
     expect([leader.raft.role.name, leader.state.term, leader.wait(399)]).toEqual(['follower', 3, []])
   })
 
+  test('each election has a new random timeout of 400 to 800 ms', () => {
+    const node = nodeWith([])
+    const timeouts = Array.from({ length: 100 }, () => node.timeOut() && node.raft.timeoutAt - performance.now())
+    expect([Math.min(...timeouts), Math.max(...timeouts)].map((ms) => Math.floor(ms / 100))).toEqual([4, 7])
+  })
+
+  test('a node that is alone elects itself, and commits by itself', () => {
+    const { raft, timeOut, wait } = nodeWith([1], 'a')
+    timeOut()
+    wait(0)
+    expect([raft.leader, raft.commitIndex]).toEqual(['a', 2])
+  })
+
+  test('a newer term is saved even without a vote, and its leader is not yet known', () => {
+    const node = nodeWith([1])
+    node.append(1, [1, 1], [])
+    node.state.takeUnsaved()
+    node.grants('c', 2, 0, 0)
+    expect([node.raft.leader, node.state.takeUnsaved()]).toEqual([null, [{ type: 'term', term: 2, votedFor: null }]])
+  })
+
   test('a vote or a heartbeat postpones the next election, and a refusal does not', () => {
     const node = nodeWith([1])
     for (const postpone of [() => node.grants('b', 2), () => node.append(2, [7, 2], [])]) {
@@ -123,6 +144,11 @@ describe('a follower', () => {
     expect(node.append(3, [500, 3], [3], 2)).toMatchObject([{ accepted: false, index: 2 }])
     expect(node.append(2, [2, 2], [2], 2)).toEqual([])
     expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2], 0])
+  })
+
+  test.each([3, 250])('with %i entries sends its leader back before a conflict at the last one', (length) => {
+    const [reply] = nodeWith(Array(length).fill(1)).append(2, [length, 2], [])
+    expect(reply).toMatchObject({ accepted: false, index: Math.max(0, length - 100) })
   })
 
   test('removes entries only at a conflict, and commits only what it has compared', () => {
@@ -149,6 +175,21 @@ describe('a leader', () => {
     node.reply('b', 1)
     expect(node.raft.commitIndex).toBe(0)
     expect(node.reply('c', 3)).toMatchObject([...'bcde'].map((to) => ({ to, commitIndex: 3 })))
+  })
+
+  test('sends new entries at once and only once, and a steady load does not postpone its heartbeat', () => {
+    const node = leaderWith([1])
+    node.raft.propose(null)
+    expect(node.wait(50)).toMatchObject([...'bc'].map((to) => ({ to, previousIndex: 2, entries: [{ term: 2 }] })))
+    expect([node.reply('b', 1), node.wait(49), node.wait(1).length]).toEqual([[], [], 2])
+  })
+
+  test('compares numbers, not digits, to find what a majority has', () => {
+    const node = leaderWith([])
+    for (let count = 0; count < 10; count++) node.raft.propose(null)
+    node.reply('b', 9)
+    node.reply('c', 10)
+    expect(node.raft.commitIndex).toBe(10)
   })
 
   test('sends heartbeats, and resends in bounded appends what a follower lacks', () => {

@@ -1,0 +1,89 @@
+/** What our minikv makes of its flags and of a client's words, without a disk or a network. */
+import { PassThrough } from 'node:stream'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { parseOptions } from '#minikv/options'
+import { runPrompt } from '#minikv/prompt'
+import { encodeReply } from '#minikv/resp'
+import { answer } from '#minikv/service'
+import { memoryService } from './memory-service.ts'
+
+/** Returns the encoded replies of a new store to one batch. */
+async function repliesTo(...batch: string[][]): Promise<string[]> {
+  return (await answer(memoryService(), batch)).map(encodeReply)
+}
+
+const ERR = expect.stringMatching(/^-ERR [^\r\n]*\r\n$/)
+
+test('the replies to a batch are in order, whether or not a command needs the store', async () => {
+  const lines = ['get a', 'PING', 'Set a x', 'GET', 'GET a', 'GET A', 'QUIT', 'DEL a', 'DEL a', 'INCR a', 'INFO all']
+  const expected = ['$-1', '+PONG', '+OK', '-ERR usage: GET key', '$1\r\nx', '$-1', '+OK', ':1', ':0', ':1', '$2\r\nup']
+  expect(await repliesTo(...lines.map((line) => line.split(' ')))).toEqual(expected.map((each) => `${each}\r\n`))
+})
+
+test.each(['', '__proto__', '\xff\0\r\n'])('%j is a key and a value like any other', async (word) => {
+  const replies = await repliesTo(['GET', word], ['SET', word, word], ['GET', word], ['DEL', word])
+  expect(replies).toEqual(['$-1\r\n', '+OK\r\n', `$${word.length}\r\n${word}\r\n`, ':1\r\n'])
+})
+
+test.each(['GET a b', 'DEL', 'DEL a b', 'INCR a 2', 'SET a', 'SET a 2 EX 60'])('%s has no effect', async (line) => {
+  expect(await repliesTo(['SET', 'a', '1'], line.split(' '), ['GET', 'a'])).toEqual(['+OK\r\n', ERR, '$1\r\n1\r\n'])
+})
+
+test('the error for an unknown command is one short line', async () => {
+  const [reply] = await repliesTo([`HELLO\r\n${'x'.repeat(1_000)}`])
+  expect(reply).toMatch(/^-ERR unknown command [^\r\n]{1,100}\r\n$/)
+})
+
+describe('INCR', () => {
+  test.each([0n, -1n, 2n ** 53n, 2n ** 63n - 2n, -(2n ** 63n)])('adds one to %s', async (value) => {
+    const [, sum, stored] = await repliesTo(['SET', 'a', `${value}`], ['INCR', 'a'], ['GET', 'a'])
+    expect([sum, stored?.split('\r\n')[1]]).toEqual([`:${value + 1n}\r\n`, `${value + 1n}`])
+  })
+
+  test.each(['', '+1', '007', '-0', '1.5', '1e3', '0x10', ' 1', '1\n', `${2n ** 63n - 1n}`, `${-(2n ** 63n) - 1n}`])(
+    'rejects %j, and leaves it as it was',
+    async (value) => {
+      const replies = await repliesTo(['SET', 'a', value], ['INCR', 'a'], ['GET', 'a'])
+      expect(replies).toEqual(['+OK\r\n', ERR, `$${value.length}\r\n${value}\r\n`])
+    },
+  )
+})
+
+test('the prompt prints one line for each command, and passes UTF-8 through', async () => {
+  const printed: Buffer[] = []
+  const input = new PassThrough().end(' SET\ta  voilà \r\n\n \t\nGET a\nGET b\nFLY\nINCR b')
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(process, 'stdin', 'get').mockReturnValue(Object(input))
+  vi.spyOn(process.stdout, 'write').mockImplementation(
+    (text, encoding) => printed.push(Buffer.from(String(text), encoding)) > 0,
+  )
+  await runPrompt(memoryService())
+  expect(`${Buffer.concat(printed)}`).toBe('OK\n"voilà"\n(nil)\n(error) ERR unknown command "FLY"\n(integer) 1\n')
+})
+
+describe('the flags', () => {
+  test('default to a prompt, the loopback address and .data/minikv', () => {
+    expect(parseOptions([])).toEqual({ directory: '.data/minikv', host: '127.0.0.1' })
+  })
+
+  test('give a node its own address among those of its peers', () => {
+    expect(parseOptions('--dir d --host h --port 65535 --id b --peers a=x:1,b=y:2,c=z:3'.split(' '))).toMatchObject({
+      directory: 'd',
+      host: 'h',
+      port: 65_535,
+      cluster: { id: 'b', address: { host: 'y', port: 2 }, members: { size: 3 } },
+    })
+  })
+
+  test.each([
+    ['--port 0', 'from 1 to 65535'],
+    ['--port 65536', 'from 1 to 65535'],
+    ['--port 1e3', 'from 1 to 65535'],
+    ['--id a', 'both --id and --peers'],
+    ['--peers a=x:1', 'both --id and --peers'],
+    ['--id a --peers a=x', 'ID=HOST:PORT'],
+    ['--id a --peers a=x:1,a=y:2', 'twice'],
+    ['--id a --peers b=x:1', 'must also list this node'],
+    ['--directory d', 'Unknown option'],
+  ])('%s are rejected', (flags, message) => expect(() => parseOptions(flags.split(' '))).toThrow(message))
+})

@@ -1,0 +1,136 @@
+/** How our minikv treats the connections of its clients and of its peers, on the simulated network. */
+import { connect, createServer } from 'node:net'
+import { setTimeout } from 'node:timers/promises'
+import type { Sim } from 'quorum/sim'
+import { describe, expect, test } from 'vitest'
+import type { Command } from '#minikv/command'
+import { Link, listenToPeers } from '#minikv/peers'
+import { encodeRecord } from '#minikv/record'
+import { Server } from '#minikv/server'
+import { inClient } from '../sim/support.ts'
+import { memoryService } from './memory-service.ts'
+import { encode, openConnection } from './redis-connection.ts'
+
+/** A batch whose first key is a number takes that many milliseconds. `begun` has the keys of all commands so far. */
+function withServer(program: (server: Server, begun: string[], sim: Sim) => Promise<void>): Promise<void> {
+  const begun: string[] = []
+  const servers: Server[] = []
+  const before = (commands: Command[]) => {
+    begun.push(...commands.map(({ key }) => key))
+    return setTimeout(Number(commands[0]?.key) || 0)
+  }
+  return inClient(
+    (sim) => program(servers.at(-1) ?? expect.fail('no server'), begun, sim),
+    (sim) =>
+      sim.server('a', () => {
+        const server = new Server(memoryService(before))
+        begun.length = 0
+        servers.push(server)
+        return server.listen('0.0.0.0', 6379)
+      }),
+  )
+}
+
+describe('a client', () => {
+  test('gets its replies in order, even after it has closed its sending side', () =>
+    withServer(async () => {
+      const { socket, exchange } = openConnection()
+      expect(await exchange(encode('SET 500 \xff\xc3'))).toBe('')
+      socket.end(encode('DEL other', 'GET 500'))
+      expect(await exchange('', 600)).toBe('+OK :0 $2 \xff\xc3 END')
+    }))
+
+  test('gets the replies before its malformed input, and nothing after that is executed', () =>
+    withServer(async (_, begun) => {
+      const { exchange } = openConnection()
+      expect(await exchange(`${encode('INCR a')}*x\r\n${encode('INCR b')}`)).toMatch(/^:1 -ERR .* END$/)
+      expect([await exchange(encode('INCR c')), begun]).toEqual(['', ['a']])
+    }))
+
+  test('that disconnects leaves no half of a command behind, and an idle one stays connected', () =>
+    withServer(async (_, begun) => {
+      const [idle, leaving] = [openConnection(), openConnection()]
+      await leaving.exchange(encode('INCR 100', 'INCR half').slice(0, -1))
+      leaving.socket.resetAndDestroy()
+      await setTimeout(60_000)
+      expect([await idle.exchange(encode('INCR a')), begun]).toEqual([':1', ['100', 'a']])
+    }))
+
+  test('that does not read holds up only its own commands', () =>
+    withServer(async (_, begun) => {
+      const { socket, exchange } = openConnection()
+      await exchange(encode(`SET big ${'x'.repeat(1_000_000)}`), 1_000)
+      socket.pause()
+      await exchange(encode(...Array(64).fill('GET big')), 1_000)
+      await exchange(encode('INCR late'), 1_000)
+      expect([await openConnection().exchange(encode('INCR other')), begun.includes('late')]).toEqual([':1', false])
+    }))
+})
+
+describe('a server that stops', () => {
+  test('answers every command that it has begun, and begins no other', () =>
+    withServer(async (server, begun) => {
+      const [quick, slow, idle] = [openConnection(), openConnection(), openConnection()]
+      await quick.exchange(encode('INCR 500'))
+      await slow.exchange(encode('INCR 1000', 'INCR a'))
+      const stopped = server.stop()
+      expect(await idle.exchange(encode('INCR late'))).toMatch(/^-NOTDONE/)
+      expect(await openConnection().exchange('')).toBe('ECONNREFUSED')
+      await stopped
+      expect([await quick.exchange(''), await slow.exchange(''), begun]).toEqual([':1', ':1 :1', ['500', '1000', 'a']])
+    }))
+
+  test.each([
+    ['an idle connection', 'PING', 1_000],
+    ['a command that does not end', 'INCR 60000', 10_000],
+  ])('does not wait long for %s', (_, line, limitMs) =>
+    withServer(async (server, _begun, sim) => {
+      await openConnection().exchange(encode(line))
+      const startMs = sim.nowMs
+      await server.stop()
+      expect(sim.nowMs - startMs).toBeLessThan(limitMs)
+    }),
+  )
+})
+
+describe('a peer', () => {
+  const address = { host: 'ada', port: 7000 }
+
+  test('gets each message once and in order, however the bytes are split', () =>
+    inClient(async () => {
+      const received: number[] = []
+      await listenToPeers<number>(address, (delayMs) => setTimeout(delayMs).then(() => void received.push(delayMs)))
+      const [socket, bytes] = [connect(address), Buffer.concat([30, 20, 10].map(encodeRecord))]
+      for (const part of [bytes.subarray(0, 5), bytes.subarray(5, -1), bytes.subarray(-1)]) {
+        socket.write(part)
+        await setTimeout(100)
+      }
+      expect(received).toEqual([30, 20, 10])
+    }))
+
+  test('that was down gets later messages, and none is lost while the connection is idle', () =>
+    inClient(async () => {
+      const [link, received]: [Link<number>, number[]] = [new Link(address), []]
+      link.send(-1)
+      await setTimeout(500)
+      await listenToPeers<number>(address, async (message) => void received.push(message))
+      const messages = Array.from({ length: 50 }, (_, index) => index)
+      for (const message of messages) {
+        link.send(message)
+        await setTimeout(70)
+      }
+      expect(received).toEqual(messages)
+    }))
+
+  test('that stays silent for two seconds gets a new connection', () =>
+    inClient(async () => {
+      let connections = 0
+      createServer(() => connections++).listen(address.port)
+      const link = new Link(address)
+      for (const waitMs of [900, 1_200, 50]) {
+        link.send(waitMs)
+        await setTimeout(waitMs)
+      }
+      expect(connections).toBe(2)
+    }))
+})

@@ -1,0 +1,115 @@
+/** What our minikv's log keeps, as a file and in a single server whose simulated disk fails. */
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import type { Sim } from 'quorum/sim'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { Log } from '#minikv/log'
+import { encodeRecord } from '#minikv/record'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
+import { inClient } from '../sim/support.ts'
+import { encode, openConnection } from './redis-connection.ts'
+
+const MAIN = new URL('../../solutions/minikv/main.ts', import.meta.url)
+
+describe('a log', () => {
+  const [first, second] = [encodeRecord('first'), encodeRecord('second')]
+
+  function folderWith(...parts: Buffer[]) {
+    const folder = temporaryFolder('minikv')
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    writeFileSync(join(folder, 'store.wal'), Buffer.concat(parts))
+    return { folder, stored: () => readFileSync(join(folder, 'store.wal')) }
+  }
+
+  test('drops a torn tail and its zeros before it appends', async () => {
+    const { folder, stored } = folderWith(first, second.subarray(0, -2), Buffer.alloc(50))
+    const { log, records } = await Log.open(folder, 'store')
+    await log.append(['é'])
+    await log.close()
+    expect([records, stored()]).toEqual([['first'], Buffer.concat([first, encodeRecord('é')])])
+  })
+
+  test('discards at its close what it has not synced', async () => {
+    const { folder, stored } = folderWith(first)
+    const { log } = await Log.open(folder, 'store')
+    appendFileSync(join(folder, 'store.wal'), second)
+    await log.close()
+    expect(stored()).toEqual(first)
+  })
+
+  test('is not opened in the directory of another node', async () => {
+    await expect(Log.open(folderWith(first).folder, 'raft-a')).rejects.toThrow('another kind of log')
+  })
+
+  test('syncs once for a batch, not at all for none, and grows to at most 1 GiB', async () => {
+    const calls: string[] = []
+    const file = { appendFile: async () => calls.push('write'), datasync: async () => calls.push('sync') }
+    const log = new Log(Object(file), 'unused', 2 ** 30 - first.length - second.length)
+    for (const records of [[], ['first', 'second']]) await log.append(records)
+    await expect(log.append([0])).rejects.toThrow('full')
+    expect(calls).toEqual(['write', 'sync'])
+  })
+})
+
+describe('a single server', () => {
+  const ask = (...lines: string[]) => openConnection().exchange(encode(...lines), 200)
+
+  const withServer = (program: (sim: Sim) => Promise<void>) =>
+    inClient(program, (sim) =>
+      sim.process('a', MAIN, { args: ['--dir', '/data/x/y', '--port', '6379'], disk: '/data' }),
+    )
+
+  async function cutPower(sim: Sim): Promise<void> {
+    sim.disk('a').powerFailure({ loseAll: true })
+    sim.restart('a')
+    await setTimeout(200)
+  }
+
+  test('keeps each kind of write through a power failure, also in a new directory', () =>
+    withServer(async (sim) => {
+      expect(await ask('SET a 1', 'INCR a', 'SET b x', 'DEL b')).toBe('+OK :2 +OK :1')
+      await cutPower(sim)
+      expect(await ask('GET a', 'GET b', 'INFO')).toBe('$1 2 $-1 $17 role:standalone')
+    }))
+
+  test('reveals no write before its sync, even one that a killed process has left behind', () =>
+    withServer(async (sim) => {
+      await ask('GET a')
+      sim.disk('a').delaySyncs(Infinity)
+      expect([await ask('SET a 1'), await ask('GET a')]).toEqual(['', ''])
+      sim.crash('a')
+      sim.disk('a').delaySyncs(0)
+      sim.restart('a')
+      await setTimeout(200)
+      expect(await ask('GET a')).toBe('$1 1')
+      await cutPower(sim)
+      expect(await ask('GET a')).toBe('$1 1')
+    }))
+
+  test('neither serves from a log with zeros between its records, nor changes it', () =>
+    withServer(async (sim) => {
+      const record = encodeRecord({ name: 'INCR', key: 'a' })
+      const damaged = Buffer.concat([record, Buffer.alloc(20), record])
+      expect(await ask('PING')).toBe('+PONG')
+      sim.crash('a')
+      sim.disk('a').write('x/y/store.wal', damaged)
+      sim.restart('a')
+      await setTimeout(200)
+      expect([await ask('GET a'), Buffer.from(sim.disk('a').read('x/y/store.wal'))]).toEqual(['ECONNREFUSED', damaged])
+    }))
+
+  test.each(['failWrites', 'failSyncs'] as const)('answers UNCERTAIN after %s, and recovers from its log', (fault) =>
+    withServer(async (sim) => {
+      const { exchange } = openConnection()
+      await exchange(encode('SET a 1'), 200)
+      sim.disk('a')[fault](fault === 'failWrites' ? Infinity : 1)
+      expect(await exchange(encode('SET a 2', 'SET b 2'))).toMatch(/^-UNCERTAIN .* -UNCERTAIN /)
+      expect(await exchange(encode('GET a'), 1_900)).toBe('$1 1')
+      sim.disk('a')[fault](0)
+      expect(await exchange(encode('INCR a'))).toBe(':2')
+      await cutPower(sim)
+      expect(await ask('GET a', 'GET b')).toBe('$1 2 $-1')
+    }),
+  )
+})
