@@ -39,14 +39,17 @@ export function testFiles(root: string): readonly string[] {
 
 /**
  * Returns the test files that depend on one of the changed files, and the lint test. A test also depends on everything
- * in the folders that it reads.
+ * in the folders that it reads. A `graph` that you pass must know which of the changed files were deleted.
  */
-export function testsReachedBy(root: string, changed: readonly string[]): readonly string[] {
-  const tests = testFiles(root)
-  const graph = new ImportGraph(
+export function testsReachedBy(
+  root: string,
+  changed: readonly string[],
+  graph = new ImportGraph(
     root,
     changed.filter((file) => !existsSync(join(root, file))),
-  )
+  ),
+): readonly string[] {
+  const tests = testFiles(root)
   const global = [...GLOBAL_FILES, ...SETUP_FILES.flatMap((file) => graph.from(file))]
   if (changed.some((file) => global.includes(file))) return tests
   const readsChange = (file: string) =>

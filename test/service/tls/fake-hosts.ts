@@ -12,6 +12,9 @@ import { HOSTS } from '../deployment/cluster-folders.ts'
 
 const IDS = ['a', 'b', 'c']
 
+/** Each poll of `renew` reads and verifies certificates. With longer waits, it reaches its timeout in fewer polls. */
+const WAIT_MIN_MS = 4_000
+
 export class FakeHosts {
   /** The nodes that refuse connections. */
   readonly down = new Set<string>()
@@ -49,7 +52,10 @@ export class FakeHosts {
       const trusted = parseCertificates(String(pass.tls?.ca)).map(nameOf)
       return { pass: { ...pass, fetch: async (url: string) => this.#respond(url, trusted) } }
     }
-    await renew(new AdminClient(0), this.#folder, flags, { clock: skippingClock(), readPass: withFakeNetwork })
+    await renew(new AdminClient(0), this.#folder, flags, {
+      clock: skippingClock(WAIT_MIN_MS),
+      readPass: withFakeNetwork,
+    })
   }
 
   #respond(url: string, trusted: readonly string[]): Response {
@@ -67,15 +73,15 @@ export class FakeHosts {
 
 /**
  * A clock that jumps to the end of each wait. It suits a command that waits for one thing at a time, and for real file
- * I/O.
+ * I/O. A wait takes at least `waitMinMs`.
  */
-export function skippingClock(): Clock {
+export function skippingClock(waitMinMs = 0): Clock {
   let nowMs = 0
   return {
     now: () => nowMs,
     schedule: (delayMs, wake) => {
       const immediate = setImmediate(() => {
-        nowMs += delayMs
+        nowMs += Math.max(delayMs, waitMinMs)
         wake()
       })
       return () => clearImmediate(immediate)

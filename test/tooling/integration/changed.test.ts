@@ -11,6 +11,9 @@ const root = join(import.meta.dirname, '../../..')
 const clone = new TemporaryClone({ without: ['docs', 'solutions', 'test'] })
 afterAll(() => clone[Symbol.dispose]())
 
+/** The tests share one graph, because it parses the whole project. */
+const graph = new ImportGraph(root)
+
 test('edited, deleted and new files count as changed', () => {
   const git = (...args: readonly string[]) => execFileSync('git', args, { cwd: clone.root })
   git('init', '--quiet')
@@ -27,24 +30,24 @@ test('edited, deleted and new files count as changed', () => {
 })
 
 test('a change selects the tests that depend on the file, and always the lint test', () => {
-  const select = testsReachedBy(root, ['solutions/01-message-passing/select.ts'])
+  const select = testsReachedBy(root, ['solutions/01-message-passing/select.ts'], graph)
   expect(select).toContain('test/01-message-passing/1.2-select.test.ts')
   expect(select).toContain('test/tooling/lint.test.ts')
   expect(select).not.toContain('test/02-serialization/2.2-reader.test.ts')
-  expect(testsReachedBy(root, ['docs/glossary.md'])).toContain('test/tooling/lint.test.ts')
+  expect(testsReachedBy(root, ['docs/glossary.md'], graph)).toContain('test/tooling/lint.test.ts')
 })
 
 test.for([
   ['through an entry point of the package', 'solutions/sim/run.node.ts', 'test/smoke/sim.test.ts'],
   ['by listing its folder', 'docs/handbook/tls.md', 'test/tooling/handbook.test.ts'],
   ['in a copy of the book', 'chapters/commands/launch.mjs', 'test/tooling/integration/scripts.test.ts'],
-  [
-    'and the file was deleted',
-    'test/01-message-passing/golden/deleted.txt',
-    'test/01-message-passing/programs.test.ts',
-  ],
 ] as const)('a change selects a test that uses the file %s', ([, file, dependant]) => {
-  expect(testsReachedBy(root, [file])).toContain(dependant)
+  expect(testsReachedBy(root, [file], graph)).toContain(dependant)
+})
+
+test('a change selects a test that uses a file that was deleted', () => {
+  const selected = testsReachedBy(root, ['test/01-message-passing/golden/deleted.txt'])
+  expect(selected).toContain('test/01-message-passing/programs.test.ts')
 })
 
 test.for(['vitest.config.ts', 'package.json', 'chapters/commands/exercise-runner/random-cases.ts'])(
@@ -55,7 +58,6 @@ test.for(['vitest.config.ts', 'package.json', 'chapters/commands/exercise-runner
 test('the fast tier covers every chapter, and depends on no file that a reader edits', () => {
   const fast = testFiles(root).filter((file) => tierOf(file) === 'fast')
   expect(new Set(fast.flatMap((file) => /^test\/(\d\d)-/.exec(file)?.[1] ?? [])).size).toBe(12)
-  const graph = new ImportGraph(root)
   const reached = new Set(fast.flatMap((file) => graph.from(file)))
   expect([...reached].filter((file) => /^chapters\/(?:\d\d-|challenges\/|examples\/)/.test(file))).toEqual([])
 })

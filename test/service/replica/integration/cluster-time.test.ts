@@ -149,6 +149,7 @@ test('the process clock stops during a suspend only on Linux', () => {
 
 describe('a lock', () => {
   const SERVERS = ['a', 'b', 'c']
+  const TTL_MS = 20_000
   let world: Simulation<Segment>
   let service: SimulatedService
 
@@ -181,35 +182,35 @@ describe('a lock', () => {
     return kind === 'done' || (kind === 'absent' ? false : expect.fail(kind))
   }
 
-  /** Asserts that a one-minute lock, of which ten seconds have passed, lasts another fifty seconds. */
-  async function expectFiftySeconds(): Promise<void> {
+  /** Asserts that a lock, of which ten seconds have passed, expires within a second of its TTL. */
+  async function expectExpiryOnTime(): Promise<void> {
     expect(await lock(1), 'after ten seconds').toBe(false)
-    await pass(49_000)
+    await pass(TTL_MS - 11_000)
     expect(await lock(1), 'shortly before it expires').toBe(false)
     await pass(2_000)
     expect(await lock(1), 'shortly after it expires').toBe(true)
   }
 
   test.each([HOUR_MS, -HOUR_MS])('lasts for its TTL when the leader’s clock jumps by %i ms', async (byMs) => {
-    expect(await lock(60_000)).toBe(true)
+    expect(await lock(TTL_MS)).toBe(true)
     world.jump(leader().status.id, byMs)
     await pass(10_000)
-    await expectFiftySeconds()
+    await expectExpiryOnTime()
   })
 
   test.each([HOUR_MS, -HOUR_MS])('lasts for its TTL when the next leader’s clock is wrong by %i ms', async (byMs) => {
     const first = leader()
     for (const id of SERVERS) if (id !== first.status.id) world.jump(id, byMs)
-    expect(await lock(60_000)).toBe(true)
+    expect(await lock(TTL_MS)).toBe(true)
     await pass(8_000)
     world.crash(first.status.id)
     await pass(2_000)
-    await expectFiftySeconds()
+    await expectExpiryOnTime()
   })
 
   test('lasts for its TTL when the leader pauses and later regains leadership', async () => {
     const { id } = leader().status
-    expect(await lock(60_000)).toBe(true)
+    expect(await lock(TTL_MS)).toBe(true)
     world.pause(id)
     for (const each of SERVERS) world.jump(each, HOUR_MS)
     await pass(4_000)
@@ -218,11 +219,11 @@ describe('a lock', () => {
     if (leader().status.id !== id) void leader().handOver(id)
     await pass(4_000)
     expect(leader().status.id).toBe(id)
-    await expectFiftySeconds()
+    await expectExpiryOnTime()
   })
 
   test('lasts for its TTL across a rolling restart without writes', async () => {
-    expect(await lock(60_000)).toBe(true)
+    expect(await lock(TTL_MS)).toBe(true)
     for (const id of SERVERS) world.jump(id, HOUR_MS)
     await pass(7_000)
     for (const id of SERVERS) {
@@ -230,7 +231,7 @@ describe('a lock', () => {
       world.restart(id)
       await pass(1_000)
     }
-    await expectFiftySeconds()
+    await expectExpiryOnTime()
   })
 
   test.each([
@@ -239,7 +240,7 @@ describe('a lock', () => {
   ])('expires on time when all servers restart at once from %s with clocks that are behind', async (_, logBytesMin) => {
     await startCluster(logBytesMin)
     for (const id of SERVERS) world.jump(id, HOUR_MS)
-    expect(await lock(60_000)).toBe(true)
+    expect(await lock(TTL_MS)).toBe(true)
     for (let count = 0; count < 10; count++) await lock(1)
     for (const id of SERVERS) {
       world.crash(id)
@@ -247,7 +248,7 @@ describe('a lock', () => {
       world.restart(id)
     }
     await pass(10_000)
-    await expectFiftySeconds()
+    await expectExpiryOnTime()
   })
 
   test('expires on time, not an hour late, after a leader of an older release had a wrong clock', async () => {
@@ -259,8 +260,8 @@ describe('a lock', () => {
     await lock(1)
     world.crash('a')
     await pass(2_000)
-    expect(await lock(60_000)).toBe(true)
+    expect(await lock(TTL_MS)).toBe(true)
     await pass(10_000)
-    await expectFiftySeconds()
+    await expectExpiryOnTime()
   })
 })
