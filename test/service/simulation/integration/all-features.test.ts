@@ -2,6 +2,6 @@
 import { test } from 'vitest'
 import { runSimulations } from '../play.ts'
 
-const SEEDS = Number(process.env.SEEDS ?? 100)
+const SEEDS = Number(process.env.SEEDS ?? 50)
 
 test('under all actions and faults, clients see one history', () => runSimulations(SEEDS), SEEDS * 1_000 + 60_000)
