@@ -37,6 +37,13 @@ export interface LoaderContext {
   readonly globals: ProcessGlobals
 }
 
+/** Returns a new function with Node's constructor, so that `new Module()` gets the prototype of one process. */
+function moduleConstructor(): object {
+  return function ProcessModule(id?: string, parent?: unknown) {
+    return Reflect.construct(Module, [id, parent], new.target)
+  }
+}
+
 export class Loader {
   readonly #context: LoaderContext
   readonly #compiler: Compiler
@@ -47,7 +54,7 @@ export class Loader {
   readonly #shared = new Map<string, unknown>()
   readonly #records = new Map<string, ModuleRecord>()
   /** What differs in the process's `node:module`. module-alias replaces `_resolveFilename`, and Next.js `prototype.require`. */
-  readonly #hooks = {
+  readonly #hooks = Object.assign(moduleConstructor(), {
     _cache: this.#cache,
     prototype: this.#createPrototype(),
     _extensions: { ...Reflect.get(Module, '_extensions') },
@@ -58,7 +65,7 @@ export class Loader {
       return this.#createRequire(this.#createModule(path.endsWith(sep) ? join(path, 'index.js') : path))
     },
     register: () => {},
-  }
+  })
   readonly #nodeModule = overlay(Module, this.#hooks)
   /** The real graceful-fs may have copied Node's functions before the simulation, and would then bypass `ProcessFiles`. */
   readonly #gracefulFs = overlay(fs, { gracefulify: (target: unknown) => target })
@@ -148,7 +155,7 @@ export class Loader {
       __proto__: Module.prototype,
       constructor: Module,
       require(this: CommonJsModule | undefined, specifier: string): unknown {
-        return load(specifier, this?.filename === undefined ? undefined : this)
+        return load(specifier, this?.filename ? this : undefined)
       },
     }
   }

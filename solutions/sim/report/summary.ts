@@ -34,5 +34,6 @@ export function formatSummary(summary: SimulationSummary): string {
 
 /** Returns a line that says how far the search has come. */
 export function formatProgress({ phase, seed }: Progress, seeds: number): string {
-  return `quorum/sim: seed ${seed} ${phase === 'shrinking' ? 'has failed; removing the faults that it does not need' : `of ${seeds}`}`
+  if (phase === 'shrinking') return `quorum/sim: seed ${seed} has failed; removing the faults that it does not need`
+  return seed === 0 ? 'quorum/sim: seed 0, without random faults' : `quorum/sim: seed ${seed} of ${seeds}`
 }

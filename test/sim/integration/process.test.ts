@@ -140,6 +140,15 @@ test('a hook on Module.prototype.require affects its own process, and only that'
   expect(Module.prototype.require).toBe(original)
 })
 
+test('a module from new Module() requires the modules of its own process', async () => {
+  const main = `const Module = require('module'), created = new Module('created.js', module)
+    created.filename = __dirname + '/lib/created.js'
+    created._compile("module.exports = require('./state')", created.filename)
+    ${serve("[created.exports === require('./lib/state'), created instanceof Module, module instanceof Module]")}`
+  const files = { 'main.js': main, 'lib/state.js': 'module.exports = {}' }
+  expect(await inClient(() => get('a'), replicas(files))).toEqual([true, true, true])
+})
+
 test('marks and measures use simulated time, and do not outlast the run', async () => {
   const main = `if (performance.getEntriesByName('start').length === 0) performance.mark('start')
     let durations
