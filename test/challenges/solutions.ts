@@ -61,10 +61,12 @@ export function testChecker(
     async (design, level) => {
       const solution = await loadSolutionFile(root, `${folder}/${design}.ts`)
       const { adversary } = levelOf(challenge, level)
-      // One design runs every seed. To save time, the other runs a few planned ones, and each tactic once.
-      const isComplete = adversary === undefined || design === designs.findLast((each) => passes[each] === undefined)
-      const seeds = isComplete ? [undefined] : [1, 2, 3, ...seedForEachTactic(levelOf(challenge, level))]
-      for (const seed of seeds) expect(textOf(await runLevel(challenge, level, solution, { seed }))).toBe('passed')
+      // One design runs every seed, or the search if there is one. To save time, all else runs a few planned seeds, and
+      // each tactic once.
+      const isMain = adversary === undefined || design === designs.findLast((each) => passes[each] === undefined)
+      const sample = [1, 2, 3, ...seedForEachTactic(levelOf(challenge, level))].map((seed) => ({ seed }))
+      const scopes = !isMain ? sample : adversary?.hasSearch ? [...sample, { search: 1 }] : [{}]
+      for (const scope of scopes) expect(textOf(await runLevel(challenge, level, solution, scope))).toBe('passed')
     },
     TIMEOUT_MS,
   )

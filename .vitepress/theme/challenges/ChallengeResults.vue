@@ -77,7 +77,7 @@ const unfolded = computed(() => {
         <div v-else class="level-waiting">
           <span class="level-title">Level {{ level.number }}: {{ level.title }}</span>
           <template v-if="running && level === remaining[0]">
-            <small>{{ running.phase === 'shrinking' ? 'shrinking a failure' : `seed ${running.seed}` }}</small>
+            <small>{{ running.phase === 'shrinking' ? 'shrinking a failure' : running.search ? 'searching' : `seed ${running.seed}` }}</small>
             <progress :value="running.share" :aria-label="`Progress of level ${level.number}`"></progress>
           </template>
           <button v-else-if="level === remaining[0] && outcomes.length > 0 && !attempt?.problem" type="button" class="checks-link" @click="session.run(outcomes)">Run from here</button>

@@ -11,7 +11,8 @@ npm run challenge broadcast               run every level on your file, in the s
 npm run challenge broadcast -- --level 3  run one level
   --seed N                  run only this seed, and print the nodes' whole log
   --seeds N                 run the seeds from 1 to N, to look for rare bugs
-  --thorough [SECONDS]      after a pass, try new seeds on all cores for this long (60)
+  --search N                run only this search, and print the log of a run that fails
+  --thorough [SECONDS]      after a pass, try new seeds and searches on all cores for this long (60)
   --levels                  print each level's conditions and budget
   --interface               print the Node interface
   --file PATH               test another TypeScript file
@@ -67,6 +68,7 @@ const OPTIONS = {
   level: TEXT,
   seed: TEXT,
   seeds: TEXT,
+  search: TEXT,
   file: TEXT,
   bin: TEXT,
   thorough: TEXT,
@@ -123,6 +125,8 @@ export function parseArguments(args: readonly string[]): { readonly name: string
     throw new CommandLineError(
       '--thorough chooses its own seeds in the simulator, so it cannot be combined with --bin, --seed or --seeds',
     )
+  if (flags.search !== undefined && (flags.bin ?? flags.seed ?? flags.seeds ?? flags.thorough) !== undefined)
+    throw new CommandLineError('--search cannot be combined with --bin, --seed, --seeds or --thorough')
   const [name = workload] = positionals
   if (workload !== undefined && name !== workload)
     throw new CommandLineError(`choose either ${name} or --workload ${workload}`)

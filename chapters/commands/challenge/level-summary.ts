@@ -67,7 +67,7 @@ export function summarizeLevel(level: Level & RunSettings, number: number): Leve
 
 function describeAdversary({ adversary, seeds }: Level & RunSettings): string | undefined {
   if (adversary === undefined) return undefined
-  const runs = `${seeds - adversary.afterSeed} more runs, with faults timed by the nodes' messages`
+  const runs = `${seeds - adversary.afterSeed} more runs${adversary.hasSearch ? ' and a search' : ''}, with faults timed by the nodes' messages`
   const counts = adversary.nodeCounts ?? adversary.thoroughNodeCounts
   if (counts === undefined) return runs
   const sizes = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(new Set(counts.map(String)))

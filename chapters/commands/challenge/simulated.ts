@@ -48,7 +48,11 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
   const only = numberOf(flags, 'level', 1, levels.length)
   const seed = numberOf(flags, 'seed', 0, 2 ** 32 - 1)
   const seeds = numberOf(flags, 'seeds', 1, 1_000_000)
+  const search = numberOf(flags, 'search', 1, 2 ** 32 - 1)
   const thoroughMs = millisecondsOf(flags, 'thorough', 1)
+  const listed = only === undefined ? levels.map((_, index) => index + 1) : [only]
+  const chosen = search === undefined ? listed : withSearch(challenge, listed)
+  if (chosen.length === 0) throw new CommandLineError(noSearchMessage(challenge, only))
   const mine = resolve(root, starterOf(name).mine)
   const path = flags.file === undefined ? mine : resolve(cwd, flags.file)
   const text = existsSync(mine) ? readText(mine) : ''
@@ -60,17 +64,30 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
     file: path === mine ? starterOf(name).mine : path,
     fileFlag: path === mine ? '' : ` --file "${path}"`,
   }
-  const chosen = only === undefined ? levels.map((_, index) => index + 1) : [only]
   const verdicts: TestedLevel[] = []
   const allPassed = (): boolean => verdicts.every(({ isPassed }) => isPassed)
   for (const level of chosen) {
-    verdicts.push(await testLevel(subject, level, { seed, seeds, shrinks: allPassed() }))
-    if (path === mine && seed === undefined && seeds === undefined)
+    verdicts.push(await testLevel(subject, level, { seed, seeds, search, shrinks: allPassed() }))
+    if (path === mine && (seed ?? seeds ?? search) === undefined)
       recordChallenge(root, { name, levelCount: levels.length, text, verdicts })
   }
-  const search = thoroughMs === undefined ? undefined : await searchFurther(subject, path, verdicts, thoroughMs)
-  printLines(endingOf(verdicts, search))
-  return allPassed() && search?.isPassed !== false
+  const further = thoroughMs === undefined ? undefined : await searchFurther(subject, path, verdicts, thoroughMs)
+  printLines(endingOf(verdicts, further))
+  return allPassed() && further?.isPassed !== false
+}
+
+function withSearch(challenge: Challenge, levels: readonly number[]): readonly number[] {
+  return levels.filter((level) => levelOf(challenge, level).adversary?.hasSearch)
+}
+
+function noSearchMessage(challenge: Challenge, level: number | undefined): string {
+  const levels = withSearch(
+    challenge,
+    challenge.levels.map((_, index) => index + 1),
+  )
+  return levels.length === 0
+    ? `${challenge.name} has no search; to look for rare bugs, use --thorough`
+    : `level ${level} of ${challenge.name} has no search; choose from the levels ${levels.join(', ')}`
 }
 
 /** A verdict, with what was printed for it. */
@@ -99,11 +116,17 @@ async function searchFurther(
     return { isPassed: false, output }
   }
   const levels = adversarial.length > 0 ? adversarial : passed
-  const { failed, summary } = await searchSeeds(challenge.name, path, levels, durationMs)
+  const { failed, summary } = await searchSeeds(
+    challenge.name,
+    path,
+    { levels, searched: withSearch(challenge, levels) },
+    durationMs,
+  )
   printLines([summary])
   if (failed === undefined) return { isPassed: true, output: summary }
   const { output, failure } = await testLevel(subject, failed.level, {
     seed: failed.seed,
+    search: failed.search,
     shrinks: true,
     onLog: () => {},
   })
@@ -137,7 +160,7 @@ async function testLevel(
   level: number,
   options: LevelOptions,
 ): Promise<TestedLevel> {
-  const { title, budget, seeds } = levelOf(challenge, level)
+  const { title, budget, seeds, adversary } = levelOf(challenge, level)
   const progress = new ProgressLine()
   const log: string[] = []
   const {
@@ -148,10 +171,11 @@ async function testLevel(
   } = await runLevel(challenge, level, program, {
     onProgress(now) {
       heartbeat(now)
-      progress.show(`level ${level}, ${now.phase} seed ${now.seed}`, now.share)
+      const subject = now.search === undefined ? `seed ${now.seed}` : `search ${now.search}`
+      progress.show(`level ${level}, ${now.phase} ${subject}`, now.share)
     },
     onLog(line) {
-      if (options.seed !== undefined) {
+      if ((options.seed ?? options.search) !== undefined) {
         progress.clear()
         printLines(formatDetails([line]))
       } else if (log.length <= LOG_LINES_MAX)
@@ -164,8 +188,16 @@ async function testLevel(
   const isPassed = failure === undefined
   const verdict = formatVerdict(`level ${level}: ${title}`, isPassed, figures, Object.keys(budget), budget)
   const shown = failure && options.shrinks ? showFailure(verdict, failure, file) : undefined
+  const skipped = [
+    ...(options.search !== undefined
+      ? [`the level's ${seeds} seeds`]
+      : runs < seeds
+        ? [`the rest of the level's ${seeds} seeds`]
+        : []),
+    ...(adversary?.hasSearch && (options.seed ?? options.seeds) !== undefined ? ['the search'] : []),
+  ]
   const details = isPassed
-    ? formatDetails([...tried, ...(runs < seeds ? [`skipped: the rest of the level's ${seeds} seeds`] : []), ...log])
+    ? formatDetails([...tried, ...(skipped.length > 0 ? [`skipped: ${skipped.join(', and ')}`] : []), ...log])
     : [`    broken rule: ${failure.rule} (for the details, add -- --level ${level})`]
   const output = shown === undefined ? [verdict, ...details].join('\n') : formatFailure(shown)
   printLines([output])

@@ -1,4 +1,4 @@
-/** A process that runs seeds for `--thorough`. It ends when its parent disconnects or ends. */
+/** A process that runs seeds and searches for `--thorough`. It ends when its parent disconnects or ends. */
 import { CHALLENGES } from '#challenges/catalog'
 import { runLevel } from '#challenges/harness/level'
 import { loadFile, startLoopWatchdog } from './simulated.ts'
@@ -13,8 +13,8 @@ const onProgress = startLoopWatchdog()
 const reply = (message: boolean | 'ready'): void =>
   void process.send?.(message, (error: unknown) => error && process.exit(0))
 
-process.on('message', async ({ level, seed }: Job) => {
-  const { failure } = await runLevel(challenge, level, program, { seed, shrinks: false, onProgress })
+process.on('message', async ({ level, seed, search }: Job) => {
+  const { failure } = await runLevel(challenge, level, program, { seed, search, shrinks: false, onProgress })
   reply(failure === undefined)
 })
 reply('ready')

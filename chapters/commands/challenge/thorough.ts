@@ -1,4 +1,4 @@
-/** `--thorough` tries new seeds on all cores, until one fails or the time is up. */
+/** `--thorough` tries new seeds and searches on all cores, until one fails or the time is up. */
 import { fork } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
@@ -8,30 +8,37 @@ import { counted } from '#challenges/harness/workload'
 import { root } from '../root.ts'
 import { ProgressLine } from './output.ts'
 
-/** One run, as a worker receives it. The worker replies with whether the run passed. */
-export interface Job {
-  readonly level: number
-  readonly seed: number
-}
+/** One seed or one search, as a worker receives it. The worker replies with whether it passed. */
+export type Job = { readonly level: number } & (
+  | { readonly seed: number; readonly search?: undefined }
+  | { readonly search: number; readonly seed?: undefined }
+)
 
-/** Searches the levels in turn, and returns the run that failed, if any did, and a summary of what it has tried. */
+/**
+ * Takes the levels in turn, and returns the job that failed, if any did, and a summary of what it has tried. The
+ * `searched` levels also get searches, which together take as much time as the seeds.
+ */
 export async function searchSeeds(
   name: string,
   path: string,
-  levels: readonly number[],
+  { levels, searched }: Readonly<Record<'levels' | 'searched', readonly number[]>>,
   durationMs: number,
 ): Promise<{ readonly failed: Job | undefined; readonly summary: string }> {
   const firstSeed = randomInt(THOROUGH_SEED_MIN, 2 ** 31)
   const startMs = performance.now()
   const progress = new ProgressLine()
-  const passed = new Map(levels.map((level) => [level, 0]))
-  let started = 0
+  const passed = new Map(levels.map((level) => [level, { seeds: 0, searches: 0 }]))
+  const started = { seeds: 0, searches: 0 }
+  const spentMs = { seeds: 0, searches: 0 }
   let failed: Job | undefined
   const nextJob = (): Job | undefined => {
     const share = (performance.now() - startMs) / durationMs
-    if (failed !== undefined || (share >= 1 && started >= levels.length)) return undefined
-    progress.show(`${counted(started, 'new seed')} tried`, Math.min(1, share))
-    return { level: levels[started % levels.length] ?? 1, seed: firstSeed + Math.floor(started++ / levels.length) }
+    if (failed !== undefined || (share >= 1 && started.seeds >= levels.length)) return undefined
+    progress.show(`${counted(started.seeds, 'new seed')} tried`, Math.min(1, share))
+    const isSearch = searched.length > 0 && started.seeds >= levels.length && spentMs.searches < spentMs.seeds
+    const [list, index] = isSearch ? [searched, started.searches++] : [levels, started.seeds++]
+    const [level = 1, number] = [list[index % list.length], firstSeed + Math.floor(index / list.length)]
+    return isSearch ? { level, search: number } : { level, seed: number }
   }
   const work = (): Promise<void> =>
     new Promise((resolve, reject) => {
@@ -39,9 +46,14 @@ export async function searchSeeds(
         stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       })
       let job: Job | undefined
+      let sentMs = 0
       worker.on('message', (isPassed) => {
-        if (job !== undefined && isPassed) passed.set(job.level, (passed.get(job.level) ?? 0) + 1)
+        const kind = job?.search === undefined ? 'seeds' : 'searches'
+        const counts = job && passed.get(job.level)
+        if (counts !== undefined) spentMs[kind] += performance.now() - sentMs
+        if (counts !== undefined && isPassed) counts[kind] += 1
         else failed ??= job
+        sentMs = performance.now()
         job = nextJob()
         if (job === undefined) worker.disconnect()
         else worker.send(job)
@@ -58,9 +70,12 @@ export async function searchSeeds(
   await Promise.all(Array.from({ length: cores }, work))
   progress.clear()
   const title = `New seeds, from ${firstSeed} on, for ${Math.round((performance.now() - startMs) / 1_000)} s on ${counted(cores, 'core')}:`
-  const lines = [...passed].map(
-    ([level, count]) =>
-      `    level ${level}: ${count} passed${failed?.level === level ? `, and seed ${failed.seed} failed` : ''}`,
-  )
+  const lines = [...passed].map(([level, { seeds, searches }]) => {
+    const counts = searched.includes(level)
+      ? `${counted(seeds, 'seed')} and ${searches} search${searches === 1 ? '' : 'es'}`
+      : seeds
+    const job = failed?.search === undefined ? `seed ${failed?.seed}` : `search ${failed.search}`
+    return `    level ${level}: ${counts} passed${failed?.level === level ? `, and ${job} failed` : ''}`
+  })
   return { failed, summary: ['', title, ...lines].join('\n') }
 }

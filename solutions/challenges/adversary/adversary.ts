@@ -87,6 +87,11 @@ export class Adversary {
     return Boolean(faults[planned] || (faults['restart storm'] && ['crash', 'partition', 'delay'].includes(planned)))
   }
 
+  /** Returns the faults of these kinds that have started and not ended. */
+  active(...kinds: readonly FaultKind[]): ScheduledFault[] {
+    return this.#controls.injector.active.filter(({ fault }) => kinds.includes(fault.kind))
+  }
+
   pick<const T>(choices: readonly T[]): T {
     return choices[this.random.integer(0, choices.length)] as T // the index is in range
   }
@@ -175,11 +180,22 @@ export class Adversary {
     const target = targetOf(fault)
     // A hold on top of a delay would exceed the longest delay that the pages promise.
     const rivals = injector.faults.filter(
-      (other) => targetOf(other) === target || (fault.kind === 'hold' && other.kind === 'delay'),
+      (other) =>
+        (targetOf(other) === target && !areDisjoint(fault, other)) || (fault.kind === 'hold' && other.kind === 'delay'),
     )
     const { faults, adversary } = this.#settings
     const most = fault.kind === 'jump' ? faults.jump : fault.kind === 'crash' ? adversary?.restartsMax : undefined
     const isBusy = rivals.some(({ untilMs }) => untilMs >= (fault.stallAtMs ?? fault.atMs))
     return isBusy || rivals.length >= (most ?? Infinity) ? undefined : injector.schedule(fault)
   }
+}
+
+/** Whether both faults are partitions that share no link, so that one can heal without the other. */
+function areDisjoint(one: Fault, other: Fault): boolean {
+  if (!('some' in one && 'some' in other)) return false
+  const meets = (left: readonly string[], right: readonly string[]): boolean =>
+    left.some((node) => right.includes(node))
+  const joins = (some: readonly string[], others: readonly string[]): boolean =>
+    meets(one.some, some) && meets(one.others, others)
+  return !joins(other.some, other.others) && !joins(other.others, other.some)
 }

@@ -55,6 +55,8 @@ export class Cluster {
   readonly sent = { betweenNodes: 0, toServices: 0, fromServices: 0, characters: 0 }
   /** Called when a simulated program has sent a message. */
   onSend?: (from: string, to: string, body: Body, hasUnsyncedWrites: boolean) => void
+  /** Called before a simulated program handles a message. */
+  onReceive?: (from: string, to: string, body: Body) => void
   /** Receives the simulated programs' logs, with the time and the node. */
   onLog?: ((line: string) => void) | undefined
   /** Called during a burst of messages, until it exceeds the limit, so that a flood isn't taken for an endless loop. */
@@ -174,7 +176,9 @@ export class Cluster {
     node.on('init', () => {})
     host.onMessage((from, json) => {
       this.#recorder?.markActive(host.name)
-      node.receive(from, JSON.parse(json) as Body) // every sender serializes a body
+      const body = JSON.parse(json) as Body // every sender serializes a body
+      this.onReceive?.(from, host.name, body)
+      node.receive(from, body)
     })
     node.start(program)
   }

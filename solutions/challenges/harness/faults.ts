@@ -40,6 +40,12 @@ export class FaultInjector {
     return this.#scheduled.map(({ fault }) => fault).sort((left, right) => left.atMs - right.atMs)
   }
 
+  /** The faults that have started and not ended. */
+  get active(): readonly ScheduledFault[] {
+    const { nowMs } = this.#cluster.simulation
+    return this.#scheduled.filter(({ fault }) => fault.atMs <= nowMs && nowMs < fault.untilMs)
+  }
+
   schedule(fault: Fault): ScheduledFault {
     const { simulation, nodes, services } = this.#cluster
     let heal: (() => void) | undefined

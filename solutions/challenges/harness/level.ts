@@ -1,5 +1,6 @@
-/** Runs a level in the simulator with each of its seeds, and shrinks the first failure. */
+/** Runs a level in the simulator with each of its seeds, then its search, and shrinks the first failure. */
 
+import { search } from '#challenges/adversary/search'
 import type { Challenge, Level } from '#challenges/harness/challenge'
 import { simulatedNodes } from '#challenges/harness/cluster'
 import { Coverage } from '#challenges/harness/coverage'
@@ -17,6 +18,8 @@ import { explore, minimize } from '#message-passing/simulation/explore'
 export interface LevelProgress {
   readonly phase: 'running' | 'shrinking'
   readonly seed: number
+  /** The number of the search, if the run belongs to one. */
+  readonly search?: number | undefined
   /** The finished share of the phase, from 0 to 1. */
   readonly share: number
   /** Whether the time until the next call belongs to the checker and the report, and not to the nodes. */
@@ -25,17 +28,19 @@ export interface LevelProgress {
 
 /** Options of `runLevel`. */
 export interface LevelOptions {
-  /** How many seeds to run, instead of the level's number. */
+  /** How many seeds to run, instead of the level's seeds and its search. */
   readonly seeds?: number | undefined
   /** The only seed to run. */
   readonly seed?: number | undefined
+  /** The only search to run. The level must have a search, and its own is number 1. */
+  readonly search?: number | undefined
   /** Whether to shrink a failure, which takes most of a failing level's time. Default: true. */
   readonly shrinks?: boolean
   /** Appended to the command that repeats a failure, such as a flag that names the solution's file. */
   readonly commandSuffix?: string
   /** Called for every 100 ms of simulated time, so a long silence means that a node is in an endless loop. */
   readonly onProgress?: (progress: LevelProgress) => void
-  /** Receives each line that the nodes log in the first run. */
+  /** Receives each line that the nodes log in the first run or, with `search`, in the run that fails. */
   readonly onLog?: (line: string) => void
 }
 
@@ -75,13 +80,23 @@ export async function runLevel(
 ): Promise<LevelResult> {
   const level = levelOf(challenge, number)
   const test: Test = { workload: challenge.workload, settings: level, runtime: simulatedNodes(program) }
-  const count = options.seed === undefined ? (options.seeds ?? level.seeds) : 1
+  const { count, searchNumber } = scopeOf(challenge, number, options)
+  /** A search takes about half as long as a level's seeds. */
+  const seedsShare = searchNumber === undefined ? 1 : count === 0 ? 0 : 2 / 3
   const coverage = new Coverage()
   const figures: Record<string, number> = {}
+  let runs = 0
   let simulatedMs = 0
   let furtherEvents = 0
   let found: RecordedRun | undefined
-  const { runs } = await explore<Plan, RecordedRun>({
+  const runCounted = async (each: Test, plan: Plan): Promise<RecordedRun> => {
+    const result = await runPlan(each, plan)
+    coverage.add(result)
+    runs += 1
+    simulatedMs += result.simulatedMs
+    return result
+  }
+  await explore<Plan, RecordedRun>({
     seeds: options.seed === undefined ? count : [options.seed],
     plan: (seed) => planSeed(level, seed),
     async run(plan, { seed, share }) {
@@ -89,30 +104,28 @@ export async function runLevel(
         options.onProgress?.({
           phase: 'running',
           seed,
-          share: share + Math.min(1, nowMs / level.durationMs) / count,
+          share: (share + Math.min(1, nowMs / level.durationMs) / count) * seedsShare,
           isChecking,
         })
-      const result = await runPlan({ ...test, onTime, onLog: share === 0 ? options.onLog : undefined }, plan)
-      coverage.add(result)
+      const result = await runCounted({ ...test, onTime, onLog: share === 0 ? options.onLog : undefined }, plan)
       if (found !== undefined) furtherEvents += result.events
-      simulatedMs += result.simulatedMs
       for (const [name, value] of Object.entries(plan.isAdversarial ? {} : result.figures))
         figures[name] = Math.max(figures[name] ?? 0, value)
       if (result.violation !== undefined && (found === undefined || isAboutSafety(result))) found = result
       return result
     },
-    // After a lack of progress under faults, the search continues for a while, for a run that shows the cause.
-    violation({ scenario: { seed } }) {
-      const { violation, scenario } = found ?? {}
-      const mayImprove =
-        violation?.isLiveness &&
-        scenario?.faults.length &&
-        seed < scenario.seed + SAFETY_MAX.seeds &&
-        furtherEvents < SAFETY_MAX.events
-      return mayImprove ? undefined : violation?.rule
-    },
+    violation: ({ scenario: { seed } }) =>
+      mayImprove(found, seed, furtherEvents) ? undefined : found?.violation?.rule,
     smaller: [],
   })
+  const searched = found === undefined ? searchNumber : undefined
+  if (searched !== undefined)
+    found = await search(level, searched, (plan, drive, spent) => {
+      const share = seedsShare + spent * (1 - seedsShare)
+      const progress = { phase: 'running', seed: plan.seed, search: searched, share } as const
+      const onTime = (_nowMs: number, isChecking = false): void => options.onProgress?.({ ...progress, isChecking })
+      return runCounted({ ...test, drive, onTime }, plan)
+    })
   const verdict = {
     level: number,
     figures,
@@ -120,19 +133,58 @@ export async function runLevel(
     simulatedMs,
     tried: [coverage.describeRuns(), coverage.describeFaults(), ...skippedBudget(level, options.seed)],
   }
-  if (found === undefined) return { ...verdict, failure: undefined }
+  return { ...verdict, failure: found && (await report(challenge, number, test, { found, searched }, options)) }
+}
+
+/** After a lack of progress under faults, the seeds continue for a while, for a run that shows the cause. */
+function mayImprove(found: RecordedRun | undefined, seed: number, furtherEvents: number): boolean {
+  if (!found?.violation?.isLiveness || found.scenario.faults.length === 0) return false
+  return seed < found.scenario.seed + SAFETY_MAX.seeds && furtherEvents < SAFETY_MAX.events
+}
+
+/** Shrinks and describes a failed run. `searched` is the number of the search that found it, if one did. */
+async function report(
+  challenge: Challenge,
+  number: number,
+  test: Test,
+  { found, searched }: { readonly found: RecordedRun; readonly searched: number | undefined },
+  options: LevelOptions,
+): Promise<Failure> {
+  const level = levelOf(challenge, number)
+  if (options.search !== undefined && options.onLog !== undefined) {
+    const { seed } = found.scenario
+    const onTime = (_nowMs: number, isChecking = false): void =>
+      options.onProgress?.({ phase: 'running', seed, search: searched, share: 1, isChecking })
+    await runPlan({ ...test, onTime, onLog: options.onLog }, found.scenario)
+  }
   const trace = new ReplayTrace()
-  const smallest = await recordSmallest(test, found, options, trace)
+  const smallest = await recordSmallest(test, found, { ...options, search: searched }, trace)
+  const selector = searched === undefined ? `--seed ${found.scenario.seed}` : `--search ${searched}`
   // A level's own lesson is about its faults, if it has any.
   const needsNoFault = smallest.scenario.faults.length === 0 && found.scenario.faults.length > 0
-  const failure = failureOf(smallest, trace, {
+  return failureOf(smallest, trace, {
     name: `${challenge.name}-level-${number}`,
     check: `${challenge.name}, level ${number}: ${level.title}`,
-    command: `npm run challenge ${challenge.name} -- --level ${number} --seed ${found.scenario.seed}${options.commandSuffix ?? ''}`,
+    command: `npm run challenge ${challenge.name} -- --level ${number} ${selector}${options.commandSuffix ?? ''}`,
+    search: searched,
     found: found.scenario,
     lesson: needsNoFault ? undefined : level.lesson,
   })
-  return { ...verdict, failure }
+}
+
+/** Returns how many seeds to run, and which search. Throws a `RangeError` if the options ask for a missing search. */
+function scopeOf(
+  challenge: Challenge,
+  number: number,
+  { seed, seeds, search: chosen }: LevelOptions,
+): { readonly count: number; readonly searchNumber?: number } {
+  const level = levelOf(challenge, number)
+  const hasSearch = level.adversary?.hasSearch === true
+  if (seed !== undefined) return { count: 1 }
+  if (chosen === undefined)
+    return hasSearch && seeds === undefined ? { count: level.seeds, searchNumber: 1 } : { count: seeds ?? level.seeds }
+  if (!hasSearch) throw new RangeError(`level ${number} of ${challenge.name} has no search`)
+  return { count: 0, searchNumber: chosen }
 }
 
 function skippedBudget({ budget }: RunSettings, seed = 1): readonly string[] {
@@ -154,7 +206,8 @@ async function recordSmallest(
   const { seed } = found.scenario
   const reporting = (share: number): Test => ({
     ...test,
-    onTime: (_nowMs, isChecking = false) => options.onProgress?.({ phase: 'shrinking', seed, share, isChecking }),
+    onTime: (_nowMs, isChecking = false) =>
+      options.onProgress?.({ phase: 'shrinking', seed, search: options.search, share, isChecking }),
   })
   const shrinks = options.shrinks !== false && !found.violation?.isStatistical
   const { smallest } = await minimize<Plan, RunResult>(

@@ -117,7 +117,7 @@ export function planRun(
 }
 
 /** Requests arrive as a Poisson process, each at a random node. */
-function planActions(
+export function planActions(
   { rate, durationMs }: RunSettings,
   hosts: readonly string[],
   random: Random,

@@ -28,6 +28,8 @@ export interface FailureContext {
   /** The title of the replay. */
   readonly check: string
   readonly command: string
+  /** The number of the search that found the run, if one did. */
+  readonly search?: number | undefined
   /** The scenario before shrinking. */
   readonly found: Scenario
   readonly lesson: string | undefined
@@ -50,7 +52,7 @@ export function failureOf(result: RunResult, trace: Trace, context: FailureConte
     `  but ${seen}`,
     ...(result.violation?.note === undefined ? [] : [`  ${result.violation.note}`]),
     '',
-    describeRun(result, context.found),
+    describeRun(result, context),
     ...timeline(result),
     ...(seen.includes('its standard error:') ? [] : logLines(trace)),
   ].join('\n')
@@ -64,10 +66,11 @@ export function failureOf(result: RunResult, trace: Trace, context: FailureConte
   return { rule, seen, seed, text, command, lesson, replay: { name, lines } }
 }
 
-function describeRun({ scenario, history }: RunResult, found: Scenario): string {
+function describeRun({ scenario, history }: RunResult, { found, search }: FailureContext): string {
   const size = ({ hosts, faults }: Scenario): string =>
     `${counted(hosts.length, 'node')}, ${counted(faults.length, 'fault')}`
-  const run = `Seed ${scenario.seed} fails with ${size(scenario)} and ${counted(history.operations.length, 'operation')}`
+  const name = search === undefined ? `Seed ${scenario.seed}` : `A run of search ${search}`
+  const run = `${name} fails with ${size(scenario)} and ${counted(history.operations.length, 'operation')}`
   return size(found) === size(scenario) ? `${run}.` : `${run} (shrunk from ${size(found)}).`
 }
 

@@ -2,7 +2,7 @@
  * One run of a workload: the nodes start, the clients send requests while faults strike, the faults heal, and the
  * clients send their final requests. Then the history is checked.
  */
-import { Adversary } from '#challenges/adversary/adversary'
+import { Adversary, type Controls } from '#challenges/adversary/adversary'
 import { attack } from '#challenges/adversary/tactics'
 import { checkAvailability } from '#challenges/harness/availability'
 import { Clients, NodeUnavailable } from '#challenges/harness/clients'
@@ -38,6 +38,8 @@ export interface Test {
   readonly onLog?: ((line: string) => void) | undefined
   /** Whether crashes keep the writes that were not synced. */
   readonly keepsWrites?: boolean
+  /** An adversary that takes the place of the plan's tactic. */
+  readonly drive?: ((controls: Controls) => Promise<void>) | undefined
 }
 
 /** The outcome of a run. */
@@ -66,7 +68,8 @@ export async function runPlan(test: Test, plan: Plan, trace?: Trace): Promise<Re
   const result = await new Run(adapted, plan, trace).complete(trace !== undefined)
   if (trace !== undefined || result.violation?.rule !== NO_ERRORS_RULE) return result
   // A program that reads a stack may have thrown only because the stack was empty.
-  return new Run({ ...adapted, onLog: undefined }, plan, undefined).complete(true)
+  const again = test.drive === undefined ? plan : result.scenario
+  return new Run({ ...adapted, onLog: undefined, drive: undefined }, again, undefined).complete(true)
 }
 
 /** An adversary leaves no healthy period to measure, and a budget holds only for the level's own size and rate. */
@@ -196,11 +199,12 @@ class Run {
 
   #startAdversary(): void {
     const { tactic, seed } = this.#plan
-    if (tactic === undefined) return
     const cluster = this.#cluster
     const request = (node: string, atMs: number): void => cluster.simulation.at(atMs, () => this.#act({ node, atMs }))
     const controls = { cluster, injector: this.#injector, request, silenced: this.#silenced }
-    this.#track(attack(new Adversary(controls, this.#test.settings, new Random(seed).fork(tactic)), tactic))
+    if (this.#test.drive !== undefined) this.#track(this.#test.drive(controls))
+    else if (tactic !== undefined)
+      this.#track(attack(new Adversary(controls, this.#test.settings, new Random(seed).fork(tactic)), tactic))
   }
 
   /** The schedule runs on a host of its own, so that the simulation lets its promises settle. */

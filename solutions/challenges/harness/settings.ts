@@ -41,6 +41,8 @@ export interface AdversarySettings {
   readonly tactics: readonly Tactic[]
   /** The level's last seeds take these instead, so adding a tactic here leaves the earlier seeds as they are. */
   readonly last?: Pick<AdversarySettings, 'afterSeed' | 'tactics'>
+  /** Whether a guided search follows the seeds. `adversary/search.ts` describes it. */
+  readonly hasSearch?: boolean
   /** The sizes of the cluster that the seeds draw from. Default: `nodeCount`. */
   readonly nodeCounts?: readonly number[]
   /** Replaces `nodeCounts` under `--thorough`. */

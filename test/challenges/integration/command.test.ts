@@ -65,6 +65,11 @@ describe('in the simulator', TIMEOUT, () => {
     expect(readFileSync(join(root, '.data/replays/echo-level-1.jsonl'), 'utf8')).toMatch(/--seed 1 --file .*a\.ts/)
   })
 
+  test('--search is rejected for a level without one, with the levels that have one', async () => {
+    const { result } = start(['lin-kv', '--level', '1', '--search', '1'])
+    expect(await result).toEqual({ code: 2, output: expect.stringContaining('choose from the levels 2, 3, 7') })
+  })
+
   test('the levels, their budgets and the interface can be printed', async () => {
     const { result } = start(['broadcast', '--levels', '--interface'])
     expect(await result).toEqual({
