@@ -4,7 +4,7 @@ import { availableParallelism, tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type Compiled, compileProgram, WORKER_FILE, writeWorkers } from '#minikv-checks/harness/compile.node'
-import type { Entry, Listed } from '#minikv-checks/harness/messages'
+import { type Entry, type Listed, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
 import { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
 import { type CheckOptions, type CheckReport, type Failure, STEP_IDS, type StepReport } from '#minikv-checks/report'
 
@@ -12,8 +12,6 @@ export type { CheckOptions, CheckReport, Failure, Place, StepReport } from '#min
 export { writeWorkers }
 
 const WORKERS_MAX = 4
-/** A check's seeds are split into jobs of this size, which several workers can share. */
-const SEEDS_PER_JOB = 50
 const SEED_MAX = 2 ** 32 - 1
 const SEEDS_MAX = 1_000_000
 

@@ -5,6 +5,7 @@ import { FORWARDING_CHECKS } from '#minikv-checks/cluster/forwarding.node'
 import { REPLICATION_CHECKS } from '#minikv-checks/cluster/replication.node'
 import { RESTART_CHECKS } from '#minikv-checks/cluster/restarts.node'
 import { RETRY_CHECKS } from '#minikv-checks/cluster/retries.node'
+import { SEARCH_CHECK } from '#minikv-checks/cluster/search.node'
 import { SHUTDOWN_CHECKS } from '#minikv-checks/cluster/shutdown.node'
 import type { Check } from '#minikv-checks/harness/check'
 
@@ -12,7 +13,7 @@ import type { Check } from '#minikv-checks/harness/check'
 export const CLUSTER_CHECKS: Readonly<Record<'5a' | '5b' | '5c' | '5d' | '6a' | '6b' | '6c', readonly Check[]>> = {
   '5a': ELECTION_CHECKS,
   '5b': REPLICATION_CHECKS,
-  '5c': RESTART_CHECKS,
+  '5c': [...RESTART_CHECKS, SEARCH_CHECK],
   '5d': FORWARDING_CHECKS,
   '6a': DEADLINE_CHECKS,
   '6b': RETRY_CHECKS,

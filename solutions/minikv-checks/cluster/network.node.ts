@@ -28,6 +28,8 @@ export class PeerNetwork {
   dropsPackets = false
   /** Called when a node writes something other than its previous message on a link. */
   onNews = (_from: string): void => {}
+  /** Called for every message between two nodes. */
+  onMessage: ((from: string, to: string, bytes: Uint8Array) => void) | undefined
   readonly #lab: Lab
   readonly #nodes: Nodes
   /** For each blocked link, its held connections with the functions that release them. */
@@ -138,6 +140,7 @@ export class PeerNetwork {
     if (entry?.kind !== 'write' || entry.bytes.length <= KEEPALIVE_BYTES_MAX) return
     if (held instanceof Map) this.#carriers.add(socket)
     this.#traffic.set(link, { count: (before?.count ?? 0) + 1, last: entry.bytes })
+    this.onMessage?.(from, to, entry.bytes)
     if (before === undefined || Buffer.compare(before.last, entry.bytes) !== 0) this.onNews(from)
   }
 }

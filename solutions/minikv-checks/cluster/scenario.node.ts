@@ -6,7 +6,8 @@ import { type Check, simulated } from '#minikv-checks/harness/check'
 const EVENTS_MAX = 400_000
 const SHRINK_RUNS_MAX = 40
 
-interface Plan {
+/** A run of a scenario. */
+export interface Plan {
   readonly seed: number
   /** The numbers of the actions to leave out, in ascending order. */
   readonly skipped: readonly number[]
@@ -30,30 +31,35 @@ export function variant<const T>(seed: number, variants: readonly T[]): T {
 }
 
 /** Returns the check. Every run also checks the terms, the leaders, and that the replies are linearizable. */
-export function scenario({
-  name,
-  seeds,
-  size = 3,
-  promise = 'the cluster behaves like one store',
-  run,
-}: Scenario): Check {
+export function scenario({ run, ...settings }: Scenario): Check {
+  return scenarioWith<Plan>(settings, {
+    plan: (_, seed) => ({ seed, skipped: [] }),
+    run: (cluster, { seed }) => run(cluster, seed),
+  })
+}
+
+/** Like `scenario`, for a check that makes its own plans. */
+export function scenarioWith<Own extends Plan>(
+  { name, seeds, size = 3, promise = 'the cluster behaves like one store' }: Omit<Scenario, 'run'>,
+  { run, ...planning }: Pick<Check<Own>, 'plan' | 'guide'> & { run(cluster: Cluster, plan: Own): Promise<void> },
+): Check {
   const hosts = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
   /** How many actions the run of each plan has reached. */
   const reached = new WeakMap<Plan, number>()
-  return simulated<Plan>({
+  return simulated<Own>({
     name,
     seeds,
     hosts,
     eventsMax: EVENTS_MAX,
     shrinkRunsMax: SHRINK_RUNS_MAX,
-    plan: (_, seed) => ({ seed, skipped: [] }),
+    ...planning,
     async run(lab, plan) {
       let count = 0
       const acts = () => {
         reached.set(plan, ++count)
         return !plan.skipped.includes(count)
       }
-      await run(new Cluster(lab, hosts, new Random(plan.seed).fork(name), acts), plan.seed)
+      await run(new Cluster(lab, hosts, new Random(plan.seed).fork(name), acts), plan)
       lab.requireLinearizable(promise)
     },
     *smaller(plan) {

@@ -1,7 +1,14 @@
 /** How a check is declared. It runs in the simulator, once for each seed, and its first failure is shrunk. */
 import type { Random } from '#message-passing/random'
+import type { Guidance, Point } from '#message-passing/simulation/guided-search'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import type { Entry } from '#minikv-checks/harness/messages'
+
+/** A message that a later run of a search can attack: the `message`th of the run's `step`. */
+export interface Reaction extends Point {
+  readonly step: number
+  readonly message: number
+}
 
 /** A check. A *plan* describes one run as JSON data, so that the run can be shrunk. */
 export interface Check<Plan = unknown> {
@@ -21,6 +28,8 @@ export interface Check<Plan = unknown> {
   readonly shrinkRunsMax?: number
   /** Seeds count from 1. */
   plan?(random: Random, seed: number): Plan
+  /** Replaces `plan` in a check whose runs learn from those before. The plan's `seed` is that of its simulation. */
+  guide?(guidance: Guidance<Plan, Reaction>): Plan & { readonly seed: number }
   /** Runs on the host `client`, with simulated timers, sockets and `Math.random`. It fails through `lab.fail`. */
   run(lab: Lab, plan: Plan): Promise<void>
   /** Yields reductions of a failing plan, the largest first. */

@@ -13,6 +13,9 @@ export interface Listed {
   readonly isExhaustive: boolean
 }
 
+/** A check's seeds are split into jobs of this size, which several workers can share. */
+export const SEEDS_PER_JOB = 50
+
 /** Some seeds of one check. */
 export interface Job {
   /** The check's index in the worker's list. */

@@ -2,11 +2,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
 import { Random } from '#message-passing/random'
-import { explore } from '#message-passing/simulation/explore'
+import { explore, minimize, type Trial } from '#message-passing/simulation/explore'
+import { guidedSearch } from '#message-passing/simulation/guided-search'
 import { replayLines } from '#message-passing/simulation/replay-excerpt'
-import type { Check } from '#minikv-checks/harness/check'
+import type { Check, Reaction } from '#minikv-checks/harness/check'
 import { CLIENT_HOST, Lab } from '#minikv-checks/harness/lab.node'
-import type { Job } from '#minikv-checks/harness/messages'
+import { type Job, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
 import { DIR } from '#minikv-checks/harness/program.node'
 import { Broken, type KeysOfNotes, tell } from '#minikv-checks/harness/story'
 import type { Failure, Place } from '#minikv-checks/report'
@@ -23,6 +24,8 @@ const EVENTS_MAX = 100_000
 const SHRINK_RUNS_MAX = 60
 /** Shrinking also stops when its runs have recorded this many events. */
 const SHRINK_EVENTS_MAX = 150_000
+/** The share of a search's runs that begin like an earlier run. */
+const PREFIX_SHARE = 0.4
 
 /** What all jobs of a worker share. */
 export interface Session {
@@ -35,19 +38,32 @@ interface Result extends Outcome {
   readonly keysOfNotes: KeysOfNotes
 }
 
+/** The seed by which a reader names a run, and that of its simulation. They differ only in a search. */
+interface Seeds {
+  readonly seed: number
+  readonly simulationSeed: number
+}
+
+interface Failed extends Seeds {
+  readonly found: Trial<unknown, Result>
+}
+
 /** Resolves with the first seed's failure, or with undefined if all seeds pass. */
 export async function runJob(session: Session, check: Check, job: Job, step: string): Promise<Failure | undefined> {
-  const result = await explore<unknown, Result>({
-    seeds: job.seeds,
-    plan: (seed) => check.plan?.(new Random(seed).fork(check.name), seed),
-    run: (plan, { seed }) => run(session, check, job.file, plan, seed),
-    violation: ({ violation }) => violation?.rule,
-    smaller: [({ plan }) => check.smaller?.(plan) ?? []],
-    shrinkRunsMax: check.shrinkRunsMax ?? SHRINK_RUNS_MAX,
-    shrinkCost: ({ recording }) => recording.length / SHRINK_EVENTS_MAX,
-  })
-  if (result.kind !== 'failed') return undefined
-  const { seed, smallest } = result
+  const failed = await (check.guide === undefined ? trySeeds : trySearch)(session, check, job)
+  if (failed === undefined) return undefined
+  const { seed, simulationSeed } = failed
+  const { smallest } = await minimize<unknown, Result>(
+    {
+      run: (plan) => run(session, check, job.file, plan, { seed, simulationSeed }),
+      violation: ruleOf,
+      smaller: [({ plan }) => check.smaller?.(plan) ?? []],
+      shrinkRunsMax: check.shrinkRunsMax ?? SHRINK_RUNS_MAX,
+      shrinkCost: ({ recording }) => recording.length / SHRINK_EVENTS_MAX,
+    },
+    seed,
+    failed.found,
+  )
   const { violation, recording, keysOfNotes } = smallest.outcome
   if (violation === undefined) return undefined
   const found = brokenOf(violation)
@@ -63,7 +79,42 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
   }
 }
 
-async function run(session: Session, check: Check, file: string, plan: unknown, seed: number): Promise<Result> {
+function ruleOf({ violation }: Result): string | undefined {
+  return violation?.rule
+}
+
+async function trySeeds(session: Session, check: Check, job: Job): Promise<Failed | undefined> {
+  const result = await explore<unknown, Result>({
+    seeds: job.seeds,
+    plan: (seed) => check.plan?.(new Random(seed).fork(check.name), seed),
+    run: (plan, { seed }) => run(session, check, job.file, plan, { seed, simulationSeed: seed }),
+    violation: ruleOf,
+    smaller: [],
+  })
+  return result.kind === 'failed' ? { seed: result.seed, simulationSeed: result.seed, found: result.found } : undefined
+}
+
+/** The seeds of a whole job are the runs of one search. So to repeat one of them, the job starts from its first. */
+async function trySearch(session: Session, check: Check, job: Job): Promise<Failed | undefined> {
+  const last = Math.max(...job.seeds)
+  const first = last - ((last - 1) % SEEDS_PER_JOB)
+  let seeds: Seeds = { seed: first - 1, simulationSeed: 0 }
+  const { found } = await guidedSearch<unknown, Result, Reaction>({
+    seed: first,
+    runsMax: last - first + 1,
+    prefixShare: PREFIX_SHARE,
+    async run(guidance) {
+      const plan = check.guide?.(guidance)
+      seeds = { seed: seeds.seed + 1, simulationSeed: plan?.seed ?? 0 }
+      return { plan, outcome: await run(session, check, job.file, plan, seeds) }
+    },
+    violation: ruleOf,
+  })
+  return found && { ...seeds, found }
+}
+
+async function run(session: Session, check: Check, file: string, plan: unknown, seeds: Seeds): Promise<Result> {
+  const { seed, simulationSeed } = seeds
   const { hosts = ['minikv'], eventsMax = EVENTS_MAX } = check
   let inside: readonly [World, FaultInjector] | undefined
   let keysOfNotes: KeysOfNotes = new Map()
@@ -90,7 +141,7 @@ async function run(session: Session, check: Check, file: string, plan: unknown, 
     workers: new Set(hosts),
   }
   session.beat(seed)
-  const outcome = await runOnce(experiment, seed, [], false)
+  const outcome = await runOnce(experiment, simulationSeed, [], false)
   return { ...outcome, keysOfNotes }
 }
 
