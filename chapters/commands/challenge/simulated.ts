@@ -13,6 +13,7 @@ import { root } from '../root.ts'
 import { starterOf } from '../starters.ts'
 import { encodingError, readText } from '../text-file.ts'
 import { type Flags, millisecondsOf, numberOf } from './arguments.ts'
+import { searchInBackground } from './background-search.ts'
 import {
   formatDetails,
   formatEnding,
@@ -66,10 +67,16 @@ export async function testInSimulator(challenge: Challenge, flags: Flags, cwd: s
   }
   const verdicts: TestedLevel[] = []
   const allPassed = (): boolean => verdicts.every(({ isPassed }) => isPassed)
-  for (const level of chosen) {
-    verdicts.push(await testLevel(subject, level, { seed, seeds, search, shrinks: allPassed() }))
-    if (path === mine && (seed ?? seeds ?? search) === undefined)
-      recordChallenge(root, { name, levelCount: levels.length, text, verdicts })
+  const isWhole = (seed ?? seeds ?? search) === undefined
+  const background = searchInBackground(name, path, isWhole ? withSearch(challenge, chosen) : [])
+  try {
+    for (const level of chosen) {
+      const passedSearch = background.results.get(level)
+      verdicts.push(await testLevel(subject, level, { seed, seeds, search, passedSearch, shrinks: allPassed() }))
+      if (path === mine && isWhole) recordChallenge(root, { name, levelCount: levels.length, text, verdicts })
+    }
+  } finally {
+    background.stop()
   }
   const further = thoroughMs === undefined ? undefined : await searchFurther(subject, path, verdicts, thoroughMs)
   printLines(endingOf(verdicts, further))

@@ -1,6 +1,6 @@
-/** A process that runs seeds and searches for `--thorough`. It ends when its parent disconnects or ends. */
+/** A process that runs seeds and searches beside the command's own. It ends when its parent disconnects or ends. */
 import { CHALLENGES } from '#challenges/catalog'
-import { runLevel } from '#challenges/harness/level'
+import { type LevelResult, runLevel } from '#challenges/harness/level'
 import { loadFile, startLoopWatchdog } from './simulated.ts'
 import type { Job } from './thorough.ts'
 
@@ -10,11 +10,11 @@ const challenge = CHALLENGES.find((each) => each.name === name)
 if (challenge === undefined) throw new Error(`there is no challenge ${name}`)
 const program = await loadFile(name, path)
 const onProgress = startLoopWatchdog()
-const reply = (message: boolean | 'ready'): void =>
+const reply = (message: LevelResult | false | 'ready'): void =>
   void process.send?.(message, (error: unknown) => error && process.exit(0))
 
 process.on('message', async ({ level, seed, search }: Job) => {
-  const { failure } = await runLevel(challenge, level, program, { seed, search, shrinks: false, onProgress })
-  reply(failure === undefined)
+  const result = await runLevel(challenge, level, program, { seed, search, shrinks: false, onProgress })
+  reply(result.failure === undefined && result)
 })
 reply('ready')

@@ -8,7 +8,7 @@ import { counted } from '#challenges/harness/workload'
 import { root } from '../root.ts'
 import { ProgressLine } from './output.ts'
 
-/** One seed or one search, as a worker receives it. The worker replies with whether it passed. */
+/** One seed or one search, as a worker receives it. The worker replies with the result if it passed, or with false. */
 export type Job = { readonly level: number } & (
   | { readonly seed: number; readonly search?: undefined }
   | { readonly search: number; readonly seed?: undefined }

@@ -34,6 +34,8 @@ export interface LevelOptions {
   readonly seed?: number | undefined
   /** The only search to run. The level must have a search, and its own is number 1. */
   readonly search?: number | undefined
+  /** The result of the level's own search, from another process. Without it, or if it is undefined, the search runs here. */
+  readonly passedSearch?: Promise<LevelResult | undefined> | undefined
   /** Whether to shrink a failure, which takes most of a failing level's time. Default: true. */
   readonly shrinks?: boolean
   /** Appended to the command that repeats a failure, such as a flag that names the solution's file. */
@@ -58,6 +60,11 @@ export interface LevelResult {
   readonly tried?: readonly string[]
 }
 
+/** Runs a plan, and counts it for the verdict. */
+type Run = (plan: Plan, extras: Pick<Test, 'drive' | 'onTime' | 'onLog'>) => Promise<RecordedRun>
+
+/** The seeds take about this share of the time of a level that has a search. */
+const SEEDS_SHARE = 0.6
 /** Shrinking stops after this many runs or events, which bounds its time without making it depend on the machine. */
 const SHRINK_MAX = { runs: 400, events: 250_000 } as const
 /** How many further seeds, with how many events, may look for a violation of safety. */
@@ -71,31 +78,77 @@ export function levelOf({ name, levels }: Challenge, number: number): Level & Ru
   return { ...DEFAULT_SETTINGS, ...level }
 }
 
-/** Runs a level of a challenge on a program from `loadSolution`. The result depends only on the arguments. */
+/**
+ * Runs a level of a challenge on a program from `loadSolution`. The result depends only on the arguments. Throws a
+ * `RangeError` if the options ask for a search, and the level has none.
+ */
 export async function runLevel(
   challenge: Challenge,
   number: number,
   program: NodeProgram,
   options: LevelOptions = {},
 ): Promise<LevelResult> {
+  const hasSearch = levelOf(challenge, number).adversary?.hasSearch === true
+  if (options.search !== undefined && !hasSearch)
+    throw new RangeError(`level ${number} of ${challenge.name} has no search`)
+  if (!hasSearch || (options.seed ?? options.seeds ?? options.search) !== undefined)
+    return runPart(challenge, number, program, options)
+  const between = (start: number, end: number): LevelOptions => ({
+    ...options,
+    onProgress: (now) =>
+      options.onProgress?.(now.phase === 'running' ? { ...now, share: start + now.share * (end - start) } : now),
+  })
+  const seeds = await runPart(challenge, number, program, between(0, SEEDS_SHARE))
+  if (seeds.failure !== undefined) return seeds
+  const searched =
+    (await options.passedSearch) ??
+    (await runPart(challenge, number, program, { ...between(SEEDS_SHARE, 1), search: 1, onLog: () => {} }))
+  return {
+    ...seeds,
+    failure: searched.failure,
+    runs: seeds.runs + searched.runs,
+    simulatedMs: seeds.simulatedMs + searched.simulatedMs,
+    tried: [...(seeds.tried ?? []), ...(searched.tried ?? []).map((line) => `search, ${line}`)],
+  }
+}
+
+/** Runs either seeds or a search. */
+async function runPart(
+  challenge: Challenge,
+  number: number,
+  program: NodeProgram,
+  options: LevelOptions,
+): Promise<LevelResult> {
   const level = levelOf(challenge, number)
   const test: Test = { workload: challenge.workload, settings: level, runtime: simulatedNodes(program) }
-  const { count, searchNumber } = scopeOf(challenge, number, options)
-  /** A search takes about half as long as a level's seeds. */
-  const seedsShare = searchNumber === undefined ? 1 : count === 0 ? 0 : 2 / 3
   const coverage = new Coverage()
   const figures: Record<string, number> = {}
   let runs = 0
   let simulatedMs = 0
-  let furtherEvents = 0
-  let found: RecordedRun | undefined
-  const runCounted = async (each: Test, plan: Plan): Promise<RecordedRun> => {
-    const result = await runPlan(each, plan)
+  const run: Run = async (plan, extras) => {
+    const result = await runPlan({ ...test, ...extras }, plan)
     coverage.add(result)
     runs += 1
     simulatedMs += result.simulatedMs
+    for (const [name, value] of Object.entries(plan.isAdversarial ? {} : result.figures))
+      figures[name] = Math.max(figures[name] ?? 0, value)
     return result
   }
+  const found = await (options.search === undefined
+    ? runSeeds(level, run, options)
+    : search(level, options.search, (plan, drive, share) =>
+        run(plan, { drive, onTime: heartbeat(options, { phase: 'running', seed: plan.seed, share }) }),
+      ))
+  const tried = [coverage.describeRuns(), coverage.describeFaults(), ...skippedBudget(level, options.seed)]
+  const failure = found && (await report(challenge, number, test, found, options))
+  return { level: number, failure, figures, runs, simulatedMs, tried }
+}
+
+/** Returns the run that failed, if any did. */
+async function runSeeds(level: Level & RunSettings, run: Run, options: LevelOptions): Promise<RecordedRun | undefined> {
+  const count = options.seed === undefined ? (options.seeds ?? level.seeds) : 1
+  let furtherEvents = 0
+  let found: RecordedRun | undefined
   await explore<Plan, RecordedRun>({
     seeds: options.seed === undefined ? count : [options.seed],
     plan: (seed) => planSeed(level, seed),
@@ -104,13 +157,11 @@ export async function runLevel(
         options.onProgress?.({
           phase: 'running',
           seed,
-          share: (share + Math.min(1, nowMs / level.durationMs) / count) * seedsShare,
+          share: share + Math.min(1, nowMs / level.durationMs) / count,
           isChecking,
         })
-      const result = await runCounted({ ...test, onTime, onLog: share === 0 ? options.onLog : undefined }, plan)
+      const result = await run(plan, { onTime, onLog: share === 0 ? options.onLog : undefined })
       if (found !== undefined) furtherEvents += result.events
-      for (const [name, value] of Object.entries(plan.isAdversarial ? {} : result.figures))
-        figures[name] = Math.max(figures[name] ?? 0, value)
       if (result.violation !== undefined && (found === undefined || isAboutSafety(result))) found = result
       return result
     },
@@ -118,22 +169,12 @@ export async function runLevel(
       mayImprove(found, seed, furtherEvents) ? undefined : found?.violation?.rule,
     smaller: [],
   })
-  const searched = found === undefined ? searchNumber : undefined
-  if (searched !== undefined)
-    found = await search(level, searched, (plan, drive, spent) => {
-      const share = seedsShare + spent * (1 - seedsShare)
-      const progress = { phase: 'running', seed: plan.seed, search: searched, share } as const
-      const onTime = (_nowMs: number, isChecking = false): void => options.onProgress?.({ ...progress, isChecking })
-      return runCounted({ ...test, drive, onTime }, plan)
-    })
-  const verdict = {
-    level: number,
-    figures,
-    runs,
-    simulatedMs,
-    tried: [coverage.describeRuns(), coverage.describeFaults(), ...skippedBudget(level, options.seed)],
-  }
-  return { ...verdict, failure: found && (await report(challenge, number, test, { found, searched }, options)) }
+  return found
+}
+
+/** Returns a run's `onTime`, which reports the same progress throughout. */
+function heartbeat({ onProgress, search }: LevelOptions, progress: LevelProgress): NonNullable<Test['onTime']> {
+  return (_nowMs, isChecking = false) => onProgress?.({ ...progress, search, isChecking })
 }
 
 /** After a lack of progress under faults, the seeds continue for a while, for a run that shows the cause. */
@@ -142,23 +183,22 @@ function mayImprove(found: RecordedRun | undefined, seed: number, furtherEvents:
   return seed < found.scenario.seed + SAFETY_MAX.seeds && furtherEvents < SAFETY_MAX.events
 }
 
-/** Shrinks and describes a failed run. `searched` is the number of the search that found it, if one did. */
+/** Shrinks and describes a failed run. */
 async function report(
   challenge: Challenge,
   number: number,
   test: Test,
-  { found, searched }: { readonly found: RecordedRun; readonly searched: number | undefined },
+  found: RecordedRun,
   options: LevelOptions,
 ): Promise<Failure> {
   const level = levelOf(challenge, number)
-  if (options.search !== undefined && options.onLog !== undefined) {
-    const { seed } = found.scenario
-    const onTime = (_nowMs: number, isChecking = false): void =>
-      options.onProgress?.({ phase: 'running', seed, search: searched, share: 1, isChecking })
-    await runPlan({ ...test, onTime, onLog: options.onLog }, found.scenario)
+  const { search: searched, onLog } = options
+  if (searched !== undefined && onLog !== undefined) {
+    const onTime = heartbeat(options, { phase: 'running', seed: found.scenario.seed, share: 1 })
+    await runPlan({ ...test, onTime, onLog }, found.scenario)
   }
   const trace = new ReplayTrace()
-  const smallest = await recordSmallest(test, found, { ...options, search: searched }, trace)
+  const smallest = await recordSmallest(test, found, options, trace)
   const selector = searched === undefined ? `--seed ${found.scenario.seed}` : `--search ${searched}`
   // A level's own lesson is about its faults, if it has any.
   const needsNoFault = smallest.scenario.faults.length === 0 && found.scenario.faults.length > 0
@@ -170,21 +210,6 @@ async function report(
     found: found.scenario,
     lesson: needsNoFault ? undefined : level.lesson,
   })
-}
-
-/** Returns how many seeds to run, and which search. Throws a `RangeError` if the options ask for a missing search. */
-function scopeOf(
-  challenge: Challenge,
-  number: number,
-  { seed, seeds, search: chosen }: LevelOptions,
-): { readonly count: number; readonly searchNumber?: number } {
-  const level = levelOf(challenge, number)
-  const hasSearch = level.adversary?.hasSearch === true
-  if (seed !== undefined) return { count: 1 }
-  if (chosen === undefined)
-    return hasSearch && seeds === undefined ? { count: level.seeds, searchNumber: 1 } : { count: seeds ?? level.seeds }
-  if (!hasSearch) throw new RangeError(`level ${number} of ${challenge.name} has no search`)
-  return { count: 0, searchNumber: chosen }
 }
 
 function skippedBudget({ budget }: RunSettings, seed = 1): readonly string[] {
@@ -206,8 +231,7 @@ async function recordSmallest(
   const { seed } = found.scenario
   const reporting = (share: number): Test => ({
     ...test,
-    onTime: (_nowMs, isChecking = false) =>
-      options.onProgress?.({ phase: 'shrinking', seed, search: options.search, share, isChecking }),
+    onTime: heartbeat(options, { phase: 'shrinking', seed, share }),
   })
   const shrinks = options.shrinks !== false && !found.violation?.isStatistical
   const { smallest } = await minimize<Plan, RunResult>(
