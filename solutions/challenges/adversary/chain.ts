@@ -18,19 +18,20 @@ import type { Cluster } from '#challenges/harness/cluster'
 import { STALL_MS_MAX } from '#challenges/harness/plan'
 import type { Exchange } from '#message-passing/simulation/message-features'
 
-type Move = 'change the majority' | 'hold' | 'stop' | 'reboot' | 'stall'
+type Move = 'change the majority' | 'hold' | 'drop' | 'stop' | 'reboot' | 'stall'
 
 /** A run draws its moves from one of these lists. With all moves in every run, three that fit together would be rare. */
 const THEMES = {
   majorities: ['change the majority'],
   races: ['hold', 'hold', 'hold', 'stop'],
-  crashes: ['reboot', 'stall', 'stop', 'hold'],
-  mixed: ['change the majority', 'change the majority', 'hold', 'reboot', 'stall'],
+  crashes: ['reboot', 'stall', 'stop', 'hold', 'drop', 'drop'],
+  mixed: ['change the majority', 'change the majority', 'hold', 'drop', 'reboot', 'stall'],
 } as const satisfies Record<string, readonly Move[]>
 
 /** The kinds of move that a run uses. */
 export type Theme = keyof typeof THEMES
 
+const NEED_CRASHES: readonly Move[] = ['stop', 'reboot', 'stall']
 /** A run ends its chain after this many moves, because each of them also adds requests. */
 const MOVES_MAX = 30
 /** A wait for a reaction ends just before a hold does. */
@@ -71,10 +72,12 @@ export class Chain {
     return this.#run(this.#adversary.random.chance(0.7) ? theme : this.#drawTheme(), exchange)
   }
 
-  /** A design that uses a service usually has no majorities of its own. */
+  /** A design whose nodes talk only to services has no majorities of its own. */
   #drawTheme(): Theme {
     const adversary = this.#adversary
-    if (this.#cluster.sent.toServices > 0) return adversary.pick(['races', 'races', 'races', 'crashes', 'mixed'])
+    const { toServices, betweenNodes } = this.#cluster.sent
+    if (toServices > 0 && betweenNodes === 0) return adversary.pick(['races', 'races', 'races', 'crashes', 'crashes'])
+    if (toServices > 0) return adversary.pick(['races', 'races', 'crashes', 'mixed', 'mixed', 'majorities'])
     if (adversary.nodes.length > 3) return adversary.pick(['majorities', 'majorities', 'majorities', 'mixed'])
     return adversary.pick(['majorities', 'majorities', 'mixed', 'mixed', 'races'])
   }
@@ -83,9 +86,7 @@ export class Chain {
     const adversary = this.#adversary
     const { random, nodes } = adversary
     this.theme = theme
-    const moves = THEMES[theme].filter(
-      (move) => move === 'change the majority' || move === 'hold' || adversary.allows('crash'),
-    )
+    const moves = THEMES[theme].filter((move) => !NEED_CRASHES.includes(move) || adversary.allows('crash'))
     const patience = adversary.pick([0.5, 0.9, 1])
     // A node that restarts must rely on what is stored, which shows whether a race has damaged that.
     const restarted = random.chance(0.3) ? adversary.pick([nodes, [adversary.pick(nodes)]]) : []
@@ -137,7 +138,18 @@ export class Chain {
         .next((seen) => seen.from === node && seen.hasUnsyncedWrites && random.chance(0.4), STALL_MS_MAX)
         .then(() => adversary.sleep(adversary.upTo(200)))
         .then(crash)
-    } else this.#delay(move, node, peer)
+    } else if (move === 'drop') void this.#drop(node)
+    else this.#delay(move, node, peer)
+  }
+
+  /** Loses half of what a node sends next, and usually restarts the node before it can repeat that. */
+  async #drop(node: string): Promise<void> {
+    const adversary = this.#adversary
+    const lengthMs = adversary.random.integer(10, 80)
+    if (adversary.inject({ kind: 'loss', probability: 0.5 }, lengthMs) === undefined) return
+    adversary.probe(node, 2)
+    await adversary.sleep(lengthMs)
+    if (adversary.random.chance(0.7)) reboot(adversary, [node])
   }
 
   /** Delays a node. What was delayed before usually arrives meanwhile, in the middle of the node's reaction to it. */
