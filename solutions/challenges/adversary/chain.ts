@@ -120,6 +120,13 @@ export class Chain {
 
   #changeMajority(exchange: Exchange | undefined): void {
     const { present } = this.#majorities
+    // A node that is saving what it was told loses some of that, and also the node that could tell it again.
+    const isSaving = exchange && present.includes(exchange.peer) && this.#cluster.hasUnsyncedWrites(exchange.node)
+    if (isSaving && this.#adversary.random.chance(0.5)) {
+      reboot(this.#adversary, [exchange.node])
+      this.#majorities.change(exchange.peer)
+      return
+    }
     const involved = present.filter((host) => host === exchange?.node || host === exchange?.peer)
     const isAimed = involved.length > 0 && this.#adversary.random.chance(0.4)
     this.#majorities.change(isAimed ? this.#adversary.pick(involved) : this.#messages.busiest(present))

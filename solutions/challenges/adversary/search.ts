@@ -12,7 +12,7 @@ import type { Exchange } from '#message-passing/simulation/message-features'
 type Reaction = Exchange & { readonly atMs: number; readonly theme: Theme }
 
 /** A search stops after this many runs or events, which bounds its time without making it depend on the machine. */
-const SEARCH_MAX = { runs: 80, events: 200_000 } as const
+const SEARCH_MAX = { runs: 160, events: 240_000 } as const
 /** A reaction is worth attacking only if the faults may continue for this long. */
 const ATTACK_MS_MIN = 700
 /** How long before a message a run departs from its prefix: just after it, in time to drop it, or before its sync. */

@@ -91,6 +91,10 @@ export class Cluster {
     return [...this.#machines.values()].reduce((sum, { storage }) => sum + storage.syncs, 0)
   }
 
+  hasUnsyncedWrites(node: string): boolean {
+    return this.#machines.get(node)?.storage.hasUnsyncedWrites === true
+  }
+
   /** Keeps a simulated node's syncs from completing, until it restarts. */
   stallDisk(node: string): void {
     const storage = this.#machines.get(node)?.storage

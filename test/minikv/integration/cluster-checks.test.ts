@@ -80,3 +80,14 @@ test('a node with a much longer election timeout passes step 5a', async () => {
   const { checks } = await checkStep({ folder, step: '5a', only: true })
   expect(checks.filter(({ state }) => state !== 'passed')).toEqual([])
 })
+
+test('the search of step 5c fails a node that compares only the lengths of logs, and its seed repeats that', async () => {
+  const folder = copyWith('raft.ts', 'lastTerm < ourLastTerm || (lastTerm === ourLastTerm &&', '(')
+  const options = { folder, step: '5c', only: true, names: /hits the last recovery/ } as const
+  const failureOf = async (seed?: number) =>
+    (await checkStep({ ...options, ...(seed && { seed }) })).checks.find(({ state }) => state === 'failed')?.failure
+  const failure = await failureOf()
+  expect(failure?.text).toMatch(/^Broken promise: (an acknowledged|the cluster behaves)/)
+  expect(failure?.seed, 'a run that follows others').toBeGreaterThan(1)
+  expect((await failureOf(failure?.seed))?.text).toBe(failure?.text)
+})
