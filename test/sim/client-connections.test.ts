@@ -31,7 +31,7 @@ function withTurns(turns: readonly Turn[], program: (kv: Client, asked: string[]
         if (typeof turn === 'number') return void socket.end(`HTTP/1.1 ${turn} No\r\ncontent-length: 0\r\n\r\n`)
         sockets.handleUpgrade(request, socket, head, (watcher) => {
           for (const message of turn) watcher.send(JSON.stringify(message))
-          watcher.close()
+          void setTimeout(50).then(() => watcher.close())
         })
       })
       .listen(80)
@@ -62,6 +62,7 @@ describe('a watch', () => {
     ['passes nodes that are not ready', [503, 500, ended('behind'), [batch(1, 2)]], [1, 2]],
     ['fails once every node has lost its history', [COMPACTED, COMPACTED, [batch(2)]], ['WATCH_INTERRUPTED']],
     ['fails if one node is down and the other has no history', [COMPACTED, 503, COMPACTED, 503], ['WATCH_INTERRUPTED']],
+    ['fails if it is ahead of the cluster', [ended('ahead'), [batch(2)]], ['WATCH_INTERRUPTED']],
     ['fails at a wrong token', [401, [batch(2)]], ['WATCH_INTERRUPTED']],
     ['fails at a missing permission', [403, [batch(2)]], ['WATCH_INTERRUPTED']],
     ['fails at an invalid request', [400, [batch(2)]], ['WATCH_INTERRUPTED']],
@@ -74,6 +75,23 @@ describe('a watch', () => {
       const requests = ['a 0', 'b 2', 'a 5'].map((each) => each.replace(' ', ' Bearer secret prefix=&after='))
       expect(asked.map((each) => each.replace(':80', ''))).toEqual(requests)
     }))
+
+  test('leaves a node that is silent for ten seconds', () =>
+    withTurns([[batch(1, 2)]], async (kv, _, sim) => {
+      sim.pause('a')
+      expect([await watchUntil(kv, 2), sim.nowMs]).toEqual([[1, 2], expect.closeTo(10_000, -3)])
+    }))
+
+  test('loses no change of a burst that overflows its buffer', () => {
+    const revisions = Array.from({ length: 40 }, (_, index) => index + 1)
+    return withTurns([revisions.map((each) => batch(each)), 403], async (kv) => {
+      const events = kv.watch('', { after: 0 })
+      for (const revision of revisions) {
+        expect((await events.next()).value?.revision).toBe(revision)
+        if (revision === 1) await setTimeout(20)
+      }
+    })
+  })
 
   test('tries every node, even with a retryMs of 0', () =>
     withTurns([[batch(1)], 503, [batch(2)]], async (kv) => {

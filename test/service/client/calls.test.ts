@@ -119,6 +119,32 @@ describe('a write', () => {
     expect(sent.at(-1)?.body).toContain(`"by":"${by}"`)
   })
 
+  test('sends each guard and step of a transaction as it is, and reports a step that failed', async () => {
+    const { kv, sent, finish } = answering({ body: { held: true, answers: [null, { refused: 'no integer' }] } })
+    const guards = [
+      { key: 'a', revision: 0 },
+      { key: 'a', exists: false },
+    ]
+    const steps = [
+      { kind: 'set', key: 'a', value: 'x', ttlMs: 5 },
+      { kind: 'increment', key: 'a' },
+    ] as const
+    const { succeeded, results } = await finish(kv.transaction({ guards, steps }))
+    expect([succeeded, results]).toEqual([true, [{}, { error: 'no integer' }]])
+    const body = { guards: [{ revision: 0 }, { exists: false }], steps: [{ expiresAfterMs: 5 }, { by: '1' }] }
+    expect(JSON.parse(String(sent.at(-1)?.body))).toMatchObject(body)
+  })
+
+  test.each([
+    [204, true],
+    [404, false],
+    [412, false],
+  ])('that deletes at a revision and gets status %i returns %s', async (status, isDeleted) => {
+    const { kv, sent, finish } = answering(status)
+    expect(await finish(kv.delete('a', { ifRevision: 5 }))).toBe(isDeleted)
+    expect(sent.at(-1)?.headers).toMatchObject({ 'if-match': '"5"' })
+  })
+
   test('with a failed guard returns the results of the other steps', async () => {
     const answers = [{ value: '', modified: 3 }, null, { number: '0' }]
     const { kv, sent, finish } = answering({ body: { held: false, revision: 9, answers } })
@@ -245,6 +271,13 @@ describe('a session', () => {
     expect(linesOf(sent)).toEqual(['GET /keys/a', 'POST /sessions', 'PUT /keys/b', 'PUT /keys/c'])
     await finish(calls)
     expect([linesOf(sent).slice(4), connection.closings]).toEqual([['DELETE /sessions/2'], 1])
+  })
+
+  test('that has expired is replaced once for all of its writes, and the new one is closed', async () => {
+    const { kv, sent, finish } = answering(410, 410, 201)
+    await finish(Promise.all([kv.set('a', '1'), kv.set('b', '1')]).then(() => kv.close()))
+    const lines = linesOf(sent).filter((line) => line.includes('/sessions'))
+    expect(lines).toEqual(['POST /sessions', 'POST /sessions', 'DELETE /sessions/4'])
   })
 
   test('that cannot be closed does not keep the connections open', async () => {

@@ -5,6 +5,7 @@ import { QuorumError } from '#production/client/quorum-error'
 import { Tombstones } from '#transactions/cluster/garbage'
 import { settingsFrom, type TransactionsOptions } from '#transactions/cluster/options'
 import { decodeRecord } from '#transactions/cluster/record-format'
+import { SlowTransactions } from '#transactions/cluster/slow-transactions'
 import type { ClusterTransactions } from '#transactions/cluster/transactions'
 import { outcomeOf } from '../client/scripted-client.ts'
 import { MemoryCluster } from './memory-cluster.ts'
@@ -150,3 +151,46 @@ test.each([
       expect(counts).toEqual(seen)
     }),
 )
+
+describe('an announcement', () => {
+  /** Runs `body` with the announcers of two clients. */
+  const withAnnouncers = (
+    body: (ada: SlowTransactions, ben: SlowTransactions, cluster: MemoryCluster) => Promise<void>,
+  ) =>
+    withStore({}, (_, cluster) => {
+      const { clock } = cluster
+      const announcer = (id: string) =>
+        new SlowTransactions({
+          client: cluster.client(),
+          prefix: 'txn:',
+          id,
+          clock,
+          wallClockMs: () => 1e6 + clock.now(),
+        })
+      return body(announcer('ada'), announcer('ben'), cluster)
+    })
+
+  test('tells every client of the oldest transaction that is still running', () =>
+    withAnnouncers(async (ada, ben, { clock }) => {
+      const [endTwice, end] = [ada.add(), ada.add()]
+      await sleep(clock, 3_000)
+      const later = [ada.add(), ben.add()]
+      endTwice()
+      endTwice()
+      await sleep(clock, 7_000)
+      expect(await ben.oldestMs({})).toBeCloseTo(1e6, -2)
+      end()
+      await sleep(clock, 7_000)
+      expect(await ben.oldestMs({})).toBeCloseTo(1e6 + 3_000, -2)
+      for (const each of later) each()
+    }))
+
+  test('of an abandoned transaction is withdrawn after ten minutes', () =>
+    withAnnouncers(async (ada, _, cluster) => {
+      ada.add()
+      await sleep(cluster.clock, 598_000)
+      expect(keysOf(cluster, 'running')).toEqual(['ada'])
+      await sleep(cluster.clock, 4_000)
+      expect(keysOf(cluster, 'running')).toEqual([])
+    }))
+})

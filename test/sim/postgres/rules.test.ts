@@ -1,0 +1,134 @@
+/** When `sim.postgres` pauses a query, times it out or refuses it. These rules need no server. */
+import { describe, expect, test } from 'vitest'
+import { loadLibpgQuery } from '#sim/postgres/libpg-query.node'
+import { findDeadlock } from '#sim/postgres/locks.node'
+import { Parser } from '#sim/postgres/parser'
+import { asSimpleReplies, type Pausing, planPauses } from '#sim/postgres/pauses'
+import { rewrite } from '#sim/postgres/rewrite'
+import { Session } from '#sim/postgres/session.node'
+import { parseTimeoutMs, TIMEOUTS } from '#sim/postgres/timeouts'
+import { frame, readQuery } from '#sim/postgres/wire'
+
+const parser = new Parser(await loadLibpgQuery())
+
+describe('a query', () => {
+  /** Returns the SQL with a `|` for each pause between statements or before the commit. */
+  function withPauses(sql: string, pausing: Pausing = 'without-ddl', isAutocommit = true): string {
+    const { first, rest = [] } = planPauses(parser, [frame('Q', sql)], sql, isAutocommit, pausing)
+    const sent = first[0]?.type === 'Q' ? readQuery(first[0]).sql : sql
+    return sent.replaceAll('\n;call pg_catalog.sim_pause()', '|') + (rest.length > 0 ? '|' : '')
+  }
+
+  test.each([
+    'insert into t select 1 where not exists (select from t)|',
+    'update t set a = 1|',
+    'delete from t|',
+    'with gone as (delete from t returning a) select a from gone|',
+    'select book(1)|',
+    'call book(1)|',
+    'do $$ begin null; end $$|',
+    'select count(*), now() from t',
+    'begin',
+    'begin; select 1|; update t set a = 1|; commit',
+    'create table t ()',
+    'create table t (); insert into t default values',
+  ])('outside a transaction pauses like this: %s', (marked) => {
+    expect(withPauses(marked.replaceAll('|', ''))).toBe(marked)
+  })
+
+  test('inside a transaction pauses only between its statements', () => {
+    const queries = ['delete from t', 'select 1; delete from t']
+    const expected = ['delete from t', 'select 1|; delete from t|']
+    expect(queries.map((sql) => withPauses(sql, 'without-ddl', false))).toEqual(expected)
+  })
+
+  test('that creates an object pauses under harsh', () => {
+    for (const sql of ['create table t ()', 'create index on t (a)']) expect(withPauses(sql, 'all')).toBe(`${sql}|`)
+  })
+
+  test('pauses after only its last 20 statements', () => {
+    expect(withPauses('select 1;'.repeat(22))).toBe('select 1;'.repeat(2) + 'select 1|;'.repeat(20))
+  })
+
+  test('whose commit fails reports no result', () => {
+    const typesOf = (types: string) => asSimpleReplies([...types].map((type) => frame(type))).map(({ type }) => type)
+    expect([typesOf('12nCZ'), typesOf('12nCEZ')].map((types) => types.join(''))).toEqual(['CZ', 'EZ'])
+  })
+
+  test.each([
+    'alter system set work_mem = 1',
+    "prepare transaction 'a'",
+    'create extension dblink',
+    'create extension if not exists postgres_fdw',
+    'select pid from pg_locks',
+    'select pg_terminate_backend(pid) from pg_stat_activity',
+    'select pg_blocking_pids(1)',
+  ])('fails the run: %s', (sql) => expect(rewrite(parser, sql).unsupported).toHaveLength(1))
+
+  test('keeps the precision of a clock keyword', () => {
+    const { sql } = rewrite(parser, 'select CURRENT_TIMESTAMP(3),localtime,localtimestamp')
+    expect(sql).toBe('select  "current_timestamp"(3), "localtime"(), "localtimestamp"()')
+  })
+})
+
+describe('a timeout', () => {
+  test('is read in the units of PostgreSQL, and 0 disables it', () => {
+    const values = ['500', '2000us', '5ms', '1.5s', '2 min', '1h', '1d', '0', '0s', 'soon', TIMEOUTS.deadlock_timeout]
+    const expected = [500, 2, 5, 1_500, 120_000, 3_600_000, 86_400_000, Infinity, Infinity, undefined, 1_000]
+    expect(values.map(parseTimeoutMs)).toEqual(expected)
+  })
+
+  test.each([
+    ["set local lock_timeout = '2s'; select 1", [['lock_timeout', '2s']]],
+    ['reset deadlock_timeout; select 1', [['deadlock_timeout', '1s']]],
+    ['select 1; set statement_timeout = 5', []],
+  ])('in "%s" is kept from the server, and limits that query by %j', (sql, timeouts) => {
+    expect(rewrite(parser, sql)).toMatchObject({ sql: sql.replace(/\w+_timeout/, 'sim.$&'), timeouts })
+  })
+
+  test('counts from the start of its transaction, statement, wait or idle time', async () => {
+    const session = new Session(1, 'shop', 0, 'none')
+    for (const name of Object.keys(TIMEOUTS)) session.configure(name, '1s')
+    const due = () => Object.fromEntries(session.deadlines.map(([atMs, what]) => [what, atMs]))
+    function send(sql: string, atMs: number) {
+      session.exchange.onSent(session.beginBatch(parser, [frame('Q', sql)], atMs, 0))
+    }
+    async function finish(tag: string, status: string, atMs: number) {
+      session.wait = undefined
+      for (const reply of [frame('C', tag), frame('Z', Buffer.from(status))]) session.hold(reply)
+      await session.endTurn(atMs)
+    }
+    send('begin', 10)
+    await finish('BEGIN', 'T', 20)
+    expect(due()).toEqual({ transaction_timeout: 1_010, idle_in_transaction_session_timeout: 1_020 })
+    send('delete from t', 30)
+    session.wait = { kind: 'lock', sinceMs: 40, isChecked: false }
+    const waiting = { statement_timeout: 1_030, lock_timeout: 1_040, deadlock_timeout: 1_040 }
+    expect(due()).toEqual({ transaction_timeout: 1_010, ...waiting })
+    await finish('DELETE 1', 'T', 50)
+    send('commit', 60)
+    await finish('COMMIT', 'I', 70)
+    expect(due()).toEqual({ idle_session_timeout: 1_070 })
+  })
+})
+
+test('a write outside a transaction commits 3 ms after it has run', async () => {
+  const session = new Session(1, 'shop', 0, 'without-ddl')
+  const [sql, sync] = ['delete from t', frame('S')]
+  session.statements.set('', sql)
+  const sent = session.beginBatch(parser, [frame('B', '', '', new Uint8Array(6)), frame('E', '', 0), sync], 10, 0)
+  await session.endTurn(10)
+  expect(sent.map(({ type }) => type)).toEqual(['B', 'E', 'H'])
+  expect(session.wait).toEqual({ kind: 'pause', untilMs: 13, rest: [sync] })
+})
+
+test.each([
+  ['12 23', '12 23', undefined],
+  ['12 23 31', '12 23 31', 'hard'],
+  ['12 23 32', '12 23 32', undefined],
+  ['12 21', '12', 'soft'],
+])('with the waits %s, of which %s are for a holder, the deadlock of backend 1 is %s', async (waits, held, kind) => {
+  const rowsOf = (edges: string, ...middle: string[]) => edges.split(' ').map(([from, to]) => [from, ...middle, to])
+  const query = async (sql: string) => (sql === 'execute waits' ? rowsOf(waits, 'tuple') : rowsOf(held))
+  expect(await findDeadlock(Object({ query }), 1)).toBe(kind)
+})
