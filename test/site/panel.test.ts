@@ -94,13 +94,14 @@ test('the home page offers the exercise that was started last, then the next one
   const progress = (exercises: object) => local.site.write('.progress.json', JSON.stringify({ version: 1, exercises }))
   const offer = page.locator('.way-on')
   progress({ '1.1': { state: 'failed', passed: 0, failed: 9 }, '2.1': { state: 'failed', passed: 3, failed: 1 } })
-  await expect.poll(() => offer.textContent()).toMatch(/^Continue with 2\.1, /)
+  // The dev server compiles the home page and its figure on this first visit.
+  await expect.poll(() => offer.textContent(), { timeout: 120_000 }).toMatch(/^Continue with 2\.1, /)
   progress({ '1.1': { state: 'failed', passed: 0, failed: 9 }, '2.1': { state: 'passed', passed: 4, failed: 0 } })
   await expect.poll(() => offer.textContent()).toMatch(/^Continue with 2\.6, /)
   progress({ '2.1': { state: 'failed', passed: 3, failed: 1 }, 'minikv-1a': { state: 'passed', passed: 4, failed: 0 } })
   await expect.poll(() => page.locator('.bar-progress').textContent()).toBe('1 of 15 stepsContinue with step 1b')
   expect(await offer.getAttribute('href')).toBe('/01-message-passing/minikv.html#step-1b')
-})
+}, 180_000)
 
 async function summaryIs(page: Page, text: string | RegExp): Promise<void> {
   await page.locator('.checks strong').filter({ hasText: text }).waitFor({ timeout: 120_000 }) // a run is slow on a busy machine

@@ -155,7 +155,8 @@ test('both files of exercise 5.1 can be solved with only the keyboard', async ()
   await page.getByRole('tab', { name: 'terms.ts' }).press('ArrowRight')
   await tabToEditor(page)
   await writeParts(page, finished('05-raft/core/election.ts'))
-  await page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ }).waitFor()
+  const done = page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ })
+  await done.waitFor({ timeout: 120_000 }) // these checks simulate whole clusters
 }, 240_000)
 
 test('a replay file that is chosen before the page’s script has loaded still opens', async () => {

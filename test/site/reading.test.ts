@@ -1,5 +1,6 @@
 /** Reading the built site: by keyboard, with the search, without scripts, and in print. */
 import { describe, expect, test } from 'vitest'
+import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 
@@ -86,7 +87,7 @@ describe('with scripts disabled', () => {
 
 test('on a narrow screen the table of contents opens and closes by keyboard, and links to a section and to a page', async () => {
   const { page } = await book.open({ viewport: { width: 390, height: 844 } })
-  await page.goto(book.site.address + exercise, { waitUntil: 'networkidle' })
+  await settle(page, book.site.address + exercise)
   const rail = page.locator('#rail')
   expect(await rail.isVisible()).toBe(false)
   await page.getByRole('button', { name: 'Contents' }).press('Enter')
@@ -95,6 +96,7 @@ test('on a narrow screen the table of contents opens and closes by keyboard, and
   await rail.waitFor({ state: 'hidden' })
   await page.getByRole('button', { name: 'Contents' }).press('Enter')
   await rail.getByRole('link', { name: 'How a send waits' }).press('Enter')
+  await page.locator('.prose :focus', { hasText: 'How a send waits' }).waitFor() // the focus moves in a later frame
   await rail.waitFor({ state: 'hidden' })
   await page.getByRole('button', { name: 'Contents' }).press('Enter')
   await rail.locator('summary', { hasText: 'Reference' }).press('Enter')
