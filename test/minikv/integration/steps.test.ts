@@ -4,13 +4,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
-import { STEP_IDS } from '#minikv-checks/report'
+import { type CheckOptions, STEP_IDS } from '#minikv-checks/report'
 import { formatFailure } from '../../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 
 /** The steps whose pages quote the failure. */
 const QUOTED = ['2a', '2b', '3b', '4a', '4b', '5c', '6a', '6b']
+
+/**
+ * The finished program runs every seed of every check, and so do the steps before the cluster, whose checks are quick. The
+ * other steps run every seed of their own checks, and one seed of the earlier ones. `MINIKV_SEEDS=all` runs every seed for them too.
+ */
+function runsFor(step: string): readonly Pick<CheckOptions, 'only' | 'seed'>[] {
+  const runsEverySeed = step < '5a' || step === STEP_IDS.at(-1) || process.env.MINIKV_SEEDS === 'all'
+  return runsEverySeed ? [{}] : [{ only: true }, { seed: 1 }]
+}
 
 function folderWith(files: ReadonlyMap<string, string>) {
   const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
@@ -21,9 +30,12 @@ function folderWith(files: ReadonlyMap<string, string>) {
 
 describe.for(STEP_IDS)('step %s', { timeout: 300_000 }, (step) => {
   test('our code passes its checks and all earlier ones', async () => {
-    const { checks } = await checkStep({ folder: folderWith(programAfter(root, step)), step })
-    expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
-    expect(checks[0]?.step).toBe(step)
+    const folder = folderWith(programAfter(root, step))
+    for (const options of runsFor(step)) {
+      const { checks } = await checkStep({ folder, step, ...options })
+      expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
+      expect(checks[0]?.step).toBe(step)
+    }
   })
 
   test('the code before it fails one of its checks', async () => {
