@@ -1,10 +1,10 @@
 /** A cluster that the last release deployed and filled is upgraded under load, with real processes, TLS and users. */
 import { execFile } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Redis } from 'ioredis'
-import { expect, onTestFinished, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { readCredentials } from '#key-value-service/client/credentials.node'
 import { RealClock } from '#message-passing/clock.node'
 import { Supervisor } from '#operations/local-cluster/supervisor'
@@ -65,12 +65,20 @@ const UPGRADES = [
   { from: '0.2.0', commit: '79f1cb4d', shards: 4, consistent: null, mixed: 'false' },
 ]
 
+/** Tests of the same release share its folder, because tsx caches compiled files by their path. */
+const EXTRACTED = new Map(
+  [...new Set(UPGRADES.map(({ commit }) => commit))].map((each) => [each, extractRelease(each)]),
+)
+afterAll(() => {
+  for (const folder of EXTRACTED.values()) if (folder !== undefined) rmSync(folder, { recursive: true })
+})
+
 test.for(UPGRADES)(
   'a rolling upgrade from $from with $shards shards loses no write, and its backup restores',
   { timeout: 300_000 },
   async ({ commit, shards, consistent, mixed }, context) => {
     notOnWindows(context, 'has only one loopback address')
-    const release = extractRelease(commit)
+    const release = EXTRACTED.get(commit)
     if (release === undefined) return void (await context.annotate(`the git history lacks ${commit}`))
     const workspace = temporaryFolder('upgrade')
     // The capital letter checks that certificates of the release, which spell the name this way, stay valid.
@@ -87,12 +95,12 @@ test.for(UPGRADES)(
     await redis.xreadgroup('GROUP', 'billing', 'ada', 'STREAMS', 'orders', '>')
     await expect.poll(() => redis.hset('prices', 'tea', '5'), POLLING).toBeTypeOf('number')
     await kv(release, 'backup', backup, '--as', operator)
+    await kv(root, 'upgrade', folder) // only writes the programs, which each node loads at its next start
 
     const { pass } = await readCredentials(operator)
     const servers = HOSTS.map((host) => `https://${host}:${port + 2_000}`)
     const clients = new SteadyClients(servers, pass)
     await expect.poll(() => clients.answers, POLLING).toBeGreaterThan(100)
-    await kv(root, 'upgrade', folder)
     await nodes[0]?.stop()
     nodes[0] = await supervise(programs[0] ?? '')
     /** Downloads and verifies a backup, and returns whether the node calls it a consistent cut. */
