@@ -35,11 +35,9 @@ beforeEach(() => {
   rmSync(join(clone.root, progressFile), { force: true })
 })
 
-const check = (...args: readonly string[]) => run('check', ...args)
-
-function run(script: string, ...args: readonly string[]) {
+function check(...args: readonly string[]) {
   const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', FORCE_COLOR: undefined }
-  const command = ['chapters/commands/launch.mjs', `chapters/commands/${script}.ts`, ...args]
+  const command = ['chapters/commands/launch.mjs', 'chapters/commands/check.ts', ...args]
   return spawnSync(process.execPath, command, { cwd: clone.root, encoding: 'utf8', env })
 }
 
@@ -90,8 +88,15 @@ describe('npm run check', { timeout: 120_000 }, () => {
 })
 
 describe('mine', { timeout: 120_000 }, () => {
+  function run(script: string, ...args: readonly string[]) {
+    const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', FORCE_COLOR: undefined }
+    const command = ['chapters/commands/launch.mjs', `chapters/commands/${script}.ts`, ...args]
+    return spawnSync(process.execPath, command, { cwd: clone.root, encoding: 'utf8', env })
+  }
+
   test('runs a solved file that was never checked, and stops when an edit breaks it', () => {
     clone.write('chapters/01-message-passing/demo.ts', 'export async function demo() {}')
+    clone.write('chapters/commands/minikv/scene-process.ts', '') // the scene after a demo is slow to load
     expect(run('run', '1', 'mine').stdout).toMatch(/✓ 1\.1 .*1\.1 {2}yours/s)
     clone.edit(mine, 'this.#closed = true', '')
     const { stdout } = run('run', '1', 'mine')

@@ -35,6 +35,11 @@ describe('the scripts of the book', () => {
     clone.write(progressFile, JSON.stringify({ version: 1, exercises }))
   }
 
+  /** Empties minikv's scene, which follows a demo and is slow to load. */
+  function omitScene(): void {
+    clone.write('chapters/commands/minikv/scene-process.ts', '')
+  }
+
   test('npm run chapter lists the chapters and the reader’s progress', () => {
     passed('1.1', '1.2')
     const { status, stdout } = run('chapters/commands/run.ts')
@@ -82,6 +87,7 @@ describe('the scripts of the book', () => {
   })
 
   test('mine lists the exercises that use the reference because their checks failed', () => {
+    omitScene()
     const outcome = (state: string) => ({ state, passed: 1, failed: 0 })
     const exercises = { '1.1': outcome('passed'), '1.3': outcome('failed') }
     clone.write(progressFile, JSON.stringify({ version: 1, exercises }))
@@ -93,6 +99,7 @@ describe('the scripts of the book', () => {
   })
 
   test('mine stays in the commands that a demo suggests', () => {
+    omitScene()
     passed()
     const tips = [
       'Try next: npm run chapter 1 -- --seed 7   again',
