@@ -18,8 +18,9 @@ const SIMULATED_STORE_PORTS: readonly number[] = [5432, 6379, 8380]
 /** SQL Server, etcd, MySQL, NATS, PostgreSQL, AMQP, Redis, Quorum, Cassandra, Kafka, Elasticsearch, memcached and MongoDB. */
 const STORE_PORTS: readonly number[] = [1433, 2379, 3306, 4222, 5432, 5672, 6379, 8380, 9042, 9092, 9200, 11211, 27017]
 /** An action that never ran can be classified only by its source text. */
-const FAULT_CALL = /\b(?:crash|pause|partition|reset|deploy|skew)\(/
-const REPAIR_CALL = /\b(?:heal|resume|restart)\(/
+const FAULT_CALL =
+  /\b(?:crash|pause|partition|reset|deploy|skew|powerFailure)\(|\b(?:failWrites|failSyncs|delaySyncs)\((?!0\))/
+const REPAIR_CALL = /\b(?:heal|resume|restart)\(|\b(?:failWrites|failSyncs|delaySyncs)\(0\)/
 /** For routes, and again for statements. */
 const WARNINGS_MAX = 3
 const REPLY_LENGTH_MAX = 240

@@ -1,8 +1,11 @@
 /** The simulated disk's rules, without a process. `hosts.test.ts` reaches them through `node:fs`. */
+import { constants } from 'node:fs'
+import { resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { Random } from '#message-passing/random'
 import { Disk } from '#sim/disk/disk'
 import { createHostDisk } from '#sim/disk/host-disk.node'
+import { Mount } from '#sim/disk/mount.node'
 
 /** Returns a disk whose file `log` is durable and empty. */
 function setUp() {
@@ -96,4 +99,99 @@ test('a sync takes 1 to 5 ms, and any other step up to 0.25 ms', () => {
   const [syncs, others] = [draw('sync'), draw('access')]
   expect([Math.floor(Math.min(...syncs)), Math.ceil(Math.max(...syncs))]).toEqual([1, 5])
   expect(Math.max(...others)).toBeLessThanOrEqual(0.25)
+})
+
+test('half of the power failures lose everything, and the others may tear a write', () => {
+  const { disk, handle, append } = setUp()
+  const kept = Array.from({ length: 200 }, () => {
+    handle.write('log', '')
+    for (let write = 0; write < 20; write++) append('ab')
+    disk.losePower(false)
+    return Buffer.from(handle.read('log')).toString().replaceAll('\0', '')
+  })
+  expect(kept.filter((text) => text === '').length / kept.length).toBeCloseTo(0.5, 0.7)
+  expect(kept.filter((text) => text.endsWith('a'))).not.toEqual([])
+})
+
+describe('a program', () => {
+  const [LOG, NEW] = [resolve('log'), resolve('new')]
+
+  /** Also returns the calls of a process whose timers are fired by hand. */
+  function mounted() {
+    const parts = setUp()
+    const timers = new Map<() => void, number>()
+    const schedule = (delayMs: number, task: () => void) => {
+      timers.set(task, delayMs)
+      return () => timers.delete(task)
+    }
+    const host = { nowMs: 0, wallMs: 0, cleanups: new Set<() => void>(), handles: new Set(), schedule }
+    const mount = new Mount(Object(host), parts.disk)
+    return { ...parts, host, timers, mount, call: (method: string, ...args: unknown[]) => mount.callSync(method, args) }
+  }
+
+  test.each([
+    [constants.O_WRONLY | (constants.O_SYNC ?? 0x10_1000), 'log=12'],
+    ['as+', 'log=12'],
+    ['r+', 'log='],
+  ])('that writes with the flags %s leaves %s after a power failure', (flags, expected) => {
+    const { call, survivors } = mounted()
+    const descriptor = call('open', LOG, flags)
+    call('write', descriptor, '1')
+    call('writev', descriptor, [Buffer.from('2')])
+    call('close', descriptor)
+    expect(survivors()).toEqual([expected])
+  })
+
+  test('gets EIO from as many syncs as are set to fail, and no longer reads what they lost', () => {
+    const { call, handle } = mounted()
+    const append = (text: string) => call('appendFile', LOG, text, { flush: true })
+    handle.failSyncs(2)
+    for (const text of '12') expect(() => append(text)).toThrow('EIO')
+    append('3')
+    expect(call('readFile', LOG, 'utf8')).toBe('3')
+  })
+
+  test('never has an append succeed in part on a full disk', () => {
+    const { call, handle } = mounted()
+    handle.failWrites(Infinity)
+    for (let round = 0; round < 10; round++) expect(() => call('appendFile', LOG, 'abcd')).toThrow('ENOSPC')
+    expect(handle.read('log').length).toBeGreaterThan(0)
+  })
+
+  test('makes nothing durable by a sync of another directory or file', () => {
+    const { call, handle, survivors } = mounted()
+    handle.write('other/file', '')
+    call('appendFile', LOG, '1')
+    call('writeFile', NEW, '2')
+    for (const path of ['other', 'other/file']) call('fsync', call('open', resolve(path), 'r'))
+    expect(survivors()).toEqual(['log=', 'other/file='])
+  })
+
+  test('finds a renamed file under exactly one name after a power failure', () => {
+    const { call, disk, handle } = mounted()
+    const outcomes = new Set<string>()
+    for (let round = 0; round < 60; round++) {
+      call('rename', ...(handle.files().includes('log') ? [LOG, NEW] : [NEW, LOG]))
+      disk.losePower(false)
+      outcomes.add(handle.files().join())
+    }
+    expect([...outcomes].sort()).toEqual(['log', 'new'])
+  })
+
+  test('waits longer for a sync in progress that is delayed, and its end drops that sync', () => {
+    const { call, mount, handle, timers, host } = mounted()
+    mount.call('fsync', [call('open', LOG, 'a')], () => {})
+    const [usualMs = 0] = timers.values()
+    handle.delaySyncs(300)
+    expect([usualMs >= 1, [...timers.values()], handle.pendingSyncs]).toEqual([true, [usualMs + 300], 1])
+    for (const cleanUp of host.cleanups) cleanUp()
+    expect(handle.pendingSyncs).toBe(0)
+    expect(() => call('appendFile', LOG, '1')).toThrow('has exited')
+  })
+
+  test('gets ENOSYS from a function that is not simulated, and EFBIG beyond 1 GiB', () => {
+    const { call } = mounted()
+    for (const method of ['symlink', 'opendir', 'cp', 'statfs']) expect(() => call(method, LOG)).toThrow('ENOSYS')
+    expect(() => call('truncate', LOG, 2 ** 30 + 1)).toThrow('EFBIG')
+  })
 })

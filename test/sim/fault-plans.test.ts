@@ -1,13 +1,15 @@
 /** The bounds of the random faults, as the seeds plan them for one request and its reply. */
 import { expect, test } from 'vitest'
 import type { SimulateOptions } from '#sim/api'
-import type { Fault } from '#sim/faults/fault'
+import { type Fault, messageKey } from '#sim/faults/fault'
 import { FaultPlanner } from '#sim/faults/plan'
+import { HARSH_ROTATION, ROTATION } from '#sim/faults/scenarios'
+import { TargetFinder } from '#sim/faults/targets'
 import { faultSettingsOf, settingsOf } from '#sim/options'
 import type { Entry } from '#sim/recording'
 
-/** Returns the faults of each of 100 seeds. With `hasProcess`, shop is a process and bank is a fake. */
-function plansOf(options: SimulateOptions, hasProcess = true): (readonly Fault[])[] {
+/** Returns the faults of each seed. With `hasProcess`, shop is a process and bank is a fake. */
+function plansOf(options: SimulateOptions, hasProcess = true, seeds = 100): (readonly Fault[])[] {
   const recording = [
     ['ada', 'shop'],
     ['shop', 'bank'],
@@ -20,7 +22,7 @@ function plansOf(options: SimulateOptions, hasProcess = true): (readonly Fault[]
   const topology = { servers: ['shop', 'bank'], processes: hasProcess ? ['shop'] : [], nodes: [], clients: ['ada'] }
   const calm = { recording, topology, originMs: 0, clientsStartMs: 10, clientsEndMs: 100 }
   const planner = new FaultPlanner(calm, faultSettingsOf(settingsOf(options), hasProcess))
-  return Array.from({ length: 100 }, (_, index) => planner.plan(index + 1))
+  return Array.from({ length: seeds }, (_, index) => planner.plan(index + 1))
 }
 
 const distinct = (values: readonly string[]) => [...new Set(values)].sort()
@@ -90,4 +92,82 @@ test('deploys and skew spare a fake if the test has processes', () => {
       return role === 'processes' ? 'shop' : `${role}`
     })
   expect(distinct(hosts)).toEqual(['shop'])
+})
+
+/** Returns the shortest and the longest length, in whole seconds. */
+function rangeOf(faults: readonly Fault[]): number[] {
+  const seconds = faults.map(({ lengthMs }) => lengthMs / 1_000)
+  return [Math.floor(Math.min(...seconds)), Math.ceil(Math.max(...seconds))]
+}
+
+const outagesOf = (plans: readonly (readonly Fault[])[]) =>
+  plans.flat().filter((each) => each.isSlowToHeal && !('cut' in each) && !('losesReply' in each))
+
+test('long outages span 15 to 120 seconds, and long pauses and skews 35 to 50', () => {
+  const plans = plansOf({ harsh: true }, true, 4_000)
+  expect([kindsOf(outagesOf(plans)), rangeOf(outagesOf(plans))]).toEqual([
+    ['crash', 'partition'],
+    [15, 120],
+  ])
+  for (const kind of ['pause', 'skew'])
+    expect(rangeOf(plans.flat().filter((each) => each.kind === kind && each.lengthMs > 8_000))).toEqual([35, 50])
+})
+
+test('a larger faultMsMax is the length of an outage, and is approached by a pause and by a late message', () => {
+  const plans = plansOf({ harsh: true, faultMsMax: 20_000 }, true, 300)
+  expect(rangeOf(outagesOf(plans))).toEqual([20, 20])
+  for (const kind of ['pause', 'delay'])
+    expect(rangeOf(plans.flat().filter((each) => each.kind === kind && 'message' in each.trigger))[1]).toBeGreaterThan(
+      15,
+    )
+})
+
+test('the seeds use the first six kinds, or all ten in the full set', () => {
+  const basic = ['crash', 'pause', 'partition', 'reset', 'lost-reply', 'delay']
+  expect(kindsOf(plansOf({}, false).flat())).toEqual(distinct(basic))
+  expect(kindsOf(plansOf({}).flat())).toEqual(distinct([...basic, 'split', 'half-open', 'deploy', 'skew']))
+})
+
+test('under harsh, every third seed is harsh, and the others play all the usual scenarios', () => {
+  expect(HARSH_ROTATION.filter((_, at) => at % 3 < 2)).toEqual(ROTATION)
+  const harsh = HARSH_ROTATION.filter((_, at) => at % 3 === 2)
+  const names = harsh.map((each) =>
+    typeof each === 'string' ? each : (each.loss ?? each.length ?? `${each.isStartUp}`),
+  )
+  expect(distinct(names)).toEqual(['outage', 'part', 'start-up times', 'true', 'whole'])
+})
+
+test('a harsh loss ends in a reset, a close or a silence, and only a silence gets more time to recover', () => {
+  const losses = plansOf({ harsh: true }, true, 300)
+    .flat()
+    .flatMap((each) => {
+      const recovery = each.isSlowToHeal ? 'slow' : 'usual'
+      if ('losesReply' in each) return `${each.isSilent ? 'power failure' : 'kill'}, ${recovery}`
+      return 'cut' in each && each.cut
+        ? `${each.cut.share > 0 ? 'part' : 'nothing'}, ${each.cut.ending}, ${recovery}`
+        : []
+    })
+  expect(distinct(losses)).toEqual([
+    'nothing, silence, slow',
+    'part, end, usual',
+    'part, reset, usual',
+    'part, silence, slow',
+    'power failure, slow',
+  ])
+})
+
+const WITH_STORE = { servers: ['shop', 'bank'], processes: ['shop'], nodes: ['db'], clients: ['ada'] }
+
+test('only harsh faults aim at a handshake or at a message of the start-up', () => {
+  const isAimedAt = (type: string, isStartUp: boolean) =>
+    [false, true].map(
+      (isHarsh) => !!messageKey(type, Object({ from: 'shop', to: 'db' }), WITH_STORE, { isHarsh, isStartUp }),
+    )
+  expect([isAimedAt('HELLO 3', false), isAimedAt('SET a', true)]).toEqual(Array(2).fill([false, true]))
+})
+
+test('crashes and pauses hit servers, fakes and stores, and no client', () => {
+  const calm = { recording: [], topology: WITH_STORE, originMs: 0, clientsStartMs: 0, clientsEndMs: 0 }
+  const finder = new TargetFinder(calm, faultSettingsOf(settingsOf({}), true))
+  for (const kind of ['crash', 'pause'] as const) expect(finder.victims(kind).flat()).toEqual(['shop', 'bank', 'db'])
 })

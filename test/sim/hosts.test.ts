@@ -195,3 +195,63 @@ test('Redis keeps data and deadlines through a crash, and loses scripts and its 
   )
   expect(seen).toEqual([[null, '1'], [0], ''])
 })
+
+test('Redis accepts any password, and a crash loses subscriptions and an open transaction, but not expiry events', async () => {
+  const seen = await inClient(
+    async (sim) => {
+      const open = () =>
+        new Redis('redis://ada:secret@cache', { autoResubscribe: false, maxRetriesPerRequest: null }).on(
+          'error',
+          () => {},
+        )
+      const [redis, subscriber] = [open(), open()]
+      await redis.config('SET', 'notify-keyspace-events', 'Ex')
+      await subscriber.subscribe('news')
+      await redis.multi({ pipeline: false })
+      await redis.set('queued', 1)
+      sim.restart('cache')
+      await setTimeout(1_000)
+      const [after, expired] = [open(), Array.of<string>()]
+      await after.config('SET', 'notify-keyspace-events', 'Ex')
+      await open()
+        .on('message', (_, key) => expired.push(key))
+        .subscribe('__keyevent@0__:expired')
+      await after.set('lease', 1, 'PX', 100)
+      await setTimeout(300)
+      return [await after.publish('news', 'x'), await after.get('queued'), expired]
+    },
+    (sim) => sim.redis('cache'),
+  )
+  expect(seen).toEqual([0, null, ['lease']])
+})
+
+test('Redis hands no job to a blocked worker that has disconnected, and each host has its own data', async () => {
+  const seen = await inClient(
+    async () => {
+      const [worker, redis] = [new Redis('queue'), new Redis('queue')]
+      worker.blpop('jobs', 0).catch(() => {})
+      await setTimeout(100)
+      worker.disconnect()
+      await setTimeout(100)
+      await redis.rpush('jobs', 'mail')
+      await setTimeout(100)
+      return [await redis.llen('jobs'), await new Redis('cache').llen('jobs')]
+    },
+    (sim) => [sim.redis('queue'), sim.redis('cache')],
+  )
+  expect(seen).toEqual([1, 0])
+})
+
+test('a process ends once only unreferenced timers are left, and replicas have disks of their own', async () => {
+  const main = `const fs = require('graceful-fs'), log = (text) => fs.appendFileSync('/data/log', text)
+    log(process.env.HOSTNAME)
+    setTimeout(() => log(' waited'), 100)
+    setTimeout(() => log(' too long'), 200).unref()
+    process.on('exit', (code) => log(' ' + code))`
+  const entry = join(application({ 'main.js': main, 'node_modules/graceful-fs/index.js': '' }), 'main.js')
+  const files = await inClient(
+    (sim) => setTimeout(2_000).then(() => [...'ab'].flatMap((name) => filesOf(sim.disk(name)))),
+    (sim) => [...'ab'].map((name) => sim.process(name, entry, { disk: '/data' })),
+  )
+  expect(files).toEqual(['log=a waited 0', 'log=b waited 0'])
+})

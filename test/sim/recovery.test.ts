@@ -1,10 +1,19 @@
-/** How long a run waits before its clients and its checks, and which mistakes in a test it reports. */
+/** How long a run waits before its clients and its checks, what each random fault does, and which mistakes it reports. */
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { type Sim, simulate } from 'quorum/sim'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import type { SimulateOptions } from '#sim/api'
+import { Disk } from '#sim/disk/disk'
+import { type Effect, type Fault, messageKey, type Trigger } from '#sim/faults/fault'
+import { interception } from '#sim/intercept/interception.node'
+import { settingsOf } from '#sim/options'
+import { Engine } from '#sim/postgres/engine.node'
+import { PostgresHost } from '#sim/postgres/host.node'
+import { provisioner } from '#sim/postgres/provisioner.node'
+import { type Experiment, runOnce } from '#sim/run.node'
 import { application, CALM, failureOf, inClient } from './support.ts'
 
 const entryOf = (source: string) => join(application({ 'main.js': source }), 'main.js')
@@ -99,6 +108,39 @@ describe('a simulation fails', () => {
     expect((await simulate({ ...CALM, seed: 1 }, setup)).runs).toBe(1)
   })
 
+  test('as nondeterministic if a violation does not repeat', async () => {
+    let runs = 0
+    const failure = await failureOf(CALM, (sim) => [
+      sim.client('ada', () => {}),
+      sim.atEnd('rule', () => sim.seed === 0 || ++runs > 1),
+    ])
+    expect(failure).toMatchObject({ kind: 'nondeterminism', seed: 1 })
+  })
+
+  test.each([
+    ['while it settles', 50],
+    ['during a final check', 150],
+  ])('if an invariant is violated for a moment %s', async (_, atMs) => {
+    const failure = await failureOf({ ...CALM, settleMs: 100 }, (sim) => {
+      let holds = true
+      sim.server('shop', () => {
+        for (const laterMs of [0, 1]) void setTimeout(atMs + laterMs).then(() => (holds = !holds))
+      })
+      sim.client('ada', () => {})
+      sim.always('rule', () => holds)
+      sim.atEnd('slow', () => setTimeout(100, true))
+    })
+    expect(failure.invariant).toBe('rule')
+  })
+
+  test('if a scripted fault is due only while it settles', async () => {
+    const failure = await failureOf({ ...CALM, settleMs: 100 }, (sim) => [
+      sim.client('ada', () => {}),
+      sim.at(50, () => sim.pause('ada')),
+    ])
+    expect(failure).toMatchObject({ kind: 'vacuous', invariant: 'every scripted fault happens' })
+  })
+
   test.each([{ seeds: 3 }, { seed: 2 }])('with %j if seed 2 passes, but does not repeat', async (options) => {
     let runs = 0
     const failure = await failureOf({ ...CALM, ...options }, (sim) =>
@@ -131,4 +173,156 @@ test('a program inherits the language of its test, but not its settings, and env
   )
   expect(env).toMatchObject({ LANG: 'outer', USER: 'own', RETRIES: '0', EMPTY: '' })
   expect(Object.keys(env).filter((name) => /DATABASE_URL|PATH_TO_KEY|NODE_ENV/.test(name))).toEqual([])
+})
+
+test('the summary lists a handled exception, one that restarts its process, and an exit code', async () => {
+  const entry = entryOf(`const { HOSTNAME } = process.env
+    if (HOSTNAME === 'a') process.on('uncaughtException', () => {})
+    if (HOSTNAME === 'c') setTimeout(() => { process.exitCode = 3 }, 50)
+    else setTimeout(() => { throw new Error('in ' + HOSTNAME) }, 50)`)
+  const { exceptions = [] } = await simulate({ ...CALM, allow: ['warm-up'] }, (sim) => {
+    for (const name of 'abc') sim.process(name, entry, { restartOnError: name === 'b' })
+    sim.at(10, () => sim.skew('a', 1))
+    sim.client('ada', () => setTimeout(100))
+  })
+  const texts = exceptions.map(({ host, text, runs }) => `${host} ${text.split(',')[0]} ${runs}`)
+  expect(texts.sort()).toEqual(['a Error: in a 1', 'b Error: in b 1', 'c exit code 3 1'])
+})
+
+describe('a random fault', () => {
+  const atStart = { event: 'clients start', host: 'shop' } as const
+  const faultOf = (effect: Effect, trigger: Trigger, afterMs = 0): Fault => ({
+    ...effect,
+    trigger,
+    afterMs,
+    lengthMs: 1_000,
+  })
+
+  function runWith(
+    faults: Fault[],
+    options: SimulateOptions,
+    setup: (sim: Sim) => unknown,
+    onWorld: Experiment['onWorld'] = () => {},
+  ) {
+    const own = { setup, settings: settingsOf({ ...CALM, ...options }), onWorld }
+    return interception.during(setup, (shared) =>
+      runOnce({ ...own, ...shared, notImporting: new Set(), workers: new Set() }, 1, faults, false),
+    )
+  }
+
+  /** Sends two orders, 100 ms apart, and hits the second reply. Returns what both ends see after the first. */
+  async function seenAfter(effect: Effect, onWorld?: Experiment['onWorld']): Promise<string> {
+    const seen: string[] = []
+    const setup = (sim: Sim) => {
+      seen.length = 0
+      const watch = (name: string, socket: ReturnType<typeof connect>) => {
+        const see = (what: unknown) => sim.nowMs > 90 && seen.push(`${name} ${what} ${Math.floor(sim.nowMs / 1_000)}s`)
+        return socket
+          .on('end', () => see('end'))
+          .on('error', (error) => see(Object(error).code))
+          .on('data', see)
+      }
+      sim.server('shop', () =>
+        createServer((socket) => watch('shop', socket).on('data', () => socket.write('done'))).listen(7),
+      )
+      sim.client('ada', async () => {
+        const socket = watch('ada', connect(7, 'shop'))
+        for (const waitMs of [100, 3_000]) await setTimeout(waitMs, socket.write('order'))
+      })
+    }
+    const { recording, topology } = await runWith([], { faults: 'all' }, setup)
+    const reply = recording.find((entry) => entry.kind === 'write' && entry.flow.from === 'shop')
+    const message = messageKey(Object(reply).type, Object(reply).flow, topology, { isHarsh: false, isStartUp: false })
+    const fault = faultOf(effect, { event: 'sent', message: String(message), nth: 2, party: 'from' })
+    await runWith([fault], { faults: 'all' }, setup, onWorld)
+    expect(seen[0]).toBe('shop order 0s')
+    return seen.slice(1).sort().join(', ')
+  }
+
+  test.each<[Effect, string]>([
+    [{ kind: 'delay', byMsMax: 1 }, 'ada done 1s'],
+    [{ kind: 'lost-reply' }, 'ada ECONNRESET 1s, shop ECONNRESET 1s'],
+    [{ kind: 'half-open' }, 'ada done 0s, shop ETIMEDOUT 0s'],
+    [{ kind: 'lost-reply', cut: { share: 0, ending: 'silence' } }, ''],
+    [{ kind: 'lost-reply', cut: { share: 0.125, ending: 'silence' } }, 'ada do 0s'],
+    [{ kind: 'lost-reply', cut: { share: 0.125, ending: 'end' } }, 'ada do 0s, ada end 0s, shop ECONNRESET 0s'],
+    [{ kind: 'reset', cut: { share: 0.249, ending: 'reset' } }, 'ada ECONNRESET 0s, ada don 0s, shop ECONNRESET 0s'],
+  ])('%j at a reply is seen as "%s"', async (effect, expected) => {
+    expect(await seenAfter(effect)).toBe(expected)
+  })
+
+  test('that cuts the power before a reply sends neither the reply nor a reset, and reaches the disk', async () => {
+    const losePower = vi.fn()
+    const seen = await seenAfter({ kind: 'crash', isSilent: true, losesReply: true }, (world) =>
+      world.disks.set('shop', Object.assign(new Disk(world, 'shop', '/data', 0), { losePower })),
+    )
+    expect([seen, losePower.mock.calls]).toEqual(['', [[false]]])
+  })
+
+  test('in background work lasts its whole length, and the checks wait for another settleMs', async () => {
+    const fault = faultOf({ kind: 'pause' }, { event: 'clients finish', host: 'shop' }, 100)
+    const later = faultOf({ kind: 'pause' }, { event: 'clients finish', host: 'shop' }, 1_200)
+    const { hits, endMs, clientsEndMs } = await runWith([fault, later], { faults: 'all', settleMs: 300 }, (sim) => [
+      sim.server('shop', () => {}),
+      sim.client('ada', () => {}),
+    ])
+    const endsMs = [...hits.map(({ untilMs = 0 }) => untilMs), endMs].map((atMs) => Math.round(atMs - clientsEndMs))
+    expect(endsMs).toEqual([1_100, 2_200, 2_500])
+  })
+
+  test('outside the full set is dropped if it is late, and a scripted crash still refuses connections', async () => {
+    const late = { ...faultOf({ kind: 'pause' }, atStart, 50), withinMs: 20 }
+    const { hits, violation } = await runWith([late], {}, (sim) => {
+      sim.server('shop', () => createServer().listen(7))
+      sim.client('ada', async () => {
+        await setTimeout(100)
+        sim.crash('shop')
+        await once(connect(7, 'shop'), 'connect')
+      })
+    })
+    expect([hits.map(({ kind }) => kind), violation?.seen]).toEqual([
+      ['crash'],
+      expect.stringContaining('ECONNREFUSED'),
+    ])
+  })
+})
+
+describe('sim.postgres, on a mock server,', () => {
+  /** Returns the statements that the host itself sends. */
+  function mockServer(): string[] {
+    onTestFinished(() => void vi.restoreAllMocks())
+    const queries: string[] = []
+    const inDatabase = (_: string, use: (backend: object) => unknown) =>
+      use({ query: (sql: string) => queries.push(sql) })
+    vi.spyOn(provisioner, 'provide').mockResolvedValue(Object({ inDatabase }))
+    return queries
+  }
+
+  test.each([
+    ['restart', true, 'all'],
+    ['deploy', false, 'without-ddl'],
+  ] as const)('after a %s empties unlogged tables: %s', async (fault, harsh, pausing) => {
+    const [queries, start] = [mockServer(), vi.spyOn(PostgresHost.prototype, 'start')]
+    await simulate({ ...CALM, harsh }, (sim) => {
+      expect(sim.postgres('db').url).toBe('postgres://postgres:postgres@db:5432/db')
+      sim.client('ada', () => setTimeout(500, sim[fault]('db')))
+    })
+    expect([queries.join().includes('truncate'), start.mock.lastCall?.[1]]).toEqual([fault === 'restart', pausing])
+  })
+
+  test('probes a client that is cut off after 10 idle seconds, and then ends its session', () => {
+    mockServer()
+    const disconnect = vi.spyOn(Engine.prototype, 'disconnect')
+    return inClient(
+      async (sim) => {
+        await once(connect(5432, 'db'), 'connect')
+        await setTimeout(20)
+        disconnect.mockClear()
+        sim.partition('ada')
+        const countAfter = (waitMs: number) => setTimeout(waitMs).then(() => disconnect.mock.calls.length)
+        expect([await countAfter(10_000), await countAfter(17_000)]).toEqual([0, 1])
+      },
+      (sim) => sim.postgres('db'),
+    )
+  })
 })

@@ -1,12 +1,21 @@
 /** How a report and a summary interpret what the hosts sent. */
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import type { Allowance, SimulateOptions } from '#sim/api'
+import { violationOf } from '#sim/checks.node'
+import { Coverage, vacuousPass } from '#sim/coverage'
 import { Exceptions } from '#sim/exceptions'
+import { settingsOf } from '#sim/options'
+import { concatenate, errorFrame, frame } from '#sim/postgres/wire'
+import type { Entry } from '#sim/recording'
 import { decompress } from '#sim/report/decompress.node'
+import { findDivergence } from '#sim/report/divergence'
 import { formatExcerpt, formatTimeline } from '#sim/report/format'
+import { formatSummary } from '#sim/report/summary'
 import type { Sent } from '#sim/report/timeline'
 import { Routes } from '#sim/routes'
-import { Statements } from '#sim/statements'
+import type { Outcome } from '#sim/run.node'
+import { Statements, unsupportedCommand } from '#sim/statements'
 
 const SENT = { kind: 'message', atMs: 10, arrivedMs: 11, isLost: false, isUnanswered: false } as const
 const request = (fields: Partial<Sent> = {}): Sent => ({
@@ -69,6 +78,12 @@ test.each([
   ['404', '404', [false]],
   ['200 {"errors":[{"message":"no"}]}', '500', [false]],
   ['409', '409', []],
+  ['502', '504', [true]],
+  ['500', '401', [true]],
+  ['500', '409', [false]],
+  ['500', '100', [true]],
+  ['302', '302', []],
+  ...['400', '403', '405', '415', '429'].map((status): [string, string, boolean[]] => [status, status, [false]]),
 ])('a route that returns %s without faults, and %s later, is broken: %j', (calm, later, isBroken) => {
   const exchange = (text: string, seat: number) => [reply('shop', 'ada', `PUT /seats/${seat}`, text)]
   const routes = new Routes(exchange(calm, 1), ['ada'])
@@ -84,6 +99,14 @@ test.each([
   ['UPDATE orders', '#1 ERROR 40001: conflict', '', []],
   ['INSERT orders', '#1 ERROR 23505: duplicate', 'SELECT seats', [false]],
   ['INSERT orders', '#1 ERROR 23505: duplicate', 'INSERT seats', []],
+  ['DELETE orders', '#1 ERROR 42P01: no such table', '', [true]],
+  ['MERGE orders', '#1 ERROR 42601: syntax error', '', [true]],
+  ['INSERT orders', '#1 ERROR 42703: no such column', 'INSERT seats', [true]],
+  ['INSERT orders', '#1 ERROR 23502: null value', 'INSERT seats', [false]],
+  ['UPDATE orders', '#1 ERROR 40P01: deadlock', '', []],
+  ['UPDATE orders', '#1 ERROR 55P03: locked', '', []],
+  ['CREATE orders', '#1 ERROR 42P07: exists', '', []],
+  ['INCR sold', 'ERR not an integer', 'INCR seats', [false]],
   ['INCR sold', 'WRONGTYPE not a string', '', [false]],
   ['CONFIG SET a', 'ERR refused', '', []],
 ])('%s that fails with "%s" while "%s" succeeds is broken: %j', (statement, error, succeeding, isBroken) => {
@@ -91,4 +114,179 @@ test.each([
   const statements = new Statements(calm, { servers: ['shop'], processes: [], nodes: ['db'], clients: [] }, 0)
   statements.add([...calm, reply('db', 'shop', succeeding, 'OK')])
   expect(statements.failing.map((each) => each.isBroken)).toEqual(isBroken)
+})
+
+test('a route is not cleared by a success of another method or host, or for another caller', () => {
+  const calm = [reply('shop', 'ada', 'POST /orders', '500')]
+  const routes = new Routes(calm, ['ada'])
+  routes.add([reply('shop', 'ada', 'GET /orders', '200'), reply('bank', 'ada', 'POST /orders', '200')])
+  routes.add([reply('shop', 'bank', 'POST /orders', '200')])
+  expect(routes.failing).toEqual([{ host: 'shop', request: 'POST /orders', reply: '500', isBroken: true }])
+})
+
+test('at start-up a failing probe does not count, but a broken write does, even if a client repeats it', () => {
+  const calm = ['SELECT seats', 'INSERT orders'].map((sql) => reply('db', 'shop', sql, '#1 ERROR 42P01: no table'))
+  const statements = new Statements(calm, { servers: ['shop'], processes: [], nodes: ['db'], clients: ['ada'] }, 20)
+  statements.add([reply('db', 'ada', 'INSERT orders', 'OK')])
+  expect(statements.failing).toMatchObject([{ statement: 'INSERT orders', isBroken: true }])
+})
+
+test.each([
+  ['WAIT 1', "ERR unknown command 'WAIT'", 'WAIT'],
+  ['CLIENT PAUSE', "ERR unknown subcommand 'PAUSE'", 'CLIENT PAUSE'],
+  ['EVAL lock', 'ERR Unknown Redis command called from script', 'EVAL lock'],
+  ['EVAL lock', 'ERR a negative %x is not supported here', 'a negative %x'],
+  ['CONFIG GET', "ERR unknown command 'CONFIG'", undefined],
+])('%s with the reply "%s" lacks the support of %s', (command, text, expected) => {
+  expect(unsupportedCommand(reply('db', 'shop', command, text))).toBe(expected)
+})
+
+test.each([0, 1, '', null, {}, []].map((result) => [result]))('a check that returns %j does not pass', (result) => {
+  expect(violationOf('rule', result as string)?.kind).toBe('invariant') // wrong on purpose
+})
+
+/** Returns the recording of a connection with one request and its reply. */
+function exchange(from: string, to: string, sent: string | Uint8Array, answer?: string | Uint8Array): Entry[] {
+  const flow = { from, to, requests: undefined }
+  const write = { kind: 'write', atMs: 10, flow, bytes: Buffer.from(sent) } as const
+  if (answer === undefined) return [write]
+  return [write, { ...write, flow: { from: to, to: from, requests: flow }, bytes: Buffer.from(answer) }]
+}
+
+function order(status?: number, path = '/orders', header = 'a: b'): Entry[] {
+  const answer = status === undefined ? undefined : `HTTP/1.1 ${status} X\r\ncontent-length: 0\r\n\r\n`
+  return exchange('ada', 'shop', `GET ${path} HTTP/1.1\r\n${header}\r\n\r\n`, answer)
+}
+
+const USE_OF_STORE = exchange('shop', 'db', '*2\r\n$4\r\nINCR\r\n$1\r\na\r\n', ':1\r\n')
+
+/** Returns a run in which the process shop serves ada and uses db, unless `fields` say otherwise. */
+function runOf(fields: Partial<Outcome> = {}): Outcome {
+  return {
+    ...{ violation: undefined, scripts: new Map(), decompress, states: Object(), nextRandom: '' },
+    ...{ uncaught: [], functionServers: [], suspects: [], databaseWarnings: [], hits: [], attempts: [], scripted: [] },
+    ...{ originMs: 0, clientsStartMs: 1, clientsEndMs: 100, endMs: 200, sometimes: new Map() },
+    topology: { servers: ['shop'], processes: ['shop'], nodes: ['db'], clients: ['ada'] },
+    listeners: new Set(['shop']),
+    recording: [...order(200), ...USE_OF_STORE],
+    ...fields,
+  }
+}
+
+/** The first run is the calm one. Without further runs, seed 1 repeats it. */
+function coverageOf([calm, ...seeds]: readonly Partial<Outcome>[], options: SimulateOptions = {}): Coverage {
+  const coverage = new Coverage(runOf(calm), settingsOf(options))
+  for (const [index, run] of (seeds.length > 0 ? seeds : [calm]).entries()) coverage.add(runOf(run), index + 1)
+  return coverage
+}
+
+function verdictOf(runs: readonly Partial<Outcome>[], options?: SimulateOptions) {
+  const { gaps, summary } = coverageOf(runs, options)
+  return vacuousPass(gaps) ? 'fails' : summary.warnings.length > 0 ? 'warns' : 'passes'
+}
+
+const action = (source: string, hasRun = false) => ({ scripted: [{ atMs: 500, source, hasRun }] })
+const crash = (atMs: number, planned?: object): Partial<Outcome> => ({
+  hits: [Object({ kind: 'crash', host: 'shop', atMs, planned })],
+})
+const missing = (port: number): Partial<Outcome> => ({
+  attempts: [{ host: 'shop', address: { host: 'other', port }, peer: undefined, problem: 'no such host' }],
+})
+const UNSUPPORTED = { recording: exchange('shop', 'db', '*1\r\n$4\r\nSAVE\r\n', "-ERR unknown command 'SAVE'\r\n") }
+
+describe('a simulation', () => {
+  test.each([
+    ...['crash', 'pause', 'partition', 'reset', 'deploy', 'skew', 'restart'].map((name) => ['fails', `sim.${name}(a)`]),
+    ['fails', 'sim.resume(a); sim.pause(b)'],
+    ['warns', 'stopTheShop()'],
+    ['fails', 'sim.disk(a).powerFailure()'],
+    ...['failWrites', 'failSyncs', 'delaySyncs'].flatMap((name) => [
+      ['fails', `sim.disk(a).${name}(1)`],
+      ['passes', `sim.disk(a).${name}(0)`],
+    ]),
+    ['passes', 'sim.resume(a)'],
+  ])('%s if "%s" in sim.at never runs', (verdict, source) => {
+    expect(verdictOf([action(source)])).toBe(verdict)
+  })
+
+  test('needs a scripted fault in only one run, and a restart only if no scripted crash precedes it', () => {
+    const [skipped, ran] = [action('sim.crash(a)'), action('sim.crash(a)', true)]
+    expect([verdictOf([skipped, ran, skipped]), verdictOf([ran, ran])]).toEqual(['warns', 'passes'])
+    expect(verdictOf([{ scripted: [...ran.scripted, ...action('sim.pause(a)').scripted] }])).toBe('fails')
+    const restarts = [crash(50), crash(50, {})].map((hits) => verdictOf([{ ...hits, ...action('sim.restart(a)') }]))
+    expect(restarts).toEqual(['passes', 'fails'])
+  })
+
+  test('fails if a process never reaches the usual port of a database or broker, and warns of any other', () => {
+    const ports = [1433, 2379, 3306, 4222, 5432, 5672, 6379, 8380, 9042, 9092, 9200, 11211, 27017]
+    expect(ports.filter((port) => verdictOf([missing(port)]) !== 'fails')).toEqual([])
+    expect(verdictOf([missing(4318)])).toBe('warns')
+  })
+
+  test('is excused only by the allowance for its own gap', () => {
+    const all: Allowance[] = ['unreached-hosts', 'skipped-faults', 'unsupported-commands', 'warm-up', 'shared-modules']
+    const runs = [missing(5432), action('sim.crash(a)'), UNSUPPORTED, { sometimes: new Map([['a retry', false]]) }]
+    const excusing = runs.map((run) => all.filter((each) => verdictOf([run], { allow: [each] }) !== 'fails'))
+    expect(excusing).toEqual([['unreached-hosts'], ['skipped-faults'], ['unsupported-commands'], []])
+  })
+
+  test('fails if a command is unsupported in one seed only', () => {
+    expect(verdictOf([{}, UNSUPPORTED, {}])).toBe('fails')
+  })
+
+  test('needs each condition of sim.sometimes in some run, unless it replays a seed', () => {
+    const holding = (second: boolean) => ({ sometimes: new Map(Object.entries({ first: true, second })) })
+    const [held, missed] = [holding(true), holding(false)]
+    const verdicts = [[missed], [missed, held, missed], [held, missed]].map((runs) => verdictOf(runs))
+    expect([...verdicts, verdictOf([missed], { seed: 1 })]).toEqual(['fails', 'passes', 'passes', 'warns'])
+  })
+
+  test('fails for a 5xx only if no fault precedes it, and warns of a route that never replies', () => {
+    const answering = (status?: number) => ({ recording: [...runOf().recording, ...order(status, '/seats')] })
+    const runs = [{ ...answering(500), ...crash(50) }, { ...answering(500), ...crash(5) }, answering()]
+    expect(runs.map((run) => verdictOf([run]))).toEqual(['fails', 'passes', 'warns'])
+  })
+
+  test('with an SQL write that the schema rules out fails only under harsh', () => {
+    const [opening, ready] = [Uint8Array.of(0, 0, 0, 9, 0, 3, 0, 0, 0), frame('Z', Buffer.from('I'))]
+    const verdictsOf = (sql: string) => {
+      const replies = [frame('R', 0), frame('K', 1, 0), ready, errorFrame('ERROR', '42P01', 'no table'), ready]
+      const answer = concatenate(replies.map(({ bytes }) => bytes))
+      const recording = exchange('shop', 'db', concatenate([opening, frame('Q', sql).bytes]), answer)
+      return [false, true].map((harsh) => verdictOf([{ recording }], { harsh })).join()
+    }
+    expect(['delete from orders', 'select a from orders'].map(verdictsOf)).toEqual(['warns,fails', 'warns,warns'])
+  })
+
+  test('warns if no run uses its store', () => {
+    const unused = { recording: order(200) }
+    expect([verdictOf([unused]), verdictOf([unused, {}, unused])]).toEqual(['warns', 'passes'])
+  })
+
+  test('sums up its seeds, and prints the errors and warnings of any run', () => {
+    const uncaught = (text: string) => ({ uncaught: [{ host: 'shop', text }] })
+    const unanswered = { recording: [...order(), ...USE_OF_STORE], databaseWarnings: ['in db, a function ran'] }
+    const runs = [{ ...crash(50), ...uncaught('early') }, { ...crash(50), ...unanswered }, uncaught('late')]
+    expect(formatSummary(coverageOf(runs).summary).replace(/ +/g, ' ').split('\n ')).toEqual([
+      'quorum/sim: 2 runs passed',
+      'faults that hit: crash 1',
+      'requests answered: shop 1, db 2',
+      'uncaught error: shop: early (0 runs, first in seed 0)',
+      'uncaught error: shop: late (1 run, first in seed 2)',
+      'warning: in db, a function ran',
+    ])
+  })
+})
+
+test.each<[string, boolean, Partial<Outcome>]>([
+  ['the content of a request', true, { recording: order(200, '/ordert') }],
+  ['the content of a reply', true, { recording: order(201) }],
+  ['the time of a message', true, { recording: order(200).map((entry) => ({ ...entry, atMs: 11 })) }],
+  ['a further message', true, { recording: [...order(200), ...order()] }],
+  ['the verdict', true, { violation: { kind: 'invariant', rule: 'rule', seen: '' } }],
+  ['a header', false, { recording: order(200, '/orders', 'a: c') }],
+  ['console output', false, { recording: [...order(200), { kind: 'log', atMs: 10, host: 'shop', text: 'pid 7' }] }],
+])('two runs that differ in %s diverge: %s', (_, diverges, fields) => {
+  const recording = order(200)
+  expect(findDivergence(runOf({ recording }), runOf({ recording, ...fields })) !== undefined).toBe(diverges)
 })

@@ -1,13 +1,15 @@
 /** When `sim.postgres` pauses a query, times it out or refuses it. These rules need no server. */
 import { describe, expect, test } from 'vitest'
+import { Engine } from '#sim/postgres/engine.node'
 import { loadLibpgQuery } from '#sim/postgres/libpg-query.node'
 import { findDeadlock } from '#sim/postgres/locks.node'
 import { Parser } from '#sim/postgres/parser'
 import { asSimpleReplies, type Pausing, planPauses } from '#sim/postgres/pauses'
 import { rewrite } from '#sim/postgres/rewrite'
+import { Routines } from '#sim/postgres/routines'
 import { Session } from '#sim/postgres/session.node'
 import { parseTimeoutMs, TIMEOUTS } from '#sim/postgres/timeouts'
-import { frame, readQuery } from '#sim/postgres/wire'
+import { errorFrame, type Frame, frame, noticeFields, OPENING, OPENING_CODES, readQuery } from '#sim/postgres/wire'
 
 const parser = new Parser(await loadLibpgQuery())
 
@@ -131,4 +133,87 @@ test.each([
   const rowsOf = (edges: string, ...middle: string[]) => edges.split(' ').map(([from, to]) => [from, ...middle, to])
   const query = async (sql: string) => (sql === 'execute waits' ? rowsOf(waits, 'tuple') : rowsOf(held))
   expect(await findDeadlock(Object({ query }), 1)).toBe(kind)
+})
+
+test('a write that triggers a function with several queries gets its warning, and a read does not', () => {
+  const routines = new Routines(parser)
+  routines.observe(`create function f() returns trigger as $$ begin update a set n = 1; update b set n = 2; end $$;
+    create trigger audit after insert on orders execute function f()`)
+  expect(routines.observe('select 1 from orders')).toEqual([])
+  expect(routines.observe('insert into orders values (1)')).toEqual([expect.stringContaining('without interruption')])
+})
+
+describe('the engine', () => {
+  const ready = (status: string) => frame('Z', Buffer.from(status))
+  const opening = (...parameters: string[]) => frame(OPENING, OPENING_CODES.startup, ...parameters, '')
+
+  /** Connects the session 7 to a mock server that has only the role `postgres`, and on which it waits for itself. */
+  async function connected(...parameters: string[]) {
+    const starts: object[] = []
+    const backend = {
+      pid: 1,
+      start: async (given: { user?: string }) => {
+        starts.push(given)
+        if (given.user !== 'postgres') return [errorFrame('FATAL', '28000', `role "${given.user}" does not exist`)]
+        return [frame('K', 1, 0), ready('I')]
+      },
+      ask: async () => [],
+      send: () => backend.onFrame(ready('T')),
+      signal: (name: string) => {
+        if (name === 'SIGCONT')
+          for (const reply of [errorFrame('ERROR', 'other', ''), ready('I')]) backend.onFrame(reply)
+      },
+      onFrame: (_: Frame) => {},
+    }
+    const query = async (sql: string) => (sql === 'execute waits' ? [['1', 'tuple', '1']] : [['1', '1']])
+    const server = { parser, admin: { query }, routines: new Map(), connect: () => backend, retire() {}, setTurn() {} }
+    const engine = new Engine(Object(server), 'db', { note() {}, suspect() {}, warn() {} })
+    const session = new Session(7, 'shop', 0, 'none')
+    const send = (request: Frame) => engine.receive(session, request.bytes).then(() => engine.settle(0, 0))
+    await send(opening('user', 'postgres', ...parameters))
+    const errors = () =>
+      session.output.flatMap((bytes) => (bytes[0] === 'E'.charCodeAt(0) ? noticeFields({ type: 'E', bytes }).C : []))
+    return { engine, session, starts, send, errors }
+  }
+
+  test.each([
+    ['statement_timeout', 'waiting', '57014', false],
+    ['lock_timeout', 'waiting', '55P03', false],
+    ['deadlock_timeout', 'waiting', '40P01', false],
+    ['transaction_timeout', 'waiting', '25P04', true],
+    ['idle_in_transaction_session_timeout', 'in a transaction', '25P03', true],
+    ['idle_session_timeout', 'idle', '57P05', true],
+  ])('answers a %s while %s with %s, and ends the session: %s', async (timeout, state, code, isEnded) => {
+    const { engine, session, send, errors } = await connected()
+    session.configure(timeout, '1s')
+    if (state !== 'idle') await send(frame('Q', 'begin'))
+    if (state === 'waiting') {
+      session.exchange.onSent([frame('Q', 'delete from t')])
+      session.wait = { kind: 'lock', sinceMs: 0, isChecked: false }
+    }
+    await engine.settle(999, 0)
+    expect(errors()).toEqual([])
+    await engine.settle(1_001, 0)
+    expect([errors(), session.isEnded]).toEqual([[code], isEnded])
+  })
+
+  test('tells its clients of a shutdown with 57P01', async () => {
+    const { engine, errors } = await connected()
+    await engine.shutDown()
+    expect(errors()).toEqual(['57P01'])
+  })
+
+  test("leads any user and database to the host's own, keeps timeouts from the server, and hides its process ID", async () => {
+    const given = { user: 'ada', database: 'other', lock_timeout: '5', options: '-c statement_timeout=9' }
+    const { starts, session } = await connected(...Object.entries(given).flat())
+    const sent = { user: 'ada', database: 'db', 'sim.lock_timeout': '5', options: '-c sim.statement_timeout=9' }
+    expect(starts).toEqual([sent, { ...sent, user: 'postgres' }])
+    expect(session.output[0]).toEqual(frame('K', 7, 0).bytes)
+  })
+
+  test('refuses a replication connection and an unsupported statement by name', async () => {
+    await expect(connected('replication', 'true')).rejects.toThrow('shop used a replication connection')
+    const { send } = await connected()
+    await expect(send(frame('Q', 'alter system reset all'))).rejects.toThrow('shop used ALTER SYSTEM')
+  })
 })
