@@ -1,8 +1,10 @@
 /** Changes to the users of a cluster with two nodes and three shards. */
+
 import { beforeEach, expect, test } from 'vitest'
 import { auditRoutes } from '#key-value-service/http/audit'
 import type { RouteContext } from '#key-value-service/http/route'
 import type { Query, Update } from '#key-value-service/operation'
+import { listingCommands } from '#key-value-service/redis/key-commands'
 import type { OutcomeCallback } from '#key-value-service/service'
 import { digestOf } from '#production/auth/token.node'
 import { UserCache } from '#production/auth/user-cache'
@@ -10,7 +12,7 @@ import { USER_ACTIONS } from '#production/auth/user-routes'
 import { type PendingOperation, UserSession } from '#production/auth/user-session'
 import { UserStore } from '#production/auth/user-store'
 import { UsersKeys } from '#production/auth/users-keys'
-import { HeldService, PromptService } from '../redis/redis-client.ts'
+import { HeldService, PromptService, RespClient } from '../redis/redis-client.ts'
 import { OPERATOR_TOKEN, ProtectedService, settled } from './protected-service.ts'
 
 const USERS = new UsersKeys(3)
@@ -174,4 +176,63 @@ test('a load of the users does not share the result of a load that began before 
   expect(ended).toEqual(['first'])
   held.settleAll()
   expect(ended).toEqual(['first', 'second', 'third'])
+})
+
+test('a session serves only its owner on a node that did not open it, in every shard', async () => {
+  const eve = await one.add('eve')
+  const [, body] = await one.ask('POST /sessions', token, {})
+  const { session } = body as { readonly session: number } // the route's shape
+  const put = async (key: string, as: string, serial: number) => {
+    const headers = { authorization: `Bearer ${as}`, session: `${session};serial=${serial};first-open=1` }
+    return (await other.send(`PUT /keys/${key}`, headers)).status
+  }
+  for (const key of KEYS) await statusOf(other, `GET /keys/${key}`, eve) // caches the current users
+  for (const key of [...KEYS, ...KEYS]) expect(await put(key, eve, 1)).toBe(410)
+  expect(await statusOf(other, `DELETE /sessions/${session}`, eve)).toBe(410)
+  expect([await put('a', token, 1), await put('a', eve, 2)]).toEqual([204, 410])
+})
+
+test('the old token of a user who was added again does not show the status', async () => {
+  await one.ask('DELETE /users/ada')
+  await one.add('ada')
+  expect(await statusOf(other, 'GET /cluster', token)).toBe(401)
+})
+
+test('a new permission applies at once on a node that has cached its absence', async () => {
+  const change = (grants: readonly object[]) => one.ask('POST /users/ada', OPERATOR_TOKEN, { grants })
+  await change([])
+  expect(await inAllShards('GET')).toEqual([403, 403, 403])
+  await change([{ right: 'read', prefix: '' }])
+  expect([await inAllShards('GET'), await inAllShards('PUT')]).toEqual([
+    [404, 404, 404],
+    [403, 403, 403],
+  ])
+})
+
+test('the rate limit for wrong tokens covers all connections of an address', async () => {
+  const replies = []
+  for (let port = 1; port <= 11; port++) {
+    const client = Object.assign(other.open(), { remote: `10.0.0.9:${port}` })
+    client.send('AUTH wrong\r\n')
+    await settled()
+    replies.push((await client.receive()).split(' ')[0])
+  }
+  expect(replies.slice(9)).toEqual(['-WRONGPASS', '-NOTDONE'])
+})
+
+test('a listing of certain shards runs with the permissions of its user', async () => {
+  const eve = await one.add('eve', 'own')
+  const scope = { shardsForKeys: () => [0], shardsForScan: () => [0], hasReplica: () => true }
+  const commands = { handlers: listingCommands(scope), facts: {} }
+  const client = new RespClient({}, one.forClients, { access: one.access, commands })
+  client.send(`AUTH ${eve}\r\nSCAN 0 MATCH own*\r\nKEYS own*\r\nSCAN 0\r\nKEYS *\r\nFLUSHALL\r\n`)
+  await settled()
+  expect((await client.receive()).match(/^[-+]\w+|^\*0/gm)).toEqual([
+    '+OK',
+    '*0',
+    '*0',
+    '-NOPERM',
+    '-NOPERM',
+    '-NOPERM',
+  ])
 })

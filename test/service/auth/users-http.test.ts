@@ -1,8 +1,12 @@
 /** Tests users and permissions over HTTP. */
+
 import { beforeEach, describe, expect, test } from 'vitest'
+import { ROUTES } from '#key-value-service/http/api'
+import { authenticate } from '#key-value-service/http/auth-middleware'
 import type { Query, Update } from '#key-value-service/operation'
 import type { OutcomeCallback } from '#key-value-service/service'
 import { toBinaryString } from '#key-value-service/store/binary-string'
+import { requiredRoleFor } from '#production/auth/route-policy'
 import { UsersKeys } from '#production/auth/users-keys'
 import { PromptService } from '../redis/redis-client.ts'
 import { OPERATOR_TOKEN, ProtectedService } from './protected-service.ts'
@@ -201,4 +205,67 @@ test('the error never advises removing an existing user, even while a shard is u
   const [status, body] = await partial.ask('PUT /users/ada', OPERATOR_TOKEN, { grants: [] })
   expect(JSON.stringify(body)).toContain('ada already exists')
   expect(status).toBe(412)
+})
+
+test('only the documented routes are open to anyone but the operator', () => {
+  const routes = Object.entries({ ...ROUTES, ...service.access.routes }).flatMap(([path, methods]) =>
+    Object.keys(methods).map((method) => `${method} ${path}`),
+  )
+  const others = ['/metrics', '/shards', '/slow', '/log', '/dashboard', '/dashboard/node'].map((path) => `GET ${path}`)
+  const all = [...routes, ...others, 'PUT /sessions/{id}', 'POST /shards/requests', 'POST /shards/orders']
+  const withRole = (role: string) =>
+    all
+      .filter((route) => requiredRoleFor(route) === role)
+      .sort()
+      .join(', ')
+  expect(['nobody', 'member', 'node', 'user'].map(withRole)).toEqual([
+    'GET /health, GET /openapi.json, GET /problems/{code}, GET /ready',
+    'GET /cluster, GET /cluster/nodes, GET /metrics',
+    'PUT /sessions/{id}',
+    'DELETE /keys/{key}, DELETE /sessions/{id}, GET /keys, GET /keys/{key}, GET /watch, POST /sessions, POST /transactions, PUT /keys/{key}',
+  ])
+})
+
+test.each([
+  ['PUT /keys/{key}', 'a peer', 'ada', 'ada'],
+  ['PUT /keys/{key}', 'a peer', 'wrong', 401],
+  ['PUT /keys/{key}', 'a peer', undefined, 'node'],
+  ['POST /restore', 'a peer', 'ada', 403],
+  ['PUT /sessions/{id}', 'a peer', 'ada', 'ada'],
+  ['PUT /sessions/{id}', 'a client', 'ada', 403],
+])('%s from %s with the token of %s results in %s', async (route, sender, name, expected) => {
+  const headers = name === undefined ? {} : { authorization: `Bearer ${name === 'ada' ? ada : name}` }
+  const options = { access: service.access, isPeerListener: sender === 'a peer' }
+  const enter = authenticate(options, { method: '', target: '', headers }, route)
+  const found = await new Promise((resolve) =>
+    typeof enter === 'function'
+      ? enter(
+          (user) => resolve(user.name),
+          ({ status }) => resolve(status),
+        )
+      : resolve(enter.status),
+  )
+  expect(found).toBe(expected)
+})
+
+test('the eleventh wrong token from an address gets 429, and a valid one still works', async () => {
+  const statuses = []
+  for (let count = 0; count < 11; count++) statuses.push(await statusOf('GET /cluster', 'wrong'))
+  expect([...statuses.slice(9), await statusOf('GET /cluster', ada)]).toEqual([401, 429, 200])
+})
+
+test('no kind of write lets a user change the users, in any shard or branch', async () => {
+  const eve = await service.add('eve', '')
+  const writes = [
+    { kind: 'set', value: '' },
+    { kind: 'append', value: '' },
+    { kind: 'increment' },
+    { kind: 'expire', atMs: 1 },
+    { kind: 'other', type: 'hash', changeBase64: '' },
+  ]
+  for (const write of writes) {
+    const steps = [{ ...write, key: 'quorum:users:{7}' }]
+    for (const body of [{ steps }, { steps: [], otherwise: steps }])
+      expect(await statusOf('POST /transactions', eve, body), write.kind).toBe(403)
+  }
 })

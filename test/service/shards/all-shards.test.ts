@@ -1,10 +1,14 @@
 /** Requests that cover all shards: how they are divided among the masters, and how the results are merged. */
+
 import { expect, test } from 'vitest'
 import type { HttpResponse } from '#key-value-service/http/message'
-import { json } from '#key-value-service/http/message'
+import { json, type PeerRequest } from '#key-value-service/http/message'
+import type { PeerClient } from '#key-value-service/http/peer-client'
+import { problem } from '#key-value-service/http/problem'
 import type { RouteContext } from '#key-value-service/http/route'
-import type { Outcome } from '#key-value-service/service'
+import type { Outcome, Service } from '#key-value-service/service'
 import type { ShardedBackups } from '#streams-and-shards/sharding/backup'
+import { forwardingRoutes, withForwarding } from '#streams-and-shards/sharding/forwarding.node'
 import { shardedRoutes } from '#streams-and-shards/sharding/http-routes'
 import { mergeOutcomes } from '#streams-and-shards/sharding/merge-results'
 import { PromptService } from '../redis/redis-client.ts'
@@ -96,4 +100,66 @@ test('a session opens in every shard, and is closed again if one of them fails',
   expect(opened.sent).toEqual([...'ab'].map((node) => `${node} PUT /sessions/${opened.body.session}`))
   const failed = await ask('POST /sessions', (request) => json({}, request.startsWith('b') ? 503 : 200))
   expect([failed.status, failed.sent[2]]).toEqual([503, expect.stringContaining('a DELETE /sessions/')])
+})
+
+test('an update of all shards fails if the condition fails in one of them', () => {
+  expect(mergeOutcomes(undefined, [count(2), { kind: 'absent' }])).toEqual({ kind: 'absent' })
+})
+
+test('closing a session fails if one of its shards does not confirm it', async () => {
+  const respond = (request: string) => (request.startsWith('b') ? json({}, 504) : json({ closed: 1 }))
+  const view = { id: 'z', members: [...'abz'], isUp: () => true }
+  const places = [...'ab'].map((node) => ({ wanted: [node], replicas: [`${node}.1`], leaving: [] }))
+  const routes = shardedRoutes({ ...view, places }, () => new PromptService(), {} as ShardedBackups)
+  const call = { key: bytes('1'), headers: {}, service: { others: { request: async (node: string) => respond(node) } } }
+  const response = await new Promise((resolve) =>
+    routes['/sessions/{id}']?.DELETE?.(call as unknown as RouteContext, resolve),
+  )
+  expect(response).toMatchObject({ status: 504 })
+})
+
+/** Returns a service that reports the same outcome for every operation. */
+function answering(outcome: Outcome): Service {
+  const settleNow = (_: unknown, settle: (outcome: Outcome) => void) => settle(outcome)
+  return Object.assign(new PromptService(), { update: settleNow, query: settleNow })
+}
+
+const MOVED = { kind: 'not done', reason: 'b has it', elsewhere: 'b' } as const
+
+test.each([
+  ['GET', '/keys/{key}'],
+  ['PUT', '/keys/{key}'],
+  ['DELETE', '/keys/{key}'],
+  ['POST', '/transactions'],
+] as const)(
+  '%s %s is forwarded if its key is on another node, and never after an uncertain outcome',
+  async (method, path) => {
+    const view = { id: 'a', members: [], places: [], isUp: () => true }
+    const handler = shardedRoutes(view, () => new PromptService(), {} as ShardedBackups)[path]?.[method]
+    const others = { forward: async (node: string) => json(node) }
+    const responseTo = (outcome: Outcome) => {
+      const call = { key: bytes('a'), query: '', headers: {}, body: bytes('{"steps":[]}') }
+      const service = Object.assign(answering(outcome), { others })
+      return new Promise((resolve) => handler?.({ ...call, service } as unknown as RouteContext, resolve))
+    }
+    expect(await responseTo(MOVED)).toEqual(json('b'))
+    expect(await responseTo({ kind: 'perhaps done', reason: 'no answer' })).toMatchObject({ status: 504 })
+  },
+)
+
+test('an operation of a worker reaches the node with its shard, and is uncertain if the response is lost', async () => {
+  const service = new PromptService()
+  let isLost = false
+  const request = async (_: string, { target, body }: PeerRequest) => {
+    const call = { body, service } as unknown as RouteContext // the route uses nothing else
+    const response = await new Promise((resolve) => forwardingRoutes[target]?.POST?.(call, resolve))
+    return isLost ? problem('uncertain', 'no answer') : response
+  }
+  const routed = withForwarding(answering(MOVED), { request } as unknown as PeerClient)
+  const increment = () =>
+    new Promise((resolve) => routed.update({ kind: 'increment', key: bytes('a'), by: 1n }, resolve))
+  expect(await increment()).toMatchObject({ kind: 'number' })
+  expect(await new Promise((resolve) => routed.query({ kind: 'size' }, resolve))).toEqual(count(1))
+  isLost = true
+  expect(await increment()).toMatchObject({ kind: 'perhaps done' })
 })

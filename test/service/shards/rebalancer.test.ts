@@ -1,12 +1,16 @@
 /** Shard moves and the removal of nodes. The shards' Raft groups are plain records, which the test changes. */
+
 import { expect, test } from 'vitest'
+import { json } from '#key-value-service/http/message'
 import type { PeerClient } from '#key-value-service/http/peer-client'
+import { PeerMultiplexer } from '#key-value-service/peers/multiplexer'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { sendMoveCommand } from '#streams-and-shards/sharding/move-commands'
 import { type NodeReport, PeerStatusPoller } from '#streams-and-shards/sharding/peer-status'
 import { type ObservedShard, Rebalancer } from '#streams-and-shards/sharding/rebalancer'
 import { findRemovalObstacle, shardsFullWithout } from '#streams-and-shards/sharding/removal-check'
 import { nodeOf, type Places, ShardMap } from '#streams-and-shards/sharding/shard-map'
+import { ShardedNode, type ShardedNodeOptions, type ShardReplica } from '#streams-and-shards/sharding/sharded-node'
 import { PromptService } from '../redis/redis-client.ts'
 
 /** Parses `abc abd`: one word for each shard, and one letter for each of its nodes. */
@@ -233,4 +237,53 @@ test('a peer counts as down once it is disconnected or silent, but its address s
   expect(poller.reportOf('b')).toEqual({ clients })
   await clock.advance(1_000)
   expect([poller.reportOf('b'), poller.addressOf('b')]).toEqual([undefined, clients])
+})
+
+/** Starts node a, whose disk has the shards `stored`. The nodes in `down` do not respond. */
+async function startNode(places: Places, stored: readonly number[], down = '') {
+  const clock = new VirtualClock()
+  const own = Object.assign(new PromptService(), { members: [...'abc'] })
+  await new ShardMap(
+    () => own,
+    () => {},
+  ).initialize(() => places)
+  const all = new Map<number, object>()
+  const started: string[] = []
+  const local = {
+    all,
+    scanDirectories: async () => new Map(stored.map((shard) => [shard, { shard, id: 'a.1' }])),
+    hasAnyStarted: async () => stored.length > 0,
+    startAll: async (wanted: readonly ShardReplica[], mustExist: boolean) => {
+      for (const each of wanted) {
+        started.push(`${mustExist ? 'open' : 'create'} ${each.shard}`)
+        all.set(each.shard, { ...each, replica: Object.assign(new PromptService(), { members: ['a.1'] }) })
+      }
+    },
+  }
+  const transport = Object.assign(new PeerMultiplexer(), { reaches: (node: string) => !down.includes(node) })
+  const others = { transport, request: async (host: string) => json({ clients: { host, port: 1 }, replicas: [] }) }
+  const options = { id: 'a', count: places.shards.length, clock, local, others, own: () => own }
+  const heartbeats = { clock, start: () => {} }
+  const node = new ShardedNode({ ...options, heartbeats, fail: expect.fail } as unknown as ShardedNodeOptions)
+  await Promise.all([node.start(), clock.advance(0)])
+  node.refreshServing()
+  return { node, started }
+}
+
+test('a new node creates its shards, but a node that has run never replaces a lost shard with an empty one', async () => {
+  const places = placesOf('a b a')
+  expect((await startNode(places, [])).started).toEqual(['create 0', 'create 2'])
+  expect((await startNode(places, [0])).started.sort()).toEqual(['open 0', 'open 2'])
+})
+
+test.each([
+  ['', 'MOVED 5 b:1'],
+  ['b', 'MOVED 5 c:1'],
+  ['bc', 'CLUSTERDOWN no running node has slot 5'],
+])('a replica that is leaving serves nothing, and with the nodes %j down the reply is %s', async (down, asRedis) => {
+  const { shards } = placesOf('abc abc')
+  const leaving = shards.map((place, shard) => ({ ...place, leaving: shard === 0 ? ['a.1'] : [] }))
+  const { node } = await startNode({ shards: leaving, leavingNodes: [] }, [0, 1], down)
+  expect([0, 1].map((shard) => node.find(shard) !== undefined)).toEqual([false, true])
+  expect(node.redirectFor(5)).toMatchObject({ kind: 'not done', asRedis })
 })

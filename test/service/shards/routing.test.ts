@@ -1,8 +1,10 @@
 /** Tests routing by hash slot, and the slot map that Redis Cluster clients receive. */
+
 import { describe, expect, test } from 'vitest'
 import { AdmissionController } from '#key-value-service/limits/admission-control'
-import type { Query, Update } from '#key-value-service/operation'
+import type { Query, Step, Transaction, Update } from '#key-value-service/operation'
 import type { Client, Handler } from '#key-value-service/redis/handler'
+import { type Outcome, PRINCIPAL, type RequestHeaders, SHARDS } from '#key-value-service/service'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Reply } from '#networking/resp/reply'
 import { clusterCommands, redisIdOf } from '#streams-and-shards/sharding/cluster-commands'
@@ -149,5 +151,98 @@ describe('CLUSTER replies as Redis does:', () => {
 
   test('INFO reports whether all slots are served', () => {
     expect(textIn(ask('info'))).toContain('cluster_state:ok\r\n')
+  })
+})
+
+describe('every part of a write decides its route:', () => {
+  const [tea, salt] = [bytes('tea'), bytes('salt')]
+  const guardOf = (key: Uint8Array) => ({ key, condition: { kind: 'absent' } }) as const
+  const [guard, step] = [guardOf(tea), { kind: 'get', key: tea } as const]
+  const full: Transaction = { guards: [guard], steps: [step], otherwise: [step] }
+  const strangers: readonly Step[] = [
+    { kind: 'get', key: salt },
+    { kind: 'delete', keys: [tea, tea, salt] },
+    { kind: 'size' },
+  ]
+  const routesOf = (transaction: Transaction) =>
+    [
+      { kind: 'transaction', ...transaction } as const,
+      { kind: 'batch', guards: [], transactions: [transaction] } as const,
+      { kind: 'batch', guards: [guard], transactions: [full, full, transaction] } as const,
+    ].flatMap((write) => [routeOf(write), routeOf({ kind: 'inSession', session: 1, serial: 1, firstOpen: 1, write })])
+
+  test.each(['steps', 'otherwise'] as const)('a step in `%s`, also in a batch and in a session', (branch) => {
+    const only = (each: Step) => ({ guards: [], steps: [], otherwise: [], [branch]: [each] })
+    expect(new Set([full, only(step)].flatMap(routesOf))).toEqual(new Set([slotOf(tea)]))
+    const mixed = strangers.flatMap((each) => [
+      { ...full, [branch]: [each] },
+      { ...full, [branch]: [step, each] },
+    ])
+    expect(new Set([...mixed, only({ kind: 'size' })].flatMap(routesOf))).toEqual(new Set(['several']))
+  })
+
+  test('a later guard of a transaction or a batch', () => {
+    const guards = [guard, guardOf(salt)]
+    const routes = [...routesOf({ ...full, guards }), routeOf({ kind: 'batch', guards, transactions: [full] })]
+    expect(new Set(routes)).toEqual(new Set(['several']))
+  })
+})
+
+describe('a node that has shards 0 and 1 of three, and is the master of shard 0,', () => {
+  /** Keys in different slots. The first two are in shard 0, and the others in shards 1 and 2. */
+  const [b, f, c, a] = [bytes('b'), bytes('f'), bytes('c'), bytes('a')]
+  const set = (key: Uint8Array) => ({ kind: 'set', key, value: key }) as const
+  const CROSSSLOT = { kind: 'not done', isFinal: true, asRedis: expect.stringMatching(/^CROSSSLOT/) }
+
+  function start() {
+    const stores = [new PromptService(), new PromptService()]
+    const redirectFor = (slot: number) => ({ kind: 'not done', reason: `${slot}` }) as const
+    const shards = { count: 3, find: (shard: number) => stores[shard], redirectFor, atTurnEnd: queueMicrotask }
+    const router = new ShardRouter({ ...shards, isResponsibleFor: (shard) => shard === 0 }, new AdmissionController())
+    const update = (write: Update, headers?: RequestHeaders) =>
+      new Promise<Outcome>((resolve) => router.update(write, resolve, headers))
+    return { stores, router, update }
+  }
+
+  test('stores its own keys, and redirects the others', async () => {
+    const { stores, update } = start()
+    const outcomes = await Promise.all([b, f, c, a].map((key) => update(set(key))))
+    expect(outcomes.at(-1)).toEqual({ kind: 'not done', reason: `${slotOf(a)}` })
+    expect(stores.map(({ status }) => status.keys?.count)).toEqual([2, 1])
+    expect(await update({ kind: 'delete', keys: [b, f] }), 'two slots of one shard').toMatchObject(CROSSSLOT)
+  })
+
+  test.each([
+    [undefined, { number: 2 }],
+    ['1', { number: 1 }],
+    ['0 1', { number: 3 }],
+    ['0 2', { kind: 'not done' }],
+  ])('counts the keys of the shards %s as %j', async (named, expected) => {
+    const { router, update } = start()
+    for (const key of [b, f, c]) await update(set(key))
+    const headers = named === undefined ? {} : { [SHARDS]: named }
+    expect(await new Promise((resolve) => router.query({ kind: 'size' }, resolve, headers))).toMatchObject(expected)
+    expect(await new Promise((resolve) => router.read({ kind: 'size' }, resolve, 0, headers))).toMatchObject(expected)
+  })
+
+  test('allows another slot only in the first guard of a user’s write, and only in the same shard', async () => {
+    const { update } = start()
+    const user = { [PRINCIPAL]: { name: 'ada', isOperator: false } }
+    const guardedBy = (...keys: Uint8Array[]): Update => ({
+      kind: 'batch',
+      guards: keys.map((key) => ({ key, condition: { kind: 'absent' } })),
+      transactions: [{ guards: [], steps: [set(b)], otherwise: [] }],
+    })
+    const rejected = [await update(guardedBy(f)), await update(guardedBy(c), user), await update(guardedBy(f, f), user)]
+    expect(rejected).toMatchObject([CROSSSLOT, CROSSSLOT, CROSSSLOT])
+    expect(await update(guardedBy(f), user)).toMatchObject({ kind: 'batch' })
+  })
+
+  test('passes the age that a read allows on to the shard', () => {
+    const { stores, router } = start()
+    const ages: unknown[] = []
+    for (const store of stores) store.read = (_query, _settle, ageMsMax) => void ages.push(ageMsMax)
+    for (const ageMsMax of [undefined, 5]) router.read({ kind: 'get', key: c }, () => {}, ageMsMax)
+    expect(ages).toEqual([undefined, 5])
   })
 })

@@ -134,3 +134,42 @@ test('a group read whose request is in flight reports its own outcome, which may
   node.service.held.pop()?.settle({ kind: 'perhaps done', reason: 'no answer in 5 s' })
   expect(await ada.settle()).toMatch(/^-UNCERTAIN/)
 })
+
+test('an entry that a group read takes just before its timeout is still delivered', async () => {
+  await ben.ask('XGROUP CREATE a g 0 MKSTREAM\r\nXADD a 5 x 1\r\n')
+  ada.send('XREADGROUP GROUP g ada BLOCK 500 STREAMS a >\r\n')
+  await ada.clock.advance(500)
+  expect(await ada.settle()).toBe(ENTRY)
+})
+
+test('a read whose empty result arrives after the timeout stops waiting', async () => {
+  ada.send('XREAD BLOCK 500 STREAMS a 0\r\n')
+  await ada.clock.advance(500)
+  expect(await ada.settle()).toBe('*-1\r\n')
+})
+
+test('an entry that arrives while the first read is in flight is not missed', async () => {
+  ada.send('XREAD BLOCK 0 STREAMS a $\r\n')
+  ben.send('XADD a 5 x 1\r\n')
+  expect(await ada.settle()).toBe(ENTRY)
+})
+
+test('a blocked client reads again when a snapshot replaces the store', async () => {
+  await ada.ask('XREAD BLOCK 0 STREAMS b a $ $\r\n')
+  node.waiting.onChanges({ revision: 9, changes: [], isAnew: true })
+  expect(node.service.held).toHaveLength(1)
+})
+
+test('one transaction wakes readers of any of its streams, every group, and as many consumers as it has entries', async () => {
+  await ben.ask('XGROUP CREATE a g 0 MKSTREAM\r\nXGROUP CREATE a h 0\r\n')
+  const reads = [
+    ...['g ada', 'g ben', 'h ada'].map((names) => `XREADGROUP GROUP ${names} COUNT 1 BLOCK 0 STREAMS a >`),
+    ...['a $', 'b a $ $'].map((streams) => `XREAD COUNT 1 BLOCK 0 STREAMS ${streams}`),
+  ]
+  const readers = reads.map((read) => ({ read, client: node.client() }))
+  for (const { read, client } of readers) await client.ask(`${read}\r\n`)
+  await ben.ask('MULTI\r\nSET c 1\r\nXADD a 5 x 1\r\nXADD a 6 x 1\r\nEXEC\r\n')
+  const ids = []
+  for (const { client } of readers) ids.push(/\d-0/.exec(await client.settle())?.[0])
+  expect(ids).toEqual(['5-0', '6-0', '5-0', '5-0', '5-0'])
+})

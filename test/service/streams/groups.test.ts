@@ -111,3 +111,6 @@ test.each([
   const reply = await ask(`XREADGROUP GROUP g ada STREAMS ${keys.join(' ')}${' >'.repeat(count)}`)
   expect([reply.startsWith('-ERR'), reply.match(/\d-\d/g)?.length ?? 0]).toEqual([each === 0, each])
 })
+
+test('the ID of a deleted entry is never used again', () =>
+  expectReplies(['XDEL s 3', ':1'], ['XSETID s 2', /^-ERR/], ['XADD s 3 f v', /^-ERR/]))

@@ -1,9 +1,13 @@
 /** Which certificate files a node accepts, and the message for each that it rejects. */
+
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { connect } from 'node:tls'
 import { afterAll, describe, expect, test } from 'vitest'
+import type { NodeConfig } from '#key-value-service/config/node-config'
 import { certificateOf } from '#networking/transport/tls.node'
 import type { TlsSettings } from '#networking/transport/tls-context.node'
 import {
@@ -13,7 +17,7 @@ import {
   sign,
 } from '#operations/deployment/certificate-authority.node'
 import { readFiles, verifyFiles } from '#production/tls/certificate-files.node'
-import { checkPeerCertificate } from '#production/tls/transports.node'
+import { checkPeerCertificate, tlsTransports } from '#production/tls/transports.node'
 import { CA, issue, KeyUsageFlags, LEAF } from './external-ca.ts'
 import { NODE, OWN, rejectionOf } from './rejection.ts'
 
@@ -116,3 +120,47 @@ const crlf = (text: string) => text.replaceAll('\n', '\r\n')
 
 const locked = (key: string) =>
   createPrivateKey(key).export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'secret' }).toString()
+
+test.each([
+  ['the dialled node', NODE, 'a', true],
+  ['another node than the dialled one', NODE, 'b', false],
+  ['a user', { ...NODE, kind: 'user' }, undefined, false],
+  ['a node of another cluster', { ...NODE, cluster: 'green' }, undefined, false],
+] as const)(
+  'whether the certificate of %s admits a peer is as documented',
+  async (_, identity, dialled, isAdmitted) => {
+    const certificate = certificateOf(new X509Certificate((await sign(authority, identity)).certificate))
+    expect(checkPeerCertificate(certificate, OWN, dialled) === undefined).toBe(isAdmitted)
+  },
+)
+
+test('a node requires a leaf certificate from its peers, and none from its clients', async ({ onTestFinished }) => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorum-tls-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  await saveSigned(folder, 'node', node, [authority.certificate])
+  const options = { cluster: 'blue', id: 'a', directory: folder } as NodeConfig // it uses nothing else
+  const { peers, clients, verifyPeer } = await tlsTransports(folder, options)
+  const greetings = []
+  for (const transport of [peers, clients]) {
+    const listener = await transport.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
+      connection.write(Buffer.from('hello'))
+      connection.end()
+      return { onBytes: () => {}, onClose: () => {} }
+    })
+    const socket = connect({ ...listener.address, ca: authority.certificate, checkServerIdentity: () => undefined })
+    greetings.push(await text(socket).catch(() => ''))
+    await listener.close()
+  }
+  expect(greetings).toEqual(['', 'hello'])
+  const shown = [node, await issue('a', { ...LEAF, isCa: true })].map((each) =>
+    certificateOf(new X509Certificate(each.certificate)),
+  )
+  expect([...shown, undefined].map((each) => verifyPeer?.(each, OWN, 'a') === undefined)).toEqual([true, false, false])
+})
+
+test('a certificate that lists only one of serverAuth and clientAuth is rejected', async () => {
+  for (const purpose of ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'])
+    expect(await rejectionOf(settingsWith(await issue('a', { ...LEAF, purposes: [purpose] })))).toContain(
+      'must allow both',
+    )
+})

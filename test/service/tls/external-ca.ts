@@ -24,6 +24,8 @@ export interface Profile {
   readonly isCa?: boolean
   readonly pathLength?: number
   readonly usages?: number
+  /** The object identifiers of the extended key usages. */
+  readonly purposes?: readonly string[]
   readonly uri?: string
   /** Days from now until it expires. */
   readonly untilDays?: number
@@ -37,7 +39,7 @@ export const LEAF: Profile = { uri: 'spiffe://blue/node/a' }
 
 /** Issues a certificate with this common name. */
 export async function issue(name: string, profile: Profile): Promise<Issued> {
-  const { by, isCa = false, pathLength, usages, uri, untilDays = 30 } = profile
+  const { by, isCa = false, pathLength, usages, purposes, uri, untilDays = 30 } = profile
   const keys = profile.keys ?? (await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']))
   const certificate = await x509.X509CertificateGenerator.create({
     subject: [{ CN: [name] }],
@@ -50,6 +52,7 @@ export async function issue(name: string, profile: Profile): Promise<Issued> {
     extensions: [
       new x509.BasicConstraintsExtension(isCa, pathLength, true),
       ...(usages === undefined ? [] : [new x509.KeyUsagesExtension(usages, true)]),
+      ...(purposes === undefined ? [] : [new x509.ExtendedKeyUsageExtension([...purposes])]),
       ...(uri === undefined ? [] : [new x509.SubjectAlternativeNameExtension([{ type: 'url', value: uri }])]),
     ],
   })

@@ -40,3 +40,15 @@ test('workers share all partitions, and a graceful shutdown hands its partitions
   await store.until(ben.running)
   expect(store.clock.pending, 'no timer is left to keep the process alive').toBe(0)
 })
+
+test('a lease expires after 5 s, and its former holder can neither renew nor release the next one', async () => {
+  const store = new LeasedStore()
+  const [ada, ben] = [store.leases('ada'), store.leases('ben')]
+  await ada.take(0)
+  await store.clock.advance(4_999)
+  expect(await ben.take(0)).toBe(false)
+  await store.clock.advance(1)
+  expect([await ben.take(0), await ada.renew(0)]).toEqual([true, false])
+  await ada.release(0)
+  expect(await store.owners()).toBe('0 ben')
+})

@@ -1,7 +1,10 @@
 /** What a worker does with the result of a module's `decide`. */
+
 import { expect, test } from 'vitest'
+import { VALUE_BYTES_MAX } from '#key-value-service/store'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { MemoryLog } from '#streams-and-shards/events/memory-log'
+import { skipDuplicates, writeCheckpoint } from '#streams-and-shards/workers/checkpoint'
 import { DeadLetterPolicy } from '#streams-and-shards/workers/dead-letter-policy'
 import { DeadLetterQueue } from '#streams-and-shards/workers/dead-letter-queue'
 import type { Effect } from '#streams-and-shards/workers/effect'
@@ -96,3 +99,43 @@ test.each(['0', '2 1', '3 1 4', '3 2 5 4', '3 2 12 5 4', '3 43 2 42 5 41 8 40'])
     expect(tags.map((_, partition) => `${groupPartition('orders', partition, tags.length).tag}`)).toEqual(tags)
   },
 )
+
+test('a retry keeps the events and changes of every parked event', async () => {
+  const store = new BillingStore()
+  const queue = new DeadLetterQueue(store, share)
+  for (const at of [1, 2]) write(store, await queue.add('ada', orderAt(at, 'ada'), 'failed'))
+  const event = { partition: 0, event: bytes('x') }
+  const change = { kind: 'increment', key: stateKey(share, 'ada'), by: 1n } as const
+  const instruction = { at: '3', sender: 'billing:retries', serial: 1, event: bytes('ada') }
+  const { events, changes } = await decideOnce(store, { ...NOTHING, events: [event], changes: [change] }, instruction)
+  expect([events, changes?.filter(({ kind }) => kind === 'increment')]).toEqual([
+    [event, event],
+    [change, change],
+  ])
+})
+
+test('an event that is too large for one record is parked with all of its bytes', async () => {
+  const store = new BillingStore()
+  const queue = new DeadLetterQueue(store, share)
+  const event = new Uint8Array(0.75 * VALUE_BYTES_MAX)
+  write(store, await queue.add('ada', { ...orderAt(1, 'ada'), event }, 'failed'))
+  expect((await queue.peek('ada', 1)).map((each) => each.event.length)).toEqual([event.length])
+})
+
+test('each partition of each group is a sender of its own, so equal serials are not taken for duplicates', async () => {
+  const [store, log] = [new BillingStore(), new MemoryLog()]
+  for (const each of [groupPartition('a', 0, 2), groupPartition('a', 1, 2), groupPartition('b', 0, 2)]) {
+    write(store, [putInOutbox(each, 1, { partition: 0, event: bytes('x') })])
+    await relay(store, log, each)
+  }
+  expect(new Set(log.events(0).map(({ sender }) => sender)).size).toBe(3)
+})
+
+test.each(['before', 'while'])('skipping duplicates leaves a checkpoint alone that moved %s it ran', async (when) => {
+  const store = new BillingStore()
+  const moveTo = (after: string) => write(store, [writeCheckpoint(share, { after, sent: 0, known: new Map() })])
+  moveTo(when === 'before' ? '9' : '1')
+  if (when === 'while') store.meanwhile = async () => moveTo('9')
+  await skipDuplicates(store, share, '1', '2')
+  expect(store.position.after).toBe('9')
+})

@@ -1,0 +1,96 @@
+/** What a node keeps of a request that it forwards, and what it reports if no response arrives. */
+import { createServer } from 'node:http'
+import { expect, onTestFinished, test } from 'vitest'
+import { empty, type PeerRequest, type RequestHead } from '#key-value-service/http/message'
+import { PeerClient, withoutPeerHeaders } from '#key-value-service/http/peer-client'
+import { httpFallback } from '#key-value-service/http/peer-client-http.node'
+import { VirtualClock } from '#message-passing/virtual-clock'
+import { contract, unary } from '#networking/rpc/contract'
+import { RpcServer } from '#networking/rpc/server'
+import { listenAt } from '#networking/transport/listener.node'
+import { bytes, map, string, struct, u32 } from '#serialization/schema'
+
+/** The headers without which a request would mean something else. */
+const CONDITIONS = ['if-match', 'if-none-match', 'session', 'cache-control', 'content-range', 'authorization']
+const WRITES = ['PUT', 'POST', 'DELETE']
+
+/** Returns a node whose peer connection leads back to itself. */
+function connectedNode() {
+  const clock = new VirtualClock()
+  const peers = new PeerClient(clock)
+  const connection = { unsentBytes: 0 }
+  peers.transport.attach(
+    {
+      connectionTo: () => connection,
+      versionOf: () => Infinity,
+      silentMs: () => 0,
+      send: (to, message) =>
+        void clock.schedule(0, () => message.kind === 'within' && peers.transport.receive(to, message)),
+    },
+    clock,
+  )
+  const statusOf = async (request: Omit<PeerRequest, 'target'>) => {
+    const [{ status }] = await Promise.all([
+      peers.request('b', { ...request, target: '/keys/a' }, 50),
+      clock.advance(100),
+    ])
+    return status
+  }
+  return { clock, peers, statusOf }
+}
+
+test.each([...CONDITIONS, 'headroom', 'shards'])('a forwarded request keeps the header %s', async (name) => {
+  const { peers, statusOf } = connectedNode()
+  const received: RequestHead[] = []
+  await peers.serve(
+    (head) => {
+      received.push(head)
+      return { kind: 'refused', response: empty(412) }
+    },
+    (error) => expect.fail(String(error)),
+  )
+  expect(await statusOf({ method: 'PUT', headers: { [name]: '1' } })).toBe(412)
+  expect(received).toMatchObject([{ headers: { [name]: '1', 'handed-on': 'yes' } }])
+})
+
+test('a node of an earlier release, which accepts no headers, gets no request that depends on one', async () => {
+  const { clock, peers, statusOf } = connectedNode()
+  const answer = unary(
+    struct({ method: string, target: string, body: bytes }),
+    struct({ status: u32, headers: map(string, string), body: bytes }),
+  )
+  await RpcServer.listen(
+    contract({ answer }),
+    { answer: async () => ({ status: 204, headers: new Map(), body: new Uint8Array(0) }) },
+    { transport: peers.transport, address: { host: '', port: 0 }, clock, onError: () => {} },
+  )
+  expect(await statusOf({ method: 'PUT', headers: { traceparent: '1' } })).toBe(204)
+  for (const name of CONDITIONS) expect(await statusOf({ method: 'PUT', headers: { [name]: '1' } }), name).toBe(503)
+})
+
+test('a forwarded write without a response is uncertain, and a read is not', async () => {
+  const { peers, statusOf } = connectedNode()
+  await peers.serve(
+    () => ({ kind: 'taken', bodyBytesMax: 0, finish: () => {} }),
+    () => {},
+  )
+  const statuses = []
+  for (const method of ['GET', ...WRITES]) statuses.push(await statusOf({ method }))
+  expect(statuses).toEqual([503, 504, 504, 504])
+})
+
+test('a write whose connection to the client port of another node breaks is uncertain, and a read is not', async () => {
+  const server = createServer(({ url, socket }, response) =>
+    url === '/cluster' ? response.end('{"id":"b"}') : socket.destroy(),
+  )
+  const listener = await listenAt(server, { host: '127.0.0.1', port: 0 })
+  onTestFinished(() => listener.close())
+  const ask = httpFallback(new Map([['b', listener.address]]))
+  const statusOf = async (method: string) =>
+    (await ask('b', { method, target: '/keys/a' }, { connection: 'close' }, 5_000))?.status
+  expect(await Promise.all(['GET', ...WRITES].map(statusOf))).toEqual([503, 504, 504, 504])
+})
+
+test.each(['handed-on', 'shards'])('the client port drops the header %s, even if it comes alone', (name) => {
+  expect(withoutPeerHeaders({ [name]: '1', session: '2' })).toEqual({ session: '2' })
+})
