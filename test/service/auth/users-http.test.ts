@@ -248,7 +248,7 @@ test.each([
   expect(found).toBe(expected)
 })
 
-test('the eleventh wrong token from an address gets 429, and a valid one still works', async () => {
+test('the eleventh wrong token from an address gets 429, and a valid one is still accepted', async () => {
   const statuses = []
   for (let count = 0; count < 11; count++) statuses.push(await statusOf('GET /cluster', 'wrong'))
   expect([...statuses.slice(9), await statusOf('GET /cluster', ada)]).toEqual([401, 429, 200])

@@ -110,10 +110,10 @@ test('closing a session fails if one of its shards does not confirm it', async (
   const respond = (request: string) => (request.startsWith('b') ? json({}, 504) : json({ closed: 1 }))
   const view = { id: 'z', members: [...'abz'], isUp: () => true }
   const places = [...'ab'].map((node) => ({ wanted: [node], replicas: [`${node}.1`], leaving: [] }))
-  const routes = shardedRoutes({ ...view, places }, () => new PromptService(), {} as ShardedBackups)
+  const routes = shardedRoutes({ ...view, places }, () => new PromptService(), {} as ShardedBackups) // no backup is taken
   const call = { key: bytes('1'), headers: {}, service: { others: { request: async (node: string) => respond(node) } } }
-  const response = await new Promise((resolve) =>
-    routes['/sessions/{id}']?.DELETE?.(call as unknown as RouteContext, resolve),
+  const response = await new Promise(
+    (resolve) => routes['/sessions/{id}']?.DELETE?.(call as unknown as RouteContext, resolve), // the route uses nothing else
   )
   expect(response).toMatchObject({ status: 504 })
 })
@@ -135,12 +135,12 @@ test.each([
   '%s %s is forwarded if its key is on another node, and never after an uncertain outcome',
   async (method, path) => {
     const view = { id: 'a', members: [], places: [], isUp: () => true }
-    const handler = shardedRoutes(view, () => new PromptService(), {} as ShardedBackups)[path]?.[method]
+    const handler = shardedRoutes(view, () => new PromptService(), {} as ShardedBackups)[path]?.[method] // no backup is taken
     const others = { forward: async (node: string) => json(node) }
     const responseTo = (outcome: Outcome) => {
       const call = { key: bytes('a'), query: '', headers: {}, body: bytes('{"steps":[]}') }
       const service = Object.assign(answering(outcome), { others })
-      return new Promise((resolve) => handler?.({ ...call, service } as unknown as RouteContext, resolve))
+      return new Promise((resolve) => handler?.({ ...call, service } as unknown as RouteContext, resolve)) // the route uses nothing else
     }
     expect(await responseTo(MOVED)).toEqual(json('b'))
     expect(await responseTo({ kind: 'perhaps done', reason: 'no answer' })).toMatchObject({ status: 504 })
@@ -155,7 +155,7 @@ test('an operation of a worker reaches the node with its shard, and is uncertain
     const response = await new Promise((resolve) => forwardingRoutes[target]?.POST?.(call, resolve))
     return isLost ? problem('uncertain', 'no answer') : response
   }
-  const routed = withForwarding(answering(MOVED), { request } as unknown as PeerClient)
+  const routed = withForwarding(answering(MOVED), { request } as unknown as PeerClient) // it uses no other method
   const increment = () =>
     new Promise((resolve) => routed.update({ kind: 'increment', key: bytes('a'), by: 1n }, resolve))
   expect(await increment()).toMatchObject({ kind: 'number' })

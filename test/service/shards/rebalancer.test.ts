@@ -264,6 +264,7 @@ async function startNode(places: Places, stored: readonly number[], down = '') {
   const others = { transport, request: async (host: string) => json({ clients: { host, port: 1 }, replicas: [] }) }
   const options = { id: 'a', count: places.shards.length, clock, local, others, own: () => own }
   const heartbeats = { clock, start: () => {} }
+  // The fakes have the members that a start uses.
   const node = new ShardedNode({ ...options, heartbeats, fail: expect.fail } as unknown as ShardedNodeOptions)
   await Promise.all([node.start(), clock.advance(0)])
   node.refreshServing()

@@ -8,10 +8,12 @@ import type { EventLog } from '#streams-and-shards/events/event-log'
 import { MemoryLog } from '#streams-and-shards/events/memory-log'
 import { StreamLog } from '#streams-and-shards/events/stream-log'
 import { changeCodec } from '#streams-and-shards/stream/format'
+import { appendTo } from '#streams-and-shards/stream/operations'
 import { STREAM, stream } from '#streams-and-shards/stream/value'
 import { ATTEMPTS_MAX, type OnDeadLetter, redriveDeadLetters } from '#streams-and-shards/workers/dead-letter-policy'
 import { DeadLetterQueue } from '#streams-and-shards/workers/dead-letter-queue'
 import type { EventHandler } from '#streams-and-shards/workers/effect'
+import { stateKey } from '#streams-and-shards/workers/group-partition'
 import { validateOutgoing } from '#streams-and-shards/workers/outbox'
 import { type Pipeline, partitionActor, RESTART_FOREVER } from '#streams-and-shards/workers/partition-actor'
 import { TypedEvents } from '#streams-and-shards/workers/typed-events'
@@ -201,4 +203,13 @@ describe('a partition actor', () => {
     await runActor(store, log, decide(), { keyOf: keyOfAll })
     expect([await store.own('ada'), await parkedIn(store, name)]).toEqual(['1 ', ''])
   })
+})
+
+test('an event whose change to a stream is rejected is reported as applied in part, and is not retried', async () => {
+  const store = new LeasedStore() // it has no streams
+  const append = appendTo(stateKey(share, 'receipts'), { customer: 'ada' })
+  const partial: EventHandler = async (event, lookAt) => ({ ...(await decide()(event, lookAt)), changes: [append] })
+  const failures = await runActor(store, await logOf('ada'), partial)
+  expect(failures.map(({ error }) => `${error}`)).toEqual([expect.stringContaining('was applied only in part')])
+  expect([await store.own('ada'), await parkedIn(store)]).toEqual(['1 ', ''])
 })
