@@ -107,3 +107,12 @@ test('merged saves produce the same state as the individual saves', () => {
     expect(last && savedAfter(undefined, mergeSaves(saves, last))).toEqual(oneByOne)
   })
 })
+
+test('a snapshot commits the proposals of its term that it covers, and leaves older ones that it covers unknown', () => {
+  const proposals = new Proposals()
+  const reported: string[] = []
+  for (const term of [1, 2, 3])
+    proposals.add(term, 5, 2, ({ kind }, place) => reported.push(`${term}.${place} ${kind}`))
+  proposals.onSnapshot(5, 2)
+  expect(reported).toEqual(['1.0 unknown', '1.1 replaced', '2.0 committed'])
+})

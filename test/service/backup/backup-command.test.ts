@@ -48,7 +48,7 @@ test('a download that breaks off starts over, without the bytes of the first att
   expect(console.error).not.toHaveBeenCalledWith(expect.stringContaining('warning'))
 })
 
-test('a backup is synced before it replaces the file', async () => {
+test('a backup is synced before it replaces the file, and its directory afterwards', async () => {
   const handle = await open(file)
   await handle.close()
   const seen: string[] = []
@@ -57,6 +57,7 @@ test('a backup is synced before it replaces the file', async () => {
   )
   await backUp(nodes, file)
   expect(seen[0]).toBe('older')
+  if (process.platform !== 'win32') expect(seen).toEqual(['older', backup.toString()])
 })
 
 test('a backup deletes the temporary file of a killed run, and no other file', async () => {
@@ -93,4 +94,12 @@ test('a backup through a symbolic link replaces the target, and makes it private
   expect(await readFile(at('tuesday'))).toEqual(backup)
   expect((await lstat(at('latest'))).isSymbolicLink()).toBe(true)
   expect((await readdir(directory)).sort()).toEqual(['latest', 'monday', 'tuesday'])
+})
+
+test('the file stays as it is if the new backup cannot be synced', async () => {
+  const handle = await open(file)
+  await handle.close()
+  vi.spyOn(Object.getPrototypeOf(handle), 'sync').mockRejectedValue(new Error('ENOSPC'))
+  await expect(backUp(nodes, file)).rejects.toThrow("can't be written: ENOSPC")
+  expect([await readdir(directory), await readFile(file, 'utf8')]).toEqual([['monday'], 'older'])
 })

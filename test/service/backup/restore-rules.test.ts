@@ -1,10 +1,14 @@
 /** What `kv restore` promises. The cluster is a bare store behind the HTTP API, with a fixed clock. */
-import { rmSync, writeFileSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { Store } from '#key-value-service/store'
 import { encodeBackup } from '#key-value-service/store/backup'
+import { snapshotChunks } from '#key-value-service/store/snapshot'
 import { AdminClient } from '#operations/admin/admin-client.node'
 import { restoreFromFile } from '#operations/backup/backup.node'
+import { requireQuotaFor } from '#operations/backup/restore.node'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { HttpClient, textOf } from '../http/http-client.ts'
 import { StreamingNode } from '../streams/streaming-client.ts'
@@ -139,4 +143,85 @@ test.each([
   const node = new StreamingNode()
   await expect(restore(node, { transactionMax: { keys: 128, bytes: 20_000 } })).rejects.toThrow(reason)
   expect(await ask(node, 'DBSIZE')).toBe(':0')
+})
+
+test('a restore that is resumed with a larger quota sets the TTLs that the first run had put off', async () => {
+  await saveBackupOf(...DATA)
+  const node = new StreamingNode()
+  const untilValuesAreWritten = async () => (await ask(node, 'EXISTS a')) === ':0'
+  await expect(restore(node, { quotaBytes: 30_000 }, untilValuesAreWritten)).rejects.toThrow('run the command again')
+  await restore(node)
+  expect(await ask(node, ...QUESTIONS)).toBe(RESTORED)
+})
+
+test('a resumed restore deletes its marker, even if one transaction writes the rest', async () => {
+  await saveBackupOf('SET a 1', 'SET b 1')
+  const node = new StreamingNode()
+  await expect(restore(node, { shards: 2 }, async (count) => count < 2)).rejects.toThrow()
+  await restore(node)
+  expect(await ask(node, 'EXISTS quorum:restore', 'DBSIZE')).toBe(':0 :2')
+})
+
+test('a restore is not resumed over a stream that a client has extended', async () => {
+  await saveBackupOf('XADD orders 1 seat 5')
+  const node = new StreamingNode()
+  await restore(node)
+  const hash = createHash('sha256').update(readFileSync(file)).digest('hex')
+  await ask(node, `SET quorum:restore ${hash}`, 'XADD orders 2 seat 6')
+  await expect(restore(node)).rejects.toThrow('another client wrote "orders"')
+})
+
+test('a restore of more keys than fit in a transaction has a marker, and writes every key with its TTL', async () => {
+  await saveBackupOf(...Array.from('abcde', (key) => `SET ${key} ${key} EX 200`))
+  const [node, status] = [new StreamingNode(), { transactionMax: { keys: 3, bytes: 100 }, quotaBytes: 1_000 }]
+  await expect(restore(node, status, async (count) => count < 3)).rejects.toThrow()
+  expect(await ask(node, 'DBSIZE'), 'two keys and the marker').toBe(':3')
+  await restore(node, status)
+  expect(await ask(node, ...Array.from('abcde', (key) => `EXPIRETIME ${key}`), 'DBSIZE')).toBe(`${':200 '.repeat(5)}:5`)
+})
+
+test('a restore continues above the highest revision of any shard', async () => {
+  const shards = [5, 9, 7].flatMap((revision) => {
+    const store = new Store()
+    store.add(1, revision, [])
+    return [...snapshotChunks(store)]
+  })
+  writeFileSync(file, Buffer.concat([...encodeBackup(shards)]))
+  const ask = vi.fn(async (_path: string, _init?: RequestInit) => Response.json({ keys: [], revision: 1 }))
+  await restoreFromFile({ ask }, file)
+  expect(ask.mock.calls.find(([path]) => path === '/restore')?.[1]?.body).toBe('{"above":9}')
+})
+
+test.each(['unknown type', 'too long'])(
+  'a restore uses the headroom, and fails if a step is refused as %s',
+  async (refused) => {
+    await saveBackupOf('SET a 1')
+    const response = { keys: [], session: 1, held: true, answers: [null, { refused }] }
+    const ask = vi.fn(async (_path: string, _init?: RequestInit) => Response.json(response))
+    await expect(restoreFromFile({ ask }, file)).rejects.toThrow('the restore failed')
+    expect(ask.mock.lastCall?.[1]?.headers).toMatchObject({ headroom: 'true' })
+  },
+)
+
+test.each([1, 4])('a backup fits %i shards up to their quota, their headroom and one more write each', (shards) => {
+  const largest = { key: new Uint8Array(1), value: new Uint8Array(35) }
+  const limit = shards * ((16 + 1 + 10) * 2 ** 20 + 100) + 128
+  const check = (usedBytes: number) => () =>
+    requireQuotaFor(
+      { keys: 9, revision: 1, hasMarker: false, usedBytes, expiryBytes: 128, largest },
+      { shards, quotaBytes: 16 * 2 ** 20 },
+      'monday',
+    )
+  expect(check(limit - 1)).not.toThrow()
+  expect(check(limit)).toThrow('nothing was restored')
+})
+
+test('a restore writes its largest batch after the other values, and the TTLs last if space is short', async () => {
+  await saveBackupOf('SET a 1 EX 200', 'SET b 12345', 'SET c 1', 'XADD orders 1 seat 5')
+  const [node, seen] = [new StreamingNode(), new Set<string>()]
+  await restore(node, { quotaBytes: 2_000 }, async () => {
+    seen.add(await ask(node, 'EXISTS orders', 'EXISTS b', 'EXPIRETIME a'))
+    return true
+  })
+  expect([...seen]).toEqual([':0 :0 :-2', ':1 :0 :-2', ':1 :1 :-1', ':1 :1 :200'])
 })

@@ -142,3 +142,10 @@ test('when fault injection fills a disk, other folders on that disk are full too
   await later.create('1.wal')
   await expect(later.append('1.wal', fromText('there is none'))).rejects.toThrow('ENOSPC')
 })
+
+test('a node does not start on a disk that reports that it is full only at the sync', async () => {
+  const folders = new SimulatedFolders().open(async (operation) => {
+    if (operation === 'sync') throw systemError('ENOSPC')
+  })
+  await expect(requireDiskSpace(folders, 1)).rejects.toSatisfy(isDiskFull)
+})

@@ -1,5 +1,5 @@
 /** What a compacted log has on its disk, whenever the power fails. */
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Save } from '#raft/core/effects'
 import { CompactingStorage } from '#raft/disk/compacting-storage'
@@ -107,4 +107,65 @@ test.each([
   })
   await draft.append(new Uint8Array(2 ** 20)).catch(({ code }) => events.push(code))
   expect(events).toEqual(expected)
+})
+
+const MIB = 2 ** 20
+
+test.each([[[9]], [[MIB]], [[MIB, 9]]])(
+  'a snapshot with chunks of %j bytes survives a power failure as soon as it is finished',
+  async (lengths) => {
+    const [folders, clock] = [new SimulatedFolders(), new VirtualClock()]
+    const writing = createDraft(folders.disk('log-2').open(syncsTaking(clock, 1)), START, {
+      freeBytes: async () => Infinity,
+      onFinished: () => folders.crash(() => 0),
+      onFailed: async () => {},
+    }).then(async (draft) => {
+      for (const length of lengths) await draft.append(new Uint8Array(length))
+      return draft.finish()
+    })
+    await clock.advance(10)
+    expect(await folders.disk('log-2').open().length('snapshot')).toBe((await writing).length)
+  },
+)
+
+test.each([[[MIB]], [[MIB, MIB]]])(
+  'a snapshot with chunks of %j bytes is abandoned if its first sync fails, although later ones succeed',
+  async (lengths) => {
+    const disk = new SimulatedFolders().disk('log-2').open()
+    const sync = vi.fn(async () => {}).mockRejectedValueOnce(new Error('EIO'))
+    const [onFinished, onFailed] = [vi.fn(), vi.fn()]
+    const options = { freeBytes: async () => Infinity, onFinished, onFailed }
+    const draft = await createDraft(Object.assign(disk, { sync, append: async () => {} }), START, options)
+    const write = async () => {
+      for (const length of lengths) await draft.append(new Uint8Array(length))
+      await draft.finish()
+    }
+    await expect(write()).rejects.toThrow('EIO')
+    expect([onFinished.mock.calls.length, onFailed.mock.calls.length]).toEqual([0, 1])
+  },
+)
+
+test('compaction keeps every entry after the snapshot, even if they are copied in several batches', async () => {
+  const { folders, clock, storage } = await withSnapshot('ab', 'ab')
+  const lengths = [1, MIB, 2, 3]
+  const entries = lengths.map((length) => ({ term: 1, command: new Uint8Array(length) }))
+  storage.save(saveOf(1, 1, '', { start: START, entries }), () => {})
+  await clock.advance(20)
+  const { saved } = await CompactingStorage.open(folders.open(), { onFatal })
+  expect([saved?.start, saved?.log.entries.map(({ command }) => command?.length)]).toEqual([START, lengths])
+})
+
+test.each([1, 2, 3, 4])("a node stops without acknowledging a leader's snapshot if sync %i fails", async (failing) => {
+  const [folders, events] = [new SimulatedFolders(), new Set<string>()]
+  let syncs = -Infinity
+  const wait = async (operation: string) => {
+    if (operation.startsWith('sync') && ++syncs === failing) throw new Error('EIO')
+  }
+  const storage = await CompactingStorage.open(folders.open(wait), { onFatal: () => events.add('stopped') })
+  const draft = await storage.draft(LEADERS)
+  await writeSnapshot(draft, [])
+  syncs = 0
+  storage.save(saveOf(2, 1, '', { start: LEADERS }), () => events.add('acknowledged'))
+  await new Promise(setImmediate)
+  expect([...events]).toEqual(['stopped'])
 })

@@ -90,3 +90,65 @@ test('only writes of up to 256 KiB are synced on the main thread, and on a slow 
   tookMs = 10
   expect([await blockingIn(65), await blockingIn(1), await blockingIn(64)]).toEqual([1, 1, 0])
 })
+
+test('a file whose first sync fails is emptied, and a second sync fails too', async () => {
+  const disk = await logWith('1.wal')
+  vi.mocked(fileHandle.datasync).mockRejectedValueOnce(new Error('EIO'))
+  for (const _ of ['at first', 'again']) await expect(disk.sync('1.wal')).rejects.toThrow('EIO')
+  expect(stored('1.wal').length).toBe(0)
+})
+
+test('a failed sync after a truncation removes the bytes that replaced synced ones', async () => {
+  const disk = await logWith('1.wal')
+  await disk.sync('1.wal')
+  await disk.truncate('1.wal', 1)
+  await disk.append('1.wal', Uint8Array.of(8, 9))
+  vi.mocked(fileHandle.datasync).mockRejectedValueOnce(new Error('EIO'))
+  await expect(disk.sync('1.wal')).rejects.toThrow('EIO')
+  expect([...stored('1.wal')]).toEqual([1])
+})
+
+/** Simulates a disk that stores one byte per write, and has room for files of `room` bytes. */
+function limitWrites(room: number): void {
+  const { writeSync } = fs
+  const write = (file: number, bytes: Uint8Array, offset: number, _: number, at: number) => {
+    if (at >= room) throw new Error('ENOSPC')
+    return writeSync(file, bytes, offset, 1, at)
+  }
+  vi.spyOn(fs, 'writeSync').mockImplementation(write as typeof writeSync) // the log uses only this overload
+  syncBuiltinESMExports()
+}
+
+test('an almost full disk stores a record that fits, and rejects one that fits only in part', async () => {
+  limitWrites(4)
+  const disk = await logWith('1.wal')
+  await disk.sync('1.wal')
+  expect([...stored('1.wal')]).toEqual([1, 2, 3])
+  await expect(disk.append('1.wal', Uint8Array.of(4, 5))).rejects.toThrow('ENOSPC')
+  expect([...stored('1.wal')]).toEqual([1, 2, 3])
+})
+
+test('a restarted node rewrites all of a long segment before it syncs it', async () => {
+  const disk = await folders.open('log')
+  fs.writeFileSync(join(folder, 'log/1.wal'), new Uint8Array(2 ** 20 + 1))
+  const write = vi.spyOn(fileHandle, 'write')
+  vi.mocked(fileHandle.datasync).mockImplementation(async () => expect(write).toHaveBeenCalledTimes(2))
+  await disk.sync('1.wal')
+  expect(fileHandle.datasync).toHaveBeenCalledOnce()
+})
+
+test('a failed sync of a directory is reported, when the directory is opened and later', async () => {
+  const disk = await folders.open('log')
+  vi.mocked(fileHandle.sync).mockRejectedValue(Object.assign(new Error('EIO'), { code: 'EIO' }))
+  await expect(disk.syncDirectory()).rejects.toThrow('EIO')
+  await expect(folders.open('log'), 'an earlier process may not have synced its name').rejects.toThrow('EIO')
+})
+
+test('a failed sync on the main thread is reported', async () => {
+  const [strategy, handle] = [new FsyncStrategy(() => 0), Object.create(fileHandle, { fd: { value: -1 } })]
+  for (let sync = 0; sync < 64; sync++) await strategy.sync(handle)
+  vi.mocked(fs.fdatasyncSync).mockImplementation(() => {
+    throw new Error('EIO')
+  })
+  await expect(strategy.sync(handle)).rejects.toThrow('EIO')
+})

@@ -1,5 +1,18 @@
 /** Which node a data directory belongs to, and the errors that a node reports if it cannot use one. */
-import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
+import {
+  chmod,
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  readlink,
+  rename,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
@@ -18,8 +31,8 @@ beforeEach(async () => {
 afterEach(() => rm(join(path, '..'), { recursive: true }))
 
 /** Creates the directory in the state in which a node leaves it after its first run. */
-async function createUsedDirectory(): Promise<void> {
-  const directory = await openDataDirectory(path, defaults)
+async function createUsedDirectory(options = defaults): Promise<void> {
+  const directory = await openDataDirectory(path, options)
   await writeFile(join(directory.logPath, '1.wal'), 'an entry')
   await directory.close()
 }
@@ -62,6 +75,7 @@ test('a directory has its own ID, and persists the IDs of the other members’ d
     ['b', 'another'],
   ])
   await Promise.all([first.storageIdentity.write(new Map([['a', directory]])), first.storageIdentity.write(known)])
+  expect(readFileSync(join(path, 'cluster.json'), 'utf8'), 'written when the call resolves').toContain('another')
   await first.close()
   const again = await openDataDirectory(path, defaults)
   expect([again.storageIdentity.directory, again.storageIdentity.directories]).toEqual([directory, known])
@@ -124,7 +138,7 @@ test('files left by a crash during the first start do not block the next start',
 })
 
 describe('a directory is rejected and left unchanged', () => {
-  beforeEach(createUsedDirectory)
+  beforeEach(() => createUsedDirectory())
 
   test('when it belongs to another cluster, node or set of members', async () => {
     expect(await refused({ ...defaults, cluster: 'red' })).toBe(
@@ -237,9 +251,10 @@ describe('permissions', () => {
   test('other users lose access to an existing log, and the directory keeps the mode it was given', async (context) => {
     notOnWindows(context, 'has no file modes')
     await createUsedDirectory()
-    for (const name of ['.', 'log']) await chmod(join(path, name), 0o755)
+    await mkdir(join(path, 'log-9'))
+    for (const name of ['.', 'log', 'log-9']) await chmod(join(path, name), 0o755)
     await (await openDataDirectory(path, defaults)).close()
-    expect([await modeOf('.'), await modeOf('log')]).toEqual(['755', '750'])
+    expect([await modeOf('.'), await modeOf('log'), await modeOf('log-9')]).toEqual(['755', '750', '750'])
   })
 })
 
@@ -265,4 +280,34 @@ describe('when a flag or a variable overrides the directory in the settings file
     await createUsedDirectory()
     await expect(open(defaults)).resolves.toBeUndefined()
   })
+})
+
+test('a directory with shards has format 2, and keeps its numbers of shards and replicas', async () => {
+  await createUsedDirectory({ ...defaults, shards: 4, copies: 3 })
+  expect(await readFile(join(path, 'cluster.json'), 'utf8')).toContain('"format": 2')
+  for (const other of [{ shards: 1 }, { shards: 8 }, { copies: 1 }, { copies: 5 }])
+    expect(await refused({ ...defaults, ...other })).toMatch(/^OTHER_SHARDS/)
+  const again = await openDataDirectory(path, defaults)
+  await again.close()
+  expect(again.identity).toMatchObject({ shards: 4, copies: 3 })
+})
+
+test('a directory whose log is compacted still belongs to its node, and needs its cluster.json', async () => {
+  await createUsedDirectory()
+  await rename(join(path, 'log'), join(path, 'log-9'))
+  expect(await refused({ ...defaults, id: 'b' })).toMatch(/^OTHER_NODE/)
+  await rm(join(path, 'cluster.json'))
+  expect(await refused()).toMatch(/^LOST/)
+})
+
+test('a directory is in use while its holder runs, and free if only the pid has been reused', async (context) => {
+  notOnWindows(context, 'uses a regular file as the lock')
+  const first = await openDataDirectory(path, defaults)
+  expect(await refused()).toBe(`IN_USE: DIR is used by process ${process.pid}`)
+  const holder = await readlink(join(path, 'lock'))
+  await first.close()
+  await symlink(`${process.pid}-0`, join(path, 'lock'))
+  const second = await openDataDirectory(path, defaults)
+  expect(await readlink(join(path, 'lock'))).toBe(holder)
+  await second.close()
 })

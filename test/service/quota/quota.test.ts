@@ -268,3 +268,14 @@ test('the client library reports 507 as a definite failure that it does not retr
   expect(() => checkResponse({ status: 507, headers: {}, body: new Uint8Array(0) })).toThrow(QuotaExceeded)
   expect([new QuotaExceeded().mayHaveHappened, isTransient(new QuotaExceeded())]).toEqual([false, false])
 })
+
+test('the limit of a node that is still joining counts, because it stores all of the data too', async () => {
+  const cluster = await ConfiguredCluster.start([LARGE, LARGE, LARGE])
+  cluster.setups.set('d', SMALL)
+  const { adapt } = cluster.service
+  cluster.service.adapt = (options) => ({ ...adapt(options), storage: { saved: undefined, save() {} } }) // a stalled disk
+  cluster.service.join('d')
+  await cluster.outcomeOf((settle) => cluster.leader.changeMembers({ kind: 'add', id: 'd', address: 'd:7000' }, settle))
+  await cluster.pass()
+  expect(cluster.leader.status).toMatchObject({ learners: ['d'], storage: [{ quotaBytes: QUOTA }] })
+})

@@ -1,11 +1,14 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { AdmissionController } from '#key-value-service/limits/admission-control'
+import type { Peers } from '#key-value-service/peers/peers'
 import {
   batchesOf,
+  LeaderRouter,
   PendingRequests,
   type ProposedRequest,
   settleTimedOut,
 } from '#key-value-service/replica/pending-requests'
+import type { RaftState } from '#raft/core/state'
 
 const FIRST = 100
 const key = Uint8Array.of(7)
@@ -162,4 +165,14 @@ test.each<[string, () => void]>([
   expect(format(requests.take(route))).toBe('101:1')
   requests.applied(101)
   expect(admission.bytes).toBe(0)
+})
+
+test('the route changes with the leader, the term or the connection, and with nothing else', () => {
+  let connection = {}
+  const router = new LeaderRouter({ freeConnectionTo: () => connection } as unknown as Peers) // it asks nothing else
+  const find = (term: number, leader: string) => router.find({ id: 'a', term } as RaftState, leader) // nor reads more
+  const routes = [find(1, 'b'), find(1, 'b'), find(2, 'b'), find(2, 'c')]
+  connection = {}
+  routes.push(find(2, 'c'))
+  expect(routes.map((route) => routes.indexOf(route))).toEqual([0, 0, 2, 3, 4])
 })

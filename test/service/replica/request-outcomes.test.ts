@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { Outcome } from '#key-value-service/service'
 import { fromText } from '../../07-key-value-service/store-bytes.ts'
 import { increment, set, transaction } from '../../07-key-value-service/store-fixture.ts'
-import { ConfiguredCluster } from '../configured-cluster.ts'
+import { ConfiguredCluster, NODES } from '../configured-cluster.ts'
 import { times } from '../redis/conversation.ts'
 
 const key = fromText('n')
@@ -30,4 +30,38 @@ test('a node that stops reports a forwarded write as unknown, and its other requ
   follower.read({ kind: 'get', key }, settle('read'))
   void follower.stop()
   expect(outcomes).toEqual({ forwarded: 'perhaps done', unsent: 'not done', read: 'not done' })
+})
+
+test('a forwarded write that arrives when its leader leads again is not applied a second time', async () => {
+  const cluster = await ConfiguredCluster.start([])
+  const first = cluster.leader.status.id
+  const [second = '', origin = ''] = NODES.filter((id) => id !== first)
+  await cluster.update(increment('n'), origin)
+  cluster.world.network.partitionOneWay([origin], [first])
+  cluster.node(origin).update(increment('n'), () => {})
+  for (const to of [second, first]) {
+    await cluster.pass(10)
+    void cluster.leader.handOver(to)
+    await cluster.pass(50)
+    expect(cluster.leader.status.id).toBe(to)
+  }
+  cluster.world.network.repair()
+  await cluster.pass()
+  expect(await cluster.read({ kind: 'get', key })).toMatchObject({ value: fromText('2') })
+})
+
+test('forwarded writes, and reads of a key that is due to expire, wait for the end of a backup’s pause', async () => {
+  const cluster = await ConfiguredCluster.start([])
+  const follower = cluster.service.running.find((node) => node !== cluster.leader) ?? expect.fail('no follower')
+  await cluster.update(set('n', '1', { expiresAfterMs: 300 }))
+  const paused = cluster.leader.writePause.begin() ?? expect.fail('no leader')
+  await cluster.pass(200)
+  const outcomes: Outcome['kind'][] = []
+  follower.read({ kind: 'get', key }, ({ kind }) => outcomes.push(kind))
+  await cluster.pass(10)
+  follower.update(set('m', '1'), ({ kind }) => outcomes.push(kind))
+  await cluster.pass(100)
+  expect([outcomes.length, paused.resume()]).toEqual([0, true])
+  await cluster.pass(100)
+  expect(outcomes).toEqual(['absent', 'done'])
 })

@@ -1,7 +1,8 @@
 /** Which commands may enter the log while the members run different releases. */
 import { expect, test } from 'vitest'
-import type { LogCommand } from '#key-value-service/operation'
+import type { Change, LogCommand } from '#key-value-service/operation'
 import { ClusterVersionGate, type ClusterVersionGateOptions, versionOf } from '#key-value-service/replica/version-gate'
+import { MOVE_TYPE } from '#key-value-service/store/move'
 
 /** The gate of node a, which reads version 7. Node b is a voter, and node c is a learner. */
 function gateWith(versions: Readonly<Record<string, number>>, commandVersion = 2) {
@@ -59,4 +60,41 @@ test('a new command counts wherever it is nested', () => {
     { kind: 'inSession', session: 1, serial: 1, firstOpen: 1, write: typed },
   ]
   expect(commands.map(versionOf)).toEqual([7, 7, 7, 7, 7])
+})
+
+const key = new Uint8Array(1)
+
+test.each<[number, Change]>([
+  [1, { kind: 'set', key, value: key, condition: { kind: 'absent' } }],
+  [2, { kind: 'set', key, value: key, condition: { kind: 'unchanged', revision: 1 } }],
+  [2, { kind: 'replace', key, value: key }],
+  [2, { kind: 'expire', key, lifetime: { kind: 'forever' }, only: [] }],
+  [3, { kind: 'addDecimal', key, by: key }],
+  [7, { kind: 'other', key, type: 'stream', change: key }],
+  [10, { kind: 'other', key, type: MOVE_TYPE, change: key }],
+])('a change needs version %i, also among older steps in either branch (%#)', (version, change) => {
+  const old = [{ kind: 'nothing' }] as const
+  const nested = ['steps', 'otherwise'].map((branch) =>
+    versionOf({ kind: 'transaction', guards: [], steps: old, otherwise: old, [branch]: [...old, change, ...old] }),
+  )
+  expect([versionOf(change), ...nested]).toEqual([version, Math.max(2, version), Math.max(2, version)])
+})
+
+test.each<[number, LogCommand]>([
+  [2, { kind: 'openSession' }],
+  [3, { kind: 'allow', version: 3 }],
+  [6, { kind: 'beginAnew', above: 1 }],
+  [7, { kind: 'joinSession', session: 1 }],
+  [
+    7,
+    {
+      kind: 'transaction',
+      guards: [],
+      steps: [{ kind: 'look', keys: [key], type: 'stream', question: key }],
+      otherwise: [],
+    },
+  ],
+  [8, { kind: 'configure', quotaBytes: 1, types: [] }],
+])('version %i introduced the command %j', (version, command) => {
+  expect(versionOf(command)).toBe(version)
 })
