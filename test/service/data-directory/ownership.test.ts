@@ -19,6 +19,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { type DataDirectoryOptions, openDataDirectory } from '#key-value-service/process/data-directory.node'
 import { DirectoryRefused, toDirectoryError } from '#key-value-service/process/data-directory-errors'
 import { pidOfHolder } from '#key-value-service/process/data-directory-lock.node'
+import { isLocalProcess, processIdentity } from '#key-value-service/process/data-directory-process.node'
 import { NodeFolders } from '#raft/disk/folders.node'
 import { notOnWindows } from '../../harness/windows.ts'
 
@@ -266,6 +267,8 @@ describe('when a flag or a variable overrides the directory in the settings file
     await createUsedDirectory()
     await expect(open(defaults)).rejects.toThrow(`is empty, but node a has a data directory at ${path}`)
     expect(await readdir(join(path, '..'))).toEqual(['a'])
+    await writeFile(join(path, 'cluster.json'), '')
+    await expect(open(defaults), 'an unreadable one may have data too').rejects.toThrow('is empty, but node a')
   })
 
   test("the node starts if the overridden directory is absent or another node's", async () => {
@@ -310,4 +313,9 @@ test('a directory is in use while its holder runs, and free if only the pid has 
   const second = await openDataDirectory(path, defaults)
   expect(await readlink(join(path, 'lock'))).toBe(holder)
   await second.close()
+})
+
+test('a process counts as local only if its start time matches too', async () => {
+  const names = [await processIdentity(process.pid), `${process.pid}-0`]
+  expect(await Promise.all(names.map((name) => isLocalProcess(process.pid, name)))).toEqual([true, false])
 })
