@@ -9,6 +9,7 @@ import {
   FAILOVER_MS,
   isAcknowledgement,
   isolate,
+  minorityWith,
   REBOOT_MS,
   reboot,
   serve,
@@ -28,8 +29,8 @@ const THEMES = {
   mixed: ['change the majority', 'change the majority', 'hold', 'drop', 'reboot', 'stall'],
 } as const satisfies Record<string, readonly Move[]>
 
-/** The kinds of move that a run uses. */
-export type Theme = keyof typeof THEMES
+/** The kinds of move that a run uses. `rounds` is for designs without a leader, in which each request is a recovery. */
+export type Theme = keyof typeof THEMES | 'rounds'
 
 const NEED_CRASHES: readonly Move[] = ['stop', 'reboot', 'stall']
 /** A run ends its chain after this many moves, because each of them also adds requests. */
@@ -79,13 +80,14 @@ export class Chain {
     if (toServices > 0 && betweenNodes === 0) return adversary.pick(['races', 'races', 'races', 'crashes', 'crashes'])
     if (toServices > 0) return adversary.pick(['races', 'races', 'crashes', 'mixed', 'mixed', 'majorities'])
     if (adversary.nodes.length > 3) return adversary.pick(['majorities', 'majorities', 'majorities', 'mixed'])
-    return adversary.pick(['majorities', 'majorities', 'mixed', 'mixed', 'races'])
+    return adversary.pick(['majorities', 'majorities', 'mixed', 'mixed', 'races', 'rounds', 'rounds'])
   }
 
   async #run(theme: Theme, first: Exchange | undefined): Promise<void> {
     const adversary = this.#adversary
     const { random, nodes } = adversary
     this.theme = theme
+    if (theme === 'rounds') return this.#interruptRounds()
     const moves = THEMES[theme].filter((move) => !NEED_CRASHES.includes(move) || adversary.allows('crash'))
     const patience = adversary.pick([0.5, 0.9, 1])
     // A node that restarts must rely on what is stored, which shows whether a race has damaged that.
@@ -104,6 +106,33 @@ export class Chain {
       isReaction = !random.chance(changesMajority ? patience : 0.15)
       await (isReaction ? adversary.sleep(adversary.upTo(40)) : this.#awaitProgress())
       exchange = await this.#messages.next(adversary.pick([0.03, 0.1, 0.3, 1]), isReaction ? REACTION_MS_MAX : 60)
+    }
+  }
+
+  /** Sends one request at a time, and changes the majority in the middle of each, when late messages also arrive. */
+  async #interruptRounds(): Promise<void> {
+    const adversary = this.#adversary
+    const { random, nodes } = adversary
+    adversary.silence(nodes)
+    let absent: readonly string[] = []
+    while (adversary.isActive) {
+      const host = adversary.pick(adversary.others(...absent))
+      const late = adversary.active('hold')
+      adversary.probe(host, 1)
+      for (let steps = random.integer(1, 6); steps > 0; steps--) {
+        await adversary.next(({ from, audience }) => from === host && audience !== 'client', 40)
+        await adversary.sleep(0.01) // the rest of a broadcast is the same step
+      }
+      if (random.chance(0.5)) {
+        const to = adversary.pick(adversary.others(host))
+        adversary.inject({ kind: 'hold', from: host, to, isStraggler: true }, DELAY_MS_MAX)
+        await adversary.sleep(20)
+      }
+      adversary.heal(adversary.active('partition'))
+      absent = random.chance(0.1) ? [] : minorityWith(adversary, host)
+      isolate(adversary, absent, FAILOVER_MS)
+      adversary.heal(late.filter(() => random.chance(0.7)))
+      await adversary.sleep(adversary.pick([5, 5, 150]))
     }
   }
 
