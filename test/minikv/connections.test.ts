@@ -1,8 +1,8 @@
 /** How our minikv treats the connections of its clients and of its peers, on the simulated network. */
-import { connect, createServer } from 'node:net'
+import { connect, createServer, Server as Listener } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
 import type { Sim } from 'quorum/sim'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { Command } from '#minikv/command'
 import { Link, listenToPeers } from '#minikv/peers'
 import { encodeRecord } from '#minikv/record'
@@ -30,6 +30,17 @@ function withServer(program: (server: Server, begun: string[], sim: Sim) => Prom
       }),
   )
 }
+
+test('the listeners for clients and for peers bind only to the host that they are given', async () => {
+  const listen = vi.spyOn(Listener.prototype, 'listen').mockImplementation(function (this: Listener) {
+    queueMicrotask(() => this.emit('listening'))
+    return this
+  })
+  onTestFinished(() => listen.mockRestore())
+  await new Server(memoryService()).listen('127.0.0.1', 6401)
+  await listenToPeers({ host: '127.0.0.1', port: 6501 }, async () => {})
+  expect(listen.mock.calls).toEqual([6401, 6501].map((port) => [port, '127.0.0.1']))
+})
 
 describe('a client', () => {
   test('gets its replies in order, even after it has closed its sending side', () =>

@@ -73,6 +73,22 @@ describe('a single server', () => {
       expect(await ask('GET a', 'GET b', 'INFO')).toBe('$1 2 $-1 $17 role:standalone')
     }))
 
+  test.each([50, 150, 250, 350])('syncs the names that a process which was killed after %i ms has created', (atMs) =>
+    withServer(async (sim) => {
+      sim.disk('a').powerFailure({ loseAll: true })
+      sim.disk('a').delaySyncs(100)
+      sim.restart('a')
+      await setTimeout(atMs)
+      sim.crash('a')
+      sim.disk('a').delaySyncs(0)
+      sim.restart('a')
+      await setTimeout(200)
+      expect(await ask('SET a 1')).toBe('+OK')
+      await cutPower(sim)
+      expect(await ask('GET a')).toBe('$1 1')
+    }),
+  )
+
   test('reveals no write before its sync, even one that a killed process has left behind', () =>
     withServer(async (sim) => {
       await ask('GET a')

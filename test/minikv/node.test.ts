@@ -43,23 +43,25 @@ test('a command is NOTDONE only if none of its attempts went to a leader', () =>
     expect([ids.length > 1, new Set(ids).size]).toEqual([true, 1])
   }))
 
-test('a request that the log holds twice is applied once, and only when it is committed', () =>
+test('a request that the log holds several times is applied once, and only when it is committed', () =>
   withNode(async (link, received) => {
     link.send({ ...HEARTBEAT, entries: [] })
     await setTimeout(50)
     const replies: string[] = []
-    for (const words of ['INCR sold', 'GET sold']) {
+    for (const words of ['INCR sold', 'DEL other', 'GET sold']) {
       void ask(...words.split(' ')).then((reply) => replies.push(reply))
       await setTimeout(30)
     }
     const requests = received.flatMap((input) => (input.type === 'proposal' ? [input.request] : []))
-    const entries = [0, 0, 1].map((index) => ({ term: 9, request: requests[index] ?? null }))
+    const entries = [0, 0, 1, 0, 2].map((index) => ({ term: 9, request: requests[index] ?? null }))
     link.send({ ...HEARTBEAT, entries })
     await setTimeout(50)
     expect(replies).toEqual([])
-    link.send({ ...HEARTBEAT, entries, commitIndex: 3 })
-    await setTimeout(50)
-    expect(replies.sort()).toEqual(['$1\r\n1\r\n', ':1\r\n'])
+    for (const commitIndex of [3, 5]) {
+      link.send({ ...HEARTBEAT, entries, commitIndex })
+      await setTimeout(50)
+    }
+    expect(replies.sort()).toEqual(['$1\r\n1\r\n', ':0\r\n', ':1\r\n'])
   }))
 
 test('a vote leaves the node only after its sync, and survives a power failure', () =>

@@ -60,6 +60,11 @@ describe('a watch', () => {
   test.each<[string, Turn[], unknown[]]>([
     ['passes a node that has lost its history, each time', [COMPACTED, [batch(1)], COMPACTED, [batch(2)]], [1, 2]],
     ['passes nodes that are not ready', [503, 500, ended('behind'), [batch(1, 2)]], [1, 2]],
+    [
+      'waits for a node that is behind, although the other has no history',
+      [COMPACTED, ended('behind'), COMPACTED, [batch(2)]],
+      [2],
+    ],
     ['fails once every node has lost its history', [COMPACTED, COMPACTED, [batch(2)]], ['WATCH_INTERRUPTED']],
     ['fails if one node is down and the other has no history', [COMPACTED, 503, COMPACTED, 503], ['WATCH_INTERRUPTED']],
     ['fails if it is ahead of the cluster', [ended('ahead'), [batch(2)]], ['WATCH_INTERRUPTED']],
@@ -81,6 +86,25 @@ describe('a watch', () => {
       sim.pause('a')
       expect([await watchUntil(kv, 2), sim.nowMs]).toEqual([[1, 2], expect.closeTo(10_000, -3)])
     }))
+
+  test('leaves a node that falls silent after it has accepted the watch', () =>
+    withTurns([[batch(1)], [batch(2)]], async (kv, _, sim) => {
+      const events = kv.watch('', { signal: AbortSignal.timeout(11_000) })
+      await events.next()
+      sim.pause('a')
+      expect((await events.next()).value?.revision).toBe(2)
+    }))
+
+  test.each(['an abort', 'a close'])('ends at once at %s, although its node is silent', (how) =>
+    withTurns([[batch(1)]], async (kv, _, sim) => {
+      const controller = new AbortController()
+      const events = kv.watch('', { signal: controller.signal, retryMs: Infinity })
+      await events.next()
+      sim.pause('a')
+      void setTimeout(100).then(() => (how === 'a close' ? kv.close() : controller.abort()))
+      expect([(await events.next()).done, sim.nowMs < 1_000]).toEqual([true, true])
+    }),
+  )
 
   test('loses no change of a burst that overflows its buffer', () => {
     const revisions = Array.from({ length: 40 }, (_, index) => index + 1)
@@ -131,6 +155,8 @@ test('connect needs one node that accepts it, and otherwise says why each has fa
       expect(await attempt('foreign strict')).toBe('UNAUTHENTICATED false after 0 s')
       expect(await attempt('silent')).toBe('UNAVAILABLE false after 10 s')
       expect(await attempt('silent', { signal: AbortSignal.timeout(1_000) })).toBe('ABORTED false after 1 s')
+      for (const wrong of [{ tsl: {} }, { timeoutMs: 0 }, { credentials: 7 }])
+        expect(await attempt('node', wrong)).toBe('INVALID_ARGUMENT false after 0 s')
       const failing = connect({ nodes: ['silent:80', 'foreign:80'], timeoutMs: 100 })
       await expect(failing).rejects.toThrow(/silent:80.*; http:\/\/foreign:80: .* not a Quorum node/)
     },

@@ -69,6 +69,28 @@ test.each([
   expect(reliableMsOf(leaseMs)).toBeCloseTo(reliableMs)
 })
 
+test.each<[string, (kv: BasicClient) => Promise<unknown>]>([
+  ['a lease of 0', (kv) => withLock(kv, 'job', { leaseMs: 0 }, () => {})],
+  ['an endless lease', (kv) => withLock(kv, 'job', { leaseMs: Infinity }, () => {})],
+  ['a wait that is no number', (kv) => withLock(kv, 'job', { waitMs: Number.NaN }, () => {})],
+  ['a misspelled wait', (kv) => withLock(kv, 'job', Object({ wait: 0 }), () => {})],
+  ['a missing name', (kv) => withLock(kv, Object().name, {}, () => {})],
+  ['an endless token', (kv) => fencedValue(kv, 'report').write(Infinity, 'x')],
+  ['a step without run', (kv) => saga(kv, 'x', [Object({ name: 'a', pointOfNoReturn: true })])],
+  [
+    'a step without compensate just before the point of no return',
+    (kv) =>
+      saga(
+        kv,
+        'x',
+        [false, true].map((is) => ({ name: `${is}`, run: async () => 'done', pointOfNoReturn: is })),
+      ),
+  ],
+])('a call with %s writes nothing', async (_, call) => {
+  const { kv, sets } = setUp()
+  expect([await after(1_000, outcomeOf(call(kv))), sets]).toEqual(['INVALID_ARGUMENT false', []])
+})
+
 describe('withLock', () => {
   test('has a lease of ten seconds, and renews it after each third', async () => {
     const { kv, sets } = setUp()
@@ -125,6 +147,12 @@ describe('withLock', () => {
     expect(keys()).toEqual([])
   })
 
+  test('works with a mock that has no keepOpen', async () => {
+    const { kv, keys } = setUp()
+    const mock = Object({ ...kv, keepOpen: undefined })
+    expect([await withLock(mock, 'job', {}, keys), keys()]).toEqual([['lock:job'], []])
+  })
+
   test('passes on the error of its work, although the lock was lost too', async () => {
     const { kv, entries } = setUp()
     const failing = withLock(kv, 'job', {}, async () => {
@@ -160,6 +188,40 @@ describe('the lease of a distributedLock', () => {
     lease = renewed ?? lease
     await vi.advanceTimersByTimeAsync(1_000 + lateMs)
     expect(await lock.release(lease)).toBe(isKept)
+  })
+
+  test('may have begun if an abort comes during its write, and is then released', async () => {
+    const { kv, network, keys } = setUp()
+    network.respond = () => sleep(clock, 100)
+    const controller = new AbortController()
+    clock.schedule(150, () => controller.abort())
+    const acquiring = distributedLock(kv, 'job').acquire(10_000, 0, { signal: controller.signal })
+    expect([await after(150, outcomeOf(acquiring)), keys()]).toEqual(['ABORTED true', ['lock:job']])
+    await vi.advanceTimersByTimeAsync(1_000)
+    expect(keys()).toEqual([])
+  })
+
+  test('is renewed in a full store, and then ends for a client that makes one attempt', async () => {
+    const { kv, rules } = setUp()
+    const lock = distributedLock(kv, 'job')
+    const lease = (await lock.acquire(1_000, 0)) ?? expect.fail('the lock is free')
+    await vi.advanceTimersByTimeAsync(500)
+    rules.refuse = onlyHeadroom
+    await lock.renew(lease)
+    rules.refuse = () => false
+    await vi.advanceTimersByTimeAsync(999)
+    expect(await lock.acquire(1_000, 0)).toBeUndefined()
+    await vi.advanceTimersByTimeAsync(1)
+    expect((await lock.acquire(1_000, 0))?.token).toBeGreaterThan(lease.token)
+  })
+
+  test('is released before a close ends', async () => {
+    const { kv, network, keys } = setUp()
+    const lock = distributedLock(kv, 'job')
+    const lease = (await lock.acquire(10_000, 0)) ?? expect.fail('the lock is free')
+    network.respond = () => sleep(clock, 100)
+    void lock.release(lease)
+    expect(await after(1_000, kv.close().then(keys))).toEqual([])
   })
 
   test('is rejected by another lock, and if it is incomplete', async () => {
@@ -228,6 +290,37 @@ describe('a saga', () => {
     expect(keys()).toEqual(kept)
     await vi.advanceTimersByTimeAsync(1_000)
     expect(keys()).toEqual([])
+  })
+
+  test.each([1, 2])(
+    'that starts while one of the same ID with %i callers is forgotten keeps its log',
+    async (count) => {
+      const { kv, network, entries } = setUp()
+      await after(1_000, Promise.all(Array.from({ length: count }, () => saga({ ...kv }, 'x', slow(500)))))
+      network.respond = () => sleep(clock, 100)
+      const forgetting = forgetSaga(kv, 'x')
+      network.respond = async () => {}
+      entries.clear()
+      const running = saga(kv, 'x', slow(500))
+      expect([await after(100, forgetting), await after(400, running)]).toEqual([false, 'completed'])
+    },
+  )
+
+  test('is not resumed with other steps, and needs a different name for each', async () => {
+    const { kv } = setUp()
+    await saga(kv, 'x', [step('seat'), step('card')])
+    await expect(saga(kv, 'x', [step('card'), step('seat')])).rejects.toThrow('was started with steps')
+    for (const steps of [[], [step('seat'), step('seat')]])
+      await expect(saga(kv, 'y', steps)).rejects.toThrow(RangeError)
+  })
+
+  test('calls no step again after an abort, and has not happened if the abort came first', async () => {
+    const { kv } = setUp()
+    const [controller, run] = [new AbortController(), vi.fn(() => Promise.reject(new Error('the bank is down')))]
+    clock.schedule(100, () => controller.abort())
+    const start = () => outcomeOf(saga(kv, 'x', [step('card', run)], { signal: controller.signal }))
+    expect([await after(1_000, start()), await start()]).toEqual(['ABORTED true', 'ABORTED false'])
+    expect([run.mock.calls.length, (await sagaStatus(kv, 'x'))?.phase]).toEqual([1, 'running'])
   })
 
   test('is not listed if it has ended and been forgotten while the loop was busy', async () => {

@@ -295,6 +295,16 @@ describe('transactions()', () => {
   )
 
   test(
+    'announces slow transactions once for each client and namespace',
+    withNode(async (kv) => {
+      for (const namespace of 'aab') await quorum.transactions(kv, { namespace }).begin()
+      await setTimeout(3_500)
+      const { entries } = await kv.list('')
+      expect(entries.flatMap(({ key }) => key.match(/^.(?=:txn:running:)/) ?? [])).toEqual(['a', 'b'])
+    }),
+  )
+
+  test(
     'tries attemptsMax times, commits nothing after an error, and collects deleted keys',
     withNode(async (kv) => {
       const store = quorum.transactions(kv, { attemptsMax: 2, retentionMs: 100 })

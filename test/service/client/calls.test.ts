@@ -1,6 +1,7 @@
 /** What each call of `quorum/client` sends, and what it makes of the responses. */
 import { describe, expect, test } from 'vitest'
 import type { CallOptions, Client } from '#production/client/api'
+import { keepOpen } from '#production/client/wrapped-client'
 import { type Answer, outcomeOf, type SentRequest, scriptedClient } from './scripted-client.ts'
 
 type Calls = Readonly<Record<string, (kv: Client, options?: CallOptions) => Promise<unknown>>>
@@ -52,6 +53,12 @@ describe('a read', () => {
   test.each(['', '\ufeffa'])('returns the value %j as it is', async (value) => {
     const { kv, finish } = answering({ body: value })
     expect(await finish(kv.get('a'))).toMatchObject({ key: 'a', value, revision: 7 })
+  })
+
+  test('of many keys begins no further read after one has failed', async () => {
+    const { kv, sent, finish } = answering(403, { delayMs: 100 })
+    const keys = Array.from({ length: 40 }, (_, index) => `${index}`)
+    expect([await finish(outcomeOf(kv.getMany(keys))), sent.length]).toEqual(['PERMISSION_DENIED false', 32])
   })
 
   test('of many keys has 32 requests in flight, and keeps the order of the keys', async () => {
@@ -218,6 +225,17 @@ describe('a failed call', () => {
     ['a misspelled list of guards', (kv: Client) => kv.transaction(Object({ guard: [], steps: [] }))],
     ['a misspelled guard', (kv: Client) => kv.transaction({ guards: [Object({ key: 'a', rev: 1 })], steps: [] })],
     ['an inexact increment', (kv: Client) => kv.increment('a', 2 ** 53)],
+    ['a revision of null', (kv: Client) => kv.set('a', '1', Object({ ifRevision: null }))],
+    ['a value that is a number', (kv: Client) => kv.set('a', Object({ value: 1 }).value)],
+    ['a misspelled condition of delete', (kv: Client) => kv.delete('a', Object({ revision: 1 }))],
+    ['a misspelled position of a watch', (kv: Client) => kv.watch('', Object({ revision: 1 })).next()],
+    ['a negative position of a watch', (kv: Client) => kv.watch('', { after: -1 }).next()],
+    ['a negative age', (kv: Client) => kv.get('a', { maxAgeMs: -1 })],
+    ...[{ ttl: 5 }, { ttlMs: 0 }, { key: '' }, { kind: 'put' }].map((wrong): [string, Calls[string]] => [
+      `${JSON.stringify(wrong)} in a step`,
+      (kv) => kv.transaction({ steps: [Object({ kind: 'set', key: 'a', value: '1', ...wrong })] }),
+    ]),
+    ['an expiry without a time', (kv: Client) => kv.transaction({ steps: [Object({ kind: 'expire', key: 'a' })] })],
     ['a limit of 0', (kv: Client) => kv.list('', { limit: 0 })],
   ])('with %s sends nothing', async (_, call) => {
     const { kv, sent, finish } = scriptedClient()
@@ -280,6 +298,13 @@ describe('a session', () => {
     expect(lines).toEqual(['POST /sessions', 'POST /sessions', 'DELETE /sessions/4'])
   })
 
+  test('is replaced before a slow write makes the cluster keep 1,024 of its results', async () => {
+    const { kv, sent, finish } = scriptedClient(({ path }) => (path === '/keys/slow' ? { delayMs: 1_000 } : undefined))
+    await finish(Promise.all(['slow', ...Array(1_023).fill('a')].map((key) => kv.set(key, '1'))))
+    const sessions = sent.filter(isForData).map(({ headers }) => headers?.session?.match(/\d+/)?.[0])
+    expect(sessions.at(-1)).not.toBe(sessions[0])
+  })
+
   test('that cannot be closed does not keep the connections open', async () => {
     const { kv, connection, finish } = scriptedClient(({ method }) => ({ delayMs: method === 'DELETE' ? 1e6 : 1 }))
     await finish(kv.set('a', '1').then(() => kv.close()))
@@ -300,3 +325,19 @@ describe('a session', () => {
       expect(await outcomeOf(call)).toBe('CLOSED false')
   })
 })
+
+test.each(CALLS.filter(([name]) => !['getMany', 'scan'].includes(name)))(
+  'a library function sends %s once: through a wrapper of the client, and past it only after a close',
+  async (name, call) => {
+    const { kv, sent, finish } = answering(400)
+    let wrapped = 0
+    const method = (...args: unknown[]) => ++wrapped && Object(kv)[name](...args)
+    const calls = keepOpen(Object({ [name]: method, keepOpen: kv.keepOpen.bind(kv) }), async (kept) => {
+      const first = [await outcomeOf(call(Object(kept))), wrapped]
+      void kv.close()
+      return [...first, await outcomeOf(call(Object(kept)))]
+    })
+    expect(await finish(calls)).toEqual(['INVALID_ARGUMENT false', 1, 'INVALID_ARGUMENT false'])
+    expect(sent.filter(isForData)).toHaveLength(2)
+  },
+)

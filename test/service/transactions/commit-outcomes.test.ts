@@ -91,6 +91,39 @@ test.each([
   }),
 )
 
+test('a deletion in a full store conflicts with a commit that overtakes it', () =>
+  withAccounts(async (cluster, client) => {
+    for (let shard = 0; shard < SHARDS; shard++) cluster.full.add(shard)
+    const { delete: remove } = client
+    client.delete = async (key, options) => {
+      if (key === 'txn:key:a') {
+        cluster.full.clear()
+        await cluster.transactions().run((each) => each.set('a', 'new'))
+      }
+      return remove(key, options)
+    }
+    const deleting = cluster.transactions({ attemptsMax: 1 }, client).run((each) => each.delete('a'))
+    expect(await outcomeOf(deleting)).toBe('WriteConflict')
+  }))
+
+test('a run that finds the store full tries again after it has removed its deleted keys', () =>
+  withAccounts(async (cluster, client) => {
+    const store = cluster.transactions({}, client)
+    await store.run((each) => each.delete('a'))
+    for (let shard = 0; shard < SHARDS; shard++) cluster.full.add(shard)
+    const { delete: remove } = client
+    client.delete = (key, options) => remove(key, options).finally(() => key === 'txn:key:a' && cluster.full.clear())
+    expect(await outcomeOf(store.run((each) => each.set('b', '1')))).toBe('no error')
+  }))
+
+test('twenty concurrent updates of one key need at most three attempts each', () =>
+  withAccounts(async (cluster) => {
+    const store = cluster.transactions({ attemptsMax: 3 })
+    const update = () => store.run(async (each) => each.set('a', `${Number(await each.get('a')) + 1}`))
+    await Promise.all(Array.from({ length: 20 }, update))
+    expect(await store.run((each) => each.get('a'))).toBe('120')
+  }))
+
 test('a commit keeps its client open, and all requests of a transaction have its headers', () =>
   withAccounts(async (cluster, client) => {
     const [{ set, keepOpen }, headers] = [client, { traceparent: 'own' }]

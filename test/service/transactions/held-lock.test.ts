@@ -143,6 +143,16 @@ test('after a blocked event loop, the signal has aborted although its timer has 
   expect([await finish(result), seen]).toMatchObject([lost(/paused/), [false, true]])
 })
 
+test.each([false, true])('work that was paused beyond its lease loses its result (store down: %s)', async (isDown) => {
+  const { clock, network, entries, hold, finish } = setUp()
+  const result = hold(async () => {
+    vi.spyOn(clock, 'now').mockReturnValue(LEASE_MS)
+    entries.clear()
+    network.isDown = isDown
+  })
+  expect(await finish(result)).toMatchObject({ ...lost(/paused/), mayHaveHappened: true })
+})
+
 test('a holder that is cut off reports the loss within a second, however long its lease is', async () => {
   const { clock, network, lock, finish } = setUp()
   const grant = (await lock.acquire(60_000, 0)) ?? expect.fail('the lock is free')

@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { QuorumError } from '#production/client/quorum-error'
-import { Tombstones } from '#transactions/cluster/garbage'
+import { isDead, Tombstones } from '#transactions/cluster/garbage'
 import { settingsFrom, type TransactionsOptions } from '#transactions/cluster/options'
-import { decodeRecord } from '#transactions/cluster/record-format'
+import { decodeRecord, NO_RECORD } from '#transactions/cluster/record-format'
 import { SlowTransactions } from '#transactions/cluster/slow-transactions'
 import type { ClusterTransactions } from '#transactions/cluster/transactions'
 import { outcomeOf } from '../client/scripted-client.ts'
-import { MemoryCluster } from './memory-cluster.ts'
+import { MemoryCluster, SHARDS } from './memory-cluster.ts'
 
 const keysOf = ({ entries }: MemoryCluster, kind: string) =>
   [...entries.keys()].flatMap((key) => key.split(`txn:${kind}:`).slice(1))
@@ -58,6 +58,57 @@ test.each([
   }),
 )
 
+test('an empty value is a value: for a read of it, for getForUpdate, and in a full store', () =>
+  withStore({}, async (store, cluster) => {
+    const values = await store.run(async (each) => [await each.getForUpdate('a'), await each.get('a')])
+    for (let shard = 0; shard < SHARDS; shard++) cluster.full.add(shard)
+    for (cluster.hasHeadroom of [false, true])
+      expect(await outcomeOf(store.run((each) => each.set('a', '')))).toBe('QUOTA_EXCEEDED false')
+    expect([...values, await store.run((each) => each.get('a'))]).toEqual(['', '', ''])
+  }))
+
+test('getForUpdate of a missing key conflicts with its creation', () =>
+  withStore({}, async (store) => {
+    const transaction = await store.begin()
+    await transaction.getForUpdate('b')
+    await store.run((each) => each.set('b', '1'))
+    expect(await outcomeOf(transaction.commit())).toBe('WriteConflict')
+  }))
+
+test('begin with readOnly takes no timestamp, and accepts no write', () =>
+  withStore({}, async (store, cluster) => {
+    const { writes } = cluster
+    const transaction = await store.begin({ readOnly: true })
+    expect(() => transaction.set('a', '1')).toThrow('read-only')
+    expect(cluster.writes).toBe(writes)
+  }))
+
+test('the data of 0.1.0 clients keeps its counter and its format until it is migrated', () => {
+  const cluster = new MemoryCluster()
+  const history = { versions: [{ startTs: 1, commitTs: 2, value: 'old' }], horizonTs: 0 }
+  cluster.put('txn:key:a', JSON.stringify({ format: 1, document: { history, lock: null, decisions: [], fenceTs: 0 } }))
+  for (const count of '12') cluster.put('txn:timestamp', count)
+  async function update(options: TransactionsOptions): Promise<unknown[]> {
+    const value = await cluster.transactions(options).run((each) => each.getForUpdate('a'))
+    const stored = (name: string) => cluster.entries.get(`txn:${name}`)?.value ?? ''
+    return [value, JSON.parse(stored('key:a')).format, Number(stored('timestamp'))]
+  }
+  const both = update({}).then(async (first) => [first, await update({ migrate: true })])
+  return expect(cluster.finish(both)).resolves.toEqual([
+    ['old', 1, 4],
+    ['old', 2, Number.NaN],
+  ])
+})
+
+test('a record without a value is not dead while it has a lock or a decision', () => {
+  const [lock, decision] = [
+    { startTs: 1, primary: 'a', value: '1' },
+    { startTs: 1, commitTs: 2, secondaries: ['b'] },
+  ]
+  const records = [{}, { lock }, { decisions: [decision] }].map((more) => ({ ...NO_RECORD, ...more }))
+  expect(records.map((record) => isDead(record, Infinity))).toEqual([true, false, false])
+})
+
 describe('collectGarbage', () => {
   test('keeps a version for retentionMs after it was overwritten, and an empty value for good', () =>
     withStore({}, async (store, cluster) => {
@@ -84,6 +135,29 @@ describe('collectGarbage', () => {
       const { delete: remove } = client
       client.delete = (...args) => store.run((each) => each.set('a', 'new')).then(() => remove(...args))
       expect((await cluster.transactions({ retentionMs: 0 }, client).collectGarbage()).removed).toBe(0)
+      expect(await store.run((each) => each.get('a'))).toBe('new')
+    }))
+
+  test('fails a reader from before the last of its deletions, even after a new client has begun', () =>
+    withStore({ retentionMs: 0 }, async (store, cluster) => {
+      await store.run((each) => each.delete('b'))
+      const reader = await store.begin({ readOnly: true })
+      await store.run((each) => each.delete('a'))
+      expect((await store.collectGarbage()).removed).toBe(2)
+      await cluster.transactions().run(() => {})
+      expect(await outcomeOf(reader.get('a'))).toBe('SnapshotTooOld')
+    }))
+
+  test('keeps a commit that overtakes its removal of old versions', () =>
+    withStore({}, async (store, cluster) => {
+      await store.run((each) => each.set('a', 'old'))
+      const client = cluster.client()
+      const { set } = client
+      client.set = async (key, ...rest) => {
+        if (key === 'txn:key:a') await store.run((each) => each.set('a', 'new'))
+        return set(key, ...rest)
+      }
+      expect((await cluster.transactions({ retentionMs: 0 }, client).collectGarbage()).pruned).toBe(0)
       expect(await store.run((each) => each.get('a'))).toBe('new')
     }))
 
