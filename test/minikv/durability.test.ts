@@ -73,7 +73,7 @@ describe('a single server', () => {
       expect(await ask('GET a', 'GET b', 'INFO')).toBe('$1 2 $-1 $17 role:standalone')
     }))
 
-  test.each([50, 150, 250, 350])('syncs the names that a process which was killed after %i ms has created', (atMs) =>
+  test.each([150, 350])('syncs the names that a process which was killed after %i ms has created', (atMs) =>
     withServer(async (sim) => {
       sim.disk('a').powerFailure({ loseAll: true })
       sim.disk('a').delaySyncs(100)

@@ -1,12 +1,14 @@
 /** One node of our minikv in the simulator. The test plays its client and its peer b, so it controls every message. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
+import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import type { Sim } from 'quorum/sim'
 import { expect, test } from 'vitest'
 import { Link, listenToPeers } from '#minikv/peers'
 import type { Input } from '#minikv/replica'
-import { inClient } from '../sim/support.ts'
+import { application, inClient } from '../sim/support.ts'
 import { encode, openConnection } from './redis-connection.ts'
 
 const MAIN = new URL('../../solutions/minikv/main.ts', import.meta.url)
@@ -138,3 +140,17 @@ test('a committed request of an earlier process is applied, and answers no new c
     newLink.send({ ...HEARTBEAT, entries, commitIndex: entries.length })
     expect(await exchange('')).toBe('$1 1')
   }))
+
+test('an idle node exits with code 0 within a second of SIGINT', () => {
+  const folder = application({
+    'main.mjs': `import ${JSON.stringify(fileURLToPath(MAIN))}
+      setTimeout(() => process.emit('SIGINT'), 100)`,
+  })
+  return inClient(
+    async () => {
+      const { exchange } = openConnection()
+      expect([await exchange(encode('PING')), await exchange('', 1_000)]).toEqual(['+PONG', 'END'])
+    },
+    (sim) => sim.process('a', join(folder, 'main.mjs'), { args: ARGS, disk: '/data' }),
+  )
+})
