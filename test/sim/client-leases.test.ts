@@ -147,7 +147,7 @@ describe('withLock', () => {
     expect(keys()).toEqual([])
   })
 
-  test('works with a mock that has no keepOpen', async () => {
+  test('holds and releases the lock through a mock that has no keepOpen', async () => {
     const { kv, keys } = setUp()
     const mock = Object({ ...kv, keepOpen: undefined })
     expect([await withLock(mock, 'job', {}, keys), keys()]).toEqual([['lock:job'], []])
