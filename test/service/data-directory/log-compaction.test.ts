@@ -147,7 +147,7 @@ test.each([[[MIB]], [[MIB, MIB]]])(
 
 test('compaction keeps every entry after the snapshot, even if they are copied in several batches', async () => {
   const { folders, clock, storage } = await withSnapshot('ab', 'ab')
-  const lengths = [1, MIB, 2, 3]
+  const lengths = [1, MIB, 2, 3, MIB, MIB, 4]
   const entries = lengths.map((length) => ({ term: 1, command: new Uint8Array(length) }))
   storage.save(saveOf(1, 1, '', { start: START, entries }), () => {})
   await clock.advance(20)
