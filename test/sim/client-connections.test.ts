@@ -74,7 +74,7 @@ describe('a watch', () => {
     ['fails at a revoked permission', [ended('not allowed'), [batch(2)]], ['WATCH_INTERRUPTED']],
   ])('%s', (_, turns, seen) => withTurns(turns, async (kv) => expect(await watchUntil(kv, 2)).toEqual(seen)))
 
-  test('sends its token, and resumes at the next node after the last revision that it has heard of', () =>
+  test('sends its token, and resumes at the next node after the last revision that it has received', () =>
     withTurns([[batch(1, 2)], [{ revision: 5, updates: [] }], [batch(6)]], async (kv, asked) => {
       expect(await watchUntil(kv, 6)).toEqual([1, 2, 6])
       const requests = ['a 0', 'b 2', 'a 5'].map((each) => each.replace(' ', ' Bearer secret prefix=&after='))

@@ -24,7 +24,7 @@ function setUp() {
 }
 
 describe('a sync', () => {
-  test('of a file covers only the writes before it began, also if it is not the first', () => {
+  test('of a file covers only the writes before it began, even if it is not the first', () => {
     const { append, beginSync, survivors } = setUp()
     append('1')
     beginSync()()

@@ -149,7 +149,7 @@ export class Chain {
 
   #changeMajority(exchange: Exchange | undefined): void {
     const { present } = this.#majorities
-    // A node that is saving what it was told loses some of that, and also the node that could tell it again.
+    // A node that is saving a message loses some of its writes, and also the node that could repeat the message.
     const isSaving = exchange && present.includes(exchange.peer) && this.#cluster.hasUnsyncedWrites(exchange.node)
     if (isSaving && this.#adversary.random.chance(0.5)) {
       reboot(this.#adversary, [exchange.node])

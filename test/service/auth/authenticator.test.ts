@@ -44,7 +44,7 @@ test('a failed login names the user only if it exists, because another name may 
   expect(failures).toEqual([{ ...common, user: 'ada' }, { ...common, user: 'operator' }, common, common])
 })
 
-test('an address may send ten wrong tokens and then one a second, and nobody else is affected', async () => {
+test('an address may send ten wrong tokens and then one a second, and no other address is affected', async () => {
   const { clock, failures, logIn } = await setUp()
   for (let count = 0; count < 10; count++) expect(await logIn('ada', 'wrong')).toBe('unknown')
   await clock.advance(900)

@@ -92,7 +92,7 @@ test('all evictions are counted, and at most one per second is logged', async ()
 })
 
 test.each([
-  ['no command in flight is told that nothing was done', '', /^-NOTDONE closing the connection/],
+  ['no command in flight receives NOTDONE', '', /^-NOTDONE closing the connection/],
   ['a write in flight gets no reply, because the outcome is unknown', 'INCR a\r\n', /^$/],
 ])('an evicted Redis client with %s', async (_, pending, lastReply) => {
   const client = new RespClient({}, undefined, { memory })

@@ -183,7 +183,7 @@ describe('the engine', () => {
     ['transaction_timeout', 'waiting', '25P04', true],
     ['idle_in_transaction_session_timeout', 'in a transaction', '25P03', true],
     ['idle_session_timeout', 'idle', '57P05', true],
-  ])('answers a %s while %s with %s, and ends the session: %s', async (timeout, state, code, isEnded) => {
+  ])('a %s while %s returns %s, and ends the session: %s', async (timeout, state, code, isEnded) => {
     const { engine, session, send, errors } = await connected()
     session.configure(timeout, '1s')
     if (state !== 'idle') await send(frame('Q', 'begin'))
