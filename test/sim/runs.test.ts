@@ -1,6 +1,7 @@
 /** The phases, options and scripted faults of a run, as docs/sim.md describes them. */
 import { AsyncResource } from 'node:async_hooks'
 import { once } from 'node:events'
+import { stat } from 'node:fs'
 import http from 'node:http'
 import net from 'node:net'
 import { setTimeout } from 'node:timers/promises'
@@ -73,6 +74,28 @@ describe('a run', () => {
       ])
       expect(failure, method).toMatchObject({ kind: 'invariant', invariant: 'rule' })
     }
+  })
+
+  test.each<[string, (callback: () => void) => unknown]>([
+    ['a setImmediate callback', (callback) => setImmediate(callback)],
+    ['a real file operation', (callback) => stat(import.meta.filename, callback)],
+  ])('checks a state that arises in %s, and that the next event ends', async (_, later) => {
+    const briefly = (declare: (sim: Sim, isOpen: () => boolean) => void) => (sim: Sim) => {
+      let isOpen = false
+      declare(sim, () => isOpen)
+      sim.client('ada', async () => {
+        await setTimeout(10)
+        later(() => {
+          isOpen = true
+          globalThis.setTimeout(() => (isOpen = false))
+        })
+        await setTimeout(10)
+      })
+    }
+    const always = briefly((sim, isOpen) => sim.always('it is closed', () => !isOpen()))
+    expect(await failureOf(CALM, always)).toMatchObject({ kind: 'invariant', invariant: 'it is closed' })
+    const sometimes = briefly((sim, isOpen) => sim.sometimes('it is open', isOpen))
+    expect((await simulate(CALM, sometimes)).sometimes).toEqual({ 'it is open': 1 })
   })
 
   test('reports the first violation, although other checks pass or fail after it', async () => {

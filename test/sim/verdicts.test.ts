@@ -158,6 +158,14 @@ function order(status?: number, path = '/orders', header = 'a: b'): Entry[] {
   return exchange('ada', 'shop', `GET ${path} HTTP/1.1\r\n${header}\r\n\r\n`, answer)
 }
 
+/** Returns the recording of a statement for which db lacks the table. */
+function failingSql(sql: string): Entry[] {
+  const [opening, ready] = [Uint8Array.of(0, 0, 0, 9, 0, 3, 0, 0, 0), frame('Z', Buffer.from('I'))]
+  const replies = [frame('R', 0), frame('K', 1, 0), ready, errorFrame('ERROR', '42P01', 'no table'), ready]
+  const answer = concatenate(replies.map(({ bytes }) => bytes))
+  return exchange('shop', 'db', concatenate([opening, frame('Q', sql).bytes]), answer)
+}
+
 const USE_OF_STORE = exchange('shop', 'db', '*2\r\n$4\r\nINCR\r\n$1\r\na\r\n', ':1\r\n')
 
 /** Returns a run in which the process shop serves ada and uses db, unless `fields` say otherwise. */
@@ -248,14 +256,19 @@ describe('a simulation', () => {
   })
 
   test('with an SQL write that the schema rules out fails only under harsh', () => {
-    const [opening, ready] = [Uint8Array.of(0, 0, 0, 9, 0, 3, 0, 0, 0), frame('Z', Buffer.from('I'))]
-    const verdictsOf = (sql: string) => {
-      const replies = [frame('R', 0), frame('K', 1, 0), ready, errorFrame('ERROR', '42P01', 'no table'), ready]
-      const answer = concatenate(replies.map(({ bytes }) => bytes))
-      const recording = exchange('shop', 'db', concatenate([opening, frame('Q', sql).bytes]), answer)
-      return [false, true].map((harsh) => verdictOf([{ recording }], { harsh })).join()
-    }
+    const verdictsOf = (sql: string) =>
+      [false, true].map((harsh) => verdictOf([{ recording: failingSql(sql) }], { harsh })).join()
     expect(['delete from orders', 'select a from orders'].map(verdictsOf)).toEqual(['warns,fails', 'warns,warns'])
+  })
+
+  test.each([
+    ['route', (name: string) => order(404, `/${name}`), order(500, '/seats')],
+    ['statement', (name: string) => failingSql(`select a from ${name}`), failingSql('delete from seats')],
+  ])('fails for a broken %s that follows more warnings than it shows', (_, warningOf, broken) => {
+    const warnings = ['carts', 'offers', 'prices', 'users'].flatMap(warningOf)
+    const { gaps } = coverageOf([{ recording: [...runOf().recording, ...warnings, ...broken] }], { harsh: true })
+    expect(gaps.map(({ isFatal }) => isFatal)).toEqual([false, false, false, true])
+    expect(vacuousPass(gaps)?.rule).toContain('seats')
   })
 
   test('warns if no run uses its store', () => {

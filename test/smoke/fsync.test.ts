@@ -1,7 +1,8 @@
 /** A killed process loses no unsynced write, so only the system calls can show that the real disk is synced. */
 import fs from 'node:fs'
-import { open } from 'node:fs/promises'
+import { type FileHandle, open } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
+import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { NodeDisk } from '#raft/disk/disk.node'
 import { FsyncStrategy } from '#raft/disk/fsync.node'
@@ -49,6 +50,19 @@ test('a disk syncs a file after each append, and its directory on request', asyn
   withMetadata.calls.length = 0
   await disk.syncDirectory()
   if (process.platform !== 'win32') expect(withMetadata.calls, 'syncs of the directory').toHaveLength(1)
+})
+
+test('a disk syncs the entry of each directory that it creates, from the top down', async () => {
+  const { handle } = await countSyncs()
+  const folder = temporaryFolder('fsync')
+  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  const synced: bigint[] = []
+  vi.mocked(handle.sync).mockImplementation(async function (this: FileHandle) {
+    synced.push((await this.stat({ bigint: true })).ino)
+  })
+  await NodeDisk.open(join(folder, 'data', 'log'))
+  const parents = ['..', '.', 'data'].map((name) => fs.statSync(join(folder, name), { bigint: true }).ino)
+  expect(synced).toEqual(parents)
 })
 
 test('a disk waits for the system call, and reports its failure', async () => {

@@ -1,5 +1,6 @@
 /** How `kv backup` treats its file. */
-import { lstat, open, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { writeSync } from 'node:fs'
+import { type FileHandle, lstat, open, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { Store } from '#key-value-service/store'
@@ -100,6 +101,29 @@ test('the file stays as it is if the new backup cannot be synced', async () => {
   const handle = await open(file)
   await handle.close()
   vi.spyOn(Object.getPrototypeOf(handle), 'sync').mockRejectedValue(new Error('ENOSPC'))
+  await expect(backUp(nodes, file)).rejects.toThrow("can't be written: ENOSPC")
+  expect([await readdir(directory), await readFile(file, 'utf8')]).toEqual([['monday'], 'older'])
+})
+
+test('the file stays as it is if the disk fills up within the last chunk', async () => {
+  const handle = await open(file)
+  await handle.close()
+  let freeBytes = backup.length - 1
+  const writeWhatFits = ({ fd }: FileHandle, bytes: Uint8Array) => {
+    if (freeBytes === 0) throw new Error('ENOSPC')
+    const written = writeSync(fd, bytes.subarray(0, freeBytes))
+    freeBytes -= written
+    return written
+  }
+  // As in Node, `write` returns a short count, and `writeFile` goes on until it gets the error.
+  const prototype: Record<'write' | 'writeFile', (bytes: Uint8Array) => Promise<unknown>> =
+    Object.getPrototypeOf(handle)
+  vi.spyOn(prototype, 'write').mockImplementation(async function (this: FileHandle, bytes) {
+    return { bytesWritten: writeWhatFits(this, bytes) }
+  })
+  vi.spyOn(prototype, 'writeFile').mockImplementation(async function (this: FileHandle, bytes) {
+    for (let at = 0; at < bytes.length; ) at += writeWhatFits(this, bytes.subarray(at))
+  })
   await expect(backUp(nodes, file)).rejects.toThrow("can't be written: ENOSPC")
   expect([await readdir(directory), await readFile(file, 'utf8')]).toEqual([['monday'], 'older'])
 })

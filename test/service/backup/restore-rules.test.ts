@@ -162,17 +162,20 @@ test('a resumed restore deletes its marker, even if one transaction writes the r
   expect(await ask(node, 'EXISTS quorum:restore', 'DBSIZE')).toBe(':0 :2')
 })
 
-test.each(['XADD orders 2 seat 6', 'XGROUP CREATE orders billing 0'])(
-  'a restore is not resumed after a client’s %s',
-  async (write) => {
-    await saveBackupOf('XADD orders 1 seat 5')
-    const node = new StreamingNode()
-    await restore(node)
-    const hash = createHash('sha256').update(readFileSync(file)).digest('hex')
-    await ask(node, `SET quorum:restore ${hash}`, write)
-    await expect(restore(node)).rejects.toThrow('another client wrote "orders"')
-  },
-)
+test.each([
+  ['XADD orders 2 seat 6', ['XADD orders 1 seat 5']],
+  ['XGROUP CREATE orders billing 0', ['XADD orders 1 seat 5']],
+  // These writes make the stream one piece longer than it is in the backup.
+  ['XADD orders 1 seat 5', ['XGROUP CREATE orders billing 0 MKSTREAM']],
+  ['XREADGROUP GROUP billing ada STREAMS orders >', ['XADD orders 1 seat 5', 'XGROUP CREATE orders billing 0']],
+])('a restore is not resumed after a client’s %s', async (write, lines) => {
+  await saveBackupOf(...lines)
+  const node = new StreamingNode()
+  await restore(node)
+  const hash = createHash('sha256').update(readFileSync(file)).digest('hex')
+  await ask(node, `SET quorum:restore ${hash}`, write)
+  await expect(restore(node)).rejects.toThrow('another client wrote "orders"')
+})
 
 test('a restore of more keys than fit in a transaction has a marker, and writes every key with its TTL', async () => {
   await saveBackupOf(...Array.from('abcde', (key) => `SET ${key} ${key} EX 200`))

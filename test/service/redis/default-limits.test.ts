@@ -1,10 +1,11 @@
 /** The limits in docs/handbook/redis-commands.md, each at its boundary. */
 import { expect, test } from 'vitest'
+import { refused } from '#key-value-service/operation'
 import { ClientTransaction } from '#key-value-service/redis/client-transaction'
 import { Store } from '#key-value-service/store'
 import { fromBinaryString } from '#key-value-service/store/binary-string'
 import { applyChange } from '#production/hashes/apply-change'
-import { failure } from '#production/hashes/format'
+import { failure, type HashChange } from '#production/hashes/format'
 import { Hash } from '#production/hashes/hash'
 import { runQuery } from '#production/hashes/run-query'
 import { fieldNames, HashNode } from '../hashes/hash-node.ts'
@@ -141,6 +142,24 @@ test('a full hash accepts new values, but no write that adds a field', () => {
   ])
 })
 
+test.each<[HashChange['kind'], (name: Uint8Array, value: Uint8Array) => HashChange]>([
+  ['set', (name, value) => ({ kind: 'set', fields: [{ name, value }] })],
+  ['setIfAbsent', (name, value) => ({ kind: 'setIfAbsent', name, value })],
+  ['increment', (name) => ({ kind: 'increment', name, by: 1n })],
+  ['restore', (name, value) => ({ kind: 'restore', nextPosition: 9, fields: [{ position: 8, name, value }] })],
+])('the hash change %s reports a full hash or an oversized name, and stores nothing', (kind, changeOf) => {
+  for (const [size, name, answer] of [
+    [1_000_000, 'a', kind === 'restore' ? refused('too long') : failure('too many fields')],
+    [1, text(16_384), refused('too long')],
+  ] as const) {
+    const hash = hashOf([1])
+    hash.size = size
+    const result = applyChange(hash, changeOf(fromBinaryString(name), Uint8Array.of(1)))
+    expect(result, `with ${size} fields`).toEqual({ answer, value: undefined, isOther: false })
+    expect([hash.size, hash.get(name)]).toEqual([size, undefined])
+  }
+})
+
 test('a page of entries ends before it exceeds 1 MiB, unless its only entry is larger', () => {
   const store = new Store()
   const sizes = { a: MIB, b: MIB / 2 - 1, c: MIB / 2 - 1, d: 0 }
@@ -157,4 +176,16 @@ test('SCAN examines at most 10,000 keys, whatever its COUNT', () => {
   const client = new RespClient()
   client.send('SCAN 0 COUNT 10001\r\n')
   expect(client.service.held[0]?.operation).toMatchObject({ limit: 10_000 })
+})
+
+test.each([
+  'SCAN 0 MATCH PATTERN',
+  'SCAN 0 TYPE string MATCH PATTERN',
+  'HSCAN h 0 MATCH PATTERN',
+  'MULTI|KEYS PATTERN|EXEC',
+])('%s returns an error instead of an incomplete list if the pattern is too costly', async (lines) => {
+  const client = new HashNode().client()
+  await ask(client, `SET ${text(6_000)} 1`, `HSET h ${text(6_000)} 1`)
+  const replies = await ask(client, ...lines.replace('PATTERN', `*${text(3_000)}y`).split('|'))
+  expect(replies).toMatch(/^(?:\+OK\|\+QUEUED\|\*1\|)?-ERR the pattern needs too much backtracking[^|]*$/)
 })
