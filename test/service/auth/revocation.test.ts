@@ -25,16 +25,19 @@ class FaultyStore extends PromptService {
   /** The users key of a shard that accepts no writes. */
   stuck: Uint8Array | undefined
   isCutOff = false
+  /** Selects queries that fail. */
+  isLost: (query: Query) => boolean = () => false
   /** While this is set, it collects the reads of the key `a` before they run. */
   delayed: (() => void)[] | undefined
 
   override update(update: Update, settle: OutcomeCallback): void {
-    if (update.kind === 'transaction' && `${update.guards[0]?.key}` === `${this.stuck}`) settle(NO_MAJORITY)
+    if (this.stuck && update.kind === 'transaction' && `${update.guards[0]?.key}` === `${this.stuck}`)
+      settle(NO_MAJORITY)
     else super.update(update, settle)
   }
 
   override query(query: Query, settle: OutcomeCallback): void {
-    if (this.isCutOff) queueMicrotask(() => settle(NO_MAJORITY))
+    if (this.isCutOff || this.isLost(query)) queueMicrotask(() => settle(NO_MAJORITY))
     else if (this.delayed && 'key' in query && query.key.length === 1)
       this.delayed.push(() => super.query(query, settle))
     else super.query(query, settle)
@@ -235,4 +238,85 @@ test('a listing of certain shards runs with the permissions of its user', async 
     '-NOPERM',
     '-NOPERM',
   ])
+})
+
+test('a token that cannot be checked gets 503 instead of being called wrong', async () => {
+  const eve = await one.add('eve')
+  store.isCutOff = true
+  expect(await statusOf(other, 'GET /keys/a', eve)).toBe(503)
+})
+
+test.each([
+  ['revisions', ['GET a']],
+  ['revisions', ['WATCH b', 'MULTI', 'SET b 1']],
+  ['entry', ['GET a']],
+  ['entry', ['SET a 1']],
+])('if the %s of the changed users cannot be read, %j fails, and the connection recovers', async (kind, lines) => {
+  const send = other.connect()
+  const isTransaction = lines.length > 1
+  await send(`AUTH ${token}`, ...(isTransaction ? lines : []))
+  await one.add('eve')
+  store.isLost = (query) => query.kind === kind
+  expect(await send(...(isTransaction ? ['EXEC'] : lines))).toBe('-NOTDONE no majority')
+  store.isLost = () => false
+  expect(await send('EXISTS a', 'EXISTS b')).toBe(':0|:0')
+})
+
+test('a removal is uncertain if a shard cannot be read, and not done if the first shard rejects it', async () => {
+  store.stuck = USERS.all[USERS.first]
+  expect([await statusOf(one, 'DELETE /users/ada'), await inAllShards('GET')]).toEqual([503, [404, 404, 404]])
+  store.stuck = undefined
+  const lost = USERS.all.findLast((_, shard) => shard !== USERS.first)
+  store.isLost = (query) => 'key' in query && `${query.key}` === `${lost}`
+  expect(await statusOf(one, 'DELETE /users/ada')).toBe(504)
+})
+
+test('a shard that has missed a new permission catches up before it denies a request', async () => {
+  await one.ask('POST /users/ada', OPERATOR_TOKEN, { grants: [] })
+  store.stuck = USERS.all.findLast((_, shard) => shard !== USERS.first)
+  expect(await statusOf(one, 'POST /users/ada', OPERATOR_TOKEN, { grants: [{ right: 'read', prefix: '' }] })).toBe(504)
+  store.stuck = undefined
+  expect(await inAllShards('GET')).toEqual([404, 404, 404])
+})
+
+test('a node whose reads get no answer shows its status after 300 ms', async () => {
+  store.query = () => {}
+  const statuses: number[] = []
+  void statusOf(other, 'GET /cluster', token).then((status) => statuses.push(status))
+  await other.clock.advance(300)
+  await settled()
+  expect(statuses).toEqual([200])
+})
+
+test('a command in a session whose owner cannot be checked gets 503, and does not run', async () => {
+  await one.ask('POST /sessions', token, {})
+  const update = store.update.bind(store)
+  store.update = (each, settle) =>
+    each.kind === 'inSession' && each.serial > 1 ? settle(NO_MAJORITY) : update(each, settle)
+  const { status } = await other.send('PUT /keys/a', {
+    authorization: `Bearer ${token}`,
+    session: '1;serial=1;first-open=1',
+  })
+  expect([status, await statusOf(one, 'GET /keys/a')]).toEqual([503, 404])
+})
+
+test('an operation fails as not done if the users change during each of its attempts', async () => {
+  const session = new UserSession('ada', '', new UserCache(USERS, store, store))
+  let attempts = 0
+  const begin: PendingOperation['begin'] = (_, end) =>
+    queueMicrotask(() => end(++attempts > 100 ? { kind: 'done' } : 'users changed'))
+  expect(await new Promise((settle) => session.submit({ shard: 0, begin, settle }))).toMatchObject({ kind: 'not done' })
+})
+
+test('a list of users that this release cannot read is never overwritten', async () => {
+  await one.ask('PUT /keys/quorum:users:%7B0%7D', OPERATOR_TOKEN, { newer: true })
+  expect(await statusOf(one, 'PUT /users/eve', OPERATOR_TOKEN, { grants: [] })).toBe(400)
+  expect(await one.ask('GET /keys/quorum:users:%7B0%7D')).toEqual([200, '{"newer":true}'])
+})
+
+test('INFO shows the size of the data to the operator, and to no user', async () => {
+  const storage = [{ usedBytes: 7, quotaBytes: 9 }]
+  Object.defineProperty(one.forClients, 'status', { value: { ...store.status, storage } })
+  expect(await one.connect()(`AUTH ${OPERATOR_TOKEN}`, 'INFO memory')).toContain('used_memory_dataset:7')
+  expect(await one.connect()(`AUTH ${token}`, 'INFO memory')).toMatch(/^(?!.*dataset).*maxmemory:9/)
 })

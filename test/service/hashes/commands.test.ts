@@ -5,7 +5,8 @@ import { fromBinaryString } from '#key-value-service/store/binary-string'
 import { restore, snapshotChunks } from '#key-value-service/store/snapshot'
 import { usedBytesOf } from '#key-value-service/store/usage'
 import { changeCodec, type HashChange } from '#production/hashes/format'
-import { fieldNames, HashNode, hdel, hset, query, valueTypes } from './hash-node.ts'
+import { hashType } from '#production/hashes/value-type'
+import { change, fieldNames, HashNode, hdel, hset, query, valueTypes } from './hash-node.ts'
 
 test('the hash commands reply as documented', async () => {
   const ask = new HashNode().connect()
@@ -76,4 +77,60 @@ test('a snapshot has a hash as it was at the start, with the same cursors and us
   for (const each of [store, copy]) each.apply(1, hset(['new']))
   const newest = query({ kind: 'scan', cursor: 0, count: 1 })
   expect(copy.query(newest), 'new fields get the same positions').toEqual(store.query(newest))
+})
+
+test('the usage of a hash depends only on the fields that it has now', () => {
+  const usageAfter = (...changes: readonly ReturnType<typeof hset>[]) => {
+    const store = new Store(valueTypes)
+    for (const each of changes) store.apply(1, each)
+    return usedBytesOf(store)
+  }
+  const usage = usageAfter(hset(['a'], 'xy'))
+  expect(usageAfter(hset(['a', 'other'], 'longer'), hset(['a'], 'xy'), hdel(['other']))).toBe(usage)
+  expect(usageAfter(hset(['a', 'bcd'], 'xy')) - usage).toBe(128 + 3 + 2)
+})
+
+test.each<readonly [HashChange, number]>([
+  [
+    {
+      kind: 'set',
+      fields: [
+        { name, value },
+        { name, value },
+      ],
+    },
+    2,
+  ],
+  [{ kind: 'delete', names: [name, name, name] }, 3],
+  [{ kind: 'restore', nextPosition: 2, fields: [0, 1].map((position) => ({ position, name, value })) }, 2],
+  [{ kind: 'increment', name, by: 1n }, 1],
+])('every field of a change counts toward the work of a transaction: %#', (operation, count) => {
+  const encoded = changeCodec.encode(operation)
+  expect([hashType.elementsIn?.(encoded), hashType.change(undefined, encoded, 0).work]).toEqual([count, count])
+})
+
+test.each([
+  ['a name that exists', [[5, 'f0']]],
+  ['a position that is in use', [[0, 'a']]],
+  ['a position that a later field would get', [[9, 'a']]],
+  [
+    'the same name twice',
+    [
+      [5, 'a'],
+      [6, 'a'],
+    ],
+  ],
+  [
+    'the same position twice',
+    [
+      [5, 'a'],
+      [5, 'b'],
+    ],
+  ],
+] as const)('a restored chunk with %s is refused, and changes nothing', (_, pairs) => {
+  const store = new Store(valueTypes)
+  store.apply(1, hset(['f0']))
+  const fields = pairs.map(([position, text]) => ({ position, name: fromBinaryString(text), value }))
+  expect(store.apply(1, change({ kind: 'restore', nextPosition: 9, fields })).kind).toBe('refused')
+  expect(store.query(query({ kind: 'length' }))).toEqual({ kind: 'number', number: 1 })
 })

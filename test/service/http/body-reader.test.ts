@@ -63,3 +63,12 @@ test('a client that disconnects during its body returns its memory, and the requ
   request.emit('close')
   expect([events, uploads.bytes]).toEqual([['continue'], 0])
 })
+
+test('a client that disconnects while its body waits takes no memory afterwards', () => {
+  const first = upload()
+  first.send(1)
+  const { request, events } = upload(65_537)
+  request.destroyed = true
+  first.free()
+  expect([events, uploads.bytes]).toEqual([[], 0])
+})

@@ -1,5 +1,7 @@
 import { beforeEach, expect, test } from 'vitest'
 import { AdmissionController } from '#key-value-service/limits/admission-control'
+import type { Outcome, OutcomeCallback } from '#key-value-service/service'
+import { NOT_DONE, PERHAPS_DONE } from '../redis/conversation.ts'
 import { HttpClient, summarizeResponse, textOf } from './http-client.ts'
 
 let client: HttpClient
@@ -47,4 +49,27 @@ test('the type URL of a problem leads to its description', () => {
   const { type, title } = JSON.parse(response === undefined ? '' : textOf(response))
   expect(textOf(client.ask(`GET ${type}`))).toContain(title)
   expect(client.ask('GET /problems/none').status).toBe(404)
+})
+
+test.each<[Outcome, number]>([
+  [{ kind: 'done' }, 204],
+  [{ kind: 'not done', reason: 'shards are moving', isUnderWay: true }, 202],
+  [NOT_DONE, 503],
+  [PERHAPS_DONE, 504],
+])('a membership change with the outcome %j gets %i', (outcome, status) => {
+  Object.defineProperties(client.service, {
+    status: { value: { ...client.service.status, role: 'leader', leader: 'a' } },
+    changeMembers: { value: (_: unknown, settle: OutcomeCallback) => settle(outcome) },
+  })
+  for (const method of ['PUT', 'DELETE']) expect(client.ask(`${method} /cluster/members/d`).status, method).toBe(status)
+})
+
+test('a backup is rejected if the node cannot confirm that it is current, or has too many open', () => {
+  const sent = client.send('GET /backup')
+  client.service.held.pop()?.settle(NOT_DONE)
+  Object.assign(client.service, { capture: () => undefined })
+  expect([sent.response, client.ask('GET /backup')].map((each) => each && summarizeResponse(each))).toMatchObject([
+    [503, { type: '/problems/not-done' }],
+    [503, { type: '/problems/busy' }],
+  ])
 })

@@ -264,3 +264,26 @@ test("/cluster/nodes asks every other member with the client's credentials, and 
   const seen = { target: '/cluster?health=true', authorization: 'x' }
   expect(JSON.parse(text).nodes).toMatchObject([{ seen: { id: 'a' } }, { seen }, { seen: null }, { id: 'd', seen }])
 })
+
+test('a PUT whose step the store refuses is not reported as stored', () => {
+  const client = new HttpClient()
+  const sent = client.send('PUT /keys/a')
+  const answers = [
+    { kind: 'number', number: 0 },
+    { kind: 'refused', reason: 'too long' },
+  ] as const
+  client.service.held.pop()?.settle({ kind: 'transaction', isHeld: true, revision: 1, answers })
+  expect(sent.response?.status).toBe(413)
+})
+
+test.each([
+  ['GET /keys/a', {}],
+  ['GET /keys', {}],
+  ['PUT /keys/a', { 'if-none-match': '"2"' }],
+  ['DELETE /keys/a', { 'if-match': '"2", "3"' }],
+])('%s with %j gets 503 if its read fails, and writes nothing', (line, headers) => {
+  const client = new HttpClient()
+  const sent = client.send(line, { headers })
+  client.service.held.pop()?.settle(NOT_DONE)
+  expect([sent.response?.status, client.service.held]).toEqual([503, []])
+})

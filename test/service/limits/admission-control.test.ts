@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { withAdmissionControl } from '#key-value-service/http/admission-middleware'
 import { AdmissionController, REQUEST_BYTES } from '#key-value-service/limits/admission-control'
 import type { Query, Update } from '#key-value-service/operation'
@@ -144,4 +144,27 @@ test('a node forwards a few megabytes at a time, so a request that times out beh
   expect(requests.take(route)).toHaveLength(1)
   requests.expire(1, (_, wasSent) => results.push(wasSent))
   expect(results).toEqual([true, true, false, false])
+})
+
+test('a request that has waited for admission keeps its headers and its allowed age', () => {
+  const service = Object.assign(new HeldService(), { room: new AdmissionController() })
+  const read = vi.spyOn(service, 'read')
+  const [callers, headers] = [withAdmissionControl(service), { baggage: 'own' }]
+  service.room.isClosed = true
+  callers.update(set('a', '1'), () => {}, headers)
+  callers.query(get, () => {}, headers)
+  callers.read(get, () => {}, 7, headers)
+  expect(service.held).toEqual([])
+  service.room.isClosed = false
+  expect([service.held.map((each) => each.headers), read.mock.lastCall?.[2]]).toEqual([[headers, headers, headers], 7])
+})
+
+test.each(['SETRANGE a 0 x', 'FLUSHALL'])('%s writes nothing while the budget is exhausted', async (line) => {
+  const service = new SmallService()
+  const client = new RespClient({}, service)
+  await client.ask('SET a 1\r\n')
+  service.room.acquire(20_000)
+  expect(await client.ask(`${line}\r\n`)).toBe('')
+  service.room.release(20_000)
+  expect(await client.settle()).toMatch(/^[+:]/)
 })

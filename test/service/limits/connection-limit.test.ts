@@ -62,3 +62,9 @@ test('a rejected client that stays connected is aborted, and excess rejected cli
 test('a process with a low open-file limit reserves some descriptors for itself', () => {
   expect([connectionLimitFor(Infinity), connectionLimitFor(1_024), connectionLimitFor(100)]).toEqual([10_000, 924, 50])
 })
+
+test('rejected clients that have left make room for the next one to get its error', () => {
+  const { clock, connect } = started(0)
+  for (let count = 0; count < REJECTING_MAX; count++) connect().leave()
+  expect([clock.pending, connect().acts]).toEqual([0, ['-ERR max number of clients reached\r\n', 'end']])
+})

@@ -1,9 +1,16 @@
 /** Which clients the memory for clients disconnects, and when: docs/handbook/storage-quota.md. */
-import { beforeEach, expect, test } from 'vitest'
+
+import { beforeEach, describe, expect, test, vi } from 'vitest'
+import { AdmissionController } from '#key-value-service/limits/admission-control'
+import { queryThroughGate } from '#key-value-service/limits/answer-gate'
 import { ClientMemory, clientMemoryFor } from '#key-value-service/limits/client-memory'
+import { TURN_BYTES } from '#key-value-service/limits/pacer'
+import { isReadingWrite, reserveReply, withReplyBackpressure } from '#key-value-service/limits/reply-backpressure'
+import type { Step, Update } from '#key-value-service/operation'
+import type { Outcome } from '#key-value-service/service'
 import { VirtualClock } from '#message-passing/virtual-clock'
-import { ask } from '../redis/conversation.ts'
-import { RespClient } from '../redis/redis-client.ts'
+import { ask, NOT_DONE, PERHAPS_DONE } from '../redis/conversation.ts'
+import { HeldService, RespClient } from '../redis/redis-client.ts'
 
 const MIB = 2 ** 20
 let clock: VirtualClock
@@ -101,4 +108,124 @@ test.each([
   await clock.advance(2_000)
   connect('other', 0, 30 * MIB)
   expect([await client.receive(), client.acts.length, evicted]).toEqual([expect.stringMatching(lastReply), 1, []])
+})
+
+test('each period of full output gives slow readers their own 10 s', async () => {
+  const first = connect('first', 10 * MIB)
+  memory.wait(() => evicted.push('resumed'))
+  await clock.advance(10)
+  first.close()
+  await clock.advance(10_000)
+  const second = connect('second', 10 * MIB)
+  memory.wait(() => evicted.push('resumed'))
+  await clock.advance(10)
+  second.close()
+  await clock.advance(10)
+  expect(evicted).toEqual(['resumed', 'resumed'])
+})
+
+const LONG_KEY = 'k'.repeat(16_000)
+
+test.each([
+  [`WATCH 1${LONG_KEY} 2${LONG_KEY}`, 'UNWATCH'],
+  [`MULTI|DEL ${LONG_KEY} ${LONG_KEY}`, 'DISCARD'],
+  [`CLIENT SETNAME ${LONG_KEY}${LONG_KEY}`, 'CLIENT SETNAME a'],
+  [`CLIENT SETNAME ${LONG_KEY}${LONG_KEY}`, 'RESET'],
+])('the state of a Redis client counts only until the client drops it: %#', async (lines, drop) => {
+  const client = new RespClient({}, undefined, { memory })
+  await ask(client, ...lines.split('|'))
+  expect(memory.measure().state).toBeGreaterThanOrEqual(32_000)
+  await ask(client, drop)
+  expect(memory.measure().state).toBe(0)
+})
+
+describe.each([
+  ['succeeds', undefined],
+  ['is rejected', NOT_DONE],
+  ['gets no answer', PERHAPS_DONE],
+])('a request that %s returns what it has reserved', (_, outcome) => {
+  test.each([
+    ['stays', false],
+    ['has left', true],
+  ])('if its Redis client %s', async (_, leaves) => {
+    const room = new AdmissionController()
+    const client = new RespClient({}, Object.assign(new HeldService(), { room }), { memory })
+    client.send(`MULTI\r\nMGET${' a'.repeat(200)}\r\nEXEC\r\n`)
+    expect(Math.min(room.bytes, memory.readingWrites.bytes)).toBeGreaterThan(0)
+    if (leaves) client.leave()
+    client.service.held.shift()?.settle(outcome)
+    await clock.advance(1_000)
+    expect([room.bytes, memory.readingWrites.bytes, memory.measure().state]).toEqual([0, 0, 0])
+  })
+
+  test('and the write that waited for it runs with its own headers', () => {
+    const service = new HeldService()
+    const limited = withReplyBackpressure(service, memory)
+    for (const baggage of ['first', 'second']) limited.update(transactionOf([GET]), () => {}, { baggage })
+    for (const baggage of ['first', 'second']) {
+      expect(service.held.map(({ headers }) => headers)).toEqual([{ baggage }])
+      service.held.shift()?.settle(outcome)
+    }
+    expect(memory.readingWrites.bytes).toBe(0)
+  })
+})
+
+const key = Uint8Array.of(1)
+const GET: Step = { kind: 'get', key }
+
+function transactionOf(steps: readonly Step[], otherwise: readonly Step[] = []) {
+  return { kind: 'transaction', guards: [], steps, otherwise } as const
+}
+
+test('a reservation that has shrunk during a slow write is returned exactly once', async () => {
+  const release = reserveReply(memory)
+  await clock.advance(500)
+  expect(memory.readingWrites.bytes).toBe(128 * 1_024)
+  release(0)
+  expect(memory.readingWrites.bytes).toBe(0)
+})
+
+test('a transaction counts as reading wherever its read is, and a plain write does not', () => {
+  const set: Step = { kind: 'set', key, value: key }
+  const updates: readonly Update[] = [
+    transactionOf([set, { kind: 'entry', key }]),
+    transactionOf([set], [GET]),
+    transactionOf([{ kind: 'other', key, type: 'stream', change: key }]),
+    { kind: 'batch', guards: [], transactions: [transactionOf([set]), transactionOf([GET])] },
+    { kind: 'inSession', session: 1, serial: 1, firstOpen: 1, write: transactionOf([GET]) },
+    transactionOf([set], [set]),
+  ]
+  expect(updates.map(isReadingWrite)).toEqual([true, true, true, true, true, false])
+})
+
+test('while output is full, a large read and a transaction that reads wait, and other requests continue', async () => {
+  const service = new HeldService()
+  const limited = withReplyBackpressure(service, memory)
+  const hog = connect('hog', 10 * MIB)
+  const settled: string[] = []
+  const note = (name: string) => () => void settled.push(name)
+  const read = vi.spyOn(service, 'read')
+  limited.update({ kind: 'set', key, value: new Uint8Array(20_000) }, note('write'))
+  limited.read(GET, note('large'), 7, { baggage: 'own' })
+  limited.query({ kind: 'exists', keys: [key] }, note('small'))
+  limited.update(transactionOf([GET]), note('transaction'))
+  service.settleAll()
+  expect(settled.splice(0)).toEqual(['write', 'small'])
+  hog.close()
+  await clock.advance(10)
+  service.settleAll()
+  expect(settled.toSorted()).toEqual(['large', 'transaction'])
+  expect(read.mock.lastCall?.slice(2)).toEqual([7, { baggage: 'own' }])
+})
+
+test('a listing that was declined for one turn is run again, and is never reported as absent', async () => {
+  const service = new HeldService()
+  const size = { kind: 'number', number: 1 } as const
+  service.query = (query, settle) => settle(queryThroughGate({ query: () => size }, query))
+  const outcomes: Outcome[] = []
+  memory.building.spend(TURN_BYTES)
+  withReplyBackpressure(service, memory).query({ kind: 'keys', prefix: key }, (outcome) => outcomes.push(outcome))
+  expect(outcomes).toEqual([])
+  await clock.advance(10)
+  expect(outcomes).toEqual([size])
 })

@@ -189,3 +189,24 @@ test.each([
   const replies = await ask(client, ...lines.replace('PATTERN', `*${text(3_000)}y`).split('|'))
   expect(replies).toMatch(/^(?:\+OK\|\+QUEUED\|\*1\|)?-ERR the pattern needs too much backtracking[^|]*$/)
 })
+
+test.each([
+  ['the key of a read', ['MGET', 'a', text(16_384)]],
+  ['the key of SETRANGE', ['SETRANGE', text(16_384), '0', 'x']],
+  ['the value of SETRANGE', ['SETRANGE', 'a', '0', text(MIB + 1)]],
+  ['the key of a hash', ['HSET', text(16_384), 'a', '1']],
+])('%s is rejected before it reaches the service if it is too large', async (_, command) => {
+  const client = new HashNode().client()
+  client.service.update = client.service.query = () => expect.fail('the command was submitted')
+  expect(await call(client, command)).toMatch(/^-ERR the (?:key|value) is too large/)
+})
+
+test.each(['HGETALL h', 'HKEYS h', 'HVALS h', 'HMGET h a', 'HSET h a 1', 'HSETNX h a 1', 'HINCRBY h a 1'])(
+  '%s reports an exceeded limit as an error',
+  async (line) => {
+    const client = new HashNode().client()
+    client.send(`${line}\r\n`)
+    client.service.held.shift()?.settle(failure(line.includes(' 1') ? 'too many fields' : 'reply too large'))
+    expect(await ask(client)).toMatch(line.includes(' 1') ? /^-ERR .*at most 1000000 fields/ : /^-ERR .*use HSCAN$/)
+  },
+)

@@ -1,7 +1,9 @@
 /** The details that docs/handbook/redis-commands.md promises for single commands and transactions. */
+
 import { describe, expect, test } from 'vitest'
 import { ClientMemory } from '#key-value-service/limits/client-memory'
 import { Cursors } from '#key-value-service/redis/cursors'
+import { KeyTurns } from '#key-value-service/redis/key-turns'
 import { fromBinaryString } from '#key-value-service/store/binary-string'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { HashNode } from '../hashes/hash-node.ts'
@@ -172,4 +174,37 @@ describe('a cursor', () => {
     here.add(a)
     expect(here.find(there.add(b))).toBeUndefined()
   })
+})
+
+test('every command that takes turns for a key runs exactly once, however many are waiting', () => {
+  const turns = new KeyTurns()
+  const running: (() => void)[] = []
+  const settled: number[] = []
+  for (let at = 0; at < 200; at++)
+    turns.take('a', {
+      run: (settle) => running.push(() => settle({ kind: 'integer', value: at })),
+      settle: () => settled.push(at),
+    })
+  for (const finish of running) finish()
+  expect([settled.length, new Set(settled).size]).toEqual([200, 200])
+})
+
+test('a long scan over long keys does not push out the cursors of other scans', () => {
+  const cursors = new Cursors()
+  const idle = cursors.add(Uint8Array.of(1))
+  let cursor = 0
+  for (let page = 0; page < 520; page++) cursor = cursors.add(new Uint8Array(16_383).fill(page), cursor)
+  expect(cursors.find(idle)).toEqual(Uint8Array.of(1))
+})
+
+test.each([
+  ['the copy of a hash', ['HSET a f v'], 'RENAME a b', 1],
+  ['the watched keys after a conflict', ['SET a 1', 'WATCH w', 'SET w 1', 'MULTI', 'RENAME a b'], 'EXEC', 2],
+])('a RENAME that cannot read %s returns NOTDONE, and keeps its key', async (_, before, line, rounds) => {
+  const client = new HashNode().client()
+  await ask(client, ...before)
+  client.send(`${line}\r\n`)
+  for (let round = 0; round < rounds; round++) client.service.settleAll()
+  client.service.held.shift()?.settle(PERHAPS_DONE)
+  expect(await ask(client, 'EXISTS a', 'EXISTS b')).toBe('-NOTDONE no answer|:1|:0')
 })

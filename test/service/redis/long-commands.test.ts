@@ -92,3 +92,18 @@ test('a client that disconnects releases its budget', () => {
   for (const { events } of clients.slice(0, 65)) events.onClose(undefined)
   expect(clients.at(-1)?.isPaused).toBe(false)
 })
+
+test('a client that has sent its large command is not disconnected when others wait later', async () => {
+  const done = new Sender()
+  done.events.onBytes(rest)
+  await clock.advance(1_000)
+  senders(129)
+  await clock.advance(29_500)
+  expect([done.replies, done.aborted]).toEqual(['+OK\r\n', undefined])
+})
+
+test('a client that disconnects while it waits takes no budget afterwards', () => {
+  const clients = senders(130)
+  for (const { events } of clients.toReversed()) events.onClose(undefined)
+  expect(senders(128).filter(({ isPaused }) => isPaused)).toEqual([])
+})

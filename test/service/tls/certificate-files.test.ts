@@ -164,3 +164,24 @@ test('a certificate that lists only one of serverAuth and clientAuth is rejected
       'must allow both',
     )
 })
+
+test.each([
+  [5, 9],
+  [9, 5],
+])('with a root for %i days and an intermediate CA for %i, the earlier expiry is reported', async (rootDays, days) => {
+  const root = await issue('root', { ...CA, untilDays: rootDays })
+  const intermediate = await issue('intermediate', { ...CA, by: root, untilDays: days })
+  const leaf = await issue('a', { ...LEAF, by: intermediate })
+  const settings = { ...settingsWith(leaf, root), cert: leaf.certificate + intermediate.certificate }
+  const { caUntilMs = 0 } = await verifyFiles('/tls', settings, OWN)
+  expect(Math.round((caUntilMs - Date.now()) / DAY_MS)).toBe(5)
+})
+
+test('a new node cannot start with a CA certificate as its own', async ({ onTestFinished }) => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorum-tls-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  const root = await issue('root', CA)
+  await saveSigned(folder, 'node', await issue('a', { ...LEAF, isCa: true, by: root }), [root.certificate])
+  const options = { cluster: 'blue', id: 'a', directory: folder } as NodeConfig // it uses nothing else
+  await expect(tlsTransports(folder, options)).rejects.toThrow('is a CA certificate')
+})

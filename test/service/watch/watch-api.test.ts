@@ -76,3 +76,20 @@ test('a watch whose client leaves while it opens is never registered', async () 
   opened.close()
   expect([await run(), watches.size]).toEqual([[], 0])
 })
+
+test('an update that takes several chunks arrives as one message with each change once', async () => {
+  const { service, run, messages } = watch('')
+  const value = new Uint8Array(530_000).fill(97)
+  service.update(transaction([{ ...set('x', ''), value }, set('y', '1')]), () => {})
+  await run()
+  expect(messages).toMatchObject([{ updates: [{ changes: [{ key: 'x' }, { key: 'y' }] }] }])
+})
+
+test('a watch whose permission cannot be checked ends without the changes, and is removed', async () => {
+  const { service, watches, run } = watch('', true)
+  await run()
+  service.update(set('c', '1'), () => {})
+  await run(1)
+  service.held.shift()?.settle(NOT_DONE)
+  expect([await run(), watches.size]).toEqual([['unavailable'], 0])
+})

@@ -53,3 +53,22 @@ test('the reason for an end never interrupts a message, and a closed watch holds
   socket.emit('close')
   expect([events, memory.measure().output]).toEqual([['first', 'closed'], 0])
 })
+
+test('a large message waits while the output of the node is full, and continues when there is room', async () => {
+  const { events, memory, sender } = slowClient()
+  const hog = memory.open({ remote: '', outputBytes: () => memory.quarterBytes, stateBytes: () => 0, evict() {} })
+  hog.update()
+  expect([sender.sendChunks(twoChunks(), 20_000), ...events]).toEqual([false])
+  hog.close()
+  await undefined
+  expect(events).toEqual(['first'])
+})
+
+test('a watcher that does not read is disconnected without a message when the memory runs out', () => {
+  const { events, memory, socket, sender } = slowClient()
+  Object.assign(socket, { terminate: () => events.push('terminated') })
+  sender.sendChunks(twoChunks(), memory.quarterBytes)
+  for (const _ of ['one', 'other'])
+    memory.open({ remote: '', outputBytes: () => 0, stateBytes: () => memory.quarterBytes, evict() {} }).update()
+  expect(events).toEqual(['first', 'terminated'])
+})
