@@ -96,13 +96,16 @@ export class Rebalancer {
     const [isRead] = await Promise.all([map.refresh(0), neighbours.poll()])
     if (!isRead) return { kind: 'not done', reason: 'cannot read the shard map: the cluster has no majority' }
     const isPending = () => members().includes(node) || this.#removing === node
+    let mayBeRecorded = false // a write that was not confirmed can still commit
     while (isPending() && !map.places.leavingNodes.includes(node)) {
       const obstacle = findRemovalObstacle(this.#cluster, node)
       // If two nodes are down, the plan may move each node's shards to the other node. Each node is then an obstacle to
       // the removal of the other. This obstacle is tolerated, because otherwise neither node could ever be removed.
       const isTolerated = obstacle?.isOtherNodeDown && !this.#cluster.isUp(node)
-      if (obstacle !== undefined && !isTolerated) return { kind: 'not done', reason: obstacle.reason }
+      if (obstacle !== undefined && !isTolerated)
+        return { kind: mayBeRecorded ? 'perhaps done' : 'not done', reason: obstacle.reason }
       if (await map.write({ ...map.places, leavingNodes: [...map.places.leavingNodes, node] })) break
+      mayBeRecorded = true
       if (clock.now() >= byMs)
         return { kind: 'perhaps done', reason: `the removal of ${node} was not confirmed in time` }
       await sleep(clock, ROUND_MS)
