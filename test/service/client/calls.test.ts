@@ -1,7 +1,8 @@
 /** What each call of `quorum/client` sends, and what it makes of the responses. */
 import { describe, expect, test } from 'vitest'
+import { sleep } from '#message-passing/clock'
 import type { CallOptions, Client } from '#production/client/api'
-import { keepOpen } from '#production/client/wrapped-client'
+import { keepConnected, keepOpen } from '#production/client/wrapped-client'
 import { type Answer, outcomeOf, type SentRequest, scriptedClient } from './scripted-client.ts'
 
 type Calls = Readonly<Record<string, (kv: Client, options?: CallOptions) => Promise<unknown>>>
@@ -298,11 +299,26 @@ describe('a session', () => {
     expect(lines).toEqual(['POST /sessions', 'POST /sessions', 'DELETE /sessions/4'])
   })
 
-  test('is replaced before a slow write makes the cluster keep 1,024 of its results', async () => {
-    const { kv, sent, finish } = scriptedClient(({ path }) => (path === '/keys/slow' ? { delayMs: 1_000 } : undefined))
+  test('is replaced before a slow write makes the cluster keep 1,024 of its results, even if one attempt fails', async () => {
+    let openings = 0
+    const { kv, sent, finish } = scriptedClient(({ path }) => {
+      if (path === '/sessions' && ++openings === 2) return 400
+      return path === '/keys/slow' ? { delayMs: 1_000 } : undefined
+    })
     await finish(Promise.all(['slow', ...Array(1_023).fill('a')].map((key) => kv.set(key, '1'))))
     const sessions = sent.filter(isForData).map(({ headers }) => headers?.session?.match(/\d+/)?.[0])
     expect(sessions.at(-1)).not.toBe(sessions[0])
+  })
+
+  test('outlasts close for a step that is still running, and is closed even if that step fails', async () => {
+    const { kv, clock, connection, finish } = scriptedClient()
+    const step = keepConnected(kv, clock, 1_000, async (kept) => {
+      await sleep(clock, 2_000)
+      await kept.set('a', '1')
+      throw new RangeError('the step failed')
+    })
+    const closed = kv.close().then(() => [clock.now(), connection.closings])
+    expect([await finish(outcomeOf(step)), await closed, connection.closings]).toEqual(['RangeError', [1_000, 0], 1])
   })
 
   test('that cannot be closed does not keep the connections open', async () => {

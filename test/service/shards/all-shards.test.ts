@@ -9,7 +9,7 @@ import type { RouteContext } from '#key-value-service/http/route'
 import type { Outcome, Service } from '#key-value-service/service'
 import type { ShardedBackups } from '#streams-and-shards/sharding/backup'
 import { forwardingRoutes, withForwarding } from '#streams-and-shards/sharding/forwarding.node'
-import { shardedRoutes } from '#streams-and-shards/sharding/http-routes'
+import { sessionPeerRoutes, shardedRoutes } from '#streams-and-shards/sharding/http-routes'
 import { mergeOutcomes } from '#streams-and-shards/sharding/merge-results'
 import { PromptService } from '../redis/redis-client.ts'
 
@@ -163,3 +163,39 @@ test('an operation of a worker reaches the node with its shard, and is uncertain
   isLost = true
   expect(await increment()).toMatchObject({ kind: 'perhaps done' })
 })
+
+test('POST /restore fails if a shard rejects the reset after the check', async () => {
+  const respond = (request: string) => json({ keys: [] }, request.startsWith('b POST') ? 412 : 200)
+  expect(await ask('POST /restore', respond)).toMatchObject({ status: 412 })
+})
+
+test.each(['PUT', 'DELETE'] as const)(
+  'a peer’s %s of a session fails if a shard does not confirm it',
+  async (method) => {
+    const call = Object({ key: bytes('1'), service: answering({ kind: 'perhaps done', reason: 'no answer' }) })
+    const response = await new Promise((resolve) => sessionPeerRoutes['/sessions/{id}']?.[method]?.(call, resolve))
+    expect(response).toMatchObject({ status: 504 })
+  },
+)
+
+test.each<['POST' | 'DELETE', Outcome, number, number]>([
+  ['POST', { kind: 'not done', reason: 'no leader' }, 0, 503],
+  ['DELETE', { kind: 'not done', reason: 'no leader' }, 1, 503],
+  ['DELETE', count(0), 1, 204],
+  ['DELETE', count(1), 0, 204],
+  ['DELETE', count(0), 0, 410],
+])(
+  '%s of a session, with %j from the cluster and %i from its shard, gets %i',
+  async (method, outcome, closed, status) => {
+    const places = [{ wanted: ['a'], replicas: ['a.1'], leaving: [] }]
+    const view = { id: 'z', members: [...'az'], isUp: () => true, places }
+    const routes = shardedRoutes(view, () => answering(outcome), {} as ShardedBackups) // no backup is taken
+    const call = Object({
+      key: bytes('1'),
+      headers: {},
+      service: { others: { request: async () => json({ closed }) } },
+    })
+    const handler = routes[method === 'POST' ? '/sessions' : '/sessions/{id}']?.[method]
+    expect(await new Promise((resolve) => handler?.(call, resolve))).toMatchObject({ status })
+  },
+)

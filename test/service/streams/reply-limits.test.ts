@@ -62,3 +62,17 @@ test('near the end of the headroom, a group gets the entries that fit, and reads
   expect([claim(2, false, -1_000_000), claim(3, false, -(2 ** 20))], 'a new consumer').toEqual([[1], 'out of memory'])
   expect([idsIn(apply({ ...READ, isDone: true }, 0)), idsIn(apply(READ, 0))]).toEqual([[3, 4, 5, 6], []])
 })
+
+test('a single entry over 4 MiB is still returned, so that it cannot block its consumers', () => {
+  const { apply } = streamOf(4 * 1_024 * 1_024)
+  expect([idsIn(apply(READ)), idsIn(apply(READ))]).toEqual([[1], [2]])
+})
+
+test('in a full store, XAUTOCLAIM by a long name takes only what fits', () => {
+  const { apply } = streamOf(1)
+  const consumer = new Uint8Array(100)
+  apply(READ)
+  const claimFrom = (roomBytes: number) =>
+    idsIn(apply({ kind: 'claimFrom', ...CLAIM, consumer, from: BEFORE_ALL, countMax: 100 }, roomBytes))
+  expect([claimFrom(99), claimFrom(250)]).toEqual(['out of memory', [1, 2]])
+})

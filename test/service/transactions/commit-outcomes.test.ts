@@ -185,3 +185,15 @@ test('retries for one key run in the order of their arrival, and hold up no othe
   await clock.runUntilIdle()
   expect(started).toEqual(['a1 at 0', 'b1 at 0', 'a2 at 10', 'a3 at 20'])
 })
+
+test('a retry that hangs holds up the next one for a second, and an aborted retry gives up its place', async () => {
+  const clock = new VirtualClock()
+  const queue = new RetryQueue(clock)
+  const [started, leaving] = [new Map<string, number>(), new AbortController()]
+  const signals = { leaves: leaving.signal, aborted: AbortSignal.abort() }
+  for (const [name, ms] of Object.entries({ hangs: 1_100, leaves: 0, aborted: 0, next: 500, last: 0 }))
+    void queue.run('a', Object(signals)[name], () => sleep(clock, started.set(name, clock.now()) && ms))
+  clock.schedule(5, () => leaving.abort())
+  await clock.runUntilIdle()
+  expect(Object.fromEntries(started)).toEqual({ hangs: 0, aborted: 0, leaves: 5, next: 1_000, last: 1_500 })
+})

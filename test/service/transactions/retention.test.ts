@@ -1,5 +1,5 @@
 /** The options and limits of the client library's transactions, and how long they keep versions and deleted keys. */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { QuorumError } from '#production/client/quorum-error'
 import { isDead, Tombstones } from '#transactions/cluster/garbage'
@@ -267,4 +267,53 @@ describe('an announcement', () => {
       await sleep(cluster.clock, 4_000)
       expect(keysOf(cluster, 'running')).toEqual([])
     }))
+
+  test('is renewed before it expires, and expires if its client crashes', () =>
+    withAnnouncers(async (_, __, cluster) => {
+      const { clock } = cluster
+      const client = cluster.client()
+      const set = vi.spyOn(client, 'set').mockRejectedValueOnce(new QuorumError('UNAVAILABLE', 'no leader'))
+      const end = new SlowTransactions({ client, prefix: 'txn:', id: 'eve', clock, wallClockMs: () => 1e6 }).add()
+      await sleep(clock, 9_500)
+      end()
+      expect(set.mock.calls.map(([, , options]) => options)).toEqual(Array(3).fill({ ttlMs: 30_000 }))
+    }))
+
+  test('still counts while the store cannot be read', () =>
+    withAnnouncers(async (ada, ben, cluster) => {
+      const end = ada.add()
+      await sleep(cluster.clock, 4_000)
+      const sinceMs = await ben.oldestMs({})
+      await sleep(cluster.clock, 2_000)
+      expect(await ben.oldestMs({ signal: AbortSignal.abort() })).toBe(sinceMs)
+      end()
+    }))
+
+  test('is withdrawn from a store that was flushed, because a restore needs an empty one', () =>
+    withAnnouncers(async (ada, _, cluster) => {
+      const end = ada.add()
+      await sleep(cluster.clock, 4_000)
+      cluster.entries.delete('txn:epoch')
+      await sleep(cluster.clock, 2_000)
+      expect(keysOf(cluster, 'running')).toEqual([])
+      end()
+    }))
+
+  test('is not made for a transaction that failed to begin', () =>
+    withStore({}, async (store, cluster) => {
+      expect(await outcomeOf(store.begin({ signal: AbortSignal.abort() }))).toBe('ABORTED false')
+      await sleep(cluster.clock, 4_000)
+      expect(keysOf(cluster, 'running')).toEqual([])
+    }))
 })
+
+test('a run that has committed succeeds, even if the removal of earlier deleted keys fails', () =>
+  withStore({}, async (_, cluster) => {
+    const client = cluster.client()
+    const store = cluster.transactions({}, client)
+    await store.run((each) => each.delete('a'))
+    await sleep(cluster.clock, 7_000)
+    const remove = vi.spyOn(client, 'delete').mockRejectedValue(new QuorumError('UNAVAILABLE', 'no leader'))
+    expect(await outcomeOf(store.run((each) => each.set('b', '1')))).toBe('no error')
+    expect(remove.mock.calls.map(([key]) => key)).toEqual(['txn:key:a'])
+  }))

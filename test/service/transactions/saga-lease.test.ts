@@ -1,6 +1,6 @@
 /** The lease of a saga in virtual time: who may run the steps, when another call takes over, and which keys remain. */
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Data } from '#production/client/api'
@@ -212,3 +212,47 @@ test.each(['order:7', '{ada}:7', ''])(
     }
   },
 )
+
+/** Returns the timers of a saga in a store that fails every request with this error. */
+function failingTimers(error: QuorumError, sagaId = 'order:7') {
+  const fail = vi.fn().mockRejectedValue(error)
+  return { fail, timers: new SagaTimers({ get: fail, set: fail, delete: fail }, sagaId, { isConfined: false }) }
+}
+
+test.each([
+  ['PERMISSION_DENIED', undefined],
+  ['QUOTA_EXCEEDED', undefined],
+  ['INVALID_ARGUMENT', undefined],
+  ['UNAVAILABLE', 'UNAVAILABLE'],
+] as const)('after %s, a timer counts as neither running nor ended, and the error is %s', async (code, thrown) => {
+  const timers = () => failingTimers(new QuorumError(code, 'failed')).timers
+  const calls = [timers().start('t', 1, false), timers().read({ id: 't', isBesideLog: true }, undefined)]
+  expect(await Promise.all(calls.map((call) => call.catch((error) => error.code)))).toEqual([thrown, thrown])
+  await expect(timers().stop({ id: 't' })).resolves.toBeUndefined()
+})
+
+test.each([
+  [false, true, 2],
+  [false, false, 1],
+  [true, true, 1],
+])(
+  'if a full store’s rejection has mayHaveHappened %s, a timer with useHeadroom %s takes %i writes',
+  async (mayHaveHappened, useHeadroom, writes) => {
+    const { fail, timers } = failingTimers(new QuorumError('QUOTA_EXCEEDED', 'full', { mayHaveHappened }))
+    await timers.start('t', 1, useHeadroom)
+    expect(fail).toHaveBeenCalledTimes(writes)
+  },
+)
+
+test('a timer is in the hash slot of its log, and its key does not repeat a long ID', async () => {
+  const keyOf = async (sagaId: string) => {
+    const { fail, timers } = failingTimers(new QuorumError('UNAVAILABLE', 'no leader'), sagaId)
+    await timers.stop({ id: 't' })
+    return fail.mock.lastCall?.[0]
+  }
+  expect(await Promise.all(['7', '{ada}7', 'x'.repeat(1_001)].map(keyOf))).toEqual([
+    'saga-lease:7:t{saga:7}',
+    'saga-lease:{ada}7:t',
+    'saga-lease::t{saga:}',
+  ])
+})

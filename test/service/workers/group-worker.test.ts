@@ -1,9 +1,18 @@
-import { expect, test } from 'vitest'
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import type { Query, Transaction } from '#key-value-service/operation'
+import type { OutcomeCallback } from '#key-value-service/service'
 import { MemoryLog } from '#streams-and-shards/events/memory-log'
+import { StreamLog } from '#streams-and-shards/events/stream-log'
+import { stream } from '#streams-and-shards/stream/value'
+import { workers } from '#streams-and-shards/workers/extension.node'
+import { groupMetadataKey } from '#streams-and-shards/workers/group-partition'
 import { GroupWorker } from '#streams-and-shards/workers/group-worker'
 import { LEASE_MS } from '#streams-and-shards/workers/leases'
 import { bill, order } from '../../09-streams-and-shards/billing.ts'
 import { LeasedStore } from '../../09-streams-and-shards/leased-store.ts'
+import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 const PARTITIONS = 4
 
@@ -51,4 +60,118 @@ test('a lease expires after 5 s, and its former holder can neither renew nor rel
   expect([await ben.take(0), await ada.renew(0)]).toEqual([true, false])
   await ada.release(0)
   expect(await store.owners()).toBe('0 ben')
+})
+
+/** Makes the store refuse the steps of every transaction that starts with a key which contains `part`. */
+function refuse(store: LeasedStore, part: string) {
+  const transact = store.transact.bind(store)
+  return vi
+    .spyOn(store, 'transact')
+    .mockImplementation(async (transaction) =>
+      new TextDecoder().decode(Object(transaction.steps[0]).key).includes(part)
+        ? { kind: 'transaction', isHeld: true, revision: 1, answers: [{ kind: 'refused', reason: 'too long' }] }
+        : transact(transaction),
+    )
+}
+
+test('a write that the store refuses does not count as a lease, a renewal or an appended event', async () => {
+  const store = new LeasedStore()
+  refuse(store, '')
+  await expect(store.leases('ada').take(0)).rejects.toThrow('cannot take the lease')
+  await expect(store.leases('ada').renew(0)).rejects.toThrow('cannot renew the lease')
+  const appended = new StreamLog(store, 'orders', 1).append(0, { sender: 'till', serial: 1 }, order('ada', 1))
+  await expect(appended).rejects.toThrow('cannot append the event')
+})
+
+test.each([
+  ['', false],
+  ['2', true],
+])('beside a worker that is registered with the format %j, whether senders are archived is %s', async (format, is) => {
+  const [store, log] = [new LeasedStore(), new MemoryLog()]
+  const registration = { key: groupMetadataKey('billing', 'worker', 'ben'), value: new TextEncoder().encode(format) }
+  await store.transact({ guards: [], steps: [{ kind: 'set', ...registration }], otherwise: [] })
+  for (const letter of 'ab') await log.append(0, { sender: letter.repeat(8_193), serial: 1 }, order('ada', 1))
+  start(store, log, 'ada')
+  await store.clock.advance(100)
+  const archived = await store.query({ kind: 'keys', prefix: new TextEncoder().encode('billing:sender') })
+  expect([log.events(100).length, Object(archived).keys.length > 0]).toEqual([2, is])
+})
+
+describe('a node with --worker', () => {
+  /** Starts the extension with a module that has these fields, and sends each event on to the partition 9. */
+  async function startNode(store: LeasedStore, fields = '') {
+    const folder = temporaryFolder('worker')
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const file = join(folder, 'billing.mjs')
+    const decide = 'decide: ({ event }) => ({ writes: [], events: [{ partition: 9, event }] }), keyOf: () => "ada"'
+    writeFileSync(
+      file,
+      `export const worker = { group: 'billing', log: 'orders', partitions: 1, ${decide}, ${fields} }`,
+    )
+    const lines: string[] = []
+    const node = { clock: store.clock, options: { id: 'a' }, log: (line: string) => lines.push(line) }
+    const service = {
+      update: (transaction: Transaction, settle: OutcomeCallback) => store.transact(transaction).then(settle),
+      read: (query: Query, settle: OutcomeCallback) => store.query(query).then(settle),
+    }
+    const stop = (await workers.create?.(Object(node), { file }))?.hooks?.start?.(Object(service))
+    await store.clock.advance(0)
+    return { lines, stop: () => store.until(Promise.resolve(Object(stop)())) }
+  }
+
+  test.each([
+    ['', 'handles orders{0}'],
+    ['partitions: 2', 'is not processing events: the group was created with 1 partitions of orders, not 2 of orders'],
+    ['log: "sales"', 'is not processing events: the group was created with 1 partitions of orders, not 1 of sales'],
+    ['log: "sales", group: "audit"', 'handles sales{0}'],
+  ])('that stops and starts again with the change %j %s', async (change, line) => {
+    const store = new LeasedStore({ stream })
+    await (await startNode(store)).stop()
+    expect(await store.owners()).toBe('')
+    const { lines } = await startNode(store, change)
+    expect(lines).toEqual([expect.stringContaining(line)])
+  })
+
+  test('processes nothing if it cannot record the configuration of its group', async () => {
+    const store = new LeasedStore({ stream })
+    refuse(store, 'began')
+    expect((await startNode(store)).lines).toEqual([expect.stringContaining('cannot register the group')])
+  })
+
+  test('reports a refused registration once, and starts when the store accepts it', async () => {
+    const store = new LeasedStore({ stream })
+    const refusal = refuse(store, ':worker')
+    const { lines } = await startNode(store)
+    await store.clock.advance(1_000)
+    refusal.mockRestore()
+    await store.clock.advance(1_000)
+    expect(lines).toEqual([expect.stringContaining('cannot update the registration'), 'a (billing) handles orders{0}'])
+  })
+
+  test('parks an event for a partition that does not exist, and logs why', async () => {
+    const store = new LeasedStore({ stream })
+    await new StreamLog(store, 'orders', 1).append(0, { sender: 'till', serial: 1 }, order('ada', 1))
+    const { lines } = await startNode(store)
+    await store.clock.advance(3_000)
+    expect(lines.at(-1)).toMatch(/parked the event .* of orders\{0\}: .*got 9$/)
+  })
+
+  test('stops after 400 ms if the store does not respond', async () => {
+    const store = new LeasedStore({ stream })
+    store.responseMs = 60_000
+    await (await startNode(store)).stop()
+    expect(store.clock.now()).toBe(400)
+  })
+
+  test.each([
+    'group: "a:b"',
+    'log: "a{b}"',
+    'partitions: 0',
+    'partitions: 65',
+    'partitions: 1.5',
+    'decide: 1',
+    'keyOf: 1',
+  ])('rejects a module with %s', (field) =>
+    expect(startNode(new LeasedStore(), field)).rejects.toThrow(`\`worker.${field.split(':')[0]}\` must be`),
+  )
 })

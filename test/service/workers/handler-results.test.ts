@@ -6,7 +6,7 @@ import { VirtualClock } from '#message-passing/virtual-clock'
 import { MemoryLog } from '#streams-and-shards/events/memory-log'
 import { skipDuplicates, writeCheckpoint } from '#streams-and-shards/workers/checkpoint'
 import { DeadLetterPolicy } from '#streams-and-shards/workers/dead-letter-policy'
-import { DeadLetterQueue } from '#streams-and-shards/workers/dead-letter-queue'
+import { DeadLetterQueue, describeFailure } from '#streams-and-shards/workers/dead-letter-queue'
 import type { Effect } from '#streams-and-shards/workers/effect'
 import { groupPartition, stateKey } from '#streams-and-shards/workers/group-partition'
 import { putInOutbox, relay } from '#streams-and-shards/workers/outbox'
@@ -138,4 +138,28 @@ test.each(['before', 'while'])('skipping duplicates leaves a checkpoint alone th
   if (when === 'while') store.meanwhile = async () => moveTo('9')
   await skipDuplicates(store, share, '1', '2')
   expect(store.position.after).toBe('9')
+})
+
+test('a long failure is cut to a reason that the store accepts, even in the middle of an emoji', () => {
+  expect(describeFailure(`${'x'.repeat(1_999)}😀 and more`)).toBe(`${'x'.repeat(1_999)}\ufffd`)
+})
+
+test('a failure to park an event does not replace the reason for which it is parked', async () => {
+  const [store, event] = [new BillingStore(), orderAt(1, 'ada')]
+  const queue = new DeadLetterQueue(store, share)
+  await queue.recordAttempts({ at: event.at, count: 6, isOpen: true, why: 'no price' })
+  const policy = new DeadLetterPolicy(new VirtualClock(), store, share, async () => NOTHING, String)
+  await policy.recordFailure(event, 'the store is full')
+  expect(await queue.attemptsAt(event)).toMatchObject({ why: 'no price' })
+})
+
+test('an instruction to retry is dropped once it has crashed the worker five times', async () => {
+  const store = new BillingStore()
+  const queue = new DeadLetterQueue(store, share)
+  write(store, await queue.add('ada', orderAt(1, 'ada'), 'no price'))
+  const instruction = { at: 'last', sender: `${share.group}:retries`, serial: 1, event: bytes('ada') }
+  await queue.recordAttempts({ at: instruction.at, count: 4, isOpen: true })
+  const effect = { ...NOTHING, writes: new Map([['ada', '1']]) }
+  const retry = async () => (await decideOnce(store, effect, instruction)).writes.size
+  expect([await retry(), await retry()]).toEqual([1, 0])
 })
