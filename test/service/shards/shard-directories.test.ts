@@ -12,6 +12,8 @@ import { keepLatestLogs, LocalReplicas } from '#streams-and-shards/sharding/loca
 import { NodeHeartbeats } from '#streams-and-shards/sharding/node-heartbeats'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
+const POLLING = { interval: 5, timeout: 30_000 } // the disk can be slow
+
 const replicaOf = (shard: number, id = 'a.1') => ({ shard, id, founders: ['a.1'] })
 const fakeReplica = () => ({
   replica: { start: vi.fn(), stop: vi.fn(), announceCapabilities: vi.fn() },
@@ -64,12 +66,12 @@ test('a removed replica gives up its quota, its clients and its logs, and the sh
   gone.onFatal(new Error('a late write failed'))
   expect([[...local.all.keys()], kept.maxMemoryBytes?.()]).toEqual([[0], 600])
   expect(hooks.onChanges.mock.calls).toMatchObject([[{ isAnew: true }]])
-  await expect.poll(() => readdirSync(pathOf(1)).filter((name) => name.startsWith('log')), { interval: 5 }).toEqual([])
+  await expect.poll(() => readdirSync(pathOf(1)).filter((name) => name.startsWith('log')), POLLING).toEqual([])
   for (const call of [gone.watches.stop, gone.replica.stop, kept.replica.announceCapabilities, hooks.unwatchShard])
     expect(call).toHaveBeenCalledOnce()
   expect(Object.fromEntries(await local.scanDirectories())).toStrictEqual({ 0: replicaOf(0), 1: undefined })
   expect(await local.join(replicaOf(1, 'a.2'), [])).toBeUndefined()
-  await expect.poll(() => local.all.get(1)?.id, { interval: 5 }).toBe('a.2')
+  await expect.poll(() => local.all.get(1)?.id, POLLING).toBe('a.2')
   expect(fail).not.toHaveBeenCalled()
   kept.onFatal('the disk failed')
   kept.onIdentityMismatch?.('is a copy')
@@ -91,7 +93,7 @@ test('a node holds one replica of a shard, and can try again after it has failed
   expect(open.mock.calls.map(([{ members }]) => [...members.keys()])).toEqual([['a.1', 'b.4', 'a.2']])
   open.mockRejectedValueOnce('the log is damaged')
   await local.join(replicaOf(1), [])
-  await expect.poll(() => fail.mock.calls, { interval: 5 }).toEqual([['the log is damaged', pathOf(1)]])
+  await expect.poll(() => fail.mock.calls, POLLING).toEqual([['the log is damaged', pathOf(1)]])
 })
 
 test('a shard that has lost its directory is not created again', async () => {
