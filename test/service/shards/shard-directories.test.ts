@@ -1,5 +1,5 @@
 /** How a node's shard replicas share its limits, and come and go. The directories are real, and the replicas are not. */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { BackendContext, NodeContext } from '#key-value-service/node/extension'
@@ -11,8 +11,6 @@ import { sharding } from '#streams-and-shards/sharding/extension.node'
 import { keepLatestLogs, LocalReplicas } from '#streams-and-shards/sharding/local-replicas.node'
 import { NodeHeartbeats } from '#streams-and-shards/sharding/node-heartbeats'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
-
-const POLLING = { interval: 5, timeout: 30_000 } // the disk can be slow
 
 const replicaOf = (shard: number, id = 'a.1') => ({ shard, id, founders: ['a.1'] })
 const fakeReplica = () => ({
@@ -38,7 +36,16 @@ function setUp() {
   const heartbeats = new NodeHeartbeats({ clock, transport: new PeerMultiplexer(), atTurnEnd: queueMicrotask })
   const local = new LocalReplicas(Object(node), heartbeats, () => Object({ hooks }), vi.fn())
   const shard = (number: number) => opened.get(number) ?? expect.fail(`shard ${number} was not opened`)
-  return { local, shard, open, fail, hooks, pathOf: (shard: number) => join(directory, `shards/${shard}`) }
+  return { local, clock, shard, open, fail, hooks, pathOf: (shard: number) => join(directory, `shards/${shard}`) }
+}
+
+/** Resolves when the directory has no log folder left. */
+function logsDeleted(path: string): Promise<void> {
+  return new Promise((resolve) => {
+    const check = () => readdirSync(path).some((name) => name.startsWith('log')) || resolve(watcher.close())
+    const watcher = watch(path, check)
+    check()
+  })
 }
 
 test('replicas share the node’s quota equally, and count against one budget for requests', async () => {
@@ -57,7 +64,7 @@ test('replicas share the node’s quota equally, and count against one budget fo
 })
 
 test('a removed replica gives up its quota, its clients and its logs, and the shard can return later', async () => {
-  const { local, shard, hooks, fail, pathOf } = setUp()
+  const { local, clock, shard, hooks, fail, pathOf } = setUp()
   await local.startAll([replicaOf(0), replicaOf(1)], false)
   const [kept, gone] = [shard(0), shard(1)]
   mkdirSync(join(pathOf(1), 'log-900'))
@@ -66,12 +73,13 @@ test('a removed replica gives up its quota, its clients and its logs, and the sh
   gone.onFatal(new Error('a late write failed'))
   expect([[...local.all.keys()], kept.maxMemoryBytes?.()]).toEqual([[0], 600])
   expect(hooks.onChanges.mock.calls).toMatchObject([[{ isAnew: true }]])
-  await expect.poll(() => readdirSync(pathOf(1)).filter((name) => name.startsWith('log')), POLLING).toEqual([])
+  await logsDeleted(pathOf(1))
   for (const call of [gone.watches.stop, gone.replica.stop, kept.replica.announceCapabilities, hooks.unwatchShard])
     expect(call).toHaveBeenCalledOnce()
   expect(Object.fromEntries(await local.scanDirectories())).toStrictEqual({ 0: replicaOf(0), 1: undefined })
   expect(await local.join(replicaOf(1, 'a.2'), [])).toBeUndefined()
-  await expect.poll(() => local.all.get(1)?.id, POLLING).toBe('a.2')
+  await clock.advance(0)
+  expect(local.all.get(1)?.id).toBe('a.2')
   expect(fail).not.toHaveBeenCalled()
   kept.onFatal('the disk failed')
   kept.onIdentityMismatch?.('is a copy')
@@ -82,7 +90,7 @@ test('a removed replica gives up its quota, its clients and its logs, and the sh
 })
 
 test('a node holds one replica of a shard, and can try again after it has failed to create one', async () => {
-  const { local, open, fail, pathOf } = setUp()
+  const { local, clock, open, fail, pathOf } = setUp()
   mkdirSync(join(pathOf(0), '..'))
   writeFileSync(pathOf(0), '')
   expect(await local.join(replicaOf(0), [])).toContain(pathOf(0))
@@ -93,7 +101,8 @@ test('a node holds one replica of a shard, and can try again after it has failed
   expect(open.mock.calls.map(([{ members }]) => [...members.keys()])).toEqual([['a.1', 'b.4', 'a.2']])
   open.mockRejectedValueOnce('the log is damaged')
   await local.join(replicaOf(1), [])
-  await expect.poll(() => fail.mock.calls, POLLING).toEqual([['the log is damaged', pathOf(1)]])
+  await clock.advance(0)
+  expect(fail.mock.calls).toEqual([['the log is damaged', pathOf(1)]])
 })
 
 test('a shard that has lost its directory is not created again', async () => {
