@@ -1,12 +1,18 @@
 /** How `kv backup` treats its file. */
+
 import { writeSync } from 'node:fs'
 import { type FileHandle, lstat, open, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { Store } from '#key-value-service/store'
 import { encodeBackup } from '#key-value-service/store/backup'
 import { snapshotChunks } from '#key-value-service/store/snapshot'
+import { VirtualClock } from '#message-passing/virtual-clock'
+import { AdminRequestError } from '#operations/admin/admin-client.node'
+import { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { backUp } from '#operations/backup/backup.node'
+import { downloadBackup } from '#operations/backup/download.node'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 
@@ -126,4 +132,16 @@ test('the file stays as it is if the disk fills up within the last chunk', async
   })
   await expect(backUp(nodes, file)).rejects.toThrow("can't be written: ENOSPC")
   expect([await readdir(directory), await readFile(file, 'utf8')]).toEqual([['monday'], 'older'])
+})
+
+test('after a download has broken off, the next one waits for the node to restart', async () => {
+  const clock = new VirtualClock()
+  const ask = vi.fn(nodes.ask).mockResolvedValueOnce(brokenOff()).mockRejectedValueOnce(new AdminRequestError('down'))
+  const downloading = downloadBackup(new ClusterRequests({ ask }, clock), '', buffer).then(
+    ({ result }) => result,
+    String,
+  )
+  await new Promise(setImmediate)
+  await clock.advance(100)
+  expect(await downloading).toEqual(backup)
 })

@@ -1,9 +1,11 @@
 /** The two checks that make a backup show all shards at one point in time. */
+
 import { expect, test, vi } from 'vitest'
 import { captureAt } from '#key-value-service/replica/capture-at'
 import type { ObservedMachine } from '#key-value-service/replica/state-machine'
 import { WritePause, type WritePauseOptions } from '#key-value-service/replica/write-pause'
 import { Store } from '#key-value-service/store'
+import { OPEN_BACKUPS_MAX, OpenBackups } from '#key-value-service/store/open-backups'
 import { VirtualClock } from '#message-passing/virtual-clock'
 
 /** Each applied entry is written as `term.index`. The backup's position is 2.5. */
@@ -37,7 +39,7 @@ function leader() {
   const state = { role: { kind: 'leader' }, term: 2, start: { index: 4 }, log: { entries: [{}] } }
   const [update, flush] = [vi.fn(), vi.fn()]
   const options = { clock, driver: { state }, service: { update }, flush }
-  return { clock, state, flush, pause: new WritePause(options as unknown as WritePauseOptions) } // it uses nothing else
+  return { clock, state, flush, update, pause: new WritePause(options as unknown as WritePauseOptions) } // it uses nothing else
 }
 
 test.each([
@@ -62,4 +64,33 @@ test('a pause ends after one second, and other backups neither extend nor end it
   expect(flush).not.toHaveBeenCalled()
   await clock.advance(1)
   expect([pause.isActive, flush.mock.calls.length]).toEqual([false, 1])
+})
+
+test('a pause that counts is followed by an entry, and its time limit does not end the next pause', async () => {
+  const { clock, pause, update } = leader()
+  pause.begin()?.resume()
+  expect(update).toHaveBeenCalledOnce()
+  await clock.advance(500)
+  pause.begin()
+  await clock.advance(999)
+  expect(pause.isActive).toBe(true)
+})
+
+test.each<[string, (machine: ObservedMachine, timeout: AbortController) => void]>([
+  ['its pending writes were not committed in time', (_, timeout) => timeout.abort()],
+  ['its replica has stopped', ({ observers }) => [...observers][0]?.(undefined)],
+  ['its leader has changed', ({ observers }) => [...observers][0]?.({ term: 3, index: 6 })],
+])('a capture that fails because %s frees its slot', async (reason, fail) => {
+  const [backups, store, timeout] = [new OpenBackups(), new Store(), new AbortController()]
+  for (let count = 1; count < OPEN_BACKUPS_MAX; count++) backups.begin(store)
+  const capture = () => backups.begin(store)
+  const machine: ObservedMachine = { appliedTerm: 2, appliedIndex: 5, observers: new Set(), store, capture }
+  const start = () => captureAt(machine, { term: 2, index: 5 }, timeout.signal)
+  const capturing = start()
+  expect(await start()).toBe('too many backups are in progress')
+  fail(machine, timeout)
+  timeout.abort()
+  expect(await capturing).toBe(reason)
+  void start() // too late, so it takes no slot
+  expect([machine.observers.size, capture() !== undefined, capture()]).toEqual([0, true, undefined])
 })

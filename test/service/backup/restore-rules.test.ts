@@ -1,14 +1,18 @@
 /** What `kv restore` promises. The cluster is a bare store behind the HTTP API, with a fixed clock. */
+
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { Store } from '#key-value-service/store'
 import { encodeBackup } from '#key-value-service/store/backup'
 import { snapshotChunks } from '#key-value-service/store/snapshot'
-import { AdminClient } from '#operations/admin/admin-client.node'
+import { VirtualClock } from '#message-passing/virtual-clock'
+import { AdminClient, AdminRequestError } from '#operations/admin/admin-client.node'
+import { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { restoreFromFile } from '#operations/backup/backup.node'
-import { requireQuotaFor } from '#operations/backup/restore.node'
+import { requireQuotaFor, restoreBackup } from '#operations/backup/restore.node'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { HttpClient, textOf } from '../http/http-client.ts'
 import { StreamingNode } from '../streams/streaming-client.ts'
@@ -230,4 +234,77 @@ test('a restore writes its largest batch after the other values, and the TTLs la
     return true
   })
   expect([...seen]).toEqual([':0 :0 :-2', ':1 :0 :-2', ':1 :1 :-1', ':1 :1 :200'])
+})
+
+/** Saves a backup with keys whose values have these sizes in KiB. */
+function saveBackupWith(sizes: readonly number[]): void {
+  const store = new Store()
+  for (const [at, kib] of sizes.entries())
+    store.apply(1, { kind: 'set', key: Buffer.from(`k${at}`), value: new Uint8Array(kib * 1_024) })
+  writeFileSync(file, Buffer.concat([...encodeBackup(snapshotChunks(store))]))
+}
+
+/** An empty cluster that accepts every write. `writes` has the number of steps in each transaction. */
+function acceptingCluster(statusAfter: (restores: number) => object = () => ({})) {
+  const writes: number[] = []
+  let restores = 0
+  const ask = async (path: string, { body }: RequestInit = {}) => {
+    if (path === '/restore') restores += 1
+    if (path === '/transactions') writes.push(JSON.parse(String(body)).steps.length)
+    const json = async () => ({ keys: [], session: 1, held: true, answers: [], ...statusAfter(restores) })
+    return { json } as Response // much cheaper than a real one
+  }
+  return { ask, writes }
+}
+
+test('a restore of a few keys with over 256 KiB in total takes several transactions, and has a marker', async () => {
+  saveBackupWith([129, 129])
+  const cluster = acceptingCluster()
+  await restoreFromFile(cluster, file)
+  expect(cluster.writes).toEqual([1, 1, 1, 1])
+})
+
+test('a backup from a pipe is kept intact, although it takes several reads', async () => {
+  saveBackupWith([257])
+  const handle = await open(file)
+  await handle.close()
+  vi.spyOn(Object.getPrototypeOf(handle), 'stat').mockResolvedValue({ isFile: () => false })
+  const cluster = acceptingCluster()
+  await restoreFromFile(cluster, file)
+  expect(cluster.writes).toEqual([1])
+})
+
+test.each([
+  [2_000, 'ok', 1, 0],
+  [1_000, 'ok', 1, 1],
+  [-(2 ** 24), 'nothing was restored', 0, 0], // stands for a backup that exceeds even the headroom
+])(
+  'if beginning a restore of 1 KiB changes the quota to %i, it reports "%s"',
+  async (quota, text, writes, warnings) => {
+    saveBackupWith([1])
+    const [cluster, clock] = [
+      acceptingCluster((restores) => ({ quotaBytes: restores < 2 ? 500 : quota })),
+      new VirtualClock(),
+    ]
+    vi.spyOn(clock, 'schedule').mockImplementation((ms, wake) => {
+      if (ms <= 100) queueMicrotask(wake) // skips the pauses between polls, and never times out
+      return () => {}
+    })
+    const result = await restoreBackup(new ClusterRequests(cluster, clock), file).then(() => 'ok', String)
+    const warned = vi.mocked(console.error).mock.calls.filter(([line]) => String(line).includes('fills the cluster'))
+    expect([result, cluster.writes.length, warned.length]).toEqual([expect.stringContaining(text), writes, warnings])
+  },
+)
+
+test('a restore into shards starts no more writes after one has failed', async () => {
+  saveBackupWith(Array.from({ length: 100 }, () => 0))
+  const cluster = acceptingCluster(() => ({ shards: 2 }))
+  const ask: typeof cluster.ask = (path, init) => {
+    const isFailing = path === '/transactions' && cluster.writes.length === 1
+    return cluster
+      .ask(path, init)
+      .then((response) => (isFailing ? Promise.reject(new AdminRequestError('full', 507)) : response))
+  }
+  await expect(restoreFromFile({ ask }, file)).rejects.toThrow('the restore failed: full')
+  expect(cluster.writes.length, 'the marker, and one write in each session').toBeLessThanOrEqual(1 + 64)
 })

@@ -169,3 +169,25 @@ test.each([1, 2, 3, 4])("a node stops without acknowledging a leader's snapshot 
   await new Promise(setImmediate)
   expect([...events]).toEqual(['stopped'])
 })
+
+test('a compaction that is requested during another one follows it, and unused snapshots are deleted', async () => {
+  const { folders, clock, storage } = await withSnapshot('abcde', 'ab')
+  const writing = (async () => {
+    await storage.draft({ index: 4, term: 1 }) // abandoned, and then written again
+    for (const state of ['abc', 'abcd'])
+      await writeSnapshot(await storage.draft({ index: state.length, term: 1 }), [Buffer.from(state)])
+  })().catch(String)
+  await clock.advance(20)
+  expect(await writing).toBeUndefined()
+  const acknowledged: number[] = []
+  const saves = [
+    saveOf(1, 1, 'cde', { start: START }),
+    saveOf(1, 1, 'e', { start: { index: 4, term: 1 } }),
+    saveOf(1, 2, 'f'),
+  ]
+  for (const [at, save] of saves.entries()) storage.save(save, () => acknowledged.push(at))
+  await clock.advance(40)
+  expect([acknowledged, folders.names]).toEqual([[0, 1, 2], ['log-4']])
+  folders.crash(() => 0)
+  expect(await recovered(folders)).toBe('1 - abcdef')
+})

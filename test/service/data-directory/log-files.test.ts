@@ -152,3 +152,9 @@ test('a failed sync on the main thread is reported', async () => {
   })
   await expect(strategy.sync(handle)).rejects.toThrow('EIO')
 })
+
+test('the free space excludes the blocks that are reserved for the superuser', async () => {
+  vi.spyOn(fs.promises, 'statfs').mockResolvedValue({ ...fs.statfsSync(folder), bsize: 512, bfree: 9, bavail: 2 })
+  syncBuiltinESMExports()
+  expect(await folders.freeBytes()).toBe(1_024)
+})

@@ -1,5 +1,5 @@
 /** Which node a data directory belongs to, and the errors that a node reports if it cannot use one. */
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import {
   chmod,
   mkdir,
@@ -16,7 +16,11 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { type DataDirectoryOptions, openDataDirectory } from '#key-value-service/process/data-directory.node'
+import {
+  type DataDirectoryOptions,
+  openDataDirectory,
+  retireDirectory,
+} from '#key-value-service/process/data-directory.node'
 import { DirectoryRefused, toDirectoryError } from '#key-value-service/process/data-directory-errors'
 import { pidOfHolder } from '#key-value-service/process/data-directory-lock.node'
 import { isLocalProcess, processIdentity } from '#key-value-service/process/data-directory-process.node'
@@ -318,4 +322,26 @@ test('a directory is in use while its holder runs, and free if only the pid has 
 test('a process counts as local only if its start time matches too', async () => {
   const names = [await processIdentity(process.pid), `${process.pid}-0`]
   expect(await Promise.all(names.map((name) => isLocalProcess(process.pid, name)))).toEqual([true, false])
+})
+
+test('a directory whose cluster.json cannot be written is unlocked again', async () => {
+  await (await openDataDirectory(path, defaults)).close()
+  await mkdir(join(path, 'cluster.json.new'))
+  expect(await refused()).toMatch(/^UNUSABLE/)
+})
+
+test('a stale lock is left to the process that is taking it over, and a lock is released only by its holder', async (context) => {
+  notOnWindows(context, 'uses a regular file as the lock')
+  const [first, lock, stale] = [await openDataDirectory(path, defaults), join(path, 'lock'), `${process.pid}-0`]
+  await rename(lock, `${lock}.${stale}`)
+  await symlink(stale, lock)
+  expect(await refused()).toMatch(/^IN_USE/)
+  await first.close()
+  expect(await readlink(lock)).toBe(stale)
+})
+
+test('the directory that remove-node creates for a lost node is private', async (context) => {
+  notOnWindows(context, 'has no file modes')
+  await retireDirectory(path)
+  expect([path, join(path, 'removed')].map((each) => statSync(each).mode & 0o777)).toEqual([0o700, 0o600])
 })

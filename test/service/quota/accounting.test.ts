@@ -1,15 +1,19 @@
 /** The sizes and boundaries in docs/handbook/storage-quota.md, and the limits on a transaction's work. */
-import { describe, expect, test } from 'vitest'
+
+import { describe, expect, test, vi } from 'vitest'
 import type { Step, StepAnswer, Update } from '#key-value-service/operation'
+import { MemberCapabilities, type MemberCapabilitiesOptions } from '#key-value-service/replica/capabilities'
 import { Store } from '#key-value-service/store'
 import { exceedsQuota, refuseOverQuota, USE_HEADROOM, usageMaxOf } from '#key-value-service/store/quota'
+import { firstRefusal } from '#key-value-service/store/refused-steps'
 import { configure } from '#key-value-service/store/settings'
 import { attachBudget, type BudgetOptions, UpdateBudget } from '#key-value-service/store/update-budget'
 import { countElements } from '#key-value-service/store/update-size'
 import { usedBytesOf } from '#key-value-service/store/usage'
+import { configurationOf } from '#raft/core/configuration'
 import { fromText } from '../../07-key-value-service/store-bytes.ts'
 import { formatResult, guard, remove, set, transaction } from '../../07-key-value-service/store-fixture.ts'
-import { change, fieldNames, hdel, hset, valueTypes } from '../hashes/hash-node.ts'
+import { change, fieldNames, hdel, hset, query, valueTypes } from '../hashes/hash-node.ts'
 
 const MIB = 2 ** 20
 const key = fromText('k')
@@ -131,4 +135,67 @@ describe('the work of a transaction', () => {
     attachBudget(update, budgetWith(options))
     expect(formatResult(storeWith(0).apply(1, update))).toBe(`otherwise [${read}, done]`)
   })
+})
+
+describe('a leader that prefers a quota of 1,000 bytes and accepts 2,000', () => {
+  function leaderWith(store: Store) {
+    const [machine, propose] = [{ store, appliedTerm: 2 }, vi.fn<MemberCapabilitiesOptions['propose']>()]
+    const capabilities = new MemberCapabilities({
+      ...{ version: 11, machine, propose, retry() {}, versions: { allows: () => true } },
+      own: () => ({ types: [], maxMemoryBytes: 2_000, preferredBytes: 1_000 }),
+      peers: { lastCapabilitiesOf: vi.fn(), lastVersionOf: vi.fn(), connectionTo: vi.fn() },
+      driver: { state: { id: 'a', term: 2, configuration: configurationOf(['a']) } },
+    })
+    return { capabilities, machine, propose }
+  }
+
+  test.each([
+    [799, 1_000],
+    [800, 2_000],
+  ])('lowers the quota of a store with %i bytes to %i', (usedBytes, quotaBytes) => {
+    const { capabilities, propose } = leaderWith(storeWith(9_000, set('k', 'x'.repeat(usedBytes - 65))))
+    capabilities.reconcile()
+    expect(propose.mock.lastCall?.[0]).toMatchObject({ quotaBytes })
+  })
+
+  test('raises the quota for a restore', () => {
+    const store = storeWith(1_000)
+    store.add(1, 10 ** 15, [])
+    const { capabilities, propose } = leaderWith(store)
+    capabilities.reconcile()
+    expect(propose.mock.lastCall?.[0]).toMatchObject({ quotaBytes: 2_000 })
+  })
+
+  test('proposes it once it has applied an entry of its term, and again only if the proposal is lost', () => {
+    const { capabilities, machine, propose } = leaderWith(storeWith(0))
+    const proposalsAt = (appliedTerm: number) => {
+      machine.appliedTerm = appliedTerm
+      capabilities.reconcile()
+      return propose.mock.calls.length
+    }
+    expect([1, 2, 2].map(proposalsAt)).toEqual([0, 1, 1])
+    propose.mock.lastCall?.[1]({ kind: 'not done', reason: 'late' })
+    expect(proposalsAt(2)).toBe(2)
+  })
+})
+
+test.each<Step>([
+  { kind: 'values', keys: [key] },
+  { kind: 'keys', prefix: key },
+  { kind: 'range', prefix: key, limit: 1 },
+  query({ kind: 'length' }),
+])('a read of the kind $kind counts against the budget, even late in a batch in a session', (read) => {
+  const transactions = [[], [{ ...read }]].map((steps) => ({ guards: [], steps, otherwise: [] }))
+  const write = { kind: 'batch', guards: [], transactions } as const
+  const update: Update = { kind: 'inSession', session: 1, serial: 1, firstOpen: 1, write }
+  attachBudget(update, new UpdateBudget({ isAwaited: false, isSaved: false, isBounded: true, usageMax: Infinity }))
+  expect(firstRefusal(storeWith(0, { kind: 'openSession' }).apply(1, update))).toBe('reply too large')
+})
+
+test('a listing of keys stops as soon as it exceeds the budget', () => {
+  const budget = new UpdateBudget({ isAwaited: true, isSaved: false, isBounded: true, usageMax: Infinity })
+  const update = transaction([{ kind: 'keys', prefix: key }])
+  budget.queryWork = 99_999
+  attachBudget(update, budget)
+  expect(firstRefusal(storeWith(0, set('k1', ''), set('k2', '')).apply(1, update))).toBe('reply too large')
 })

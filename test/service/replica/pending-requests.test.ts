@@ -176,3 +176,36 @@ test('the route changes with the leader, the term or the connection, and with no
   routes.push(find(2, 'c'))
   expect(routes.map((route) => routes.indexOf(route))).toEqual([0, 0, 2, 3, 4])
 })
+
+test('requests and their queries return exactly their budget if they time out unsent, or again after a snapshot', () => {
+  const admission = new AdmissionController()
+  requests = new PendingRequests(FIRST, Uint8Array.of(0), admission)
+  add(1)
+  addQuery('a')
+  requests.take({})
+  add(2)
+  addQuery('b')
+  requests.abandonSent(() => {})
+  requests.expire(1_000, () => {})
+  expect([admission.bytes, requests.size]).toEqual([0, 0])
+})
+
+test('a query is not attached to an update that has timed out', () => {
+  add(1, 10)
+  requests.expire(10, () => {})
+  addQuery('a')
+  expect(format(requests.take({}))).toBe('100:0')
+})
+
+test.each<[string, () => void, string]>([
+  ['is applied', () => void requests.applied(101), '102:0'],
+  ['is covered by a snapshot', () => requests.abandonSent(() => {}), '102:1'],
+])('after a large update was lost, sending resumes once the marker %s', (_, end, sent) => {
+  const route = {}
+  requests.add(new Uint8Array(2 * 2 ** 20), () => {}, 10)
+  add(1)
+  requests.take({})
+  requests.take(route)
+  end()
+  expect(format(requests.take(route))).toBe(sent)
+})

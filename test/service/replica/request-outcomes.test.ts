@@ -65,3 +65,16 @@ test('forwarded writes, and reads of a key that is due to expire, wait for the e
   await cluster.pass(100)
   expect(outcomes).toEqual(['absent', 'done'])
 })
+
+test('a node with too many requests in flight rejects updates, queries and reads as not done', async () => {
+  const cluster = await ConfiguredCluster.start([])
+  const node = cluster.leader
+  const kinds: string[] = []
+  const settle = ({ kind }: Outcome) => void kinds.push(kind)
+  Object.defineProperty(node, 'requestsInFlight', { value: 100_000 })
+  node.update(increment('n'), settle)
+  node.query({ kind: 'get', key }, settle)
+  node.read({ kind: 'get', key }, settle)
+  await cluster.pass(20)
+  expect(kinds).toEqual(times(3, 'not done'))
+})

@@ -24,7 +24,7 @@ const inSession = (serial: number, write: Write): LogCommand => ({
 })
 
 /** A state machine without Raft. */
-function replica(logBytesMin = Infinity) {
+function replica(logBytesMin = Infinity, isAwaited = true) {
   const clock = new VirtualClock()
   const peers = { addAddress: vi.fn(), retire: vi.fn(), applyConfiguration: vi.fn() }
   const members = new Members(peers as unknown as Peers, undefined, () => {}) // it calls nothing else
@@ -43,7 +43,7 @@ function replica(logBytesMin = Infinity) {
     })
   }
   const machine = new StateMachine({
-    ...{ clock, members, storage: {}, firstSerial: 1, atTurnEnd: queueMicrotask, isAwaited: () => true },
+    ...{ clock, members, storage: {}, firstSerial: 1, atTurnEnd: queueMicrotask, isAwaited: () => isAwaited },
     ...{ onSlice() {}, onReplaced() {}, onReconfigured() {}, onSnapshot() {} },
     snapshots: { storage: { draft }, logBytesMin, onFatal },
     onApplied: (_origin: string, _serial: number, answer: Answer) => answers.push(answer),
@@ -120,3 +120,33 @@ test.each([
     expect(apply([inSession(1, increment('n'))])).toBe('refused: no session')
   },
 )
+
+test('a backup that waits for an entry learns that the replica has stopped', () => {
+  const [{ machine }, observe] = [replica(), vi.fn()]
+  machine.observers.add(observe)
+  machine.stop()
+  expect(observe.mock.calls).toEqual([[undefined]])
+})
+
+test('the responses of a closed session no longer count against the limit', () => {
+  const { machine, apply } = replica()
+  const save = (session: number, mib: number) => {
+    apply([{ kind: 'joinSession', session }])
+    machine.store.sessions.find(session)?.answers.set(1, { kind: 'value', value: new Uint8Array(mib * 2 ** 20) })
+    apply([{ kind: 'inSession', session, serial: 1, firstOpen: 1, write: set('a', '1') }, increment('n')])
+  }
+  apply([ALLOW])
+  save(1, 16)
+  apply([{ kind: 'closeSession', session: 1 }])
+  save(2, 17)
+  expect(machine.store.sessions.find(2)?.answers.get(1)?.kind).toBe('value')
+})
+
+test('a replica that owes no reply still saves the reads of a session’s command for a retry', () => {
+  const { apply } = replica(Infinity, false)
+  const read = { kind: 'transaction', guards: [], steps: [{ kind: 'values', keys: [] }], otherwise: [] } as const
+  expect([apply([read]), apply([JOIN, inSession(1, read)])].map((text) => text.includes('too large'))).toEqual([
+    true,
+    false,
+  ])
+})

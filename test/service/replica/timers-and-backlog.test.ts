@@ -1,12 +1,16 @@
 /** The parts of a replica that decide when to expire keys, apply entries and take snapshots. */
-import { describe, expect, test } from 'vitest'
+
+import { describe, expect, test, vi } from 'vitest'
 import { ApplySlices, SLICE_WORK_MAX } from '#key-value-service/replica/apply-slices'
 import { ExpiryTimer } from '#key-value-service/replica/expiry-timer'
+import { ProposalBatching } from '#key-value-service/replica/proposal-batching'
 import { Snapshots } from '#key-value-service/replica/snapshots'
 import { Store } from '#key-value-service/store'
 import { VirtualClock } from '#message-passing/virtual-clock'
+import type { RaftState } from '#raft/core/state'
 import { CompactingStorage } from '#raft/disk/compacting-storage'
 import { SimulatedFolders } from '#raft/simulated/folders'
+import { SimulatedSnapshot, SimulatedSnapshots } from '#raft/simulated/snapshots'
 import { set } from '../../07-key-value-service/store-fixture.ts'
 
 interface Node {
@@ -129,4 +133,45 @@ describe('the next snapshot', () => {
     await new Promise(setImmediate)
     expect([reports, snapshots.dueBytes - snapshots.logBytes]).toEqual([[report], remainingBytes])
   })
+})
+
+describe('snapshots', () => {
+  const onFatal = (error: unknown) => expect.fail(`${error}`)
+
+  test('are due after the size of the one from which the node started', () => {
+    const storage = { latest: new SimulatedSnapshot({ index: 1, term: 1 }, new Uint8Array(900)), draft: vi.fn() }
+    expect(new Snapshots({ storage, logBytesMin: 10, onFatal }, queueMicrotask).dueBytes).toBe(900)
+  })
+
+  test('that do not fit release their capture, and are reported once until one succeeds', async () => {
+    const [storage, store] = [new SimulatedSnapshots(() => undefined), new Store()]
+    const events: string[] = []
+    store.capture = function* () {
+      yield* []
+      events.push('released')
+    }
+    const snapshots = new Snapshots({ storage, onFatal, onFull: () => events.push('full') }, queueMicrotask)
+    const draft = vi.spyOn(storage, 'draft')
+    for (const fits of [false, false, true, false]) {
+      if (!fits) draft.mockRejectedValueOnce(Object.assign(new Error('full'), { code: 'ENOSPC' }))
+      snapshots.take(store, { index: 7, term: 1 }, () => events.push('taken'))
+      await new Promise(setImmediate)
+    }
+    expect(events.join(' ')).toBe('full released released released taken full released')
+  })
+})
+
+test('a proposal waits until the previous one is committed, but for at most 50 ms each time', async () => {
+  const clock = new VirtualClock()
+  const flushedAt: number[] = []
+  const batching = new ProposalBatching(clock, () => flushedAt.push(clock.now()))
+  const stateAt = (commitIndex: number) =>
+    ({ role: { kind: 'leader' }, log: { entries: [{ term: 1 }] }, commitIndex }) as unknown as RaftState // it reads no more
+  for (const ms of [50, 50, 10]) {
+    batching.noteProposal()
+    expect([batching.mustWait(stateAt(1)), batching.mustWait(stateAt(0))]).toEqual([false, true])
+    await clock.advance(ms)
+  }
+  batching.onStep(stateAt(1))
+  expect(flushedAt).toEqual([50, 100, 110])
 })

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { Answer, Refusal, Update } from '#key-value-service/operation'
+import type { Answer, Query, Refusal, Update } from '#key-value-service/operation'
 import { KEY_BYTES_MAX, REMOVALS_MAX, Store, VALUE_BYTES_MAX } from '#key-value-service/store'
 import { TEXT_BYTES_MAX } from '#key-value-service/store/binary-string'
 import { fromText, inText } from '../../07-key-value-service/store-bytes.ts'
@@ -183,4 +183,34 @@ describe('a value', () => {
     const answer = store.query({ kind: 'get', key: fromText('a') })
     expect(answer.kind === 'value' && answer.value.length).toBe(VALUE_BYTES_MAX)
   })
+})
+
+test('a replacement has the same maximum length as any other value', () => {
+  const value = new Uint8Array(VALUE_BYTES_MAX + 1)
+  expect(new Store().apply(0, { kind: 'replace', key: fromText('a'), value })).toEqual(refused('too long'))
+})
+
+test('a page ends after 1 MiB, but holds at least one entry', () => {
+  const store = storeWith({ kind: 'set', key: fromText('a'), value: new Uint8Array(2 ** 20) }, set('b', '1'))
+  const page = store.query({ kind: 'range', prefix: fromText(''), limit: 9 })
+  expect(page.kind === 'range' && [page.entries.length, page.next]).toEqual([1, fromText('b')])
+})
+
+test('the command version never goes down', () => {
+  expect(storeWith({ kind: 'allow', version: 11 }, { kind: 'allow', version: 7 }).commandVersion).toBe(11)
+})
+
+test('no query sees an expired key that is still in memory', () => {
+  const earlier = Array.from({ length: REMOVALS_MAX }, (_, at) => set(`a${at}`, '1', { expiresAfterMs: 1 }))
+  const [store, empty, key] = [storeWith(...earlier, set('k', '1', { expiresAfterMs: 2 })), new Store(), fromText('k')]
+  store.apply(1_002, nothing)
+  const queries: Query[] = [
+    ...(['get', 'entry', 'timeToLive'] as const).map((kind) => ({ kind, key })),
+    ...(['exists', 'values', 'revisions'] as const).map((kind) => ({ kind, keys: [key] })),
+    ...(['keys', 'range'] as const).map((kind) => ({ kind, prefix: key, limit: 1 })),
+  ]
+  expect([store.size, ...queries.map((query) => store.query(query))]).toEqual([
+    1,
+    ...queries.map((query) => empty.query(query)),
+  ])
 })

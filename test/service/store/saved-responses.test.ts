@@ -1,8 +1,10 @@
 /** The limit on the responses that all sessions store, and what a snapshot keeps of them. */
-import { expect, test } from 'vitest'
-import type { Update, Write } from '#key-value-service/operation'
+import { Readable } from 'node:stream'
+import { describe, expect, test } from 'vitest'
+import type { Answer, StepAnswer, Update, Write } from '#key-value-service/operation'
 import { Store } from '#key-value-service/store'
 import { SavedResponses } from '#key-value-service/store/saved-responses'
+import { keptAnswerOf } from '#key-value-service/store/session-answers'
 import { restore, snapshotChunks } from '#key-value-service/store/snapshot'
 import { fromText } from '../../07-key-value-service/store-bytes.ts'
 import { formatResult, increment, remove, set } from '../../07-key-value-service/store-fixture.ts'
@@ -78,4 +80,84 @@ test('a snapshot keeps every kind of response, the acknowledgements and the last
   )
   expect([...commands, open].map((update) => copy.apply(1, update))).toEqual(expected)
   expect([expected[0], expected.at(-1)].map(formatResult)).toEqual(['refused: acknowledged', '3'])
+})
+
+test.each([
+  [1, 2],
+  [2, 1],
+])('a replica that loads the equally large sessions %i and %i from a snapshot evicts the lower ID', (...order) => {
+  const { sessions } = new Store()
+  const answer = { kind: 'value', value: new Uint8Array(16 * MIB) } as const
+  sessions.restore(
+    2,
+    order.map((id) => ({ id, expiresAtMs: 9, firstOpen: 1, answers: new Map([[1, answer]]) })),
+  )
+  new SavedResponses(sessions).noteCommand(2, 1, 1)
+  expect([1, 2].map((id) => sessions.find(id)?.answers.get(1)?.kind)).toEqual(['refused', 'value'])
+})
+
+test.each([
+  ['has expired', 8],
+  ['was joined again', 2],
+])('the responses of a session that %s no longer count', (_, nowMs) => {
+  const { sessions } = new Store()
+  const join = (id: number, expiresAtMs: number, mib: number) => {
+    const answers = new Map([[1, { kind: 'value', value: new Uint8Array(mib * MIB) } as const]])
+    sessions.restore(id, [{ id, expiresAtMs, firstOpen: 1, answers }])
+  }
+  join(1, 5, 16)
+  const saved = new SavedResponses(sessions)
+  if (nowMs < 5) {
+    join(1, 9, 0)
+    saved.noteCommand(1, 1, nowMs)
+  }
+  join(2, 9, 17)
+  saved.noteCommand(2, 1, nowMs)
+  expect(sessions.find(2)?.answers.get(1)?.kind).toBe('value')
+})
+
+test('over the limit, a session that holds only small responses is closed, so its commands cannot run again', () => {
+  const { sessions } = new Store()
+  const withAnswers = (id: number, count: number, answer: Answer) => {
+    const answers = new Map(Array.from({ length: count }, (_, at) => [at + 1, answer]))
+    return { id, expiresAtMs: 9, firstOpen: 1, answers }
+  }
+  const large: Answer = { kind: 'value', value: new Uint8Array(140_000) }
+  const others = Array.from({ length: 239 }, (_, at) => withAnswers(at + 2, 1, large))
+  sessions.restore(240, [withAnswers(1, 1_000, { kind: 'done' }), ...others])
+  new SavedResponses(sessions).noteCommand(2, 1, 1)
+  expect([sessions.find(1), sessions.capture().length]).toEqual([undefined, 239])
+})
+
+describe('a response over 64 KiB', () => {
+  const [key, value] = [new Uint8Array(1), new Uint8Array(64 * 1_024)]
+  const entry = { key, value, created: 1, modified: 1 }
+  const inTransaction = (answer: StepAnswer) =>
+    ({ kind: 'transaction', isHeld: true, revision: 1, answers: [{ kind: 'done' }, answer] }) as const
+
+  test.each<StepAnswer>([
+    { kind: 'value', value },
+    { kind: 'values', values: [undefined, value] },
+    { kind: 'keys', keys: [key, value] },
+    { kind: 'entry', revision: 1, entry },
+    { kind: 'range', revision: 1, entries: [entry] },
+    { kind: 'revisions', revisions: Array.from({ length: 4_096 }, () => 1) },
+    { kind: 'refused', reason: 'reply too large' },
+  ])('of the kind $kind is not saved, however it is nested', (answer) => {
+    const nested: Answer[] = [answer, inTransaction(answer), { kind: 'batch', answers: [inTransaction(answer)] }]
+    expect(new Set(nested.map(keptAnswerOf).map(formatResult))).toEqual(new Set(['refused: answer not kept']))
+  })
+})
+
+test('a snapshot keeps each key and each response once, even if they fill several chunks', async () => {
+  const [store, copy, value] = [new Store(), new Store(), new Uint8Array(140_000)]
+  store.apply(1, { kind: 'openSession' })
+  for (const serial of [1, 2, 3]) {
+    store.apply(1, { kind: 'set', key: Uint8Array.of(serial), value })
+    store.sessions.find(1)?.answers.set(serial, { kind: 'value', value })
+  }
+  const chunks = [...snapshotChunks(store)]
+  await restore(copy, Readable.from(chunks))
+  expect([copy.size, copy.sessions.find(1)?.answers.size]).toEqual([3, 3])
+  expect(Math.floor(Buffer.concat(chunks).length / value.length)).toBe(6)
 })

@@ -121,3 +121,19 @@ test('a restored store removes keys with equal expiration times in the same orde
   for (const each of [store, restored]) each.apply(1_010, { kind: 'nothing' })
   expect(restored.revision).toBe(store.revision)
 })
+
+test('a reader that stops after the first chunk closes a capture that has more to yield', () => {
+  const store = new Store()
+  const events: string[] = []
+  store.apply(300, { kind: 'countRevisions' })
+  store.capture = function* () {
+    try {
+      yield { key, value: new Uint8Array(256 * 1_024), created: 1, modified: 1 }
+      events.push('read on')
+    } finally {
+      events.push('closed')
+    }
+  }
+  for (const _ of snapshotChunks(store)) break
+  expect(events).toEqual(['closed'])
+})

@@ -166,3 +166,11 @@ describe('a cluster whose nodes support different value types', () => {
     expect(() => requireTypes(store, change(PUSH), (name) => name === 'stack')).toThrow(UnreadableCommand)
   })
 })
+
+test.each<Change>([
+  { kind: 'append', key, value: key },
+  { kind: 'increment', key, by: 1n },
+  { kind: 'addDecimal', key, by: fromText('1') },
+])('a typed value refuses a change of the kind $kind', (update) => {
+  expect(storeWithStack(8).apply(2, update)).toEqual(WRONG_TYPE)
+})

@@ -16,10 +16,15 @@ interface Scenario {
   readonly down?: string
   readonly catchUpMs?: number
   readonly shardLeader?: string | null
+  /** The cluster's members. Only a, b and c are listed. */
+  readonly voters?: string
+  /** With this status, a node responds to the request to stop, and keeps running. */
+  readonly stopStatus?: number
 }
 
 /** Node a leads. Every node has the pid 1, as in a container, and is back 5 s after it stops. */
-async function restart({ release, upgraded = '', down = '', catchUpMs = 5_000, shardLeader = 'a' }: Scenario) {
+async function restart({ release, upgraded = '', down = '', catchUpMs = 5_000, shardLeader = 'a', ...more }: Scenario) {
+  const { voters = 'abc', stopStatus } = more
   const stoppedAtMs = new Map<string, number>()
   const nodes = new ScriptedNodes((request, nowMs) => {
     const [id = '', , path] = request.split(' ')
@@ -27,7 +32,10 @@ async function restart({ release, upgraded = '', down = '', catchUpMs = 5_000, s
     if (down.includes(id) || upMs(id) < 0) return 0
     if (path === '/ready') return upMs(id) < catchUpMs ? 503 : 200
     if (path === '/shards') return [200, { shards: [{ shard: 0, nodes: [...'abc'], leader: shardLeader }] }]
+    if (path === '/cluster/nodes')
+      return [200, { nodes: Array.from(voters, (id) => ({ id, seen: down.includes(id) ? null : {} })) }]
     if (path === '/cluster/stop') {
+      if (stopStatus !== undefined) return stopStatus
       expect(
         [...'abc'].filter((node) => upMs(node) < catchUpMs),
         `the nodes that are not ready when ${id} stops`,
@@ -35,7 +43,7 @@ async function restart({ release, upgraded = '', down = '', catchUpMs = 5_000, s
       stoppedAtMs.set(id, nowMs)
       return 204
     }
-    const members = [...'abc'].map((each) => ({ id: each }))
+    const members = [...voters].map((each) => ({ id: each }))
     const runs = stoppedAtMs.has(id) || upgraded.includes(id) ? 'new' : 'old'
     const status = { id, pid: 1, startedMs: stoppedAtMs.get(id) ?? 0, release: runs, leader: 'a', members, shards: 2 }
     return path === '/cluster' ? [200, status] : 404
@@ -69,4 +77,24 @@ test.each<[string, Scenario, string, RegExp]>([
   ],
 ])('a rolling restart %s', async (_, scenario, stopped, text) => {
   expect(await restart(scenario)).toMatchObject({ stopped, text: expect.stringMatching(text) })
+})
+
+test.each<[string, Scenario, RegExp]>([
+  ['a node has no route for stopping', { stopStatus: 404 }, /^b runs on another .*restart it there\. No node/],
+  ['the operator’s token is missing', { stopStatus: 403 }, /^b .*403.*--as FOLDER\. No node/],
+  ['a node ignores the request to stop', { stopStatus: 200 }, /^b is still running 10 s after/],
+  ['two members are down that it has no address for', { voters: 'abcde', down: 'de' }, /No node was restarted$/],
+])('a rolling restart fails if %s', async (_, scenario, text) => {
+  expect(await restart(scenario)).toMatchObject({ stopped: '', text: expect.stringMatching(text) })
+})
+
+test('a rolling restart names the members that it has no address for', async () => {
+  expect(await restart({ voters: 'abcd', release: 'new', upgraded: 'ab' })).toMatchObject({ stopped: 'c', text: 'ok' })
+  expect(console.log).toHaveBeenLastCalledWith(
+    expect.stringMatching(/d.* was not restarted: its address is not listed/),
+  )
+})
+
+test('a rolling restart also restarts a cluster of two voters, which has no majority meanwhile', async () => {
+  expect(await restart({ voters: 'ab', release: 'new', upgraded: 'bc' })).toMatchObject({ stopped: 'a', text: 'ok' })
 })

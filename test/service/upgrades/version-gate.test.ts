@@ -1,21 +1,27 @@
 /** Which commands may enter the log while the members run different releases. */
+
 import { expect, test } from 'vitest'
 import type { Change, LogCommand } from '#key-value-service/operation'
 import { ClusterVersionGate, type ClusterVersionGateOptions, versionOf } from '#key-value-service/replica/version-gate'
+import type { OutcomeCallback } from '#key-value-service/service'
 import { MOVE_TYPE } from '#key-value-service/store/move'
 
-/** The gate of node a, which reads version 7. Node b is a voter, and node c is a learner. */
-function gateWith(versions: Readonly<Record<string, number>>, commandVersion = 2) {
+/** The gate of node a, which reads `version`. Node b is a voter, and node c is a learner. */
+function gateWith(versions: Readonly<Record<string, number>>, commandVersion = 2, version = 7) {
+  const settles: OutcomeCallback[] = []
   const allowed: unknown[] = []
   const gate = new ClusterVersionGate({
-    version: 7,
+    version,
     peers: { lastVersionOf: (id: string) => versions[id] },
     machine: { store: { types: {}, revision: 1, commandVersion } },
     driver: { state: { id: 'a', configuration: { voters: ['a', 'b'], formerVoters: [], learners: ['c'] } } },
-    allow: ({ version }: { version: number }) => allowed.push(version),
+    allow: (command: { version: number }, settle: OutcomeCallback) => {
+      allowed.push(command.version)
+      settles.push(settle)
+    },
     atTurnEnd: queueMicrotask,
   } as unknown as ClusterVersionGateOptions) // the gate uses no other part of the store or of Raft
-  return { gate, allowed }
+  return { gate, allowed, settles }
 }
 
 test.each<[string, Record<string, number>, number, boolean, number[]]>([
@@ -97,4 +103,19 @@ test.each<[number, LogCommand]>([
   [8, { kind: 'configure', quotaBytes: 1, types: [] }],
 ])('version %i introduced the command %j', (version, command) => {
   expect(versionOf(command)).toBe(version)
+})
+
+test.each([
+  [{ kind: 'done' }, [8]],
+  [{ kind: 'not done', reason: 'late' }, [8, 8]],
+] as const)('members of version 9 enable version 8, and after the outcome %j have proposed %j', (outcome, logged) => {
+  const { gate, allowed, settles } = gateWith({ b: 9, c: 9 }, 2, 9)
+  gate.allowAll()
+  settles[0]?.(outcome)
+  gate.allowAll()
+  expect(allowed).toEqual(logged)
+})
+
+test('commands share an entry only once the log allows version 5', () => {
+  expect([4, 5].map((version) => gateWith({ b: 7, c: 7 }, version).gate.areEntriesShared)).toEqual([false, true])
 })
