@@ -51,14 +51,17 @@ describe('INCR', () => {
 
 test('the prompt prints one line for each command, and passes UTF-8 through', async () => {
   const printed: Buffer[] = []
-  const input = new PassThrough().end(' SET\ta  voilà \r\n\n \t\nGET a\nGET b\nFLY\nINCR b')
+  const input = new PassThrough().end(
+    ` SET\ta  voilà \r\n\n \t\nGET a\nGET b\nFLY\nSET b ${'x'.repeat(2 ** 20)}\nINCR b`,
+  )
   onTestFinished(() => void vi.restoreAllMocks())
   vi.spyOn(process, 'stdin', 'get').mockReturnValue(Object(input))
   vi.spyOn(process.stdout, 'write').mockImplementation(
     (text, encoding) => printed.push(Buffer.from(String(text), encoding)) > 0,
   )
   await runPrompt(memoryService())
-  expect(`${Buffer.concat(printed)}`).toBe('OK\n"voilà"\n(nil)\n(error) ERR unknown command "FLY"\n(integer) 1\n')
+  const errors = '(error) ERR unknown command "FLY"\n(error) ERR command is longer than 1048576 bytes'
+  expect(`${Buffer.concat(printed)}`).toBe(`OK\n"voilà"\n(nil)\n${errors}\n(integer) 1\n`)
 })
 
 describe('the flags', () => {
@@ -79,6 +82,7 @@ describe('the flags', () => {
     ['--port 0', 'from 1 to 65535'],
     ['--port 65536', 'from 1 to 65535'],
     ['--port 1e3', 'from 1 to 65535'],
+    ['--id a --peers a=x:0', 'from 1 to 65535'],
     ['--id a', 'both --id and --peers'],
     ['--peers a=x:1', 'both --id and --peers'],
     ['--id a --peers a=x', 'ID=HOST:PORT'],

@@ -1,4 +1,5 @@
 /** How our minikv treats the connections of its clients and of its peers, on the simulated network. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { connect, createServer, Server as Listener } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
 import type { Sim } from 'quorum/sim'
@@ -85,10 +86,20 @@ describe('a server that stops', () => {
       await quick.exchange(encode('INCR 500'))
       await slow.exchange(encode('INCR 1000', 'INCR a'))
       const stopped = server.stop()
-      expect(await idle.exchange(encode('INCR late'))).toMatch(/^-NOTDONE/)
+      expect(await idle.exchange(encode('INCR late', 'INCR later'))).toMatch(/^-NOTDONE .* -NOTDONE /)
       expect(await openConnection().exchange('')).toBe('ECONNREFUSED')
       await stopped
       expect([await quick.exchange(''), await slow.exchange(''), begun]).toEqual([':1', ':1 :1', ['500', '1000', 'a']])
+    }))
+
+  test('answers a client although another one disconnects meanwhile', () =>
+    withServer(async (server, _, sim) => {
+      const [leaving, staying] = [openConnection(), openConnection()]
+      await leaving.exchange(encode('INCR 300'))
+      await staying.exchange(encode('INCR 1000'))
+      leaving.socket.resetAndDestroy()
+      await server.stop()
+      expect([sim.nowMs > 1_000, await staying.exchange('')]).toEqual([true, ':1'])
     }))
 
   test.each([
@@ -117,6 +128,34 @@ describe('a peer', () => {
         await setTimeout(100)
       }
       expect(received).toEqual([30, 20, 10])
+    }))
+
+  test('that sends a damaged record loses its connection, and can connect again', () =>
+    inClient(async () => {
+      const received: number[] = []
+      await listenToPeers<number>(address, async (message) => void received.push(message))
+      const socket = connect(address).on('error', () => {})
+      socket.resume().write(encodeRecord(1).fill(0xff, 1, 2))
+      await setTimeout(100)
+      await setTimeout(100, new Link(address).send(2))
+      expect([socket.closed, received]).toEqual([true, [2]])
+    }))
+
+  test('that is 16 MiB behind gets no further message', () =>
+    inClient(async () => {
+      const [link, received]: [Link<number>, number[]] = [new Link(address), []]
+      await listenToPeers<number>(address, async (message) => void received.push(message))
+      const sockets: unknown[] = []
+      const onSocket = (message: unknown) => sockets.push(Object(message).socket)
+      subscribe('net.client.socket', onSocket)
+      link.send(0)
+      unsubscribe('net.client.socket', onSocket)
+      for (const unsentBytes of [2 ** 24, 2 ** 24 - 1]) {
+        Object.defineProperty(sockets[0], 'writableLength', { value: unsentBytes, configurable: true })
+        link.send(unsentBytes)
+      }
+      await setTimeout(100)
+      expect(received).toEqual([0, 2 ** 24 - 1])
     }))
 
   test('that was down gets later messages, and none is lost while the connection is idle', () =>

@@ -2,12 +2,13 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import type { Sim } from 'quorum/sim'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { Log } from '#minikv/log'
 import { encodeRecord } from '#minikv/record'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
-import { inClient } from '../sim/support.ts'
+import { application, CALM, failureOf, inClient } from '../sim/support.ts'
 import { encode, openConnection } from './redis-connection.ts'
 
 const MAIN = new URL('../../solutions/minikv/main.ts', import.meta.url)
@@ -40,6 +41,14 @@ describe('a log', () => {
 
   test('is not opened in the directory of another node', async () => {
     await expect(Log.open(folderWith(first).folder, 'raft-a')).rejects.toThrow('another kind of log')
+  })
+
+  test('is opened next to files that are no logs', async () => {
+    const { folder } = folderWith(first)
+    writeFileSync(join(folder, '.DS_Store'), '')
+    const { log, records } = await Log.open(folder, 'store')
+    await log.close()
+    expect(records).toEqual(['first'])
   })
 
   test('syncs once for a batch, not at all for none, and grows to at most 1 GiB', async () => {
@@ -102,6 +111,16 @@ describe('a single server', () => {
       await cutPower(sim)
       expect(await ask('GET a')).toBe('$1 1')
     }))
+
+  test('asks for the loopback address, and exits with code 1 if it cannot listen there', async () => {
+    const folder = application({
+      'taken.cjs': "require('net').Server.prototype.listen = (...args) => { throw new Error(args + ' is taken') }",
+      'main.mjs': `import './taken.cjs'; import ${JSON.stringify(fileURLToPath(MAIN))}`,
+    })
+    const options = { args: ['--dir', '/data', '--port', '6379'], disk: '/data' }
+    const { message } = await failureOf(CALM, (sim) => sim.process('a', join(folder, 'main.mjs'), options))
+    expect(message).toMatch(/a exited with code 1 .*6379,127\.0\.0\.1 is taken/s)
+  })
 
   test('neither serves from a log with zeros between its records, nor changes it', () =>
     withServer(async (sim) => {

@@ -3,10 +3,13 @@ import { crc32 } from 'node:zlib'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Channel } from '#minikv/channel'
 import { ClusterNode } from '#minikv/cluster'
+import { Log } from '#minikv/log'
 import { decodeRecords, encodeRecord } from '#minikv/record'
 import { CommandParser } from '#minikv/resp'
+import { Standalone } from '#minikv/standalone'
 
 const PING = '*1\r\n$4\r\nPING\r\n'
+const INCR = { name: 'INCR', key: 'sold' } as const
 const word = (length: number) => `$${length}\r\n${'x'.repeat(length)}\r\n`
 
 describe('the command parser', () => {
@@ -89,14 +92,44 @@ test('a node lets 500 commands wait, refuses more at once, and has room again wh
   onTestFinished(() => void vi.useRealTimers())
   const address = { host: 'a', port: 7000 }
   const node = new ClusterNode({ id: 'a', address, members: new Map([['a', address]]) }, 'unused') // never runs
+  const notDone = { type: 'error', text: expect.stringMatching(/^NOTDONE/) }
   for (let round = 0; round < 2; round++) {
     const replies: unknown[] = []
-    for (let count = 0; count < 501; count++)
-      void node.execute([{ name: 'INCR', key: 'sold' }]).then(([reply]) => replies.push(reply))
+    for (let count = 0; count < 501; count++) void node.execute([INCR, INCR]).then((each) => replies.push(each))
     await vi.advanceTimersByTimeAsync(0)
-    expect(replies).toMatchObject([{ text: expect.stringMatching(/^NOTDONE/) }])
+    expect(replies).toEqual([[notDone, notDone]])
     vi.advanceTimersByTime(5_000)
     await vi.advanceTimersByTimeAsync(0)
-    expect(replies).toHaveLength(501)
+    expect(replies).toEqual(Array(501).fill([notDone, notDone]))
   }
+})
+
+test('requests that begin together are retried at different times', () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const node = new ClusterNode({ id: 'a', address: { host: 'a', port: 7000 }, members: new Map() }, 'unused')
+  for (let count = 0; count < 20; count++) void node.execute([INCR])
+  vi.advanceTimersToNextTimer()
+  expect(vi.getTimerCount()).toBeGreaterThan(0)
+})
+
+test('a failed write is UNCERTAIN for its whole batch, and a new log serves the requests that have waited', async () => {
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(console, 'error').mockImplementation(() => {})
+  const [calls, times]: [string[], number[]] = [[], []]
+  const append = async (records: unknown[]) => {
+    if (calls.push(`append ${records.length}`) === 2) throw new Error('EIO')
+  }
+  vi.spyOn(Log, 'open').mockImplementation(async () => {
+    calls.push('open')
+    times.push(performance.now())
+    return { log: Object({ append, close: async () => calls.push('close') }), records: [] }
+  })
+  const service = new Standalone('unused')
+  const requests = Array.from({ length: 300 }, () => service.execute([INCR]))
+  void service.run()
+  const replies = (await Promise.all(requests)).flat()
+  expect(calls).toEqual(['open', 'append 256', 'close', 'open', 'append 44'])
+  expect(replies.slice(255, 257)).toMatchObject([{ text: expect.stringMatching(/^UNCERTAIN/) }, { value: 1n }])
+  expect(Number(times[1]) - Number(times[0]), 'a lasting failure is no busy loop').toBeGreaterThan(50)
 })

@@ -55,11 +55,11 @@ test('a request that the log holds several times is applied once, and only when 
       await setTimeout(30)
     }
     const requests = received.flatMap((input) => (input.type === 'proposal' ? [input.request] : []))
-    const entries = [0, 0, 1, 0, 2].map((index) => ({ term: 9, request: requests[index] ?? null }))
+    const entries = [0, 0, 1, 0, -1, 2].map((index) => ({ term: 9, request: requests[index] ?? null }))
     link.send({ ...HEARTBEAT, entries })
     await setTimeout(50)
     expect(replies).toEqual([])
-    for (const commitIndex of [3, 5]) {
+    for (const commitIndex of [3, 6]) {
       link.send({ ...HEARTBEAT, entries, commitIndex })
       await setTimeout(50)
     }
@@ -82,6 +82,7 @@ test('a vote leaves the node only after its sync, and survives a power failure',
     sim.restart('a')
     await setTimeout(200)
     expect(await ask('INFO')).toContain('term:9\r\n')
+    expect(sim.disk('a').files()).toEqual(['a/raft-a.wal'])
   }))
 
 test('a pipelined batch is one request, which is retried with backoff and answered before a graceful stop', () =>

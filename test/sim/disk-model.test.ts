@@ -1,7 +1,7 @@
 /** The simulated disk's rules, without a process. `hosts.test.ts` reaches them through `node:fs`. */
 import { constants } from 'node:fs'
 import { resolve } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { Random } from '#message-passing/random'
 import { Disk } from '#sim/disk/disk'
 import { createHostDisk } from '#sim/disk/host-disk.node'
@@ -90,6 +90,7 @@ test('a test replaces a file durably, in any folder, and reads a copy', () => {
   handle.write('a/b/c', 'long')
   handle.write('a/b/c', 'x')
   handle.read('a/b/c').fill(0)
+  expect(() => handle.write('../outside', '')).toThrow('is outside')
   expect(survivors()).toEqual(['a/b/c=x', 'log='])
 })
 
@@ -193,5 +194,78 @@ describe('a program', () => {
     const { call } = mounted()
     for (const method of ['symlink', 'opendir', 'cp', 'statfs']) expect(() => call(method, LOG)).toThrow('ENOSYS')
     expect(() => call('truncate', LOG, 2 ** 30 + 1)).toThrow('EFBIG')
+  })
+
+  const [DIRECTORY, EMPTY] = [resolve('d'), resolve('empty')]
+
+  test.each<[string, string, ...unknown[]]>([
+    ['EEXIST', 'open', LOG, 'wx'],
+    ['EEXIST', 'mkdir', DIRECTORY],
+    ['EEXIST', 'link', resolve('d/x'), LOG],
+    ['EEXIST', 'copyFile', resolve('d/x'), LOG, constants.COPYFILE_EXCL],
+    ['ENOENT', 'open', NEW, 'r+'],
+    ['ENOENT', 'unlink', NEW],
+    ['ENOENT', 'rm', NEW],
+    ['ENOENT', 'access', NEW],
+    ['ENOENT', 'writeFile', resolve('new/x'), ''],
+    ['ENOTDIR', 'writeFile', resolve('log/x'), ''],
+    ['ENOTDIR', 'rmdir', LOG],
+    ['ENOTDIR', 'rename', EMPTY, LOG],
+    ['EISDIR', 'open', DIRECTORY, 'a'],
+    ['EISDIR', 'unlink', EMPTY],
+    ['EISDIR', 'rename', LOG, EMPTY],
+    ['EISDIR', 'rm', DIRECTORY],
+    ['ENOTEMPTY', 'rmdir', DIRECTORY],
+    ['ENOTEMPTY', 'rename', EMPTY, DIRECTORY],
+    ['EINVAL', 'rename', DIRECTORY, resolve('d/below')],
+    ['EXDEV', 'rename', LOG, `${process.cwd()}-other`],
+    ['EBADF', 'writeFile', LOG, '1', { flag: 'r' }],
+    ['EBADF', 'readFile', LOG, { flag: 'a' }],
+    ['ENAMETOOLONG', 'writeFile', resolve('x'.repeat(256)), ''],
+  ])('gets %s from %s as on Linux, and changes no file, case %#', (code, method, ...args) => {
+    const { call, handle } = mounted()
+    handle.write('d/x', 'x')
+    call('mkdir', EMPTY)
+    expect(() => call(method, ...args)).toThrow(code)
+    expect([handle.files(), handle.read('log').length]).toEqual([['d/x', 'log'], 0])
+  })
+
+  test('continues after a short write at the count that it got', () => {
+    const { call, disk } = mounted()
+    const descriptor = call('open', LOG, 'w')
+    vi.spyOn(disk, 'admitWrite').mockReturnValueOnce(1)
+    expect([call('write', descriptor, 'abc'), call('write', descriptor, 'bc')]).toEqual([1, 2])
+    expect(call('readFile', LOG, 'utf8')).toBe('abc')
+  })
+
+  test('keeps its position through a read or a write at another one, and its descriptor until it closes it', () => {
+    const { call } = mounted()
+    const descriptor = call('open', LOG, 'w+')
+    call('write', descriptor, 'ab')
+    call('write', descriptor, 'x', 0)
+    call('read', descriptor, Buffer.alloc(1), { position: 0 })
+    call('write', descriptor, 'c')
+    expect(call('readFile', LOG, 'utf8')).toBe('xbc')
+    call('close', descriptor)
+    for (const method of ['close', 'fsync']) expect(() => call(method, descriptor)).toThrow('EBADF')
+  })
+
+  test('may reuse a buffer before its sync, and reads zeros where a file has grown again', () => {
+    const { call, survivors } = mounted()
+    const [descriptor, bytes] = [call('open', LOG, 'w'), Buffer.from('ab')]
+    call('write', descriptor, bytes)
+    bytes.fill('x')
+    for (const size of [1, 2]) call('ftruncate', descriptor, size)
+    call('fsync', descriptor)
+    expect(survivors()).toEqual(['log=a\0'])
+  })
+
+  test('that syncs a move between directories gets the last name of the file, and no earlier one', () => {
+    const { call, handle, survivors } = mounted()
+    handle.write('d/x', '')
+    call('rename', LOG, NEW)
+    call('rename', NEW, resolve('d/moved'))
+    call('fsync', call('open', DIRECTORY, 'r'))
+    expect(survivors()).toEqual(['d/moved=', 'd/x='])
   })
 })

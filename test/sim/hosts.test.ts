@@ -1,10 +1,12 @@
 /** What a host keeps and loses when it ends. The tests in `integration/` cover the disk and Redis in depth. */
+import { existsSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { Redis } from 'ioredis'
 import { type HostDisk, type Sim, simulate } from 'quorum/sim'
 import { expect, test } from 'vitest'
+import { CASES, converse } from './redis-cases.ts'
 import { application, CALM, failureOf, inClient } from './support.ts'
 
 /** Returns a function that declares the process `a`. It appends `1` to its file `log`, which starts as `old`. */
@@ -46,6 +48,15 @@ test('a process that exits with code 0 stays down, and its unsynced write remain
   expect(await filesAfter('process.exit(0)', () => {})).toEqual(['log=old1'])
 })
 
+test('no code runs after process.exit', async () => {
+  const entry = join(application({ 'main.js': "process.exit(0); require('fs').rmSync(__filename)" }), 'main.js')
+  await inClient(
+    () => {},
+    (sim) => sim.process('a', entry),
+  )
+  expect(existsSync(entry)).toBe(true)
+})
+
 test('a process that exits with an error after a fault restarts a second later', () => {
   const declare = processWith("if (fs.readFileSync('/data/log').length < 5) setTimeout(() => process.exit(3), 500)")
   return simulate(CALM, (sim) => {
@@ -66,6 +77,12 @@ test.each([
   ["fs.writeSync(fs.openSync('/data/log', fs.constants.O_WRONLY | fs.constants.O_DSYNC), '2', 4)", 'log=old12'],
   ["await fs.promises.appendFile('/data/log', '2', { flush: true })", 'log=old12'],
   ["fs.createWriteStream('/data/log', { flags: 'a', flush: true }).end('2')", 'log=old12'],
+  ["await fs.promises.appendFile('/data/log', ['2', '3'], { flush: true })", 'log=old123'],
+  ["await file.appendFile('2', { flush: true })", 'log=old'],
+  ["await Promise.all([file.appendFile('2'), file.close()]); fs.fsyncSync(fs.openSync('/data/log'))", 'log=old12'],
+  ["await (await fs.promises.open('/data/log', 'rs+')).writev([Buffer.from('2')], 1)", 'log=o2d1'],
+  ["fs.unlink('/data/none', (error) => fs.writeFileSync('/data/log', error.code, { flush: true }))", 'log=ENOENT'],
+  ["try { fs.watch('/data') } catch ({ code }) { fs.writeFileSync('/data/log', code, { flush: true }) }", 'log=ENOSYS'],
   ["fs.fsyncSync(fs.openSync('/data'))", 'log=old'],
   ['await file.truncate(1)', 'log=old'],
   ['await file.truncate(1); await file.sync()', 'log=o'],
@@ -241,6 +258,31 @@ test('Redis hands no job to a blocked worker that has disconnected, and each hos
   )
   expect(seen).toEqual([1, 0])
 })
+
+// `integration/redis.test.ts` requires the same replies from redis-server.
+test('Redis gives the recorded replies in each dialogue', async () => {
+  const lines: string[] = []
+  await simulate({ ...CALM, allow: ['unsupported-commands'] }, (sim) => {
+    sim.redis('cache')
+    sim.client('ada', async () => {
+      if (sim.seed === 0) return // the calm runs would triple the cost
+      for (const dialogue of Object.values(CASES)) lines.push(...(await converse('cache', 6379, 2, dialogue)).slice(1))
+    })
+  })
+  await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('golden/redis-dialogues.txt')
+}, 30_000)
+
+test('Redis accepts AUTH, scans every key while they are deleted, and starts with the default settings of Lua', () =>
+  inClient(
+    async () => {
+      const [redis, pages] = [new Redis('cache'), Array.of<number>()]
+      await redis.mset([...'abcdefghijkl'].flatMap((key) => [key, '1']))
+      for await (const keys of redis.scanStream()) pages.push(await redis.del(keys))
+      const script = 'local text = cjson.encode(12345) cjson.encode_number_precision(3) return text'
+      expect([pages, await redis.eval(script, 0), await redis.auth('secret')]).toEqual([[10, 2], '12345', 'OK'])
+    },
+    (sim) => sim.redis('cache'),
+  ))
 
 test('a process ends once only unreferenced timers are left, and replicas have disks of their own', async () => {
   const main = `const fs = require('graceful-fs'), log = (text) => fs.appendFileSync('/data/log', text)

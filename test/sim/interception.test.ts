@@ -1,5 +1,7 @@
 /** Node's clocks and random functions keep their contracts in a simulation, and the network has its documented delay. */
 import { randomBytes, randomFillSync, randomInt, randomUUID } from 'node:crypto'
+import { createSocket } from 'node:dgram'
+import dns from 'node:dns'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
@@ -40,6 +42,8 @@ test('each clock measures a wait in its own unit, and a given date stays as it i
     ]
     expect(measured).toEqual(Array(3).fill(expect.closeTo(1.5, 2)))
     expect([new Date().getUTCFullYear(), new Date(0).getUTCFullYear()]).toEqual([2030, 1970])
+    const years = new Intl.DateTimeFormat('en', { year: 'numeric', timeZone: 'UTC' })
+    expect([years.format(), years.formatToParts()[0]?.value, years.format(0)]).toEqual(['2030', '2030', '1970'])
   }))
 
 test('a packet takes 0.5 to 5 ms', async () => {
@@ -64,3 +68,12 @@ test('a packet takes 0.5 to 5 ms', async () => {
       ),
   )
 })
+
+test('a lookup with a callback finds only the hosts of the simulation, in any case, and UDP cannot be bound', () =>
+  inClient(async () => {
+    const lookUp = (name: string) =>
+      new Promise((resolve) => dns.lookup(name, { all: true }, (error, found) => resolve(error?.code ?? found)))
+    const own = [{ address: expect.stringMatching(/^10\./), family: 4 }]
+    expect([await lookUp('ADA.'), await lookUp('nowhere.invalid')]).toEqual([own, 'ENOTFOUND'])
+    expect(() => createSocket('udp4').bind(0, '127.0.0.1')).toThrow('UDP is not simulated')
+  }))

@@ -89,7 +89,29 @@ test('a restart replaces a process that is running or paused', () =>
     sim.atEnd('the ticks', () => void expect(ticks).toEqual([2, 3, 3]))
   }))
 
+test('a paused process that a deploy has killed can be paused again', () =>
+  simulate({ ...CALM, graceMs: 100 }, (sim) => {
+    let ticks = 0
+    sim.server('shop', () => void setInterval(() => ticks++, 100))
+    sim.client('ada', async () => {
+      sim.pause('shop')
+      await setTimeout(350, sim.deploy('shop'))
+      await setTimeout(500, sim.pause('shop'))
+      expect(ticks).toBe(1)
+    })
+  }))
+
 describe('a simulation fails', () => {
+  test.each([
+    ['process.exitCode = 3', 3],
+    ["process.kill(process.pid, 'SIGINT'); setTimeout(() => {}, 100)", 130],
+    ['process.abort()', 134],
+  ])('if a program ends with "%s" before any fault, with code %i', async (source, code) => {
+    const entry = entryOf(source)
+    const { message } = await failureOf(CALM, (sim) => sim.process('shop', entry))
+    expect(message).toContain(`exited with code ${code} before`)
+  })
+
   test.each(['always', 'sometimes'] as const)('if a check of sim.%s is async', async (method) => {
     const check = Object(async () => true)
     const failure = await failureOf(CALM, (sim) => [sim.client('ada', () => setTimeout(1)), sim[method]('rule', check)])

@@ -27,6 +27,8 @@ export const CASES: Readonly<Record<string, string>> = {
     xadd new maxlen = 0 1-1 a 1|xadd none nomkstream maxlen = 0 0-0 a 1|xadd none nomkstream maxlen = 0 1-1 a 1`,
   'results that replace a key': `zadd z 1 a|sadd s a|set d x|zunionstore d 2 z s|expire d 100|zinterstore d 2 d z|ttl d|sunionstore d s
     expire d 100|sinterstore d d s|ttl d|zrangestore d z 0 -1|expire d 100|zrangestore d z 0 -1|ttl d|sdiffstore d z|type d`,
+  'writes that keep an expiry': `set f 1 exat 4000000000|incrbyfloat f 0.5|expiretime f|rpush l a|expireat l 4000000000
+    rpoplpush l l|expiretime l|rpush l b|brpoplpush l done 0|lrange l 0 -1`,
   transactions: `watch k|b: set k 1|multi|incr k|exec|watch k|multi|incr k|lpush k x|blpop none 0|exec|multi|set k|incr k|exec
     set t 1 px 300 + watch t|read|blpop none 0.35|multi|set t 2|exec|multi|set u 1|close|b: get u`,
   'blocked clients, in the order of their arrival': `b: blpop q 0 &|c: blpop q 0 &|d: brpoplpush q done 0 &|rpush q 1|b: read

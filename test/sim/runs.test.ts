@@ -1,5 +1,6 @@
 /** The phases, options and scripted faults of a run, as docs/sim.md describes them. */
 import { AsyncResource } from 'node:async_hooks'
+import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
 import { stat } from 'node:fs'
 import http from 'node:http'
@@ -114,6 +115,12 @@ describe('a run', () => {
     expect(await inClient((sim) => sim.nowMs, setup)).toBeCloseTo(1_000, -1)
   })
 
+  test('counts the time of sim.at from its start, also if a client calls it', () =>
+    inClient(async (sim) => {
+      await setTimeout(100)
+      expect(await new Promise((resolve) => sim.at(300, () => resolve(sim.nowMs)))).toBeCloseTo(300)
+    }))
+
   test('waits for its slowest client, and corrects a skewed clock before its checks', () =>
     simulate(CALM, (sim) => {
       const offsets: number[] = []
@@ -203,6 +210,40 @@ describe('the network', () => {
       }, echo)
     },
   )
+
+  test('fails to connect to port 443 without TLS, to an unknown address, and across a partition', () =>
+    simulate({ ...CALM, allow: ['unreached-hosts'] }, (sim) => {
+      sim.server('shop', () => net.createServer((socket) => socket.pipe(socket)).listen(80))
+      sim.client('ada', async () => {
+        const { address } = await lookup('shop')
+        expect(await ping(net.connect(443, 'shop'))).toBe('ECONNREFUSED')
+        expect(await ping(net.connect(80, address.replace(/\d+$/, '99')))).toBe('EHOSTUNREACH')
+        expect(() => sim.partition('shop', ['ada', 'shop'])).toThrow('shop is on both sides')
+        sim.partition('shop')
+        expect(await ping(net.connect(80, address))).toBe('ETIMEDOUT')
+      })
+    }))
+
+  test('keeps a connection through partitions that time it out only in their sum', () =>
+    inClient(async (sim) => {
+      const socket = net.connect(7, 'shop')
+      await once(socket, 'connect')
+      for (let round = 0; round < 2; round++) {
+        sim.partition('shop')
+        await setTimeout(8_000, socket.write('x'))
+        sim.heal()
+        expect(String(await once(socket, 'data'))).toBe('x')
+      }
+    }, echo))
+
+  test("leads a cluster's name to a node that is running", () =>
+    inClient(
+      async (sim) => {
+        sim.crash('db-1')
+        await Promise.all(Array.from({ length: 8 }, () => once(net.connect(6379, 'db'), 'connect')))
+      },
+      (sim) => expect(sim.kv('db', { nodes: 2 }).nodes).toEqual(['db-1', 'db-2']),
+    ))
 
   test('sim.heal ends every partition, and no other fault', () =>
     inClient(

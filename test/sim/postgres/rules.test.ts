@@ -1,5 +1,6 @@
 /** When `sim.postgres` pauses a query, times it out or refuses it. These rules need no server. */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
+import { REQUEST_CODE } from '#sim/postgres/catalog'
 import { Engine } from '#sim/postgres/engine.node'
 import { loadLibpgQuery } from '#sim/postgres/libpg-query.node'
 import { findDeadlock } from '#sim/postgres/locks.node'
@@ -124,6 +125,31 @@ test('a write outside a transaction commits 3 ms after it has run', async () => 
   expect(session.wait).toEqual({ kind: 'pause', untilMs: 13, rest: [sync] })
 })
 
+describe('a session', () => {
+  test.each([
+    ['rollback to savepoint a', 'ROLLBACK', 5_010],
+    ['rollback and chain', 'ROLLBACK', 5_030],
+    ['commit and chain', 'COMMIT', 5_030],
+  ])('after "%s" with the tag %s has a transaction from %i on its skewed clock', (last, tag, transactionMs) => {
+    const session = new Session(1, 'shop', 0, 'none')
+    session.exchange.onSent(session.beginBatch(parser, [frame('Q', 'begin')], 10, 5_000))
+    session.beginBatch(parser, [frame('Q', last)], 30, 5_000)
+    session.hold(frame('C', tag))
+    expect(session.timestamps).toEqual({ transactionMs, statementMs: 5_030 })
+  })
+
+  test('keeps listening after another statement, and holds its replies while it waits', () => {
+    const session = new Session(1, 'shop', 0, 'none')
+    for (const tag of ['LISTEN', 'SELECT 1']) session.hold(frame('C', tag))
+    const counts = [{ kind: 'sleep', untilMs: 1 } as const, undefined].map((wait) => {
+      session.wait = wait
+      session.release()
+      return session.output.length
+    })
+    expect([session.isListening, counts]).toEqual([true, [0, 2]])
+  })
+})
+
 test.each([
   ['12 23', '12 23', undefined],
   ['12 23 31', '12 23 31', 'hard'],
@@ -167,13 +193,16 @@ describe('the engine', () => {
     }
     const query = async (sql: string) => (sql === 'execute waits' ? [['1', 'tuple', '1']] : [['1', '1']])
     const server = { parser, admin: { query }, routines: new Map(), connect: () => backend, retire() {}, setTurn() {} }
-    const engine = new Engine(Object(server), 'db', { note() {}, suspect() {}, warn() {} })
+    const warn = vi.fn()
+    const engine = new Engine(Object({ ...server, setRewritten() {} }), 'db', { note() {}, suspect() {}, warn })
     const session = new Session(7, 'shop', 0, 'none')
     const send = (request: Frame) => engine.receive(session, request.bytes).then(() => engine.settle(0, 0))
     await send(opening('user', 'postgres', ...parameters))
     const errors = () =>
       session.output.flatMap((bytes) => (bytes[0] === 'E'.charCodeAt(0) ? noticeFields({ type: 'E', bytes }).C : []))
-    return { engine, session, starts, send, errors }
+    /** Plays a notice from one of the server's replaced functions. */
+    const request = (text: string) => backend.onFrame({ ...errorFrame('NOTICE', REQUEST_CODE, text), type: 'N' })
+    return { engine, session, backend, starts, send, errors, request, warn }
   }
 
   test.each([
@@ -215,5 +244,60 @@ describe('the engine', () => {
     await expect(connected('replication', 'true')).rejects.toThrow('shop used a replication connection')
     const { send } = await connected()
     await expect(send(frame('Q', 'alter system reset all'))).rejects.toThrow('shop used ALTER SYSTEM')
+    await send(frame('P', '', 'alter system reset all', new Uint8Array(2)))
+    await expect(send(frame('S'))).rejects.toThrow('shop used ALTER SYSTEM')
+  })
+
+  test('warns of an unsupported statement in EXECUTE', async () => {
+    const { request, warn } = await connected()
+    request(`rewrite hash ${Buffer.from('alter system reset all').toString('hex')}`)
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('ALTER SYSTEM')]])
+  })
+
+  test('ends the session of a client that has disconnected', async () => {
+    const { engine, session } = await connected()
+    engine.disconnect(session)
+    await engine.settle(0, 0)
+    expect(session.isEnded).toBe(true)
+  })
+
+  test.each([
+    ['sleep 1.5', 1_500],
+    ['set idle_session_timeout 2 s', 2_000],
+  ])('after the request "%s" is due at %i ms', async (text, dueMs) => {
+    const { engine, session, request } = await connected()
+    if (text.startsWith('sleep')) session.exchange.onSent([frame('Q', 'select pg_sleep(1.5)')])
+    request(text)
+    expect(engine.deadlineMs).toBeCloseTo(dueMs)
+  })
+
+  test.each([
+    ['terminate 7', ['57P01']],
+    ['terminate 8', []],
+    ['cancel 7', []],
+  ])('after the request "%s" sends an idle session the errors %j', async (text, codes) => {
+    const { engine, request, errors } = await connected()
+    request(text)
+    await engine.settle(0, 0)
+    expect(errors()).toEqual(codes)
+  })
+
+  test('agrees to TLS, and cancels a waiting statement at the request of another connection', async () => {
+    const { engine, session, errors } = await connected()
+    const other = new Session(8, 'shop', 0, 'none')
+    session.exchange.onSent([frame('Q', 'select pg_sleep(9)')])
+    session.wait = { kind: 'sleep', untilMs: 9_000 }
+    for (const request of [frame(OPENING, OPENING_CODES.tls), frame(OPENING, OPENING_CODES.cancel, 7, 0)]) {
+      await engine.receive(other, request.bytes)
+      await engine.settle(0, 0)
+    }
+    expect([other.output.join(), errors().length, session.wait]).toEqual(['S', 1, undefined])
+  })
+
+  test("names a notification's sender by the ID that clients see", async () => {
+    const { session, backend } = await connected()
+    backend.onFrame(frame('A', backend.pid, 'jobs', 'new'))
+    session.release()
+    expect(session.output.at(-1)).toEqual(frame('A', 7, 'jobs', 'new').bytes)
   })
 })
