@@ -92,7 +92,7 @@ describe('a server that stops', () => {
       expect([await quick.exchange(''), await slow.exchange(''), begun]).toEqual([':1', ':1 :1', ['500', '1000', 'a']])
     }))
 
-  test('answers a client although another one disconnects meanwhile', () =>
+  test('still replies to one client if another disconnects meanwhile', () =>
     withServer(async (server, _, sim) => {
       const [leaving, staying] = [openConnection(), openConnection()]
       await leaving.exchange(encode('INCR 300'))

@@ -194,6 +194,7 @@ describe('a program', () => {
     const { call } = mounted()
     for (const method of ['symlink', 'opendir', 'cp', 'statfs']) expect(() => call(method, LOG)).toThrow('ENOSYS')
     expect(() => call('truncate', LOG, 2 ** 30 + 1)).toThrow('EFBIG')
+    expect(() => call('write', call('open', LOG, 'w'), 'x', 2 ** 30)).toThrow('EFBIG')
   })
 
   const [DIRECTORY, EMPTY] = [resolve('d'), resolve('empty')]
@@ -257,6 +258,7 @@ describe('a program', () => {
     bytes.fill('x')
     for (const size of [1, 2]) call('ftruncate', descriptor, size)
     call('fsync', descriptor)
+    call('write', descriptor, 'lost')
     expect(survivors()).toEqual(['log=a\0'])
   })
 

@@ -79,7 +79,10 @@ test.each([
   ["fs.createWriteStream('/data/log', { flags: 'a', flush: true }).end('2')", 'log=old12'],
   ["await fs.promises.appendFile('/data/log', ['2', '3'], { flush: true })", 'log=old123'],
   ["await file.appendFile('2', { flush: true })", 'log=old'],
-  ["await Promise.all([file.appendFile('2'), file.close()]); fs.fsyncSync(fs.openSync('/data/log'))", 'log=old12'],
+  [
+    "for (const _ of '1234') file.write('2'); await file.close(); fs.fsyncSync(fs.openSync('/data/log'))",
+    'log=old12222',
+  ],
   ["await (await fs.promises.open('/data/log', 'rs+')).writev([Buffer.from('2')], 1)", 'log=o2d1'],
   ["fs.unlink('/data/none', (error) => fs.writeFileSync('/data/log', error.code, { flush: true }))", 'log=ENOENT'],
   ["try { fs.watch('/data') } catch ({ code }) { fs.writeFileSync('/data/log', code, { flush: true }) }", 'log=ENOSYS'],

@@ -115,7 +115,7 @@ describe('a run', () => {
     expect(await inClient((sim) => sim.nowMs, setup)).toBeCloseTo(1_000, -1)
   })
 
-  test('counts the time of sim.at from its start, also if a client calls it', () =>
+  test('counts the time of sim.at from its start, even if a client calls it', () =>
     inClient(async (sim) => {
       await setTimeout(100)
       expect(await new Promise((resolve) => sim.at(300, () => resolve(sim.nowMs)))).toBeCloseTo(300)
