@@ -201,7 +201,7 @@ describe('the engine', () => {
     const errors = () =>
       session.output.flatMap((bytes) => (bytes[0] === 'E'.charCodeAt(0) ? noticeFields({ type: 'E', bytes }).C : []))
     /** Plays a notice from one of the server's replaced functions. */
-    const request = (text: string) => backend.onFrame({ ...errorFrame('NOTICE', REQUEST_CODE, text), type: 'N' })
+    const request = (text: string) => backend.onFrame({ ...errorFrame('ERROR', REQUEST_CODE, text), type: 'N' })
     return { engine, session, backend, starts, send, errors, request, warn }
   }
 
