@@ -104,8 +104,9 @@ export class Rebalancer {
       const isTolerated = obstacle?.isOtherNodeDown && !this.#cluster.isUp(node)
       if (obstacle !== undefined && !isTolerated)
         return { kind: mayBeRecorded ? 'perhaps done' : 'not done', reason: obstacle.reason }
-      if (await map.write({ ...map.places, leavingNodes: [...map.places.leavingNodes, node] })) break
-      mayBeRecorded = true
+      const outcome = await map.tryWrite({ ...map.places, leavingNodes: [...map.places.leavingNodes, node] })
+      if (outcome === 'done') break
+      mayBeRecorded ||= outcome === 'perhaps done'
       if (clock.now() >= byMs)
         return { kind: 'perhaps done', reason: `the removal of ${node} was not confirmed in time` }
       await sleep(clock, ROUND_MS)

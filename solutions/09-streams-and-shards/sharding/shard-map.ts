@@ -99,13 +99,19 @@ export class ShardMap {
   }
 
   /** Replaces the map. Resolves with whether that succeeded; it fails if another writer has changed the map. */
-  write(places: Places): Promise<boolean> {
+  async write(places: Places): Promise<boolean> {
+    return (await this.tryWrite(places)) === 'done'
+  }
+
+  /** Like `write`, but also tells a write that had no effect from one that was not confirmed. */
+  tryWrite(places: Places): Promise<'done' | 'not done' | 'perhaps done'> {
     const set = { kind: 'set', key: KEY, value: codec.encode(places), expiresAfterMs: undefined } as const
     const condition = { kind: 'unchanged', revision: this.#revision } as const
     return new Promise((resolve) => {
-      this.#store().update({ ...set, condition }, async ({ kind }) =>
-        resolve(kind === 'done' && (await this.refresh(0))),
-      )
+      this.#store().update({ ...set, condition }, async ({ kind }) => {
+        if (kind === 'done') resolve((await this.refresh(0)) ? 'done' : 'perhaps done')
+        else resolve(kind === 'perhaps done' ? kind : 'not done')
+      })
     })
   }
 

@@ -110,10 +110,11 @@ test.each([
   ['the shard map cannot be read', 'read', Infinity, 'not done', 'cannot read the shard map'],
   ['its write is not confirmed', 'update', Infinity, 'perhaps done', 'not confirmed in time'],
   ['its write is not confirmed, and the majority is then lost', 'update', 100, 'perhaps done', 'no majority'],
-])('a removal says whether it may still happen if %s', async (_, method, upMs, kind, reason) => {
+  ['its write is rejected, and the majority is then lost', 'update', 100, 'not done', 'no majority'],
+] as const)('a removal says whether it may still happen if %s', async (_, method, upMs, kind, reason) => {
   const { node, own, clock, transport, start } = await setUp()
   await start()
-  const fail = (_: unknown, settle: OutcomeCallback) => settle({ kind: 'perhaps done', reason: 'no majority' })
+  const fail = (_: unknown, settle: OutcomeCallback) => settle({ kind, reason: 'no majority' })
   Object.assign(own, { [method]: fail })
   transport.reaches = () => clock.now() < upMs
   const settle = vi.fn()
