@@ -306,6 +306,21 @@ test('every ReadIndex request is confirmed, even if a lease serves a later reque
   expect(results.length, 'each request is confirmed once').toBe(3)
 })
 
+test.each([
+  ['serves a read', 140, [1, 1]],
+  ['serves no read', 150, [1]],
+])('if the shortest election timeout is 150 ms, a lease %s after %i ms', async (_, afterMs, expected) => {
+  start(['a', 'b', 'c'], undefined, { isStable: true, leases: true })
+  lead()
+  driver.receive('b', { kind: 'appended', term: 1, matchIndex: 1 })
+  const results: unknown[] = []
+  driver.confirm((index) => results.push(index))
+  driver.receive('b', { kind: 'confirmed', term: 1, round: 1 })
+  await clock.advance(afterMs)
+  driver.confirm((index) => results.push(index))
+  expect([driver.state.role.kind, results]).toEqual(['leader', expected])
+})
+
 test('the changes of one turn form one save, and the next turn’s save does not wait for the disk', () => {
   const tasks: (() => void)[] = []
   const endTurn = () => {

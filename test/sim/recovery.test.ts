@@ -211,6 +211,27 @@ test('the summary lists a handled exception, one that restarts its process, and 
   expect(texts.sort()).toEqual(['a Error: in a 1', 'b Error: in b 1', 'c exit code 3 1'])
 })
 
+test('the summary lists the different failing exits of successive processes on one host', async () => {
+  const entry = entryOf(`require('net').createServer((socket) => socket.on('data', (reason) => {
+    console.log(String(reason))
+    process.exit(3)
+  })).listen(80)`)
+  const { exceptions = [] } = await simulate(CALM, (sim) => {
+    sim.process('shop', entry)
+    sim.client('ada', async () => {
+      sim.skew('shop', 1) // an exit before any fault would fail the run
+      for (const reason of ['no stock', 'no price']) {
+        const socket = connect(80, 'shop').on('error', () => {})
+        await setTimeout(2_000, socket.write(reason))
+      }
+    })
+  })
+  expect(exceptions.map(({ text }) => text)).toEqual([
+    'exit code 3, after the output "no stock"',
+    'exit code 3, after the output "no price"',
+  ])
+})
+
 describe('a random fault', () => {
   const atStart = { event: 'clients start', host: 'shop' } as const
   const faultOf = (effect: Effect, trigger: Trigger, afterMs = 0): Fault => ({

@@ -192,6 +192,11 @@ describe('a failed call', () => {
     expect(sessions, 'every attempt is the same command').toEqual(Array(3).fill(sessions[0]))
   })
 
+  test('may have happened if a proxy answers a write with status 502', async () => {
+    const { kv, finish } = answering(502)
+    expect(await finish(outcomeOf(kv.set('a', '1')))).toBe('UNAVAILABLE true')
+  })
+
   test('has not happened if every attempt was refused', async () => {
     const { kv, finish } = answering(503, 503, 403)
     expect(await finish(outcomeOf(kv.set('a', '1')))).toBe('PERMISSION_DENIED false')

@@ -7,7 +7,7 @@ import { MemoryLog } from '#streams-and-shards/events/memory-log'
 import { skipDuplicates, writeCheckpoint } from '#streams-and-shards/workers/checkpoint'
 import { DeadLetterPolicy } from '#streams-and-shards/workers/dead-letter-policy'
 import { DeadLetterQueue, describeFailure } from '#streams-and-shards/workers/dead-letter-queue'
-import type { Effect } from '#streams-and-shards/workers/effect'
+import type { Effect, EventHandler } from '#streams-and-shards/workers/effect'
 import { groupPartition, stateKey } from '#streams-and-shards/workers/group-partition'
 import { putInOutbox, relay } from '#streams-and-shards/workers/outbox'
 import { parseEffect } from '#streams-and-shards/workers/validate-effect'
@@ -112,6 +112,20 @@ test('a retry keeps the events and changes of every parked event', async () => {
     [event, event],
     [change, change],
   ])
+})
+
+test('in a retry, a key that one parked event deletes is absent for the next', async () => {
+  const store = new BillingStore()
+  const queue = new DeadLetterQueue(store, share)
+  for (const at of [1, 2]) write(store, await queue.add('ada', orderAt(at, 'ada'), 'failed'))
+  const seen: (string | undefined)[] = []
+  const settle: EventHandler = async (_, readState) => {
+    seen.push(await readState('bill'))
+    return { ...NOTHING, writes: new Map([['bill', undefined]]) }
+  }
+  const policy = new DeadLetterPolicy(new VirtualClock(), store, share, settle, () => 'ada')
+  await policy.decide({ at: '3', sender: 'billing:retries', serial: 1, event: bytes('ada') }, async () => 'unpaid')
+  expect(seen).toEqual(['unpaid', undefined])
 })
 
 test('an event that is too large for one record is parked with all of its bytes', async () => {
