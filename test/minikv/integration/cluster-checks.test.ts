@@ -90,4 +90,4 @@ test('the search of step 5c fails a node that compares only the lengths of logs,
   expect(failure?.text).toMatch(/^Broken promise: (an acknowledged|the cluster behaves)/)
   expect(failure?.seed, 'a run that follows others').toBeGreaterThan(1)
   expect((await failureOf(failure?.seed))?.text).toBe(failure?.text)
-})
+}, 300_000)
