@@ -121,7 +121,7 @@ test('the file stays as it is if the disk fills up within the last chunk', async
     freeBytes -= written
     return written
   }
-  // As in Node, `write` returns a short count, and `writeFile` goes on until it gets the error.
+  // As in Node, `write` returns a short count, and `writeFile` keeps writing until it gets the error.
   const prototype: Record<'write' | 'writeFile', (bytes: Uint8Array) => Promise<unknown>> =
     Object.getPrototypeOf(handle)
   vi.spyOn(prototype, 'write').mockImplementation(async function (this: FileHandle, bytes) {

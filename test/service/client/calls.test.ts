@@ -192,7 +192,7 @@ describe('a failed call', () => {
     expect(sessions, 'every attempt is the same command').toEqual(Array(3).fill(sessions[0]))
   })
 
-  test('may have happened if a proxy answers a write with status 502', async () => {
+  test('may have happened if a proxy returns status 502 for a write', async () => {
     const { kv, finish } = answering(502)
     expect(await finish(outcomeOf(kv.set('a', '1')))).toBe('UNAVAILABLE true')
   })
