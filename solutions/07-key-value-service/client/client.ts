@@ -5,7 +5,8 @@
  * This file does no network I/O. See `client.node.ts` for that.
  */
 
-import { retryIfUncertain, withCircuitBreakers } from '#key-value-service/client/layers'
+import { balancedWithoutRepeats, retryIfUncertain, withCircuitBreakers } from '#key-value-service/client/layers'
+import { ATTEMPT_TIMEOUT_MS, LeaderRouter } from '#key-value-service/client/leader-router'
 import {
   checkResponse,
   type NodeRequest,
@@ -14,7 +15,7 @@ import {
   type SendRequest,
   SessionOver,
 } from '#key-value-service/client/request'
-import { ClientSession, leaderAmong, type Report, rememberingAttempts } from '#key-value-service/client-attempts'
+import { ClientSession, rememberingAttempts } from '#key-value-service/client-attempts'
 import { sessionHeader } from '#key-value-service/http/session-header'
 import { percentEncoded } from '#key-value-service/http/target'
 import { pickTraceHeaders } from '#key-value-service/http/trace-headers'
@@ -24,9 +25,8 @@ import { errorMessage } from '#message-passing/error-message'
 import type { Random } from '#message-passing/random'
 import { type CallContext, within } from '#networking/deadline'
 import { Refusal } from '#networking/rpc/status'
-import { balanced } from '#resilience/balanced'
 import { Bulkhead, bulkheaded } from '#resilience/bulkhead'
-import { type Call, isTransient, type Layers } from '#resilience/call'
+import type { Call, Layers } from '#resilience/call'
 import { layered, timeout } from '#resilience/layers'
 import { Outliers } from '#resilience/outliers'
 import { retry } from '#resilience/retry'
@@ -61,9 +61,6 @@ export interface CallOptions {
   /** Ends the operation, which then rejects with the signal's reason. A write may still take effect. */
   readonly signal?: AbortSignal | undefined
 }
-
-/** The timeout for one attempt. After it, the client tries another node. */
-const ATTEMPT_TIMEOUT_MS = 2_000
 
 /** Retry settings. `attemptsMax` is so high that, in practice, the operation's timeout ends the retries first. */
 const RETRY_POLICY = { attemptsMax: 100, baseMs: 20, capMs: 500 }
@@ -113,8 +110,7 @@ export class KeyValueClient {
   readonly #callInSession: Call<NodeRequest, NodeResponse>
   /** Sends a write in the current session. Opens a session first if necessary. */
   readonly #callToWrite: Call<NodeRequest, NodeResponse>
-  /** The node to try first. */
-  #node: string
+  readonly #router: LeaderRouter
   #session: Promise<ClientSession> | undefined
   /** The ID of each session. It is kept here because readers' versions of `ClientSession` don't expose it. */
   readonly #sessionIds = new WeakMap<ClientSession, number>()
@@ -124,19 +120,17 @@ export class KeyValueClient {
   /** Throws a `RangeError` if `nodes` is empty. */
   constructor(options: ClientOptions) {
     const { clock, random, nodes, ask, requestsMax = 64 } = options
-    const [node] = nodes
-    if (node === undefined) throw new RangeError('a client needs the address of at least one node')
     this.#options = options
-    this.#node = node
     this.#ask = withCircuitBreakers(clock, ask)
+    this.#router = new LeaderRouter(clock, nodes, this.#ask)
     const policy = { ...RETRY_POLICY, clock, random, budget: new RetryBudget(BUDGET) }
     const again = retry<NodeRequest, NodeResponse>({ ...policy, isIdempotent: () => true }) // sessions deduplicate
     const newBulkhead = () => new Bulkhead({ callsMax: requestsMax }, { waitingMax: WAITING_MAX })
-    const once: Layers<NodeRequest, NodeResponse> = [bulkheaded(newBulkhead()), timeout(clock, ATTEMPT_TIMEOUT_MS)]
-    const layers = [rememberingAttempts(again), ...once]
-    const attempt: Call<NodeRequest, NodeResponse> = (...args) => this.#attempt(...args)
+    const queue = bulkheaded<NodeRequest, NodeResponse>(newBulkhead())
+    const layers = [rememberingAttempts(again), queue]
+    const attempt: Call<NodeRequest, NodeResponse> = (...args) => this.#router.attempt(...args)
     this.#call = layered(layers, attempt)
-    this.#callInSession = layered([rememberingAttempts(retryIfUncertain(again)), ...once], attempt)
+    this.#callInSession = layered([rememberingAttempts(retryIfUncertain(again)), queue], attempt)
     const write: Layers<NodeRequest, NodeResponse> = [
       bulkheaded(new Bulkhead({ callsMax: WRITES_MAX }, { waitingMax: 0 })),
       retry(policy), // a write that definitely failed starts over, and holds no slot or serial while it waits
@@ -147,7 +141,8 @@ export class KeyValueClient {
       return async (...args) => checkResponse(await this.#ask(each, ...args))
     }
     const targets = nodes.map((each) => ({ call: callTo(each) }))
-    this.#callAny = layered(layers, balanced(targets, { clock, random, outliers: new Outliers(OUTLIERS) }))
+    const anyNode = balancedWithoutRepeats(targets, { clock, random, outliers: new Outliers(OUTLIERS) })
+    this.#callAny = layered([...layers, timeout(clock, ATTEMPT_TIMEOUT_MS)], anyNode)
   }
 
   /**
@@ -221,8 +216,8 @@ export class KeyValueClient {
     this.#session = undefined
     const id = session && this.#sessionIds.get(session)
     if (id === undefined) return
-    const close = (context: CallContext) =>
-      this.#ask(this.#node, { method: 'DELETE', path: `/sessions/${id}` }, context)
+    const node = await this.#router.currentNode()
+    const close = (context: CallContext) => this.#ask(node, { method: 'DELETE', path: `/sessions/${id}` }, context)
     await within(this.#options.clock, { timeoutMs: ATTEMPT_TIMEOUT_MS }, close).catch(() => {})
   }
 
@@ -291,41 +286,7 @@ export class KeyValueClient {
       this.#isRenewing = false
     }
   }
-
-  /** Makes one attempt. After a timeout or transient failure, selects another node for the next attempt. */
-  async #attempt(request: NodeRequest, context: CallContext): Promise<NodeResponse> {
-    const node = this.#node
-    try {
-      return checkResponse(await this.#ask(node, request, context))
-    } catch (error) {
-      if (this.#node === node && (context.signal.aborted || isTransient(error)))
-        this.#node = await this.#pickNextNode(node)
-      throw error
-    }
-  }
-
-  /** Returns the leader if the nodes report one, and otherwise the node after `node` in the list. */
-  async #pickNextNode(node: string): Promise<string> {
-    const { clock, nodes } = this.#options
-    const reports = await Promise.all(
-      nodes.map(async (each): Promise<readonly Report[]> => {
-        try {
-          const request = { method: 'GET', path: '/cluster' } as const
-          const { role = 'follower', term = 0 } = parseJsonBody(
-            await within(clock, { timeoutMs: STATUS_TIMEOUT_MS }, (context) => this.#ask(each, request, context)),
-          )
-          return [{ node: each, role, term }]
-        } catch {
-          return [] // an unresponsive node is not treated as the leader
-        }
-      }),
-    )
-    return leaderAmong(reports.flat()) ?? nodes[(nodes.indexOf(node) + 1) % nodes.length] ?? node
-  }
 }
-
-/** How long leader discovery waits for a node's status. A node that takes longer is ignored. */
-const STATUS_TIMEOUT_MS = 200
 
 /** Returns the path of a key's HTTP resource. */
 export function pathOf(key: Uint8Array): string {
@@ -346,8 +307,6 @@ export function conditionOf(revision: number | undefined): Readonly<Record<strin
 /** The fields that the client reads from JSON responses. */
 interface ResponseFields {
   readonly session?: number
-  readonly role?: Report['role']
-  readonly term?: number
   readonly answers?: readonly { readonly number?: string; readonly refused?: string }[]
 }
 

@@ -2,6 +2,8 @@
 
 import type { NodeRequest, NodeResponse, SendRequest } from '#key-value-service/client/request'
 import type { Clock } from '#message-passing/clock'
+import { betterOfTwo, type Load, type Pick } from '#resilience/balance'
+import { type BalanceOptions, balanced, type Target } from '#resilience/balanced'
 import { type Call, CallRefused, type Layer, mayHaveHappened } from '#resilience/call'
 import { CircuitBreaker, circuitBreaker } from '#resilience/circuit-breaker'
 import { TimeWindow } from '#resilience/sliding-window'
@@ -47,5 +49,30 @@ export function withCircuitBreakers(clock: Clock, ask: SendRequest): SendRequest
       if (!(error instanceof CallRefused)) throw error
       throw new CallRefused('UNAVAILABLE', `${node} is not responding`) // no retry delay: try another node
     }
+  }
+}
+
+/**
+ * Like `balanced`, but the retries of a request return to a node only after they have tried all others. A node whose
+ * attempt has timed out has no call in flight, so its load alone would make it a good choice for the retry.
+ */
+export function balancedWithoutRepeats(
+  targets: readonly Target<NodeRequest, NodeResponse>[],
+  options: Omit<BalanceOptions, 'pick'>,
+): Call<NodeRequest, NodeResponse> {
+  const triedByRequest = new WeakMap<NodeRequest, Set<Load>>()
+  let tried = new Set<Load>()
+  const pick: Pick = (servers, random) => {
+    if (servers.every((each) => tried.has(each))) tried.clear()
+    const untried = servers.filter((each) => !tried.has(each))
+    const server = betterOfTwo(untried, random)
+    tried.add(server)
+    return server
+  }
+  const call = balanced(targets, { ...options, pick })
+  return (request, context) => {
+    tried = triedByRequest.get(request) ?? new Set()
+    triedByRequest.set(request, tried)
+    return call(request, context) // calls `pick` synchronously
   }
 }
