@@ -56,6 +56,7 @@ test.each([
   ['a line feed', 'secret\n'],
   ['CRLF', 'secret\r\n'],
   ['a byte order mark', '\ufeffsecret'],
+  ['big-endian UTF-16', Buffer.from('\ufeffsecret', 'utf16le').swap16()],
   ['UTF-16 and CRLF', Buffer.from('\ufeffsecret\r\n', 'utf16le')],
 ])('the SHA-256 of a token file with %s admits that token and no other', async (_, content) => {
   const service = new ProtectedService(undefined, 1, createHash('sha256').update(content).digest('hex'))

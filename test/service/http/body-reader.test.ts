@@ -4,6 +4,7 @@ import { Socket } from 'node:net'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { BodyReader } from '#key-value-service/http/body-reader.node'
 import { AdmissionController } from '#key-value-service/limits/admission-control'
+import { virtualTimeouts } from './virtual-timeouts.ts'
 
 const BYTES_MAX = 100_000
 let uploads: AdmissionController
@@ -71,4 +72,18 @@ test('a client that disconnects while its body waits takes no memory afterwards'
   request.destroyed = true
   first.free()
   expect([events, uploads.bytes]).toEqual([[], 0])
+})
+
+test('a body has 30 s to arrive, however steadily its client sends', async () => {
+  const clock = virtualTimeouts()
+  const [prompt, slow] = [upload(5), upload(5)]
+  await clock.advance(29_999)
+  prompt.send(5)
+  slow.request.emit('data', Buffer.alloc(4))
+  await clock.advance(1)
+  slow.send(1)
+  expect([prompt.events, slow.events]).toEqual([
+    ['continue', 5],
+    ['continue', 'too slow'],
+  ])
 })

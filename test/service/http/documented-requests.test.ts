@@ -6,6 +6,8 @@ import { responseWhileNotServing } from '#key-value-service/http/not-serving'
 import { PipelineQueue } from '#key-value-service/http/pipeline-queue'
 import { problem } from '#key-value-service/http/problem'
 import type { Outcome, Service } from '#key-value-service/service'
+import { Store } from '#key-value-service/store'
+import { OpenBackups } from '#key-value-service/store/open-backups'
 import { USE_HEADROOM } from '#key-value-service/store/quota'
 import { hset, valueTypes } from '../hashes/hash-node.ts'
 import { NOT_DONE, PERHAPS_DONE, times } from '../redis/conversation.ts'
@@ -286,4 +288,41 @@ test.each([
   const sent = client.send(line, { headers })
   client.service.held.pop()?.settle(NOT_DONE)
   expect([sent.response?.status, client.service.held]).toEqual([503, []])
+})
+
+test('a page of keys ends at about 1 MiB', () => {
+  const client = new HttpClient()
+  for (const key of 'abcdefghijkl') client.ask(`PUT /keys/${key}`, { body: 'x'.repeat(100_000) })
+  expect(bodyOf(client, 'GET /keys').next).toBe('/keys?prefix=&from=k&limit=100')
+})
+
+test('a transaction can produce a value of 4 MiB, and the steps after a refused one still run', () => {
+  const client = new HttpClient()
+  client.ask('PUT /keys/a', { body: new Uint8Array(4 * 2 ** 20 - 1) })
+  const steps = [...'aab'].map((key) => ({ kind: 'append', key, value: 'x' }))
+  expect(JSON.parse(textOf(transact(client, { steps }))).answers).toEqual([
+    { number: '4194304' },
+    { refused: 'too long' },
+    { number: '1' },
+  ])
+})
+
+test('a node sends four backups at a time', () => {
+  const [client, backups] = [new HttpClient(), new OpenBackups()]
+  Object.assign(client.service, { capture: () => backups.begin(new Store()) })
+  expect(times(5, 'GET /backup').map((line) => client.ask(line).status)).toEqual([200, 200, 200, 200, 503])
+})
+
+test('an error has the media type and the fields of RFC 9457', () => {
+  const response = problem('uncertain', 'no answer in 5 s')
+  expect([response.headers['content-type'], JSON.parse(textOf(response))]).toEqual([
+    'application/problem+json',
+    {
+      type: '/problems/uncertain',
+      title: 'The outcome is unknown',
+      status: 504,
+      detail: 'no answer in 5 s',
+      applied: 'unknown',
+    },
+  ])
 })

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { empty, type PeerRequest, type RequestHead } from '#key-value-service/http/message'
 import { PeerClient, withoutPeerHeaders } from '#key-value-service/http/peer-client'
 import { httpFallback } from '#key-value-service/http/peer-client-http.node'
+import { pickTraceHeaders } from '#key-value-service/http/trace-headers'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { contract, unary } from '#networking/rpc/contract'
 import { RpcServer } from '#networking/rpc/server'
@@ -39,19 +40,22 @@ function connectedNode() {
   return { clock, peers, statusOf }
 }
 
-test.each([...CONDITIONS, 'headroom', 'shards'])('a forwarded request keeps the header %s', async (name) => {
-  const { peers, statusOf } = connectedNode()
-  const received: RequestHead[] = []
-  await peers.serve(
-    (head) => {
-      received.push(head)
-      return { kind: 'refused', response: empty(412) }
-    },
-    (error) => expect.fail(String(error)),
-  )
-  expect(await statusOf({ method: 'PUT', headers: { [name]: '1' } })).toBe(412)
-  expect(received).toMatchObject([{ headers: { [name]: '1', 'handed-on': 'yes' } }])
-})
+test.each([...CONDITIONS, 'headroom', 'shards', 'traceparent', 'tracestate', 'baggage'])(
+  'a forwarded request keeps the header %s',
+  async (name) => {
+    const { peers, statusOf } = connectedNode()
+    const received: RequestHead[] = []
+    await peers.serve(
+      (head) => {
+        received.push(head)
+        return { kind: 'refused', response: empty(412) }
+      },
+      (error) => expect.fail(String(error)),
+    )
+    expect(await statusOf({ method: 'PUT', headers: { [name]: '1' } })).toBe(412)
+    expect(received).toMatchObject([{ headers: { [name]: '1', 'handed-on': 'yes' } }])
+  },
+)
 
 test('a node of an earlier release, which accepts no headers, gets no request that depends on one', async () => {
   const { clock, peers, statusOf } = connectedNode()
@@ -93,4 +97,10 @@ test('a write whose connection to the client port of another node breaks is unce
 
 test.each(['handed-on', 'shards'])('the client port drops the header %s, even if it comes alone', (name) => {
   expect(withoutPeerHeaders({ [name]: '1', session: '2' })).toEqual({ session: '2' })
+})
+
+test('baggage of up to 8 KiB is forwarded unparsed, and a longer one is dropped alone', () => {
+  const [trace, baggage] = [{ traceparent: '1', tracestate: '2' }, '%; '.padEnd(8_192, 'x')]
+  expect(pickTraceHeaders({ ...trace, baggage })).toEqual({ ...trace, baggage })
+  expect(pickTraceHeaders({ ...trace, baggage: `${baggage}x` })).toEqual(trace)
 })

@@ -23,6 +23,8 @@ const requests: readonly (readonly [
   ['a site whose name resolves to this server', false, { host: 'evil.example:8380' }],
   ['a site whose name starts with an IP address', false, { host: '127.0.0.1.evil.example' }],
   ['a site whose name contains localhost', false, { host: 'evil.localhost.example' }],
+  ['a site whose name ends with localhost', false, { host: 'notlocalhost' }],
+  ['a site whose name starts with the listen name', false, { host: 'node-a.evil.example' }],
   ['a page of another site', false, { host: '127.0.0.1:8380', origin: 'https://evil.example' }, 'PUT'],
   ['a page on another port', false, { host: 'localhost:8380', origin: 'http://localhost:3000' }],
   ['a page with an opaque origin', false, { host: 'localhost:8380', origin: 'null' }],

@@ -92,3 +92,11 @@ test.each([
   expect(increment(session)).toEqual([400, expect.objectContaining({ detail: expect.stringContaining(message) })])
   expect(client.service.held).toEqual([])
 })
+
+test('a session expires an hour after its last command', () => {
+  const statuses = [3_599_999, 3_599_999, 3_600_001].map((idleMs, at) => {
+    client.service.nowMs += idleMs
+    return increment(`1;serial=${at + 1};first-open=1`)[0]
+  })
+  expect(statuses).toEqual([200, 200, 410])
+})

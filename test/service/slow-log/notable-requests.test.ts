@@ -186,3 +186,16 @@ describe('a fast request', () => {
     expect(lines, 'a fast request is not logged').toEqual([])
   })
 })
+
+test('after a burst, ten failed requests a second are logged, and ten sampled ones are traced besides', async () => {
+  const { clock, remove, answer, lines, traces } = setUp()
+  for (const _ of ['burst', 'next second']) {
+    for (const list of [lines, traces]) list.length = 0
+    for (const outcome of [NO_MAJORITY, undefined]) {
+      for (let n = 0; n < 25; n++) remove(headersOf('01'))
+      await answer(0, outcome)
+    }
+    await clock.advance(1_000)
+  }
+  expect([lines.map(({ leftOut }) => leftOut), traces.length]).toEqual([[5, ...Array(9).fill(undefined)], 20])
+})

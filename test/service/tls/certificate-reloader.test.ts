@@ -2,6 +2,7 @@
 import { beforeEach, expect, test, vi } from 'vitest'
 import type { TlsContext, TlsSettings } from '#networking/transport/tls-context.node'
 import { CertificateReloader } from '#production/tls/certificate-reloader.node'
+import { virtualTimeouts } from '../http/virtual-timeouts.ts'
 
 const DAY_MS = 86_400_000
 const OLD = { ca: 'ca', cert: 'cert', key: 'key' }
@@ -78,3 +79,22 @@ test.each([
   setDay(90.001)
   expect(reloader.expiry).toContain(`this node's ${what} expired at`)
 })
+
+test.each([0, 85, 91])(
+  'on day %i of a 90-day certificate, the files are read every second, even after an error',
+  async (day) => {
+    const clock = virtualTimeouts()
+    const { context, files, reloader } = start()
+    setDay(day)
+    files.now = undefined
+    reloader.start(() => {})
+    await clock.advance(3_000)
+    for (const cert of ['new', 'newer']) {
+      files.now = { ...OLD, cert }
+      await clock.advance(1_999)
+      expect(context.settings.cert).not.toBe(cert)
+      await clock.advance(1)
+      expect([context.settings.cert, reloader.expiry]).toEqual([cert, undefined])
+    }
+  },
+)

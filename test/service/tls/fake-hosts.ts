@@ -46,14 +46,14 @@ export class FakeHosts {
     this.loaded.set(id, { shows: nameOf(issuer), trusts: authorities.map(nameOf), untilMs, caUntilMs })
   }
 
-  async renew(flags: { readonly authority?: string } = {}): Promise<void> {
+  async renew(flags: { readonly authority?: string } = {}, clock = skippingClock(WAIT_MIN_MS)): Promise<void> {
     const withFakeNetwork = async (operator: string) => {
       const { pass } = await readCredentials(operator)
       const trusted = parseCertificates(String(pass.tls?.ca)).map(nameOf)
       return { pass: { ...pass, fetch: async (url: string) => this.#respond(url, trusted) } }
     }
     await renew(new AdminClient(0), this.#folder, flags, {
-      clock: skippingClock(WAIT_MIN_MS),
+      clock,
       readPass: withFakeNetwork,
     })
   }

@@ -51,6 +51,8 @@ test.each([
   ['TIMEOUT', '10s', true],
   ['COMPRESSION', 'zstd', true],
   ['METRICS_ENDPOINT', ENDPOINT, true],
+  ['LOGS_ENDPOINT', ENDPOINT, true],
+  ['OTEL_BSP_SCHEDULE_DELAY', '1', true],
   ['OTEL_TRACES_SAMPLER', 'always_on', true],
   ['OTEL_RESOURCE_ATTRIBUTES', 'a=100%', true],
 ])('%s=%s causes a warning that names the variable and no secret', (name, value, isExporting) => {
@@ -91,4 +93,18 @@ test('a timeout of 0 means none, each TLS variable names its own file, and the i
     tlsFiles: { ca: 'ca', cert: 'cert', key: 'key' },
   })
   expect(resource).toEqual({})
+})
+
+test.each([
+  ['TIMEOUT', '1'],
+  ['COMPRESSION', 'gzip'],
+  ['CERTIFICATE', 'a'],
+  ['CLIENT_CERTIFICATE', 'a'],
+  ['CLIENT_KEY', 'a'],
+  ['PROTOCOL', 'http/protobuf'],
+])('the trace-specific %s overrides the general one without a warning', (name, value) => {
+  expect(read({ ENDPOINT, [name]: 'other', [`TRACES_${name}`]: value })).toEqual({
+    ...read({ ENDPOINT, [name]: value }),
+    warnings: [],
+  })
 })

@@ -27,3 +27,11 @@ test.each([
   expect(result).toMatchObject(expected)
   expect(JSON.stringify(result)).not.toContain('secret')
 })
+
+test('an export whose connection breaks is retried', async () => {
+  const socket = new Duplex({ read: () => {}, write: (_bytes, _encoding, done) => done(new Error('reset')) })
+  const spy = vi.spyOn(globalAgent, 'createConnection').mockReturnValue(Object.assign(socket, { setTimeout: () => {} }))
+  onTestFinished(() => spy.mockRestore())
+  const result = await otlpHttpExporter({ url: new URL('http://collector.invalid') })([new Uint8Array(1)])
+  expect(result).toEqual({ kind: 'not now', reason: expect.stringContaining('reset') })
+})

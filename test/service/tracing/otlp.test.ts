@@ -55,9 +55,11 @@ test('OpenTelemetry decodes the spans that a node encodes', () => {
 })
 
 test('the spans of another node get only the resource attributes that hold for the whole cluster', () => {
-  const attributes = { 'service.name': 'seats', 'deployment.environment.name': 'test', 'host.name': 'one' }
+  const shared = { 'service.name': 'seats', 'service.namespace': 'shop', 'deployment.environment.name': 'test' }
+  const attributes = { ...shared, 'host.name': 'one', 'service.version': '2' }
   const [own, other] = spansIn(traceRequest([request, { ...request, node: 'b' }], { node: 'a', attributes }))
   expect(own?.attributes).toMatchObject({ ...attributes, 'service.instance.id': 'a' })
-  expect(other?.attributes).toMatchObject({ 'service.name': 'seats', 'deployment.environment.name': 'test' })
+  expect(other?.attributes).toMatchObject(shared)
+  expect(other?.attributes['service.version']).toBeUndefined()
   expect(other?.attributes['host.name']).toBeUndefined()
 })

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Channel, CLOSED } from '#message-passing/channel'
 import { Random } from '#message-passing/random'
 import { VirtualClock } from '#message-passing/virtual-clock'
-import { ExportQueue, type ExportResult, TRACES_MAX, WARNING_INTERVAL_MS } from '#observability/tracing/export-queue'
+import { ExportQueue, type ExportResult, TRACES_MAX } from '#observability/tracing/export-queue'
 import type { NodeSpan } from '#observability/tracing/otlp'
 import { spansIn } from './otlp-collector.ts'
 
@@ -145,7 +145,7 @@ test('retries back off exponentially and respect Retry-After', async () => {
 test('rejected spans are counted, never resent, and logged at most once a minute', async () => {
   const partialSuccess = { rejectedSpans: 2, errorMessage: 'too old' }
   const { clock, traces, add, warnings, sentAtMs } = setUp(() => ({ kind: 'taken', partialSuccess }))
-  for (const pauseMs of [0, 0, WARNING_INTERVAL_MS]) {
+  for (const pauseMs of [0, 58_000, 0]) {
     await clock.advance(pauseMs)
     add(3)
     await clock.runUntilIdle()
@@ -161,4 +161,16 @@ test('a warning from the collector is logged although it rejects nothing', async
   add(1)
   await clock.runUntilIdle()
   expect(warnings).toEqual(['the collector sent a warning: deprecated endpoint'])
+})
+
+test('retries are at most 30 s apart, and a later outage is reported and backs off from the start', async () => {
+  const answers: ExportResult[] = [...Array(60).fill(UNAVAILABLE), TAKEN, UNAVAILABLE]
+  const { clock, add, sentAtMs, healthChanges } = setUp(() => answers.shift() ?? TAKEN)
+  for (const _ of ['first outage', 'second outage']) {
+    add(1)
+    await clock.runUntilIdle()
+  }
+  const seconds = sentAtMs.slice(1).map((atMs, n) => Math.ceil((atMs - (sentAtMs[n] ?? 0)) / 1_000))
+  expect([Math.max(...seconds), seconds.at(-1)]).toEqual([30, 1])
+  expect(healthChanges).toEqual(['connection refused', undefined, 'connection refused', undefined])
 })

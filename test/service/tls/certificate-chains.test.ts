@@ -5,8 +5,8 @@ import { certificateOf } from '#networking/transport/tls.node'
 import { type CertificateAndKey, createAuthority, sign } from '#operations/deployment/certificate-authority.node'
 import { nameOf, verifyFiles } from '#production/tls/certificate-files.node'
 import { checkPeerCertificate } from '#production/tls/transports.node'
-import { CA, issue, LEAF } from '../external-ca.ts'
-import { NODE, OWN, rejectionOf } from '../rejection.ts'
+import { CA, issue, LEAF } from './external-ca.ts'
+import { NODE, OWN, rejectionOf } from './rejection.ts'
 
 const settingsWith = ({ certificate: cert, key }: CertificateAndKey, by: CertificateAndKey) => ({
   cert,

@@ -1,0 +1,14 @@
+import { onTestFinished, vi } from 'vitest'
+import { VirtualClock } from '#message-passing/virtual-clock'
+
+/** Runs `setTimeout` on the returned clock until the end of the test, for code that takes no clock. */
+export function virtualTimeouts(): VirtualClock {
+  const clock = new VirtualClock()
+  const clearReal = clearTimeout
+  vi.stubGlobal('setTimeout', (wake: () => void, ms = 0) => Object.assign(clock.schedule(ms, wake), { unref() {} }))
+  vi.stubGlobal('clearTimeout', (timer: NodeJS.Timeout | (() => void)) =>
+    typeof timer === 'function' ? timer() : clearReal(timer),
+  )
+  onTestFinished(() => void vi.unstubAllGlobals())
+  return clock
+}
