@@ -15,7 +15,7 @@ async function repliesTo(...batch: string[][]): Promise<string[]> {
 const ERR = expect.stringMatching(/^-ERR [^\r\n]*\r\n$/)
 
 test('the replies to a batch are in order, whether or not a command needs the store', async () => {
-  const lines = ['get a', 'PING', 'Set a x', 'GET', 'GET a', 'GET A', 'QUIT', 'DEL a', 'DEL a', 'INCR a', 'INFO all']
+  const lines = ['get a', 'PING', 'Set a x', 'GET', 'GET a', 'GET A', 'QUIT', 'DEL a', 'DEL a', 'INCR a', 'INFO a b c']
   const expected = ['$-1', '+PONG', '+OK', '-ERR usage: GET key', '$1\r\nx', '$-1', '+OK', ':1', ':0', ':1', '$2\r\nup']
   expect(await repliesTo(...lines.map((line) => line.split(' ')))).toEqual(expected.map((each) => `${each}\r\n`))
 })
@@ -31,7 +31,7 @@ test.each(['GET a b', 'DEL', 'DEL a b', 'INCR a 2', 'SET a', 'SET a 2 EX 60'])('
 
 test('the error for an unknown command is one short line', async () => {
   const [reply] = await repliesTo([`HELLO\r\n${'x'.repeat(1_000)}`])
-  expect(reply).toMatch(/^-ERR unknown command [^\r\n]{1,100}\r\n$/)
+  expect(reply).toBe(`-ERR unknown command "HELLO\\r\\n${'x'.repeat(33)}"\r\n`)
 })
 
 describe('INCR', () => {
@@ -40,28 +40,54 @@ describe('INCR', () => {
     expect([sum, stored?.split('\r\n')[1]]).toEqual([`:${value + 1n}\r\n`, `${value + 1n}`])
   })
 
-  test.each(['', '+1', '007', '-0', '1.5', '1e3', '0x10', ' 1', '1\n', `${2n ** 63n - 1n}`, `${-(2n ** 63n) - 1n}`])(
-    'rejects %j, and leaves it as it was',
-    async (value) => {
-      const replies = await repliesTo(['SET', 'a', value], ['INCR', 'a'], ['GET', 'a'])
-      expect(replies).toEqual(['+OK\r\n', ERR, `$${value.length}\r\n${value}\r\n`])
-    },
-  )
+  test.each([
+    '',
+    '+1',
+    '007',
+    '-0',
+    '-01',
+    '00',
+    '-',
+    '1.5',
+    '1e3',
+    '0x10',
+    ' 1',
+    '1\n',
+    `${2n ** 63n - 1n}`,
+    `${-(2n ** 63n) - 1n}`,
+  ])('rejects %j, and leaves it as it was', async (value) => {
+    const replies = await repliesTo(['SET', 'a', value], ['INCR', 'a'], ['GET', 'a'])
+    expect(replies).toEqual(['+OK\r\n', ERR, `$${value.length}\r\n${value}\r\n`])
+  })
 })
 
-test('the prompt prints one line for each command, and passes UTF-8 through', async () => {
+/** Returns what the prompt prints for this input. */
+async function outputFor(typed: string, isTTY = false): Promise<string> {
   const printed: Buffer[] = []
-  const input = new PassThrough().end(
-    ` SET\ta  voilà \r\n\n \t\nGET a\nGET b\nFLY\nSET b ${'x'.repeat(2 ** 20)}\nINCR b`,
-  )
+  const input = Object.assign(new PassThrough().end(typed), { isTTY })
   onTestFinished(() => void vi.restoreAllMocks())
   vi.spyOn(process, 'stdin', 'get').mockReturnValue(Object(input))
   vi.spyOn(process.stdout, 'write').mockImplementation(
     (text, encoding) => printed.push(Buffer.from(String(text), encoding)) > 0,
   )
   await runPrompt(memoryService())
-  const errors = '(error) ERR unknown command "FLY"\n(error) ERR command is longer than 1048576 bytes'
-  expect(`${Buffer.concat(printed)}`).toBe(`OK\n"voilà"\n(nil)\n${errors}\n(integer) 1\n`)
+  return `${Buffer.concat(printed)}`
+}
+
+describe('the prompt', () => {
+  test('prints one line for each command, passes UTF-8 through, and knows no quoting', async () => {
+    const output = await outputFor(' SET\ta  "voilà\\ \r\n\n \t\nGET a\nGET b\nFLY\nINCR b')
+    expect(output).toBe('OK\n""voilà\\"\n(nil)\n(error) ERR unknown command "FLY"\n(integer) 1\n')
+  })
+
+  test('takes a line of 1 MiB, and continues after a longer one', async () => {
+    const output = await outputFor(`${'SET a '.padEnd(2 ** 20, 'x')}\n${'SET b '.padEnd(2 ** 20 + 1, 'x')}\nGET b`)
+    expect(output).toBe('OK\n(error) ERR command is longer than 1048576 bytes\n(nil)\n')
+  })
+
+  test('asks for each line on a terminal', async () => {
+    expect(await outputFor('PING\n\n', true)).toBe('> PONG\n> > ')
+  })
 })
 
 describe('the flags', () => {
@@ -86,6 +112,7 @@ describe('the flags', () => {
     ['--id a', 'both --id and --peers'],
     ['--peers a=x:1', 'both --id and --peers'],
     ['--id a --peers a=x', 'ID=HOST:PORT'],
+    ['--id ../a --peers ../a=x:1', 'ID=HOST:PORT'],
     ['--id a --peers a=x:1,a=y:2', 'twice'],
     ['--id a --peers b=x:1', 'must also list this node'],
     ['--directory d', 'Unknown option'],

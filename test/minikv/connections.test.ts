@@ -1,12 +1,13 @@
 /** How our minikv treats the connections of its clients and of its peers, on the simulated network. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { connect, createServer, Server as Listener } from 'node:net'
+import { connect, createServer, Server as Listener, type Socket } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
 import type { Sim } from 'quorum/sim'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { Command } from '#minikv/command'
 import { Link, listenToPeers } from '#minikv/peers'
 import { encodeRecord } from '#minikv/record'
+import { CommandParser } from '#minikv/resp'
 import { Server } from '#minikv/server'
 import { inClient } from '../sim/support.ts'
 import { memoryService } from './memory-service.ts'
@@ -30,6 +31,13 @@ function withServer(program: (server: Server, begun: string[], sim: Sim) => Prom
         return server.listen('0.0.0.0', 6379)
       }),
   )
+}
+
+/** Returns a function that gives the server's end of the first connection from now on. */
+function watchAccepted(): () => Socket {
+  const emit = vi.spyOn(Listener.prototype, 'emit').mockClear() // a simulation runs twice
+  onTestFinished(() => emit.mockRestore())
+  return () => Object(emit.mock.calls.find(([event]) => String(event) === 'connection'))[1]
 }
 
 test('the listeners for clients and for peers bind only to the host that they are given', async () => {
@@ -59,23 +67,38 @@ describe('a client', () => {
       expect([await exchange(encode('INCR c')), begun]).toEqual(['', ['a']])
     }))
 
+  test('can finish sending after its malformed input, which the server reads and does not keep', () =>
+    withServer(async () => {
+      const [accepted, push] = [watchAccepted(), vi.spyOn(CommandParser.prototype, 'push')]
+      onTestFinished(() => push.mockRestore())
+      const { socket, exchange } = openConnection()
+      expect(await exchange('*x\r\n')).toMatch(/^-ERR .* END$/)
+      push.mockClear()
+      for (let count = 0; count < 3; count++) expect(await exchange('x'.repeat(1_000))).toBe('')
+      expect([accepted().readableLength, accepted().destroyed, push.mock.calls]).toEqual([0, false, []])
+      socket.end()
+      expect([await exchange(''), accepted().closed]).toEqual(['', true])
+    }))
+
   test('that disconnects leaves no half of a command behind, and an idle one stays connected', () =>
     withServer(async (_, begun) => {
       const [idle, leaving] = [openConnection(), openConnection()]
       await leaving.exchange(encode('INCR 100', 'INCR half').slice(0, -1))
       leaving.socket.resetAndDestroy()
-      await setTimeout(60_000)
+      await setTimeout(590_000)
       expect([await idle.exchange(encode('INCR a')), begun]).toEqual([':1', ['100', 'a']])
     }))
 
-  test('that does not read holds up only its own commands', () =>
+  test('that does not read holds up only its own commands, and one copied reply', () =>
     withServer(async (_, begun) => {
+      const accepted = watchAccepted()
       const { socket, exchange } = openConnection()
       await exchange(encode(`SET big ${'x'.repeat(1_000_000)}`), 1_000)
       socket.pause()
       await exchange(encode(...Array(64).fill('GET big')), 1_000)
       await exchange(encode('INCR late'), 1_000)
       expect([await openConnection().exchange(encode('INCR other')), begun.includes('late')]).toEqual([':1', false])
+      expect(accepted().writableLength).toBeLessThan(2_000_000)
     }))
 })
 
@@ -103,14 +126,14 @@ describe('a server that stops', () => {
     }))
 
   test.each([
-    ['an idle connection', 'PING', 1_000],
-    ['a command that does not end', 'INCR 60000', 10_000],
-  ])('does not wait long for %s', (_, line, limitMs) =>
+    ['an idle connection', 'PING', 0],
+    ['a command that does not end', 'INCR 60000', 5_000],
+  ])('does not wait long for %s', (_, line, waitMs) =>
     withServer(async (server, _begun, sim) => {
       await openConnection().exchange(encode(line))
       const startMs = sim.nowMs
       await server.stop()
-      expect(sim.nowMs - startMs).toBeLessThan(limitMs)
+      expect(sim.nowMs - startMs).toBeCloseTo(waitMs, -1)
     }),
   )
 })
@@ -172,15 +195,30 @@ describe('a peer', () => {
       expect(received).toEqual(messages)
     }))
 
-  test('that stays silent for two seconds gets a new connection', () =>
+  test('gets a keepalive every 400 ms, until it disconnects', () =>
+    inClient(async () => {
+      const accepted = watchAccepted()
+      await listenToPeers(address, async () => {})
+      const socket = connect(address)
+      await setTimeout(4_200)
+      expect(socket.readableLength).toBe(10)
+      await setTimeout(50, socket.destroy())
+      const write = vi.spyOn(accepted(), 'write')
+      await setTimeout(1_000)
+      expect(write).not.toHaveBeenCalled()
+    }))
+
+  test('that stays silent for 1.5 s gets a new connection 100 ms later', () =>
     inClient(async () => {
       let connections = 0
       createServer(() => connections++).listen(address.port)
       const link = new Link(address)
-      for (const waitMs of [900, 1_200, 50]) {
+      const counts: number[] = []
+      for (const waitMs of [1_570, 60, 50]) {
         link.send(waitMs)
         await setTimeout(waitMs)
+        counts.push(connections)
       }
-      expect(connections).toBe(2)
+      expect(counts).toEqual([1, 1, 2])
     }))
 })

@@ -1,10 +1,11 @@
 /** What our minikv's log keeps, as a file and in a single server whose simulated disk fails. */
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import type { Sim } from 'quorum/sim'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Log } from '#minikv/log'
 import { encodeRecord } from '#minikv/record'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
@@ -39,8 +40,26 @@ describe('a log', () => {
     expect(stored()).toEqual(first)
   })
 
-  test('is not opened in the directory of another node', async () => {
-    await expect(Log.open(folderWith(first).folder, 'raft-a')).rejects.toThrow('another kind of log')
+  test.each([
+    ['store', 'raft-a'],
+    ['raft-a', 'store'],
+    ['raft-ab', 'raft-a'],
+  ])('named %s keeps %s out of its directory', async (present, wanted) => {
+    const { folder } = folderWith(first)
+    renameSync(join(folder, 'store.wal'), join(folder, `${present}.wal`))
+    await expect(Log.open(folder, wanted)).rejects.toThrow('another kind of log')
+    expect(readdirSync(folder)).toEqual([`${present}.wal`])
+  })
+
+  test('syncs no directory on Windows', async () => {
+    const { folder } = folderWith(first)
+    const file = await open(join(folder, 'store.wal'))
+    await file.close()
+    onTestFinished(() => void vi.restoreAllMocks())
+    const sync = vi.spyOn(Object.getPrototypeOf(file), 'sync')
+    vi.spyOn(process, 'platform', 'get').mockReturnValue('win32')
+    await (await Log.open(folder, 'store')).log.close()
+    expect(sync).not.toHaveBeenCalled()
   })
 
   test('is opened next to files that are no logs', async () => {
@@ -57,6 +76,7 @@ describe('a log', () => {
     const log = new Log(Object(file), 'unused', 2 ** 30 - first.length - second.length)
     for (const records of [[], ['first', 'second']]) await log.append(records)
     await expect(log.append([0])).rejects.toThrow('full')
+    await expect(new Log(Object(file), 'unused', 2 ** 30 - first.length + 1).append(['first'])).rejects.toThrow('full')
     expect(calls).toEqual(['write', 'sync'])
   })
 })
@@ -112,15 +132,27 @@ describe('a single server', () => {
       expect(await ask('GET a')).toBe('$1 1')
     }))
 
-  test('asks for the loopback address, and exits with code 1 if it cannot listen there', async () => {
+  test.each([
+    ['127.0.0.1', []],
+    ['a', ['--host', 'a']],
+  ])('asks for the address %s, and exits with code 1 if it cannot listen there', async (host, flags) => {
     const folder = application({
       'taken.cjs': "require('net').Server.prototype.listen = (...args) => { throw new Error(args + ' is taken') }",
       'main.mjs': `import './taken.cjs'; import ${JSON.stringify(fileURLToPath(MAIN))}`,
     })
-    const options = { args: ['--dir', '/data', '--port', '6379'], disk: '/data' }
+    const options = { args: ['--dir', '/data', '--port', '6379', ...flags], disk: '/data' }
     const { message } = await failureOf(CALM, (sim) => sim.process('a', join(folder, 'main.mjs'), options))
-    expect(message).toMatch(/a exited with code 1 .*6379,127\.0\.0\.1 is taken/s)
+    expect(message).toMatch(new RegExp(`a exited with code 1 .*6379,${host} is taken`, 's'))
   })
+
+  test('accepts clients while it recovers, and answers them afterwards', () =>
+    withServer(async (sim) => {
+      await ask('SET a 1')
+      sim.disk('a').delaySyncs(300)
+      await cutPower(sim)
+      const { exchange } = openConnection()
+      expect([await exchange(encode('GET a')), await exchange('', 2_000)]).toEqual(['', '$1 1'])
+    }))
 
   test('neither serves from a log with zeros between its records, nor changes it', () =>
     withServer(async (sim) => {

@@ -1,12 +1,15 @@
 /** The limits and edge cases of our minikv's modules, of which one seed of its checks reaches only some. */
+import { setTimeout } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { supervise } from '#minikv/actor'
 import { Channel } from '#minikv/channel'
 import { ClusterNode } from '#minikv/cluster'
 import { Log } from '#minikv/log'
 import { decodeRecords, encodeRecord } from '#minikv/record'
 import { CommandParser } from '#minikv/resp'
 import { Standalone } from '#minikv/standalone'
+import { inClient } from '../sim/support.ts'
 
 const PING = '*1\r\n$4\r\nPING\r\n'
 const INCR = { name: 'INCR', key: 'sold' } as const
@@ -18,10 +21,15 @@ describe('the command parser', () => {
     ['a negative length', '*1\r\n$-5\r\n'],
     ['a word without $', '*1\r\n:4\r\nPING\r\n'],
     ['a word without CRLF', '*1\r\n$4\r\nPINGxx'],
+    ['a word with only CR', '*1\r\n$4\r\nPING\rx'],
+    ['a word with only LF', '*1\r\n$4\r\nPINGx\n'],
+    ['a missing length', '*1\r\n$\r\n'],
+    ['a length that only ends with digits', '*1\r\n$x4\r\n'],
+    ['a large count', '*1048577\r\n'],
     ['a header without CR', '*1\n'],
     ['one large length', '*1\r\n$1048577\r\n'],
     ['words that add up', `*2\r\n${word(600_000)}$600000\r\n`],
-    ['a header that never ends', `*${'1'.repeat(30)}`],
+    ['a header that never ends', `*${'1'.repeat(20)}`],
   ])('returns the commands before %s, and an error', (_, input) => {
     const error = { text: expect.stringMatching(/^ERR [^\r\n]*$/) }
     expect(new CommandParser().push(PING + input)).toMatchObject({ commands: [['PING']], error })
@@ -59,11 +67,16 @@ test('a record that is cut anywhere is incomplete, and one with any changed byte
   }
 })
 
-test('a record of another format version is rejected, although its checksums are right', () => {
+test('a record is the version, the length, two checksums and JSON in UTF-8', () => {
+  const stored = Buffer.from('01 00000004 1233d6f4 b57d366c 22c3a922'.replaceAll(' ', ''), 'hex')
+  expect([encodeRecord('é'), decodeRecords(stored).records]).toEqual([stored, ['é']])
+})
+
+test.each([0, 2])('a record of format version %i is rejected, although its checksums are right', (version) => {
   const record = encodeRecord('first')
-  record.writeUInt8(2, 0)
+  record.writeUInt8(version, 0)
   record.writeUInt32BE(crc32(record.subarray(0, 9)), 9)
-  expect(() => decodeRecords(record)).toThrow('unknown format version 2')
+  expect(() => decodeRecords(record)).toThrow(`unknown format version ${version}`)
 })
 
 describe('a channel', () => {
@@ -116,13 +129,12 @@ test('requests that begin together are retried at different times', () => {
 test('a failed write is UNCERTAIN for its whole batch, and a new log serves the requests that have waited', async () => {
   onTestFinished(() => void vi.restoreAllMocks())
   vi.spyOn(console, 'error').mockImplementation(() => {})
-  const [calls, times]: [string[], number[]] = [[], []]
+  const calls: string[] = []
   const append = async (records: unknown[]) => {
     if (calls.push(`append ${records.length}`) === 2) throw new Error('EIO')
   }
   vi.spyOn(Log, 'open').mockImplementation(async () => {
     calls.push('open')
-    times.push(performance.now())
     return { log: Object({ append, close: async () => calls.push('close') }), records: [] }
   })
   const service = new Standalone('unused')
@@ -131,5 +143,16 @@ test('a failed write is UNCERTAIN for its whole batch, and a new log serves the 
   const replies = (await Promise.all(requests)).flat()
   expect(calls).toEqual(['open', 'append 256', 'close', 'open', 'append 44'])
   expect(replies.slice(255, 257)).toMatchObject([{ text: expect.stringMatching(/^UNCERTAIN/) }, { value: 1n }])
-  expect(Number(times[1]) - Number(times[0]), 'a lasting failure is no busy loop').toBeGreaterThan(50)
 })
+
+test('a supervisor starts a successor 100 ms after the actor has stopped, and gives up if that start fails', () =>
+  inClient(async (sim) => {
+    const [mailbox, startTimes]: [Channel<number>, number[]] = [new Channel(1), []]
+    for (const message of [1, 2, 3]) void mailbox.send(message)
+    const firstMs = sim.nowMs
+    const error = await supervise(mailbox, async () => {
+      if (startTimes.push(Math.round(sim.nowMs - firstMs)) === 3) throw new Error('damaged')
+      return { handle: () => Promise.reject(new Error('EIO')), stop: () => setTimeout(500) }
+    }).catch(String)
+    expect([error, startTimes]).toEqual(['Error: damaged', [0, 600, 1_200]])
+  }))

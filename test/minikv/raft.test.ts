@@ -110,6 +110,22 @@ describe('an election', () => {
     expect([Math.min(...timeouts), Math.max(...timeouts)].map((ms) => Math.floor(ms / 100))).toEqual([4, 7])
   })
 
+  test('nodes that start together time out at different times, even if the system time jumps', () => {
+    const nodes = Array.from({ length: 20 }, () => nodeWith([]))
+    vi.setSystemTime(Date.now() + 60_000)
+    vi.advanceTimersByTime(399)
+    expect(nodes.flatMap((node) => node.wait(0))).toEqual([])
+    expect(new Set(nodes.map(({ raft }) => raft.timeoutAt)).size).toBeGreaterThan(1)
+  })
+
+  test('a candidate takes no request, and any message of a newer term makes it a follower without a vote', () => {
+    const { raft, state, timeOut, receive } = nodeWith([])
+    timeOut()
+    raft.propose(null)
+    receive({ type: 'vote', from: 'b', term: 5 })
+    expect([raft.role.name, state.term, state.votedFor, state.lastIndex]).toEqual(['follower', 5, null, 0])
+  })
+
   test('a node that is alone elects itself, and commits by itself', () => {
     const { raft, timeOut, wait } = nodeWith([1], 'a')
     timeOut()
@@ -142,6 +158,7 @@ describe('a follower', () => {
     const node = nodeWith([1, 2])
     expect(node.append(3, [2, 3], [3], 2)).toMatchObject([{ accepted: false }])
     expect(node.append(3, [500, 3], [3], 2)).toMatchObject([{ accepted: false, index: 2 }])
+    expect(node.append(3, [2, 1], [], 2)).toMatchObject([{ accepted: false }])
     expect(node.append(2, [2, 2], [2], 2)).toEqual([])
     expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2], 0])
   })
@@ -149,6 +166,12 @@ describe('a follower', () => {
   test.each([3, 250])('with %i entries sends its leader back before a conflict at the last one', (length) => {
     const [reply] = nodeWith(Array(length).fill(1)).append(2, [length, 2], [])
     expect(reply).toMatchObject({ accepted: false, index: Math.max(0, length - 100) })
+  })
+
+  test('replaces an entry of a later term too, if the leader has an earlier one there', () => {
+    const node = nodeWith([1, 3, 3])
+    node.append(4, [1, 1], [2])
+    expect(node.log()).toEqual([1, 2])
   })
 
   test('removes entries only at a conflict, and commits only what it has compared', () => {
@@ -182,6 +205,39 @@ describe('a leader', () => {
     node.raft.propose(null)
     expect(node.wait(50)).toMatchObject([...'bc'].map((to) => ({ to, previousIndex: 2, entries: [{ term: 2 }] })))
     expect([node.reply('b', 1), node.wait(49), node.wait(1).length]).toEqual([[], [], 2])
+  })
+
+  test('sends only its empty entry at first, and forgets what followers confirmed in its earlier term', () => {
+    const node = leaderWith([1, 1], 'abcde')
+    node.reply('b', 3)
+    node.append(3, [1, 1], [3])
+    node.timeOut()
+    const sent = [...'cd'].flatMap((from) => node.receive({ type: 'vote', from, term: 4 }))
+    expect(sent).toMatchObject(Array(4).fill({ previousIndex: 2, previousTerm: 3, entries: entriesOf(4) }))
+    node.reply('c', 3)
+    expect(node.raft.commitIndex).toBe(0)
+  })
+
+  test.each([
+    ['confirmation', true, 3],
+    ['rejection', false, 1],
+  ])(
+    'that has gone back to index 1, and then gets a late %s of index 3, skips ahead: %s',
+    (_, accepted, previousIndex) => {
+      const node = leaderWith([1, 1, 1])
+      node.raft.receive({ type: 'appendReply', from: 'b', term: 2, accepted: false, index: 1 })
+      expect(node.reply('b', 3, accepted)).toMatchObject([{ previousIndex }])
+    },
+  )
+
+  test.each([
+    [1, 3],
+    [0, 2],
+  ])('whose next two entries are %i bytes short of 256 KiB sends %i entries', (shortBytes, length) => {
+    const node = leaderWith([])
+    const idLength = 2 ** 17 - JSON.stringify({ term: 1, request: { id: '', commands: [] } }).length
+    for (const each of [idLength, idLength - shortBytes, 1]) node.raft.propose({ id: 'x'.repeat(each), commands: [] })
+    expect(node.wait(0).map((sent) => 'entries' in sent && sent.entries.length)).toEqual([length, length])
   })
 
   test('compares numbers, not digits, to find what a majority has', () => {
