@@ -47,6 +47,15 @@ test('--replicas is a second spelling of --copies', () => {
   expect(read(`${NODE} --replicas 1`, { QUORUM_COPIES: '5' }).copies).toBe(1)
 })
 
+test.each([1, 3, 5, 7])('a cluster can have 64 shards with %i replicas each', (copies) => {
+  expect(read(`${NODE} --shards 64 --copies ${copies}`)).toMatchObject({ shards: 64, copies })
+})
+
+test('a node on etcd ignores QUORUM_DATA, which the unit and the image set, and rejects --replicas', () => {
+  expect(read(`${STATELESS} ${ON_ETCD}`, { QUORUM_DATA: '/data' }).values.data).toBeUndefined()
+  expect(() => read(`${STATELESS} ${ON_ETCD} --replicas 3`)).toThrow('cannot be used with etcd')
+})
+
 test('a node on etcd needs no data directory, cluster name or members', () => {
   const externalStore = { name: 'etcd', location: '127.0.0.1:2379' }
   expect(read(`${STATELESS} ${ON_ETCD}`)).toMatchObject({ cluster: 'quorum', founders: ['a'], externalStore })

@@ -54,6 +54,10 @@ test('a path in the file is relative to the file, and a path in a variable to th
   expect(read(complete, { QUORUM_DATA: 'data' }).directory).toBe('data')
 })
 
+test('a node knows which data directory a variable overrides, so that it can look for data there', () => {
+  expect(read(complete, { QUORUM_DATA: 'other' }).overriddenDirectory).toBe(join(folder, 'data'))
+})
+
 test('an unknown variable is reported, unless Kubernetes or the book sets it', () => {
   const settings = new ConfigLoader()
   const links = { QUORUM_SERVICE_HOST: '10.0.0.1', QUORUM_PORT_6380_TCP: 'tcp://10.0.0.1:6380', QUORUM_FOLDER: '/' }
@@ -93,6 +97,7 @@ test.each([
   ['with CRLF', Buffer.from(lines.replaceAll('\n', '\r\n'))],
   ['with a byte-order mark', Buffer.from(`\uFEFF${lines}`)],
   ['as UTF-16', Buffer.from(`\uFEFF${lines}`, 'utf16le')],
+  ['as big-endian UTF-16', Buffer.from(`\uFEFF${lines}`, 'utf16le').swap16()],
   ['as UTF-16 without a BOM', Buffer.from(lines, 'utf16le')],
 ])('a file %s is read correctly', (_, bytes) => {
   expect(read(bytes)).toMatchObject({ id: 'a', cluster: 'blue' })

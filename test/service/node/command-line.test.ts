@@ -5,8 +5,9 @@ import { commandHint } from '#key-value-service/config/command-hint.node'
 import { flagsConsumedByNpm, readFlags } from '#key-value-service/config/flags.node'
 import { nodeSpecs, parseNodeConfig } from '#key-value-service/config/node-config'
 import { namesByKind } from '#key-value-service/config/setting-spec'
+import { EngineFailed } from '#key-value-service/config/storage-layout'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
-import { EXIT, exitStatusOf } from '#key-value-service/process/exit-codes'
+import { exitStatusOf } from '#key-value-service/process/exit-codes'
 import { UnreadableCommand } from '#key-value-service/replica/log-command'
 import { ListenFailed } from '#networking/transport'
 import { connectAdminClient } from '#operations/admin/endpoint.node'
@@ -14,6 +15,7 @@ import { CLUSTER_COMMANDS, startCommand } from '#operations/cli/commands.node'
 import { dispatch } from '#operations/cli/dispatch.node'
 import { KV_COMMANDS } from '#operations/cli/kv.node'
 import { WatchError } from '#operations/cli/watch.node'
+import { SnapshotCorrupt } from '#raft/disk/snapshot-file'
 import { WalCorrupt, WalFailed } from '#raft/disk/wal-errors'
 
 afterEach(() => {
@@ -47,6 +49,7 @@ test('the command line sets the node’s identity and the addresses of all membe
     values: expect.objectContaining({ id: 'a', listen: 'localhost:6379' }),
   })
   expect(read(`${line} --http [::1]:8380`)).toMatchObject({ http: { host: '::1', port: 8380 } })
+  expect(read(`${line} --http-members b=two:80`).httpMembers).toEqual(new Map([['b', { host: 'two', port: 80 }]]))
   expect(read(`${line} --founders b,c`)).toMatchObject({ founders: ['b', 'c'] })
   expect(read(`${line} --existing`)).toMatchObject({ mustExist: true })
   expect(read(`${line} --leases`)).toMatchObject({ leases: true })
@@ -115,7 +118,14 @@ test('a node that fails reports the cause, the remedy and a specific exit code',
     "5  d/log can't be written: ENOSPC: write. Free some space on that disk so that the node can restart",
     "3  node.key can't be used: permission denied (EACCES)",
   ])
-  expect(exitStatusOf(new TypeError('a mistake'), 'd/log')).toMatchObject({ exitCode: EXIT.unforeseen })
+})
+
+test.each([
+  [new TypeError('a mistake'), 1],
+  [new SnapshotCorrupt(12, 'its checksum is wrong'), 6],
+  [new EngineFailed('etcd does not respond'), 8],
+])('a node reports %s with the exit code %i', (error, exitCode) => {
+  expect(exitStatusOf(error, 'd')).toMatchObject({ exitCode, line: expect.stringContaining(error.message) })
 })
 
 test.each(['port', 'nodes', 'log-bytes', 'after'])('a command reports that npm consumed --%s', async (flag) => {

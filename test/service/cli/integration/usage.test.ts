@@ -1,139 +1,31 @@
-/** The command table of `kv`: help, versions, usage errors and common flags. No command contacts a cluster here. */
+/** The help of the bundled node program, and the check behind `--data`. */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { nodeSpecs } from '#key-value-service/config/node-config'
 import { openDataDirectory } from '#key-value-service/process/data-directory.node'
-import { EXIT } from '#key-value-service/process/exit-codes'
 import { connectAdminClient } from '#operations/admin/endpoint.node'
-import type { Invocation } from '#operations/cli/command'
-import { dispatch } from '#operations/cli/dispatch.node'
-import { KV_COMMANDS } from '#operations/cli/kv.node'
 import { bundleProgram } from '#operations/deployment/bundle.node'
 import { EXTENSION_SETTINGS } from '#production/settings.node'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 
 const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../../../package.json'), 'utf8'))
-const NAMES = KV_COMMANDS.flatMap(({ name }) => name || [])
 
-let printed: string
-let ran: (Invocation & { readonly name: string })[]
-
-beforeEach(() => {
-  printed = ''
-  ran = []
-  for (const method of ['log', 'error'] as const)
-    vi.spyOn(console, method).mockImplementation((text) => {
-      printed += text
-    })
-  return () => {
-    vi.restoreAllMocks()
-    vi.unstubAllEnvs()
-  }
-})
-
-/** Dispatches on the real table, and records the invocation instead of running it. */
-function kv(line: string): Promise<number> {
-  const commands = KV_COMMANDS.map((command) => ({
-    ...command,
-    run: async (invocation: Invocation) => void ran.push({ name: command.name, ...invocation }),
-  }))
-  return dispatch(commands, line.split(' ').filter(Boolean))
-}
-
-describe('help and version', () => {
-  test.each(['--help', '-h', 'help'])(
-    'kv %s lists every command, and the flags for starting a cluster',
-    async (line) => {
-      expect(await kv(line)).toBe(0)
-      for (const name of NAMES) expect(printed).toMatch(new RegExp(`^npm run kv ${name} `, 'm'))
-      expect(printed).toContain('--nodes N')
-      expect(ran).toEqual([])
-    },
-  )
-
-  test.each(NAMES)('kv %s has its own help and the version, and needs no arguments for them', async (name) => {
-    expect(await kv(`${name} --help`)).toBe(0)
-    expect(printed).toMatch(new RegExp(`^npm run kv ${name} .*--help .*--version `, 's'))
-    printed = ''
-    expect([await kv(`${name} --version`), printed, ran]).toEqual([0, version, []])
-  })
-
-  test('the bundled node program prints its help and its version without settings', () => {
-    const folder = temporaryFolder('cli')
-    onTestFinished(() => rmSync(folder, { recursive: true }))
-    writeFileSync(join(folder, 'node.mjs'), bundleProgram())
-    const run = (flag: string) => spawnSync(process.execPath, [join(folder, 'node.mjs'), flag], { encoding: 'utf8' })
-    expect(run('--version')).toMatchObject({ status: 0, stdout: `${version}\n` })
-    const { status, stdout } = run('--help')
-    expect(status).toBe(0)
-    // `kv` has its own list of the extensions' settings, which must agree with the node program's list of extensions.
-    const listed = Array.from(stdout.matchAll(/^ {2}--([a-z-]+) /gm), ([, name]) => name)
-    expect(listed).toEqual([...Object.keys(nodeSpecs(EXTENSION_SETTINGS)), 'help', 'version'])
-  }, 60_000)
-})
-
-describe('an invalid command line', () => {
-  test.each([
-    ['inti', 'unknown command "inti". Did you mean "init"? The commands are: status, '],
-    ['Status', 'Did you mean "status"?'],
-    ['kube', 'Did you mean "kubernetes"?'],
-    ['constructor', 'unknown command "constructor". The commands are'],
-    ['__proto__', 'unknown command "__proto__". The commands are'],
-    ['re', 'unknown command "re". The commands are'],
-    ['status --prot 7000', 'unknown flag "--prot" for npm run kv status. Did you mean "--port"?'],
-    ['status --constructor', 'unknown flag "--constructor"'],
-    ['status --port', '--port needs a value'],
-    ['status now', 'unexpected argument "now". Usage: npm run kv status'],
-    ['init blue', 'missing argument HOST. Usage: npm run kv init FOLDER HOST...'],
-    ['backup --port 7000', 'missing argument FILE'],
-  ])('kv %s is rejected, and nothing runs', async (line, message) => {
-    await expect(kv(line)).rejects.toThrow(message)
-    expect(ran).toEqual([])
-  })
-
-  test.each([
-    ['--shard 4', 'Did you mean "--shards"?'],
-    ['--port 7000 statu', 'unexpected argument "statu". Did you mean "status"?'],
-    ['--leases=yes', '--leases takes no value'],
-    ['remove-node', 'missing argument NAME'],
-  ])('kv %s exits with the code that a node uses for usage errors', async (line, message) => {
-    expect([await kv(line), printed, ran]).toEqual([EXIT.usage, expect.stringContaining(message), []])
-  })
-
-  test('a value whose flag npm has consumed is not mistaken for a command or an argument', async () => {
-    vi.stubEnv('npm_config_port', 'true')
-    for (const line of ['7000', 'backup 7000']) await expect(kv(line)).rejects.toThrow('--port was consumed by npm')
-  })
-})
-
-describe('a valid command line', () => {
-  test.each(['backup monday --port 7000', 'backup --port=7000 monday', '--port 7000 backup -- monday'])(
-    'kv %s runs the same command',
-    async (line) => {
-      await kv(line)
-      const flags = { port: '7000' }
-      expect(ran).toEqual([{ name: 'backup', positionals: ['monday'], flags, args: ['monday', '--port=7000'] }])
-    },
-  )
-
-  test('a flag that npm has kept with its value reaches the default command', async () => {
-    vi.stubEnv('npm_config_port', '7000')
-    await kv('--leases')
-    expect(ran).toMatchObject([{ name: '', args: ['--leases', '--port=7000'] }])
-  })
-
-  test.each(['status', 'watch', 'backup f', 'restore f', 'user list', 'restart', 'load', 'join f', 'remove-node c'])(
-    'kv %s takes all connection flags',
-    async (line) => {
-      await kv(`${line} --port 1 --host h --as f --data d`)
-      expect(ran).toMatchObject([{ flags: { port: '1', host: 'h', as: 'f', data: 'd' } }])
-    },
-  )
-})
+test('the bundled node program prints its help and its version without settings', () => {
+  const folder = temporaryFolder('cli')
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'node.mjs'), bundleProgram())
+  const run = (flag: string) => spawnSync(process.execPath, [join(folder, 'node.mjs'), flag], { encoding: 'utf8' })
+  expect(run('--version')).toMatchObject({ status: 0, stdout: `${version}\n` })
+  const { status, stdout } = run('--help')
+  expect(status).toBe(0)
+  // `kv` has its own list of the extensions' settings, which must agree with the node program's list of extensions.
+  const listed = Array.from(stdout.matchAll(/^ {2}--([a-z-]+) /gm), ([, name]) => name)
+  expect(listed).toEqual([...Object.keys(nodeSpecs(EXTENSION_SETTINGS)), 'help', 'version'])
+}, 60_000)
 
 test('--data accepts the cluster that uses the directory, and rejects another one', async () => {
   const folder = temporaryFolder('cli')

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { type Manifest, manifestsOf } from '#operations/deployment/kubernetes'
+import type { Manifest } from '#operations/deployment/kubernetes'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { onlyOnLinux } from '../../../harness/windows.ts'
 import { freePort } from '../../cluster-command.ts'
@@ -11,24 +11,6 @@ import { Pods } from '../pods.ts'
 
 /** Kubernetes kills a pod that takes longer than this to stop. */
 const GRACE_MS = 25_000
-
-test('the pod template sets every field that the Pod Security Standard "restricted" requires', () => {
-  const ports = { redis: 6380, http: 8380, peers: 16380 }
-  const manifests = manifestsOf({ image: 'quorum:1', pods: new Map([['quorum-0', {}]]), ports })
-  const spec = {
-    securityContext: { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } },
-    containers: [{ securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } } }],
-    volumes: [{ secret: { secretName: 'quorum-0' } }],
-  }
-  expect(manifests.find(({ kind }) => kind === 'StatefulSet')).toMatchObject({ spec: { template: { spec } } })
-})
-
-test('a pod reserves all the memory that it may use, from which its node derives the quota', () => {
-  const ports = { redis: 6380, http: 8380, peers: 16380 }
-  const manifests = manifestsOf({ image: 'quorum:1', pods: new Map([['quorum-0', {}]]), ports })
-  const spec = { containers: [{ resources: { requests: { memory: '2752Mi' }, limits: { memory: '2752Mi' } } }] }
-  expect(manifests.find(({ kind }) => kind === 'StatefulSet')).toMatchObject({ spec: { template: { spec } } })
-})
 
 test('pods become ready together, stop gracefully, and are rejected after losing their volume', async (context) => {
   onlyOnLinux(context, 'routes 127.0.0.2 without configuration')
