@@ -166,6 +166,14 @@ describe('a single server', () => {
       expect([await ask('GET a'), Buffer.from(sim.disk('a').read('x/y/store.wal'))]).toEqual(['ECONNREFUSED', damaged])
     }))
 
+  test('exits if a sync fails again during its recovery', () =>
+    withServer(async (sim) => {
+      await ask('SET a 1')
+      sim.disk('a').failSyncs(2)
+      expect(await ask('SET a 2')).toMatch(/^-UNCERTAIN/)
+      expect(await ask('PING')).toBe('ECONNREFUSED')
+    }))
+
   test.each(['failWrites', 'failSyncs'] as const)('answers UNCERTAIN after %s, and recovers from its log', (fault) =>
     withServer(async (sim) => {
       const { exchange } = openConnection()
