@@ -15,7 +15,19 @@ async function repliesTo(...batch: string[][]): Promise<string[]> {
 const ERR = expect.stringMatching(/^-ERR [^\r\n]*\r\n$/)
 
 test('the replies to a batch are in order, whether or not a command needs the store', async () => {
-  const lines = ['get a', 'PING', 'Set a x', 'GET', 'GET a', 'GET A', 'QUIT', 'DEL a', 'DEL a', 'INCR a', 'INFO a b c']
+  const lines = [
+    'get a',
+    'PING a',
+    'Set a x',
+    'GET',
+    'GET a',
+    'GET A',
+    'QUIT',
+    'DEL a',
+    'DEL a',
+    'INCR a',
+    'INFO a b c',
+  ]
   const expected = ['$-1', '+PONG', '+OK', '-ERR usage: GET key', '$1\r\nx', '$-1', '+OK', ':1', ':0', ':1', '$2\r\nup']
   expect(await repliesTo(...lines.map((line) => line.split(' ')))).toEqual(expected.map((each) => `${each}\r\n`))
 })
