@@ -20,6 +20,8 @@ const SLOW = [
   'commands are linearizable',
   'overloaded',
   '100 clients',
+  'stay overwritten',
+  'many other commands',
 ]
 
 test('minikv passes the checks of every step', { timeout: 300_000 }, async () => {

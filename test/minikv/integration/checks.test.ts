@@ -36,7 +36,6 @@ test('a store with synchronous calls and snapshots passes steps 1a to 4b', async
 
 test.for([
   ['2a', 'has no checksum', 'content.slice(0, 32) !== digest(content.slice(32))', 'false', 'after damage'],
-  ['2b', 'does not sync after a kill', 'sync(dir)\n  store.data = new Map', 'store.data = new Map', 'survives a power'],
   [
     '3a',
     'decodes a chunk as UTF-8',
@@ -72,10 +71,11 @@ test.for([
   expect(failure.place).toEqual({ file: 'main.ts', line })
 })
 
-test('a failure has a replay file, and its seed repeats it', async () => {
+test('step 2b fails a store that does not sync after a kill, with a replay file and a seed that repeats it', async () => {
   const { folder } = copyWith('sync(dir)\n  store.data = new Map', 'store.data = new Map')
   const options = { folder, step: '2b', names: /after a kill/, replayFolder: join(folder, 'replays') }
   const failure = await failureOf(options)
+  expect(failure.text).toContain('survives a power')
   expect(existsSync(failure.replayFile ?? '')).toBe(true)
   expect(await failureOf({ ...options, seed: failure.seed })).toEqual(failure)
 })
