@@ -36,10 +36,10 @@ export interface Protections {
 
 /** Returns a warning if other machines can reach the node, and it lacks encryption or authentication. */
 export function exposureWarning(
-  { id, members, listen, http }: NodeConfig,
+  { id, members, listenPeers, listen, http }: NodeConfig,
   { isEncrypted, hasUsers }: Protections,
 ): string | undefined {
-  const isReachable = [members.get(id), listen, http].some(
+  const isReachable = [members.get(id), listenPeers, listen, http].some(
     (address) => address !== undefined && isPublicAddress(address),
   )
   if (!isReachable || (isEncrypted && hasUsers)) return undefined

@@ -169,7 +169,7 @@ test('a named settings file replaces the one beside the program, and cannot name
   expect(() => read({ ...complete, settings: other })).toThrow('unknown setting "settings"')
 })
 
-test.each(['listen', 'http', 'members'])('a node warns if only its %s address is exposed', (name) => {
+test.each(['listen', 'listen-peers', 'http', 'members'])('a node warns if only its %s address is exposed', (name) => {
   const local = { ...complete, members: 'a=127.0.0.1:1', listen: '127.0.0.1:2' }
   const config = read({ ...local, [name]: `${name === 'members' ? 'a=' : ''}0.0.0.0:3` })
   expect(exposureWarning(config, { isEncrypted: true, hasUsers: false })).toContain('has no users')
