@@ -139,3 +139,17 @@ test('the shard map has no quota, and a node without the map is not ready', asyn
   expect(openReplica.mock.lastCall?.[0].maxMemoryBytes()).toBe(0)
   expect(await backend?.probe?.()).toEqual([{ reason: 'this server has no shard map yet' }])
 })
+
+test('a cluster that was created without --copies keeps the default replication factor', async () => {
+  const directory = temporaryFolder('shards')
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const identity = { cluster: 'main', id: 'a', members: ['a'] }
+  const created = await openDataDirectory(directory, { ...identity, shards: 8 })
+  await created.storageIdentity.write(new Map([['a', created.storageIdentity.directory]]))
+  writeFileSync(join(created.logPath, '0000000000000001.wal'), 'x')
+  await created.close()
+  const reopen = async (division: object) => (await openDataDirectory(directory, { ...identity, ...division })).close()
+  await expect(reopen({ copies: 1 })).rejects.toThrow('has 3 replicas per shard, not 1')
+  await expect(reopen({ shards: 4 })).rejects.toThrow('has 8 shards, not 4')
+  await reopen({ copies: 3 })
+})
