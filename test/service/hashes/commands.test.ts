@@ -134,3 +134,12 @@ test.each([
   expect(store.apply(1, change({ kind: 'restore', nextPosition: 9, fields })).kind).toBe('refused')
   expect(store.query(query({ kind: 'length' }))).toEqual({ kind: 'number', number: 1 })
 })
+
+test('a large hash is listed in insertion order, as it was when the command ran', async () => {
+  const client = new HashNode().client()
+  const names = fieldNames(300)
+  client.service.update(hset(names), () => {})
+  const replies = await client.ask('MULTI\r\nHKEYS h\r\nHVALS h\r\nHGETALL h\r\nHDEL h f7\r\nEXEC\r\n')
+  const [values, pairs] = [names.map(() => 'v'), names.flatMap((each) => [each, 'v'])]
+  expect(replies.match(/^[*fv]\d*/gm)).toEqual(['*4', '*300', ...names, '*300', ...values, '*600', ...pairs])
+})

@@ -1,5 +1,7 @@
 /** The limits in docs/handbook/redis-commands.md, each at its boundary. */
+
 import { expect, test } from 'vitest'
+import { AdmissionController } from '#key-value-service/limits/admission-control'
 import { refused } from '#key-value-service/operation'
 import { ClientTransaction } from '#key-value-service/redis/client-transaction'
 import { Store } from '#key-value-service/store'
@@ -8,7 +10,7 @@ import { applyChange } from '#production/hashes/apply-change'
 import { failure, type HashChange } from '#production/hashes/format'
 import { Hash } from '#production/hashes/hash'
 import { runQuery } from '#production/hashes/run-query'
-import { fieldNames, HashNode } from '../hashes/hash-node.ts'
+import { fieldNames, HashNode, hset, query } from '../hashes/hash-node.ts'
 import { ask, call, times } from './conversation.ts'
 import { RespClient } from './redis-client.ts'
 
@@ -21,6 +23,7 @@ test.each<[string, number, (size: number) => readonly string[]]>([
   ['a value', MIB, (size) => ['GETSET', 'a', text(size)]],
   ['the result of SETRANGE', 4 * MIB, (size) => ['SETRANGE', 'a', String(size - 1), 'x']],
   ['a field name', 16_383, (size) => ['HSET', 'h', 'a', '1', text(size), '1']],
+  ['the field of HINCRBY', 16_383, (size) => ['HINCRBY', 'h', text(size), '1']],
   ['a field value', MIB, (size) => ['HSETNX', 'h', 'a', text(size)]],
 ])('%s can have %i bytes, and a longer one changes nothing', async (_, limit, commandOf) => {
   const client = new HashNode().client()
@@ -67,6 +70,8 @@ test.each([
   [31, 'RENAME a b'],
   [31, 'SETRANGE a 0 x'],
   [31, 'HGETALL h'],
+  [31, 'HKEYS h'],
+  [31, 'HVALS h'],
   [31, 'HSCAN h 0'],
 ])('each transaction can hold %i times %s, and one more aborts it', async (limit, line) => {
   const client = new HashNode().client()
@@ -210,3 +215,46 @@ test.each(['HGETALL h', 'HKEYS h', 'HVALS h', 'HMGET h a', 'HSET h a 1', 'HSETNX
     expect(await ask(client)).toMatch(line.includes(' 1') ? /^-ERR .*at most 1000000 fields/ : /^-ERR .*use HSCAN$/)
   },
 )
+
+test('a transaction can hold 250,000 arguments, and no more', () => {
+  const transaction = new ClientTransaction()
+  transaction.open()
+  transaction.argumentCount = 249_998
+  expect([2, 1].map((count) => transaction.add({ respond() {} }, times(count, Uint8Array.of(1))))).toEqual([
+    true,
+    false,
+  ])
+})
+
+test('APPEND can produce 4 MiB, and no more', async () => {
+  const replies = await ask(new RespClient(), `SETRANGE a ${4 * MIB - 2} x`, 'APPEND a x', 'APPEND a x', 'STRLEN a')
+  expect(replies).toMatch(/\|:4194304\|-ERR [^|]*\|:4194304$/)
+})
+
+test('INCRBYFLOAT accepts 4,932 digits, and no more', async () => {
+  const lines = [4_930, 4_931].map((zeros) => `INCRBYFLOAT a ${'0'.repeat(zeros)}12`)
+  expect(await ask(new RespClient(), ...lines)).toBe('$2|12|-ERR value is not a valid float')
+})
+
+test('an HSCAN page has at most 10,000 fields, whatever its COUNT', () => {
+  const client = new HashNode().client()
+  client.send('HSCAN h 0 COUNT 10001\r\n')
+  expect(client.service.held[0]?.operation).toMatchObject(query({ kind: 'scan', cursor: 0, count: 10_000 }))
+})
+
+test.each([
+  [MIB - 100, /^\+OK\|:4$/],
+  [MIB, /^-ERR cannot rename this hash.* 4194304 bytes.*\|:0$/],
+])('a RENAME that has to copy four fields of %i bytes is limited to 4 MiB', async (length, replies) => {
+  const client = new HashNode().client()
+  client.service.update(hset(fieldNames(4), text(length)), () => {})
+  expect(await ask(client, 'RENAME h g', 'HLEN g')).toMatch(replies)
+})
+
+test('a node admits requests until 8 MiB are in flight', () => {
+  const admission = new AdmissionController()
+  admission.acquire(8 * MIB - 1)
+  expect(admission.isFull).toBe(false)
+  admission.acquire(1)
+  expect(admission.isFull).toBe(true)
+})

@@ -80,6 +80,43 @@ const transcripts: readonly (readonly [promise: string, commands: string, lastRe
   ['RENAME cannot follow a deletion of its key in MULTI', 'SET a 1|MULTI|DEL x a|RENAME a b|EXEC|KEYS *', '*1|$1|a'],
   ['RESET drops the watched keys', 'WATCH a|SET a 1|RESET|MULTI|PING|EXEC', '*1|+PONG'],
   ['RESET ends MULTI, the name and RESP3', 'HELLO 3 SETNAME me|MULTI|RESET|CLIENT GETNAME', '+RESET|$-1'],
+  [
+    'GETEX sets a TTL in seconds, or a point in time',
+    'SET a 1|GETEX a EX 7|PTTL a|GETEX a PXAT 10500|PTTL a',
+    ':7000|$1|1|:500',
+  ],
+  ['SET removes the TTL', 'SET a 1 EX 5|SET a 2|TTL a', ':-1'],
+  ['a lock gets its TTL from its first owner', 'SET a me NX PX 10000|SET a x NX PX 1|PTTL a', '+OK|$-1|:10000'],
+  ['SETNX keeps the old value', 'SETNX a 1|SETNX a 2|GET a', '1'],
+  ['MSETNX sets all of its keys', 'MSETNX a 1 b 2|MGET a b', ':1|*2|$1|1|$1|2'],
+  [
+    'EXPIRE XX replaces a TTL, and LT rejects a later one',
+    'SET a 1 EX 5|EXPIRE a 9 XX|EXPIRE a 10 LT|TTL a',
+    ':1|:0|:9',
+  ],
+  [
+    'an overflow below the range changes nothing',
+    'SET a -9223372036854775808|DECR a|GET a',
+    '-ERR increment or decrement would overflow|$20|-9223372036854775808',
+  ],
+  ['INCR reaches the largest integer', 'SET a 9223372036854775806|INCR a', ':9223372036854775807'],
+  ['KEYS sorts by bytes', 'MSET \xff 1 a 1 B 1|KEYS *', '*3|$1|B|$1|a|$1|\xff'],
+  ['SCAN rejects a cursor that is no number', 'SCAN x|SCAN -1', '-ERR invalid cursor|-ERR invalid cursor'],
+  ['TYPE names a hash', 'HSET h f v|TYPE h', '+hash'],
+  ['a missing hash has no fields', 'HGET h f|HLEN h|HGETALL h|HDEL h f|EXISTS h', '$-1|:0|*0|:0|:0'],
+  ['HGETALL returns a map in RESP3', 'HELLO 3|HSET h f v|HGETALL h', '%1|$1|f|$1|v'],
+  ['HELLO without a version keeps the protocol', 'HELLO 3|HELLO|GET a', '_'],
+  [
+    'INFO inside MULTI reflects the later commands',
+    'MULTI|INFO keyspace|SET a 1|EXEC',
+    'db0:keys=1,expires=0,avg_ttl=0||+OK',
+  ],
+  ['ACL WHOAMI names the default user', 'ACL WHOAMI', 'default'],
+  [
+    'FLUSHALL aborts a transaction',
+    'SET a 1|MULTI|FLUSHALL|EXEC|DBSIZE',
+    '-EXECABORT Transaction discarded because of previous errors.|:1',
+  ],
   ['CONFIG GET reports that every write is synced', 'CONFIG GET appendfsync', '$6|always'],
 ]
 
@@ -88,6 +125,28 @@ test.each(transcripts)('%s', async (_, commands, lastReplies) => {
   client.service.nowMs = 10_000
   const replies = await ask(client, ...commands.split('|'))
   expect(`|${replies}`.slice(-lastReplies.length - 1)).toBe(`|${lastReplies}`)
+})
+
+test.each(['+1', '01', '-0', '1.0', ' 1', '1 ', '', '9223372036854775808', '-9223372036854775809'])(
+  '%j is not a number, either as a value or as an increment',
+  async (text) => {
+    const client = new HashNode().client()
+    await ask(client, `SET a "${text}"`)
+    for (const line of ['INCR a', `INCRBY b "${text}"`, `DECRBY b "${text}"`, `HINCRBY b f "${text}"`])
+      expect(await ask(client, line), line).toBe('-ERR value is not an integer or out of range')
+    expect(await ask(client, 'GET a', 'EXISTS b')).toBe(`$${text.length}|${text}|:0`)
+  },
+)
+
+test.each(['PUBLISH', 'SUBSCRIBE', 'PSUBSCRIBE', 'EVAL', 'EVALSHA', 'LPUSH', 'ZADD', 'HMSET', 'HINCRBYFLOAT'])(
+  '%s is an unknown command',
+  async (name) => expect(await ask(new HashNode().client(), `${name} a 1 1`)).toMatch(/^-ERR unknown command/),
+)
+
+test.each(['KEYS user:17:*x', 'SCAN 0 MATCH user:17:*x'])('%s asks only for the keys with its prefix', (line) => {
+  const client = new RespClient()
+  client.send(`${line}\r\n`)
+  expect(client.service.held[0]?.operation).toMatchObject({ prefix: fromBinaryString('user:17:') })
 })
 
 describe('a command that reads before it writes', () => {

@@ -1,5 +1,7 @@
 /** The fields of INFO and CLIENT INFO that clients rely on. */
+
 import { beforeEach, expect, test } from 'vitest'
+import { ClientMemory } from '#key-value-service/limits/client-memory'
 import { respApi } from '#key-value-service/redis/connection'
 import { HeldService, RespClient } from './redis-client.ts'
 
@@ -67,4 +69,27 @@ test('CLIENT INFO has the numbers that libraries read', async () => {
 
 test('CLIENT INFO reports the transaction that it is part of', async () => {
   expect(await client.ask('MULTI\r\nSET a 1\r\nCLIENT INFO\r\nEXEC\r\n')).toMatch(/ flags=x .* multi=2 /)
+})
+
+test('CLIENT INFO reports what SETNAME and SETINFO have set', async () => {
+  await client.ask('CLIENT SETNAME me\r\nCLIENT SETINFO LIB-NAME shop\r\nCLIENT SETINFO LIB-VER 1.2\r\n')
+  expect(await fields('CLIENT INFO', /\s/, '=')).toMatchObject({ name: 'me', 'lib-name': 'shop', 'lib-ver': '1.2' })
+})
+
+test('INFO returns each of the sections that it is asked for', async () => {
+  expect((await client.ask('INFO raft MEMORY\r\n')).match(/# \w+/g)).toEqual(['# Memory', '# Raft'])
+})
+
+test('INFO sums the usage and the quota over the shards, and reports no quota on a node that stores nothing', async () => {
+  expect(await fields('INFO memory', /\r\n/, ':')).toMatchObject({ maxmemory: '0' })
+  const storage = [1, 2].map((shard) => ({ shard, usedBytes: shard, quotaBytes: 10 * shard }))
+  Object.defineProperty(client.service, 'status', { value: { ...client.service.status, storage } })
+  expect(await fields('INFO memory', /\r\n/, ':')).toMatchObject({ used_memory_dataset: '3', maxmemory: '30' })
+})
+
+test('INFO counts the evicted clients', async () => {
+  const memory = new ClientMemory({ clock: client.clock })
+  memory.open({ remote: 'other', outputBytes: () => 0, stateBytes: () => 2 ** 30, evict() {} }).update()
+  client = new RespClient({}, undefined, { memory })
+  expect(await fields('INFO stats', /\r\n/, ':')).toMatchObject({ evicted_clients: '1' })
 })

@@ -107,3 +107,9 @@ test('a client that disconnects while it waits takes no budget afterwards', () =
   for (const { events } of clients.toReversed()) events.onClose(undefined)
   expect(senders(128).filter(({ isPaused }) => isPaused)).toEqual([])
 })
+
+test('only a command over 64 KiB waits for upload budget', () => {
+  senders(128)
+  const setOf = (bytes: number) => new Sender(Buffer.from(`*3\r\n$3\r\nSET\r\n$1\r\na\r\n$${bytes - 4}\r\nx`))
+  expect([setOf(65_536).isPaused, setOf(65_537).isPaused]).toEqual([false, true])
+})

@@ -1,6 +1,5 @@
 /** The commands that a node builds from several operations: `RENAME`, `RENAMENX`, `SETRANGE` and the flushes. */
 import { beforeEach, describe, expect, test } from 'vitest'
-import { ATTEMPTS_MAX } from '#key-value-service/redis/read-modify-write'
 import { fromBinaryString } from '#key-value-service/store/binary-string'
 import { RespClient } from './redis-client.ts'
 
@@ -44,15 +43,32 @@ describe('RENAME and SETRANGE', () => {
     expect(await ask('MGET a b c')).toBe('*3|$-1|$3|new|$3|Xbc')
   })
 
-  test('fail with NOTDONE if every attempt meets a conflict', async () => {
+  test('fail with NOTDONE if each of 100 attempts meets a conflict', async () => {
     client.send('RENAME a b\r\n')
-    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    for (let attempt = 0; attempt < 100; attempt++) {
       interfere('a', 'x')
       client.service.settleAll() // the read
       client.service.settleAll() // the write
     }
     expect(await client.settle()).toMatch(/^-NOTDONE other clients changed the key/)
     expect(await ask('EXISTS b')).toBe(':0')
+  })
+
+  test.each([
+    [16_384, ['entry', 'batch', 'entry', 'batch']],
+    [16_385, ['entry', 'look', 'batch']],
+  ])('meet a concurrent write to a string of %i bytes with the requests %j', async (length, requests) => {
+    const { service } = client
+    await ask(`SET a ${'x'.repeat(length)}`)
+    client.send('RENAME a b\r\n')
+    interfere('a', 'new')
+    service.held.pop()
+    const sent: string[] = []
+    for (const { operation, settle } of service.held) {
+      sent.push(operation.kind)
+      settle(operation.kind === 'look' ? { kind: 'done' } : undefined) // as from a replica that can move values
+    }
+    expect(sent).toEqual(requests)
   })
 
   test('finish even if the client has stopped sending', async () => {

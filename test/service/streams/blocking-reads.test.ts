@@ -1,7 +1,8 @@
 /** Tests blocking stream reads on one node. */
 import { beforeEach, expect, test } from 'vitest'
-import { PROGRESS_MS } from '#key-value-service/watch/watches'
-import type { RespClient } from '../redis/redis-client.ts'
+import { ClientMemory } from '#key-value-service/limits/client-memory'
+import { streams } from '#streams-and-shards/stream-commands/extension'
+import { HeldService, RespClient } from '../redis/redis-client.ts'
 import { StreamingNode } from './streaming-client.ts'
 
 let node: StreamingNode
@@ -96,7 +97,9 @@ test.each(['XREAD BLOCK 0 STREAMS a $', 'XREAD BLOCK 60000 STREAMS a $', 'XREADG
     await ben.ask('XGROUP CREATE a g 0 MKSTREAM\r\n')
     await ada.ask(`${command}\r\nPING\r\n`)
     setLeader(undefined)
-    await ada.clock.advance(2 * PROGRESS_MS)
+    await ada.clock.advance(3_999)
+    expect(await ada.settle(), 'before the second check').toBe('')
+    await ada.clock.advance(1)
     expect(await ada.settle()).toMatch(/^-NOTDONE this node has lost contact with the majority.*\r\n\+PONG\r\n$/)
   },
 )
@@ -105,7 +108,7 @@ test('a blocking read survives elections, and sends no requests while it waits',
   await ada.ask('XREAD BLOCK 0 STREAMS a $\r\n')
   for (const leader of [undefined, 'b', undefined, 'c', 'c']) {
     setLeader(leader)
-    await ada.clock.advance(PROGRESS_MS)
+    await ada.clock.advance(2_000)
   }
   expect(node.service.held).toEqual([])
   await ben.ask('XADD a 5 x 1\r\n')
@@ -115,14 +118,14 @@ test('a blocking read survives elections, and sends no requests while it waits',
 test('a blocking read ends when its shard has no leader, even if the cluster has one', async () => {
   Object.assign(node.service, { logOf: () => ({ shard: 1, members: ['a', 'd', 'e'], leader: undefined }) })
   await ada.ask('XREAD BLOCK 0 STREAMS a $\r\n')
-  await ada.clock.advance(2 * PROGRESS_MS)
+  await ada.clock.advance(4_000)
   expect(await ada.settle()).toMatch(/^-NOTDONE/)
 })
 
 test('a blocking read is redirected when its shard no longer takes requests at this node', async () => {
   Object.assign(node.service, { logOf: () => undefined })
   await ada.ask('XREAD BLOCK 0 STREAMS a $\r\n')
-  await ada.clock.advance(2 * PROGRESS_MS)
+  await ada.clock.advance(4_000)
   node.service.held.pop()?.settle({ kind: 'not done', reason: 'b has it', asRedis: 'MOVED 1 127.0.0.1:2' })
   expect(await ada.settle()).toBe('-MOVED 1 127.0.0.1:2\r\n')
 })
@@ -130,7 +133,7 @@ test('a blocking read is redirected when its shard no longer takes requests at t
 test('a group read whose request is in flight reports its own outcome, which may be uncertain', async () => {
   ada.send('XREADGROUP GROUP g ada BLOCK 0 STREAMS a >\r\n')
   setLeader(undefined)
-  await ada.clock.advance(2 * PROGRESS_MS)
+  await ada.clock.advance(4_000)
   node.service.held.pop()?.settle({ kind: 'perhaps done', reason: 'no answer in 5 s' })
   expect(await ada.settle()).toMatch(/^-UNCERTAIN/)
 })
@@ -172,4 +175,21 @@ test('one transaction wakes readers of any of its streams, every group, and as m
   const ids = []
   for (const { client } of readers) ids.push(/\d-0/.exec(await client.settle())?.[0])
   expect(ids).toEqual(['5-0', '6-0', '5-0', '5-0', '5-0'])
+})
+
+test('on a node with the streams extension, a blocked read counts as memory for clients until a write wakes it', async () => {
+  const { valueTypes, commands, hooks } = streams.create()
+  const [service, memory] = [new HeldService(valueTypes, hooks.onChanges), new ClientMemory({ clock: ada.clock })]
+  const connect = () => new RespClient({}, service, { commands, memory })
+  const [reader, long] = [connect(), 'k'.repeat(16_000)]
+  await reader.ask(`XREAD BLOCK 0 STREAMS a ${long}1 ${long}2 $ $ $\r\n`)
+  expect(memory.measure().state).toBeGreaterThan(3 * 32_000) // the command and two copies
+  await connect().ask('XADD a 5 x 1\r\n')
+  expect([await reader.settle(), memory.measure().state]).toEqual([ENTRY, 0])
+})
+
+test('a blocked client that disconnects leaves no timer', async () => {
+  await ada.ask('XREAD BLOCK 60000 STREAMS a $\r\n')
+  ada.leave()
+  expect(ada.clock.pending).toBe(0)
 })

@@ -1,5 +1,8 @@
 /** Consumer groups, as transcripts. `integration/against-redis.test.ts` compares far more commands with Redis. */
+
 import { beforeEach, expect, test } from 'vitest'
+import { entriesAfter, entriesIn } from '#streams-and-shards/stream/operations'
+import { fromText } from '../../07-key-value-service/store-bytes.ts'
 import { StreamingNode } from './streaming-client.ts'
 
 let node: StreamingNode
@@ -100,6 +103,7 @@ test('the options of a claim set the idle time and the delivery count', async ()
 
 test.each([
   [4, 8],
+  [5, 5],
   [7, 4],
   [8, 3],
   [28, 1],
@@ -114,3 +118,118 @@ test.each([
 
 test('the ID of a deleted entry is never used again', () =>
   expectReplies(['XDEL s 3', ':1'], ['XSETID s 2', /^-ERR/], ['XADD s 3 f v', /^-ERR/]))
+
+test('reads respect their bounds and counts, and a missing stream is empty', () =>
+  expectReplies(
+    ['XLEN s', ':3'],
+    ['XRANGE s - + COUNT 2', '1-0 2-0'],
+    ['XRANGE s (1-0 (3-0', '2-0'],
+    ['XREVRANGE s + 2', '3-0 2-0'],
+    ['XADD s 3-1 f v', '3-1'],
+    ['XRANGE s 3 3', '3-0 3-1'],
+    ['XREAD COUNT 2 STREAMS none s 0 1', 's 2-0 3-0'],
+    ['XREAD STREAMS s $', '*-1'],
+    ['XRANGE none - +', ''],
+    [
+      'XLEN none\r\nXDEL none 1\r\nXTRIM none MAXLEN 0\r\nXACK none g 1\r\nXACK s none 1\r\nEXISTS none',
+      ':0 :0 :0 :0 :0 :0',
+    ],
+    ['XPENDING s none', /^-NOGROUP/],
+    ['XPENDING s none - + 9', /^-NOGROUP/],
+    ['XINFO CONSUMERS s none', /^-NOGROUP/],
+    ['XINFO STREAM none', '-ERR no such key'],
+  ))
+
+test('XADD stamps an entry with the time, and trims exactly', () => {
+  node.service.nowMs = 70
+  return expectReplies(
+    ['XADD s 2-* f v', /^-ERR/],
+    ['XADD s NOMKSTREAM MINID 2 5-* f v', '5-0'],
+    ['XRANGE s - +', '2-0 3-0 5-0'],
+    ['XADD s MAXLEN ~ 2 * f v', '70-0'],
+    ['XRANGE s - +', '5-0 70-0'],
+    ['XDEL s 5 6 70', ':2'],
+    ['XADD s * f v f', /^-ERR wrong number/],
+  )
+})
+
+test('each part of an ID is less than 9,007,199,254,740,991', () =>
+  expectReplies(
+    ['XADD s 9007199254740991-0 f v', /^-ERR each part/],
+    ['XADD s 9-9007199254740991 f v', /^-ERR each part/],
+    ['XADD s 18446744073709551615-* f v', /^-ERR each part/],
+    ['XADD s 9007199254740990-9007199254740990 f v', '9007199254740990-9007199254740990'],
+  ))
+
+test('XGROUP ignores ENTRIESREAD, and moves a group to the last or the greatest ID', () =>
+  expectReplies(
+    ['XGROUP CREATE t g 0 ENTRIESREAD 7 MKSTREAM', '+OK'],
+    ['XGROUP SETID s g $ ENTRIESREAD 7', '+OK'],
+    ['XGROUP CREATECONSUMER s g ada', ':1'],
+    ['XINFO GROUPS s', 'name g consumers :1 pending :0 last-delivered-id 3-0 entries-read :3 lag :0'],
+    ['XGROUP SETID s g +', '+OK'],
+    ['XGROUP DELCONSUMER s g ada', ':0'],
+    ['XINFO GROUPS s', /consumers :0 .* 9007199254740991-9007199254740991 /],
+    ['XGROUP DESTROY s none', ':0'],
+    ['XGROUP HELP', /^\+XGROUP <subcommand>/],
+  ))
+
+test('XINFO describes a stream, its groups and their consumers', async () => {
+  await ask('XADD s 4 f v\r\nXREADGROUP GROUP g ada COUNT 2 STREAMS s >\r\nXTRIM s MAXLEN 3')
+  node.service.nowMs = 100
+  await expectReplies(
+    ['XDEL s 3', ':1'],
+    ['XINFO STREAM s', /^length :2 .* last-generated-id 4-0 max-deleted-entry-id 3-0 entries-added :4 /],
+    ['XINFO STREAM s', / recorded-first-entry-id 2-0 groups :1 first-entry 2-0 last-entry 4-0$/],
+    [
+      'XINFO STREAM s FULL',
+      / entries 2-0 4-0 groups name g .* pel-count :2 pending 1-0 ada :0 :1 2-0 ada :0 :1 consumers/,
+    ],
+    ['XINFO STREAM s FULL COUNT 1', / entries 2-0 groups .* consumers name ada .* pel-count :2 pending 1-0 :0 :1$/],
+    ['XINFO STREAM s FULL COUNT 0', / entries 2-0 4-0 groups /],
+    ['XINFO GROUPS s', 'name g consumers :1 pending :2 last-delivered-id 2-0 entries-read :3 lag :1'],
+    ['XINFO CONSUMERS s g', 'name ada pending :2 idle :100 inactive :100'],
+    ['XINFO HELP', /^\+XINFO <subcommand>/],
+    ['XPENDING s g - + 1', '1-0 ada :100 :1'],
+    ['XREADGROUP GROUP g ada COUNT 1 STREAMS s 0', 's 1-0 *-1'],
+  )
+})
+
+test('generic commands treat a stream as one key, and string commands reject it', () =>
+  expectReplies(
+    ['TYPE s\r\nEXISTS s\r\nKEYS *\r\nSCAN 0 TYPE stream', '+stream :1 s 0 s'],
+    ['EXPIRE s 5\r\nXADD s 4 f v\r\nTTL s', ':1 4-0 :5'],
+    ...['INCR s', 'APPEND s x', 'STRLEN s', 'GETRANGE s 0 1', 'GETEX s'].map((line): [string, RegExp] => [
+      line,
+      /^-WRONGTYPE/,
+    ]),
+    ['DEL s\r\nXLEN s', ':1 :0'],
+  ))
+
+test('a RENAME that would have to copy a stream changes nothing', () =>
+  expectReplies(['RENAME s t', /^-ERR cannot rename this stream/], ['KEYS *', 's']))
+
+test.each([
+  'XRANGE s - +',
+  'XREVRANGE s + -',
+  'XREAD STREAMS s 0',
+  'XREADGROUP GROUP g ada STREAMS s >',
+  'XPENDING s g',
+  'XCLAIM s g ada 0 1',
+  'XAUTOCLAIM s g ada 0 0',
+  'XINFO STREAM s',
+])('a transaction can hold %s 31 times', (line) =>
+  expectReplies([`MULTI\r\n${`${line}\r\n`.repeat(32)}EXEC`, /^\+OK(?: \+QUEUED){31} -ERR .* -EXECABORT/]),
+)
+
+test('inside MULTI, a read with BLOCK returns the entries that exist', () =>
+  expectReplies(['MULTI\r\nXREAD BLOCK 0 STREAMS s 2\r\nEXEC', '+OK +QUEUED s 3-0']))
+
+test('entriesIn reports whether entries after an ID were trimmed', async () => {
+  await ask('XTRIM s MAXLEN 1')
+  const found: unknown[] = []
+  for (const ms of [1, 2])
+    node.service.query(entriesAfter(fromText('s'), { ms, seq: 0 }, 9), (outcome) => found.push(entriesIn(outcome)))
+  node.service.settleAll()
+  expect(found).toMatchObject([true, false].map((isTrimmed) => ({ isTrimmed, entries: [{ fields: { f: 'v' } }] })))
+})

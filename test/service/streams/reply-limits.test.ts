@@ -1,11 +1,15 @@
 /** What streams do at the limit of a reply, and at the end of the headroom of a full store. */
+
 import { expect, test } from 'vitest'
 import { changeStream } from '#streams-and-shards/stream/apply'
 import type { StreamChange } from '#streams-and-shards/stream/format'
 import { BEFORE_ALL, LAST_ID, type StreamId } from '#streams-and-shards/stream/id'
 import { queryStream } from '#streams-and-shards/stream/query'
 import { StreamState } from '#streams-and-shards/stream/state'
+import { ask, call } from '../redis/conversation.ts'
+import { StreamingNode } from './streaming-client.ts'
 
+const MIB = 2 ** 20
 const names = { group: new Uint8Array(1), consumer: new Uint8Array(1) }
 const READ = { kind: 'read', ...names, countMax: 100, isDone: false } as const
 const CLAIM = { ...names, idleMsMin: 0, isSilent: false } as const
@@ -75,4 +79,50 @@ test('in a full store, XAUTOCLAIM by a long name takes only what fits', () => {
   const claimFrom = (roomBytes: number) =>
     idsIn(apply({ kind: 'claimFrom', ...CLAIM, consumer, from: BEFORE_ALL, countMax: 100 }, roomBytes))
   expect([claimFrom(99), claimFrom(250)]).toEqual(['out of memory', [1, 2]])
+})
+
+test('a reply has exactly 4 MiB, counting 32 bytes for each entry', () => {
+  expect([MIB - 32, MIB - 31].map((bytes) => idsIn(streamOf(bytes).apply(READ)))).toEqual([
+    [1, 2, 3, 4],
+    [1, 2, 3],
+  ])
+})
+
+test('at 4 MiB, XPENDING asks for a smaller COUNT', async () => {
+  const client = new StreamingNode().client()
+  await ask(client, 'XGROUP CREATE s g 0 MKSTREAM', ...Array<string>(70).fill('XADD s * f v'))
+  await ask(client, `XREADGROUP GROUP g ${'n'.repeat(60_000)} STREAMS s >`)
+  expect((await ask(client, 'XPENDING s g - + 70')).slice(0, 99)).toMatch(/^-ERR .*fewer entries with COUNT$/)
+})
+
+test('an entry can have 1 MiB in its encoded form', async () => {
+  const client = new StreamingNode().client()
+  const add = (bytes: number) => call(client, ['XADD', 's', '1', 'f', 'x'.repeat(bytes - 6)])
+  expect([await add(MIB + 1), await add(MIB)]).toEqual([
+    expect.stringMatching(/^-ERR the entry has 1048577 /),
+    '$3|1-0',
+  ])
+})
+
+test('the names of groups and consumers share 1 MiB, counting 32 bytes for each, until they are deleted', async () => {
+  const client = new StreamingNode().client()
+  await ask(client, 'XGROUP CREATE s g 0 MKSTREAM')
+  await call(client, ['XGROUP', 'CREATECONSUMER', 's', 'g', 'n'.repeat(MIB - 32 - 2 * 33)])
+  for (const [line, reply] of [
+    ['CREATE s hh 0', /^-ERR .* 1 MiB/],
+    ['CREATECONSUMER s g cc', /^-ERR .* 1 MiB/],
+    ['CREATECONSUMER s g c', /^:1/],
+    ['DELCONSUMER s g c', /^:0/],
+    ['CREATE s h 0', /^\+OK/],
+    ['DESTROY s g', /^:1/],
+    ['CREATE s longer 0', /^\+OK/],
+  ] as const)
+    expect(await ask(client, `XGROUP ${line}`), line).toMatch(reply)
+})
+
+test('beyond the headroom, a new consumer has exactly 1 MiB more, and any consumer can be deleted', () => {
+  const { apply } = streamOf(1)
+  const join = (roomBytes: number) => idsIn(apply({ ...READ, countMax: 1, isDone: true }, roomBytes))
+  expect([join(128 - MIB), join(129 - MIB), join(-2 * MIB)]).toEqual(['out of memory', [1], [2]])
+  expect(apply({ kind: 'deleteConsumer', ...names }, -2 * MIB)).toBe(0)
 })
