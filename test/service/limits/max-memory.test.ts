@@ -18,6 +18,16 @@ test.each([
   ['2000000', 2_000_000],
   ['512mb', 512 * MIB],
   ['512m', 512_000_000],
+  ['1mb', MIB],
+  ['1048576b', MIB],
+  ['2000k', 2_000_000],
+  ['2048kb', 2 * MIB],
+  ['2048Ki', 2 * MIB],
+  ['2MiB', 2 * MIB],
+  ['2G', 2e9],
+  ['2t', 2e12],
+  ['2tb', 2_048 * GIB],
+  ['2TiB', 2_048 * GIB],
   ['2GB', 2 * GIB],
   ['2Gi', 2 * GIB],
   ['2GiB', 2 * GIB],
@@ -25,9 +35,12 @@ test.each([
   expect(parseMaxMemory(text)).toBe(bytes)
 })
 
-test.each(['', '512', '-1', '1.5gb', '2 gb', '80%', '9999999999tb'])('--max-memory "%s" is rejected', (text) => {
-  expect(() => parseMaxMemory(text)).toThrow(`or 0 for no limit; got "${text}"`)
-})
+test.each(['', '512', '1m', '1048575', '-1', '1.5gb', '2 gb', '80%', '9999999999tb'])(
+  '--max-memory "%s" is rejected',
+  (text) => {
+    expect(() => parseMaxMemory(text)).toThrow(`or 0 for no limit; got "${text}"`)
+  },
+)
 
 test('a node reads the limit from its environment, and npm run kv passes its flag on', () => {
   const args = ['--id=a', '--data=a', '--cluster=c', '--members=a=127.0.0.1:1', '--listen=127.0.0.1:2']
