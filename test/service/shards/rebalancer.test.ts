@@ -240,13 +240,14 @@ test('a peer counts as down once it is disconnected or silent, but its address s
 })
 
 /** Starts node a, whose disk has the shards `stored`. The nodes in `down` do not respond. */
-async function startNode(places: Places, stored: readonly number[], down = '') {
+async function startNode(places: Places | undefined, stored: readonly number[], down = '', more = {}) {
   const clock = new VirtualClock()
   const own = Object.assign(new PromptService(), { members: [...'abc'] })
-  await new ShardMap(
-    () => own,
-    () => {},
-  ).initialize(() => places)
+  if (places !== undefined)
+    await new ShardMap(
+      () => own,
+      () => {},
+    ).initialize(() => places)
   const all = new Map<number, object>()
   const started: string[] = []
   const local = {
@@ -262,7 +263,7 @@ async function startNode(places: Places, stored: readonly number[], down = '') {
   }
   const transport = Object.assign(new PeerMultiplexer(), { reaches: (node: string) => !down.includes(node) })
   const others = { transport, request: async (host: string) => json({ clients: { host, port: 1 }, replicas: [] }) }
-  const options = { id: 'a', count: places.shards.length, clock, local, others, own: () => own }
+  const options = { id: 'a', count: places?.shards.length, clock, local, others, own: () => own, ...more }
   const heartbeats = { clock, start: () => {} }
   // The fakes have the members that a start uses.
   const node = new ShardedNode({ ...options, heartbeats, fail: expect.fail } as unknown as ShardedNodeOptions)
@@ -288,3 +289,15 @@ test.each([
   expect([0, 1].map((shard) => node.find(shard) !== undefined)).toEqual([false, true])
   expect(node.redirectFor(5)).toMatchObject({ kind: 'not done', asRedis })
 })
+
+test.each([
+  [undefined, 'abcde', 3],
+  [undefined, 'a', 1],
+  [5, 'abcde', 5],
+])(
+  'with --copies %s, a cluster that the nodes %s found stores each shard %i times',
+  async (copies, founders, count) => {
+    const { node } = await startNode(undefined, [], '', { count: 2, copies, founders: [...founders] })
+    expect(node.places.map(({ replicas }) => replicas.length)).toEqual([count, count])
+  },
+)

@@ -5,11 +5,13 @@ import type { Query, Transaction } from '#key-value-service/operation'
 import type { OutcomeCallback } from '#key-value-service/service'
 import { MemoryLog } from '#streams-and-shards/events/memory-log'
 import { StreamLog } from '#streams-and-shards/events/stream-log'
+import { appendTo } from '#streams-and-shards/stream/operations'
 import { stream } from '#streams-and-shards/stream/value'
 import { workers } from '#streams-and-shards/workers/extension.node'
 import { groupMetadataKey } from '#streams-and-shards/workers/group-partition'
 import { GroupWorker } from '#streams-and-shards/workers/group-worker'
 import { LEASE_MS } from '#streams-and-shards/workers/leases'
+import { fromText } from '../../07-key-value-service/store-bytes.ts'
 import { bill, order } from '../../09-streams-and-shards/billing.ts'
 import { LeasedStore } from '../../09-streams-and-shards/leased-store.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
@@ -60,6 +62,20 @@ test('a lease expires after 5 s, and its former holder can neither renew nor rel
   expect([await ben.take(0), await ada.renew(0)]).toEqual([true, false])
   await ada.release(0)
   expect(await store.owners()).toBe('0 ben')
+})
+
+test('a killed worker’s partitions are taken over at the first check after its leases have expired', async () => {
+  const [store, log] = [new LeasedStore(), new MemoryLog()]
+  const link = { clock: store.clock, query: store.query.bind(store), transact: store.transact.bind(store) }
+  start(Object(link), log, 'ada')
+  await store.clock.advance(900)
+  link.transact = () => new Promise(() => {})
+  const { worker } = start(store, log, 'ben')
+  const rounds = vi.spyOn(store, 'transact')
+  await store.clock.advance(4_999)
+  expect([worker.partitions, rounds.mock.calls.length], 'one check each second').toEqual([[], 4])
+  await store.clock.advance(1)
+  expect(worker.partitions).toEqual([0, 1, 2, 3])
 })
 
 /** Makes the store refuse the steps of every transaction that starts with a key which contains `part`. */
@@ -154,6 +170,17 @@ describe('a node with --worker', () => {
     const { lines } = await startNode(store)
     await store.clock.advance(3_000)
     expect(lines.at(-1)).toMatch(/parked the event .* of orders\{0\}: .*got 9$/)
+  })
+
+  test('writes the result under the tag of the event’s stream, and parks only the events of a failing customer', async () => {
+    const store = new LeasedStore({ stream })
+    const steps = ['ben', 'eve'].map((event) => appendTo(fromText('orders{2}'), { event }))
+    await store.transact({ guards: [], steps, otherwise: [] })
+    const decide = 'decide: ({ event }) => event[1] === 118 && { writes: [["eve", 30]], events: [] }' // the v of eve
+    const { lines } = await startNode(store, `partitions: 4, keyOf: String, ${decide}`)
+    await store.clock.advance(3_000)
+    expect(lines[0]).toBe('a (billing) handles orders{3}, orders{2}, orders{5}, orders{4}')
+    expect(await store.query({ kind: 'get', key: fromText('billing{2}:eve') })).toMatchObject({ value: fromText('30') })
   })
 
   test('stops after 400 ms if the store does not respond', async () => {

@@ -39,6 +39,8 @@ test('numbers and booleans are written as strings, and only undefined deletes a 
 test.each<[string, unknown]>([
   ['no result', undefined],
   ['a plain object as writes', { writes: { ada: '1' }, events: [] }],
+  ['writes that are not pairs', { writes: ['ab'], events: [] }],
+  ['an object as key', { writes: [[{}, '1']], events: [] }],
   ['no list of events', { writes: [] }],
   ...[null, Number.NaN, Infinity, {}].map((value): [string, unknown] => [
     `the value ${value}`,
@@ -92,7 +94,7 @@ test('outgoing events are sent in order, and stay in the outbox until the log ha
   expect([await log.read(0, ''), store.outbox]).toMatchObject([[{ serial: 9 }, { serial: 10 }], []])
 })
 
-test.each(['0', '2 1', '3 1 4', '3 2 5 4', '3 2 12 5 4', '3 43 2 42 5 41 8 40'])(
+test.each(['0', '2 1', '3 1 4', '3 2 5 4', '3 2 12 5 4', '3 11 2 5 13 8', '3 11 2 12 5 13 8', '3 43 2 42 5 41 8 40'])(
   'the partitions have the documented tags %s',
   (row) => {
     const tags = row.split(' ')

@@ -213,3 +213,33 @@ test('an event whose change to a stream is rejected is reported as applied in pa
   expect(failures.map(({ error }) => `${error}`)).toEqual([expect.stringContaining('was applied only in part')])
   expect([await store.own('ada'), await parkedIn(store)]).toEqual(['1 ', ''])
 })
+
+test('an archived sender’s duplicates are skipped however late they arrive, until its key is deleted', async () => {
+  const [store, log, sender] = [new LeasedStore(), new MemoryLog(), 'x'.repeat(8_193)]
+  const billAfter = async (...numbers: readonly number[]) => {
+    for (const number of numbers)
+      await log.append(
+        share.partition,
+        { sender, serial: number },
+        orders.encode({ kind: 'ordered', customer: 'ada', number }),
+      )
+    expect(await runActor(store, log, decide())).toEqual([])
+    return store.own('ada')
+  }
+  expect(await billAfter(7, 1, 7, 8, 8)).toBe('7 8 ')
+  await store.clock.advance(10 * 365 * 86_400_000)
+  expect(await billAfter(8)).toBe('7 8 ')
+  const keys = [new TextEncoder().encode(`billing:sender{${share.tag}}:${sender}`)]
+  await store.transact({ guards: [], steps: [{ kind: 'delete', keys }], otherwise: [] })
+  expect(await billAfter(8)).toBe('7 8 8 ')
+})
+
+test('a malformed result writes nothing, and the duplicate of its parked event is skipped', async () => {
+  const [store, log] = [new LeasedStore(), await logOf('ada')]
+  for (const { event, ...id } of await log.read(share.partition, '')) await log.append(share.partition, id, event)
+  await runActor(store, log, async () => Object({ writes: new Map([['ada', null]]), events: [] }))
+  expect(await store.own('ada')).toBeUndefined()
+  expect(await new DeadLetterQueue(store, share).peek('ada', 9)).toMatchObject([
+    { why: expect.stringContaining('malformed result') },
+  ])
+})

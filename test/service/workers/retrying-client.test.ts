@@ -60,10 +60,13 @@ test('a permanent failure rejects with its reason, without a retry', async () =>
   expect(settles).toHaveLength(1)
 })
 
-test('a transaction that exceeds the storage quota is retried until there is space', async () => {
+test('a transaction that exceeds the storage quota is retried every second until there is space', async () => {
   const full: Outcome = { kind: 'refused', reason: 'out of memory' }
-  const { clock, keys } = answering(full, full, DONE)
+  const { clock, keys, settles } = answering(full, full, DONE)
   const answer = keys.transact(transaction)
-  await clock.advance(3 * RESEND_INTERVAL_MS)
+  await clock.advance(2_001) // each response takes 1 ms
+  expect(settles).toHaveLength(2)
+  await clock.advance(2)
+  expect(settles).toHaveLength(3)
   expect(await answer).toEqual(DONE)
 })

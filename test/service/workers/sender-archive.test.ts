@@ -58,3 +58,17 @@ test('a running worker archives the senders that it has seen since it started', 
 test('a name that is too long as JSON is shortened for the checkpoint', () => {
   expect(withStorableSender(eventOf('\u0001'.repeat(350_000), 1)).sender.length).toBeLessThan(1_100)
 })
+
+test('a sender’s key has its name of up to 15,000 bytes, or else 1,000 bytes and a 64-bit hash', async () => {
+  const store = storeWith(['x'.repeat(15_000), 'y'.repeat(15_001)])
+  await new SenderArchive(store, share).compact()
+  expect([...store.revisions.keys()].sort()).toEqual([
+    `billing:position{${share.tag}}`,
+    `billing:sender{${share.tag}}:${'x'.repeat(15_000)}`,
+    expect.stringMatching(/^billing:sender\{\d+\}:y{1000}#[0-9a-f]{16}$/),
+  ])
+})
+
+test('a name of 2 million characters is stored in full', () => {
+  expect(withStorableSender(eventOf('x'.repeat(2_000_000), 1)).sender.length).toBe(2_000_000)
+})

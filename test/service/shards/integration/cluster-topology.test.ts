@@ -4,7 +4,7 @@ import { AdmissionController } from '#key-value-service/limits/admission-control
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Reply } from '#networking/resp/reply'
 import { type ClusterView, clusterCommands, redisIdOf } from '#streams-and-shards/sharding/cluster-commands'
-import { FORMER_MASTER_GRACE_MS, MasterHistory } from '#streams-and-shards/sharding/master-history'
+import { MasterHistory } from '#streams-and-shards/sharding/master-history'
 import { ShardRouter, type Shards } from '#streams-and-shards/sharding/router'
 import { initialPlacement } from '#streams-and-shards/sharding/shard-map'
 import { shardOf, slotOf } from '#streams-and-shards/sharding/slots'
@@ -64,12 +64,18 @@ class Cluster {
       count: SHARDS,
       find: (shard) =>
         nodesFor(shard, view).includes(id) && !this.movedAway.has(shard) ? this.#stores[shard] : undefined,
-      redirectFor: (slot) => ({ kind: 'not done', reason: 'on another node', asRedis: `MOVED ${slot} ${host}:0` }),
+      redirectFor: (slot) => ({
+        kind: 'not done',
+        reason: 'on another node',
+        elsewhere: host,
+        asRedis: `MOVED ${slot} ${host}:0`,
+      }),
       isResponsibleFor: (shard) => isMaster(shard, view),
       atTurnEnd: queueMicrotask,
     }
     const sharded = new ShardRouter(shards, new AdmissionController())
     const service = Object.assign(new PromptService(), {
+      update: sharded.update.bind(sharded),
       query: sharded.query.bind(sharded),
       read: sharded.read.bind(sharded),
     })
@@ -166,7 +172,7 @@ test('INFO, HELLO and SELECT show whether the node is in cluster mode', async ()
 })
 
 describe('a scan of the masters that a client knows', () => {
-  const LONG_AFTER_MS = 2 * FORMER_MASTER_GRACE_MS
+  const LONG_AFTER_MS = 60_100
 
   test('returns each key once while no master changes', async () => {
     expect(await scanAll(new Cluster('abcde').connectAll())).toEqual(KEYS.toSorted())
@@ -195,14 +201,14 @@ describe('a scan of the masters that a client knows', () => {
     expect(await scanAll(masters)).toEqual(KEYS.toSorted())
   })
 
-  test('is complete if a failed node returned shortly before the client connected', async () => {
+  test('is complete if a failed node returned less than a minute before the client connected', async () => {
     const cluster = new Cluster('abcde')
     await cluster.fail('e')
-    await cluster.recover('e', FORMER_MASTER_GRACE_MS / 2)
+    await cluster.recover('e', 59_900)
     expect(await scanAll([...'abcd'].map((id) => cluster.connect(id)))).toEqual(KEYS.toSorted())
   })
 
-  test('has no duplicates on connections opened long after a failed node returned', async () => {
+  test('has no duplicates on connections opened more than a minute after a failed node returned', async () => {
     const cluster = new Cluster('abcde')
     await cluster.fail('e')
     await cluster.recover('e', LONG_AFTER_MS)
@@ -232,4 +238,50 @@ test('the epoch of a node changes exactly when the node gains or loses shards', 
   const gained = after.map(({ keys }, node) => keys !== before[node]?.keys)
   expect(gained).toContain(true)
   expect(after.map(({ epoch }, node) => epoch > (before[node]?.epoch ?? 0))).toEqual(gained)
+})
+
+test('READONLY and READWRITE return OK, and CLUSTER MYID names the node', async () => {
+  const ask = new Cluster('abc').connect('b')
+  for (const command of ['READONLY', 'READWRITE']) expect(await ask(command)).toContain('"OK"')
+  expect(await ask('CLUSTER NODES')).toContain(
+    `${await ask('CLUSTER MYID')} 127.0.0.1:6381@0 myself,slave ${redisIdOf('a')}`,
+  )
+})
+
+test('when every node has every shard, the master of all slots is the node whose name sorts first', async () => {
+  const ask = new Cluster('cab').connect('c')
+  const nodes = [...'abc'].map((id) => ['127.0.0.1', 6_380 + 'cab'.indexOf(id), redisIdOf(id), []])
+  expect(await ask('CLUSTER SLOTS')).toEqual([[0, 16_383, ...nodes]])
+  expect(String(await ask('CLUSTER SHARDS'))).toMatch(
+    /^slots,0,16383,nodes,id,\w+,port,6381,ip,127.0.0.1,.*health,online/,
+  )
+})
+
+test('the master of a slot is the first of its shard’s nodes that is up', async () => {
+  const cluster = new Cluster('abcde')
+  const ask = cluster.connect('a')
+  for (const id of initialPlacement(SHARDS, cluster.members, 3).shards[0]?.wanted ?? []) {
+    expect(listOf(await ask('CLUSTER SLOTS'))[0]).toEqual([
+      0,
+      expect.any(Number),
+      expect.arrayContaining([redisIdOf(id)]),
+    ])
+    await cluster.fail(id)
+    expect(await ask('CLUSTER NODES')).toMatch(new RegExp(`^${redisIdOf(id)} .*,fail .* disconnected$`, 'm'))
+  }
+  expect(await ask('CLUSTER INFO')).toMatch(/cluster_state:fail.*cluster_known_nodes:5\r/s)
+})
+
+test.each(['FLUSHALL', 'FLUSHDB'])('%s deletes exactly the keys that SCAN returns on that node', async (command) => {
+  const cluster = new Cluster('abcde')
+  await cluster.fail('e')
+  await cluster.recover('e', 0)
+  let left: readonly string[] = KEYS.toSorted()
+  for (const ask of cluster.connectAll()) {
+    const scanned = await scanToEnd(ask)
+    await ask(command)
+    left = left.filter((key) => !scanned.includes(key))
+    expect((await Promise.all(cluster.connectAll().map((each) => each('KEYS *')))).flat().sort()).toEqual(left)
+  }
+  expect(left).toEqual([])
 })
