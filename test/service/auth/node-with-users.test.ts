@@ -2,6 +2,8 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { keyRoutes } from '#key-value-service/http/key-routes'
+import { PeerClient } from '#key-value-service/http/peer-client'
 import type { OutcomeCallback } from '#key-value-service/service'
 import { formatAddress } from '#networking/transport'
 import { connectAdminClient } from '#operations/admin/endpoint.node'
@@ -12,13 +14,18 @@ import { serveNode } from '../http/served-node.ts'
 
 const bearer = (token: string) => ({ authorization: `Bearer ${token}` })
 
-async function protectedNode() {
+async function protectedNode(shards = 1) {
   const folder = temporaryFolder('operator')
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const operator = join(folder, 'operator.sha256')
   writeFileSync(operator, `${digestOf('old-secret')}\n${digestOf('new-secret\n')}  token\n`)
   writeFileSync(join(folder, 'token'), 'new-secret\n')
-  const node = await serveNode({ flags: { operator }, client: { headers: bearer('old-secret') } })
+  const node = await serveNode({
+    shards,
+    contribution: { peerRoutes: keyRoutes },
+    flags: { operator },
+    client: { headers: bearer('old-secret') },
+  })
   const output = vi.spyOn(console, 'log').mockReturnValue()
   vi.spyOn(console, 'error').mockReturnValue()
   /** Runs `kv user`, and returns its standard output. */
@@ -108,4 +115,24 @@ test('a node without authentication logs membership changes too', async () => {
     { audit: 'member.add', target: 'd', request: '127.0.0.1:7', from: '127.0.0.1' },
     { audit: 'member.remove', target: 'c' },
   ])
+})
+
+test('each shard has a copy of the users', async () => {
+  const { user, ask } = await protectedNode(3)
+  await user('add ada')
+  expect((await ask('GET /keys?prefix=quorum:users:')).json().keys).toHaveLength(3)
+})
+
+test('a request that a peer forwards has the permissions of its client', async () => {
+  const serve = vi.spyOn(PeerClient.prototype, 'serve')
+  const token = await (await protectedNode()).user('add ada', { read: 'a' })
+  for (const [target, headers, status] of [
+    ['/keys/a', bearer(token), 404],
+    ['/keys/b', bearer(token), 403],
+    ['/keys/b', {}, 404],
+  ] as const) {
+    const accepted = serve.mock.lastCall?.[0]({ method: 'GET', target, headers })
+    if (accepted?.kind !== 'taken') expect.fail(`${target} was refused`)
+    expect(await new Promise((respond) => accepted.finish(new Uint8Array(0), respond))).toMatchObject({ status })
+  }
 })

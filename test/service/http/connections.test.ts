@@ -17,6 +17,7 @@ import { VirtualClock } from '#message-passing/virtual-clock'
 import type { RunningServer } from '#networking/running-server.node'
 import { HeldService } from '../redis/redis-client.ts'
 import { connectTo, formatRequest, LAST, serve, untilHeld } from './raw-requests.ts'
+import { virtualTimeouts } from './virtual-timeouts.ts'
 
 let service: HeldService
 let server: RunningServer
@@ -228,4 +229,24 @@ test('a streamed response that fails is aborted, so that the client cannot take 
   const response = unreadConnection().write({ pieces })
   await new Promise((resolve) => setImmediate(resolve))
   expect([response.destroyed, response.writableEnded]).toEqual([true, false])
+})
+
+test('a node accepts the name in its address as the Host', async () => {
+  const address = { host: 'node-a', port: 0 }
+  const listener = new HttpListener(address, new ConnectionLimit())
+  address.host = '127.0.0.1' // what the name resolves to
+  onTestFinished(() => listener.close())
+  const socket = createConnection(await listener.listen())
+  socket.write('GET /health HTTP/1.0\r\nhost: node-a\r\n\r\n')
+  expect(await text(socket)).toMatch(/^HTTP\/1\.1 200 /)
+})
+
+test('a request whose body takes 30 s gets 408, and changes nothing', async () => {
+  const socket = await connectTo(server)
+  const clock = virtualTimeouts()
+  socket.write(formatRequest('PUT /keys/a', '', 'content-length: 5', 'expect: 100-continue'))
+  await once(socket, 'data')
+  const [response] = await Promise.all([once(socket, 'data'), clock.advance(30_000)])
+  await once(socket.end('hello'), 'close')
+  expect([String(response), service.held]).toEqual([expect.stringMatching(/^HTTP\/1\.1 408 /), []])
 })

@@ -1,5 +1,5 @@
 /** The details that docs/handbook/http-api.md promises, without a network. */
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { httpApi } from '#key-value-service/http/api'
 import { decodeBody, json, type PeerRequest } from '#key-value-service/http/message'
 import { responseWhileNotServing } from '#key-value-service/http/not-serving'
@@ -12,6 +12,7 @@ import { USE_HEADROOM } from '#key-value-service/store/quota'
 import { hset, valueTypes } from '../hashes/hash-node.ts'
 import { NOT_DONE, PERHAPS_DONE, times } from '../redis/conversation.ts'
 import { HeldService } from '../redis/redis-client.ts'
+import { StreamingNode } from '../streams/streaming-client.ts'
 import { HttpClient, summarizeResponse, textOf } from './http-client.ts'
 
 const JSON_TYPE = { 'content-type': 'application/json' }
@@ -325,4 +326,24 @@ test('an error has the media type and the fields of RFC 9457', () => {
       applied: 'unknown',
     },
   ])
+})
+
+test.each<[Outcome, number]>([
+  [{ kind: 'number', number: 43 }, 200],
+  [{ kind: 'absent' }, 412],
+])('a restore passes on the revision of its backup, and reports %j as %i', (outcome, status) => {
+  const client = new HttpClient()
+  const update = vi.spyOn(client.service, 'update').mockImplementation((_, settle) => settle(outcome))
+  expect(client.ask('POST /restore', { headers: JSON_TYPE, body: '{"above": 42}' }).status).toBe(status)
+  expect(update.mock.lastCall?.[0]).toEqual({ kind: 'beginAnew', above: 42 })
+})
+
+test('a list shows a stream with the ID of its last entry', async () => {
+  const node = new StreamingNode()
+  for (const id of ['1-1', '7-2']) {
+    const client = node.client()
+    client.send(`XADD s ${id} f v\r\n`)
+    await client.receive()
+  }
+  expect(bodyOf(new HttpClient(node.service), 'GET /keys').keys).toMatchObject([{ type: 'stream', value: '7-2' }])
 })

@@ -109,3 +109,15 @@ test('a watcher that stops answering pings is disconnected without a message', a
   ping()
   expect((await once(socket, 'close'))[0], 'the code of an abnormal closure').toBe(1_006)
 })
+
+test('a node that stops gives its watchers the reason', async () => {
+  const { address, stop } = await serveNode()
+  const socket = new WebSocket(`ws://${formatAddress(address)}/watch`)
+  const messages: unknown[] = []
+  await once(
+    socket.on('message', (message) => messages.push(JSON.parse(String(message)))),
+    'open',
+  )
+  await Promise.all([once(socket, 'close'), stop()])
+  expect(messages).toMatchObject([{ ended: 'stopping' }])
+})

@@ -30,6 +30,8 @@ interface NodeOptions {
   /** Settings, by the names of their flags. */
   readonly flags?: Readonly<Record<string, string>>
   readonly environment?: Readonly<Record<string, string>>
+  /** The number of shards that the extensions assume. */
+  readonly shards?: number
   readonly service?: HeldService
   readonly status?: Partial<Status>
   readonly backend?: Partial<Backend>
@@ -78,7 +80,7 @@ export async function serveNode({ flags, environment, status, contribution = {},
   isolateProcess(environment)
   const clock = new VirtualClock()
   const values = { ...REQUIRED, ...flags }
-  const options = { ...parseNodeConfig(values), listen: ANY_PORT, http: ANY_PORT }
+  const options = { ...parseNodeConfig(values), shards: given.shards, listen: ANY_PORT, http: ANY_PORT }
   const transports = await (tls.transports?.(tls.settings?.parse(values) ?? expect.fail()) ?? plaintextTransports)(
     options,
   )

@@ -12,6 +12,7 @@ import { formatAddress } from '#networking/transport'
 import { listenAt } from '#networking/transport/listener.node'
 import { createAuthority, saveSigned, sign } from '#operations/deployment/certificate-authority.node'
 import { CertificateReloader } from '#production/tls/certificate-reloader.node'
+import { peerCertificateCheck } from '#production/tls/peer-authorization'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { ANY_PORT, serveNode } from '../http/served-node.ts'
 import { NODE } from './rejection.ts'
@@ -155,4 +156,11 @@ test('traces are exported over mutual TLS, with the files that the node read whe
   await ask('GET /keys/a', { traceparent: `00-${'1'.repeat(32)}-${'1'.repeat(16)}-01` })
   const [logged] = await Promise.all([nextLogEntry(), clock.advance(2_000)])
   expect(logged).toContain('returned status 418')
+})
+
+test('the rejection of a peer names the holder of its certificate', () => {
+  const certificate = { uris: ['spiffe://blue/user/ada'], fromMs: 0, untilMs: 2 }
+  expect(peerCertificateCheck(() => 1)(certificate, { cluster: 'blue', from: 'c' }, undefined)).toBe(
+    'it claims to be c, but has the certificate of user ada of blue',
+  )
 })
