@@ -17,4 +17,4 @@ test('a sharded node names each startup step, and each of its ports rejects what
     expect((await nodes.http(`a GET ${path}`))[0], path).toBe(200)
   await new Promise((resolve) => connect(nodes.member('a').forPeers).on('error', resolve))
   await nodes.logs('was refused: it uses TLS, but this server does not')
-}, 30_000)
+})
