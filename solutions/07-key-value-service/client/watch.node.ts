@@ -99,8 +99,10 @@ export async function* watchKeys(servers: readonly Address[], options: WatchOpti
     if (signal?.aborted) return
     const { ended, reason } = connection
     missing = ended === 'compacted' ? missing + 1 : ended === undefined ? missing : 0
-    const isFatal = ended === 'ahead' || ended === 'not allowed' || connection.isInvalid
-    if (isFatal || missing >= servers.length) throw new WatchInterrupted(reason)
+    // `kv watch --json` derives its error code from the status.
+    const status = ended === 'not allowed' ? 403 : connection.rejectionStatus
+    if (status !== undefined) throw Object.assign(new WatchInterrupted(reason), { status })
+    if (ended === 'ahead' || missing >= servers.length) throw new WatchInterrupted(reason)
     const failure = `${formatAddress(server)}: ${reason}`
     outage.failures += 1
     // Give up only after every server has been tried. That takes one more failure than there are servers, because the
@@ -122,8 +124,8 @@ class WatchConnection {
   /** The server's reason for ending the watch, if it gave one. */
   ended: End | undefined
   reason = 'the connection was lost'
-  /** Whether the request was invalid or unauthorized, so that every server would reject it. */
-  isInvalid = false
+  /** The HTTP status, if the request was invalid or unauthorized, so that every server would reject it. */
+  rejectionStatus: number | undefined
 
   constructor(
     server: Address,
@@ -153,7 +155,7 @@ class WatchConnection {
     socket.on('unexpected-response', async (_, response) => {
       wasRejected = true
       const answer = await text(response).catch(() => '')
-      this.isInvalid = [400, 401, 403].includes(response.statusCode ?? 0)
+      this.rejectionStatus = [400, 401, 403].find((status) => status === response.statusCode)
       this.reason = parseProblemDetail(answer) ?? `the server responded with status ${response.statusCode}`
       socket.terminate()
     })
