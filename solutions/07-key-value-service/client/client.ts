@@ -62,8 +62,8 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined
 }
 
-/** Retry settings. `attemptsMax` is so high that, in practice, the operation's timeout ends the retries first. */
-const RETRY_POLICY = { attemptsMax: 100, baseMs: 20, capMs: 500 }
+/** Retry settings. Only the operation's timeout ends the retries, however long it is. */
+const RETRY_POLICY = { attemptsMax: Number.MAX_SAFE_INTEGER, baseMs: 20, capMs: 500 }
 
 /** An effectively unlimited retry budget: while there is no leader, every call must be retried. */
 const BUDGET = { callsPerRetry: 1, retriesMax: 1_000_000_000 }

@@ -27,6 +27,18 @@ test('a client backs off from a failing node, and uses it again once it recovers
   expect(await Promise.all(reads)).toEqual(reads.map(() => undefined))
 })
 
+test('a call with a long timeout outlasts a long outage', async () => {
+  const clock = new VirtualClock()
+  const ask: SendRequest = async (node) => {
+    if (clock.now() > 58_000) return notFound
+    throw new RpcError('UNAVAILABLE', `${node} refuses connections`, { mayHaveHappened: false })
+  }
+  const client = new KeyValueClient({ clock, random: new Random(1), nodes: ['a'], ask, timeoutMs: 60_000 })
+  const read = client.get(new Uint8Array(1)).catch(() => `gave up after ${clock.now()} ms`)
+  await clock.runUntilIdle()
+  expect(await read).toBeUndefined()
+})
+
 test('stale reads go to any healthy node, and all other reads to the same node', async () => {
   const clock = new VirtualClock()
   const requests: Record<string, number> = {}
