@@ -81,6 +81,31 @@ describe('a watch', () => {
       expect(asked.map((each) => each.replace(':80', ''))).toEqual(requests)
     }))
 
+  test('connects only when its loop starts, and says why the nodes have ended it', () =>
+    withTurns([ended('not allowed'), COMPACTED], async (kv, asked) => {
+      const events = kv.watch('')
+      await setTimeout(100)
+      expect(asked).toEqual([])
+      await expect(events.next()).rejects.toThrow('not allowed')
+      await expect(kv.watch('').next()).rejects.toThrow('compacted')
+    }))
+
+  test('closes its connection when its loop is left', () => {
+    let watchers = new Set<unknown>()
+    const serve = () => {
+      const sockets = new WebSocketServer({ server: createServer((_, response) => response.end('{}')).listen(80) })
+      watchers = sockets.on('connection', (watcher) => watcher.send(JSON.stringify(batch(1)))).clients
+    }
+    return inClient(
+      async () => {
+        expect([await watchUntil(await connect({ nodes: ['a:80'] }), 1), watchers.size]).toEqual([[1], 1])
+        await setTimeout(100)
+        expect(watchers.size).toBe(0)
+      },
+      (sim) => sim.server('a', serve),
+    )
+  })
+
   test('leaves a node that is silent for ten seconds', () =>
     withTurns([[batch(1, 2)]], async (kv, _, sim) => {
       sim.pause('a')
@@ -165,3 +190,29 @@ test('connect needs one node that accepts it, and otherwise says why each has fa
         sim.server(name, () => createServer((_, response) => status && response.writeHead(status).end()).listen(80))
     },
   ))
+
+test('a client starts at the node that accepted it, fails over to another, and closes all connections', () => {
+  const open = new Set<unknown>()
+  const serve = (name: string) =>
+    createServer((_, response) => response.end(name))
+      .on('connection', (socket) => open.add(socket.on('close', () => open.delete(socket))))
+      .listen(80)
+  return inClient(
+    async (sim) => {
+      sim.pause('a')
+      const kv = await connect({ nodes: ['a:80', 'b:80'] })
+      sim.resume('a')
+      expect((await kv.get('x'))?.value).toBe('b')
+      sim.pause('b')
+      const startMs = sim.nowMs
+      expect([(await kv.get('x'))?.value, sim.nowMs - startMs]).toEqual(['a', expect.closeTo(2_230, -2)])
+      sim.resume('b')
+      await kv.close()
+      await setTimeout(100)
+      expect(open.size).toBe(0)
+    },
+    (sim) => {
+      for (const name of 'ab') sim.server(name, () => serve(name))
+    },
+  )
+})

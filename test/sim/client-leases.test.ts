@@ -1,66 +1,17 @@
 /** The lock and saga functions that `quorum/client` exports, on fake timers and a mock of a client. */
-import { performance as realPerformance } from 'node:perf_hooks'
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { sleep } from '#message-passing/clock'
-import { RealClock } from '#message-passing/clock.node'
-import type { BasicClient, SetOptions } from '#production/client/api'
-import { QuorumError } from '#production/client/quorum-error'
-import { throwIfAborted } from '#production/client/translate-error'
+import type { BasicClient } from '#production/client/api'
 import { reliableMsOf } from '#transactions/lease-timing'
 import { distributedLock, fencedValue, withLock } from '#transactions/locks.node'
 import type { StepDefinition } from '#transactions/saga-orchestrator'
 import { forgetSaga, listSagas, saga, sagaStatus } from '#transactions/sagas.node'
-import { outcomeOf, scriptedClient } from '../service/client/scripted-client.ts'
-import { expiringStore } from '../service/transactions/expiring-store.ts'
+import { outcomeOf } from '../service/client/scripted-client.ts'
+import { after, clock, onlyHeadroom, setUp, useFakeTime } from '../service/transactions/mock-client.ts'
 
 const HOUR_MS = 3_600_000
-const clock = new RealClock()
 
-beforeEach(() => {
-  vi.useFakeTimers()
-  vi.spyOn(realPerformance, 'now').mockImplementation(() => performance.now()) // fake timers replace only the global
-})
-
-afterEach(() => {
-  vi.restoreAllMocks()
-  vi.useRealTimers()
-})
-
-/** The mock has no `scan`, and lists one key on each page. `rules.refuse` can reject a `set` with an error's code. */
-function setUp() {
-  const { client, entries, network, keys } = expiringStore(clock)
-  const { kv: real, connection } = scriptedClient()
-  const sets: (SetOptions & { readonly key: string; readonly atMs: number })[] = []
-  const rules = { refuse: (_key: string, _options: SetOptions): QuorumError['code'] | false => false }
-  const kv: BasicClient = Object({
-    ...client,
-    get: (key: string) => client.get(key).then((entry) => entry && { ...entry, key }),
-    async set(key: string, value: string, options: SetOptions = {}) {
-      throwIfAborted(options.signal)
-      sets.push({ ...options, key, atMs: clock.now() })
-      const code = rules.refuse(key, options)
-      if (code) throw new QuorumError(code, 'refused')
-      return client.set(key, value, options)
-    },
-    async list(prefix: string, { from = '' }) {
-      const [key, next] = keys()
-        .filter((each) => each.startsWith(prefix) && each >= from)
-        .sort()
-      return { entries: key === undefined ? [] : [{ ...entries.get(key), key }], next }
-    },
-    keepOpen: real.keepOpen.bind(real),
-    close: () => real.close(),
-  })
-  return { kv, entries, network, keys, sets, rules, connection }
-}
-
-const onlyHeadroom = (_: string, { useHeadroom }: SetOptions) => !useHeadroom && 'QUOTA_EXCEEDED'
-
-/** Advances the time, and returns the call's result if it has one by then. */
-async function after<T>(durationMs: number, call: Promise<T>): Promise<T | 'pending'> {
-  await vi.advanceTimersByTimeAsync(durationMs)
-  return Promise.race([call, Promise.resolve('pending' as const)])
-}
+useFakeTime()
 
 test.each([
   [10_000, 9_800],

@@ -295,6 +295,19 @@ describe('transactions()', () => {
   )
 
   test(
+    'finishes a commit during a close, and keeps its keys apart from ordinary ones',
+    withNode(async (kv) => {
+      await kv.set('seat', 'plain')
+      const txn = await quorum.transactions(kv).begin()
+      txn.set('seat', `was ${await txn.get('seat')}`)
+      await Promise.all([txn.commit(), kv.close()])
+      const other = await connect()
+      expect(await quorum.transactions(other).run((each) => each.get('seat'))).toBe('was undefined')
+      expect((await other.get('seat'))?.value).toBe('plain')
+    }),
+  )
+
+  test(
     'announces slow transactions once for each client and namespace',
     withNode(async (kv) => {
       for (const namespace of 'aab') await quorum.transactions(kv, { namespace }).begin()

@@ -62,6 +62,13 @@ describe('a read', () => {
     expect([await finish(outcomeOf(kv.getMany(keys))), sent.length]).toEqual(['PERMISSION_DENIED false', 32])
   })
 
+  test('of many keys or pages has a timeout for each request', async () => {
+    const pages = [...'abcdef', undefined].map((next) => ({ ...page(1, 'a', next), delayMs: 1_900 }))
+    const { kv, finish } = answering(...pages)
+    expect((await finish(kv.list(''))).entries).toHaveLength(7)
+    expect(await finish(kv.getMany(Array(161).fill('a')))).toHaveLength(161)
+  })
+
   test('of many keys has 32 requests in flight, and keeps the order of the keys', async () => {
     const keys = Array.from({ length: 40 }, (_, index) => `${index}`)
     const { kv, clock, sent, finish } = scriptedClient(({ path }) => ({ delayMs: 100 - Number(path.slice(6)) }))
@@ -236,6 +243,11 @@ describe('a failed call', () => {
     ['a misspelled condition of delete', (kv: Client) => kv.delete('a', Object({ revision: 1 }))],
     ['a misspelled position of a watch', (kv: Client) => kv.watch('', Object({ revision: 1 })).next()],
     ['a negative position of a watch', (kv: Client) => kv.watch('', { after: -1 }).next()],
+    ['a string instead of a list of keys', (kv: Client) => kv.getMany(Object({ keys: 'ab' }).keys)],
+    ['a useHeadroom that is a string', (kv: Client) => kv.set('a', '1', Object({ useHeadroom: 'false' }))],
+    ['a signal instead of the options', (kv: Client) => kv.get('a', Object(AbortSignal.abort()))],
+    ['headers that are a string', (kv: Client) => kv.get('a', Object({ headers: 'traceparent' }))],
+    ['a transaction without steps', (kv: Client) => kv.transaction(Object({}))],
     ['a negative age', (kv: Client) => kv.get('a', { maxAgeMs: -1 })],
     ...[{ ttl: 5 }, { ttlMs: 0 }, { key: '' }, { kind: 'put' }].map((wrong): [string, Calls[string]] => [
       `${JSON.stringify(wrong)} in a step`,

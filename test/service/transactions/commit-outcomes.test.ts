@@ -4,6 +4,7 @@ import { sleep } from '#message-passing/clock'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Client } from '#production/client/api'
 import { QuorumError } from '#production/client/quorum-error'
+import { decodeRecord } from '#transactions/cluster/record-format'
 import { RetryQueue } from '#transactions/cluster/retry-queue'
 import { SnapshotTooOld } from '#transactions/errors'
 import { balancesOf, openAccounts, transfer } from '#transactions/simulated/bank'
@@ -155,6 +156,24 @@ test.each([
     const startMs = cluster.clock.now()
     expect(await cluster.transactions(options).run((each) => each.get('b'), { readOnly: true })).toBe('100')
     expect(cluster.clock.now() - startMs).toSatisfy((ms) => ms >= waitMs && ms < waitMs + 400)
+  }),
+)
+
+test.each([
+  [COMMIT_POINT, [100, 100]],
+  [PHASE_TWO, [70, 130]],
+])('collectGarbage removes the locks of a client that crashed before write %i', (last, balances) =>
+  withAccounts(async (cluster, client) => {
+    const { set } = client
+    let writes = 0
+    await new Promise<void>((crashed) => {
+      client.set = (...args) => (++writes < last ? set(...args) : new Promise(() => crashed()))
+      void cluster.transactions({}, client).run((each) => transfer(each, 'a', 'b', 30))
+    })
+    await cluster.transactions().collectGarbage()
+    for (const key of ['txn:key:a', 'txn:key:b'])
+      expect(decodeRecord(key, cluster.entries.get(key)?.value ?? '')).toMatchObject({ lock: null, decisions: [] })
+    expect(await cluster.transactions().run((each) => balancesOf(each, ['a', 'b']))).toEqual(balances)
   }),
 )
 

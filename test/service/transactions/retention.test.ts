@@ -1,5 +1,5 @@
 /** The options and limits of the client library's transactions, and how long they keep versions and deleted keys. */
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { QuorumError } from '#production/client/quorum-error'
 import { isDead, Tombstones } from '#transactions/cluster/garbage'
@@ -44,6 +44,7 @@ test('keys and values are measured in bytes after JSON escaping, and a repeated 
     for (let other = 1; other < 100; other++) transaction.delete(`${other}`)
     for (const each of ['', value]) transaction.set(key, each)
     expect(await transaction.get(key)).toBe(value)
+    expect(() => transaction.delete('100')).toThrow('at most 100 keys')
   }))
 
 test.each([
@@ -119,6 +120,19 @@ describe('collectGarbage', () => {
       await sleep(cluster.clock, 100)
       expect([await store.collectGarbage(), versionsOf(cluster)]).toEqual([{ removed: 0, pruned: 1 }, 1])
     }))
+
+  test.each([
+    [true, 1],
+    [false, 0],
+  ])('removes deleted keys from a full store, and old versions if it accepts the write: %s', (hasHeadroom, pruned) =>
+    withStore({ retentionMs: 0 }, async (store, cluster) => {
+      await store.run((each) => each.set('a', 'new'))
+      await store.run((each) => each.delete('b'))
+      for (let shard = 0; shard < SHARDS; shard++) cluster.full.add(shard)
+      cluster.hasHeadroom = hasHeadroom
+      expect([await store.collectGarbage(), keysOf(cluster, 'key')]).toEqual([{ removed: 1, pruned }, ['a']])
+    }),
+  )
 
   test('counts more than one batch of deleted keys', () =>
     withStore({}, async (store, cluster) => {
@@ -259,6 +273,30 @@ describe('an announcement', () => {
       for (const each of later) each()
     }))
 
+  test('is made after two seconds', () =>
+    withAnnouncers(async (ada, _, cluster) => {
+      const end = ada.add()
+      await sleep(cluster.clock, 1_900)
+      expect(keysOf(cluster, 'running')).toEqual([])
+      await sleep(cluster.clock, 200)
+      expect(keysOf(cluster, 'running')).toEqual(['ada'])
+      end()
+    }))
+
+  test.each(['collectGarbage', 'a full store', 'a long backlog'])('postpones no removal for %s', (reason) =>
+    withStore({}, async (store, cluster) => {
+      const slow = await cluster.transactions().begin()
+      await store.run((each) => each.delete('a'))
+      await sleep(cluster.clock, 7_000)
+      const crowded = vi.spyOn(Tombstones.prototype, 'isCrowded', 'get').mockReturnValue(reason === 'a long backlog')
+      onTestFinished(() => crowded.mockRestore())
+      if (reason === 'a full store') for (let shard = 0; shard < SHARDS; shard++) cluster.full.add(shard)
+      await outcomeOf(reason === 'collectGarbage' ? store.collectGarbage() : store.run((each) => each.set('b', '')))
+      expect(keysOf(cluster, 'key')).not.toContain('a')
+      await slow.commit()
+    }),
+  )
+
   test('of an abandoned transaction is withdrawn after ten minutes', () =>
     withAnnouncers(async (ada, _, cluster) => {
       ada.add()
@@ -317,3 +355,21 @@ test('a run that has committed succeeds, even if the removal of earlier deleted 
     expect(await outcomeOf(store.run((each) => each.set('b', '1')))).toBe('no error')
     expect(remove.mock.calls.map(([key]) => key)).toEqual(['txn:key:a'])
   }))
+
+test.each(['run', 'begin', 'collectGarbage'] as const)(
+  '%s uses its own signal and headers, or the shared ones',
+  (name) =>
+    withStore({}, async (_, cluster) => {
+      const client = cluster.client()
+      const get = vi.spyOn(client, 'get')
+      const options = { signal: AbortSignal.abort(), headers: { traceparent: 'ada' } }
+      for (const [shared, own] of [
+        [options, {}],
+        [{}, options],
+      ]) {
+        const store = cluster.transactions(shared, client)
+        expect(await outcomeOf(name === 'run' ? store.run(() => {}, own) : store[name](own))).toBe('ABORTED false')
+      }
+      expect(get.mock.calls.map(([, sent]) => sent?.headers)).toEqual([options.headers, options.headers])
+    }),
+)

@@ -5,7 +5,7 @@ import { hasCode } from '#transactions/cluster/namespace'
 import { CommitUnknown, TransactionAborted, WriteConflict } from '#transactions/errors'
 import { serviceStore } from '#transactions/service-store'
 import { type Transaction, Transactions } from '#transactions/transaction'
-import { MemoryCluster } from '../memory-cluster.ts'
+import { MemoryCluster, SHARDS } from '../memory-cluster.ts'
 
 const SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 16) }, (_, index) => index + 1)
 const RETRIES = { lockTimeoutMs: 50, attemptsMax: 3 }
@@ -49,6 +49,30 @@ scenario('transactions that began in an empty store outlive its first commit', a
     await bank.run((each) => each.get('b')),
     new Set([first, second, third].map((each) => each.startTs)).size,
   ]).toEqual(['undefined', 3])
+})
+
+scenario('the first commit shuts out old clients, unless the counter was incremented before it', async (cluster) => {
+  const write = () => cluster.transactions().run((each) => each.set('a', '1'))
+  await write()
+  await expect(oldClient(cluster).begin()).rejects.toThrow('not an integer')
+  cluster.replace()
+  await cluster.client().increment('txn:timestamp')
+  await write()
+  expect(await oldClient(cluster).run((each) => each.get('a'))).toBe('1')
+})
+
+scenario('a full store with the data of old clients accepts a deletion only after the migration', async (cluster) => {
+  await oldClient(cluster).run((each) => each.set('a', '1'))
+  for (let shard = 0; shard < SHARDS; shard++) cluster.full.add(shard)
+  const remove = () => cluster.transactions().run((each) => each.delete('a'))
+  await expect(remove()).rejects.toMatchObject({
+    code: 'QUOTA_EXCEEDED',
+    message: expect.stringMatching('migrate: true'),
+  })
+  cluster.hasHeadroom = true
+  await cluster.transactions({ migrate: true }).collectGarbage()
+  await remove()
+  expect(cluster.entries.has('txn:key:a')).toBe(false)
 })
 
 /** Every commit increments three keys. With an even seed, old and new clients race for an empty store. */
