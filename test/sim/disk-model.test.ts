@@ -98,19 +98,19 @@ test('a sync takes 1 to 5 ms, and any other step up to 0.25 ms', () => {
   const { disk } = setUp()
   const draw = (kind: 'sync' | 'access') => Array.from({ length: 100 }, () => disk.drawLatencyMs(kind))
   const [syncs, others] = [draw('sync'), draw('access')]
-  expect([Math.floor(Math.min(...syncs)), Math.ceil(Math.max(...syncs))]).toEqual([1, 5])
+  expect([Math.floor(4 * Math.min(...syncs)) / 4, Math.ceil(4 * Math.max(...syncs)) / 4]).toEqual([1, 5])
   expect(Math.max(...others)).toBeLessThanOrEqual(0.25)
 })
 
 test('half of the power failures lose everything, and the others may tear a write', () => {
   const { disk, handle, append } = setUp()
-  const kept = Array.from({ length: 200 }, () => {
+  const kept = Array.from({ length: 1_000 }, () => {
     handle.write('log', '')
     for (let write = 0; write < 20; write++) append('ab')
     disk.losePower(false)
     return Buffer.from(handle.read('log')).toString().replaceAll('\0', '')
   })
-  expect(kept.filter((text) => text === '').length / kept.length).toBeCloseTo(0.5, 0.7)
+  expect(kept.filter((text) => text === '').length / kept.length).toBeCloseTo(0.5, 1)
   expect(kept.filter((text) => text.endsWith('a'))).not.toEqual([])
 })
 
@@ -157,6 +157,12 @@ describe('a program', () => {
     handle.failWrites(Infinity)
     for (let round = 0; round < 10; round++) expect(() => call('appendFile', LOG, 'abcd')).toThrow('ENOSPC')
     expect(handle.read('log').length).toBeGreaterThan(0)
+  })
+
+  test('may write up to the last byte of 1 GiB', () => {
+    const { call, handle } = mounted()
+    handle.failWrites(1) // so that the file needs no memory
+    expect(() => call('write', call('open', LOG, 'w'), 'x', 2 ** 30 - 1)).toThrow('ENOSPC')
   })
 
   test('makes nothing durable by a sync of another directory or file', () => {

@@ -1,4 +1,5 @@
 /** The bounds of the random faults, as the seeds plan them for one request and its reply. */
+import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import type { SimulateOptions } from '#sim/api'
 import { type Fault, messageKey } from '#sim/faults/fault'
@@ -170,4 +171,61 @@ test('crashes and pauses hit servers, fakes and stores, and no client', () => {
   const calm = { recording: [], topology: WITH_STORE, originMs: 0, clientsStartMs: 0, clientsEndMs: 0 }
   const finder = new TargetFinder(calm, faultSettingsOf(settingsOf({}), true))
   for (const kind of ['crash', 'pause'] as const) expect(finder.victims(kind).flat()).toEqual(['shop', 'bank', 'db'])
+})
+
+/** A shop that migrates its store, and then takes 20 orders. Each calls the store and the bank. */
+function busyRun(hasProcess: boolean) {
+  const call = (atMs: number, from: string, to: string, type: string, reply: string): Entry[] => [
+    Object({ kind: 'write', atMs, type, flow: { from, to } }),
+    Object({ kind: 'write', atMs, type: `${type}: ${reply}`, flow: { from: to, to: from, requests: { from, to } } }),
+  ]
+  const order = [
+    ...call(20, 'ada', 'shop', 'POST /orders', 'HTTP/1.1 200'),
+    ...call(20, 'shop', 'db', 'HELLO 3', '%'),
+    ...call(20, 'shop', 'db', 'GET seat', '$-1'),
+    ...call(20, 'shop', 'bank', 'POST /charges', 'HTTP/1.1 200'),
+  ]
+  const recording = [
+    call(5, 'shop', 'db', 'SET schema', '+'),
+    ...Array(20).fill(order),
+    call(900, 'shop', 'db', 'DEL job', ':'),
+  ].flat()
+  const topology = { ...WITH_STORE, processes: hasProcess ? ['shop'] : [] }
+  return { recording, topology, originMs: 0, clientsStartMs: 10, clientsEndMs: 100 }
+}
+
+function busyPlans(options: SimulateOptions, hasProcess: boolean, seeds: number) {
+  const planner = new FaultPlanner(busyRun(hasProcess), faultSettingsOf(settingsOf(options), hasProcess))
+  return Array.from({ length: seeds }, (_, index) => planner.plan(index + 1))
+}
+
+// The digests come from the planner of release 0.3.0.
+test.each([
+  ['the first six kinds', false, '6afd60fb6e78a2ff'],
+  ['the full set', true, '96457f7650cdc0f4'],
+])('without harsh, each seed keeps the faults that it had in 0.3.0, with %s', (_, hasProcess, digest) => {
+  const plans = JSON.stringify(busyPlans({}, hasProcess, 400))
+  expect(createHash('sha256').update(plans).digest('hex').slice(0, 16)).toBe(digest)
+})
+
+test('each harsh scenario has its kinds and its targets', () => {
+  const faults = busyPlans({ harsh: true }, true, 600).flat()
+  const messageOf = ({ trigger }: Fault) => ('message' in trigger ? trigger.message : '')
+  const shareOf = (fault: Fault) => ('cut' in fault ? fault.cut?.share : undefined)
+  const unanswered = faults.filter((each) => 'losesReply' in each || shareOf(each) === 0)
+  const atStartUp = faults.filter((each) => messageOf(each).startsWith('at start-up'))
+  expect(kindsOf(faults.filter(shareOf))).toEqual(['lost-reply', 'reset'])
+  expect(kindsOf(atStartUp.filter((each) => !unanswered.includes(each)))).toEqual([
+    'crash',
+    'delay',
+    'deploy',
+    'lost-reply',
+  ])
+  for (const target of ['GET seat', 'HELLO', 'at start-up'])
+    expect(kindsOf(unanswered.filter((each) => messageOf(each).includes(target))), target).toEqual([
+      'crash',
+      'lost-reply',
+    ])
+  const lateStore = { kind: 'crash', trigger: { event: 'servers start', host: 'db' }, afterMs: 0 }
+  expect(faults).toContainEqual(expect.objectContaining(lateStore))
 })

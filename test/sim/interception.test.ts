@@ -1,10 +1,11 @@
 /** Node's clocks and random functions keep their contracts in a simulation, and the network has its documented delay. */
-import { randomBytes, randomFillSync, randomInt, randomUUID } from 'node:crypto'
+import { randomBytes, randomFill, randomFillSync, randomInt, randomUUID } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import dns from 'node:dns'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { inClient } from './support.ts'
 
@@ -20,7 +21,8 @@ test('random values have the ranges and formats of the real ones', () =>
   }))
 
 test('every random function repeats its values in a run with the same seed', async () => {
-  const draw = () => [
+  const draw = async () => [
+    await promisify(randomFill)(Buffer.alloc(8)),
     randomBytes(8),
     randomInt(2 ** 40),
     randomUUID(),

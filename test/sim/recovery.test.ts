@@ -5,15 +5,13 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { type Sim, simulate } from 'quorum/sim'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import type { SimulateOptions } from '#sim/api'
 import { Disk } from '#sim/disk/disk'
 import { type Effect, type Fault, messageKey, type Trigger } from '#sim/faults/fault'
-import { interception } from '#sim/intercept/interception.node'
-import { settingsOf } from '#sim/options'
 import { Engine } from '#sim/postgres/engine.node'
 import { PostgresHost } from '#sim/postgres/host.node'
 import { provisioner } from '#sim/postgres/provisioner.node'
-import { type Experiment, runOnce } from '#sim/run.node'
+import type { Experiment } from '#sim/run.node'
+import { runWith } from './single-run.ts'
 import { application, CALM, failureOf, inClient } from './support.ts'
 
 const entryOf = (source: string) => join(application({ 'main.js': source }), 'main.js')
@@ -60,17 +58,20 @@ describe('the checks wait', () => {
 })
 
 test.each([
-  [29_000, 29_000],
-  [99_000, 30_000],
-])('if a program listens after %i ms, the first clients start after %i ms', async (listenMs, startMs) => {
-  const entry = entryOf(`setTimeout(() => require('net').createServer().listen(80), ${listenMs})`)
-  const startsMs: number[] = []
-  await simulate({ ...CALM, allow: ['warm-up'] }, (sim) => {
-    sim.process('shop', entry)
-    sim.client('ada', () => void startsMs.push(sim.nowMs))
-  })
-  expect(startsMs[0]).toBeCloseTo(startMs, -3.4)
-})
+  [29_000, 29_000, 29_000],
+  [99_000, 30_000, 0],
+])(
+  'if a program listens after %i ms, the first clients start after %i ms, and later ones after %i',
+  async (listenMs, startMs, laterMs) => {
+    const entry = entryOf(`setTimeout(() => require('net').createServer().listen(80), ${listenMs})`)
+    const startsMs: number[] = []
+    await simulate({ ...CALM, allow: ['warm-up'] }, (sim) => {
+      sim.process('shop', entry)
+      sim.client('ada', () => void startsMs.push(sim.nowMs))
+    })
+    expect([startsMs[0], startsMs.at(-1)]).toEqual([startMs + 1, laterMs + 1])
+  },
+)
 
 test('a restart replaces a process that is running or paused', () =>
   simulate(CALM, (sim) => {
@@ -241,18 +242,6 @@ describe('a random fault', () => {
     lengthMs: 1_000,
   })
 
-  function runWith(
-    faults: Fault[],
-    options: SimulateOptions,
-    setup: (sim: Sim) => unknown,
-    onWorld: Experiment['onWorld'] = () => {},
-  ) {
-    const own = { setup, settings: settingsOf({ ...CALM, ...options }), onWorld }
-    return interception.during(setup, (shared) =>
-      runOnce({ ...own, ...shared, notImporting: new Set(), workers: new Set() }, 1, faults, false),
-    )
-  }
-
   /** Sends two orders, 100 ms apart, and hits the second reply. Returns what both ends see after the first. */
   async function seenAfter(effect: Effect, onWorld?: Experiment['onWorld']): Promise<string> {
     const seen: string[] = []
@@ -363,7 +352,7 @@ describe('sim.postgres, on a mock server,', () => {
         disconnect.mockClear()
         sim.partition('ada')
         const countAfter = (waitMs: number) => setTimeout(waitMs).then(() => disconnect.mock.calls.length)
-        expect([await countAfter(10_000), await countAfter(17_000)]).toEqual([0, 1])
+        expect([await countAfter(22_400), await countAfter(300)], 'a probe fails after 12.5 s').toEqual([0, 1])
       },
       (sim) => sim.postgres('db'),
     )

@@ -9,6 +9,7 @@ import { setTimeout } from 'node:timers/promises'
 import { fetchWithRetries, type Sim, simulate } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
 import { faultSettingsOf, settingsOf } from '#sim/options'
+import { passingRun } from './single-run.ts'
 import { CALM, failureOf, inClient } from './support.ts'
 
 /** Declares a server that echoes what it receives. */
@@ -56,6 +57,17 @@ describe('a run', () => {
       })
     })
   })
+
+  test('starts its servers at time zero, once its cluster has a leader, and its clients once they listen', () =>
+    passingRun((sim) => {
+      const db = sim.kv('db')
+      sim.server('shop', async () => {
+        expect([sim.nowMs, db.leader()]).toEqual([0, expect.stringMatching(/^db-/)])
+        await setTimeout(200)
+        await once(net.createServer().listen(80), 'close')
+      })
+      sim.client('ada', () => expect(sim.nowMs).toBeCloseTo(200, -1))
+    }))
 
   test('without clients lasts ten seconds, from the start of 2030', () =>
     simulate(CALM, (sim) => {
@@ -236,13 +248,17 @@ describe('the network', () => {
       }
     }, echo))
 
-  test("leads a cluster's name to a node that is running", () =>
+  test("leads a cluster's name to a random node that is running", () =>
     inClient(
       async (sim) => {
         sim.crash('db-1')
-        await Promise.all(Array.from({ length: 8 }, () => once(net.connect(6379, 'db'), 'connect')))
+        const sockets = Array.from({ length: 12 }, () => net.connect(6379, 'db'))
+        await Promise.all(sockets.map((socket) => once(socket, 'connect')))
+        const running = await Promise.all(['db-2', 'db-3'].map(async (name) => (await lookup(name)).address))
+        expect(new Set(sockets.map(({ remoteAddress }) => remoteAddress))).toEqual(new Set(running))
       },
-      (sim) => expect(sim.kv('db', { nodes: 2 }).nodes).toEqual(['db-1', 'db-2']),
+      (sim) =>
+        expect([sim.kv('db').nodes, sim.kv('one', { nodes: 1 }).nodes]).toEqual([['db-1', 'db-2', 'db-3'], ['one-1']]),
     ))
 
   test('sim.heal ends every partition, and no other fault', () =>
@@ -277,7 +293,7 @@ describe('the network', () => {
         await once(open, 'connect')
         sim.partition(['shop'], ['ada'])
         expect(await Promise.all([ping(open), within(100, ping(net.connect(7, 'bank')))])).toEqual(['ETIMEDOUT', 'x'])
-        expect(sim.nowMs).toBeCloseTo(12_000, -3.5)
+        expect(sim.nowMs).toSatisfy((ms) => ms > 11_000 && ms < 13_000)
       },
       (sim) => [echo(sim), echo(sim, 'bank')],
     ))

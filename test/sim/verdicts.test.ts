@@ -261,6 +261,25 @@ describe('a simulation', () => {
     expect(['delete from orders', 'select a from orders'].map(verdictsOf)).toEqual(['warns,fails', 'warns,warns'])
   })
 
+  test("may allow a write that always fails under harsh, and needs no allowance for a client's probe", () => {
+    expect(
+      verdictOf([{ recording: failingSql('delete from orders') }], { harsh: true, allow: ['unreached-hosts'] }),
+    ).toBe('passes')
+    const probe = exchange(
+      'shop',
+      'db',
+      '*2\r\n$6\r\nCLIENT\r\n$7\r\nSETINFO\r\n',
+      "-ERR unknown subcommand 'SETINFO'\r\n",
+    )
+    expect(verdictOf([{ recording: [...runOf().recording, ...probe] }])).toBe('passes')
+  })
+
+  test('fails if its clients never reach one server, although another one serves them', () => {
+    const attempt = { host: 'ada', address: { host: 'bank', port: 80 }, peer: 'bank', problem: 'ECONNREFUSED' }
+    const runs = [[attempt], [attempt, { ...attempt, problem: undefined }]]
+    expect(runs.map((attempts) => verdictOf([{ attempts }]))).toEqual(['fails', 'passes'])
+  })
+
   test.each([
     ['route', (name: string) => order(404, `/${name}`), order(500, '/seats')],
     ['statement', (name: string) => failingSql(`select a from ${name}`), failingSql('delete from seats')],
@@ -297,6 +316,18 @@ test.each<[string, boolean, Partial<Outcome>]>([
   ['the time of a message', true, { recording: order(200).map((entry) => ({ ...entry, atMs: 11 })) }],
   ['a further message', true, { recording: [...order(200), ...order()] }],
   ['the verdict', true, { violation: { kind: 'invariant', rule: 'rule', seen: '' } }],
+  [
+    'the receiver of a message',
+    true,
+    {
+      recording: exchange(
+        'ada',
+        'bank',
+        'GET /orders HTTP/1.1\r\na: b\r\n\r\n',
+        'HTTP/1.1 200 X\r\ncontent-length: 0\r\n\r\n',
+      ),
+    },
+  ],
   ['a header', false, { recording: order(200, '/orders', 'a: c') }],
   ['console output', false, { recording: [...order(200), { kind: 'log', atMs: 10, host: 'shop', text: 'pid 7' }] }],
 ])('two runs that differ in %s diverge: %s', (_, diverges, fields) => {

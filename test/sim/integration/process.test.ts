@@ -1,4 +1,5 @@
 /** `sim.process`: what a process has to itself, how it ends, and its errors. `fidelity.test.ts` covers the module system. */
+import { type ChildProcess, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { fstatSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -9,6 +10,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { type ProcessOptions, type Setup, simulate } from 'quorum/sim'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { inProcess } from '../single-run.ts'
 import { application, CALM, failureOf, inClient } from '../support.ts'
 
 const get = async (host: string) => (await fetch(`http://${host}`, { headers: { connection: 'close' } })).json()
@@ -211,6 +213,15 @@ describe('a process that ends', () => {
       expect(pid).toBeGreaterThan(0)
       await expect.poll(stateOf, { timeout: 30_000 }).toMatch(/^gone$|\) Z /)
     })
+
+  test('keeps its children if it uses share', async () => {
+    const children: ChildProcess[] = []
+    onTestFinished(() => void children[0]?.kill('SIGKILL'))
+    const start = () =>
+      children.push(spawn(process.execPath, ['-e', 'setTimeout(() => {}, 60_000)'], { stdio: 'ignore' }))
+    await inProcess(start, { share: ['logger'] })
+    expect(children[0]?.killed).toBe(false)
+  })
 
   test('stops its worker threads, async hooks and observers', async () => {
     const main = `const [hooks, { PerformanceObserver }] = [require('async_hooks'), require('perf_hooks')]

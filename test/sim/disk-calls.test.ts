@@ -1,0 +1,81 @@
+/** The functions of `node:fs` on a simulated disk, and what the timeline says about them. */
+import fs from 'node:fs'
+import { join, resolve } from 'node:path'
+import { expect, test } from 'vitest'
+import { onlyOnLinux } from '../harness/windows.ts'
+import { makeRandomCalls } from './random-file-calls.ts'
+import { inProcess } from './single-run.ts'
+import { application } from './support.ts'
+
+const DISK = { disk: '/data' }
+
+test("calls in every style have the results and error codes of Linux's disk", async (context) => {
+  onlyOnLinux(context, 'has these error codes')
+  const callsIn = async (folder: string) => {
+    const lines: string[] = []
+    for (let seed = 0; seed < 8; seed++) lines.push(...(await makeRandomCalls(folder, seed)))
+    return lines
+  }
+  const real = await callsIn(application({}))
+  await inProcess(async () => expect(await callsIn('/data')).toEqual(real), DISK)
+})
+
+test('the functions that are not simulated fail with ENOSYS, and permissions are not enforced', () =>
+  inProcess(async () => {
+    fs.writeFileSync('/data/x', '1', { mode: 0 })
+    fs.appendFileSync('/data/x', '2')
+    expect(fs.readFileSync('/data/x', 'utf8')).toBe('12')
+    for (const call of [
+      async () => fs.symlinkSync('x', '/data/y'),
+      async () => fs.cpSync(import.meta.filename, '/data/y'),
+      async () => fs.openAsBlob('/data/x'),
+      async () => (await fs.promises.open('/data/x')).readableWebStream(),
+      async () => fs.watchFile('/data/x', () => {}),
+      async () => fs.promises.watch('/data'),
+    ])
+      await expect(call(), String(call)).rejects.toMatchObject({ code: 'ENOSYS' })
+  }, DISK))
+
+test('a disk hides the real folder, and leaves a path that only begins like it real', async () => {
+  const disk = join(application({ 'data/real': '' }), 'data')
+  await inProcess(
+    () => {
+      fs.writeFileSync(join(disk, 'list'), JSON.stringify(fs.readdirSync(disk)))
+      fs.copyFileSync(join(disk, 'list'), `${disk}-copy`)
+    },
+    { disk },
+  )
+  expect([fs.readdirSync(disk), fs.readFileSync(`${disk}-copy`, 'utf8')]).toEqual([['real'], '[]'])
+})
+
+test('calls that overlap finish in any order, within 0.25 ms', () =>
+  inProcess(async () => {
+    const [names, finished, startMs] = [[...'abcdefgh'], Array.of<string>(), performance.now()]
+    await Promise.all(names.map((name) => fs.promises.mkdir(`/data/${name}`).then(() => finished.push(name))))
+    expect(finished).not.toEqual(names)
+    expect(performance.now() - startMs).toSatisfy((ms) => ms > 0.15 && ms <= 0.25)
+  }, DISK))
+
+test('fsyncSync passes stalled syncs, and the timeline shows each sync, loss and damage', async () => {
+  const write = () => {
+    fs.writeFileSync('/data/log', 'ab', { flush: true })
+    fs.fsyncSync(fs.openSync('/data', 'r'))
+    fs.appendFileSync('/data/log', 'cde')
+    fs.renameSync('/data/log', '/data/old')
+    setInterval(() => {}, 60_000)
+  }
+  const timeline = await inProcess(write, DISK, (sim) => {
+    sim.disk('a').delaySyncs(Infinity)
+    sim.at(10, () => [sim.disk('a').powerFailure({ loseAll: true }), sim.disk('a').write('/data/log', 'x')])
+  })
+  expect(timeline.slice(1, 7).map((line) => line.replace(resolve('/data'), '/data'))).toMatchInlineSnapshot(`
+    [
+      "a has synced log (2 new bytes)",
+      "a has synced the directory /data",
+      "*** a loses power",
+      "*** the disk of a loses the renaming of log to old",
+      "*** the disk of a loses 3 unsynced bytes of log",
+      "*** the disk of a has its file /data/log written by the test",
+    ]
+  `)
+})
