@@ -63,6 +63,29 @@ test.each([
   expect(parser.parse(`do $$ begin ${body}; end $$`)?.map((each) => createsObject(parser, each))).toEqual([expected])
 })
 
+test.each([
+  ['execute q into a', 'execute  pg_catalog.sim_rewrite((select q)::text)  into a'],
+  ['return query execute f(q) using 1', 'return query execute  pg_catalog.sim_rewrite((select f(q))::text)  using 1'],
+  ['for r in execute q loop end loop', 'for r in execute  pg_catalog.sim_rewrite((select q)::text)  loop end loop'],
+  ['create table t (at time default current_time)', 'create table t (at time default  "current_time"())'],
+  ['set lock_timeout = 5', 'set sim.lock_timeout = 5'],
+])('in a stored function, "%s" becomes "%s", and sets no timeout', (code, expected) => {
+  const define = (body: string) => `create function f() returns void language plpgsql as $$ begin ${body}; end $$`
+  expect(rewrite(parser, define(code))).toMatchObject({ sql: define(expected), timeouts: [] })
+})
+
+test.each(['txid_current', 'pg_current_xact_id', 'pg_stat_user_tables', 'uuid_generate_v1'])(
+  '%s is a likely cause of a run that does not repeat',
+  (name) => expect(rewrite(parser, `select * from ${name}()`).varying).toEqual([name]),
+)
+
+test.each([
+  ['delete from t; delete from u', 1],
+  ["delete from t; execute 'delete from u where true'", 0],
+])('a DO block with "%s" gets %i warnings', (body, count) => {
+  expect(new Routines(parser).observe(`do $$ begin ${body}; end $$`)).toHaveLength(count)
+})
+
 test('a script is not split inside a rule or an atomic body', () => {
   const script = 'create rule r do (a; b);; create function f() begin atomic select case when a then 1 end; end; commit'
   expect(splitStatements(script).map((tokens) => tokens.at(-1)?.value)).toEqual([')', 'end', 'commit'])

@@ -27,6 +27,9 @@ describe('a query', () => {
     'update t set a = 1|',
     'delete from t|',
     'with gone as (delete from t returning a) select a from gone|',
+    'merge into t using u on true when matched then delete|',
+    'insert into t values (1)|; set work_mem = 64; execute q|',
+    'do $$ begin create table t (); end $$',
     'select book(1)|',
     'call book(1)|',
     'do $$ begin null; end $$|',
@@ -46,7 +49,8 @@ describe('a query', () => {
   })
 
   test('that creates an object pauses under harsh', () => {
-    for (const sql of ['create table t ()', 'create index on t (a)']) expect(withPauses(sql, 'all')).toBe(`${sql}|`)
+    for (const sql of ['create table t ()', 'create index on t (a)', 'do $$ begin create table t (); end $$'])
+      expect(withPauses(sql, 'all')).toBe(`${sql}|`)
   })
 
   test('pauses after only its last 20 statements', () => {
@@ -202,7 +206,7 @@ describe('the engine', () => {
       session.output.flatMap((bytes) => (bytes[0] === 'E'.charCodeAt(0) ? noticeFields({ type: 'E', bytes }).C : []))
     /** Plays a notice from one of the server's replaced functions. */
     const request = (text: string) => backend.onFrame({ ...errorFrame('ERROR', REQUEST_CODE, text), type: 'N' })
-    return { engine, session, backend, starts, send, errors, request, warn }
+    return { engine, session, server, backend, starts, send, errors, request, warn }
   }
 
   test.each([
@@ -254,6 +258,15 @@ describe('the engine', () => {
     expect(warn.mock.calls).toEqual([[expect.stringContaining('ALTER SYSTEM')]])
   })
 
+  test('refuses a deadlock that the order of a queue causes', async () => {
+    const { engine, session, server } = await connected()
+    server.admin.query = async (sql) => (sql === 'execute waits' ? [['1', 'tuple', '1']] : [])
+    session.configure('deadlock_timeout', '1s')
+    session.exchange.onSent([frame('Q', 'lock t')])
+    session.wait = { kind: 'lock', sinceMs: 0, isChecked: false }
+    await expect(engine.settle(1_000, 0)).rejects.toThrow('shop used a lock whose queue has to be reordered')
+  })
+
   test('ends the session of a client that has disconnected', async () => {
     const { engine, session } = await connected()
     engine.disconnect(session)
@@ -263,6 +276,7 @@ describe('the engine', () => {
 
   test.each([
     ['sleep 1.5', 1_500],
+    ['pause', 3],
     ['set idle_session_timeout 2 s', 2_000],
   ])('after the request "%s" is due at %i ms', async (text, dueMs) => {
     const { engine, session, request } = await connected()
