@@ -100,6 +100,11 @@ export class World extends Simulation<Segment> {
     return !this.#powerless.has(name)
   }
 
+  /** A host whose process is down stops refusing connections, until it starts again. */
+  cutPower(name: string): void {
+    this.#powerless.add(name)
+  }
+
   isPaused(name: string): boolean {
     return this.#paused.has(name)
   }
@@ -127,7 +132,7 @@ export class World extends Simulation<Segment> {
     super.crash(name)
     this.states.forget(name)
     this.#paused.delete(name)
-    if (death === 'power failure') this.#powerless.add(name)
+    if (death === 'power failure') this.cutPower(name)
     this.tcp.detach(name, death)
     this.#processes.get(name)?.end()
     this.#processes.delete(name)

@@ -37,6 +37,8 @@ export class FaultInjector {
   readonly #world: World
   readonly #graceMs: number
   readonly #ongoing = new Map<string, Lasting & { readonly hit: Hit }>()
+  /** The code of each host's latest exit. */
+  readonly #exitCodes = new Map<string, number>()
 
   constructor(world: World, graceMs: number) {
     this.#world = world
@@ -97,13 +99,16 @@ export class FaultInjector {
     this.#forget(`process ${host}`)
     const start = event('crash', host, isSilent ? `loses power${detail}` : 'crashes')
     this.#begin('crash', host, start, this.#restarting(host))
-    this.#world.crash(host, isSilent ? 'power failure' : 'kill')
+    if (this.#world.isUp(host)) this.#world.crash(host, isSilent ? 'power failure' : 'kill')
   }
 
-  /** Crashes a host if it is running, and lets its disk lose what is not synced. */
+  /** Cuts a host's power, and lets its disk lose what is not synced. Healing doesn't restart a program that had finished. */
   powerFailure(host: string, losesAll = false): void {
-    if (this.#world.isUp(host)) this.#crash(host, true)
-    else this.#record('fault', note(host, `${host} loses power`))
+    const hasFinished =
+      !this.#world.isUp(host) && !this.#ongoing.has(`process ${host}`) && this.#exitCodes.get(host) === 0
+    if (hasFinished) this.#record('fault', note(host, `${host} loses power`))
+    else this.#crash(host, true)
+    this.#world.cutPower(host)
     this.#world.disks.get(host)?.losePower(losesAll)
   }
 
@@ -117,6 +122,7 @@ export class FaultInjector {
 
   /** Ends a process that exits by itself, which is not a fault. What it has written is still delivered. */
   exit(host: string, code: number): void {
+    this.#exitCodes.set(host, code)
     this.#forget(`pause ${host}`)
     this.#record('repair', event('crash', host, `exits with code ${code}`))
     this.#world.crash(host, 'exit')

@@ -16,6 +16,9 @@ export function supervise(host: HostProcess, world: World, injector: FaultInject
     const output = log?.kind === 'log' ? `, after the output "${log.text.trim().split('\n')[0]}"` : ''
     world.uncaught.push({ host: name, text: `exit code ${code}${output}` })
   }
+  const restart = () => {
+    if (!world.isUp(name) && world.isPowered(name)) injector.restart(name)
+  }
   host.onExit = (code) => {
     if (code !== 0 && isCalm()) {
       const advice = 'Its output is in the timeline. Does it lack a variable in env, or a host that it connects to?'
@@ -23,7 +26,7 @@ export function supervise(host: HostProcess, world: World, injector: FaultInject
     }
     if (code !== 0 && !world.uncaught.slice(firstError).some((error) => error.host === name)) recordExit(code)
     injector.exit(name, code)
-    if (code !== 0) world.at(world.nowMs + RESTART_DELAY_MS, () => world.isUp(name) || injector.restart(name))
+    if (code !== 0) world.at(world.nowMs + RESTART_DELAY_MS, restart)
   }
   host.onError = (error) => {
     if (!restartOnError || isCalm()) return failRun(error)
