@@ -6,6 +6,8 @@ import { requireInteger, show } from '#sim/options'
 const TIMER_MS_MAX = 2 ** 31 - 1
 const BODY_LENGTH_MAX = 240
 const WITHOUT_BODY: readonly number[] = [204, 205, 304]
+/** An unknown host, or an invalid request that `fetch` reports as a network error. The last two causes have no code. */
+const PERMANENT_CAUSE = /^(?:ENOTFOUND|UND_ERR_INVALID_ARG|UND_ERR_NOT_SUPPORTED|unknown scheme|bad port)$/
 
 /**
  * Like `fetch`, but repeats the request after a network error, a timeout or a 5xx status. Resolves with the first other response,
@@ -33,7 +35,7 @@ export async function fetchWithRetries(url: string | URL, options: RetryInit = {
     } catch (error) {
       signal?.throwIfAborted()
       const { cause = error } = Object(error)
-      if (Object(cause).code === 'ENOTFOUND') throw error
+      if (PERMANENT_CAUSE.test(Object(cause).code ?? errorMessage(cause))) throw error
       problem = errorMessage(cause)
     }
     const elapsedMs = Math.round(performance.now() - startMs)
