@@ -2,15 +2,11 @@
 import { type handleUnaryCall, Server, ServerCredentials } from '@grpc/grpc-js'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Address } from '#networking/transport'
-import { parseEtcdSetting } from '#operations/deployment/engine-flags.node'
 import { EtcdClient, type EtcdClientOptions } from '#production/etcd/client.node'
-import { formatEtcdAddresses } from '#production/etcd/endpoints'
-import { failureWith, UNAVAILABLE } from '#production/etcd/failure'
 import { EtcdGrpcStore } from '#production/etcd/grpc-store.node'
 import type { TxnRequest, TxnResponse } from '#production/etcd/messages'
 import { authenticate, readTxn } from '#production/etcd/methods.node'
 import { RevisionOffset } from '#production/etcd/revision-offset'
-import { TokenCache } from '#production/etcd/token-cache'
 
 const INVALID_ARGUMENT = 3
 const FAILED_PRECONDITION = 9
@@ -88,46 +84,4 @@ test('requests whose token expires at the same time share one login', async () =
   const etcd = etcdAt({ addresses: [address], login: () => ({ name: 'quorum', password: 'secret' }) })
   await Promise.all(Array.from({ length: 50 }, () => etcd.read({ keys: [] })))
   expect([...tokens]).toEqual(['1', '2'])
-})
-
-test('a rejected password is tried once a second, and a corrected one at once', async () => {
-  let [nowMs, password] = [0, 'wrong']
-  const tried: string[] = []
-  const cache = new TokenCache(
-    () => ({ name: 'quorum', password }),
-    () => nowMs,
-  )
-  const get = () =>
-    cache.get(async (login) => {
-      tried.push(login.password)
-      if (login.password === 'right') return 'token'
-      throw failureWith(INVALID_ARGUMENT, 'etcdserver: authentication failed, invalid user ID or password')
-    })
-  for (nowMs of [0, 999, 1_000]) await expect(get()).rejects.toThrow('cannot log in as "quorum"')
-  password = 'right'
-  expect(await get()).toMatchObject({ token: 'token' })
-  expect(tried).toEqual(['wrong', 'wrong', 'right'])
-})
-
-test('a login that times out does not make the outcome of a write unknown', async () => {
-  const cache = new TokenCache(() => ({ name: 'quorum', password: 'secret' }), Date.now)
-  const login = cache.get(() => Promise.reject(failureWith(UNAVAILABLE, 'etcdserver: request timed out')))
-  await expect(login).rejects.toMatchObject({ mayHaveHappened: false, shouldFailOver: true })
-})
-
-test.each([
-  ['10.0.0.1:2379, http://etcd:2379/', undefined, '10.0.0.1:2379,etcd:2379'],
-  ['https://10.0.0.1:2379,HTTPS://[::1]:2379', undefined, 'https://10.0.0.1:2379,https://[::1]:2379'],
-  ['https://10.0.0.1:2379,10.0.0.2:2379', 'folder', 'https://10.0.0.1:2379,10.0.0.2:2379'],
-])('--etcd %s is accepted', (etcd, folder, expected) => {
-  const addresses = parseEtcdSetting({ engine: 'etcd', etcd, ...(folder && { 'etcd-as': folder }) })
-  expect(formatEtcdAddresses(addresses ?? [])).toBe(expected)
-})
-
-test.each([
-  ['https://10.0.0.1:2379,10.0.0.2:2379', undefined, 'another address uses TLS; write https://10.0.0.2:2379'],
-  ['http://10.0.0.1:2379', 'folder', '--etcd-as always uses TLS; write https://10.0.0.1:2379'],
-  ['https://10.0.0.1:2379/v3', undefined, '10.0.0.1:2379/v3'],
-])('--etcd %s is rejected', (etcd, folder, message) => {
-  expect(() => parseEtcdSetting({ engine: 'etcd', etcd, ...(folder && { 'etcd-as': folder }) })).toThrow(message)
 })

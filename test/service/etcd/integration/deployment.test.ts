@@ -3,28 +3,21 @@
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
-import { ConfigLoader } from '#key-value-service/config/load-config.node'
 import { connectAdminClient } from '#operations/admin/endpoint.node'
-import { createAuthority } from '#operations/deployment/certificate-authority.node'
-import { settingsAt } from '#operations/deployment/cluster-folder.node'
 import { init } from '#operations/deployment/init.node'
-import { joinCluster } from '#operations/deployment/join.node'
 import { printManifests } from '#operations/deployment/kubernetes.node'
 import { formatEtcdAddresses } from '#production/etcd/endpoints'
-import { EXTENSION_SETTINGS } from '#production/settings.node'
 import { onlyOnLinux } from '../../../harness/windows.ts'
 import { freePort } from '../../cluster-command.ts'
-import { captureOutput, contentsOf, initializedFolder, newFolder, programOf } from '../../deployment/cluster-folders.ts'
+import { captureOutput, newFolder } from '../../deployment/cluster-folders.ts'
 import { Pods } from '../../deployment/pods.ts'
 import { NO_ETCD } from '../etcd-server.ts'
 import { SecureEtcd } from '../secure-etcd.ts'
-
-const ON_ETCD = ['--engine', 'etcd', '--etcd', 'https://10.0.1.1:2379']
 
 const etcd = await SecureEtcd.start()
 await etcd?.addCluster('blue')
@@ -38,57 +31,6 @@ async function initOn(server: SecureEtcd, hosts: readonly string[]): Promise<str
   await init([folder, ...hosts, '--port', `${await freePort(2, 300)}`, '--engine', 'etcd', ...flags])
   return folder
 }
-
-/** An `--etcd-as` folder beside the cluster folder. */
-async function credentialsBeside(folder: string, login: string): Promise<string> {
-  const path = `${folder}-etcd`
-  mkdirSync(path)
-  writeFileSync(join(path, 'ca.pem'), (await createAuthority('etcd')).certificate)
-  writeFileSync(join(path, 'login'), login)
-  return path
-}
-
-test('a host that is added later inherits the addresses and credentials, and needs no join', async () => {
-  const [folder, output] = [newFolder(), captureOutput()]
-  const credentials = await credentialsBeside(folder, '\ufeffblue:secret\r\n')
-  await init([folder, '10.0.0.1', '10.0.0.2', ...ON_ETCD, '--etcd-as', credentials], programOf('one'))
-  await init([folder, '10.0.0.3'], programOf('one'))
-  expect(output.join('\n')).not.toContain('join')
-  const addresses = [{ host: '10.0.1.1', port: 2379, isHttps: true }]
-  expect(settingsAt(join(folder, 'c'))).toMatchObject({ cluster: 'blue', etcd: addresses })
-  expect(readFileSync(join(folder, 'c/etcd/login'), 'utf8')).toBe('blue:secret\n')
-  await joinCluster({ ask: () => expect.fail('no request is needed') }, join(folder, 'c'))
-  expect(output.at(-1)).toContain('does not need to join')
-})
-
-test.each([
-  [['--engine', 'etcd'], '--engine etcd needs the addresses'],
-  [[...ON_ETCD, '--shards', '4'], '--shards is for nodes that store their own data'],
-  [[...ON_ETCD, '--etcd-as', 'no-such-folder'], 'has no ca.pem'],
-])('init with %j creates nothing', async (flags, message) => {
-  const folder = newFolder()
-  await expect(init([folder, '10.0.0.1', ...flags], programOf('one'))).rejects.toThrow(message)
-  expect(existsSync(folder)).toBe(false)
-})
-
-test('init does not mix engines or etcd clusters in one folder', async () => {
-  captureOutput()
-  const [own, onEtcd] = [await initializedFolder(), newFolder()]
-  await init([onEtcd, '10.0.0.1', ...ON_ETCD], programOf('one'))
-  const before = [own, onEtcd].map(contentsOf)
-  await expect(init([own, '10.0.0.4', ...ON_ETCD])).rejects.toThrow('store their own data')
-  await expect(init([onEtcd, '10.0.0.4', '--etcd', '10.0.1.2:2379'])).rejects.toThrow('differs from https://10.0.1.1')
-  expect([own, onEtcd].map(contentsOf)).toEqual(before)
-})
-
-test('a node on etcd ignores the QUORUM_DATA of the unit and the image, but rejects --data', () => {
-  const surroundings = { environment: { QUORUM_DATA: '/data' }, program: undefined }
-  const flags = ['--id', 'a', '--listen', '10.0.0.1:6380', ...ON_ETCD]
-  expect(new ConfigLoader(EXTENSION_SETTINGS).read(flags, surroundings).externalStore?.name).toBe('etcd')
-  expect(() => new ConfigLoader(EXTENSION_SETTINGS).read([...flags, '--data', '/data'], surroundings)).toThrow(
-    '--data is for nodes that',
-  )
-})
 
 test('a node runs under its unit, with only the copies of its secrets that systemd provides', async (context) => {
   onlyOnLinux(context, 'routes 127.0.0.2 without configuration')

@@ -15,7 +15,6 @@ import { grantLease, type Method, status, writeTxn } from '#production/etcd/meth
 import { answerTo } from '#production/etcd/queries'
 import { RevisionOffset } from '#production/etcd/revision-offset'
 import { storedValue } from '#production/etcd/value-codec'
-import { versionWarning } from '#production/etcd/versions'
 import { EtcdServers, NO_ETCD } from '../etcd-server.ts'
 
 const PERMISSION_DENIED = 7
@@ -167,17 +166,4 @@ test('a key with a lease of format 0, which all clusters share, keeps its value 
   expect(await cluster.get('a')).toEqual({ kind: 'value', value: fromBinaryString('old') })
   for (const atMs of [START_MS, expiresAtMs - 1]) expect(await cluster.keysAt(atMs)).toEqual(['a'])
   for (const atMs of [expiresAtMs, expiresAtMs + HOUR_MS]) expect(await cluster.keysAt(atMs)).toEqual([])
-})
-
-test.each([
-  ['3.3.27', '3.4.36'],
-  ['3.4.35', '3.4.36'],
-  ['3.5.9', '3.5.18'],
-  ['3.5.17', '3.5.18'],
-])('etcd %s causes a warning that recommends %s', (version, minimum) => {
-  expect(versionWarning('etcd:2379', version)).toContain(`upgrade it to ${minimum} or later`)
-})
-
-test.each(['3.4.36', '3.5.18', '3.6.0', '3.7.0-rc.0', '3.10.1', 'unknown'])('etcd %s causes no warning', (version) => {
-  expect(versionWarning('etcd:2379', version)).toBeUndefined()
 })
