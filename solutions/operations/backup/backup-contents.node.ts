@@ -88,6 +88,8 @@ export interface BackupSummary {
   hasMarker: boolean
   /** The entry with the longest key and value. */
   largest?: BackupEntry
+  /** The entry with the highest `transactionBytesOf`. */
+  largestInTransaction?: BackupEntry
   firstTyped?: BackupChange
 }
 
@@ -108,6 +110,9 @@ export async function summarize(parts: AsyncIterable<BackupPart>): Promise<Backu
       summary.usedBytes += usageOf(entry) + expiryBytes
       summary.expiryBytes += expiryBytes
       if (summary.largest === undefined || usageOf(entry) > usageOf(summary.largest)) summary.largest = entry
+      summary.largestInTransaction ??= entry
+      if (transactionBytesOf(entry) > transactionBytesOf(summary.largestInTransaction))
+        summary.largestInTransaction = entry
     }
   }
   return summary
@@ -116,4 +121,12 @@ export async function summarize(parts: AsyncIterable<BackupPart>): Promise<Backu
 /** Returns what a plain key counts against a quota, without its TTL. */
 export function usageOf({ key, value }: BackupEntry): number {
   return KEY_OVERHEAD_BYTES + key.length + value.length
+}
+
+/** An upper bound on what the session of a restore adds to an etcd transaction that writes one key. */
+const SESSION_BYTES_MAX = 256
+
+/** Returns an upper bound on the etcd transaction that restores a plain key, which it both compares and writes. */
+export function transactionBytesOf({ key, value }: BackupEntry): number {
+  return 2 * key.length + value.length + SESSION_BYTES_MAX
 }

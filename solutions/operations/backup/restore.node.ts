@@ -16,6 +16,7 @@ import {
   partsOf,
   RESTORE_MARKER,
   summarize,
+  transactionBytesOf,
   usageOf,
 } from '#operations/backup/backup-contents.node'
 import { findProgress } from '#operations/backup/restore-progress.node'
@@ -106,7 +107,7 @@ async function requireMarker(cluster: ClusterRequests, hash: string, { transacti
 
 /** Throws a `UsageError` for an entry that the cluster cannot store. */
 function requireFitting(
-  { firstTyped, largest }: BackupSummary,
+  { firstTyped, largestInTransaction: largest }: BackupSummary,
   { bytes }: { readonly bytes: number },
   path: string,
 ): void {
@@ -114,9 +115,9 @@ function requireFitting(
     throw new UsageError(
       `${path} has ${showKey(firstTyped.key)}, a ${firstTyped.type}, but this cluster supports only plain values`,
     )
-  if (largest === undefined || largest.key.length + largest.value.length <= bytes) return
+  if (largest === undefined || transactionBytesOf(largest) <= bytes) return
   throw new UsageError(
-    `${path} has ${showKey(largest.key)} with ${largest.value.length} bytes, but this cluster's limit is ${bytes}`,
+    `${path} has ${showKey(largest.key)} with ${largest.value.length} bytes, but this cluster's limit is ${bytes} for a transaction, and this key needs up to ${transactionBytesOf(largest)}`,
   )
 }
 

@@ -183,7 +183,7 @@ test.each([
 
 test('a restore of more keys than fit in a transaction has a marker, and writes every key with its TTL', async () => {
   await saveBackupOf(...Array.from('abcde', (key) => `SET ${key} ${key} EX 200`))
-  const [node, status] = [new StreamingNode(), { transactionMax: { keys: 3, bytes: 100 }, quotaBytes: 1_000 }]
+  const [node, status] = [new StreamingNode(), { transactionMax: { keys: 3, bytes: 1_000 }, quotaBytes: 1_000 }]
   await expect(restore(node, status, async (count) => count < 3)).rejects.toThrow()
   expect(await ask(node, 'DBSIZE'), 'two keys and the marker').toBe(':3')
   await restore(node, status)
