@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { Store } from '#key-value-service/store'
 import { encodeBackup } from '#key-value-service/store/backup'
 import { snapshotChunks } from '#key-value-service/store/snapshot'
+import { sleep } from '#message-passing/clock'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import { ClusterRequests } from '#operations/admin/cluster-requests.node'
@@ -144,4 +145,24 @@ test('after a download has broken off, the next one waits for the node to restar
   await new Promise(setImmediate)
   await clock.advance(100)
   expect(await downloading).toEqual(backup)
+})
+
+test('a backup to a device prints its summary to standard error, because standard output may carry the backup', async (context) => {
+  notOnWindows(context, 'has no /dev/null')
+  await backUp(nodes, '/dev/null')
+  expect(console.log).not.toHaveBeenCalled()
+  expect(console.error).toHaveBeenCalledWith('saved 0 keys at revision 0 to /dev/null')
+})
+
+test.each([
+  [12_999, 2],
+  [13_000, 1],
+])('a backup that finds no leader after %i ms asks %i times in all', async (afterMs, count) => {
+  const clock = new VirtualClock()
+  const ask = vi.fn(nodes.ask).mockImplementationOnce(async () => {
+    await sleep(clock, afterMs)
+    throw new AdminRequestError('no leader', 503)
+  })
+  await Promise.allSettled([downloadBackup(new ClusterRequests({ ask }, clock), '', buffer), clock.advance(14_000)])
+  expect(ask).toHaveBeenCalledTimes(count)
 })

@@ -185,3 +185,10 @@ test.each([
   const number = session.kind === 'number' ? Number(session.number) : 0
   expect(await ask({ kind: 'openSession' })).toEqual({ kind: 'number', number: number + 1 })
 })
+
+test('a restored cluster counts from the time in ms multiplied by 1,000, or from far above a later backup', async () => {
+  const startMs = TODAY_MS + world.nowMs
+  expect((await restore(3)) / 1_000).toSatisfy((atMs: number) => startMs <= atMs && atMs <= TODAY_MS + world.nowMs)
+  await ask({ kind: 'delete', keys: [price] })
+  expect(await restore(2e15)).toBeGreaterThan(2e15 + 1e9)
+})

@@ -72,8 +72,9 @@ test('a write that runs out of space is not acknowledged, and a restart recovers
 
 test('a node starts only if the largest record fits on the disk, and deletes its probe file', async () => {
   const { disks, folders } = await opened()
+  folders.room = 8 * 2 ** 20
   await requireDiskSpace(folders)
-  folders.room = 8_000_000
+  folders.room = 8 * 2 ** 20 - 1
   await expect(requireDiskSpace(folders)).rejects.toSatisfy(isDiskFull)
   expect(disks.names).toEqual(['log'])
 })

@@ -225,6 +225,7 @@ test('system errors are translated into readable messages', () => {
 describe('a cluster.json that was saved in an editor is read', () => {
   const written = (text: string) => Buffer.from(text.replaceAll('\n', '\r\n'), 'utf16le')
   test.each<[how: string, saved: (text: string) => Uint8Array]>([
+    ['with an unknown field', (text) => Buffer.from(text.replace('{', '{ "note": ["rack 7"],'))],
     ['with CRLF', (text) => Buffer.from(text.replaceAll('\n', '\r\n'))],
     ['with a BOM', (text) => Buffer.from(`\ufeff${text}`)],
     ['as UTF-16', (text) => written(`\ufeff${text}`)],
@@ -344,4 +345,15 @@ test('the directory that remove-node creates for a lost node is private', async 
   notOnWindows(context, 'has no file modes')
   await retireDirectory(path)
   expect([path, join(path, 'removed')].map((each) => statSync(each).mode & 0o777)).toEqual([0o700, 0o600])
+})
+
+test('a removed member stays rejected as removed after its log is deleted, and no other node gets its directory', async () => {
+  const first = await openDataDirectory(path, defaults)
+  await first.storageIdentity.write(new Map([['a', first.storageIdentity.directory]]))
+  await first.markRemoved()
+  await first.close()
+  await rm(first.logPath, { recursive: true })
+  expect(await readFile(join(path, 'removed'), 'utf8')).toBe('')
+  expect(await refused()).toMatch(/^REMOVED/)
+  expect(await refused({ ...defaults, id: 'e' })).toMatch(/^OTHER_NODE/)
 })

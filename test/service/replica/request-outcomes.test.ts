@@ -78,3 +78,15 @@ test('a node with too many requests in flight rejects updates, queries and reads
   await cluster.pass(20)
   expect(kinds).toEqual(times(3, 'not done'))
 })
+
+test('during a backup’s pause, a read of a TTL waits, and a read of a value does not', async () => {
+  const cluster = await ConfiguredCluster.start([])
+  await cluster.update(set('n', '1', { expiresAfterMs: 60_000 }))
+  const paused = cluster.leader.writePause.begin() ?? expect.fail('no leader')
+  const served: string[] = []
+  for (const kind of ['timeToLive', 'get'] as const) cluster.leader.read({ kind, key }, () => served.push(kind))
+  await cluster.pass(100)
+  expect([served, paused.resume()]).toEqual([['get'], true])
+  await cluster.pass(100)
+  expect(served).toEqual(['get', 'timeToLive'])
+})

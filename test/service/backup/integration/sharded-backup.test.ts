@@ -1,5 +1,6 @@
 /** Backups of a simulated cluster with shards. */
-import { expect, test } from 'vitest'
+
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { decodeBody, type HttpResponse } from '#key-value-service/http/message'
 import type { LogOperation } from '#key-value-service/operation'
 import { captureAt } from '#key-value-service/replica/capture-at'
@@ -12,6 +13,8 @@ import { toBinaryString } from '#key-value-service/store/binary-string'
 import { OPEN_BACKUPS_MAX } from '#key-value-service/store/open-backups'
 import { restore } from '#key-value-service/store/snapshot'
 import { Random } from '#message-passing/random'
+import { RpcServer } from '#networking/rpc/server'
+import { BackupService, localSource } from '#streams-and-shards/sharding/backup-source'
 import { fromText } from '../../../07-key-value-service/store-bytes.ts'
 import { NODES, ObservedShards } from '../../shards/observed-shards.ts'
 
@@ -150,7 +153,8 @@ test('if the coordinator dies during the pause, writes resume in time and its sn
   await cluster.pass(10_000)
   const requests = Array.from({ length: OPEN_BACKUPS_MAX }, () => request(cluster, leader))
   const responses = await finish(cluster, Promise.all(requests))
-  expect(decodeBody((await finish(cluster, request(cluster, leader))).body)).toContain('too many backups')
+  const { status, body } = await finish(cluster, request(cluster, leader))
+  expect([status, decodeBody(body)]).toEqual([503, expect.stringContaining('too many backups')])
   for (const response of responses) expect(await download(cluster, response)).toEqual(['2', '', ''])
 }, 60_000)
 
@@ -179,3 +183,36 @@ test('no replica captures the position of a deposed leader, even if that leader 
   simulation.network.repair()
   expect(await finish(cluster, Promise.all(captures))).toEqual(NODES.map(() => 'its leader has changed'))
 }, 60_000)
+
+test.each([
+  ['0.3.0', ['pauseLog'], 3, 'true'],
+  ['0.2.0', ['pauseLog', 'pause', 'leader', 'resume', 'chunks'], 1, 'false'],
+])(
+  'if the other nodes run %s, a backup has all shards, and says whether it is consistent',
+  async (_, missing: string[], copies, consistent) => {
+    const { listen } = RpcServer
+    const older = vi.spyOn(RpcServer, 'listen').mockImplementation((served, ...rest) => {
+      const known = Object.entries(served).filter(([name]) => !missing.includes(name))
+      return listen(served === BackupService ? Object.fromEntries(known) : served, ...rest)
+    })
+    onTestFinished(() => older.mockRestore())
+    const cluster = await ObservedShards.start({ shards: 3, copies })
+    for (const id of NODES)
+      for (const key of KEYS) void update(cluster, id, { kind: 'set', key: fromText(key), value: fromText('7') })
+    await cluster.pass(100)
+    const response = await finish(cluster, request(cluster, 'a'))
+    expect([response.headers.consistent, await download(cluster, response)]).toEqual([consistent, ['7', '7', '7']])
+  },
+)
+
+test('a backup has the highest revision of any shard, and a pause ends as soon as its coordinator gives up', async () => {
+  const cluster = await ObservedShards.start({ shards: 2 })
+  const revision = async () => Number((await finish(cluster, request(cluster, 'a'))).headers.revision)
+  const before = await revision()
+  const { leader } = cluster.roles
+  const coordinator = new AbortController()
+  await localSource(() => cluster.replicaOn(leader)).pauseLog(0, coordinator.signal)
+  coordinator.abort()
+  expect(await cluster.update(leader, WRITE, 100)).toMatchObject({ kind: 'number' })
+  expect(await revision()).toBe(before + 1)
+})
