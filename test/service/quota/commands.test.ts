@@ -1,7 +1,7 @@
 /** What Redis commands cost, and which of them a full store accepts. */
 import { expect, test } from 'vitest'
-import type { Update } from '#key-value-service/operation'
-import type { OutcomeCallback } from '#key-value-service/service'
+import type { Query, Update } from '#key-value-service/operation'
+import type { Outcome, OutcomeCallback } from '#key-value-service/service'
 import { Store } from '#key-value-service/store'
 import { exceedsQuota, refuseOverQuota } from '#key-value-service/store/quota'
 import { configure } from '#key-value-service/store/settings'
@@ -19,9 +19,11 @@ function start() {
   const [store, service] = [new Store(valueTypes), new HeldService()]
   store.apply(1, { kind: 'allow', version: 11 })
   store.apply(1, { kind: 'countRevisions' })
-  service.query = (query, settle) => settle(store.query(query))
+  const hold = (operation: Update | Query, settle: OutcomeCallback, outcome: Outcome) =>
+    void service.held.push({ operation, headers: undefined, settle: () => settle(outcome) })
+  service.query = (query, settle) => hold(query, settle, store.query(query))
   service.update = (update: Update, settle: OutcomeCallback) =>
-    settle(exceedsQuota(store, update) ? refuseOverQuota(store, 1, update) : store.apply(1, update))
+    hold(update, settle, exceedsQuota(store, update) ? refuseOverQuota(store, 1, update) : store.apply(1, update))
   return { store, client: new RespClient({}, service, { commands }) }
 }
 
@@ -43,7 +45,7 @@ test.each([
   ...['SET a 20', 'SET a 2 XX', 'MSET a 1 b 100', 'GETDEL a', 'EXPIRE a 5', 'DEL s'],
   ...['XACK s g 1', 'XDEL s 1', 'XTRIM s MAXLEN 0', 'XREADGROUP GROUP g ada STREAMS s >'],
   ...['XREADGROUP GROUP g ada STREAMS s 0', 'XCLAIM s g ada 0 1', 'XAUTOCLAIM s g ada 0 0'],
-  ...['XGROUP DELCONSUMER s g ada', 'XGROUP DESTROY s g'],
+  ...['RENAME a c', 'SETRANGE a 0 x', 'XGROUP DELCONSUMER s g ada', 'XGROUP DESTROY s g'],
 ])('a full store accepts %s', async (line) => {
   expect(await askFullStore(line)).toMatch(/^[+:$*]/)
 })

@@ -231,7 +231,7 @@ test('APPEND can produce 4 MiB, and no more', async () => {
   expect(replies).toMatch(/\|:4194304\|-ERR [^|]*\|:4194304$/)
 })
 
-test('INCRBYFLOAT accepts 4,932 digits, and no more', async () => {
+test('INCRBYFLOAT accepts 4,932 characters, and no more', async () => {
   const lines = [4_930, 4_931].map((zeros) => `INCRBYFLOAT a ${'0'.repeat(zeros)}12`)
   expect(await ask(new RespClient(), ...lines)).toBe('$2|12|-ERR value is not a valid float')
 })

@@ -228,6 +228,15 @@ describe('a cursor', () => {
     expect([continued, idle, younger].map((cursor) => cursors.find(cursor))).toEqual([b, undefined, a])
   })
 
+  test('is forgotten once the keys of all scans exceed 16 MiB', () => {
+    const cursors = new Cursors()
+    const oldest = cursors.add(a)
+    cursors.add(new Uint8Array(16 * 2 ** 20 - 1))
+    expect(cursors.find(oldest)).toEqual(a)
+    cursors.add(b)
+    expect(cursors.find(oldest)).toBeUndefined()
+  })
+
   test('of another node is not mistaken for a scan of this node', () => {
     const [here, there] = [new Cursors(), new Cursors()]
     here.add(a)

@@ -28,7 +28,7 @@ test('each shard has its own directory, quota and watches, and one can be full w
   await nodes.redis('SETRANGE a 524288 x')
   expect(await nodes.http('a PUT /keys/%7Ba%7D', 'x')).toMatchObject([507, { type: '/problems/out-of-memory' }])
   expect(await nodes.redis('HSET b f 1 g 2')).toBe(':2')
-  await nodes.redis('XADD {b} 5-1 f v')
+  for (const line of ['XADD {b} 5-1 f v', 'XDEL {b} 5-1']) await nodes.redis(line)
   expect([await nodes.http('a GET /keys/b'), await nodes.http('a GET /keys/%7Bb%7D')]).toEqual([
     [200, '2'],
     [200, '5-1'],
