@@ -13,6 +13,7 @@ import { usedBytesOf } from '#key-value-service/store/usage'
 import { configurationOf } from '#raft/core/configuration'
 import { fromText } from '../../07-key-value-service/store-bytes.ts'
 import { formatResult, guard, remove, set, transaction } from '../../07-key-value-service/store-fixture.ts'
+import { ConfiguredCluster } from '../configured-cluster.ts'
 import { change, fieldNames, hdel, hset, query, valueTypes } from '../hashes/hash-node.ts'
 
 const MIB = 2 ** 20
@@ -112,6 +113,22 @@ describe('the work of a transaction', () => {
       ['number', false],
       ['number', false],
     ])
+  })
+
+  test('counts the elements of a large hash only toward the bytes', () => {
+    const budget = budgetWith()
+    budget.queryWork = 99_990
+    budget.chargeQuery(
+      storeWith(0, hset(fieldNames(300))).query(query({ kind: 'all', withNames: true, withValues: true })),
+    )
+    expect([budget.allowsQuery(), budget.allowsQuery(0, 64 * MIB - 1_000)]).toEqual([true, false])
+  })
+
+  test('can name exactly 50,000 keys', async () => {
+    const cluster = await ConfiguredCluster.start([])
+    await cluster.update(set('k', '1'))
+    const keys = Array.from({ length: 50_000 }, () => key)
+    expect(await cluster.update({ kind: 'delete', keys })).toEqual({ kind: 'number', number: 1 })
   })
 
   test.each<[string, number, StepAnswer]>([

@@ -120,6 +120,9 @@ test('a consumer’s idle time advances while there are no writes', async () => 
   await say('XADD a 1 f v')
   await say('XGROUP CREATE a g 0')
   expect(await say('XREADGROUP GROUP g ada STREAMS a >')).toContain('1-0')
+  const { commitIndex } = node.status
+  for (const line of ['XREAD STREAMS a 0', 'XRANGE a - +']) expect(await say(line)).toContain('1-0')
+  expect(node.status.commitIndex, 'reads of entries cost no log entry').toBe(commitIndex)
   await pass(10_000)
   expect(await say('XPENDING a g IDLE 9000 - + 10')).toContain('ada')
   await pass(10_000)

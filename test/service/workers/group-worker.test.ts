@@ -115,7 +115,7 @@ test.each([
 
 describe('a node with --worker', () => {
   /** Starts the extension with a module that has these fields, and sends each event on to the partition 9. */
-  async function startNode(store: LeasedStore, fields = '') {
+  async function startNode(store: LeasedStore, fields = '', others = {}) {
     const folder = temporaryFolder('worker')
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const file = join(folder, 'billing.mjs')
@@ -125,7 +125,7 @@ describe('a node with --worker', () => {
       `export const worker = { group: 'billing', log: 'orders', partitions: 1, ${decide}, ${fields} }`,
     )
     const lines: string[] = []
-    const node = { clock: store.clock, options: { id: 'a' }, log: (line: string) => lines.push(line) }
+    const node = { clock: store.clock, others, options: { id: 'a' }, log: (line: string) => lines.push(line) }
     const service = {
       update: (transaction: Transaction, settle: OutcomeCallback) => store.transact(transaction).then(settle),
       read: (query: Query, settle: OutcomeCallback) => store.query(query).then(settle),
@@ -181,6 +181,13 @@ describe('a node with --worker', () => {
     await store.clock.advance(3_000)
     expect(lines[0]).toBe('a (billing) handles orders{3}, orders{2}, orders{5}, orders{4}')
     expect(await store.query({ kind: 'get', key: fromText('billing{2}:eve') })).toMatchObject({ value: fromText('30') })
+  })
+
+  test('sends its operations to the node that has their shard', async () => {
+    const [store, request] = [new LeasedStore(), vi.fn(() => new Promise(() => {}))]
+    store.transact = async () => Object({ kind: 'not done', reason: 'b has it', elsewhere: 'b' })
+    await startNode(store, '', { request })
+    expect(request).toHaveBeenCalledWith('b', expect.objectContaining({ method: 'POST' }))
   })
 
   test('stops after 400 ms if the store does not respond', async () => {
