@@ -1,5 +1,8 @@
 /** The node's main program: each setting reaches its part of the node, and each end has its exit code. */
+
+import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { beforeEach, expect, test, vi } from 'vitest'
 import { formatAddress } from '#networking/transport'
@@ -172,6 +175,15 @@ test('a leader that is removed through another node exits with 3, and its direct
   expect(readdirSync(join(nodes.folder, 'a'))).toContain('removed')
   expect(await nodes.http('b GET /keys/tea')).toEqual([200, '3'])
   expect(nodes.stdout.join()).toMatch(/member\.add.*member\.remove/)
+})
+
+test('a node that joined later listens at its address in --members, not at the one in its log', async () => {
+  await startTwo()
+  nodes.signals.emit('SIGTERM')
+  await exitCode()
+  await nodes.close()
+  await nodes.start('b', `--members=a=${peerAddress('b')},b=${peerAddress('a')}`, '--founders=a')
+  await expect(once(connect(nodes.member('a').forPeers), 'connect')).resolves.toEqual([])
 })
 
 test('a leader hands over before it stops, and exits with 3 if it comes back with an empty directory', async () => {

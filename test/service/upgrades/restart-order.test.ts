@@ -88,6 +88,14 @@ test.each<[string, Scenario, RegExp]>([
   expect(await restart(scenario)).toMatchObject({ stopped: '', text: expect.stringMatching(text) })
 })
 
+test('a rolling restart says why a node does not respond', async () => {
+  const nodes = new ScriptedNodes(() => {
+    throw new TypeError('fetch failed', { cause: new Error('certificate has expired') })
+  }, 1_000)
+  const [text] = await nodes.finish(restartAll(nodes.client, '', {}, nodes.clock))
+  expect(text).toMatch(/^no response from a \(certificate has expired\)/)
+})
+
 test('a rolling restart names the members that it has no address for', async () => {
   expect(await restart({ voters: 'abcd', release: 'new', upgraded: 'ab' })).toMatchObject({ stopped: 'c', text: 'ok' })
   expect(console.log).toHaveBeenLastCalledWith(
