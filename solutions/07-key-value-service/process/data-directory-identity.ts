@@ -18,7 +18,6 @@
  * were still 1, an older release would mistake such a directory for an empty one.
  */
 
-import { DEFAULT_COPIES } from '#key-value-service/config/node-config'
 import { asUtf8 } from '#key-value-service/config/text-encoding'
 import type { DirectoryId } from '#key-value-service/peers/storage-identity'
 import { DirectoryRefused } from '#key-value-service/process/data-directory-errors'
@@ -120,12 +119,12 @@ export function requireSame(found: Identity, wanted: Identity, path: string): vo
 
 /** Throws `DirectoryRefused` if `wanted` specifies a number of shards or replicas that differs from `found`. */
 export function requireSameDivision(found: ShardingConfig, wanted: ShardingConfig, path: string): void {
-  const { shards = 1, copies = DEFAULT_COPIES } = found // defaults are not recorded
+  const { shards = 1, copies } = found
   const remedy = 'to change the number, restore a backup into a new cluster'
   if (wanted.shards !== undefined && wanted.shards !== shards) {
     throw new DirectoryRefused('OTHER_SHARDS', path, `has ${formatShardCount(shards)}, not ${wanted.shards}: ${remedy}`)
   }
-  if (shards > 1 && wanted.copies !== undefined && wanted.copies !== copies) {
+  if (wanted.copies !== undefined && copies !== undefined && wanted.copies !== copies) {
     throw new DirectoryRefused(
       'OTHER_SHARDS',
       path,

@@ -140,16 +140,21 @@ test('the shard map has no quota, and a node without the map is not ready', asyn
   expect(await backend?.probe?.()).toEqual([{ reason: 'this server has no shard map yet' }])
 })
 
-test('a cluster that was created without --copies keeps the default replication factor', async () => {
+test.for([undefined, 3])('--copies is fixed only if it was set when the cluster was created: %s', async (copies) => {
   const directory = temporaryFolder('shards')
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const identity = { cluster: 'main', id: 'a', members: ['a'] }
-  const created = await openDataDirectory(directory, { ...identity, shards: 8 })
+  const created = await openDataDirectory(directory, { ...identity, shards: 8, copies })
   await created.storageIdentity.write(new Map([['a', created.storageIdentity.directory]]))
   writeFileSync(join(created.logPath, '0000000000000001.wal'), 'x')
   await created.close()
-  const reopen = async (division: object) => (await openDataDirectory(directory, { ...identity, ...division })).close()
-  await expect(reopen({ copies: 1 })).rejects.toThrow('has 3 replicas per shard, not 1')
+  const reopen = async (division: object) => {
+    const opened = await openDataDirectory(directory, { ...identity, ...division })
+    await opened.close()
+    return opened.identity.copies
+  }
   await expect(reopen({ shards: 4 })).rejects.toThrow('has 8 shards, not 4')
-  await reopen({ copies: 3 })
+  if (copies === undefined) expect(await reopen({ copies: 5 })).toBe(5)
+  else await expect(reopen({ copies: 5 })).rejects.toThrow('has 3 replicas per shard, not 5')
+  expect(await reopen({})).toBe(copies)
 })
