@@ -12,6 +12,7 @@ import { errorMessage } from '#message-passing/error-message'
 import type { Random } from '#message-passing/random'
 import { transactionOf } from '#production/etcd/build-txn'
 import type { Etcd, Read, Transaction } from '#production/etcd/etcd'
+import { userKeyOf } from '#production/etcd/key-layout'
 import { etcdKeysToRead, needsOf, rangesOf, rangesOfQuery, readSetFrom, sessionsOf } from '#production/etcd/plan-reads'
 import { answerTo, readKeysAndRanges } from '#production/etcd/queries'
 import { type Committed, keysOf } from '#production/etcd/read-set'
@@ -30,6 +31,12 @@ export interface Limits {
  * 1 MiB value still fits.
  */
 export const LIMITS: Limits = { operationsMax: 128, bytesMax: 1_500_000 }
+
+/**
+ * This much of a transaction's session records doesn't count towards `bytesMax`. A restore writes in a session, and must
+ * be able to write the largest value that a client wrote without one.
+ */
+const SESSION_ALLOWANCE_BYTES = 256
 
 /** How many times an update is planned before it fails with `not done`. */
 const ATTEMPTS_MAX = 50
@@ -213,7 +220,10 @@ export class Gateway {
       ...puts.flatMap(({ key, value }) => [key, value]),
       ...deletes,
     ]
-    const bytes = parts.reduce((sum, { length }) => sum + length, 0)
+    const sessionBytes = puts
+      .filter(({ key }) => userKeyOf(key) === undefined)
+      .reduce((sum, { key, value }) => sum + 2 * key.length + value.length, 0)
+    const bytes = parts.reduce((sum, { length }) => sum + length, 0) - Math.min(sessionBytes, SESSION_ALLOWANCE_BYTES)
     return bytes > bytesMax ? `the transaction needs ${bytes} bytes, but etcd allows ${bytesMax}; ${advice}` : undefined
   }
 }

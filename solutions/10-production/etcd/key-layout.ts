@@ -7,6 +7,9 @@ import { fromBinaryString } from '#key-value-service/store/binary-string'
 
 const KEYS = fromBinaryString('k/')
 
+/** What the layout adds to the length of a client's key. */
+export const KEY_PREFIX_BYTES: number = KEYS.length
+
 /** The key that stores the ID of the most recently opened session. */
 export const LAST_SESSION: Uint8Array = fromBinaryString('last session')
 

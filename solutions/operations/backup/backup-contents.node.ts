@@ -1,4 +1,5 @@
 /** Decodes and verifies a backup piece by piece, so that memory doesn't grow with its size. */
+
 import { UsageError } from '#key-value-service/address'
 import type { Revision } from '#key-value-service/operation'
 import { BackupRefused, readBackupChunks } from '#key-value-service/store/backup'
@@ -7,6 +8,7 @@ import { chunkDecoder } from '#key-value-service/store/snapshot'
 import { EXPIRY_OVERHEAD_BYTES, KEY_OVERHEAD_BYTES, TYPED_VALUE_OVERHEAD_BYTES } from '#key-value-service/store/usage'
 import { errorMessage } from '#message-passing/error-message'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
+import { KEY_PREFIX_BYTES } from '#production/etcd/key-layout'
 
 /** The marker key, which exists only while a restore is incomplete. */
 export const RESTORE_MARKER = 'quorum:restore'
@@ -123,10 +125,7 @@ export function usageOf({ key, value }: BackupEntry): number {
   return KEY_OVERHEAD_BYTES + key.length + value.length
 }
 
-/** An upper bound on what the session of a restore adds to an etcd transaction that writes one key. */
-const SESSION_BYTES_MAX = 256
-
-/** Returns an upper bound on the etcd transaction that restores a plain key, which it both compares and writes. */
+/** Returns the size of the etcd transaction that restores a plain key, which it both compares and writes. */
 export function transactionBytesOf({ key, value }: BackupEntry): number {
-  return 2 * key.length + value.length + SESSION_BYTES_MAX
+  return 2 * (key.length + KEY_PREFIX_BYTES) + value.length
 }

@@ -117,7 +117,7 @@ function requireFitting(
     )
   if (largest === undefined || transactionBytesOf(largest) <= bytes) return
   throw new UsageError(
-    `${path} has ${showKey(largest.key)} with ${largest.value.length} bytes, but this cluster's limit is ${bytes} for a transaction, and this key needs up to ${transactionBytesOf(largest)}`,
+    `${path} has ${showKey(largest.key)} with ${largest.value.length} bytes, but this cluster's limit is ${bytes} for a transaction, and this key needs ${transactionBytesOf(largest)}`,
   )
 }
 

@@ -67,9 +67,9 @@ test.each([
 })
 
 test.each([
-  [1, 1_499_743, false],
+  [1, 1_499_995, false],
   [8_000, 1_490_000, false],
-  [1, 1_499_742, true],
+  [1, 1_499_994, true],
 ])('a key of %i bytes with a value of %i is restored completely or not at all', async (keyBytes, valueBytes, fits) => {
   captureOutput()
   const etcd = new FakeEtcd()
@@ -84,4 +84,19 @@ test.each([
   if (fits) await restoring
   else await expect(restoring).rejects.toThrow("but this cluster's limit is")
   expect(etcd.revision > 1).toBe(fits)
+})
+
+test('the largest value that a client can build in etcd is restored into etcd', async () => {
+  captureOutput()
+  const node = await new FakeEtcd().startNode()
+  const key = fromText('k')
+  const append = (bytes: number) => node.update({ kind: 'append', key, value: new Uint8Array(bytes) })
+  await append(1_000_000)
+  await append(499_994)
+  expect(await append(1)).toMatchObject({ kind: 'not done' })
+  const file = newFolder()
+  writeFileSync(file, new Uint8Array(await (await node.http.ask('/backup')).arrayBuffer()))
+  await node.update({ kind: 'delete', key })
+  await restoreFromFile(node.http, file)
+  expect(await node.read({ kind: 'get', key })).toHaveProperty('value.length', 1_499_994)
 })
