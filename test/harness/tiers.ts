@@ -39,18 +39,21 @@ const QUICK: Readonly<Record<string, readonly string[]>> = {
   'service/backup/integration/': ['restore', 'sharded-backup', 'stream-backup'],
   'service/client/integration/': ['resilience', 'tracing'],
   'service/configuration/integration/': ['setting-spec'],
+  'service/etcd/integration/': ['tls'],
   'service/hashes/integration/': ['with-other-features'],
   'service/http/integration/': ['listener'],
   'service/limits/integration/': ['client-memory'],
+  'service/load-generator/integration/': ['load-caller'],
   'service/membership/integration/': ['remove-node'],
   'service/peers/integration/': ['peer-client'],
   'service/redis/integration/': ['ioredis', 'rename-with-features'],
   'service/replica/integration/': ['cluster-time'],
   'service/shards/integration/': ['cluster-topology'],
-  'service/transactions/integration/': ['cluster-transactions'],
+  'service/transactions/integration/': ['cluster-transactions', 'migration'],
   'service/upgrades/integration/': ['health-probe'],
   'service/watch/integration/': ['watch-socket'],
   'sim/integration/': ['faults', 'limits', 'node-apis', 'process', 'report', 'vacuous'],
+  'sim/postgres/integration/': ['init-relay'],
 }
 
 const QUICK_FILES = Object.entries(QUICK).flatMap(([folder, names]) =>

@@ -96,7 +96,7 @@ test('the largest value that a client can build in etcd is restored into etcd', 
   expect(await append(1)).toMatchObject({ kind: 'not done' })
   const file = newFolder()
   writeFileSync(file, new Uint8Array(await (await node.http.ask('/backup')).arrayBuffer()))
-  await node.update({ kind: 'delete', key })
+  await node.update({ kind: 'delete', keys: [key] })
   await restoreFromFile(node.http, file)
   expect(await node.read({ kind: 'get', key })).toHaveProperty('value.length', 1_499_994)
 })
