@@ -61,7 +61,9 @@ test.each([
 
 test('SPOP and the random numbers of Lua repeat in each run of a seed', async () => {
   const dialogue = "sadd s a b c d e f g h i j k l|lua return {redis.call('spop', 's', 6), math.random(1e6)}"
-  expect((await play(dialogue)).reply).toBe((await play(dialogue)).reply)
+  const { reply } = await play(dialogue)
+  expect(reply).toMatch(/^\W*(?:[a-l]\W+){6}\d+\W*$/)
+  expect((await play(dialogue)).reply).toBe(reply)
 })
 
 test('a timeline names a script by its first comment or words, and lists its writes without their shared prefix', async () => {

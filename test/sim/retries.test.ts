@@ -22,7 +22,7 @@ test.each<[RetryInit, string]>([
   return asClient(() => expect(fetchWithRetries('http://shop', options)).rejects.toThrow(message))
 })
 
-test('retries may go on forever, and both the request and the response keep their headers and body', () => {
+test('retries may continue forever, and both the request and the response keep their headers and body', () => {
   mockFetch(
     ({ body, headers = {} }) => new Response(body, { headers, status: performance.now() < 400_000 ? 599 : 499 }),
   )

@@ -1,5 +1,6 @@
 /** The JSON output of `backup`, `restore`, `renew` and `watch`, and the progress of the first two. */
 import { createServer } from 'node:http'
+import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { WebSocketServer } from 'ws'
@@ -38,6 +39,7 @@ test('a slow backup and a slow restore show their progress, and report their res
     if (ms < 1_000) queueMicrotask(wake) // pauses end at once, and timeouts never
     return () => {}
   })
+  vi.spyOn(Socket.prototype, 'connect').mockImplementation(() => expect.fail('the command opened a real connection'))
   vi.stubGlobal('fetch', async (url: string, { method = 'GET', headers, body = '' }: RequestInit) => {
     const { pathname, search } = new URL(url)
     if (pathname === '/backup')

@@ -1,3 +1,4 @@
+/** The command table of `kv`: help, versions, usage errors and common flags. No command contacts a cluster here. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test, vi } from 'vitest'

@@ -17,6 +17,7 @@ import { etcdBackend, type etcdContribution } from '#production/etcd/extension.n
 import type { KeyValue, RangeRequest, TxnRequest, WatchRequest } from '#production/etcd/messages'
 import type { Login } from '#production/etcd/token-cache'
 import { inProcessNode } from '../backup/in-process-node.ts'
+import { useFixedSeeds } from '../fixed-seeds.ts'
 
 /** The wall-clock time at which a `FakeEtcd` starts. */
 export const START_MS = 1_800_000_000_000
@@ -72,6 +73,7 @@ export class FakeEtcd {
     replace('makeBidiStreamRequest', (_port, _path, _encode, _decode, metadata: Metadata) => this.#watch(metadata))
     vi.spyOn(Date, 'now').mockImplementation(() => START_MS + this.clock.now())
     vi.spyOn(timers, 'setTimeout').mockImplementation((ms = 0) => sleep(this.clock, ms))
+    useFixedSeeds()
     syncBuiltinESMExports()
     onTestFinished(() => {
       vi.restoreAllMocks()

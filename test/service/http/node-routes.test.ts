@@ -87,7 +87,7 @@ test('a node accepts 10,000 watches, and only as WebSockets', async () => {
   const open = () => once(new WebSocket(`ws://${formatAddress(address)}/watch`), 'open')
   await open()
   const { clients } = upgrade.mock.contexts[0] as WebSocketServer // the receiver of the call
-  while (clients.size < 9_999) clients.add({ terminate() {} } as WebSocket) // stands in for a connection
+  while (clients.size < 9_999) clients.add({ terminate() {} } as WebSocket) // a fake connection
   await open()
   await expect(open()).rejects.toThrow('503')
   expect((await ask('GET /watch')).status).toBe(426)
@@ -98,7 +98,8 @@ test('a watcher that stops answering pings is disconnected without a message', a
   const { address } = await serveNode()
   const [ping] = interval.mock.lastCall ?? expect.fail('the node sends no pings')
   const socket = new WebSocket(`ws://${formatAddress(address)}/watch`, { autoPong: false })
-  await once(socket, 'open')
+  const onMessage = vi.fn()
+  await once(socket.on('message', onMessage), 'open')
   ping()
   await once(socket, 'ping')
   socket.pong()
@@ -108,6 +109,7 @@ test('a watcher that stops answering pings is disconnected without a message', a
   await once(socket, 'ping')
   ping()
   expect((await once(socket, 'close'))[0], 'the code of an abnormal closure').toBe(1_006)
+  expect(onMessage).not.toHaveBeenCalled()
 })
 
 test('a node that stops gives its watchers the reason', async () => {

@@ -21,6 +21,7 @@ import { observability } from '#observability/extension.node'
 import { auth } from '#production/auth/extension.node'
 import { tls } from '#production/tls/extension.node'
 import { DISK_SYNC } from '#raft/disk/fsync.node'
+import { useFixedSeeds } from '../fixed-seeds.ts'
 import { type HeldService, PromptService } from '../redis/redis-client.ts'
 
 export const ANY_PORT = { host: '127.0.0.1', port: 0 }
@@ -78,6 +79,7 @@ function clientOf(address: Address, defaults: RequestOptions = {}) {
 /** Starts node a of the cluster blue on loopback ports. It runs on a virtual clock. */
 export async function serveNode({ flags, environment, status, contribution = {}, ...given }: NodeOptions = {}) {
   isolateProcess(environment)
+  useFixedSeeds()
   const clock = new VirtualClock()
   const values = { ...REQUIRED, ...flags }
   const options = { ...parseNodeConfig(values), shards: given.shards, listen: ANY_PORT, http: ANY_PORT }
@@ -95,7 +97,8 @@ export async function serveNode({ flags, environment, status, contribution = {},
     vi.spyOn(HttpListener.prototype, 'listen'),
     vi.spyOn(transports.clients, 'listen'),
   ]
-  vi.spyOn(servers.others, 'drain').mockResolvedValue() // it lingers in real time
+  // The real method waits in real time. A spy would be restored too early in a test with two nodes.
+  servers.others.drain = async () => {}
   await servers.listenForProbes()
   const address: Address = await listenForHttp.mock.results.at(-1)?.value
   const listener = listenForHttp.mock.contexts.at(-1)

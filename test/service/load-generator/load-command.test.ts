@@ -7,10 +7,12 @@ import { AdminClient, AdminRequestError } from '#operations/admin/admin-client.n
 import { load } from '#operations/load/command.node'
 import { VirtualUser } from '#operations/load/virtual-user.node'
 import { captureOutput } from '../deployment/cluster-folders.ts'
+import { useFixedSeeds } from '../fixed-seeds.ts'
 
 async function run(args: readonly string[], isClusterDead = false) {
   const [clock, output] = [new VirtualClock(), captureOutput()]
   onTestFinished(() => void vi.restoreAllMocks())
+  useFixedSeeds()
   vi.spyOn(RealClock.prototype, 'now').mockImplementation(() => clock.now())
   vi.spyOn(RealClock.prototype, 'schedule').mockImplementation((delayMs, wake) => clock.schedule(delayMs, wake))
   vi.spyOn(AdminClient.prototype, 'ask').mockResolvedValue(new Response())

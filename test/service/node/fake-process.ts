@@ -11,6 +11,7 @@ import { expect, onTestFinished, vi } from 'vitest'
 import { RealClock } from '#message-passing/clock.node'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { useFixedSeeds } from '../fixed-seeds.ts'
 
 /** A program that was to be started. */
 export interface FakeChild {
@@ -34,7 +35,7 @@ const handle = await fs.promises.open(import.meta.filename)
 const fileHandles: typeof handle = Object.getPrototypeOf(handle)
 await handle.close()
 
-/** Replaces the output, signals, exit, clock and children of this process until the end of the test. */
+/** Replaces the output, signals, exit, clock, seeds and children of this process until the end of the test. */
 export class FakeProcess {
   readonly clock = new VirtualClock()
   readonly folder = temporaryFolder('process')
@@ -60,7 +61,7 @@ export class FakeProcess {
     vi.spyOn(process, 'exit').mockImplementation((code) => {
       this.exitCodes.push(code)
       this.events.emit('change')
-      return undefined as never // the test's process goes on
+      return undefined as never // the test's process continues
     })
     vi.spyOn(RealClock.prototype, 'now').mockImplementation(() => this.clock.now())
     vi.spyOn(RealClock.prototype, 'schedule').mockImplementation((ms, wake) =>
@@ -72,6 +73,7 @@ export class FakeProcess {
     for (const method of ['sync', 'datasync'] as const) vi.spyOn(fileHandles, method).mockResolvedValue()
     vi.spyOn(fs, 'fdatasyncSync').mockReturnValue()
     this.#fakeChildren()
+    useFixedSeeds()
     syncBuiltinESMExports()
     onTestFinished(() => {
       this.releaseLocks()

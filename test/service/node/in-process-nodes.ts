@@ -32,6 +32,7 @@ export class InProcessNodes extends FakeProcess {
     super()
     this.#port = port
     this.#echo = echo
+    vi.spyOn(process.report, 'getReport').mockReturnValue({}) // hides this machine's limit on open files
     // A node never undoes these three.
     vi.spyOn(v8, 'setFlagsFromString').mockReturnValue()
     vi.spyOn(channels, 'subscribe').mockReturnValue()
@@ -79,7 +80,7 @@ export class InProcessNodes extends FakeProcess {
     })
   }
 
-  /** Advances the clock until the condition is true. It stands still while the disk or the network is busy. */
+  /** Advances the clock until the condition is true. The clock pauses while the disk or the network is busy. */
   async runUntil(isReached: () => boolean): Promise<void> {
     const deadlineMs = this.clock.now() + WAIT_MS_MAX
     for (await this.#settle(); !isReached(); await this.#settle()) {

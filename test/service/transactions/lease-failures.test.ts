@@ -81,7 +81,7 @@ test('acquire waits for waitMs, and rejects a wrong duration or name', async () 
 test.each([
   ['cannot renew', 9_800],
   ['has lost its key in a flush', 3_267],
-])('a holder that %s is told to stop after %i ms', async (problem, stopMs) => {
+])('the signal of a holder that %s is aborted after %i ms', async (problem, stopMs) => {
   const [{ kv, entries, network }, startMs] = [setUp(), clock.now()]
   let workedMs = 0
   const holding = withLock(kv, 'job', {}, async ({ signal }) => {

@@ -1,4 +1,4 @@
-/** Stands in for the private PostgreSQL server, and records what the simulator sends it. */
+/** Replaces the private PostgreSQL server, and records what the simulator sends it. */
 import type { Turn } from '#sim/postgres/catalog'
 import { loadLibpgQuery } from '#sim/postgres/libpg-query.node'
 import { Parser } from '#sim/postgres/parser'

@@ -36,7 +36,7 @@ async function secureServer(signer = authority, host = '127.0.0.1'): Promise<Ser
   return createSecureServer({ cert, key, ca: authority.certificate, requestCert: true })
 }
 
-/** Starts the server, and returns a function that opens a new connection and resolves with `connected` or the error. */
+/** Starts the server, and returns a function that opens a new connection and resolves with `no error` or the error. */
 async function clientOf(server: Server, etcdAs: string | undefined, scheme = ''): Promise<() => Promise<string>> {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
@@ -46,13 +46,13 @@ async function clientOf(server: Server, etcdAs: string | undefined, scheme = '')
     const connection = new EtcdConnection({ host: '127.0.0.1', port }, encryption)
     return connection
       .connect(Infinity)
-      .then(() => 'connected', String)
+      .then(() => 'no error', String)
       .finally(() => connection.close())
   }
 }
 
 test.each<[string, string, () => ReturnType<typeof clientOf>]>([
-  ['no TLS on either side', 'connected', () => clientOf(createServer(), undefined, 'http://')],
+  ['no TLS on either side', 'no error', () => clientOf(createServer(), undefined, 'http://')],
   ['a server without TLS', 'TLS handshake failed', () => clientOf(createServer(), folder)],
   ['a node without TLS', 'if etcd uses TLS', async () => clientOf(await secureServer(), undefined)],
   [
@@ -75,7 +75,7 @@ test('each connection rereads ca.pem, which may hold two CAs, and ignores it whi
   expect(await connect()).toContain('certificate verification failed')
   for (const text of [authority.certificate + other.certificate, 'invalid']) {
     writeFileSync(join(folder, 'ca.pem'), text)
-    expect(await connect()).toBe('connected')
+    expect(await connect()).toBe('no error')
   }
 })
 
@@ -87,7 +87,7 @@ test('each connection rereads the client certificate, and says what is wrong wit
     [authority, -3, 'user.pem expired'],
     [authority, 1, 'user.pem is not valid until'],
     [other, -1, 'trusts the CA of the client certificate user.pem'],
-    [authority, -1, 'connected'],
+    [authority, -1, 'no error'],
   ] as const) {
     const signed = await sign(signer, USER, { fromMs: Date.now() + startDay * DAY_MS, days: 2 })
     await saveSigned(folder, 'user', signed, [authority.certificate])
