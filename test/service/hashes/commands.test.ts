@@ -1,5 +1,6 @@
 /** The hash commands, as a transcript. `integration/against-redis.test.ts` compares far more cases with Redis. */
 import { expect, test } from 'vitest'
+import { memoryOf } from '#key-value-service/limits/reply-backpressure'
 import { Store } from '#key-value-service/store'
 import { fromBinaryString } from '#key-value-service/store/binary-string'
 import { restore, snapshotChunks } from '#key-value-service/store/snapshot'
@@ -142,4 +143,10 @@ test('a large hash is listed in insertion order, as it was when the command ran'
   const replies = await client.ask('MULTI\r\nHKEYS h\r\nHVALS h\r\nHGETALL h\r\nHDEL h f7\r\nEXEC\r\n')
   const [values, pairs] = [names.map(() => 'v'), names.flatMap((each) => [each, 'v'])]
   expect(replies.match(/^[*fv]\d*/gm)).toEqual(['*4', '*300', ...names, '*300', ...values, '*600', ...pairs])
+})
+
+test('the fields of a large hash count toward the memory for clients before its reply is built', () => {
+  const store = new Store(valueTypes)
+  store.apply(1, hset(['a'], 'x'.repeat(50_000)))
+  expect(memoryOf(store.query(query({ kind: 'all', withNames: true, withValues: true })))).toBeGreaterThan(50_000)
 })

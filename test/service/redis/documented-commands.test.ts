@@ -118,6 +118,15 @@ const transcripts: readonly (readonly [promise: string, commands: string, lastRe
     '-EXECABORT Transaction discarded because of previous errors.|:1',
   ],
   ['CONFIG GET reports that every write is synced', 'CONFIG GET appendfsync', '$6|always'],
+  ['a negative halfway increment rounds to even', 'SET a 1|INCRBYFLOAT a -15e-18', '0.99999999999999998'],
+  ['any other increment is added exactly', 'SET a 4e-18|INCRBYFLOAT a 4e-18', '0.00000000000000001'],
+  ['SET GET returns the value if its condition fails', 'SET a 1|SET a 2 NX GET|GET a', '$1|1|$1|1'],
+  ['SET GET leaves a hash alone', 'HSET h f v|SET h x GET EX 5|TTL h|HLEN h', `${WRONGTYPE}|:-1|:1`],
+  ['SETRANGE keeps the rest of the value, and the TTL', 'SET a xyz EX 5|SETRANGE a 1 -|GET a|TTL a', 'x-z|:5'],
+  ['RENAME cannot read the target of another in MULTI', 'MSET a 1 b 2|MULTI|RENAME a b|RENAME b c|EXEC|DBSIZE', ':2'],
+  ['DISCARD drops the watched keys', 'WATCH a|SET a 1|MULTI|DISCARD|MULTI|PING|EXEC', '*1|+PONG'],
+  ['an empty client name removes the name', 'CLIENT SETNAME me|CLIENT SETNAME ""|CLIENT GETNAME', '$-1'],
+  ['HSCAN rejects a cursor that is no number', 'HSCAN h x', '-ERR invalid cursor'],
 ]
 
 test.each(transcripts)('%s', async (_, commands, lastReplies) => {
@@ -275,4 +284,26 @@ test.each([
   for (let round = 0; round < rounds; round++) client.service.settleAll()
   client.service.held.shift()?.settle(PERHAPS_DONE)
   expect(await ask(client, 'EXISTS a', 'EXISTS b')).toBe('-NOTDONE no answer|:1|:0')
+})
+
+test.each([
+  ...['SCAN 0 COUNT 0', 'SCAN 0 COUNT x', 'SCAN 0 SORT a', 'HSCAN h 0 TYPE hash', 'GETRANGE a 0 x', 'SETRANGE a x y'],
+  ...['EXPIRE a 5 GT LT', 'GETEX a EX 5 PERSIST', 'SET a 2 IFNE 3', 'SET a 2 EX 5 KEEPTTL'],
+])('%s is an error, and changes nothing', async (line) => {
+  const replies = await ask(new HashNode().client(), 'SET a 1', 'HSET h f v', line, 'GET a', 'TTL a')
+  expect(replies).toMatch(/^\+OK\|:1\|-ERR [^|]*\|\$1\|1\|:-1$/)
+})
+
+test('SCAN with TYPE continues after a page without a match', async () => {
+  const client = new HashNode().client()
+  const cursor = (await ask(client, 'SET a 1', 'HSET h f v', 'SCAN 0 TYPE hash COUNT 1')).split('|').at(-2)
+  expect(await ask(client, `SCAN ${cursor} TYPE hash COUNT 1`)).toBe('*2|$1|0|*1|$1|h')
+})
+
+test('a RENAME that must copy accepts a large string, and a hash that a string replaces meanwhile', async () => {
+  const client = new HashNode().client()
+  await ask(client, 'HSET a f v')
+  client.send('RENAME a b\r\n')
+  client.service.update({ kind: 'set', key: fromBinaryString('a'), value: new Uint8Array(16_385) }, () => {})
+  expect(await ask(client, 'STRLEN b')).toBe('+OK|:16385')
 })

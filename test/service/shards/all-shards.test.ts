@@ -75,6 +75,12 @@ test('GET /keys merges the pages of all masters, and links to the first key that
   expect(body).toEqual({ revision: 0, keys: keysOf('ab'), next: '/keys?prefix=&from=c&limit=3' })
 })
 
+test('GET /keys sorts keys that are not UTF-8 by their bytes, and keeps the prefix in its link', async () => {
+  const respond = (request: string) => json({ keys: [request.startsWith('a') ? { keyBase64: 'a/8=' } : { key: 'kz' }] })
+  const { body } = await ask('GET /keys?prefix=k&limit=1', respond)
+  expect(body).toMatchObject({ keys: [{ key: 'kz' }], next: '/keys?prefix=k&from=k%FF&limit=1' })
+})
+
 test('GET /keys fails instead of leaving out a shard that does not respond', async () => {
   const empty = json({ keys: [] })
   expect(await ask('GET /keys', () => empty, 'b')).toMatchObject({ status: 503 })

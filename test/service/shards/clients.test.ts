@@ -72,6 +72,10 @@ test.each([1, 3])('with %i copies, any node serves sessions, conditions and list
   expect(Number(revision)).toBeGreaterThan(0)
   const tagged = await http('c', 'GET /keys?prefix=%7Bb%7D')
   expect(tagged.body).toMatchObject({ revision: Number(revision), keys: [{ key: '{b}' }] })
+  expect((await http('c', 'GET /keys?colour=red')).status).toBe(400)
+  // This cluster serves the peers' route, which closes the session in the node's own shards.
+  const close = async (id: unknown) => (await http('b', `DELETE /sessions/${id}`)).status
+  expect([await close('x'), await close(session), await put('a', 4)]).toEqual([404, 200, 410])
 })
 
 test('a removed node’s shard moves with its keys, and redirects and GET /shards follow it', async () => {
@@ -79,6 +83,7 @@ test('a removed node’s shard moves with its keys, and redirects and GET /shard
   const get = { kind: 'get', key: fromText('a') } as const
   expect(await redis('c', 'GET seat:1|GET a|DBSIZE')).toBe('-MOVED 5749 a:6379|-MOVED 15495 b:6379|:0')
   expect(await redis('b', 'SET a 1')).toBe('+OK')
+  expect(await redis('c', 'FLUSHALL|KEYS *|SCAN 0'), 'c has no shard').toBe('+OK|*0|*2|$1|0|*0')
   expect([...'bc'].map((id) => nodeOf(id).logOf(get))).toMatchObject([{ shard: 1, leader: 'b' }, undefined])
   nodeOf(nodeOf('a').own.status.leader ?? '').changeMembers({ kind: 'remove', id: 'b' }, () => {})
   for (let second = 0; second < 5; second++) await cluster.pass(1_000)
@@ -91,4 +96,11 @@ test('a removed node’s shard moves with its keys, and redirects and GET /shard
     ],
     fullWithout: [],
   })
+})
+
+test('POST /restore reaches the shards of other nodes', async () => {
+  const { http } = await start(1)
+  expect(await http('c', 'POST /restore', '{"above":4000000000000000}')).toMatchObject({ status: 200 })
+  for (const key of 'ab')
+    expect(Number((await http('c', `PUT /keys/${key}`, 'x')).headers.revision)).toBeGreaterThan(4e15)
 })

@@ -87,6 +87,19 @@ test('a node hands over every log that the successor has, and stops every replic
   for (const { stop } of [leading, leaving]) expect(stop).toHaveBeenCalledOnce()
 })
 
+test('a new member, and a removal that a follower receives, go to the cluster’s own log', async () => {
+  const { node, own } = await setUp()
+  const [settle, seen] = [vi.fn(), { members: [...'abc'], learners: [] }]
+  const changes = [
+    { kind: 'add', id: 'd', address: 'd:1' },
+    { kind: 'remove', id: 'b' },
+  ] as const
+  node.changeMembers(changes[0], settle, seen)
+  own.status.role = 'follower'
+  node.changeMembers(changes[1], settle, seen)
+  expect(own.changeMembers.mock.calls).toEqual(changes.map((change) => [change, settle, seen]))
+})
+
 test('only a shard’s leader changes its members, on the condition that the rebalancer saw, and reports a refusal', async () => {
   const { node, leading, leaving, local } = await setUp()
   const seen = { members: ['a.1'], learners: [] }

@@ -120,6 +120,12 @@ test('a node leaves only after its replacement has a vote and its requests have 
   expect([world.steps, map.places]).toEqual([['0: remove d.1', 'd leaves'], placesOf('abc')])
 })
 
+test('a replica that was redirecting its clients serves them again if it is to stay', async () => {
+  const { map, nextSteps } = await start('abc', 'abc')
+  await map.writeShard(0, { leaving: ['c.1'] })
+  expect([await nextSteps(), map.places]).toEqual([[], placesOf('abc')])
+})
+
 test('a removal that cannot finish changes nothing, unless the node is down too', async () => {
   const { world, map, remove } = await start('abcde', 'abc', 'd')
   expect(await remove('c')).toEqual({ kind: 'not done', reason: expect.stringContaining('are down (d)'), tookMs: 0 })
@@ -151,6 +157,12 @@ test.each<[string, Parameters<typeof stateOf>, string, string | undefined]>([
   ['only that node is down', ['abc', 'abc', 'c'], 'c', undefined],
   ['only a shard of other nodes is lost', ['abcde', 'a b c', 'b'], 'a', undefined],
   ['a replica that stays is down', ['abcde', 'abc', 'b'], 'c', undefined],
+  [
+    'the new replicas would have no majority',
+    ['abcdef', 'abc', 'bd'],
+    'c',
+    'shards of c must move to nodes that are down (b, d)',
+  ],
   [
     'its shard has no majority',
     ['abcde', 'cde abc', 'ab'],

@@ -236,6 +236,9 @@ describe('a node that has shards 0 and 1 of three, and is the master of shard 0,
     const rejected = [await update(guardedBy(f)), await update(guardedBy(c), user), await update(guardedBy(f, f), user)]
     expect(rejected).toMatchObject([CROSSSLOT, CROSSSLOT, CROSSSLOT])
     expect(await update(guardedBy(f), user)).toMatchObject({ kind: 'batch' })
+    expect(await update({ kind: 'delete', keys: [b, f] }, user)).toMatchObject(CROSSSLOT)
+    const inSession = { kind: 'inSession', session: 1, serial: 1, firstOpen: 1, write: Object(guardedBy(f)) } as const
+    expect(await update(inSession, user), 'it reaches the shard').toMatchObject({ reason: 'no session' })
   })
 
   test('passes the age that a read allows on to the shard', () => {

@@ -1,6 +1,7 @@
 /** A part of the key table is rebuilt when most of its keys are gone. All keys here fall into one part. */
 import { expect, test } from 'vitest'
 import { Store } from '#key-value-service/store'
+import { PackedKeys } from '#key-value-service/store/packed-keys'
 import { partOf } from '#key-value-service/store/segmented-table'
 import { inText } from '../../07-key-value-service/store-bytes.ts'
 import { countRevisions, nothing, remove, set } from '../../07-key-value-service/store-fixture.ts'
@@ -34,4 +35,11 @@ test('a snapshot in progress keeps the keys of a mass deletion', () => {
   const [before, captured] = [summaryOf(store.entries()), store.capture()]
   store.apply(0, remove(...NAMES.slice(0, 76)))
   expect([before.length, summaryOf(captured)]).toEqual([80, before])
+})
+
+test('a part keeps its keys when it outgrows its first page of entries', () => {
+  const part = new PackedKeys()
+  const names = Array.from({ length: 2_100 }, (_, at) => `k${at}`)
+  for (const name of names) part.add(name, name, 0)
+  expect(names.filter((name) => part.valueOf(part.find(name)) !== name)).toEqual([])
 })

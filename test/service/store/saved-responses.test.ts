@@ -57,6 +57,17 @@ test('a snapshot keeps every kind of response, the acknowledgements and the last
     remove('a'),
     set('n', '1', { condition: { kind: 'absent' } }),
     {
+      kind: 'batch',
+      guards: [],
+      transactions: [
+        {
+          guards: [],
+          steps: [remove('a'), { kind: 'values', keys }, { kind: 'entry', key: fromText('n') }],
+          otherwise: [],
+        },
+      ],
+    },
+    {
       kind: 'transaction',
       guards: [{ key: fromText('a'), condition: { kind: 'present' } }],
       steps: [],

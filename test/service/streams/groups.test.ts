@@ -233,3 +233,46 @@ test('entriesIn reports whether entries after an ID were trimmed', async () => {
   node.service.settleAll()
   expect(found).toMatchObject([true, false].map((isTrimmed) => ({ isTrimmed, entries: [{ fields: { f: 'v' } }] })))
 })
+
+test.each([
+  ...[
+    'XADD t 0-0 f v',
+    'XADD s x f v',
+    'XDEL s 1 x',
+    'XTRIM s MAXLEN -1',
+    'XTRIM s MAXLEN x',
+    'XTRIM s MAXLEN 1 MINID 3',
+  ],
+  ...['XRANGE s - + LIMIT 1', 'XREAD STREAMS s t 0', 'XREAD BLOCK -1 STREAMS s 0', 'XREAD NOACK STREAMS s 0'],
+  ...['XGROUP SETID t g 0', 'XGROUP CREATE s h -', 'XAUTOCLAIM s g ada 0 0 COUNT 0', 'XSETID t 1'],
+])('%s is an error, and changes no entry', (line) => expectReplies([line, /^-ERR/], ['XLEN s\r\nDBSIZE', ':3 :1']))
+
+test('the rarer options of the commands work as in Redis', () => {
+  node.service.nowMs = 100
+  return expectReplies(
+    ['XREAD COUNT 0 STREAMS s 1', 's 2-0 3-0'],
+    ['XCLAIM s g ada 0 1 FORCE TIME 70 LASTID 2', '1-0'],
+    ['XPENDING s g - + 9', /^1-0 ada :30 /],
+    ['XREADGROUP GROUP g ada STREAMS s >', 's 3-0'],
+    ['XAUTOCLAIM s g ben 0 2', '0-0 3-0'],
+    ['XTRIM s MAXLEN = 3', ':0'],
+    ['XTRIM s MAXLEN ~ 0 LIMIT 1', ':1'],
+    ['XSETID s 9 ENTRIESADDED 7 MAXDELETEDID 8', '+OK'],
+    ['XINFO STREAM s', / max-deleted-entry-id 8-0 entries-added :7 /],
+    ['HELLO 3\r\nXREAD STREAMS s 2\r\nXREADGROUP GROUP g ben STREAMS s 0', / %1 s 3-0 %1 s 3-0$/],
+  )
+})
+
+test('in a long stream, the lag and the pending entries stay exact when a group is rewound', async () => {
+  await ask(Array.from({ length: 297 }, (_, at) => `XADD s ${at + 4} f v`).join('\r\n'))
+  await expectReplies(
+    ['XGROUP SETID s g 1\r\nXREADGROUP GROUP g ada COUNT 289 STREAMS s >', / 290-0$/],
+    ['XINFO GROUPS s', / pending :289 .* lag :10$/],
+    ['XGROUP SETID s g 0\r\nXREADGROUP GROUP g ben COUNT 1 STREAMS s >', '+OK s 1-0'],
+    ['XPENDING s g', ':290 1-0 290-0 ada 289 ben 1'],
+    ['XINFO STREAM s FULL', / 9-0 10-0 groups /],
+    ['XAUTOCLAIM s g ben 0 0', /^101-0 1-0 .* 100-0$/],
+    ['XGROUP DELCONSUMER s g ben', ':100'],
+    ['XPENDING s g', ':190 101-0 290-0 ada 190'],
+  )
+})

@@ -54,3 +54,8 @@ test.each([
     expect(await ask(client, 'MULTI', 'XRANGE s - +', 'XLEN s', 'EXEC')).toMatch(reply)
   },
 )
+
+test('the keys of a SCAN with TYPE count toward the replies of a transaction', async () => {
+  const { client } = await start({ queryWork: 99_996 })
+  expect(await ask(client, 'MULTI', 'SCAN 0 TYPE stream', 'XLEN s', 'EXEC')).toMatch(/\|t\|-ERR the replies/)
+})

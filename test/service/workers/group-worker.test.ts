@@ -190,6 +190,17 @@ describe('a node with --worker', () => {
     expect(request).toHaveBeenCalledWith('b', expect.objectContaining({ method: 'POST' }))
   })
 
+  test.each([
+    ['throw new Error("no price list")', "can't be loaded: Error: no price list"],
+    ['export const other = 1', 'must export `worker`'],
+  ])('is not started with the module %j', async (text, reason) => {
+    const folder = temporaryFolder('worker')
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const worker = join(folder, 'billing.mjs')
+    writeFileSync(worker, text)
+    await expect(workers.settings?.preflight?.({ worker })).rejects.toThrow(`--worker ${worker} ${reason}`)
+  })
+
   test('stops after 400 ms if the store does not respond', async () => {
     const store = new LeasedStore({ stream })
     store.responseMs = 60_000

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { ActorSystem } from '#actors/system'
 import type { ActorFailure } from '#actors/system-context'
 import { VALUE_BYTES_MAX } from '#key-value-service/store'
@@ -57,6 +57,7 @@ async function runActor(
   log: EventLog,
   deciding: EventHandler,
   options: Partial<Pipeline> = {},
+  mayWork = () => true,
 ): Promise<readonly ActorFailure[]> {
   const failures: ActorFailure[] = []
   const system = new ActorSystem({
@@ -64,10 +65,7 @@ async function runActor(
     onFailure: (failure) => failures.push(failure),
     supervision: RESTART_FOREVER,
   })
-  system.spawn(
-    'partition-0',
-    partitionActor({ keys: store, log, decide: deciding, keyOf, ...options }, share, () => true),
-  )
+  system.spawn('partition-0', partitionActor({ keys: store, log, decide: deciding, keyOf, ...options }, share, mayWork))
   await store.clock.advance(10_000)
   await store.until(system.stop())
   return failures
@@ -242,4 +240,17 @@ test('a malformed result writes nothing, and the duplicate of its parked event i
   expect(await new DeadLetterQueue(store, share).peek('ada', 9)).toMatchObject([
     { why: expect.stringContaining('malformed result') },
   ])
+})
+
+test('a worker that loses its lease handles none of the other events that it has read', async () => {
+  const [store, deciding] = [new LeasedStore(), vi.fn(decide())]
+  await runActor(store, await logOf('ada', 'ada'), deciding, {}, () => deciding.mock.calls.length === 0)
+  expect(await store.own('ada')).toBe('1 ')
+})
+
+test('a retry that fails again leaves the customer’s events parked, in order', async () => {
+  const [store, log] = [new LeasedStore(), await logOf('ada', 'ada')]
+  await redriveDeadLetters(store, log, share, 'ada')
+  await runActor(store, log, decide(1))
+  expect([await store.own('ada'), await parkedIn(store)]).toEqual([undefined, expect.stringMatching(/^1: .*, 2: /)])
 })

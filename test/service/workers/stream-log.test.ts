@@ -101,3 +101,12 @@ test('trimming only the events that a reader has seen is no gap', async () => {
   })
   expect((await log.read(1, second?.at ?? ''))[0]?.serial).toBe(3)
 })
+
+test('a large event is read in full, and so is one with a very high sequence number', async () => {
+  const text = 'x'.repeat(20_000)
+  const steps = [0, 1].map((at) => appendTo(event('orders{2}'), { event: text }, { ms: 1, seq: 2 ** 24 + at }))
+  await store.transact({ guards: [], steps, otherwise: [] })
+  const [first, second] = await log.read(0, '')
+  expect(new TextDecoder().decode(second?.event)).toBe(text)
+  expect(second?.serial).toBeGreaterThan(first?.serial ?? Infinity)
+})
