@@ -1,6 +1,6 @@
 /** How our minikv treats the connections of its clients and of its peers, on the simulated network. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { connect, createServer, Server as Listener, type Socket } from 'node:net'
+import { connect, createServer, Server as Listener, Socket } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
 import type { Sim } from 'quorum/sim'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -49,6 +49,17 @@ test('the listeners for clients and for peers bind only to the host that they ar
   await new Server(memoryService()).listen('127.0.0.1', 6401)
   await listenToPeers({ host: '127.0.0.1', port: 6501 }, async () => {})
   expect(listen.mock.calls).toEqual([6401, 6501].map((port) => [port, '127.0.0.1']))
+})
+
+test('the connections of clients and to peers send small writes without delay', async () => {
+  const listen = vi.spyOn(Listener.prototype, 'listen').mockReturnThis()
+  const dial = vi.spyOn(Socket.prototype, 'connect').mockReturnThis()
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers().restoreAllMocks())
+  void new Server(memoryService()).listen('127.0.0.1', 6401)
+  vi.spyOn(Socket.prototype, 'write').mockReturnValueOnce(true)
+  new Link({ host: '127.0.0.1', port: 6501 }).send(1)
+  expect([listen.mock.contexts[0], dial.mock.calls.flat(2)[0]]).toMatchObject([{ noDelay: true }, { noDelay: true }])
 })
 
 describe('a client', () => {

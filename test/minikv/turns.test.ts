@@ -1,9 +1,11 @@
 /** The turns of our minikv's replica, and the timing of a node's requests, with a fake clock, log and network. */
 import { Server } from 'node:net'
+import { PassThrough } from 'node:stream'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { ClusterNode } from '#minikv/cluster'
 import { Log } from '#minikv/log'
 import { Link } from '#minikv/peers'
+import { encodeRecord } from '#minikv/record'
 import { type Input, Replica } from '#minikv/replica'
 
 const INCR = { name: 'INCR', key: 'sold' } as const
@@ -128,6 +130,22 @@ describe('a node', () => {
     const follow = (leader: string) => startReplica.mock.lastCall?.[0].onStatus({ role: 'follower', term: 7, leader })
     return { ...started, attempts, follow }
   }
+
+  test('stops reading from a peer while its mailbox is full, and loses no message', async () => {
+    const [batches, peer]: [number[], PassThrough] = [[], new PassThrough()]
+    const handle = async (inputs: Input[]) => void batches.push(inputs.length)
+    vi.spyOn(Replica, 'start').mockReturnValue(new Promise((started) => setTimeout(started, 1_100, Object({ handle }))))
+    await start('abc')
+    Object(vi.mocked(Server.prototype.listen).mock.contexts[0]).emit('connection', peer)
+    const record = encodeRecord({ type: 'vote', from: 'b', term: 1 })
+    for (const count of [1_025, 1]) {
+      peer.write(Buffer.concat(Array(count).fill(record)))
+      await vi.advanceTimersByTimeAsync(1)
+    }
+    expect(peer.readableLength).toBe(record.length)
+    await vi.advanceTimersByTimeAsync(100)
+    expect([batches[0], batches.reduce((sum, count) => sum + count)]).toEqual([1_024, 1_026])
+  })
 
   test('reports no term while it starts', async () => {
     const { node, follow } = await startFollower()

@@ -106,6 +106,24 @@ describe('a watch', () => {
     )
   })
 
+  test('keeps its connection after a burst, for as long as pings or changes arrive', () => {
+    const serve = () => {
+      const sockets = new WebSocketServer({ server: createServer((_, response) => response.end('{}')).listen(80) })
+      sockets.once('connection', async (watcher, { socket }) => {
+        socket.cork()
+        for (let revision = 1; revision <= 20; revision++) watcher.send(JSON.stringify(batch(revision)))
+        socket.uncork()
+        await setTimeout(9_000)
+        watcher.ping()
+        for (const revision of [21, 22]) watcher.send(await setTimeout(9_000, JSON.stringify(batch(revision))))
+      })
+    }
+    return inClient(
+      async () => expect((await watchUntil(await connect({ nodes: ['a:80'] }), 22)).at(-1)).toBe(22),
+      (sim) => sim.server('a', serve),
+    )
+  })
+
   test('leaves a node that is silent for ten seconds', () =>
     withTurns([[batch(1, 2)]], async (kv, _, sim) => {
       sim.pause('a')
@@ -180,7 +198,7 @@ test('connect needs one node that accepts it, and otherwise says why each has fa
       expect(await attempt('foreign strict')).toBe('UNAUTHENTICATED false after 0 s')
       expect(await attempt('silent')).toBe('UNAVAILABLE false after 10 s')
       expect(await attempt('silent', { signal: AbortSignal.timeout(1_000) })).toBe('ABORTED false after 1 s')
-      for (const wrong of [{ tsl: {} }, { timeoutMs: 0 }, { credentials: 7 }])
+      for (const wrong of [{ tsl: {} }, { timeoutMs: 0 }, { credentials: 7 }, { signal: {} }])
         expect(await attempt('node', wrong)).toBe('INVALID_ARGUMENT false after 0 s')
       const failing = connect({ nodes: ['silent:80', 'foreign:80'], timeoutMs: 100 })
       await expect(failing).rejects.toThrow(/silent:80.*; http:\/\/foreign:80: .* not a Quorum node/)
@@ -216,3 +234,12 @@ test('a client starts at the node that accepted it, fails over to another, and c
     },
   )
 })
+
+test('a connect that is aborted closes its connections', () =>
+  inClient(async () => {
+    const closed: unknown[] = []
+    createServer(({ socket, url }) => socket.on('close', () => closed.push(url))).listen(80)
+    await outcomeOf(connect({ nodes: ['ada:80'], signal: AbortSignal.timeout(100) }))
+    await setTimeout(100)
+    expect(closed).toEqual(['/cluster'])
+  }))

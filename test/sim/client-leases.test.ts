@@ -26,6 +26,13 @@ test.each<[string, (kv: BasicClient) => Promise<unknown>]>([
   ['a wait that is no number', (kv) => withLock(kv, 'job', { waitMs: Number.NaN }, () => {})],
   ['a misspelled wait', (kv) => withLock(kv, 'job', Object({ wait: 0 }), () => {})],
   ['a missing name', (kv) => withLock(kv, Object().name, {}, () => {})],
+  ['a negative wait', (kv) => withLock(kv, 'job', { waitMs: -1 }, () => {})],
+  ['no work', (kv) => withLock(kv, 'job', {}, Object().work)],
+  ['a promise as its client', (kv) => withLock(Object(Promise.resolve(kv)), 'job', {}, () => {})],
+  ['a missing fenced value', (kv) => fencedValue(kv, 'report').write(1, Object().value)],
+  ['steps that are no array', (kv) => saga(kv, 'x', Object({}))],
+  ['a step without a name', (kv) => saga(kv, 'x', [Object({ run() {}, pointOfNoReturn: true })])],
+  ['a pointOfNoReturn of "no"', (kv) => saga(kv, 'x', [Object({ name: 'a', run() {}, pointOfNoReturn: 'no' })])],
   ['an endless token', (kv) => fencedValue(kv, 'report').write(Infinity, 'x')],
   ['a step without run', (kv) => saga(kv, 'x', [Object({ name: 'a', pointOfNoReturn: true })])],
   [
@@ -235,7 +242,7 @@ describe('a saga', () => {
   ] as const)('that was waited for keeps its forgotten key %s', async (_, code, kept) => {
     const { kv, rules, keys } = setUp()
     await after(1_000, Promise.all([saga(kv, 'x', slow(500)), saga({ ...kv }, 'x', slow(500))]))
-    rules.refuse = () => code
+    rules.refuse = (key, options) => code || onlyHeadroom(key, options)
     expect([await forgetSaga(kv, 'x'), await forgetSaga(kv, 'x')]).toEqual([true, false])
     await vi.advanceTimersByTimeAsync(59_000)
     expect(keys()).toEqual(kept)

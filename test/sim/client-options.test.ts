@@ -139,6 +139,7 @@ describe('a client', () => {
         kept = open
         await once(closing, 'abort')
         await setTimeout(100)
+        expect((await open.watch('', { after: 1e9 }).next()).done).toBe(true)
         await open.set('last', 'word')
       })
       const closed = kv.close()
@@ -311,9 +312,10 @@ describe('transactions()', () => {
     'announces slow transactions once for each client and namespace',
     withNode(async (kv) => {
       for (const namespace of 'aab') await quorum.transactions(kv, { namespace }).begin()
+      await quorum.transactions(await connect(), { namespace: 'b' }).begin()
       await setTimeout(3_500)
       const { entries } = await kv.list('')
-      expect(entries.flatMap(({ key }) => key.match(/^.(?=:txn:running:)/) ?? [])).toEqual(['a', 'b'])
+      expect(entries.flatMap(({ key }) => key.match(/^.(?=:txn:running:)/) ?? [])).toEqual(['a', 'b', 'b'])
     }),
   )
 

@@ -1,4 +1,5 @@
 /** What each call of `quorum/client` sends, and what it makes of the responses. */
+import { getEventListeners } from 'node:events'
 import { describe, expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import type { CallOptions, Client } from '#production/client/api'
@@ -254,6 +255,12 @@ describe('a failed call', () => {
       (kv) => kv.transaction({ steps: [Object({ kind: 'set', key: 'a', value: '1', ...wrong })] }),
     ]),
     ['an expiry without a time', (kv: Client) => kv.transaction({ steps: [Object({ kind: 'expire', key: 'a' })] })],
+    ['a negative age of many keys', (kv: Client) => kv.getMany(['a'], { maxAgeMs: -1 })],
+    ['a negative retryMs', (kv: Client) => kv.watch('', { retryMs: -1 }).next()],
+    [
+      'a controller as the signal of a watch',
+      (kv: Client) => kv.watch('', Object({ signal: new AbortController() })).next(),
+    ],
     ['a limit of 0', (kv: Client) => kv.list('', { limit: 0 })],
   ])('with %s sends nothing', async (_, call) => {
     const { kv, sent, finish } = scriptedClient()
@@ -269,6 +276,7 @@ describe('every call', () => {
     clock.schedule(100, () => controller.abort(cause))
     const failure = () => finish(call(kv, { signal }).catch((error: unknown) => error))
     expect(await failure()).toMatchObject({ code: 'ABORTED', cause, mayHaveHappened: name in WRITES })
+    expect(getEventListeners(signal, 'abort')).toEqual([])
     sent.length = 0
     expect([await failure(), sent]).toMatchObject([{ code: 'ABORTED', cause, mayHaveHappened: false }, []])
   })

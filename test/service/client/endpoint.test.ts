@@ -48,6 +48,9 @@ test.each([
   ['must be set together', { nodes: ['a:1'], tls: { ...tls, key: pem('user') } }],
   ['not its path', { nodes: ['a:1'], tls: { ca: 'blue/ca.pem' } }],
   ['unknown property "certificate"', { nodes: ['a:1'], tls: { ...tls, certificate: pem('user') } }],
+  ["can't be used", { nodes: ['a:1'], tls: { ...tls, cert: pem('user'), key: pem('key') } }],
+  ['must be an array', Object({ nodes: 'a:1' })],
+  ['no node address', {}],
   ['no node address', { nodes: [] }],
 ])('wrong options are rejected with the words "%s"', (message, options) =>
   expect(resolveEndpoint(options)).rejects.toThrow(message),

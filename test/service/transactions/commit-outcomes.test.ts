@@ -1,5 +1,5 @@
 /** What a transaction of `quorum/client` reports when one of its writes fails, and when it is tried again. */
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Client } from '#production/client/api'
@@ -47,6 +47,7 @@ async function transferWith(cluster: MemoryCluster, client: Client): Promise<unk
 
 test.each<[number, keyof typeof FAILURES, string, number, number]>([
   [FIRST_LOCK, 'loses its response', 'no error', 2, 70],
+  [FIRST_LOCK, 'is denied after an uncertain attempt', 'no error', 2, 70],
   [SECOND_LOCK, 'is refused', 'no error', 2, 70],
   [SECOND_LOCK, 'is denied', 'PERMISSION_DENIED false', 1, 100],
   [COMMIT_TIMESTAMP, 'loses its response', 'no error', 2, 70],
@@ -76,8 +77,35 @@ test.each<[keyof typeof FAILURES, 'is refused' | 'is denied', string, number, nu
     client.set = (...args) => (++writes === COMMIT_POINT ? FAILURES[failure](() => set(...args)) : set(...args))
     client.get = (...args) => (writes >= COMMIT_POINT && ++retries < COMMIT_ATTEMPTS ? FAILURES[retry]() : get(...args))
     expect(await transferWith(cluster, client)).toEqual([outcome, attempts, [balance, 200 - balance]])
+    expect(cluster.clock.now() > 3_000, 'a lock had to time out').toBe(failure === 'is lost')
   }),
 )
+
+test('run tries the first commit of a namespace again after a lost write', async () => {
+  const cluster = new MemoryCluster()
+  const client = cluster.client()
+  let attempts = 0
+  const running = cluster.transactions({}, client).run((each) => {
+    if (++attempts === 1) vi.spyOn(client, 'set').mockRejectedValueOnce(lost())
+    each.set('a', '1')
+  })
+  expect([await cluster.finish(outcomeOf(running)), attempts]).toEqual(['no error', 2])
+})
+
+test('the removal of deleted keys sends the headers of its call, in a full store too', () =>
+  withAccounts(async (cluster, client) => {
+    const headers = { traceparent: 'own' }
+    const spies = (['get', 'set', 'delete', 'scan', 'transaction'] as const).map((name) => vi.spyOn(client, name))
+    const store = cluster.transactions({}, client)
+    await store.run((each) => each.delete('a'), { headers })
+    await sleep(cluster.clock, 7_000)
+    await store.run((each) => each.delete('b'), { headers })
+    await store.collectGarbage({ headers })
+    for (let shard = 0; shard < SHARDS; shard++) cluster.full.add(shard)
+    await outcomeOf(store.run((each) => each.set('c', '1'), { headers }))
+    for (const { mock } of spies)
+      expect(new Set(mock.calls.map((args) => Object(args.at(-1)).headers))).toEqual(new Set([headers]))
+  }))
 
 test.each([
   ['loses its response', 'CommitUnknown'],
@@ -177,17 +205,18 @@ test.each([
   }),
 )
 
-test('run calls its work again after SnapshotTooOld, and an abort ends the retries', () =>
+test.each(['shared', 'own'])('run retries after SnapshotTooOld, until its %s signal aborts', (which) =>
   withAccounts(async (cluster) => {
     const [shared, own] = [new AbortController(), new AbortController()]
     let calls = 0
     const work = () => {
-      if (++calls === 3) shared.abort()
+      if (++calls === 3) (which === 'own' ? own : shared).abort()
       throw new SnapshotTooOld(1, 2)
     }
     const running = cluster.transactions({ signal: shared.signal }).run(work, { signal: own.signal })
     expect([await outcomeOf(running), calls]).toEqual(['ABORTED false', 3])
-  }))
+  }),
+)
 
 test('retries for one key run in the order of their arrival, and hold up no other key', async () => {
   const clock = new VirtualClock()

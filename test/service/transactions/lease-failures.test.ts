@@ -158,3 +158,16 @@ test('sagas and transactions work with a mock that has neither scan nor keepOpen
   expect(await saga(kv, 'x', [step('clear', clear)])).toBe('completed')
   expect(await store.collectGarbage()).toEqual({ removed: 2, pruned: 0 })
 })
+
+test('a number names the same lock or saga as its text', async () => {
+  const { kv, keys } = setUp()
+  await saga(kv, Object({ id: 7n }).id, [step('seat')])
+  expect(await withLock(kv, Object({ id: 7 }).id, {}, keys)).toEqual(['saga:7', 'lock:7'])
+})
+
+test('withLock waits for days by default', async () => {
+  const { kv, network } = setUp()
+  await distributedLock(kv, 'job').acquire(1e9, 0)
+  network.respond = () => sleep(clock, 1e7)
+  expect(await after(2e8, outcomeOf(withLock(kv, 'job', {}, () => {})))).toBe('pending')
+})

@@ -256,3 +256,9 @@ test('a timer is in the hash slot of its log, and its key does not repeat a long
     'saga-lease::t{saga:}',
   ])
 })
+
+test('a user that may not read a timer is denied only once', async () => {
+  const { fail, timers } = failingTimers(new QuorumError('PERMISSION_DENIED', 'denied'))
+  for (const id of 'ab') await timers.read({ id }, undefined)
+  expect(fail).toHaveBeenCalledTimes(1)
+})

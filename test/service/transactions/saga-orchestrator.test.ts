@@ -247,3 +247,15 @@ test('a renewal never makes the log longer, which a full store would reject', ()
     encodeSaga({ steps: ['a'], state: { phase: 'running', step: 0 }, lease: { client: 'c', run: 1, atMs } }).length
   expect(lengthAt(10_000)).toBe(lengthAt(9_999))
 })
+
+test('a runner that was cut off does not retry a compensation that another one has finished', async () => {
+  const { clock, connect, run, writingWith } = setUp()
+  const isCut = () => clock.now() > 0 && clock.now() < 20_100
+  const cutOff = connect(writingWith((write) => (isCut() ? Promise.reject(new Error('no majority')) : write())))
+  const seat = failing('seat', () => 'rejected')
+  let calls = 0
+  const first = cutOff('order', [
+    { ...seat, compensate: () => sleep(clock, 20_000).then(() => Promise.reject(++calls)) },
+  ])
+  expect([await run([seat]), await first, calls]).toEqual(['compensated', 'compensated', 1])
+})

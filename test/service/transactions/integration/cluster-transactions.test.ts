@@ -58,6 +58,25 @@ describe('a transaction that began before', () => {
     })
 })
 
+for (const [stop, balance] of [
+  [COMMIT_POINT, 100],
+  [PHASE_TWO, 70],
+] as const)
+  scenario(`a backup from before write ${stop} of a transfer has all of it or none, at once`, async (cluster, bank) => {
+    await stalledTransfer(cluster, stop)
+    cluster.restore(await cluster.backUp())
+    const startMs = cluster.clock.now()
+    expect(await bank.run((each) => balancesOf(each, ['a', 'b']))).toEqual([balance, 200 - balance])
+    expect(cluster.clock.now() - startMs).toBeLessThan(1_000)
+  })
+
+scenario('a read-only user can read a restored namespace before any writer, and cannot commit', async (cluster) => {
+  cluster.restore(await cluster.backUp())
+  const viewer = cluster.transactions({}, cluster.client({ mayWrite: false }))
+  expect(await read(viewer, 'a')).toBe('100')
+  await expect(viewer.run(increment)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' })
+})
+
 for (const value of [undefined, '1', 'nonsense'])
   scenario(`the last commit stays visible if the oracle's value becomes ${value}`, async (cluster, bank) => {
     if (value === undefined) cluster.entries.delete('txn:timestamp')
@@ -91,6 +110,13 @@ describe('a read-only transaction', () => {
     expect(cluster.writes).toBe(before)
   })
 
+  for (const key of 'ab')
+    scenario(`that has read ${key} past a stalled transaction has rolled it back for good`, async (cluster, bank) => {
+      const resume = await stalledTransfer(cluster, COMMIT_POINT)
+      expect(await read(bank, key)).toBe('100')
+      await expect(resume()).rejects.toThrow(TransactionAborted)
+    })
+
   scenario('needs a writer to roll back an abandoned transaction, and says so', async (cluster, bank) => {
     const viewer = cluster.transactions({}, cluster.client({ mayWrite: false }))
     await stalledTransfer(cluster, COMMIT_POINT)
@@ -119,12 +145,14 @@ scenario('a record with the largest values and retention stays below 1 MiB', asy
 })
 
 scenario('a full store with headroom deletes several keys at once, but takes no new value', async (cluster, bank) => {
+  const earlier = await bank.begin(READ_ONLY)
   fill(cluster)
   cluster.hasHeadroom = true
   const mixed = bank.run((each) => [each.delete('a'), each.set('b', '1')])
   await expect(mixed).rejects.toMatchObject(failure('QUOTA_EXCEEDED', 'only deletes'))
   await bank.run((each) => ['a', 'b', 'missing'].map((key) => each.delete(key)))
   expect(recordKeys(cluster)).toEqual([])
+  await expect(earlier.get('a')).rejects.toThrow(SnapshotTooOld)
 })
 
 describe('in a full store without headroom', () => {
@@ -139,6 +167,21 @@ describe('in a full store without headroom', () => {
     await bank.run((each) => each.delete('a'))
     expect([calls, recordKeys(cluster), await read(bank, 'a')]).toEqual([1, ['txn:key:b'], undefined])
     await expect(earlier.get('a')).rejects.toThrow(TransactionAborted)
+  })
+
+  scenario('a missing key can be deleted, and so can one that a crashed client has locked', async (cluster, bank) => {
+    await stalledTransfer(cluster, COMMIT_POINT)
+    fill(cluster)
+    for (const key of ['missing', 'b']) await bank.run((each) => each.delete(key))
+    expect([recordKeys(cluster), await read(bank, 'a')]).toEqual([['txn:key:a'], '100'])
+  })
+
+  scenario('a transaction that began there cannot set a value, because it has no timestamp', async (cluster, bank) => {
+    fill(cluster)
+    const writer = await bank.begin()
+    cluster.full.clear()
+    writer.set('a', '1')
+    await expect(writer.commit()).rejects.toMatchObject({ code: 'QUOTA_EXCEEDED' })
   })
 
   scenario('a delete conflicts with a write that it has not seen', async (cluster, bank) => {
@@ -186,6 +229,25 @@ describe('the record of a deleted key', () => {
     await bank.run((each) => each.get('b'))
     expect(recordKeys(cluster)).toEqual(['txn:key:b'])
   })
+
+  scenario('stays if another client has since set the key, or deleted it again', async (cluster, bank) => {
+    await bank.run((each) => ['a', 'b', 'c'].map((key) => each.delete(key)))
+    await sleep(cluster.clock, 7_000)
+    await cluster.transactions().run((each) => [each.set('a', 'new'), each.delete('b')])
+    await bank.run(() => {})
+    expect(recordKeys(cluster)).toEqual(['txn:key:a', 'txn:key:b'])
+  })
+
+  scenario(
+    'keeps an older transaction from creating any key once it is gone, but not from reading',
+    async (cluster, bank) => {
+      const older = await bank.begin()
+      await bank.run((each) => each.delete('a'))
+      await cluster.transactions({ retentionMs: 0 }).collectGarbage()
+      older.set('new', String(await older.get('b')))
+      await expect(older.commit()).rejects.toThrow(SnapshotTooOld)
+    },
+  )
 
   scenario('stays while a slow transaction of another client runs', async (cluster, bank) => {
     const slow = await cluster.transactions().begin()
@@ -247,6 +309,26 @@ describe('a backup with half of a transfer', () => {
     expect([await read(bank, 'a'), await read(viewer, 'a')]).toEqual(['100', '100'])
   })
 
+  scenario('is repaired by the next transaction if the first repair fails', async (cluster, bank) => {
+    await restoreHalf(cluster, bank, 1)
+    const client = beforeEachSet(cluster.client(), (key) => key === 'txn:key:a' && Promise.reject(new Error('down')))
+    await expect(read(cluster.transactions({}, client), 'a')).rejects.toThrow('down')
+    expect(await read(bank, 'a')).toBe('100')
+  })
+
+  scenario('is repaired before collectGarbage removes the old versions', async (cluster, bank) => {
+    await restoreHalf(cluster, bank, 1)
+    await sleep(cluster.clock, 5_000)
+    await bank.collectGarbage()
+    expect(await read(bank, 'a')).toBe('100')
+  })
+
+  scenario('is repaired if it lacks the key that the transfer created', async (cluster, bank) => {
+    await bank.run((each) => [each.set('a', '70'), each.set('new', '30')])
+    cluster.restore((await cluster.backUp()).filter(({ key }) => key !== 'txn:key:new'))
+    expect(await read(bank, 'a')).toBe('100')
+  })
+
   scenario('is refused if the versions before it are gone, until the operator accepts it', async (cluster, bank) => {
     await restoreHalf(cluster, cluster.transactions({ retentionBytes: 0 }), 20)
     await expect(read(bank, 'a')).rejects.toMatchObject(failure('FAILED_PRECONDITION', 'delete txn:checked'))
@@ -280,6 +362,8 @@ scenario('invalid arguments are rejected with their name', async (cluster, bank)
   const wrong = (value: unknown) => value as never // what a JavaScript caller can pass
   expect(() => transactions(wrong(Promise.resolve()))).toThrow('is an await missing?')
   for (const options of [{ namespace: 'a:b' }, { namespace: '' }, { namespace: 1 }, { retentionMs: -1 }, { sginal: 1 }])
+    expect(() => cluster.transactions(wrong(options))).toThrow(Object.keys(options).join())
+  for (const options of [{ attemptsMax: 0 }, { lockTimeoutMs: -1 }, { retentionBytes: -1 }, { migrate: 'yes' }])
     expect(() => cluster.transactions(wrong(options))).toThrow(Object.keys(options).join())
   expect(() => cluster.transactions({ retentionBytes: 2 ** 20 })).toThrow('at most 524288')
   await expect(bank.run(wrong('work'))).rejects.toThrow('work must be a function')
