@@ -20,6 +20,36 @@ test("calls in every style have the results and error codes of Linux's disk", as
   await inProcess(async () => expect(await callsIn('/data')).toEqual(real), DISK)
 })
 
+test("temporary folders, attributes and a handle's other methods have the results of Linux's disk", async (context) => {
+  onlyOnLinux(context, 'has these permissions')
+  const source = join(application({ lines: 'a\nb' }), 'lines')
+  const callsIn = async (folder: string) => {
+    const [first, second] = [fs.mkdtempSync(`${folder}/`), fs.mkdtempSync(`${folder}/`)]
+    const path = join(first, 'x')
+    const seen: unknown[] = [first === second, fs.statSync(path, { throwIfNoEntry: false })]
+    fs.copyFileSync(source, path)
+    const file = await fs.promises.open(path)
+    await Promise.all([file.chmod(0o600), file.utimes(1, 2)])
+    const { mode, mtimeMs } = await file.stat()
+    seen.push(mode, mtimeMs, (await file.read({ length: 1 })).bytesRead, await fs.promises.readFile(file, 'utf8'))
+    for await (const line of file.readLines({ start: 0 })) seen.push(line)
+    await file.close()
+    await fs.promises.writeFile(path, ['c', 'd'])
+    return [...seen, await file.stat().catch(({ code }) => code), fs.readFileSync(path, 'utf8')]
+  }
+  const real = await callsIn(application({}))
+  await inProcess(async () => expect(await callsIn('/data')).toEqual(real), DISK)
+})
+
+test('preparing a disk in the setup function is not a fault that excuses an exit', async () => {
+  const run = inProcess(
+    () => process.exit(3),
+    DISK,
+    (sim) => sim.disk('a').write('log', ''),
+  )
+  await expect(run).rejects.toThrow('exited with code 3 before any fault')
+})
+
 test('the functions that are not simulated fail with ENOSYS, and permissions are not enforced', () =>
   inProcess(async () => {
     fs.writeFileSync('/data/x', '1', { mode: 0 })

@@ -167,6 +167,31 @@ export const MODULES: Readonly<Record<string, Readonly<Record<string, string>>>>
     'node_modules/dual/one.mjs': "export default 'imported'",
     'node_modules/dual/two.js': "module.exports = 'required'",
   },
+  'other ways to name and to load a module': {
+    'main.mjs': `import { createRequire } from 'module'; import plain from 'plain'; import alias from '#alias'
+      import own from 'shop/own'; import steps from './steps.mjs'
+      const load = createRequire(new URL('.', import.meta.url))
+      see(plain, alias, own, await steps().next(), (await import(import.meta.resolve('plain'))).default)
+      see(import.meta.resolve('fs'), load('./own.mjs').__esModule, Object.keys(load('./named.mjs')))
+      try { load('./waits.mjs') } catch ({ code }) { see(code) }`,
+    'package.json': '{ "name": "shop", "exports": { "./own": "./own.mjs" }, "imports": { "#alias": "plain" } }',
+    'own.mjs': "export default 'own'",
+    'named.mjs': 'export const seat = 1',
+    'steps.mjs': 'export default async function* () { yield await 1 }',
+    'waits.mjs': 'await 1',
+    'node_modules/plain/package.json': '{ "exports": { "import": "./one.mjs" } }',
+    'node_modules/plain/one.mjs': "export default 'plain'",
+  },
+  'servers that keep no process alive': {
+    'main.mjs': `import net from 'net'; import { once } from 'events'
+      const [address, controller] = [{ port: 0, host: '127.0.0.1' }, new AbortController()]
+      const [unreferenced, aborted] = [{}, controller].map(({ signal }) => net.createServer().listen({ ...address, signal }))
+      await Promise.all([unreferenced, aborted].map((server) => once(server, 'listening')))
+      for (const call of [() => aborted.listen(address), () => net.createServer().listen(65_536, address.host)])
+        try { call() } catch ({ code }) { see(code) }
+      unreferenced.unref(); controller.abort()
+      see(unreferenced.listening, aborted.listening)`,
+  },
   'modules that fail': {
     'main.mjs': `for (const name of ['throws', 'throws', 'invalid', 'typo']) await import('./' + name + '.mjs').catch((error) => see(error.name))`,
     'throws.mjs': "see('runs'); throw new RangeError()",

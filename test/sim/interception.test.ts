@@ -5,8 +5,10 @@ import dns from 'node:dns'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { setTimeout } from 'node:timers/promises'
+import tls from 'node:tls'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
+import { passingRun } from './single-run.ts'
 import { inClient } from './support.ts'
 
 test('random values have the ranges and formats of the real ones', () =>
@@ -78,4 +80,17 @@ test('a lookup with a callback finds only the hosts of the simulation, in any ca
     const own = [{ address: expect.stringMatching(/^10\./), family: 4 }]
     expect([await lookUp('ADA.'), await lookUp('nowhere.invalid')]).toEqual([own, 'ENOTFOUND'])
     expect(() => createSocket('udp4').bind(0, '127.0.0.1')).toThrow('UDP is not simulated')
+  }))
+
+test('tls.connect calls back, also on a socket that is still connecting, and applies its timeout', () =>
+  passingRun((sim) => {
+    sim.server('shop.invalid', () => createServer().listen(443))
+    sim.client('ada', async () => {
+      const [address, secured] = [{ host: 'shop.invalid', port: 443 }, Array.of<boolean>()]
+      for (const options of [address, { socket: connect(address) }]) {
+        const socket: tls.TLSSocket = tls.connect(options, () => secured.push(socket.authorized && !socket.connecting))
+      }
+      await once(tls.connect({ ...address, timeout: 500 }), 'timeout')
+      expect([secured, sim.nowMs]).toEqual([[true, true], expect.closeTo(500, -2)])
+    })
   }))

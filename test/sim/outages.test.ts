@@ -42,6 +42,39 @@ test('outside the full set, a connection is probed after 30 idle seconds', () =>
     [faultOf({ kind: 'crash', isSilent: true }, 100, 100)],
   ))
 
+test('a server with the option keepAlive notices an idle client that is cut off', () =>
+  passingRun((sim) => {
+    const errors: unknown[] = []
+    sim.server('shop', () =>
+      createServer({ keepAlive: true, keepAliveInitialDelay: 5_000 }, (socket) =>
+        socket.on('error', (error) => errors.push(Object(error).code, sim.nowMs)),
+      ).listen(7),
+    )
+    sim.client('ada', async () => {
+      await setTimeout(20, connect(7, 'shop'))
+      await setTimeout(20_000, sim.partition('ada'))
+      expect(errors).toEqual(['ETIMEDOUT', expect.closeTo(17_500, -3)])
+    })
+  }))
+
+test("a cluster's leader is the new one while the old one is paused", () =>
+  passingRun((sim) => {
+    const db = sim.kv('db')
+    sim.client('ada', async () => {
+      const old = db.leader() ?? ''
+      await setTimeout(3_000, sim.pause(old))
+      expect(db.nodes.filter((node) => node !== old)).toContain(db.leader())
+    })
+  }))
+
+test.each(['pause', 'skew'] as const)("sim.%s of a cluster's name hits every node", async (fault) => {
+  const timeline = await passingRun((sim) => [
+    sim.kv('db', { nodes: 2 }),
+    sim.client('ada', () => (fault === 'skew' ? sim.skew('db', 1) : sim[fault]('db'))),
+  ])
+  expect(timeline.join()).toMatch(/db-1.*db-2/)
+})
+
 test('a delay of every packet adds up to its maximum, until it ends', () =>
   passingRun(
     (sim) => {

@@ -91,6 +91,18 @@ test('TypeScript follows the nearest tsconfig.json, with its paths and what it e
   expect(seen).toEqual(['1,2,3,false', '1,2,3,false'])
 })
 
+test('TypeScript finds modules from baseUrl, prefers the longest pattern in paths, and compiles JSX', async () => {
+  const compilerOptions = { baseUrl: 'src', paths: { '@/*': ['*'], '@/new/*': ['v2/*'] }, jsxFactory: 'String' }
+  const seen = await seenBy({
+    'main.ts': "import a from '@/new/a'; import page from 'page'; see(a + page)",
+    'src/new/a.ts': 'export default 1',
+    'src/v2/a.ts': 'export default 2',
+    'src/page.tsx': 'export default <p />',
+    'tsconfig.json': JSON.stringify({ compilerOptions }),
+  })
+  expect(seen).toEqual(['2p', '2p'])
+})
+
 test('emitDecoratorMetadata needs a typescript package from before version 7, although esbuild is there', async () => {
   const files = {
     'main.ts': '',

@@ -1,6 +1,7 @@
 /** The decoders of a failure report, which see whatever bytes an application writes. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { errorFrame, type Frame, frame, OPENING, OPENING_CODES } from '#sim/postgres/wire'
 import { decodeConnection } from '#sim/report/protocols'
 
 const bytesOf = (text: string) => Uint8Array.from(text, (character) => character.charCodeAt(0))
@@ -29,6 +30,45 @@ describe('a recorded connection', () => {
     expect(decode(requests, ['HTTP/1.1 101 Switching\r\n\r\n\x81\x02HI\x88\x00'])).toEqual([
       ['GET /', 'WebSocket hi'],
       ['101', 'WebSocket HI', 'WebSocket close'],
+    ])
+  })
+
+  test.each(['\x7e\x01\0', '\x7f\0\0\0\0\0\0\x01\0'])(
+    'finds the WebSocket message after a long one, case %#',
+    (length) => {
+      const responses = [`HTTP/1.1 101 Switching\r\n\r\n\x81${length}${'a'.repeat(256)}\x81\x02HI`]
+      expect(decode(['GET / HTTP/1.1\r\n\r\n'], responses)[1]?.slice(2)).toEqual(['WebSocket HI'])
+    },
+  )
+
+  test('shows SQL that fails to parse, the rows of a prepared statement and of COPY, and a notification', () => {
+    const [ready, sync, none] = [frame('Z', Buffer.from('I')), frame('S'), new Uint8Array(2)]
+    const execute = (name: string) => [frame('B', '', name, new Uint8Array(6)), frame('E', '', 0), sync]
+    const error = [errorFrame('ERROR', '42601', 'syntax'), ready]
+    const column = frame('T', Uint8Array.of(0, 1), 'buyer', new Uint8Array(18))
+    const row = frame('D', Uint8Array.of(0, 1), 3, Buffer.from('ada'))
+    const exchanges: [Frame[], Frame[]][] = [
+      [[frame(OPENING, OPENING_CODES.startup, '')], [frame('K', 2, 0), ready]],
+      [[frame('P', '', 'wrong', none), ...execute('')], error],
+      [[frame('P', '', 'worse', none), sync], error],
+      [
+        [frame('P', 'q', 'table seats', none), frame('D', 'Sq'), sync],
+        [frame('1'), column, ready],
+      ],
+      [execute('q'), [frame('2'), row, frame('C', 'SELECT 1'), ready]],
+      [[], [frame('A', 1, 'jobs', 'new')]],
+      [[frame('Q', 'copy t to stdout')], [frame('d', Buffer.from('ben')), frame('C', 'COPY 1'), ready]],
+      [[frame('P', '', 'lock t', none)], []],
+    ]
+    const side = (at: 0 | 1) => exchanges.flatMap((each) => each[at].map(({ bytes }) => String.fromCharCode(...bytes)))
+    expect(decode(side(0), side(1))).toEqual([
+      ['#2 wrong', '#2 worse', '#2 table seats', '#2 copy t to stdout', '#2 lock t'],
+      [
+        ...Array(2).fill('#2 ERROR 42601: syntax'),
+        "#2 1 row {buyer: 'ada'}",
+        "#2 notification from #1 on jobs: 'new'",
+        '#2 1 row ben',
+      ],
     ])
   })
 

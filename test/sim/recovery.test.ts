@@ -243,7 +243,7 @@ describe('a random fault', () => {
   })
 
   /** Sends two orders, 100 ms apart, and hits the second reply. Returns what both ends see after the first. */
-  async function seenAfter(effect: Effect, onWorld?: Experiment['onWorld']): Promise<string> {
+  async function seenAfter(effect: Effect, onWorld?: Experiment['onWorld'], text = 'done'): Promise<string> {
     const seen: string[] = []
     const setup = (sim: Sim) => {
       seen.length = 0
@@ -255,7 +255,7 @@ describe('a random fault', () => {
           .on('data', see)
       }
       sim.server('shop', () =>
-        createServer((socket) => watch('shop', socket).on('data', () => socket.write('done'))).listen(7),
+        createServer((socket) => watch('shop', socket).on('data', () => socket.write(text))).listen(7),
       )
       sim.client('ada', async () => {
         const socket = watch('ada', connect(7, 'shop'))
@@ -281,6 +281,12 @@ describe('a random fault', () => {
     [{ kind: 'reset', cut: { share: 0.249, ending: 'reset' } }, 'ada ECONNRESET 0s, ada don 0s, shop ECONNRESET 0s'],
   ])('%j at a reply is seen as "%s"', async (effect, expected) => {
     expect(await seenAfter(effect)).toBe(expected)
+  })
+
+  test('can cut an HTTP reply in the middle of its body', async () => {
+    const head = 'HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\n'
+    const cut = { share: 0.375, ending: 'silence' } as const
+    expect(await seenAfter({ kind: 'lost-reply', cut }, undefined, `${head}done`)).toBe(`ada ${head}do 0s`)
   })
 
   test('that cuts the power before a reply sends neither the reply nor a reset, and reaches the disk', async () => {

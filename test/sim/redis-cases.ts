@@ -71,6 +71,13 @@ export const CASES: Readonly<Record<string, string>> = {
     xtrim s maxlen ~ 60|xtrim s minid ~ 210|xgroup create s g 0|xreadgroup group g d count 1 streams s >
     xreadgroup group g c count 1 streams s >|xpending s g|xreadgroup group g c streams s 0|xclaim s g c 60000 250 force
     lua local all = redis.call('xpending', 's', 'g', '-', '+', 9) for i, each in ipairs(all) do all[i] = each[4] end return all`,
+  'missing streams and groups': `xack s g 1-1|xdel s 1-1|xgroup destroy s g|xrange s x +|xadd s 1-1 a 1|xclaim s g c 0 1-1
+    xrange s - 9 count 0|xread count -1 streams s 0|xgroup create s g 0|xreadgroup group g c streams s >
+    xautoclaim s g d 0 - count 0|xautoclaim s g d 0 - justid|xack s g 1-1|xgroup create s f 0
+    lua return redis.call('xinfo', 'groups', 's')[1][2]|xtrim s maxlen ~ 0|xadd s maxlen ~ 1 limit 5 2-1 a 1|xdel s 2-1`,
+  'unusual numbers, and writes that change nothing': `lindex l x|set k ab|getrange k 0 -9|getrange k -8 -9|substr k 0 -1
+    zincrby z infinity a|zrange z (1 infinity byscore|zrange z - [b bylex limit 0 1|zintercard 1 z limit 1|sadd s a
+    watch s k|b: smove s s a|b: setbit k 0 0|multi|get k|exec|setbit k 16 0|strlen k|incrbyfloat k 1|incrbyfloat n inf`,
 }
 
 function stepsOf(dialogue: string): readonly string[] {

@@ -157,6 +157,31 @@ describe('a run', () => {
     expect(failure.kind).toBe('stuck')
   })
 
+  test('gives timeLimitMs to the clients, and again to each check', () =>
+    passingRun(
+      (sim) => {
+        sim.client('ada', () => setTimeout(999))
+        for (const rule of ['first', 'second']) sim.atEnd(rule, () => setTimeout(999, true))
+      },
+      [],
+      { timeLimitMs: 1_000, settleMs: 2_000 },
+    ))
+
+  test.each(['always', 'atEnd'] as const)('has the exception of a check of sim.%s as its cause', async (method) => {
+    const cause = new Error('two seats')
+    const check = () => {
+      throw cause
+    }
+    const run = passingRun((sim) => [sim.client('ada', () => setTimeout(1)), sim[method]('rule', check)])
+    await expect(run).rejects.toBe(cause)
+  })
+
+  test('stops checking a condition of sim.sometimes once it has held', async () => {
+    let checks = 0
+    await passingRun((sim) => [echo(sim), sim.sometimes('it is the third event', () => ++checks === 3)])
+    expect(checks).toBe(3)
+  })
+
   test('has the seeds from 1 or the one given, and random values that follow the seed', async () => {
     const drawn = new Map<number, Set<string>>()
     const setup = (sim: Sim) =>

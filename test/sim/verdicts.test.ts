@@ -2,6 +2,7 @@
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import type { Allowance, SimulateOptions } from '#sim/api'
+import { calibrate } from '#sim/calm-run.node'
 import { violationOf } from '#sim/checks.node'
 import { Coverage, vacuousPass } from '#sim/coverage'
 import { Exceptions } from '#sim/exceptions'
@@ -333,4 +334,19 @@ test.each<[string, boolean, Partial<Outcome>]>([
 ])('two runs that differ in %s diverge: %s', (_, diverges, fields) => {
   const recording = order(200)
   expect(findDivergence(runOf({ recording }), runOf({ recording, ...fields })) !== undefined).toBe(diverges)
+})
+
+const ofType = (type: string, path: string) => order(200, path).map((entry) => ({ ...entry, type }))
+
+test.each<[string, boolean, Partial<Outcome>]>([
+  ['later messages', false, { recording: order(200).map((entry) => ({ ...entry, atMs: 11 })) }],
+  ['other random IDs', false, { recording: ofType('orders', '/orders/7'), nextRandom: '0.5' }],
+  ['other IDs, but the same random numbers', true, { recording: ofType('orders', '/orders/7') }],
+  ['other random numbers and requests', true, { recording: ofType('seats', '/seats'), nextRandom: '0.5' }],
+  ['a violation', true, { violation: { kind: 'invariant', rule: 'rule', seen: '' } }],
+])('a first calm run with %s counts as different: %s', async (_, diverges, first) => {
+  const [runs, recording] = [[first], ofType('orders', '/orders')]
+  const experiment = Object({ settings: settingsOf({}), workers: new Set() })
+  const { divergence } = await calibrate(experiment, async () => runOf({ recording, ...runs.pop() }))
+  expect(divergence !== undefined).toBe(diverges)
 })

@@ -156,3 +156,24 @@ test('SQL that cannot be simulated fails the run, even if its client ignores err
     ['db used pg_locks'],
   ])
 })
+
+test('a crash ends a waiting backend before the holder of its lock, so that it cannot commit', async () => {
+  const server = mockServer()
+  server.resultOf = () => 'waits'
+  server.rowsOf = (sql) => (sql === 'execute waits' ? [['102', 'relation', '101']] : [])
+  await passingRun(
+    asClient(async (sim) => {
+      const [, waiter] = [await connect(), await connect()]
+      await Promise.all([waiter.ask('lock seats'), setTimeout(100).then(() => sim.crash('db'))])
+    }),
+  )
+  expect(server.events.slice(2)).toEqual(['SIGSTOP', 'end 102', 'end 101'])
+})
+
+test('each database gets its own init, and all runs count as one simulation', async () => {
+  mockServer()
+  await simulate(CALM, (sim) => [...'ab'].map((name) => sim.postgres(name, { init: `table ${name}` })))
+  const { calls } = vi.mocked(provisioner.provide).mock
+  expect(calls[0]?.[0].map(({ name, init }) => `${name}: ${init}`)).toEqual(['a: table a', 'b: table b'])
+  expect(new Set(calls.map(([, simulation]) => simulation)).size).toBe(1)
+})

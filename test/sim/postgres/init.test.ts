@@ -27,6 +27,25 @@ test('one server copies the result of init for each run, until a role changes or
   expect(start).toHaveBeenCalledOnce()
 })
 
+test('a run first drops what the last one has left, and other SQL in init drops the template too', async () => {
+  const server = new MockServer()
+  vi.spyOn(PostgresServer, 'start').mockResolvedValue(server.asReal)
+  const fresh: typeof provisioner = Reflect.construct(provisioner.constructor, [])
+  const dropsOf = async (init: string, ...objects: string[]) => {
+    server.rowsOf = (sql) => {
+      if (sql.includes('pg_authid'))
+        return objects.includes('role') && !server.queries.includes('role') ? [['new']] : []
+      return sql.includes('drop database') ? objects.map((each) => [each]) : []
+    }
+    await fresh.provide([{ name: 'db', init }], {})
+    return server.queries.splice(0).filter((sql) => objects.includes(sql))
+  }
+  await dropsOf('', 'template')
+  expect(await dropsOf('', 'template', 'copy')).toEqual(['copy'])
+  expect(await dropsOf('', 'template', 'copy', 'role')).toEqual(['copy', 'role'])
+  expect(await dropsOf('\n', 'template', 'copy')).toEqual(['template', 'copy'])
+})
+
 describe('an init function', () => {
   const run = (server: MockServer, init: (url: string) => unknown) =>
     interception.during(
@@ -54,6 +73,21 @@ describe('an init function', () => {
     expect(server.queries.at(-1)).toBe('create or replace view v as select  "current_date"()')
   })
 
+  test('can close its connection, and fails with an exception in a timer', async () => {
+    const init = async (url: string) => {
+      await (await connect(url)).end()
+      await new Promise(() => setTimeout(() => expect.fail(new Date().toISOString())))
+    }
+    await expect(run(new MockServer(), init)).rejects.toThrow('failed: 2029-12-31T23:59:59.000Z')
+  })
+
+  test('leads to a warning for a function with several queries that a child process has defined', async () => {
+    const server = new MockServer()
+    server.rowsOf = () => [['create function f() returns void as $$ delete from t; delete from u $$ language sql']]
+    await run(server, () => {})
+    expect(server.routines.get('db')?.observe('select f()')).toEqual([expect.stringContaining('without interruption')])
+  })
+
   test('that fails shows the end of its output', async () => {
     const init = async () => {
       for (const text of ['.'.repeat(10_000), 'step 7', 'set SECRET']) console.log(text)
@@ -74,6 +108,18 @@ describe('an init function', () => {
 })
 
 describe('a script', () => {
+  test("from pg_dump gives the host's database its owner, and is read as UTF-8", async () => {
+    const server = new MockServer()
+    server.rowsOf = () => [[]]
+    const dump = new Dump(server.asReal, 'db', '-- PostgreSQL database dump')
+    const adapt = (sql: string) => dump.adapt(sql, server.asReal.admin)
+    await dump.connect('db', 'postgres')
+    await adapt('alter table t owner to clerk')
+    expect(server.queries.at(-1)).toMatch(/set datdba = e'"clerk"'.*datname = e'db'/s)
+    expect(await adapt('create database db owner clerk')).toBe('alter database "db" owner to "clerk"')
+    expect(await adapt("set client_encoding = 'LATIN1'")).toBe("set names 'UTF8'")
+  })
+
   test.each([
     ['-- PostgreSQL database dump', ['create role "clerk" login'], 'alter role clerk nologin'],
     ['-- PostgreSQL database cluster dump', ['create role "clerk" login'], 'alter role clerk nologin'],

@@ -86,6 +86,12 @@ test.each([
   expect(new Routines(parser).observe(`do $$ begin ${body}; end $$`)).toHaveLength(count)
 })
 
+test.each(["'a'';'", "e'\\';'", "'\\'", '"a;"', '$a$;$$;$a$', '/* /* ; */ ; */', '-- ;\n'])(
+  'a script is split after %j, and not inside it',
+  (text) =>
+    expect(splitStatements(`select ${text}; commit`).map(([first]) => first?.value)).toEqual(['select', 'commit']),
+)
+
 test('a script is not split inside a rule or an atomic body', () => {
   const script = 'create rule r do (a; b);; create function f() begin atomic select case when a then 1 end; end; commit'
   expect(splitStatements(script).map((tokens) => tokens.at(-1)?.value)).toEqual([')', 'end', 'commit'])

@@ -196,7 +196,14 @@ describe('the engine', () => {
       onFrame: (_: Frame) => {},
     }
     const query = async (sql: string) => (sql === 'execute waits' ? [['1', 'tuple', '1']] : [['1', '1']])
-    const server = { parser, admin: { query }, routines: new Map(), connect: () => backend, retire() {}, setTurn() {} }
+    const server = {
+      parser,
+      admin: { query },
+      routines: new Map(),
+      connect: () => backend,
+      retire() {},
+      setTurn: vi.fn(),
+    }
     const warn = vi.fn()
     const engine = new Engine(Object({ ...server, setRewritten() {} }), 'db', { note() {}, suspect() {}, warn })
     const session = new Session(7, 'shop', 0, 'none')
@@ -306,6 +313,55 @@ describe('the engine', () => {
       await engine.settle(0, 0)
     }
     expect([other.output.join(), errors().length, session.wait]).toEqual(['S', 1, undefined])
+  })
+
+  test('applies a timeout to the rest of the query that sets it', async () => {
+    const { engine, backend, send, request } = await connected()
+    backend.send = () => request('sleep 9')
+    await send(frame('Q', 'set statement_timeout = 500; select pg_sleep(9)'))
+    expect(engine.deadlineMs).toBeCloseTo(500)
+  })
+
+  test.each([
+    ['sleep 1', 1_000, ['CALL', 'SELECT 1']],
+    ['pause', 3, ['SELECT 1']],
+  ])('continues after the request "%s" at %i ms, and passes on the results %j', async (text, dueMs, tags) => {
+    const { engine, session, backend, send, request, server } = await connected()
+    const repliesOf = (all: string[]) => [...all.map((tag) => frame('C', tag)), ready('I')]
+    backend.send = () => request(text)
+    await send(frame('Q', 'call wait(); select 1'))
+    server.setTurn.mockImplementation(() => repliesOf(['CALL', 'SELECT 1']).forEach(backend.onFrame))
+    await engine.settle(dueMs + 0.01, 0)
+    expect(session.output.slice(2)).toEqual(repliesOf(tags).map(({ bytes }) => bytes))
+  })
+
+  test.each([
+    ['listen jobs', 'LISTEN', 1],
+    ['do $$ begin listen jobs; end $$', 'DO', 1],
+    ['select 1', 'SELECT 1', 0],
+  ])('after "%s" with the tag %s waits for notifications %i times', async (sql, tag, count) => {
+    const { backend, send } = await connected()
+    const ask = vi.spyOn(backend, 'ask')
+    backend.send = () => [frame('C', tag), ready('I')].forEach(backend.onFrame)
+    await send(frame('Q', sql))
+    expect(ask.mock.calls).toEqual(Array(count).fill([[frame('S')]]))
+  })
+
+  test('passes on the rows of a COPY once they are complete', async () => {
+    const { backend, send } = await connected()
+    const sent = vi.spyOn(backend, 'send').mockImplementationOnce(() => backend.onFrame(frame('G')))
+    const [query, row, done] = [frame('Q', 'copy t from stdin'), frame('d', '1'), frame('c')]
+    for (const request of [query, row, row, done]) await send(request)
+    expect(sent.mock.calls).toEqual([[[query]], [[row, row, done]]])
+  })
+
+  test('changes no string after standard_conforming_strings is turned off', async () => {
+    const { backend, send } = await connected()
+    const sent = vi.spyOn(backend, 'send')
+    const query = frame('Q', "select '\\', current_date --'")
+    backend.onFrame(frame('S', 'standard_conforming_strings', 'off'))
+    await send(query)
+    expect(sent.mock.calls).toEqual([[[query]]])
   })
 
   test("names a notification's sender by the ID that clients see", async () => {

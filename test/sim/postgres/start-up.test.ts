@@ -3,12 +3,17 @@ import childProcess from 'node:child_process'
 import { EventEmitter } from 'node:events'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
-import { Readable } from 'node:stream'
+import net from 'node:net'
+import { join } from 'node:path'
+import { Readable, Transform } from 'node:stream'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { CATALOG_SQL, formatTurn, REWRITTEN_FILE, TURN_FILE } from '#sim/postgres/catalog'
 import { loadLibpgQuery } from '#sim/postgres/libpg-query.node'
 import { findPrograms } from '#sim/postgres/programs.node'
 import { PostgresServer } from '#sim/postgres/server.node'
+import { concatenate, frame } from '#sim/postgres/wire'
 import { notOnWindows } from '../../harness/windows.ts'
+import { application } from '../support.ts'
 
 await loadLibpgQuery() // while the file system is real
 
@@ -78,3 +83,51 @@ test.each([
     expect([options?.uid, options?.gid, options?.detached, options?.env?.PGDATA]).toEqual([...ids, true, undefined])
   },
 )
+
+/** Starts a server whose sockets accept every request, and whose backends have the process ID 7. Signals are only recorded. */
+async function startOnMocks() {
+  const [folder, sent, unref] = [application({}), Array.of<string>(), vi.fn().mockReturnThis()]
+  const reply = concatenate([frame('K', 7, 0).bytes, frame('Z', Buffer.from('I')).bytes])
+  const kill = vi.spyOn(process, 'kill').mockReturnValue(true)
+  vi.spyOn(net, 'connect').mockImplementation(() => {
+    const socket = new Transform({
+      transform(bytes, _, done) {
+        sent.push(String(bytes))
+        done(null, reply)
+      },
+    })
+    return Object(Object.assign(socket, { unref }))
+  })
+  const [stdin, stderr] = [new Readable(), new Readable({ read() {} })]
+  const watchdog = Object.assign(new EventEmitter(), { stdin, stderr })
+  for (const handle of [watchdog, stdin, stderr]) Object.assign(handle, { unref })
+  stderr.push(`folder: ${folder}\nready to accept connections`)
+  mockPrograms('18.0', 1_000, 0).mockReturnValue(Object(watchdog))
+  return { server: await PostgresServer.start(), folder, sent, kill, watchdog, unref }
+}
+
+test('a server gets the replaced functions and their files, and does not keep the process alive', async () => {
+  const { server, folder, sent, watchdog, unref } = await startOnMocks()
+  const parts = ['template1', CATALOG_SQL, 'sim admin', 'prepare waits']
+  expect(sent).toEqual(parts.map((text) => expect.stringContaining(text)))
+  const turn = { transactionMs: 1, statementMs: 2, clockMs: 3, session: 4, pid: 5 }
+  for (const each of [{ ...turn, clockMs: 0 }, turn]) server.setTurn(each, [6])
+  server.setRewritten('hash ', 'select 1')
+  const files = [TURN_FILE, REWRITTEN_FILE].map((name) => fs.readFileSync(join(folder, name), 'utf8'))
+  expect(files).toEqual([formatTurn(turn, [6]), 'hash select 1'])
+  const sockets = vi.mocked(net.connect).mock.results.map(({ value }) => value)
+  for (const handle of [watchdog, watchdog.stdin, watchdog.stderr, ...sockets])
+    expect(unref.mock.contexts).toContain(handle)
+})
+
+test("a backend ends even if it is stopped, and the end of the simulator's own stops the server", async () => {
+  const { server, kill, watchdog } = await startOnMocks()
+  expect([kill.mock.calls.join(' '), watchdog.stdin.destroyed]).toEqual(['7,SIGTERM 7,SIGCONT', false])
+  server.retire(server.admin)
+  await server.retired
+  expect(watchdog.stdin.destroyed).toBe(true)
+  kill.mockClear()
+  for (const withoutProcess of [server.admin, server.connect()]) await withoutProcess.terminate()
+  expect(kill).not.toHaveBeenCalled()
+  await expect(server.admin.query('')).rejects.toThrow('closed the connection')
+})
