@@ -49,6 +49,7 @@ export class World extends Simulation<Segment> {
   readonly #paused = new Set<string>()
   readonly #powerless = new Set<string>()
   readonly #processes = new Map<string, HostProcess>()
+  readonly #lastStarted = new Map<string, HostProcess>()
   #waits: RealWait[] = []
   #starts = 0
 
@@ -62,6 +63,11 @@ export class World extends Simulation<Segment> {
   /** Returns a host's process, if the host is running. */
   process(name: string): HostProcess | undefined {
     return this.#processes.get(name)
+  }
+
+  /** Whether its host has started another process since this one. */
+  isReplaced(process: HostProcess): boolean {
+    return this.#lastStarted.get(process.name) !== process
   }
 
   /** Returns the first thing outside the simulation that a process is still waiting for. */
@@ -149,6 +155,7 @@ export class World extends Simulation<Segment> {
   end(): void {
     for (const process of this.#processes.values()) process.end()
     this.#processes.clear()
+    this.#lastStarted.clear()
   }
 
   #spawn(host: Host<Segment>): HostProcess {
@@ -171,6 +178,7 @@ export class World extends Simulation<Segment> {
     })
     process.onHandled = (error) => this.recordUncaught(name, error)
     this.#processes.set(name, process)
+    this.#lastStarted.set(name, process)
     this.latest = process
     return process
   }

@@ -176,3 +176,11 @@ test.each([
   const timeline = await passingRun((sim) => [exiting(sim, code), sim.at(150, () => sim.disk('shop').powerFailure())])
   expect(timeline.includes('*** shop restarts')).toBe(restarts)
 })
+
+test('the restart that an exit has scheduled does not end a later crash', () =>
+  passingRun((sim) => {
+    exiting(sim, 3)
+    sim.at(200, () => sim.restart('shop'))
+    sim.at(300, () => sim.crash('shop'))
+    sim.client('ada', async () => expect(await setTimeout(2_000).then(tryToConnect)).toBe('ECONNREFUSED'))
+  }))

@@ -17,7 +17,7 @@ export function supervise(host: HostProcess, world: World, injector: FaultInject
     world.uncaught.push({ host: name, text: `exit code ${code}${output}` })
   }
   const restart = () => {
-    if (!world.isUp(name) && world.isPowered(name)) injector.restart(name)
+    if (!world.isReplaced(host) && world.isPowered(name)) injector.restart(name)
   }
   host.onExit = (code) => {
     if (code !== 0 && isCalm()) {
