@@ -14,6 +14,7 @@ import { AdminRequestError } from '#operations/admin/admin-client.node'
 import { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { backUp } from '#operations/backup/backup.node'
 import { downloadBackup } from '#operations/backup/download.node'
+import { withJsonOutput } from '#operations/cli/report.node'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 
@@ -165,4 +166,14 @@ test.each([
   })
   await Promise.allSettled([downloadBackup(new ClusterRequests({ ask }, clock), '', buffer), clock.advance(14_000)])
   expect(ask).toHaveBeenCalledTimes(count)
+})
+
+test('a backup reports its revision, or the status with which it was denied', async () => {
+  const store = new Store()
+  store.add(1, 9, [])
+  const ask = vi.fn(async () => new Response(Buffer.concat([...encodeBackup(snapshotChunks(store))])))
+  await withJsonOutput(() => backUp({ ask }, file))
+  expect(JSON.parse(vi.mocked(console.log).mock.lastCall?.[0])).toEqual({ file, keys: 0, revision: 9 })
+  ask.mockRejectedValue(new AdminRequestError('denied', 403))
+  await expect(backUp({ ask }, file)).rejects.toMatchObject({ status: 403 })
 })

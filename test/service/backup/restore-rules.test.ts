@@ -13,6 +13,7 @@ import { AdminClient, AdminRequestError } from '#operations/admin/admin-client.n
 import { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { restoreFromFile } from '#operations/backup/backup.node'
 import { requireQuotaFor, restoreBackup } from '#operations/backup/restore.node'
+import { withJsonOutput } from '#operations/cli/report.node'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { HttpClient, textOf } from '../http/http-client.ts'
 import { StreamingNode } from '../streams/streaming-client.ts'
@@ -105,8 +106,9 @@ test.each([
   expect(await ask(node, read)).toBe(reply)
 })
 
-test('a restore writes nothing from a file that is cut off or damaged', async () => {
+test('a restore writes nothing from a file that is missing, cut off or damaged', async () => {
   const [old, node] = [new StreamingNode(), new StreamingNode()]
+  await expect(restore(node)).rejects.toMatchObject({ code: 'USAGE' })
   await ask(old, ...DATA)
   for (const bytes of [backupOf(old).subarray(0, -1), backupOf(old).fill('y', 10_000, 10_001)]) {
     writeFileSync(file, bytes)
@@ -162,7 +164,8 @@ test('a resumed restore deletes its marker, even if one transaction writes the r
   await saveBackupOf('SET a 1', 'SET b 1')
   const node = new StreamingNode()
   await expect(restore(node, { shards: 2 }, async (count) => count < 2)).rejects.toThrow()
-  await restore(node)
+  await withJsonOutput(() => restore(node))
+  expect(JSON.parse(vi.mocked(console.log).mock.lastCall?.[0])).toMatchObject({ file, keys: 2, resumed: true })
   expect(await ask(node, 'EXISTS quorum:restore', 'DBSIZE')).toBe(':0 :2')
 })
 
@@ -198,7 +201,8 @@ test('a restore continues above the highest revision of any shard', async () => 
   })
   writeFileSync(file, Buffer.concat([...encodeBackup(shards)]))
   const ask = vi.fn(async (_path: string, _init?: RequestInit) => Response.json({ keys: [], revision: 1 }))
-  await restoreFromFile({ ask }, file)
+  await withJsonOutput(() => restoreFromFile({ ask }, file))
+  expect(JSON.parse(vi.mocked(console.log).mock.lastCall?.[0])).toMatchObject({ backupRevision: 9, revision: 1 })
   expect(ask.mock.calls.find(([path]) => path === '/restore')?.[1]?.body).toBe('{"above":9}')
 })
 
@@ -305,6 +309,9 @@ test('a restore into shards starts no more writes after one has failed', async (
       .ask(path, init)
       .then((response) => (isFailing ? Promise.reject(new AdminRequestError('full', 507)) : response))
   }
-  await expect(restoreFromFile({ ask }, file)).rejects.toThrow('the restore failed: full')
+  await expect(restoreFromFile({ ask }, file)).rejects.toMatchObject({
+    status: 507,
+    message: expect.stringContaining('the restore failed: full'),
+  })
   expect(cluster.writes.length, 'the marker, and one write in each session').toBeLessThanOrEqual(1 + 64)
 })

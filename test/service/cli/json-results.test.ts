@@ -1,5 +1,6 @@
 /** Operator commands from the command line to the JSON result, against nodes with prepared responses. */
 import { writeFileSync } from 'node:fs'
+import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { beforeEach, expect, test, vi } from 'vitest'
 import { VirtualUser } from '#operations/load/virtual-user.node'
@@ -158,4 +159,57 @@ test('load reports its users, their retries, and the latency from arrival and fr
   const { p50 } = latencyMs.fromSending
   expect(latencyMs).toMatchObject({ fromSending: { p99: p50, p999: p50 }, fromArrival: { p50: expect.any(Number) } })
   expect(latencyMs.fromArrival.p999).toBeGreaterThanOrEqual(50)
+})
+
+test.each([
+  [[], ['127.0.0.2:7000', '127.0.0.3:7001']],
+  [[HOST], ['127.0.0.9:6380', '127.0.0.9:6380']],
+  [['--port=7100'], ['127.0.0.1:7100', '127.0.0.1:7100']],
+])('load --as with the flags %j logs in at %j, and closes its connections', async (flags, addresses) => {
+  writeFileSync(join(kv.folder, 'token'), 'secret')
+  writeFileSync(join(kv.folder, 'nodes'), 'a=127.0.0.2:9000,b=127.0.0.3:9001')
+  serve({})
+  const logins: string[] = []
+  const { mock } = vi.mocked(Socket.prototype.connect).mockImplementation(function (this: Socket, args) {
+    const [{ host, port }] = Object(args) // `net.connect` passes its arguments as one array
+    this.write = (command) => {
+      if (/AUTH.*secret/s.test(String(command))) logins.push(`${host}:${port}`)
+      return this.emit('data', Buffer.from('+OK\r\n'))
+    }
+    queueMicrotask(() => this.emit('connect'))
+    return this
+  })
+  const result = kv.json('load', `--as=${kv.folder}`, ...flags, '--rate=2', '--seconds=1', '--connections=2')
+  await kv.until(() => kv.stderr.length > 0)
+  await kv.clock.runUntilIdle()
+  expect([(await result)[0], logins]).toEqual([0, addresses])
+  expect(mock.contexts.map((socket) => Object(socket).destroyed)).toEqual([true, true])
+})
+
+test('remove-node --as removes a node of the listed cluster', async () => {
+  writeFileSync(join(kv.folder, 'token'), 'secret')
+  writeFileSync(join(kv.folder, 'nodes'), 'a=127.0.0.2:9000')
+  serve({})
+  expect(await kv.json('remove-node', 'x', `--as=${kv.folder}`)).toEqual([0, { node: 'x', removed: true }])
+  expect(kv.requests.at(-1)).toBe('DELETE 127.0.0.2:9000/cluster/members/x')
+})
+
+test('status finds the local cluster while its first node is down, and fails if all nodes are down', async () => {
+  expect(await kv.json('status')).toMatchObject([1, { error: { code: 'INCOMPLETE' } }])
+  serve({ members: [{ id: 'a' }, { id: 'b' }] })
+  const { respond } = kv
+  kv.respond = (request) => (request.includes(':8380') ? 0 : respond(request))
+  expect(await kv.run('status')).toBe(0)
+})
+
+test.each([
+  ['load', '--rate=20001'],
+  ['load', '--seconds=601'],
+  ['load', '--connections=1001'],
+  ['load', '--connections=0'],
+  ['health', '--storage-percent=101'],
+  ['restart', '--release=new'],
+])('%s %s with --host is a usage error', async (command, flag) => {
+  vi.stubEnv('npm_config_json', 'true') // npm has consumed --json
+  expect([await kv.run(command, flag, HOST), ...kv.documents()]).toMatchObject([1, { error: { code: 'USAGE' } }])
 })

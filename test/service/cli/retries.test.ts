@@ -29,6 +29,11 @@ describe('a request of backup or restore', () => {
     expect(await nodes.finish(new ClusterRequests(nodes.client, nodes.clock).get('/keys'))).toEqual(['ok', 0])
   })
 
+  test('is also retried if it is a write', async () => {
+    const nodes = new ScriptedNodes(inTurn('POST', [503, 504, 200]))
+    expect(await nodes.finish(new ClusterRequests(nodes.client, nodes.clock).post('/restore', {}))).toEqual(['ok', 0])
+  })
+
   test('fails if its response stalls for 30 s', async () => {
     const nodes = new ScriptedNodes(() => 200)
     const chunks = new ClusterRequests(nodes.client, nodes.clock).chunks(new Response(new ReadableStream()))

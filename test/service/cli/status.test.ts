@@ -8,6 +8,7 @@ import { checkHealth } from '#operations/cli/health.node'
 import { report } from '#operations/cli/report.node'
 import { printStatus } from '#operations/cli/status.node'
 import { followShardMoves } from '#operations/membership/shard-moves.node'
+import { inTurn, ScriptedNodes } from './scripted-nodes.ts'
 
 const DAY_MS = 86_400_000
 const FOLLOWER = { role: 'follower', leader: 'a', term: 2, commitIndex: 9, appliedIndex: 9 }
@@ -85,6 +86,8 @@ test.each([
     {},
     ['STORE_FULL'],
   ],
+  ['a node without a shard map', { a: sharded }, [], {}, ['SHARD_NO_LEADER']],
+  ['etcd without a leader', { a: { ...FOLLOWER, leader: null, transactionMax: {} } }, [], {}, ['NO_LEADER']],
   ['a leaderless shard', { a: sharded }, [shard(0, 'a'), shard(1, null)], {}, ['SHARD_NO_LEADER']],
   ['a failed shard leader', { a: sharded, b: null }, [shard(0, 'b')], {}, ['MEMBER_MISSING', 'SHARD_NO_LEADER']],
 ])('health reports the problems of %s', async (_, statuses, shards, flags, codes) => {
@@ -139,6 +142,13 @@ test('add-node follows the shards until the last one has moved to the new node',
   })
   await advanceUntil(() => held !== undefined)
   expect(held).toBe(2)
+})
+
+test('add-node waits for its shards while their moves are not yet planned, and after a failed request', async () => {
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true) // progress
+  const heldBy = (id: string) => [200, { shards: [{ nodes: [id] }] }] as const
+  const nodes = new ScriptedNodes(inTurn('GET', [heldBy('a'), 503, heldBy('d')]))
+  expect(await nodes.finish(followShardMoves(nodes.client, 'd').then(String))).toEqual(['1', 1])
 })
 
 test('status names the leader of the latest term, the learners, and the shards that are moving', async () => {

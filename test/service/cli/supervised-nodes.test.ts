@@ -1,5 +1,5 @@
 /** The nodes that `npm run kv` and `add-node` start, and the events that these commands print. */
-import { readdirSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, test, vi } from 'vitest'
 import { ConfigLoader } from '#key-value-service/config/load-config.node'
@@ -13,6 +13,7 @@ import { notOnWindows } from '../../harness/windows.ts'
 import { stubProcess } from '../node/fake-process.ts'
 import { KvProcess } from './kv-process.ts'
 
+const PROMETHEUS_CONFIG = join(import.meta.dirname, '../../../solutions/08-observability/prometheus/quorum.yml')
 const members = ['a', 'b', 'c']
 const SHARED = ['--leases', '--playground', '--log-bytes=200000', '--max-memory=1gb', '--traces=http://127.0.0.1:4318']
 const SHARED_VALUES = {
@@ -55,11 +56,12 @@ async function stop(signal = 'SIGINT'): Promise<void> {
 }
 
 /** Creates the directories of a cluster, whose nodes seem to run with b as their leader. */
-async function prepareRunning(layout = {}) {
+async function prepareRunning(layout = {}, more = {}) {
   const prepared = await prepareCluster(kv.folder, 3, kv.clock, layout)
   await lock(join(kv.folder, 'a'))
   const status = { id: 'a', pid: process.pid, leader: 'b', members: members.map((id) => ({ id })), retired: [] }
-  kv.respond = (request) => (request.startsWith('GET') ? [200, { ...status, shards: [{ nodes: ['d'] }] }] : 204)
+  kv.respond = (request) =>
+    request.startsWith('GET') ? [200, { ...status, ...more, shards: [{ nodes: ['d'] }] }] : 204
   return prepared
 }
 
@@ -75,6 +77,8 @@ test('kv starts three nodes from port 6380, each with its own directory and the 
     })),
   )
   expect(await findIdentity(kv.folder)).toMatchObject({ cluster: settingsOf(0).cluster, shards: 4, copies: 1 })
+  const scraped = /^ +- targets: (.*)/m.exec(readFileSync(PROMETHEUS_CONFIG, 'utf8'))?.[1]?.match(/[\d.:]+/g)
+  expect(scraped, 'the targets of Prometheus').toEqual(members.map((_, at) => settingsOf(at).http))
   const heap = '--initial-old-space-size=100 --no-allocation-site-pretenuring --max-semi-space-size=16'
   expect(child(0).argv.join(' ')).toContain(`${heap} --conditions=mine-1.1 --conditions=mine-5.1 --input-type=module -`)
   await stop()
@@ -92,6 +96,40 @@ test('kv starts the nodes that joined later and not those that were removed, on 
   ])
   await stop('SIGTERM')
   expect(await exitCode).toBe(0)
+})
+
+test('kv creates a private directory, passes its environment on, and kills its nodes at a second Ctrl-C', async () => {
+  vi.stubEnv('OTEL_EXPORTER_OTLP_HEADERS', 'team=blue')
+  const directory = join(kv.folder, 'new')
+  const { exitCode } = await start(`--data=${directory}`, '--nodes=1')
+  if (process.platform !== 'win32') expect(statSync(directory).mode & 0o777).toBe(0o700)
+  expect(child(0).environment).toContain('OTEL_EXPORTER_OTLP_HEADERS=team=blue')
+  // npm repeats the first signal at once.
+  for (const atMs of [0, 10, 500]) {
+    using _ = vi.spyOn(performance, 'now').mockReturnValue(atMs)
+    kv.signals.emit('SIGINT')
+    expect(child(0).received.includes('SIGKILL')).toBe(atMs === 500)
+  }
+  child(0).exit(null, 'SIGKILL')
+  expect(await exitCode).toBe(0)
+})
+
+test('kv keeps its number of nodes, and reports a lost directory instead of creating it again', async () => {
+  await (await prepareCluster(kv.folder, 3, kv.clock)).close()
+  await expect(prepareCluster(kv.folder, 5, kv.clock)).rejects.toThrow('was created for 3 nodes')
+  writeFileSync(join(kv.folder, 'a/log/1.wal'), 'a vote')
+  rmSync(join(kv.folder, 'b'), { recursive: true })
+  const { exitCode } = await start(data)
+  expect(kv.children.map((_, at) => settingsOf(at).id)).toEqual(['a', 'c'])
+  expect(kv.documents()).toMatchObject([{ event: 'failed', id: 'b' }])
+  expect(readdirSync(kv.folder)).not.toContain('b')
+  expect(await kv.run(data), 'the exit code of a second kv').toBe(3)
+  await stop()
+  await exitCode
+})
+
+test.each(['--nodes=2', '--nodes=9', '--port=0', '--copies=1'])('kv %s creates no cluster', async (flag) => {
+  expect(await kv.json(data, flag)).toMatchObject([2, { error: { code: 'USAGE' } }])
 })
 
 test('on etcd, kv gives its nodes no directory, and runs as long as one of them does', async () => {
@@ -216,4 +254,42 @@ test('remove-node retires a local node, and both membership commands need a runn
   kv.respond = () => 0
   for (const command of [['add-node'], ['remove-node', 'b']])
     expect(await kv.json(...command, data)).toMatchObject([2, { error: { code: 'USAGE' } }])
+})
+
+test('add-node and remove-node change no other cluster, and tell a rejection from an unknown outcome', async () => {
+  const status = { pid: 0 }
+  await prepareRunning({}, status)
+  const { respond } = kv
+  const failure = async (response: number, ...args: readonly string[]) => {
+    kv.respond = (request) => (request.startsWith('GET') ? respond(request) : response)
+    const [code, { error }] = await kv.json(...args, data)
+    return `${code} ${error?.message}`
+  }
+  expect(await failure(400, 'add-node')).toMatch(/^2 .* doesn't keep its data in/)
+  expect(await failure(400, 'remove-node', 'c')).toMatch(/^2 .* doesn't keep its data in/)
+  expect(await failure(400, 'user', 'remove', 'ada')).toMatch(/^1 .* does not use --data/)
+  status.pid = process.pid
+  expect(await failure(204, 'user', 'remove', 'ada')).toMatch(/^0 /)
+  expect(await failure(400, 'add-node', '--host=127.0.0.9')).toMatch(/^2 .* does not support --host/)
+  expect(await failure(503, 'add-node')).toMatch(/^2 the leader rejected/)
+  for (const lost of [0, 504]) expect(await failure(lost, 'add-node')).toMatch(/^1 cannot tell whether d was added/)
+  expect(await failure(400, 'remove-node', 'c')).toMatch(/^2 c was not removed/)
+  expect(readdirSync(join(kv.folder, 'c'))).not.toContain('removed')
+  kv.respond = (request) => (request.includes(':8381') ? 401 : respond(request))
+  expect([await kv.run('add-node', data), kv.stderr.at(-1)]).toEqual([2, expect.stringContaining('without --operator')])
+})
+
+test('add-node sends its token, names an earlier learner, and reuses no name', async () => {
+  await prepareRunning({}, { retired: ['d'], learners: [{ id: 'e' }] })
+  await retireDirectory(join(kv.folder, 'f'))
+  writeFileSync(join(kv.folder, 'token'), 'secret')
+  const sent = vi.fn(fetch)
+  vi.stubGlobal('fetch', sent)
+  const { exitCode } = await start('add-node', data, `--as=${kv.folder}`)
+  expect(sent.mock.lastCall?.[1]).toMatchObject({ method: 'PUT', headers: { authorization: 'Bearer secret' } })
+  expect(kv.stderr.join()).toContain('e joined earlier')
+  expect(settingsOf(0).members?.match(/[a-g]/g)?.join('')).toBe('abceg')
+  expect(settingsOf(0).founders).toBe('a,b,c')
+  await stop()
+  await exitCode
 })

@@ -1,7 +1,7 @@
 /** What `init`, `upgrade`, `kubernetes` and `image` write. */
 
 import { X509Certificate } from 'node:crypto'
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
 import { settingsAt } from '#operations/deployment/cluster-folder.node'
@@ -53,10 +53,27 @@ test('init writes a folder for each host, and a host that is added later gets th
     expect(subjectAltName.match(/\w+\.example|127\.0\.0\.1/g)).toEqual([host, '127.0.0.1', 'kv.example'])
     expect(Math.round((Date.parse(validTo) - Date.now()) / 86_400_000)).toBe(90)
   }
-  expect(await kv.json('init', blue, 'three.example', '--shards=8')).toMatchObject([1, { error: { code: 'USAGE' } }])
+  expect(read('.gitignore')).toBe('*\n')
+  const secrets = ['authority/ca.key', 'operator/token', 'operator/user.key', 'b/node.key']
+  if (process.platform !== 'win32')
+    for (const path of secrets) expect(statSync(join(blue, path)).mode & 0o777, path).toBe(0o600)
+  for (const arg of ['--shards=8', '--copies=3', workerFlag('bill.mjs'), 'Next-Authority=four.example'])
+    expect(await kv.json('init', blue, 'three.example', arg), arg).toMatchObject([1, { error: { code: 'USAGE' } }])
   kv.release = 'two'
   await kv.run('upgrade', blue)
   expect([read('b/node.mjs'), read('b/worker.mjs')]).toEqual(['main.node.ts two', 'mail.mjs two'])
+})
+
+test('init completes an interrupted run, and never replaces a missing CA or token', async () => {
+  await kv.json('init', blue, '10.0.0.1', '10.0.0.2', '10.0.0.3')
+  const settings = read('c/node.json')
+  for (const path of ['c', 'operator/nodes']) rmSync(join(blue, path), { recursive: true })
+  await kv.json('init', blue, '10.0.0.1', '10.0.0.2', '10.0.0.3')
+  expect(read('c/node.json')).toBe(settings)
+  for (const path of ['authority', 'operator/token']) {
+    rmSync(join(blue, path), { recursive: true })
+    await expect(kv.run('init', blue, '10.0.0.4')).rejects.toThrow(`${join(blue, path)} is missing`)
+  }
 })
 
 test('upgrade --worker adds or replaces the worker, and reports the files that have changed', async () => {
@@ -81,7 +98,12 @@ test('the unit that init writes confines the node, and restarts it unless a rest
   ).toEqual(
     expect.arrayContaining([
       ...['WantedBy=multi-user.target', 'Restart=always', 'RestartPreventExitStatus=2 3 5 6 7'],
-      ...['DynamicUser=yes', 'StateDirectory=quorum', 'Environment=QUORUM_DATA=%S/quorum QUORUM_TLS=%d'],
+      ...[
+        'DynamicUser=yes',
+        'StateDirectory=quorum',
+        'StateDirectoryMode=0700',
+        'Environment=QUORUM_DATA=%S/quorum QUORUM_TLS=%d',
+      ],
       ...['ca.pem', 'node.pem', 'node.key'].map((name) => `LoadCredential=${name}:/opt/quorum/${name}`),
       expect.stringMatching(/^ExecStart=node .* \/opt\/quorum\/node\.mjs$/),
       expect.stringMatching(/^ExecCondition=\+.* \/root\/quorum\/data \/home\/\*\/quorum\/data;.*exit 1/),
@@ -185,6 +207,7 @@ test('the image has Node, its libraries and the program, and runs as user 65532 
       [...settings, 'entrypoint=/usr/bin/node', 'entrypoint=/quorum/node.mjs'].map((each) => `--config.${each}`),
     ),
   )
+  await expect(kv.run('image', blue)).rejects.toThrow('already exists')
   stubProcess('platform', 'darwin')
   await expect(kv.run('image', join(kv.folder, 'other'))).rejects.toThrow('run this on Linux')
 })

@@ -1,6 +1,6 @@
 /** What `kv renew` writes. `integration/renew-failures.test.ts` also interrupts it at every point. */
 import { X509Certificate } from 'node:crypto'
-import { readFileSync, rmSync, statSync } from 'node:fs'
+import { appendFileSync, cpSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import {
@@ -10,7 +10,8 @@ import {
   sign,
 } from '#operations/deployment/certificate-authority.node'
 import { readAuthority, saveAuthority } from '#operations/deployment/cluster-folder.node'
-import { captureOutput, contentsOf, DAY_MS, initializedFolder } from '../deployment/cluster-folders.ts'
+import { init } from '#operations/deployment/init.node'
+import { captureOutput, contentsOf, DAY_MS, initializedFolder, programOf } from '../deployment/cluster-folders.ts'
 import { FakeHosts, skippingClock } from './fake-hosts.ts'
 import { NODE } from './rejection.ts'
 
@@ -25,6 +26,9 @@ test('renew replaces certificates that are over a day old, except those of remov
   onTestFinished(() => now.mockRestore())
   await hosts.renew()
   expect([changed(), output.at(-1)]).toEqual([[], 'All nodes use certificates that expire in more than 89 days'])
+  hosts.members = ['a', 'b', 'c', 'd']
+  await hosts.renew()
+  expect(output.at(-1)).toMatch(/^Not renewed: d\./)
 
   now.mockReturnValue(beganMs + 1.1 * DAY_MS)
   hosts.down.add('b').add('c')
@@ -59,9 +63,20 @@ test('a CA rotation takes three steps, and a step starts only if every member re
   await hosts.renew() // does not advance the rotation
   hosts.down.add('c')
   await expect(step()).rejects.toThrow('step 2 of the CA rotation was not started')
-  expect(contentsOf(folder)).toEqual(before)
+  hosts.down.add('a').add('b')
+  await expect(step()).rejects.toThrow('step 2 of the CA rotation was not started')
   hosts.down.clear()
-  expect([await step(), await step()]).toEqual(['new old new', 'new new'])
+  hosts.members = ['a', 'b', 'c', 'd']
+  await expect(step()).rejects.toThrow('has no folder for the member d')
+  hosts.members = ['a', 'b', 'c']
+  await expect(hosts.renew({ authority: 'old' })).rejects.toThrow('must be "new"')
+  expect(contentsOf(folder)).toEqual(before)
+  expect(await step()).toBe('new old new')
+  await init([folder, '10.0.0.4'], programOf('one'))
+  hosts.copy('d')
+  const { shows, trusts } = hosts.loaded.get('c') ?? {}
+  expect(hosts.loaded.get('d'), 'a node that is added between two steps').toMatchObject({ shows, trusts })
+  expect(await step()).toBe('new new')
   expect(output).toContainEqual(expect.stringMatching(/^Step 2 of 3 is done.* reissue them/))
   expect(readFileSync(join(folder, 'operator/ca.pem'), 'utf8')).toBe((await readAuthority(folder)).certificate)
   expect(await readAuthority(folder, 'former-authority')).toEqual(oldCa)
@@ -136,4 +151,23 @@ test('a step of a rotation is repeated until every member has loaded it and the 
   )
   await rotate()
   expect(output.at(-1)).toMatch(/^Step 1 of 3 is done/)
+})
+
+test('renew completes a run that stopped between a key and its certificate, or between renaming the two CAs', async () => {
+  const { output, folder, hosts } = await agedCluster(0)
+  const at = (path: string) => join(folder, path)
+  const authority = await readAuthority(folder)
+  cpSync(at('a/node.key'), at('b/node.key'))
+  renameSync(at('authority'), at('next-authority'))
+  writeFileSync(at('next-authority/rotation.json'), '{ "version": 1, "completed": 3 }')
+  await hosts.renew({ authority: 'new' })
+  expect(await readAuthority(folder)).toEqual(authority)
+  expect(output.filter((line) => line.includes('wrote'))).toEqual([expect.stringMatching(/^b .* a new certificate/)])
+  expect(output.at(-1)).toContain('now contains the new CA')
+
+  const forClients = (await createAuthority('clients')).certificate
+  appendFileSync(at('a/ca.pem'), forClients)
+  await hosts.renew({ authority: 'new' })
+  expect(output.at(-1)).toMatch(/^Step 1 of 3 is done/)
+  expect(readFileSync(at('a/ca.pem'), 'utf8'), 'the next rotation keeps other CAs').toContain(forClients)
 })

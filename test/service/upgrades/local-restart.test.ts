@@ -7,11 +7,12 @@ import { stubProcess } from '../node/fake-process.ts'
 const IDS = ['a', 'b', 'c']
 
 /** Node a leads, and node z runs elsewhere. A node that gets a signal is back at once, with the release `new`. */
-async function restart(release: string, platform: string) {
+async function restart(release: string, platform: string, interruptAt?: string) {
   const kv = new KvProcess()
   const steps: string[] = []
   vi.spyOn(process, 'kill').mockImplementation((pid, signal) => {
     steps.push(`${signal} ${IDS[pid - 100]}`)
+    if (IDS[pid - 100] === interruptAt) kv.signals.emit('SIGINT')
     return true
   })
   const members = [...IDS, 'z'].map((id) => ({ id, seen: {} }))
@@ -42,4 +43,10 @@ test.each([
 test('a restart that fails reports the nodes that it has restarted', async () => {
   const { result } = await restart('newer', 'linux')
   expect(result).toMatchObject([1, { restarted: ['b'], skipped: [], error: { code: 'INCOMPLETE' } }])
+})
+
+test('an interrupted restart exits with 130, and says how to restart the remaining nodes', async () => {
+  const { result } = await restart('new', 'linux', 'c')
+  const message = expect.stringMatching(/^a, c still need a restart: .*--release new/)
+  expect(result).toMatchObject([130, { error: { code: 'INCOMPLETE', message } }])
 })

@@ -106,3 +106,12 @@ test('a rolling restart names the members that it has no address for', async () 
 test('a rolling restart also restarts a cluster of two voters, which has no majority meanwhile', async () => {
   expect(await restart({ voters: 'ab', release: 'new', upgraded: 'bc' })).toMatchObject({ stopped: 'a', text: 'ok' })
 })
+
+test.each([
+  [['c'], /^ok$/],
+  [[], /^no response from c /],
+])('a rolling restart ignores a silent node in its list only if that node was removed (%#)', async (retired, text) => {
+  const status = { release: 'new', members: [{ id: 'a' }, { id: 'b' }], leader: 'a', retired }
+  const nodes = new ScriptedNodes(([id]) => (id === 'c' ? 0 : [200, { id, ...status }]), 1_000)
+  expect((await nodes.finish(restartAll(nodes.client, '', { release: 'new' }, nodes.clock)))[0]).toMatch(text)
+})

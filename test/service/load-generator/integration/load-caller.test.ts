@@ -1,8 +1,10 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
+import { createServer as createTlsServer } from 'node:tls'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Credentials } from '#key-value-service/client/credentials.node'
 import type { Address } from '#networking/transport'
+import { createAuthority, sign } from '#operations/deployment/certificate-authority.node'
 import { VirtualUser } from '#operations/load/virtual-user.node'
 
 /** Starts a fake node that replies with the result of `answer`. Resolves with its address and received commands. */
@@ -85,4 +87,23 @@ test.each([
   // A TCP server's address is an object.
   const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port }
   await expect(callerOf([address], pass).send(['SET', 'seat', '7'], 50)).rejects.toThrow('the request timed out')
+})
+
+test('a virtual user verifies a node with the CA in its credentials', async () => {
+  const ca = await createAuthority('blue')
+  const { certificate: cert, key } = await sign(
+    ca,
+    { cluster: 'blue', kind: 'node', name: 'a' },
+    { hosts: ['127.0.0.1'] },
+  )
+  const server = createTlsServer({ cert, key }, (socket) =>
+    socket.on('error', () => {}).on('data', () => socket.write('+OK\r\n')),
+  )
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  // A TCP server's address is an object.
+  const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port }
+  const sendWith = (tls: object) => callerOf([address], { headers: {}, fetch, tls }).send(['SET', 'seat', '7'])
+  await sendWith({ ca: ca.certificate })
+  await expect(sendWith({})).rejects.toThrow('certificate')
 })
