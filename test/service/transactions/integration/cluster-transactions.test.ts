@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import { transactions } from '#transactions/client.node'
-import { decodeRecord } from '#transactions/cluster/record-format'
+import { decodeRecord, encodeRecord } from '#transactions/cluster/record-format'
 import type { ClusterTransactions } from '#transactions/cluster/transactions'
 import { SnapshotTooOld, TransactionAborted, WriteConflict } from '#transactions/errors'
 import { balancesOf, openAccounts, transfer } from '#transactions/simulated/bank'
@@ -116,6 +116,14 @@ describe('a read-only transaction', () => {
       expect(await read(bank, key)).toBe('100')
       await expect(resume()).rejects.toThrow(TransactionAborted)
     })
+
+  scenario('stores a rollback that does not raise the fence of the primary', async (cluster, bank) => {
+    const resume = await stalledTransfer(cluster, COMMIT_POINT)
+    const record = decodeRecord('a', cluster.entries.get('txn:key:a')?.value ?? '')
+    cluster.put('txn:key:a', encodeRecord({ ...record, fenceTs: (await bank.begin(READ_ONLY)).startTs }))
+    expect(await bank.run((each) => each.get('b'), READ_ONLY)).toBe('100')
+    await expect(resume()).rejects.toThrow(TransactionAborted)
+  })
 
   scenario('needs a writer to roll back an abandoned transaction, and says so', async (cluster, bank) => {
     const viewer = cluster.transactions({}, cluster.client({ mayWrite: false }))
