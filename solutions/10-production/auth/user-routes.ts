@@ -7,6 +7,7 @@
  * The token is returned only once. `POST` replaces a user's permissions and keeps the token.
  */
 import type { AuditedActions } from '#key-value-service/http/audit'
+import { encodeBytesField } from '#key-value-service/http/json-bytes'
 import { empty, json, type Respond } from '#key-value-service/http/message'
 import { problem, problemFromOutcome } from '#key-value-service/http/problem'
 import type { Handler, RouteContext, Routes } from '#key-value-service/http/route'
@@ -18,7 +19,6 @@ import {
   GRANTS_MAX,
   GrantJson,
   grantFromJson,
-  grantToJson,
   USER_NAME,
   USERS_MAX,
   type User,
@@ -131,7 +131,7 @@ function userNotFound(name: string) {
 }
 
 function userToJson({ name, grants }: User): object {
-  return { name, grants: grants.map(grantToJson) }
+  return { name, grants: grants.map(({ right, prefix }) => ({ right, ...encodeBytesField('prefix', prefix) })) }
 }
 
 function withGrants(

@@ -184,6 +184,11 @@ test('if the response with a new user’s token is lost, the error explains how 
   const [status, body] = await silent.ask('PUT /users/eve', OPERATOR_TOKEN, { grants: [] })
   expect(status).toBe(504)
   expect(JSON.stringify(body)).toContain('remove eve and add it again')
+  const headers = { authorization: `Bearer ${OPERATOR_TOKEN}`, 'token-sha256': 'a'.repeat(64) }
+  expect(
+    await silent.send('PUT /users/ben', headers, { grants: [] }),
+    'a client with its own token can retry',
+  ).toMatchObject({ status: 504, body: expect.not.stringContaining('remove') })
 })
 
 /** Fails reads of the key `lost`, as if that key's shard were unavailable. */
@@ -269,3 +274,18 @@ test('no kind of write lets a user change the users, in any shard or branch', as
       expect(await statusOf('POST /transactions', eve, body), write.kind).toBe(403)
   }
 })
+
+test('a permission for a binary prefix is stored and listed in Base64', async () => {
+  const grants = [{ right: 'read', prefixBase64: '/w==' }]
+  await service.ask('POST /users/ada', OPERATOR_TOKEN, { grants })
+  expect(await service.ask('GET /users')).toEqual([200, { users: [{ name: 'ada', grants }] }])
+  expect([await statusOf('GET /keys/%FFa', ada), await statusOf('GET /keys/%FEa', ada)]).toEqual([404, 403])
+})
+
+test.each(['GET /users', 'PUT /users/eve', 'POST /users/eve', 'DELETE /users/eve'])(
+  '%s gets 503 while the users cannot be read',
+  async (line) => {
+    const node = new ProtectedService(Object.assign(new PartialService(), { lost: 'quorum:users:{0}' }))
+    expect(await node.ask(line, OPERATOR_TOKEN, { grants: [] })).toMatchObject([503, { detail: 'no majority' }])
+  },
+)
