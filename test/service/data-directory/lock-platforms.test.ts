@@ -4,9 +4,10 @@ import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { processIdentity } from '#key-value-service/process/data-directory-process.node'
-import { lockOnWindows } from '#key-value-service/process/windows-lock.node'
+import { lock, pidOfHolder } from '#key-value-service/process/data-directory-lock.node'
+import { isPaused, processIdentity } from '#key-value-service/process/data-directory-process.node'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { stubProcess } from '../node/fake-process.ts'
 
 afterEach(() => {
   vi.restoreAllMocks()
@@ -15,6 +16,7 @@ afterEach(() => {
 
 test.each([
   [7, 'S', 1, '7-4242-0123abcd'],
+  [7, 'T', 1, '7-4242-0123abcd'],
   [7, 'Z', 2, '7-4242-0123abcd'],
   [7, 'Z', 1, undefined],
   [8, 'absent', 0, undefined],
@@ -28,10 +30,12 @@ test.each([
   )
   syncBuiltinESMExports()
   expect(await processIdentity(pid, 'linux')).toBe(name)
+  expect(await isPaused(pid, 'linux')).toBe(state === 'T')
 })
 
 test.each([
   ['Ss+  Thu Jan  1 00:01:02 1970  \n', '7-62'],
+  ['T    Thu Jan  1 00:01:02 1970  \n', '7-62'],
   ['Z    Thu Jan  1 00:01:02 1970  \n', undefined],
   ['', undefined],
 ])('on macOS, a process for which ps prints %j has the name %s', async (output, name) => {
@@ -40,6 +44,7 @@ test.each([
   )
   syncBuiltinESMExports()
   expect(await processIdentity(7, 'darwin')).toBe(name)
+  expect(await isPaused(7, 'darwin')).toBe(output.startsWith('T'))
 })
 
 test('on Windows, a process keeps lock.open open for exclusive access, and lock.pid names it', async () => {
@@ -54,10 +59,12 @@ test('on Windows, a process keeps lock.open open for exclusive access, and lock.
     return held
   })
   syncBuiltinESMExports()
-  const unlock = await lockOnWindows(folder)
+  stubProcess('platform', 'win32')
+  const unlock = await lock(folder)
+  expect(await pidOfHolder(folder)).toBe(process.pid)
   expect(fs.readdirSync(folder).sort()).toEqual(['lock.open', 'lock.pid'])
   expect(fs.readFileSync(join(folder, 'lock.pid'), 'utf8')).toBe(`${process.pid}`)
-  await expect(lockOnWindows(folder)).rejects.toThrow(`is used by process ${process.pid}`)
+  await expect(lock(folder)).rejects.toThrow(`is used by process ${process.pid}`)
   await unlock()
   expect(fs.readdirSync(folder)).toEqual([])
 })

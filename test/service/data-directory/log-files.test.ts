@@ -4,8 +4,10 @@ import { type FileHandle, open } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { openDataDirectory } from '#key-value-service/process/data-directory.node'
 import { NodeFolders } from '#raft/disk/folders.node'
 import { FsyncStrategy } from '#raft/disk/fsync.node'
+import { Wal } from '#raft/disk/wal'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 let folder: string
@@ -157,4 +159,29 @@ test('the free space excludes the blocks that are reserved for the superuser', a
   vi.spyOn(fs.promises, 'statfs').mockResolvedValue({ ...fs.statfsSync(folder), bsize: 512, bfree: 9, bavail: 2 })
   syncBuiltinESMExports()
   expect(await folders.freeBytes()).toBe(1_024)
+})
+
+test('recovery reads one segment at a time, and the event loop runs between them', async () => {
+  const options = { segmentBytesMax: 1, onFatal: (error: unknown) => expect.fail(String(error)) }
+  const wal = await Wal.open(await folders.open('log'), options)
+  for (const term of [1, 2])
+    await new Promise<void>((done) =>
+      wal.save({ kind: 'save', save: term, term, votedFor: undefined, from: undefined, entries: [] }, done),
+    )
+  const disk = await folders.open('log')
+  const [read, events] = [disk.read.bind(disk), [] as string[]]
+  vi.spyOn(disk, 'read').mockImplementation((name) => {
+    events.push('read')
+    setImmediate(() => events.push('turn'))
+    return read(name)
+  })
+  await Wal.open(disk, options)
+  expect(events.slice(0, 3)).toEqual(['read', 'turn', 'read'])
+})
+
+test('a first start on a full disk leaves nothing behind', async () => {
+  vi.mocked(fileHandle.datasync).mockRejectedValueOnce(Object.assign(new Error('full'), { code: 'ENOSPC' }))
+  const opening = openDataDirectory(join(folder, 'a'), { cluster: 'blue', id: 'a', members: ['a'] })
+  await expect(opening).rejects.toThrow('the disk is full')
+  expect(fs.readdirSync(folder)).toEqual([])
 })

@@ -63,6 +63,10 @@ test('a store that exists opens under any name, and so does a folder that the op
   await createStore('donn\uFFFDes')
   mkdirSync(join(folder, '$data'))
   await expect(Promise.all([check('donn\uFFFDes'), check('$data/a')])).resolves.toHaveLength(2)
+  await expect(
+    check('donn\uFFFDes', 'blue\r', "'a'"),
+    'only a new store has its names checked',
+  ).resolves.toBeUndefined()
 })
 
 test('a path that nearly matches the node’s own store is rejected, even if its folder exists', async () => {
@@ -70,6 +74,7 @@ test('a path that nearly matches the node’s own store is rejected, even if its
   mkdirSync(join(folder, 'donn_es/a'), { recursive: true })
   for (const name of ['donnes/a', 'donn_es/a']) await expect(check(name)).rejects.toThrow(/données.*holds the data/)
   await expect(check('donnes/a', 'green'), 'the store of another cluster is no obstacle').resolves.toBeUndefined()
+  await expect(check('donnes/a', 'blue', 'b'), 'nor is that of another node').resolves.toBeUndefined()
 })
 
 test('a store that was renamed to start afresh is no obstacle', async () => {

@@ -10,7 +10,7 @@ import { pingEtcd } from '#production/etcd/ping.node'
 import { etcdSettings } from '#production/etcd/settings.node'
 import { TokenCache } from '#production/etcd/token-cache'
 import { versionWarning } from '#production/etcd/versions'
-import { set } from '../../07-key-value-service/store-fixture.ts'
+import { increment, set } from '../../07-key-value-service/store-fixture.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { FakeEtcd, reject } from './fake-etcd.ts'
 
@@ -62,6 +62,32 @@ test('a read gets past a silent server, and a write past one that is down', asyn
     etcd.setDown(port)
     expect(await node.update(WRITE), `without server ${port}`).toEqual(DONE)
   }
+})
+
+test.each([
+  ['Txn', 'not done'],
+  ['Write', 'perhaps done'],
+])('the start of a restore whose %s request times out is %s', async (failing, kind) => {
+  const etcd = new FakeEtcd()
+  const node = await etcd.startNode()
+  etcd.onCall = ({ method }) => method === failing && reject(status.DEADLINE_EXCEEDED, 'Deadline exceeded')
+  expect(await node.update({ kind: 'beginAnew', above: 7 })).toMatchObject({ kind })
+})
+
+test('a write that loses every race for its key is not done', async () => {
+  const etcd = new FakeEtcd()
+  const node = await etcd.startNode()
+  etcd.onCall = ({ method }) => method === 'Write' && etcd.write('blue/k/n', '7')
+  expect(await node.update(increment('n'))).toEqual({ kind: 'not done', reason: expect.stringContaining('contention') })
+})
+
+test('a node warns of an old server even if another server is down', async () => {
+  const etcd = new FakeEtcd()
+  etcd.versions[0] = '3.4.35'
+  etcd.setDown(2)
+  const { log } = await etcd.startNode()
+  await etcd.clock.advance(5_000)
+  expect(log).toEqual([expect.stringContaining('is version 3.4.35')])
 })
 
 test('a running node logs the cause of each outage once, is not ready meanwhile, and recovers', async () => {

@@ -149,3 +149,40 @@ test('a node on etcd rejects membership changes, a change of leader, shards and 
   expect(await update({ kind: 'joinSession', session: 1 })).toMatchObject({ kind: 'not done', isFinal: true })
   expect(factory.unsupportedTypeError?.('hashes')).toContain('hashes are not supported')
 })
+
+test('a batch, in which a user’s writes arrive, reads its guards, keys and ranges in both branches', async () => {
+  const node = await new FakeEtcd().startNode()
+  for (const key of ['users', 'n']) await node.update(set(key, '1'))
+  const guards = [{ key: fromText('users'), condition: { kind: 'unchanged', revision: 2 } }] as const
+  const failing = [{ key: fromText('users'), condition: { kind: 'absent' } }] as const
+  for (const [step, number] of [
+    [increment('n'), 2n],
+    [{ kind: 'size' }, 2],
+  ] as const) {
+    const transactions = [{ guards: failing, steps: [], otherwise: [step] }]
+    expect(await node.update({ kind: 'batch', guards, transactions })).toMatchObject({
+      answers: [{ answers: [{ number }] }],
+    })
+  }
+})
+
+test('a query sees the write before it, and a read that may be stale has the age 0', async () => {
+  const etcd = new FakeEtcd()
+  const { service } = (await etcd.startNode()).backend
+  const seen: unknown[] = []
+  service.update(increment('n'), () => {})
+  service.query(get('n'), (outcome) => seen.push(outcome))
+  await etcd.clock.advance(100)
+  for (const ageMsMax of [0, 5_000]) service.read(get('n'), (_, ageMs) => seen.push(ageMs), ageMsMax)
+  await etcd.clock.advance(100)
+  expect(seen).toEqual([{ kind: 'value', value: fromText('1') }, undefined, 0])
+})
+
+test('a command of a closed session is refused', async () => {
+  const { update } = await new FakeEtcd().startNode()
+  const opened = await update({ kind: 'openSession' })
+  const session = opened.kind === 'number' ? Number(opened.number) : expect.fail(opened.kind)
+  expect(await update({ kind: 'closeSession', session })).toMatchObject({ number: 1 })
+  const outcome = await update({ kind: 'inSession', session, serial: 1, firstOpen: 1, write: increment('n') })
+  expect(outcome).toEqual({ kind: 'refused', reason: 'no session' })
+})

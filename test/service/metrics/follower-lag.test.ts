@@ -68,3 +68,11 @@ test('a node that follows in several shards reports its largest lag', async () =
   }
   expect(followerLags([one.lag, other.lag, one.lag]).series).toEqual([[{ follower: 'B' }, 1]])
 })
+
+test('a follower that was removed has no series', async () => {
+  const { state, step, seconds } = setUp()
+  await step(100, 0)
+  expect(seconds()).toBeDefined()
+  state.role = { kind: 'leader', followers: new Map(), heartbeatDueMs: 0 }
+  expect(seconds()).toBeUndefined()
+})

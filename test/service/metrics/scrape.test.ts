@@ -1,8 +1,10 @@
 /** What a node's `/metrics` reports. */
 import { channel } from 'node:diagnostics_channel'
 import { once } from 'node:events'
+import { syncBuiltinESMExports } from 'node:module'
 import { connect } from 'node:net'
-import { expect, test, vi } from 'vitest'
+import hooks from 'node:perf_hooks'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { initialState, type Progress } from '#raft/core/state'
 import { DISK_SYNC } from '#raft/disk/fsync.node'
 import { serveNode } from '../http/served-node.ts'
@@ -106,4 +108,30 @@ test('disk syncs and late timers are measured in seconds', async () => {
     quorum_loop_delay_seconds_sum: 0.008,
   })
   expect((await ask('GET /metrics')).text).toContain('# TYPE quorum_gc_seconds histogram')
+})
+
+test('garbage collections are measured by kind', async () => {
+  const { NODE_PERFORMANCE_GC_MINOR: minor, NODE_PERFORMANCE_GC_MAJOR: major } = hooks.constants
+  const entries = [minor, minor, major].map((kind) => ({ startTime: 1, duration: 7, detail: { kind } }))
+  class FakeObserver {
+    readonly #report: (list: object) => void
+    constructor(report: (list: object) => void) {
+      this.#report = report
+    }
+    observe({ entryTypes }: { readonly entryTypes: readonly string[] }) {
+      if (entryTypes.includes('gc')) this.#report({ getEntries: () => entries })
+    }
+    disconnect() {}
+  }
+  const install = (PerformanceObserver: unknown) => {
+    Object.assign(hooks, { PerformanceObserver })
+    syncBuiltinESMExports()
+  }
+  const original = hooks.PerformanceObserver
+  onTestFinished(() => install(original))
+  install(FakeObserver)
+  expect(await (await serveNode()).metrics()).toMatchObject({
+    'quorum_gc_seconds_sum{kind="minor"}': 0.014,
+    'quorum_gc_seconds_sum{kind="major"}': 0.007,
+  })
 })

@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { beforeEach, expect, test, vi } from 'vitest'
+import { WebSocket } from 'ws'
 import { formatAddress } from '#networking/transport'
 import { digestOf } from '#production/auth/token.node'
 import { NodeDisk } from '#raft/disk/disk.node'
@@ -168,8 +169,37 @@ test('a founder with an empty directory is alive but not ready, and says which n
   expect(await nodes.http('a GET /ready')).toMatchObject([503, { detail }])
 })
 
+test('a node with a new name says that it is waiting to be added', async () => {
+  await startWaiting('b', `--members=${nodes.members('ab')}`, '--founders=a')
+  await nodes.logs('b has an empty data directory')
+  const detail = 'this node is starting: waiting to be added to the cluster'
+  expect(await nodes.http('b GET /keys')).toMatchObject([503, { detail }])
+})
+
+test('a watch receives the changes of the replica, and ends when the node has lost its leader', async () => {
+  await startTwo()
+  const messages: string[] = []
+  const socket = new WebSocket(`ws://${formatAddress(nodes.member('a').forHttp)}/watch`)
+  await nodes.finish(
+    once(
+      socket.on('message', (message) => messages.push(String(message))),
+      'open',
+    ),
+  )
+  await nodes.redis('SET milk 1')
+  await nodes.runUntil(() => messages.join().includes('milk'))
+  nodes.signals.emit('SIGTERM')
+  await exitCode()
+  await nodes.clock.advance(10_000)
+  await nodes.runUntil(() => socket.readyState === WebSocket.CLOSED)
+  expect(messages.at(-1)).toContain('"ended":"cut off"')
+})
+
 test('a leader that is removed through another node exits with 3, and its directory is retired', async () => {
   await startTwo()
+  const origin = `http://${formatAddress(nodes.member('b').forHttp)}`
+  const fromPageOfB = await nodes.http('a GET /dashboard/cluster', '', { origin })
+  expect(fromPageOfB[0], 'a has learned the HTTP address of b').toBe(200)
   expect(await nodes.http('b DELETE /cluster/members/a')).toEqual([204, ''])
   expect([await exitCode(), nodes.stderr[0]]).toEqual([3, expect.stringContaining('was removed from its cluster')])
   expect(readdirSync(join(nodes.folder, 'a'))).toContain('removed')

@@ -147,3 +147,10 @@ test('updates that were fast, permanently rejected or redirected fetch no timing
   await clock.advance(2_000)
   expect([fetched, slow.latest]).toEqual([[], []])
 })
+
+test('a full list drops its oldest request', async () => {
+  const { clock, slow, answer } = setUp()
+  for (let count = 0; count <= 50; count++) await answer(2_000)
+  await clock.advance(1_000)
+  expect([slow.latest.length, slow.latest[0]?.beganMs]).toEqual([50, 1_002_000])
+})

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { observabilitySettings } from '#observability/settings.node'
 import { loadOtelConfig } from '#observability/tracing/otel-config.node'
 import { readOtelEnvironment } from '#observability/tracing/otel-environment'
 
@@ -107,4 +108,16 @@ test.each([
     ...read({ ENDPOINT, [name]: value }),
     warnings: [],
   })
+})
+
+test.each([
+  [{ ENDPOINT: 'not a URL' }, 'OTEL_EXPORTER_OTLP_ENDPOINT'],
+  [{ ENDPOINT: 'https://c', CLIENT_KEY: import.meta.filename }, 'needs both a certificate and a key'],
+])('an unusable value turns off the export, and npm run kv warns of it too: case %#', async (variables, text) => {
+  const print = vi.spyOn(console, 'error').mockReturnValue()
+  onTestFinished(() => void vi.restoreAllMocks().unstubAllEnvs())
+  for (const name of Object.keys(process.env)) if (name.startsWith('OTEL_')) vi.stubEnv(name, undefined)
+  for (const [name, value] of Object.entries(environmentOf(variables))) vi.stubEnv(name, value)
+  await observabilitySettings.preflight?.({})
+  expect([loadOtelConfig().target, print.mock.calls]).toEqual([undefined, [[expect.stringContaining(text)]]])
 })

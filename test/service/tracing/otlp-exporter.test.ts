@@ -13,6 +13,7 @@ test.each([
   [429, 'retry-after: 7', { kind: 'not now', retryAfterMs: 7_000 }],
   [502, 'retry-after: soon', { kind: 'not now', retryAfterMs: undefined }],
   [503, DATES, { kind: 'not now', retryAfterMs: 120_000 }],
+  [503, DATES.replace('Mon, 01 Jan 2001 00:02:00 GMT', 'Mon Jan  1 00:01:00 2001'), { retryAfterMs: 60_000 }],
   [504, 'retry-after: 0', { kind: 'not now', retryAfterMs: 0 }],
 ])('the status %i with %j has its result, which reveals no credentials', async (status, headers, expected) => {
   const socket = Object.assign(new Duplex({ read: () => {}, write: (_bytes, _encoding, done) => done() }), {

@@ -1,9 +1,10 @@
 /** Watches over real connections. */
 import { once } from 'node:events'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { WatchInterrupted, WatchUnavailable, watchKeys } from '#key-value-service/client/watch.node'
 import { serveHttp } from '#key-value-service/http/server.node'
+import { ClientMemory } from '#key-value-service/limits/client-memory'
 import { Watches } from '#key-value-service/watch/watches'
 import { RealClock } from '#message-passing/clock.node'
 import type { RunningServer } from '#networking/running-server.node'
@@ -116,4 +117,18 @@ test('a program that stops reading a watch closes its connection', async () => {
   })
   for await (const _ of watchKeys([server.address], { after: 0 })) break
   await closed
+})
+
+test('a watch continues after one of its messages has waited for a later turn', async () => {
+  const node = nodes[0] ?? expect.fail('no node was started')
+  const { sending } = new ClientMemory({ clock: new RealClock() })
+  const isSpent = vi.spyOn(Object.getPrototypeOf(sending), 'isSpent', 'get').mockReturnValueOnce(true)
+  onTestFinished(() => isSpent.mockRestore())
+  node.write(1, 1)
+  const socket = new WebSocket(`ws://${formatAddress(node.server.address)}/watch?after=0`) // it never reconnects
+  await once(socket, 'message')
+  node.write(2, 2)
+  const [message] = await once(socket, 'message')
+  socket.close()
+  expect(JSON.parse(String(message))).toMatchObject({ revision: 2 })
 })
