@@ -128,11 +128,13 @@ function addressOf(pod: string): string {
 }
 
 /** A preload script that resolves pod names to addresses, as Kubernetes DNS does. */
-const NAMES = `// A node looks up names in a helper process, which needs this file too.
+const NAMES = `// A node looks up names in a helper process, and slow names in another. Both need this file too.
 const processes = require('node:child_process')
-const { spawn } = processes
-processes.spawn = (program, args, options) =>
-  spawn(program, args[0] === '-e' ? ['--require', __filename, ...args] : args, options)
+for (const name of ['spawn', 'execFile']) {
+  const start = processes[name]
+  processes[name] = (program, args, ...rest) =>
+    start(program, args[0] === '-e' ? ['--require', __filename, ...args] : args, ...rest)
+}
 const dns = require('node:dns')
 for (const api of [dns, dns.promises]) {
   const { lookup } = api
