@@ -34,6 +34,9 @@ const programs = {
   'vue-tsc': 'vue-tsc/bin/vue-tsc.js',
 }
 
+/** Simulations allocate many short-lived objects, so a larger young generation saves time on garbage collection. */
+const HEAP_FLAG = '--max-semi-space-size=64'
+
 interface Part {
   readonly name: string
   /** A program, and its arguments. */
@@ -108,7 +111,7 @@ async function edited(): Promise<boolean> {
 function runPart({ name, command: [program, ...args] }: Part): Promise<Outcome> {
   const startedMs = performance.now()
   const colours = pc.isColorSupported ? { FORCE_COLOR: '1' } : {}
-  const child = spawn(process.execPath, [join(root, 'node_modules', programs[program]), ...args], {
+  const child = spawn(process.execPath, [HEAP_FLAG, join(root, 'node_modules', programs[program]), ...args], {
     cwd: root,
     env: { ...process.env, ...colours },
     stdio: ['ignore', 'pipe', 'pipe', program === 'vitest' ? 'ipc' : 'ignore'],

@@ -2,11 +2,13 @@
  * A Redis test client and a fake service, which are connected without a network. Strings represent bytes, with one
  * character per byte.
  */
+
 import { asksForRevisions, type Query, type Update } from '#key-value-service/operation'
 import { type RespOptions, respApi } from '#key-value-service/redis/connection'
 import type { RespServerOptions } from '#key-value-service/redis/handler'
 import type { Outcome, OutcomeCallback, RequestHeaders, Service, Status } from '#key-value-service/service'
 import { Store } from '#key-value-service/store'
+import { fromBinaryString } from '#key-value-service/store/binary-string'
 import type { OnChanges } from '#key-value-service/store/change-feed'
 import { snapshotChunks } from '#key-value-service/store/snapshot'
 import type { ValueTypes } from '#key-value-service/store/value-type'
@@ -142,7 +144,7 @@ export class RespClient implements Connection {
 
   /** Sends text, without settling the resulting operations. */
   send(text: string): void {
-    this.sendBytes(Uint8Array.from(text, (character) => character.charCodeAt(0)))
+    this.sendBytes(fromBinaryString(text))
   }
 
   sendBytes(bytes: Uint8Array): void {
