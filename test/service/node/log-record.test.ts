@@ -13,5 +13,6 @@ test('neither format lets user text start a line or control a terminal', () => {
   const text = 'a\nb\rc\x1b[2J\x85\u2028\u202e\u{e0041}'
   const hostile = { ...record, body: text, target: text }
   for (const line of [formatTextLine(hostile), formatJsonLine(hostile)]) expect(line).toMatch(/^[ -~]+$/)
+  expect(formatTextLine({ ...record, body: text }), 'a line without fields').toMatch(/^[ -~]+$/)
   expect(JSON.parse(formatJsonLine(hostile))).toEqual(hostile)
 })
