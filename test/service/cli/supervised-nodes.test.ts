@@ -130,6 +130,7 @@ test('kv keeps its number of nodes, and reports a lost directory instead of crea
 
 test.each(['--nodes=2', '--nodes=9', '--port=0', '--copies=1'])('kv %s creates no cluster', async (flag) => {
   expect(await kv.json(data, flag)).toMatchObject([2, { error: { code: 'USAGE' } }])
+  expect([readdirSync(kv.folder), kv.children]).toEqual([[], []])
 })
 
 test('on etcd, kv gives its nodes no directory, and runs as long as one of them does', async () => {

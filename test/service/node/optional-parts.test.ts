@@ -1,7 +1,7 @@
 /** The node's main program without an HTTP port, and on etcd, where it has no data directory. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { HttpListener } from '#key-value-service/http/server.node'
 import { formatAddress } from '#networking/transport'
 import { digestOf } from '#production/auth/token.node'
@@ -33,6 +33,7 @@ test('a node without --http serves Redis clients, and opens no HTTP port', async
 
 test('a node on etcd names its startup step, and has users, metrics and the dashboard', async () => {
   const [nodes, etcd] = [await InProcessNodes.create(), new FakeEtcd()]
+  onTestFinished(() => nodes.close()) // before the fake restores the real gRPC client
   const steps = vi.spyOn(HttpListener.prototype, 'setStartupReason')
   const [operator, http] = [join(nodes.folder, 'operator'), formatAddress(nodes.member('a').forHttp)]
   writeFileSync(operator, digestOf('secret'))

@@ -101,7 +101,7 @@ const transcripts: readonly (readonly [promise: string, commands: string, lastRe
   ],
   ['INCR reaches the largest integer', 'SET a 9223372036854775806|INCR a', ':9223372036854775807'],
   ['KEYS sorts by bytes', 'MSET \xff 1 a 1 B 1|KEYS *', '*3|$1|B|$1|a|$1|\xff'],
-  ['SCAN rejects a cursor that is no number', 'SCAN x|SCAN -1', '-ERR invalid cursor|-ERR invalid cursor'],
+  ['SCAN rejects a cursor that is not a number', 'SCAN x|SCAN -1', '-ERR invalid cursor|-ERR invalid cursor'],
   ['TYPE names a hash', 'HSET h f v|TYPE h', '+hash'],
   ['a missing hash has no fields', 'HGET h f|HLEN h|HGETALL h|HDEL h f|EXISTS h', '$-1|:0|*0|:0|:0'],
   ['HGETALL returns a map in RESP3', 'HELLO 3|HSET h f v|HGETALL h', '%1|$1|f|$1|v'],
@@ -126,7 +126,7 @@ const transcripts: readonly (readonly [promise: string, commands: string, lastRe
   ['RENAME cannot read the target of another in MULTI', 'MSET a 1 b 2|MULTI|RENAME a b|RENAME b c|EXEC|DBSIZE', ':2'],
   ['DISCARD drops the watched keys', 'WATCH a|SET a 1|MULTI|DISCARD|MULTI|PING|EXEC', '*1|+PONG'],
   ['an empty client name removes the name', 'CLIENT SETNAME me|CLIENT SETNAME ""|CLIENT GETNAME', '$-1'],
-  ['HSCAN rejects a cursor that is no number', 'HSCAN h x', '-ERR invalid cursor'],
+  ['HSCAN rejects a cursor that is not a number', 'HSCAN h x', '-ERR invalid cursor'],
 ]
 
 test.each(transcripts)('%s', async (_, commands, lastReplies) => {

@@ -6,7 +6,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import net from 'node:net'
 import { join } from 'node:path'
 import { Readable, Transform } from 'node:stream'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { CATALOG_SQL, formatTurn, REWRITTEN_FILE, TURN_FILE } from '#sim/postgres/catalog'
 import { loadLibpgQuery } from '#sim/postgres/libpg-query.node'
 import { findPrograms } from '#sim/postgres/programs.node'
@@ -102,8 +102,13 @@ async function startOnMocks() {
   const watchdog = Object.assign(new EventEmitter(), { stdin, stderr })
   for (const handle of [watchdog, stdin, stderr]) Object.assign(handle, { unref })
   stderr.push(`folder: ${folder}\nready to accept connections`)
+  const { mock: opened } = vi.spyOn(fs, 'openSync')
   mockPrograms('18.0', 1_000, 0).mockReturnValue(Object(watchdog))
-  return { server: await PostgresServer.start(), folder, sent, kill, watchdog, unref }
+  const server = await PostgresServer.start()
+  // A server keeps this file open until its process ends.
+  const turnFile = opened.results[opened.calls.findIndex(([path]) => path === join(folder, TURN_FILE))]?.value
+  onTestFinished(() => fs.closeSync(turnFile))
+  return { server, folder, sent, kill, watchdog, unref }
 }
 
 test('a server gets the replaced functions and their files, and does not keep the process alive', async () => {
@@ -120,7 +125,7 @@ test('a server gets the replaced functions and their files, and does not keep th
     expect(unref.mock.contexts).toContain(handle)
 })
 
-test("a backend ends even if it is stopped, and the end of the simulator's own stops the server", async () => {
+test("a backend ends even if it is stopped, and the server stops when the simulator's own backend ends", async () => {
   const { server, kill, watchdog } = await startOnMocks()
   expect([kill.mock.calls.join(' '), watchdog.stdin.destroyed]).toEqual(['7,SIGTERM 7,SIGCONT', false])
   server.retire(server.admin)

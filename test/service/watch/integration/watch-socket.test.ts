@@ -127,6 +127,7 @@ test('a watch continues after one of its messages has waited for a later turn', 
   node.write(1, 1)
   const socket = new WebSocket(`ws://${formatAddress(node.server.address)}/watch?after=0`) // it never reconnects
   await once(socket, 'message')
+  expect(isSpent, 'the first message has waited').toHaveReturnedWith(true)
   node.write(2, 2)
   const [message] = await once(socket, 'message')
   socket.close()
