@@ -1,3 +1,4 @@
+/** Makes the programs that run inside a test's process deterministic. */
 import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import { onTestFinished, vi } from 'vitest'

@@ -169,7 +169,8 @@ test('recovery reads one segment at a time, and the event loop runs between them
       wal.save({ kind: 'save', save: term, term, votedFor: undefined, from: undefined, entries: [] }, done),
     )
   const disk = await folders.open('log')
-  const [read, events] = [disk.read.bind(disk), [] as string[]]
+  const read = disk.read.bind(disk)
+  const events: string[] = []
   vi.spyOn(disk, 'read').mockImplementation((name) => {
     events.push('read')
     setImmediate(() => events.push('turn'))

@@ -122,7 +122,7 @@ test('a node reports that etcd is full only while etcd has that alarm', async ()
   expect(await backend.spaceAlarm?.()).toBeUndefined()
 })
 
-test('a node works with old servers, and warns once of each server and version', async () => {
+test('a node accepts old servers, and warns once of each server and version', async () => {
   const etcd = new FakeEtcd()
   etcd.versions = ['3.4.35', '3.4.35']
   const node = await etcd.startNode()

@@ -134,7 +134,8 @@ export class FakeEtcd {
       read: (query: Query) => this.finish(new Promise<Outcome>((settle) => service.read(query, settle))),
       /** Collects the changes after a revision as `key=value@revision`, and then the reason for the watch's end. */
       watch: (after = this.revision) => {
-        const [watches, seen] = [feeds.find(EMPTY), [] as string[]]
+        const watches = feeds.find(EMPTY)
+        const seen: string[] = []
         if (!('open' in watches)) expect.fail('the node cannot watch all keys')
         watches.open(EMPTY, after, {
           take({ updates }) {

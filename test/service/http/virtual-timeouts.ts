@@ -1,3 +1,4 @@
+/** Lets a test control the global timers. */
 import { onTestFinished, vi } from 'vitest'
 import { VirtualClock } from '#message-passing/virtual-clock'
 
@@ -5,7 +6,10 @@ import { VirtualClock } from '#message-passing/virtual-clock'
 export function virtualTimeouts(): VirtualClock {
   const clock = new VirtualClock()
   const clearReal = clearTimeout
-  vi.stubGlobal('setTimeout', (wake: () => void, ms = 0) => Object.assign(clock.schedule(ms, wake), { unref() {} }))
+  vi.stubGlobal('setTimeout', (wake: () => void, ms = 0) => {
+    const cancel = clock.schedule(ms, wake)
+    return Object.assign(cancel, { unref: () => cancel })
+  })
   vi.stubGlobal('clearTimeout', (timer: NodeJS.Timeout | (() => void)) =>
     typeof timer === 'function' ? timer() : clearReal(timer),
   )

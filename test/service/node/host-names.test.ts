@@ -1,11 +1,12 @@
 /** The child processes in which a node looks up host names. The children are fakes, so no name is resolved. */
 import dns from 'node:dns'
 import { syncBuiltinESMExports } from 'node:module'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { createNodeLookup } from '#key-value-service/lookup-process.node'
 import { sleep } from '#message-passing/clock'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { HostLookup } from '#networking/transport/host-lookup'
+import { virtualTimeouts } from '../http/virtual-timeouts.ts'
 import { FakeProcess } from './fake-process.ts'
 
 const found = (address: string) => ({ addresses: [{ address, family: 4 }] })
@@ -14,8 +15,7 @@ test('a name is resolved again for each connection, by a helper that exits after
   const { children, clock } = new FakeProcess()
   vi.spyOn(dns.promises, 'lookup').mockRejectedValue(new Error('a lookup in the node’s own process'))
   syncBuiltinESMExports()
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
-  onTestFinished(() => void vi.useRealTimers())
+  const timeouts = virtualTimeouts()
   const [lookup, onFound] = [createNodeLookup(), vi.fn()]
   for (const serial of [1, 2]) {
     lookup('b.test', {}, onFound)
@@ -23,10 +23,10 @@ test('a name is resolved again for each connection, by a helper that exits after
     children[0]?.send([serial, found(`127.0.0.${serial}`)])
     await clock.advance(0)
     expect(onFound).toHaveBeenLastCalledWith(null, `127.0.0.${serial}`, 4)
-    vi.advanceTimersByTime(9_999)
+    await timeouts.advance(9_999)
   }
   expect(children[0]?.received).not.toContain('SIGKILL')
-  vi.advanceTimersByTime(1)
+  await timeouts.advance(1)
   expect(children[0]?.received).toContain('SIGKILL')
 
   lookup('b.test', {}, onFound)

@@ -41,7 +41,7 @@ test('a cluster can have 1 to 64 shards, with 1, 3, 5 or 7 copies', () => {
     expect(() => parseSharding(values), JSON.stringify(values)).toThrow('must be')
 })
 
-test('an operation on several slots has no effect, and one on a common hash tag works on any node', async () => {
+test('an operation on several slots has no effect, and one on a common hash tag succeeds on any node', async () => {
   const { http, redis } = await start(3)
   for (const line of ['MSET a 1 b 1', 'MGET a b', 'DEL a b', 'EXISTS a b', 'RENAME a b'])
     expect(await redis('c', line), line).toMatch(/^-CROSSSLOT /)

@@ -72,7 +72,8 @@ test.each([
   [true, 2],
 ])('a saga with pointOfNoReturn %s stores format %i, and times its lease with two writes', async (isFinal, format) => {
   const { kv, entries, sets } = setUp()
-  const [remove, logs] = [vi.spyOn(kv, 'delete'), [] as unknown[]]
+  const remove = vi.spyOn(kv, 'delete')
+  const logs: unknown[] = []
   await saga(
     kv,
     'x',
