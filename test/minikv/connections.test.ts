@@ -9,7 +9,7 @@ import { Link, listenToPeers } from '#minikv/peers'
 import { encodeRecord } from '#minikv/record'
 import { CommandParser } from '#minikv/resp'
 import { Server } from '#minikv/server'
-import { inClient } from '../sim/support.ts'
+import { onceInClient } from '../harness/simulate-once.ts'
 import { memoryService } from './memory-service.ts'
 import { encode, openConnection } from './redis-connection.ts'
 
@@ -21,7 +21,7 @@ function withServer(program: (server: Server, begun: string[], sim: Sim) => Prom
     begun.push(...commands.map(({ key }) => key))
     return setTimeout(Number(commands[0]?.key) || 0)
   }
-  return inClient(
+  return onceInClient(
     (sim) => program(servers.at(-1) ?? expect.fail('no server'), begun, sim),
     (sim) =>
       sim.server('a', () => {
@@ -153,7 +153,7 @@ describe('a peer', () => {
   const address = { host: 'ada', port: 7000 }
 
   test('gets each message once and in order, however the bytes are split', () =>
-    inClient(async () => {
+    onceInClient(async () => {
       const received: number[] = []
       await listenToPeers<number>(address, (delayMs) => setTimeout(delayMs).then(() => void received.push(delayMs)))
       const [socket, bytes] = [connect(address), Buffer.concat([30, 20, 10].map(encodeRecord))]
@@ -165,7 +165,7 @@ describe('a peer', () => {
     }))
 
   test('that sends a damaged record loses its connection, and can connect again', () =>
-    inClient(async () => {
+    onceInClient(async () => {
       const received: number[] = []
       await listenToPeers<number>(address, async (message) => void received.push(message))
       const socket = connect(address).on('error', () => {})
@@ -176,7 +176,7 @@ describe('a peer', () => {
     }))
 
   test('that is 16 MiB behind gets no further message', () =>
-    inClient(async () => {
+    onceInClient(async () => {
       const [link, received]: [Link<number>, number[]] = [new Link(address), []]
       await listenToPeers<number>(address, async (message) => void received.push(message))
       const sockets: unknown[] = []
@@ -193,7 +193,7 @@ describe('a peer', () => {
     }))
 
   test('that was down gets later messages, and none is lost while the connection is idle', () =>
-    inClient(async () => {
+    onceInClient(async () => {
       const [link, received]: [Link<number>, number[]] = [new Link(address), []]
       link.send(-1)
       await setTimeout(500)
@@ -207,7 +207,7 @@ describe('a peer', () => {
     }))
 
   test('gets a keepalive every 400 ms, until it disconnects', () =>
-    inClient(async () => {
+    onceInClient(async () => {
       const accepted = watchAccepted()
       await listenToPeers(address, async () => {})
       const socket = connect(address)
@@ -220,7 +220,7 @@ describe('a peer', () => {
     }))
 
   test('that stays silent for 1.5 s gets a new connection 100 ms later', () =>
-    inClient(async () => {
+    onceInClient(async () => {
       let connections = 0
       createServer(() => connections++).listen(address.port)
       const link = new Link(address)

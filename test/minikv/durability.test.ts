@@ -8,8 +8,9 @@ import type { Sim } from 'quorum/sim'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Log } from '#minikv/log'
 import { encodeRecord } from '#minikv/record'
+import { onceInClient } from '../harness/simulate-once.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
-import { application, CALM, failureOf, inClient } from '../sim/support.ts'
+import { application, CALM, failureOf } from '../sim/support.ts'
 import { encode, openConnection } from './redis-connection.ts'
 
 const MAIN = new URL('../../solutions/minikv/main.ts', import.meta.url)
@@ -85,7 +86,7 @@ describe('a single server', () => {
   const ask = (...lines: string[]) => openConnection().exchange(encode(...lines), 200)
 
   const withServer = (program: (sim: Sim) => Promise<void>) =>
-    inClient(program, (sim) =>
+    onceInClient(program, (sim) =>
       sim.process('a', MAIN, { args: ['--dir', '/data/x/y', '--port', '6379'], disk: '/data' }),
     )
 

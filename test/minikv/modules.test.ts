@@ -9,7 +9,7 @@ import { Log } from '#minikv/log'
 import { decodeRecords, encodeRecord } from '#minikv/record'
 import { CommandParser } from '#minikv/resp'
 import { Standalone } from '#minikv/standalone'
-import { inClient } from '../sim/support.ts'
+import { onceInClient } from '../harness/simulate-once.ts'
 
 const PING = '*1\r\n$4\r\nPING\r\n'
 const INCR = { name: 'INCR', key: 'sold' } as const
@@ -146,7 +146,7 @@ test('a failed write is UNCERTAIN for its whole batch, and a new log serves the 
 })
 
 test('a supervisor starts a successor 100 ms after the actor has stopped, and gives up if that start fails', () =>
-  inClient(async (sim) => {
+  onceInClient(async (sim) => {
     const [mailbox, startTimes]: [Channel<number>, number[]] = [new Channel(1), []]
     for (const message of [1, 2, 3]) void mailbox.send(message)
     const firstMs = sim.nowMs

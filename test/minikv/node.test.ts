@@ -8,7 +8,8 @@ import type { Sim } from 'quorum/sim'
 import { expect, test } from 'vitest'
 import { Link, listenToPeers } from '#minikv/peers'
 import type { Input } from '#minikv/replica'
-import { application, inClient } from '../sim/support.ts'
+import { onceInClient } from '../harness/simulate-once.ts'
+import { application } from '../sim/support.ts'
 import { encode, openConnection } from './redis-connection.ts'
 
 const MAIN = new URL('../../solutions/minikv/main.ts', import.meta.url)
@@ -23,7 +24,7 @@ async function ask(...words: string[]): Promise<string> {
 
 /** `program` gets the messages that node a has sent to b so far. */
 const withNode = (program: (link: Link<Input>, received: Input[], sim: Sim) => Promise<void>) =>
-  inClient(
+  onceInClient(
     async (sim) => {
       const received: Input[] = []
       await listenToPeers<Input>({ host: 'ada', port: 7000 }, async (input) => void received.push(input))
@@ -147,7 +148,7 @@ test('an idle node exits with code 0 within a second of SIGINT', () => {
     'main.mjs': `import ${JSON.stringify(fileURLToPath(MAIN))}
       setTimeout(() => process.emit('SIGINT'), 100)`,
   })
-  return inClient(
+  return onceInClient(
     async () => {
       const { exchange } = openConnection()
       expect([await exchange(encode('PING')), await exchange('', 1_000)]).toEqual(['+PONG', 'END'])

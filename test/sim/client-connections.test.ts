@@ -5,8 +5,8 @@ import { type Client, connect, type WatchOptions } from 'quorum/client'
 import type { Sim } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
 import { WebSocketServer } from 'ws'
+import { onceInClient } from '../harness/simulate-once.ts'
 import { outcomeOf } from '../service/client/scripted-client.ts'
-import { inClient } from './support.ts'
 
 /** How a node treats a watch: it rejects it with a status, or sends messages and closes the connection. */
 type Turn = number | readonly object[]
@@ -36,7 +36,7 @@ function withTurns(turns: readonly Turn[], program: (kv: Client, asked: string[]
       })
       .listen(80)
   }
-  return inClient(
+  return onceInClient(
     async (sim) => program(await connect({ nodes: ['a:80', 'b:80'], token: 'secret' }), asked, sim),
     (sim) => {
       asked.length = 0
@@ -96,7 +96,7 @@ describe('a watch', () => {
       const sockets = new WebSocketServer({ server: createServer((_, response) => response.end('{}')).listen(80) })
       watchers = sockets.on('connection', (watcher) => watcher.send(JSON.stringify(batch(1)))).clients
     }
-    return inClient(
+    return onceInClient(
       async () => {
         expect([await watchUntil(await connect({ nodes: ['a:80'] }), 1), watchers.size]).toEqual([[1], 1])
         await setTimeout(100)
@@ -118,7 +118,7 @@ describe('a watch', () => {
         for (const revision of [21, 22]) watcher.send(await setTimeout(9_000, JSON.stringify(batch(revision))))
       })
     }
-    return inClient(
+    return onceInClient(
       async () => expect((await watchUntil(await connect({ nodes: ['a:80'] }), 22)).at(-1)).toBe(22),
       (sim) => sim.server('a', serve),
     )
@@ -187,7 +187,7 @@ describe('a watch', () => {
 })
 
 test('connect needs one node that accepts it, and otherwise says why each has failed', () =>
-  inClient(
+  onceInClient(
     async (sim) => {
       const attempt = async (names: string, options = {}) => {
         const startMs = sim.nowMs
@@ -215,7 +215,7 @@ test('a client starts at the node that accepted it, fails over to another, and c
     createServer((_, response) => response.end(name))
       .on('connection', (socket) => open.add(socket.on('close', () => open.delete(socket))))
       .listen(80)
-  return inClient(
+  return onceInClient(
     async (sim) => {
       sim.pause('a')
       const kv = await connect({ nodes: ['a:80', 'b:80'] })
@@ -236,7 +236,7 @@ test('a client starts at the node that accepted it, fails over to another, and c
 })
 
 test('a connect that is aborted closes its connections', () =>
-  inClient(async () => {
+  onceInClient(async () => {
     const closed: unknown[] = []
     createServer(({ socket, url }) => socket.on('close', () => closed.push(url))).listen(80)
     await outcomeOf(connect({ nodes: ['ada:80'], signal: AbortSignal.timeout(100) }))

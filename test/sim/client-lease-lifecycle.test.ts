@@ -3,8 +3,8 @@ import { setTimeout } from 'node:timers/promises'
 import { type Client, connect, saga, withLock } from 'quorum/client'
 import type { Sim } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
+import { onceInClient } from '../harness/simulate-once.ts'
 import { outcomeOf } from '../service/client/scripted-client.ts'
-import { inClient } from './support.ts'
 
 type Hold = (kv: Client, work: () => Promise<unknown>, signal?: AbortSignal) => Promise<unknown>
 
@@ -26,7 +26,7 @@ describe.each([
     (await outcomeOf(hold(kv, async () => {}, AbortSignal.timeout(waitMs)))) === 'no error'
 
   test('ends after ten seconds of cluster time, for a brief call with a wrong clock too, and leaves no key', () =>
-    inClient(async (sim) => {
+    onceInClient(async (sim) => {
       const [holder, other] = [await open(), await open()]
       await new Promise<void>((started) => void outcomeOf(hold(holder, () => new Promise(() => started()))))
       holder.set = () => new Promise(() => {}) // no renewal arrives
@@ -39,7 +39,7 @@ describe.each([
     }, withStore))
 
   test('is renewed after an abort and a close until the work has ended, and is then released', () =>
-    inClient(async () => {
+    onceInClient(async () => {
       const [holder, other] = [await open(), await open()]
       const ended = setTimeout(14_500)
       void outcomeOf(hold(holder, () => ended, AbortSignal.timeout(500)))
@@ -53,7 +53,7 @@ describe.each([
     }, withStore))
 
   test('is free, and has left no key, as soon as a clean close returns', () =>
-    inClient(async (sim) => {
+    onceInClient(async (sim) => {
       const [holder, other] = [await open(), await open()]
       await new Promise<void>((started) => void outcomeOf(hold(holder, () => setTimeout(300, started()))))
       const startMs = sim.nowMs

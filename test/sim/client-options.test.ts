@@ -5,7 +5,7 @@ import { Redis } from 'ioredis'
 import * as quorum from 'quorum/client'
 import type { Sim } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
-import { inClient } from './support.ts'
+import { onceInClient } from '../harness/simulate-once.ts'
 
 const connect = (options = {}) => quorum.connect({ nodes: ['db-1:8380'], ...options })
 const flush = () => new Redis('db-1:6379').flushall()
@@ -17,7 +17,7 @@ const errorOf = (call: Promise<unknown>) =>
 
 /** Returns a test that runs the program with a client of a new store. */
 const withNode = (program: (kv: quorum.Client, sim: Sim) => Promise<void>) => () =>
-  inClient(
+  onceInClient(
     async (sim) => program(await connect(), sim),
     (sim) => sim.kv('db', { nodes: 1 }),
   )

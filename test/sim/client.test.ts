@@ -4,6 +4,7 @@ import { Redis } from 'ioredis'
 import * as quorum from 'quorum/client'
 import { type Sim, simulate } from 'quorum/sim'
 import { expect, test } from 'vitest'
+import { simulateOnce } from '../harness/simulate-once.ts'
 import { BOX_OFFICE, boxOffice, buy } from './box-office.ts'
 import { CALM } from './support.ts'
 
@@ -17,7 +18,7 @@ const failureOf = (call: Promise<unknown>) =>
 
 /** Runs the program without random faults. A failed assertion fails the simulation. */
 async function withCluster(program: (kv: quorum.Client, sim: Sim, leader: () => string) => Promise<void>) {
-  await simulate(CALM, (sim) => {
+  await simulateOnce((sim) => {
     const db = sim.kv('db')
     sim.client('ada', async () => program(await connect(), sim, () => db.leader() ?? expect.fail('no leader')))
   })

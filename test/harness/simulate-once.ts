@@ -1,0 +1,32 @@
+/**
+ * For tests that use `quorum/sim` only as a network, a disk and a clock. `simulate` runs a system at least three times, to
+ * verify that it is deterministic, and the simulator's own tests should keep doing that.
+ */
+import { type Setup, type Sim, type SimulateOptions, simulate } from 'quorum/sim'
+import { interception } from '#sim/intercept/interception.node'
+import { settingsOf } from '#sim/options'
+import { runOnce } from '#sim/run.node'
+
+const SEED = 1
+const OPTIONS: SimulateOptions = { seed: SEED, faults: [], settleMs: 0, quiet: true }
+
+/** Runs the system once, without random faults. A run that fails is repeated with `simulate`, for its report. */
+export async function simulateOnce(setup: Setup): Promise<void> {
+  const settings = settingsOf(OPTIONS, undefined)
+  const { violation } = await interception.during(setup, (shared) =>
+    runOnce({ setup, settings, ...shared, notImporting: new Set(), workers: new Set() }, SEED, [], false),
+  )
+  if (violation === undefined) return
+  await simulate(OPTIONS, setup)
+  throw new Error(`only the first run failed: ${violation.rule}: ${violation.seen}`, { cause: violation.cause })
+}
+
+/** Runs `program` once in a client, and returns its result. `setup` declares the other hosts. */
+export async function onceInClient<T>(program: (sim: Sim) => T, setup?: Setup): Promise<Awaited<T>> {
+  const results: Awaited<T>[] = []
+  await simulateOnce((sim) => {
+    setup?.(sim)
+    sim.client('ada', async () => results.push(await program(sim)))
+  })
+  return results[0] as Awaited<T> // the run passed, so the client finished
+}
