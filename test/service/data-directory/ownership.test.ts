@@ -290,6 +290,14 @@ describe('when a flag or a variable overrides the directory in the settings file
   })
 })
 
+test.each([
+  [1, 1],
+  [2, 2],
+])('with --shards %i, a new directory has format %i', async (shards, format) => {
+  await createUsedDirectory({ ...defaults, shards, copies: 3 })
+  expect(await readFile(join(path, 'cluster.json'), 'utf8')).toContain(`"format": ${format}`)
+})
+
 test('a directory with shards has format 2, and keeps its numbers of shards and replicas', async () => {
   await createUsedDirectory({ ...defaults, shards: 4, copies: 3 })
   expect(await readFile(join(path, 'cluster.json'), 'utf8')).toContain('"format": 2')
