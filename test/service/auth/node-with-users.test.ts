@@ -2,19 +2,21 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import type { StorageLayout } from '#key-value-service/config/storage-layout'
 import { keyRoutes } from '#key-value-service/http/key-routes'
 import { PeerClient } from '#key-value-service/http/peer-client'
-import type { OutcomeCallback } from '#key-value-service/service'
+import type { Outcome, OutcomeCallback } from '#key-value-service/service'
 import { formatAddress } from '#networking/transport'
 import { connectAdminClient } from '#operations/admin/endpoint.node'
 import { manageUsers } from '#operations/users/command.node'
 import { digestOf } from '#production/auth/token.node'
+import { UsersKeys } from '#production/auth/users-keys'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { serveNode } from '../http/served-node.ts'
 
 const bearer = (token: string) => ({ authorization: `Bearer ${token}` })
 
-async function protectedNode(shards = 1) {
+async function protectedNode(shards = 1, externalStore?: StorageLayout['externalStore']) {
   const folder = temporaryFolder('operator')
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const operator = join(folder, 'operator.sha256')
@@ -22,6 +24,7 @@ async function protectedNode(shards = 1) {
   writeFileSync(join(folder, 'token'), 'new-secret\n')
   const node = await serveNode({
     shards,
+    externalStore,
     contribution: { peerRoutes: keyRoutes },
     flags: { operator },
     client: { headers: bearer('old-secret') },
@@ -135,4 +138,24 @@ test('a request that a peer forwards has the permissions of its client', async (
     if (accepted?.kind !== 'taken') expect.fail(`${target} was refused`)
     expect(await new Promise((respond) => accepted.finish(new Uint8Array(0), respond))).toMatchObject({ status })
   }
+})
+
+test('a node on etcd rejects a user whom another node has removed, even if a concurrent read still finds the user', async () => {
+  const { user, ask, service } = await protectedNode(1, { name: 'etcd', location: 'unused' })
+  const headers = bearer(await user('add ada', { read: 'a' }))
+  expect((await ask('GET /keys/a', headers)).status).toBe(404)
+  const keys = new UsersKeys(1).all
+  const older = await new Promise<Outcome>((settle) => service.query({ kind: 'revisions', keys }, settle))
+  let isRemoved = false
+  vi.spyOn(service, 'read').mockImplementation((query, settle) => {
+    if (isRemoved) service.query(query, settle)
+    else if (query.kind === 'revisions')
+      setImmediate(settle, older) // read before the removal, but delivered last
+    else
+      service.update({ kind: 'delete', keys }, () => {
+        isRemoved = true
+        service.query(query, settle)
+      })
+  })
+  expect((await ask('GET /keys/a', headers)).status).toBe(401)
 })

@@ -1,7 +1,8 @@
 /** How `kv backup` treats its file. */
 
-import { writeSync } from 'node:fs'
+import fs, { writeSync } from 'node:fs'
 import { type FileHandle, lstat, open, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
@@ -31,6 +32,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   vi.restoreAllMocks()
+  syncBuiltinESMExports()
   await rm(directory, { recursive: true })
 })
 
@@ -176,4 +178,13 @@ test('a backup reports its revision, or the status with which it was denied', as
   expect(JSON.parse(vi.mocked(console.log).mock.lastCall?.[0])).toEqual({ file, keys: 0, revision: 9 })
   ask.mockRejectedValue(new AdminRequestError('denied', 403))
   await expect(backUp({ ask }, file)).rejects.toMatchObject({ status: 403 })
+})
+
+test('with --json, a backup is refused if its file is the standard output', async () => {
+  const fstat = vi.spyOn(fs, 'fstatSync').mockReturnValue(await stat(file))
+  syncBuiltinESMExports()
+  await expect(withJsonOutput(() => backUp(nodes, file))).rejects.toThrow('is the standard output')
+  expect([fstat.mock.lastCall, await readFile(file, 'utf8')]).toEqual([[1], 'older'])
+  await backUp(nodes, file)
+  expect(await readFile(file)).toEqual(backup)
 })

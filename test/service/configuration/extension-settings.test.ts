@@ -103,3 +103,14 @@ test("kv passes the extensions' settings to its nodes, but not its own flags", (
     forNodes: ['--operator=hash', '--traces=http://a', '--worker=w.ts', '--shards=2'],
   })
 })
+
+test.each([
+  ['QUORUM_LOG', 'text', NODE],
+  ['QUORUM_FOUNDERS', 'a', NODE],
+  ['QUORUM_EXISTING', 'false', NODE],
+  ['QUORUM_PLAYGROUND', 'false', NODE],
+  ['QUORUM_LEASES', 'false', `${STATELESS} ${ON_ETCD}`],
+  ['QUORUM_CLUSTER', 'quorum', `${STATELESS} ${ON_ETCD}`],
+])('%s=%s, which is the default, changes nothing', (name, value, line) => {
+  expect(read(line, { [name]: value })).toEqual({ ...read(line), values: expect.anything() })
+})

@@ -1,6 +1,8 @@
 /** What nodes store in etcd, and what their clients read and watch. */
-import { status } from '@grpc/grpc-js'
-import { expect, test } from 'vitest'
+import { Client, status } from '@grpc/grpc-js'
+import { expect, test, vi } from 'vitest'
+import { EtcdClient } from '#production/etcd/client.node'
+import { Leases } from '#production/etcd/leases'
 import { fromText } from '../../07-key-value-service/store-bytes.ts'
 import { increment, set } from '../../07-key-value-service/store-fixture.ts'
 import { FakeEtcd, reject } from './fake-etcd.ts'
@@ -185,4 +187,51 @@ test('a command of a closed session is refused', async () => {
   expect(await update({ kind: 'closeSession', session })).toMatchObject({ number: 1 })
   const outcome = await update({ kind: 'inSession', session, serial: 1, firstOpen: 1, write: increment('n') })
   expect(outcome).toEqual({ kind: 'refused', reason: 'no session' })
+})
+
+/** Sends a response without events on the latest watch that a node has opened. */
+function sendToWatch(fields: object): void {
+  const stream = vi.mocked(Client.prototype.makeBidiStreamRequest).mock.results.at(-1)?.value
+  stream.emit('data', { events: [], compactRevision: 0, ...fields })
+}
+
+test('after a progress notification, a watch survives the compaction of other applications’ changes', async () => {
+  const etcd = new FakeEtcd()
+  const watch = vi.spyOn(EtcdClient.prototype, 'watch')
+  const seen = (await etcd.startNode()).watch()
+  for (const value of 'xy') etcd.write('another application', value)
+  if (watch.mock.lastCall?.[0].progressNotify) sendToWatch({ header: { revision: 3 } })
+  etcd.compactedAt = 3
+  etcd.setDown()
+  etcd.write('blue/k/a', '1')
+  await etcd.clock.advance(1_000)
+  expect(seen).toEqual(['a=1@4'])
+})
+
+test.each([
+  ['permission denied', true],
+  ['invalid auth token', false],
+  ['revision of auth store is old', false],
+  ['user name is empty', false],
+])('a watch that etcd cancels with "%s" resumes, and whether that is logged is %s', async (cancelReason, isLogged) => {
+  const etcd = new FakeEtcd()
+  const node = await etcd.startNode()
+  const seen = node.watch()
+  sendToWatch({ canceled: true, cancelReason })
+  etcd.write('blue/k/a', '1')
+  await etcd.clock.advance(1_000)
+  expect([seen, node.log.join().includes(`etcd rejected the watch: ${cancelReason}`)]).toEqual([['a=1@2'], isLogged])
+})
+
+test('a listing leaves out the expired keys of an older release, whose leases all clusters share', async () => {
+  const etcd = new FakeEtcd()
+  const node = await etcd.startNode()
+  const older = vi
+    .spyOn(Leases.prototype, 'idFor')
+    .mockImplementation((atMs) => (0x51n << 48n) | BigInt(Math.ceil(atMs / 1_000)))
+  await node.update(set('expired', 'x', { expiresAfterMs: 1_000 }))
+  await node.update(set('live', 'x', { expiresAfterMs: 60_000 }))
+  older.mockRestore()
+  await etcd.clock.advance(10_000)
+  expect(await node.read(ALL_KEYS)).toMatchObject({ keys: [fromText('live')] })
 })

@@ -194,8 +194,8 @@ function unreadConnection() {
   const memory = new ClientMemory({ clock: new VirtualClock() })
   const socket = new Socket()
   const connection = new HttpConnection(socket, memory)
-  const write = (body: HttpResponse['body']) => {
-    const request = Object.assign(new IncomingMessage(socket), { complete: true })
+  const write = (body: HttpResponse['body'], complete = true) => {
+    const request = Object.assign(new IncomingMessage(socket), { complete })
     const response = Object.assign(new ServerResponse(request), { write: () => false })
     connection.write(response, { status: 200, headers: {}, body }, true)
     return response
@@ -249,4 +249,37 @@ test('a request whose body takes 30 s gets 408, and changes nothing', async () =
   const [response] = await Promise.all([once(socket, 'data'), clock.advance(30_000)])
   await once(socket.end('hello'), 'close')
   expect([String(response), service.held]).toEqual([expect.stringMatching(/^HTTP\/1\.1 408 /), []])
+})
+
+test('a client may keep sending the body of a rejected request for 30 s', async () => {
+  const { socket, write } = unreadConnection()
+  const clock = virtualTimeouts()
+  write('rejected', false)
+  await clock.advance(29_999)
+  expect(socket.destroyed).toBe(false)
+  await clock.advance(1)
+  expect(socket.destroyed).toBe(true)
+})
+
+test('a download is aborted if its client reads nothing for 30 s', () => {
+  const { socket, write } = unreadConnection()
+  const response = write({ pieces: [Uint8Array.of(1)] })
+  response.assignSocket(socket)
+  expect([socket.timeout, socket.destroyed]).toEqual([30_000, false])
+  response.emit('timeout')
+  expect(socket.destroyed).toBe(true)
+})
+
+test('a server that stops gives its requests half a second, and then closes their connections', async () => {
+  const [quick, stuck] = [await connectTo(server), await connectTo(server)]
+  quick.write(formatRequest('GET /keys/a'))
+  stuck.write(formatRequest('PUT /keys/a', '', 'content-length: 5', 'expect: 100-continue'))
+  await Promise.all([untilHeld(service, 1), once(stuck, 'data')])
+  const clock = virtualTimeouts()
+  const closed = Promise.all([server.close(), once(stuck, 'close')])
+  await clock.advance(499)
+  service.settleAll()
+  expect(await text(quick)).toMatch(/^HTTP\/1\.1 404 /)
+  await clock.advance(1)
+  await closed
 })

@@ -33,6 +33,8 @@ interface NodeOptions {
   readonly environment?: Readonly<Record<string, string>>
   /** The number of shards that the extensions assume. */
   readonly shards?: number
+  /** The external store that the extensions assume. */
+  readonly externalStore?: NodeContext['options']['externalStore']
   readonly service?: HeldService
   readonly status?: Partial<Status>
   readonly backend?: Partial<Backend>
@@ -82,7 +84,8 @@ export async function serveNode({ flags, environment, status, contribution = {},
   useFixedSeeds()
   const clock = new VirtualClock()
   const values = { ...REQUIRED, ...flags }
-  const options = { ...parseNodeConfig(values), shards: given.shards, listen: ANY_PORT, http: ANY_PORT }
+  const { shards, externalStore } = given
+  const options = { ...parseNodeConfig(values), shards, externalStore, listen: ANY_PORT, http: ANY_PORT }
   const transports = await (tls.transports?.(tls.settings?.parse(values) ?? expect.fail()) ?? plaintextTransports)(
     options,
   )

@@ -96,3 +96,7 @@ test('a node that shuts down hands over and stops all of its logs, and ends thei
   for (const each of [replica.handOver, replica.stop, own.stop, watches.stop]) expect(each).toHaveBeenCalledOnce()
   expect(clock.pending).toBe(0)
 })
+
+test.each([undefined, 1])('a node whose --shards is %s runs without the extension', async (shards) => {
+  expect(await sharding.create?.(Object({ options: { shards } }), undefined)).toBeUndefined()
+})

@@ -125,6 +125,10 @@ test('renew changes nothing if a node uses another CA, or if the folder of the C
     await expect(hosts.renew()).rejects.toThrow(message)
     expect(contentsOf(folder)).toEqual(before)
   }
+  const trust = hosts.loaded.get('b') ?? expect.fail('b has no certificate')
+  hosts.loaded.set('b', { ...trust, trusts: ['another CA'] })
+  await expectRefusal('b runs with a CA that is not in')
+  hosts.loaded.set('b', trust)
   const [own, other] = [await readAuthority(folder), await createAuthority('blue')]
   await saveSigned(join(folder, 'a'), 'node', await sign(other, NODE), [own.certificate, other.certificate])
   await expectRefusal('was not issued by the CA')

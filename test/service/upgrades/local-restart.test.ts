@@ -7,12 +7,13 @@ import { stubProcess } from '../node/fake-process.ts'
 const IDS = ['a', 'b', 'c']
 
 /** Node a leads, and node z runs elsewhere. A node that gets a signal is back at once, with the release `new`. */
-async function restart(release: string, platform: string, interruptAt?: string) {
+async function restart(release: string, platform: string, { interruptAt = '', killError = '' } = {}) {
   const kv = new KvProcess()
   const steps: string[] = []
   vi.spyOn(process, 'kill').mockImplementation((pid, signal) => {
     steps.push(`${signal} ${IDS[pid - 100]}`)
     if (IDS[pid - 100] === interruptAt) kv.signals.emit('SIGINT')
+    if (killError !== '') throw Object.assign(new Error('kill failed'), { code: killError })
     return true
   })
   const members = [...IDS, 'z'].map((id) => ({ id, seen: {} }))
@@ -46,7 +47,14 @@ test('a restart that fails reports the nodes that it has restarted', async () =>
 })
 
 test('an interrupted restart exits with 130, and says how to restart the remaining nodes', async () => {
-  const { result } = await restart('new', 'linux', 'c')
+  const { result } = await restart('new', 'linux', { interruptAt: 'c' })
   const message = expect.stringMatching(/^a, c still need a restart: .*--release new/)
   expect(result).toMatchObject([130, { error: { code: 'INCOMPLETE', message } }])
+})
+
+test.each([
+  ['EPERM', 1, { restarted: [], error: { message: expect.stringContaining('cannot signal b, pid 101 (EPERM)') } }],
+  ['ESRCH', 0, { restarted: ['b', 'c', 'a'] }], // the process has already exited
+])('if a signal fails with %s, restart exits with %i', async (killError, exitCode, document) => {
+  expect((await restart('new', 'linux', { killError })).result).toMatchObject([exitCode, document])
 })

@@ -155,3 +155,10 @@ test('redis-server gives the same user the same replies', async (context) => {
     expect(reply, command.join(' ')).toMatchObject(isSame)
   }
 })
+
+test('a client cannot become another user inside MULTI', async () => {
+  const ask = service.connect()
+  await ask(`AUTH ${ada}`, 'MULTI')
+  expect(await ask(`AUTH ${OPERATOR_TOKEN}`, 'EXEC')).toContain('-ERR Command not allowed inside a transaction')
+  expect(await ask('ACL WHOAMI')).toBe('$3|ada')
+})

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
 import { createSecureServer, createServer } from 'node:http2'
-import type { AddressInfo, Server } from 'node:net'
+import { type AddressInfo, createConnection, type Server } from 'node:net'
 import { join } from 'node:path'
 import { Client, connectivityState } from '@grpc/grpc-js'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
@@ -10,6 +10,7 @@ import { createAuthority, saveSigned, sign } from '#operations/deployment/certif
 import { EtcdConnection } from '#production/etcd/connection.node'
 import { parseEtcdAddresses } from '#production/etcd/endpoints'
 import { etcdConnectionOptions } from '#production/etcd/ping.node'
+import { EtcdTls } from '#production/etcd/tls.node'
 import { DAY_MS, newFolder } from '../../deployment/cluster-folders.ts'
 
 const [authority, other] = [await createAuthority('etcd'), await createAuthority('other')]
@@ -36,11 +37,16 @@ async function secureServer(signer = authority, host = '127.0.0.1'): Promise<Ser
   return createSecureServer({ cert, key, ca: authority.certificate, requestCert: true })
 }
 
-/** Starts the server, and returns a function that opens a new connection and resolves with `no error` or the error. */
-async function clientOf(server: Server, etcdAs: string | undefined, scheme = ''): Promise<() => Promise<string>> {
+/** Runs the server until the test ends, and returns its port. */
+async function listen(server: Server): Promise<number> {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
-  const { port } = server.address() as AddressInfo // a TCP server's address
+  return (server.address() as AddressInfo).port // a TCP server's address
+}
+
+/** Starts the server, and returns a function that opens a new connection and resolves with `no error` or the error. */
+async function clientOf(server: Server, etcdAs: string | undefined, scheme = ''): Promise<() => Promise<string>> {
+  const port = await listen(server)
   const { encryption } = etcdConnectionOptions(parseEtcdAddresses(`${scheme}127.0.0.1:${port}`, !!etcdAs), etcdAs)
   return () => {
     const connection = new EtcdConnection({ host: '127.0.0.1', port }, encryption)
@@ -93,4 +99,19 @@ test('each connection rereads the client certificate, and says what is wrong wit
     await saveSigned(folder, 'user', signed, [authority.certificate])
     expect(await connect()).toContain(text)
   }
+})
+
+test.each([
+  ['etcd.test', 'etcd.test'],
+  ['127.0.0.1', false],
+])('the server name in a handshake with %s is %s', async (host, servername) => {
+  const server = await secureServer(authority, host)
+  const socket = createConnection(await listen(server), '127.0.0.1')
+  onTestFinished(() => void socket.destroy())
+  const { certificate: cert, key } = await sign(authority, USER)
+  const connector = new EtcdTls(() => ({ ca: authority.certificate, cert, key }))._createSecureConnector({
+    path: `${host}:1`,
+  })
+  const [[accepted]] = await Promise.all([once(server, 'secureConnection'), connector.connect(socket)])
+  expect(accepted.servername).toBe(servername)
 })
