@@ -58,6 +58,36 @@ test('only the packages in share, undici and reflect-metadata are loaded once', 
   expect(await seenBy({ 'main.js': main, ...packages }, { share: ['@shop/shared'] })).toEqual(['1,1,1,1', '1,2,2,2'])
 })
 
+test('every package in share is loaded once for import too, and env overrides what a process would get', async () => {
+  const names = ['one', 'two', 'two-more']
+  const packages = Object.fromEntries(names.map((name) => [`node_modules/${name}/index.js`, 'exports.loads = 0']))
+  const main = `import a from 'one'; import b from 'two'; import c from 'two-more'
+    see([++a.loads, ++b.loads, ++c.loads, process.env.PATH, process.env.HOSTNAME, 'HOME' in process.env].join())`
+  const options = { share: ['one', 'two'], env: { PATH: 'bin', HOSTNAME: 'shop', HOME: undefined } }
+  expect(await seenBy({ 'main.mjs': main, ...packages }, options)).toEqual([
+    '1,1,1,bin,shop,false',
+    '2,2,1,bin,shop,false',
+  ])
+})
+
+test("an import takes a package's most specific export, under the first condition that applies", async () => {
+  const [right, wrong] = ['./right.js', './wrong.js']
+  const exports = {
+    './*': wrong,
+    './a/*': { browser: wrong, require: wrong, node: { import: right }, default: wrong },
+    './a/*.css': wrong,
+    './b/*': wrong,
+    './b/*.js': { require: wrong, default: right },
+    './b/exact': [{ require: wrong }, right],
+  }
+  const seen = await seenBy({
+    'main.mjs': "import a from 'p/a/seats.js'; import b from 'p/b/x.js'; import c from 'p/b/exact'; see(a + b + c)",
+    'node_modules/p/package.json': JSON.stringify({ exports }),
+    'node_modules/p/right.js': 'module.exports = 1',
+  })
+  expect(seen).toEqual([3, 3])
+})
+
 test('a process that uses share leaves its files open', async () => {
   let descriptor = -1
   await inProcess(() => (descriptor = fs.openSync(import.meta.filename, 'r')), { share: ['logger'] })
@@ -70,7 +100,7 @@ test('a process inherits the variables for the path, user, folders, time zone an
   const entry = join(application({ 'main.js': 'console.log(Object.keys(process.env).join())' }), 'main.js')
   const { env } = process
   onTestFinished(() => void Object.assign(process, { env }))
-  process.env = Object.fromEntries([...names, 'PORT'].map((name) => [name, 'outer']))
+  process.env = Object.fromEntries([...names, 'PORT', 'DB_USER', 'USER_ID'].map((name) => [name, 'outer']))
   expect(await passingRun((sim) => sim.process('a', entry))).toContain(`a logs: ${names},HOSTNAME`)
 })
 

@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { errorFrame, type Frame, frame, OPENING, OPENING_CODES } from '#sim/postgres/wire'
 import { decodeConnection } from '#sim/report/protocols'
+import { formatScriptWrites } from '#sim/report/redis-text'
 
 const bytesOf = (text: string) => Uint8Array.from(text, (character) => character.charCodeAt(0))
 
@@ -77,6 +78,33 @@ describe('a recorded connection', () => {
     expect(decode(requests, ['$2\r\nup\r\n', '*2\r\n$1\r\n1\r\n$-1\r\n'])).toEqual([['MGET "a b" c'], ['["1", nil]']])
   })
 
+  test.each([204, 304])('has no body after the status %i, and marks only the request without a reply', (status) => {
+    const [request, reply] = ['GET / HTTP/1.1\r\n\r\n', `HTTP/1.1 ${status} X\r\n\r\n`]
+    const { requests } = decodeConnection([bytesOf(request.repeat(3))], [bytesOf(reply.repeat(2))])
+    expect(requests.map(({ isUnanswered }) => isUnanswered)).toEqual([false, false, true])
+  })
+
+  const resp = (text: string, words = text.split(' ')) =>
+    bytesOf(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`)
+
+  test.each(['', 'p', 's'])('tells pushes from replies after a %ssubscribe to two channels', (kind) => {
+    const commands = ['lrange a', `${kind}subscribe a b`, `${kind}subscribe c`, 'ping']
+    const replies = ['message x', 'subscribe a', 'subscribe b', 'message a', 'subscribe c']
+    const { requests, responses } = decodeConnection(
+      commands.map((text) => resp(text)),
+      replies.map((text) => resp(kind + text)),
+    )
+    expect(responses.map(({ text, answers }) => answers?.at(-1) ?? text.split(' ')[0]).join()).toBe('a,a,a,pushes,c')
+    expect(requests.map(({ isUnanswered }) => isUnanswered)).toEqual([false, false, false, true])
+  })
+
+  test.each(['hello 3', 'client setname a', 'command docs', 'auth secret', 'select 1'])(
+    'omits "%s" and its reply',
+    (text) => {
+      expect(decodeConnection([resp(text)], [bytesOf('+OK\r\n')])).toEqual({ requests: [], responses: [] })
+    },
+  )
+
   test('of any bytes becomes single lines that lie within it, in order', () => {
     const words = [
       'GET / HTTP/1.1',
@@ -106,4 +134,12 @@ describe('a recorded connection', () => {
     }
     fc.assert(fc.property(opening, writes, writes, holds), { seed: 1, numRuns: 500 })
   })
+})
+
+test.each([
+  ['q:a:1 q:a:2 q:ab:1', 'DEL …:a:1; DEL …:a:2; DEL …:ab:1'],
+  ['q:a q:b r:a', 'DEL q:a; DEL q:b; DEL r:a'],
+  ['q:a', 'DEL q:a'],
+])("a script's writes to %s are shown as %s", (keys, text) => {
+  expect(formatScriptWrites(keys.split(' ').map((key) => ['del', key].map(bytesOf)))).toBe(`the script runs ${text}`)
 })

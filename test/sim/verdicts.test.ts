@@ -1,14 +1,12 @@
 /** How a report and a summary interpret what the hosts sent. */
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import type { Allowance, SimulateOptions } from '#sim/api'
+import type { Allowance } from '#sim/api'
 import { calibrate } from '#sim/calm-run.node'
 import { violationOf } from '#sim/checks.node'
-import { Coverage, vacuousPass } from '#sim/coverage'
+import { vacuousPass } from '#sim/coverage'
 import { Exceptions } from '#sim/exceptions'
 import { settingsOf } from '#sim/options'
-import { concatenate, errorFrame, frame } from '#sim/postgres/wire'
-import type { Entry } from '#sim/recording'
 import { decompress } from '#sim/report/decompress.node'
 import { findDivergence } from '#sim/report/divergence'
 import { formatExcerpt, formatTimeline } from '#sim/report/format'
@@ -17,6 +15,7 @@ import type { Sent } from '#sim/report/timeline'
 import { Routes } from '#sim/routes'
 import type { Outcome } from '#sim/run.node'
 import { Statements, unsupportedCommand } from '#sim/statements'
+import { coverageOf, exchange, failingSql, order, runOf, USE_OF_STORE, verdictOf } from './recorded-runs.ts'
 
 const SENT = { kind: 'message', atMs: 10, arrivedMs: 11, isLost: false, isUnanswered: false } as const
 const request = (fields: Partial<Sent> = {}): Sent => ({
@@ -145,54 +144,6 @@ test.each([
 test.each([0, 1, '', null, {}, []].map((result) => [result]))('a check that returns %j does not pass', (result) => {
   expect(violationOf('rule', result as string)?.kind).toBe('invariant') // wrong on purpose
 })
-
-/** Returns the recording of a connection with one request and its reply. */
-function exchange(from: string, to: string, sent: string | Uint8Array, answer?: string | Uint8Array): Entry[] {
-  const flow = { from, to, requests: undefined }
-  const write = { kind: 'write', atMs: 10, flow, bytes: Buffer.from(sent) } as const
-  if (answer === undefined) return [write]
-  return [write, { ...write, flow: { from: to, to: from, requests: flow }, bytes: Buffer.from(answer) }]
-}
-
-function order(status?: number, path = '/orders', header = 'a: b'): Entry[] {
-  const answer = status === undefined ? undefined : `HTTP/1.1 ${status} X\r\ncontent-length: 0\r\n\r\n`
-  return exchange('ada', 'shop', `GET ${path} HTTP/1.1\r\n${header}\r\n\r\n`, answer)
-}
-
-/** Returns the recording of a statement for which db lacks the table. */
-function failingSql(sql: string): Entry[] {
-  const [opening, ready] = [Uint8Array.of(0, 0, 0, 9, 0, 3, 0, 0, 0), frame('Z', Buffer.from('I'))]
-  const replies = [frame('R', 0), frame('K', 1, 0), ready, errorFrame('ERROR', '42P01', 'no table'), ready]
-  const answer = concatenate(replies.map(({ bytes }) => bytes))
-  return exchange('shop', 'db', concatenate([opening, frame('Q', sql).bytes]), answer)
-}
-
-const USE_OF_STORE = exchange('shop', 'db', '*2\r\n$4\r\nINCR\r\n$1\r\na\r\n', ':1\r\n')
-
-/** Returns a run in which the process shop serves ada and uses db, unless `fields` say otherwise. */
-function runOf(fields: Partial<Outcome> = {}): Outcome {
-  return {
-    ...{ violation: undefined, scripts: new Map(), decompress, states: Object(), nextRandom: '' },
-    ...{ uncaught: [], functionServers: [], suspects: [], databaseWarnings: [], hits: [], attempts: [], scripted: [] },
-    ...{ originMs: 0, clientsStartMs: 1, clientsEndMs: 100, endMs: 200, sometimes: new Map() },
-    topology: { servers: ['shop'], processes: ['shop'], nodes: ['db'], clients: ['ada'] },
-    listeners: new Set(['shop']),
-    recording: [...order(200), ...USE_OF_STORE],
-    ...fields,
-  }
-}
-
-/** The first run is the calm one. Without further runs, seed 1 repeats it. */
-function coverageOf([calm, ...seeds]: readonly Partial<Outcome>[], options: SimulateOptions = {}): Coverage {
-  const coverage = new Coverage(runOf(calm), settingsOf(options))
-  for (const [index, run] of (seeds.length > 0 ? seeds : [calm]).entries()) coverage.add(runOf(run), index + 1)
-  return coverage
-}
-
-function verdictOf(runs: readonly Partial<Outcome>[], options?: SimulateOptions) {
-  const { gaps, summary } = coverageOf(runs, options)
-  return vacuousPass(gaps) ? 'fails' : summary.warnings.length > 0 ? 'warns' : 'passes'
-}
 
 const action = (source: string, hasRun = false) => ({ scripted: [{ atMs: 500, source, hasRun }] })
 const crash = (atMs: number, planned?: object): Partial<Outcome> => ({
