@@ -30,9 +30,9 @@ function on(host: string, effect: Effect, afterMs: number, lengthMs: number, res
 test.each([
   [[0, 5_000, 2_000], 5_000],
   [[0, 40_000], 30_000],
-])('if processes listen after %j ms, the clients start after %i ms', (delays, startMs) => {
+])('if processes listen after %j ms, the clients start after %i ms', async (delays, startMs) => {
   const entry = entryOf("setTimeout(() => require('net').createServer().listen(7), Number(process.env.MS))")
-  return passingRun((sim) => {
+  await passingRun((sim) => {
     for (const [index, MS] of delays.entries()) sim.process(`shop-${index}`, entry, { env: { MS } })
     sim.client('ada', () => expect(sim.nowMs).toBeCloseTo(startMs, -1))
   })
@@ -110,22 +110,25 @@ test.each<[string, Fault, (sim: Sim) => unknown, string[]]>([
     (sim) => [sim.crash('a'), sim.crash('b'), sim.restart('a')],
     ['connected', 'ECONNREFUSED'],
   ],
-])('outside the full set, each host answers a connection in its own way after %s', (_, fault, script, expected) =>
-  passingRun(
-    withEchoes(async (sim) => {
-      await setTimeout(10).then(() => script(sim))
-      const results = [...'ab'].map((host) =>
-        once(open(host), 'connect').then(
-          () => 'connected',
-          ({ code }) => code,
-        ),
-      )
-      expect(await Promise.all(results.map((each) => Promise.race([each, setTimeout(100, 'silence')])))).toEqual(
-        expected,
-      )
-    }),
-    [fault],
-  ),
+])(
+  'outside the full set, each host answers a connection in its own way after %s',
+  async (_, fault, script, expected) => {
+    await passingRun(
+      withEchoes(async (sim) => {
+        await setTimeout(10).then(() => script(sim))
+        const results = [...'ab'].map((host) =>
+          once(open(host), 'connect').then(
+            () => 'connected',
+            ({ code }) => code,
+          ),
+        )
+        expect(await Promise.all(results.map((each) => Promise.race([each, setTimeout(100, 'silence')])))).toEqual(
+          expected,
+        )
+      }),
+      [fault],
+    )
+  },
 )
 
 const skew = (host: string, byMs: number) => on(host, { kind: 'skew', byMs }, 0, 0)
@@ -201,8 +204,8 @@ test.each<[string, Fault]>([
 
 test.each<Effect>([CRASH, { kind: 'reset' }, { kind: 'half-open' }])(
   "$kind ends all of a host's connections, and no others",
-  (effect) =>
-    passingRun(
+  async (effect) => {
+    await passingRun(
       withEchoes(async () => {
         const sockets = await setTimeout(
           100,
@@ -215,7 +218,8 @@ test.each<Effect>([CRASH, { kind: 'reset' }, { kind: 'half-open' }])(
         expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, false, true])
       }),
       [on('a', effect, 50, 10)],
-    ),
+    )
+  },
 )
 
 test('TLS falls back to port 80 only from port 443, and only if that is closed', () =>
