@@ -1,8 +1,10 @@
 /** The options of a call also apply to its later requests: further pages, retries and resumed watches. */
 import { once } from 'node:events'
-import { createServer } from 'node:http'
-import { expect, onTestFinished, test } from 'vitest'
+import { createServer, type Server } from 'node:http'
+import { performance } from 'node:perf_hooks'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { WebSocketServer } from 'ws'
+import { RealClock } from '#message-passing/clock.node'
 import type { CallOptions, Client, Entry } from '#production/client/api'
 import { connect } from '#production/client/connect.node'
 import { scan } from '#production/client/wrapped-client'
@@ -17,6 +19,21 @@ async function keysOf(entries: AsyncIterable<Entry> | Iterable<Entry>): Promise<
   const keys: string[] = []
   for await (const { key } of entries) keys.push(key)
   return keys
+}
+
+/** Runs the server until the test ends, and returns its address. */
+async function listen(server: Server): Promise<string> {
+  onTestFinished(() => void server.close())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  return `127.0.0.1:${Object(server.address()).port}`
+}
+
+/** Stops `RealClock` until the test ends. The test moves it by changing `nowMs`. */
+function stopTime() {
+  const time = { nowMs: 0 }
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => time.nowMs)
+  onTestFinished(() => now.mockRestore())
+  return time
 }
 
 /** Returns a client that gets three pages with one key each. A page takes 100 ms. */
@@ -106,7 +123,7 @@ test.each([
     revision,
     updates: revision === 7 ? [] : [{ revision, changes: [] }],
   }))
-  async function startNode(): Promise<string> {
+  function startNode(): Promise<string> {
     const server = createServer((_, response) => response.end('{}'))
     new WebSocketServer({ server }).on('connection', (socket, request) => {
       requests.push(`${request.url} ${request.headers.authorization}`)
@@ -114,9 +131,7 @@ test.each([
       socket.send(JSON.stringify(messages.shift()))
       if (messages.length > 0) socket.close()
     })
-    onTestFinished(() => void server.close())
-    await once(server.listen(0, '127.0.0.1'), 'listening')
-    return `127.0.0.1:${Object(server.address()).port}`
+    return listen(server)
   }
   const kv = await connect({ nodes: await Promise.all(messages.map(startNode)), token: 'secret' })
   onTestFinished(() => kv.close())
@@ -130,4 +145,41 @@ test.each([
   if (end === 'close') await kv.close()
   expect(await last).toMatchObject({ done: true })
   await Promise.all(closings)
+})
+
+test.each(LISTINGS)('%s has the timeoutMs of connect for each page', async (_, call) => {
+  const time = stopTime()
+  let pages = 0
+  const server = createServer(({ url }, response) => {
+    if (url?.startsWith('/keys?prefix=p')) time.nowMs += ++pages < 3 ? 4 : 5
+    const keys = [{ key: `p${pages}`, value: '', modified: 1 }]
+    if (pages < 3) response.end(JSON.stringify({ revision: 1, keys, next: `/keys?prefix=p&from=p${pages + 1}` }))
+    else setTimeout(() => response.end(JSON.stringify({ revision: 1, keys })), 20) // after the client's timer
+  })
+  const kv = await connect({ nodes: [await listen(server)], timeoutMs: 5 })
+  onTestFinished(() => kv.close())
+  expect([await outcomeOf(call(kv, {})), pages]).toEqual(['UNAVAILABLE false', 3])
+})
+
+test.each([
+  [2_000, 2_000],
+  [undefined, 30_000],
+])('a watch with a retryMs of %s retries for %i ms in its second outage too', async (retryMs, limitMs) => {
+  const time = stopTime()
+  const recoveryMs = limitMs * 0.75
+  const server = createServer((_, response) => response.end('{}'))
+  new WebSocketServer({ server }).on('connection', (socket) => {
+    if ([0, recoveryMs].includes(time.nowMs)) socket.send(JSON.stringify({ revision: 1, updates: [] }))
+    socket.close()
+  })
+  const kv = await connect({ nodes: [await listen(server)] })
+  onTestFinished(() => kv.close())
+  const pause = vi.spyOn(RealClock.prototype, 'schedule').mockImplementation((_, wake) => {
+    time.nowMs += limitMs / 4
+    const timer = setImmediate(wake)
+    return () => clearImmediate(timer)
+  })
+  onTestFinished(() => pause.mockRestore())
+  const outcome = await outcomeOf(kv.watch('p', { retryMs }).next())
+  expect([outcome, time.nowMs]).toEqual(['UNAVAILABLE false', recoveryMs + limitMs])
 })

@@ -1,5 +1,6 @@
 /** What ends an attempt of a transaction, and what its retries keep. */
 import { describe, expect, test, vi } from 'vitest'
+import { sleep } from '#message-passing/clock'
 import type { ClusterTransactions } from '#transactions/cluster/transactions'
 import { SnapshotTooOld, TransactionAborted, WriteConflict } from '#transactions/errors'
 import type { Transaction } from '#transactions/transaction'
@@ -92,5 +93,37 @@ test.each(['shared', 'own'])('the %s signal does not interrupt the commit of a r
     const aborting = cluster.transactions({ namespace, ...(which === 'shared' && call) }, client)
     expect(await outcomeOf(aborting.run(work, which === 'own' ? call : {}))).toBe('no error')
     expect([call.signal.aborted, await store.run((each) => each.get('a'))]).toEqual([true, '2'])
+  }),
+)
+
+test.each(['shared', 'own'])('the %s signal ends the wait of a retry behind another one', (which) =>
+  withKey(async (cluster) => {
+    const [{ clock }, controller] = [cluster, new AbortController()]
+    const call = { signal: controller.signal }
+    const store = cluster.transactions({ namespace, ...(which === 'shared' && call) })
+    const slowRetry = () => vi.fn(() => sleep(clock, 900)).mockRejectedValueOnce(new WriteConflict('a'))
+    void outcomeOf(store.run(slowRetry()))
+    await sleep(clock, 100)
+    const startMs = clock.now()
+    clock.schedule(100, () => controller.abort())
+    const outcome = await outcomeOf(store.run(slowRetry(), which === 'own' ? call : {}))
+    expect([outcome, clock.now() - startMs]).toEqual(['ABORTED false', expect.closeTo(100)])
+  }),
+)
+
+test.each([0, 1, 2, 3])('two clients repair a restore and lose no commit, if one stalls at write %i', (stall) =>
+  withKey(async (cluster, store) => {
+    const append = (text: string) => async (each: Transaction) => {
+      for (const key of 'abc') each.set(key, `${(await each.get(key)) ?? '1'}${text}`)
+    }
+    await store.run(append(''))
+    const early = (await cluster.backUp()).filter(({ key }) => key.endsWith(':key:c'))
+    await store.run(append(' torn'))
+    cluster.restore([...(await cluster.backUp()), ...early])
+    let writes = 0
+    const overtake = (key: string) => /:checked|:key:/.test(key) && writes++ === stall && store.run(append(' fast'))
+    await cluster.transactions({ namespace }, beforeEachSet(cluster.client(), overtake)).run(append(' slow'))
+    const values = await store.run((each) => Promise.all([...'abc'].map((key) => each.get(key))))
+    expect(values).toEqual(Array(3).fill('1 fast slow'))
   }),
 )
