@@ -34,7 +34,7 @@ function define(signature: string, result: string, body: string): string {
 
 /** The server calls a built-in function by its OID, whatever the catalog says, so the replacement has to be a new function. */
 function replace(signature: string, result: string, body: string): string {
-  const original = `pg_catalog.${signature.replace(/ = \w+/, '')}`
+  const original = `pg_catalog.${signature.replace(/\w+ (?=\w)| = \w+/g, '')}` // without names and defaults
   return `do $d$ begin if to_regprocedure('${original}') is not null then
     alter function ${original} rename to real_${signature.split('(')[0]}; ${define(signature, result, body)}
   end if; end $d$;`
@@ -131,10 +131,11 @@ const TIME_INPUT = [
     ]
   }),
   // PL/pgSQL can't report an error softly, as this function of version 16 expects.
+  // The original would take a bare `$2` for a constant, and keep the first call's type for the whole transaction.
   replace(
     'pg_input_is_valid(text, text)',
     'boolean stable strict',
-    'return real_pg_input_is_valid($1, $2); exception when data_exception then return false',
+    `return real_pg_input_is_valid($1, $2 || ''); exception when data_exception then return false`,
   ),
 ]
 
@@ -163,7 +164,7 @@ const SESSIONS = [
   define('sim_sessions()', 'int[] security definer', `return split_part(pg_read_file('${TURN_FILE}'), ';', 2)::int[]`),
   replace('pg_backend_pid()', 'int stable', `return ${field('session')}::int`),
   replace('pg_cancel_backend(int)', 'boolean strict', signal('cancel')),
-  replace('pg_terminate_backend(int, bigint = 0)', 'boolean strict', signal('terminate')),
+  replace('pg_terminate_backend(pid int, timeout bigint = 0)', 'boolean strict', signal('terminate')),
 ]
 
 /** The functions of uuid-ossp, pgcrypto and moddatetime. A salt's prefix names its algorithm and cost. */
@@ -190,7 +191,7 @@ const RANDOMNESS = [
   replace('uuidv4()', 'uuid', 'return gen_random_uuid()'),
   replace('uuidv7()', 'uuid', `return uuidv7(interval '0')`),
   replace(
-    'uuidv7(interval)',
+    'uuidv7(shift interval)',
     'uuid strict',
     `declare us bigint := extract(epoch from clock_timestamp() + $1) * 1e6;
       counter int := coalesce(nullif(real_current_setting('sim.uuids', true), ''), '0')::int + 1;
