@@ -1,5 +1,5 @@
 /** A whole service on `sim.postgres`, and the end of the private server. */
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { simulate } from 'quorum/sim'
@@ -44,6 +44,9 @@ describe('a service on PostgreSQL', { timeout: 120_000 }, () => {
     const { folder, addresses, pid } = await vi.waitFor(read, { timeout: 60_000 })
     const serverPid = Number.parseInt(readFileSync(join(folder, 'postmaster.pid'), 'utf8'), 10)
     expect({ addresses, mode: statSync(folder).mode & 0o777 }).toEqual({ addresses: '', mode: 0o700 })
+    expect(folder).toMatch(/^\/(dev\/shm|tmp)\/[^/]+$/)
+    const owner = execFileSync('id', process.getuid?.() === 0 ? ['-u', 'nobody'] : ['-u'], { encoding: 'utf8' })
+    expect(statSync(folder).uid).toBe(Number(owner))
     process.kill(-Number(child.pid), 'SIGKILL')
     await expect.poll(() => existsSync(folder), { timeout: 60_000 }).toBe(false)
     for (const each of [pid, serverPid]) expect(() => process.kill(each, 0)).toThrow('ESRCH')
