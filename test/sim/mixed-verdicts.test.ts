@@ -1,4 +1,4 @@
-/** How a simulation judges runs in which the hosts, ports or routes fare differently. */
+/** The verdicts on runs in which the hosts, ports or routes have different results. */
 import { expect, test } from 'vitest'
 import { calibrate } from '#sim/calm-run.node'
 import { vacuousPass } from '#sim/coverage'

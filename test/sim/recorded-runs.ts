@@ -1,4 +1,4 @@
-/** Runs that are written by hand, for the tests of how a simulation judges its runs. */
+/** Synthetic runs, for the tests of a simulation's verdicts. */
 import type { SimulateOptions } from '#sim/api'
 import { Coverage, vacuousPass } from '#sim/coverage'
 import { settingsOf } from '#sim/options'

@@ -1,4 +1,4 @@
-/** Runs in which the hosts, connections or faults differ, so that none can stand in for another. */
+/** Runs in which the hosts, connections or faults differ, so that a test fails if the simulator confuses them. */
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
@@ -111,7 +111,7 @@ test.each<[string, Fault, (sim: Sim) => unknown, string[]]>([
     ['connected', 'ECONNREFUSED'],
   ],
 ])(
-  'outside the full set, each host answers a connection in its own way after %s',
+  'outside the full set, the result of a connection depends on its host after %s',
   async (_, fault, script, expected) => {
     await passingRun(
       withEchoes(async (sim) => {

@@ -1,5 +1,5 @@
 /**
- * The features of PostgreSQL 16 to 18. On an older server, stand-ins let the catalog's replacements run all the same.
+ * The features of PostgreSQL 16 to 18. On an older server, stubs let the catalog's replacements run anyway.
  * To test the real functions, set `SIM_POSTGRES_BIN` to the programs of version 18.
  */
 import { chmodSync, writeFileSync } from 'node:fs'
@@ -13,7 +13,7 @@ import { CALM } from '../../support.ts'
 import { type Client, connect, withDatabase } from '../support.ts'
 
 /** The first one raises the error of the type's input function, as the real one does for the simulator's dates and times. */
-const STAND_INS = {
+const STUBS = {
   'pg_input_is_valid(text, text)': ['boolean', `execute format('select %L::%s', $1, $2); return true`],
   'uuidv4()': ['uuid', 'return null'],
   'uuidv7()': ['uuid', 'return null'],
@@ -58,7 +58,7 @@ test('the replacements validate input and make ordered UUIDs, on any version', {
   writeFileSync(join(folder, TURN_FILE), formatTurn(turn, []))
   chmodSync(join(folder, TURN_FILE), 0o644)
   const db = await connect(`postgres://postgres@localhost:5432/postgres?host=${folder}`)
-  for (const [signature, [result, body]] of Object.entries(STAND_INS)) {
+  for (const [signature, [result, body]] of Object.entries(STUBS)) {
     if ((await db.ask('select to_regprocedure($1) is null', [signature])) === 'f') continue
     await db.query(
       `create function pg_catalog.${signature} returns ${result} language plpgsql as $$ begin ${body}; end $$`,

@@ -1,4 +1,4 @@
-/** The watchdog's clean-up when the server doesn't end with its test process. Shell scripts stand in for PostgreSQL. */
+/** The watchdog's clean-up when the server doesn't end with its test process. Shell scripts replace PostgreSQL. */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
