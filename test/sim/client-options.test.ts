@@ -112,6 +112,7 @@ describe('a client', () => {
       for (const [call, leastMs, mostMs] of [
         [() => connect(), 0, 100],
         [() => impatient.set('a', '1'), 400, 600],
+        [() => kv.watch('', { retryMs: 0 }).next(), 0, 500],
         [() => kv.watch('', { retryMs: 1_000 }).next(), 1_000, 1_500],
       ] as const) {
         const startMs = sim.nowMs

@@ -273,18 +273,20 @@ describe('the network', () => {
       }
     }, echo))
 
-  test("leads a cluster's name to a random node that is running", () =>
+  test.each([1, 2])("leads a cluster's name to a random node that is running, with %i of 3 down", (down) =>
     inClient(
       async (sim) => {
-        sim.crash('db-1')
+        const nodes = ['db-1', 'db-2', 'db-3']
+        for (const node of nodes.splice(0, down)) sim.crash(node)
         const sockets = Array.from({ length: 12 }, () => net.connect(6379, 'db'))
         await Promise.all(sockets.map((socket) => once(socket, 'connect')))
-        const running = await Promise.all(['db-2', 'db-3'].map(async (name) => (await lookup(name)).address))
+        const running = await Promise.all(nodes.map(async (name) => (await lookup(name)).address))
         expect(new Set(sockets.map(({ remoteAddress }) => remoteAddress))).toEqual(new Set(running))
       },
       (sim) =>
         expect([sim.kv('db').nodes, sim.kv('one', { nodes: 1 }).nodes]).toEqual([['db-1', 'db-2', 'db-3'], ['one-1']]),
-    ))
+    ),
+  )
 
   test('sim.heal ends every partition, and no other fault', () =>
     inClient(

@@ -17,6 +17,7 @@ test('a flood of failed logins is counted in full, and adds a bounded number of 
   fail('one')
   await clock.advance(WINDOW_MS)
   expect(entries).toMatchObject([{ leftOut: 1_000 - ENTRIES_MAX }, { from: 'one' }])
+  expect([...logins.series()].map(([, count]) => count)).toEqual([1_001, 0, 0, 0])
 })
 
 test('failures that differ in any field are logged separately, up to 20 in a minute', async () => {

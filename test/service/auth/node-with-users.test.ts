@@ -81,7 +81,7 @@ test('a Redis command needs exactly the documented permissions', async () => {
 })
 
 test('wrong tokens are logged and counted by protocol, and missing credentials are not', async () => {
-  const { ask, redis, audited, metrics } = await protectedNode()
+  const { ask, redis, audited, metrics, clock } = await protectedNode()
   expect((await ask('GET /metrics', { authorization: '' })).status).toBe(401)
   expect([await redis('GET a'), audited()]).toEqual([expect.stringMatching(/^-NOAUTH/), []])
   await ask('GET /keys', bearer('wrong'))
@@ -91,6 +91,7 @@ test('wrong tokens are logged and counted by protocol, and missing credentials a
     { ...failed, protocol: 'http' },
     { ...failed, protocol: 'redis', user: 'operator' },
   ])
+  await clock.advance(600_000) // the counts outlast the log's window
   expect(await metrics()).toMatchObject({
     'quorum_failed_logins_total{protocol="http",reason="wrong_token"}': 1,
     'quorum_failed_logins_total{protocol="redis",reason="wrong_token"}': 2,

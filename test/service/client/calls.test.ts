@@ -43,6 +43,7 @@ const page = (revision: number, keys: string, next?: string) => ({
 describe('a read', () => {
   test.each([
     [undefined, 0],
+    [0, 0],
     [999, 0],
     [1_000, 1],
     [2_999, 2],

@@ -4,6 +4,7 @@ import { X509Certificate } from 'node:crypto'
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
+import { createAuthority } from '#operations/deployment/certificate-authority.node'
 import { settingsAt } from '#operations/deployment/cluster-folder.node'
 import { digestOf } from '#production/auth/token.node'
 import { onlyOnLinux } from '../../harness/windows.ts'
@@ -89,26 +90,57 @@ test('upgrade --worker adds or replaces the worker, and reports the files that h
   expect(read('a/worker.mjs')).toBe('bill.mjs two')
 })
 
-test('the unit that init writes confines the node, and restarts it unless a restart cannot help', async () => {
-  await kv.run('init', blue, '10.0.0.1')
-  expect(
-    read('a/quorum.service')
-      .replace(/\\\r?\n/g, '')
-      .split(/\r?\n/),
-  ).toEqual(
-    expect.arrayContaining([
-      ...['WantedBy=multi-user.target', 'Restart=always', 'RestartPreventExitStatus=2 3 5 6 7'],
-      ...[
-        'DynamicUser=yes',
-        'StateDirectory=quorum',
-        'StateDirectoryMode=0700',
-        'Environment=QUORUM_DATA=%S/quorum QUORUM_TLS=%d',
-      ],
-      ...['ca.pem', 'node.pem', 'node.key'].map((name) => `LoadCredential=${name}:/opt/quorum/${name}`),
-      expect.stringMatching(/^ExecStart=node .* \/opt\/quorum\/node\.mjs$/),
-      expect.stringMatching(/^ExecCondition=\+.* \/root\/quorum\/data \/home\/\*\/quorum\/data;.*exit 1/),
-    ]),
-  )
+/** The unit of every node. It confines the node, and restarts it unless a restart cannot help. */
+const UNIT = [
+  ...['[Unit]', expect.stringMatching(/^Description=/), 'Wants=network-online.target', 'After=network-online.target'],
+  ...['StartLimitIntervalSec=0', '[Service]'],
+  expect.stringMatching(/^ExecCondition=\+.* \/root\/quorum\/data \/home\/\*\/quorum\/data;.*exit 1/),
+  expect.stringMatching(/^ExecStart=node .* \/opt\/quorum\/node\.mjs$/),
+  'Environment=QUORUM_DATA=%S/quorum QUORUM_TLS=%d',
+  ...['Restart=always', 'RestartSec=3', 'RestartPreventExitStatus=2 3 5 6 7', 'TimeoutStopSec=10', 'LimitNOFILE=65536'],
+  ...['DynamicUser=yes', 'StateDirectory=quorum', 'StateDirectoryMode=0700'],
+  ...['ca.pem', 'node.pem', 'node.key'].map((name) => `LoadCredential=${name}:/opt/quorum/${name}`),
+  ...['NoNewPrivileges=yes', 'CapabilityBoundingSet=', 'PrivateDevices=yes', 'ProtectHome=yes'],
+  ...['ProtectKernelTunables=yes', 'ProtectControlGroups=yes', 'RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX'],
+  ...['[Install]', 'WantedBy=multi-user.target'],
+]
+const WITHOUT_DATA = ['[Service]', 'ExecCondition=', 'StateDirectory=']
+const OWN_DATA = { founders: 'a', data: 'data' }
+const ON_ETCD = { engine: 'etcd', etcd: 'https://127.0.0.1:1' }
+const ETCD_FLAGS = ['--engine=etcd', `--etcd=${ON_ETCD.etcd}`]
+
+async function credentialsFlag(): Promise<string> {
+  writeFileSync(join(kv.folder, 'ca.pem'), (await createAuthority('etcd')).certificate)
+  return `--etcd-as=${kv.folder}`
+}
+
+test.each([
+  ['no flags', () => [], OWN_DATA, [], []],
+  ['shards', () => ['--shards=4', '--copies=1'], { ...OWN_DATA, shards: '4', copies: '1' }, [], []],
+  ['a worker', () => [workerFlag('mail.mjs')], { ...OWN_DATA, worker: 'worker.mjs' }, ['worker.mjs'], []],
+  ['etcd', () => ETCD_FLAGS, ON_ETCD, [], WITHOUT_DATA],
+  [
+    'etcd and credentials',
+    async () => [...ETCD_FLAGS, await credentialsFlag()],
+    { ...ON_ETCD, 'etcd-as': 'etcd' },
+    ['etcd'],
+    [...WITHOUT_DATA, 'LoadCredential=etcd:/opt/quorum/etcd', 'Environment=QUORUM_ETCD_AS=%d/etcd'],
+  ],
+])('init with %s writes the settings and unit of a founder and an added host', async (_, flags, own, files, lines) => {
+  await kv.run('init', blue, '10.0.0.1', ...(await flags()))
+  await kv.run('init', blue, '10.0.0.2')
+  for (const [id, host, members] of [
+    ['a', '10.0.0.1', 'a=10.0.0.1:16380'],
+    ['b', '10.0.0.2', 'a=10.0.0.1:16380,b=10.0.0.2:16380'],
+  ] as const) {
+    expect(list(id)).toEqual([...SECRET_FILES, 'node.mjs', 'quorum.service', ...files].sort())
+    expect(JSON.parse(read(`${id}/node.json`))).toEqual({
+      ...{ id, cluster: 'blue', members, listen: `${host}:6380`, http: `${host}:8380` },
+      ...{ tls: '.', operator: 'operator.sha256', ...own },
+    })
+    const unit = read(`${id}/quorum.service`).replace(/\\\r?\n/g, '')
+    expect(unit.split(/\r?\n/).filter((line) => /^[^#]/.test(line))).toEqual([...UNIT, ...lines])
+  }
 })
 
 const probe = (path: string) => ({ httpGet: { path, port: 'http', scheme: 'HTTPS' } })

@@ -76,6 +76,8 @@ test('while a client waits for output, the largest one that has read nothing for
   expect(evicted).toEqual([])
   await clock.advance(20)
   expect(evicted).toEqual(['stalled', 'resumed'])
+  await clock.advance(600_000)
+  expect(memory, 'the counts never fall').toMatchObject({ waits: 1, evictions: 1 })
 })
 
 test('a client that reads slowly is disconnected once others have waited for 10 s', async () => {

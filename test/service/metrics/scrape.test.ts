@@ -7,7 +7,9 @@ import hooks from 'node:perf_hooks'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { initialState, type Progress } from '#raft/core/state'
 import { DISK_SYNC } from '#raft/disk/fsync.node'
+import { untilHeld } from '../http/raw-requests.ts'
 import { serveNode } from '../http/served-node.ts'
+import { HeldService } from '../redis/redis-client.ts'
 
 test('a node without a leader reports its log position, its storage and its process', async () => {
   const { metrics, service, context } = await serveNode({
@@ -69,6 +71,26 @@ test('the memory for clients is reported by kind, with its budget, waits and evi
     quorum_client_memory_waits_total: 4,
     quorum_client_evictions_total: 5,
   })
+})
+
+test('counters keep their values after a scrape, and while the node is idle', async () => {
+  const { metrics, redis, service, context, clock } = await serveNode({ service: new HeldService() })
+  const reply = redis('SET a 1')
+  await untilHeld(service, 1)
+  service.held.shift()?.settle({ kind: 'not done', reason: 'no majority' })
+  await reply
+  Object.assign(context.clientMemory, { waits: 1, evictions: 1 })
+  for (const idleMs of [1_000, 0, 600_000]) {
+    await clock.advance(idleMs)
+    expect(await metrics()).toMatchObject({
+      'distributed_requests_total{protocol="redis",command="set",outcome="not_done"}': 1,
+      'distributed_errors_total{outcome="not_done"}': 1,
+      'distributed_connections_total{protocol="redis"}': 1,
+      'distributed_commands_total{protocol="redis"}': 1,
+      quorum_client_memory_waits_total: 1,
+      quorum_client_evictions_total: 1,
+    })
+  }
 })
 
 test('each shard has its own leadership and lag, until it moves away', async () => {

@@ -5,6 +5,7 @@ import { rmSync, statSync } from 'node:fs'
 import { createServer } from 'node:https'
 import { connect as connectWithoutTls } from 'node:net'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { connect } from 'node:tls'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
@@ -95,6 +96,49 @@ test('a node with an expired certificate is not ready until it has a valid one, 
   accepted.destroy()
   expect(shown).toEqual(Array(4).fill(expiryOf(own.certificate)))
   expect(String(await once(open.end('PING\r\n'), 'data'))).toBe('+PONG\r\n')
+})
+
+test('after a reload, every port has the new certificate, and peers need one from the new CA in both directions', async () => {
+  const { folder, reload, transports, address, redisAddress, context, service } = await encryptedNode()
+  const peerPort = await transports.peers.listen(ANY_PORT, (connection) => {
+    connection.write(Buffer.from(`${connection.certificate?.uris}`))
+    connection.end()
+    return ignore()
+  })
+  onTestFinished(() => peerPort.close())
+  const next = await createAuthority('blue')
+  await saveSigned(folder, 'node', await sign(next, NODE, { hosts }), [next.certificate])
+  await reload()
+
+  const trust = { ca: next.certificate }
+  const greeting = (shown = {}) => text(connect({ ...peerPort.address, ...trust, ...shown })).catch(() => '')
+  for (const [issuer, identity] of [
+    [next, 'spiffe://blue/node/b'],
+    [authority, ''],
+  ] as const) {
+    const { certificate: cert, key } = await sign(issuer, { ...NODE, name: 'b' })
+    const peer = await listenAt(createServer({ cert, key }), ANY_PORT)
+    onTestFinished(() => peer.close())
+    const outgoing = await transports.peers.connect(peer.address, ignore).catch(() => undefined)
+    outgoing?.end()
+    expect([await greeting({ cert, key }), outgoing ? `${outgoing.certificate?.uris}` : '']).toEqual([
+      identity,
+      identity,
+    ])
+  }
+  expect(await greeting(), 'a peer without a certificate').toBe('')
+  for (const [port, request, response] of [
+    [redisAddress, 'PING\r\n', '+PONG'],
+    [address, 'GET /health HTTP/1.0\r\n\r\n', '200 OK'],
+  ] as const) {
+    const socket = connect({ ...port, ...trust })
+    socket.write(request)
+    expect(String(await once(socket, 'data')), 'a client needs no certificate').toContain(response)
+    socket.end()
+  }
+  context.options.httpMembers.set('a', address)
+  Object.assign(service.status, { id: 'a' })
+  expect((await context.others.request('a', { method: 'GET', target: '/health' })).status).toBe(200)
 })
 
 test('a node logs a peer that does not use TLS', async () => {

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { json } from '#key-value-service/http/message'
 import { formatAddress } from '#networking/transport'
 import { listenAt } from '#networking/transport/listener.node'
+import { decodePartialSuccess } from '#observability/tracing/otlp'
 import { initialState, type RaftState } from '#raft/core/state'
 import { untilHeld } from '../http/raw-requests.ts'
 import { ANY_PORT, serveNode } from '../http/served-node.ts'
@@ -130,6 +131,14 @@ test('nodes agree on the trace of an election, which differs for each term and s
   expect([new Set(traces[0]).size, traces[0]]).toEqual([4, traces[1]])
 })
 
+test.each([
+  [{ rejectedSpans: 3 }, { rejectedSpans: 3, errorMessage: '' }],
+  [{ errorMessage: 'old' }, { rejectedSpans: 0, errorMessage: 'old' }],
+  [{}, undefined],
+])('a collector’s partial success of %j is read as %j', (sent, read) => {
+  expect(decodePartialSuccess(partialSuccessBody(sent))).toEqual(read)
+})
+
 test('an export follows the OpenTelemetry variables, and its failures are logged and counted', async () => {
   const collector = await startCollector()
   const node = await serveNode({
@@ -160,8 +169,12 @@ test('an export follows the OpenTelemetry variables, and its failures are logged
     { level: 'warn', body: expect.stringContaining('too old') },
     { level: 'info', body: expect.stringContaining('is accepting traces again') },
   ])
-  expect(await node.metrics()).toMatchObject({
-    quorum_telemetry_dropped_total: 1,
-    quorum_telemetry_rejected_spans_total: 3,
-  })
+  const counts = { quorum_telemetry_dropped_total: 1, quorum_telemetry_rejected_spans_total: 3 }
+  expect(await node.metrics()).toMatchObject(counts)
+  await node.clock.advance(600_000)
+  await exportElection(3, 200, partialSuccessBody({ errorMessage: 'only a warning' }))
+  expect(await node.metrics(), 'counters never fall').toMatchObject(counts)
+  await node.clock.advance(60_000)
+  await exportElection(4, 200, partialSuccessBody({ rejectedSpans: 2 }))
+  expect(await node.metrics()).toMatchObject({ ...counts, quorum_telemetry_rejected_spans_total: 5 })
 })

@@ -173,6 +173,7 @@ test('a commit keeps its client open, and all requests of a transaction have its
 test.each([
   [{}, 3_000],
   [{ lockTimeoutMs: 500 }, 500],
+  [{ lockTimeoutMs: 0 }, 0],
 ])('with the options %j, a reader waits %i ms for the lock of a crashed client', (options, waitMs) =>
   withAccounts(async (cluster, client) => {
     const { set } = client
