@@ -2,7 +2,7 @@
  * A program's TLS credentials and trusted CAs. Certificates can be replaced at run time: new connections use the new
  * ones, and established connections are not affected.
  */
-import { createSecureContext, type SecureContext, type Server } from 'node:tls'
+import { createSecureContext, type SecureContext, type SecureContextOptions, type Server } from 'node:tls'
 
 /** PEM-encoded TLS settings. Each string may contain several PEM blocks. */
 export interface TlsSettings {
@@ -17,7 +17,7 @@ export interface TlsSettings {
 export class TlsContext {
   #settings: TlsSettings
   #forClients: SecureContext
-  readonly #servers = new Set<Server>()
+  readonly #servers = new Map<Server, SecureContextOptions>()
 
   /** Throws OpenSSL's error if the certificate and the key do not match, or if either cannot be parsed. */
   constructor(settings: TlsSettings) {
@@ -41,15 +41,16 @@ export class TlsContext {
   renew(settings: TlsSettings): void {
     this.#forClients = createSecureContext(settings)
     this.#settings = settings
-    for (const server of this.#servers) server.setSecureContext(settings)
+    for (const [server, options] of this.#servers) server.setSecureContext({ ...options, ...settings })
   }
 
   /**
    * Keeps `server` up to date: until the server closes, each call to `renew` also applies the new settings to it. The
-   * server must have been created with the current settings.
+   * server must have been created with the current settings. `options` are its other options, such as `minVersion`,
+   * which Node would otherwise reset to their defaults.
    */
-  follow(server: Server): void {
-    this.#servers.add(server)
+  follow(server: Server, options: SecureContextOptions = {}): void {
+    this.#servers.set(server, options)
     server.once('close', () => this.#servers.delete(server))
   }
 }

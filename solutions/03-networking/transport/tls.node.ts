@@ -76,7 +76,7 @@ export class TlsTransport implements Transport {
       rawSockets.set(key, socket)
       socket.once('close', () => rawSockets.delete(key))
     })
-    this.#context.follow(server)
+    this.#context.follow(server, clientAuth)
     return listenAt(server, address)
   }
 

@@ -208,3 +208,18 @@ test('the rejection of a peer names the holder of its certificate', () => {
     'it claims to be c, but has the certificate of user ada of blue',
   )
 })
+
+test('the peer port rejects TLS 1.2, also after a reload', async () => {
+  const { folder, reload, transports } = await encryptedNode()
+  const port = await transports.peers.listen(ANY_PORT, (connection) => {
+    connection.end()
+    return ignore()
+  })
+  onTestFinished(() => port.close())
+  const handshake = () =>
+    text(connect({ ...port.address, ca, cert: first.certificate, key: first.key, maxVersion: 'TLSv1.2' }))
+  await expect(handshake()).rejects.toThrow('protocol version')
+  await saveSigned(folder, 'node', await sign(authority, NODE, { hosts }), [ca])
+  await reload()
+  await expect(handshake()).rejects.toThrow('protocol version')
+})
