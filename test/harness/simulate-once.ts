@@ -1,6 +1,6 @@
 /**
  * For tests that use `quorum/sim` only as a network, a disk and a clock. `simulate` runs a system at least three times, to
- * verify that it is deterministic, and the simulator's own tests should keep doing that.
+ * verify that it is deterministic, and rejects a run that tested nothing. The simulator's own tests need both.
  */
 import { type Setup, type Sim, type SimulateOptions, simulate } from 'quorum/sim'
 import { interception } from '#sim/intercept/interception.node'

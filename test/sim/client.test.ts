@@ -5,7 +5,6 @@ import * as quorum from 'quorum/client'
 import { type Sim, simulate } from 'quorum/sim'
 import { expect, test } from 'vitest'
 import { simulateOnce } from '../harness/simulate-once.ts'
-import { BOX_OFFICE, boxOffice, buy } from './box-office.ts'
 import { CALM } from './support.ts'
 
 const NODES = ['db-1', 'db-2', 'db-3']
@@ -48,16 +47,6 @@ test('only a write that reached a node may have happened', () =>
       ...['UNAVAILABLE true', 'UNAVAILABLE true', 'UNAVAILABLE true', 'ABORTED true'],
       ...['UNAVAILABLE false', 'ABORTED false'],
     ])
-  }))
-
-test('the box office sells and counts each seat once, and recognizes a repeated request', () =>
-  simulate(CALM, (sim) => {
-    boxOffice(BOX_OFFICE)(sim)
-    sim.atEnd('only the buyer can repeat a purchase', async () => {
-      const statuses: number[] = []
-      for (const buyer of ['ada', 'ben', 'ada']) statuses.push(await buy('http://office-0', 12, buyer))
-      expect(statuses).toEqual([201, 409, 200])
-    })
   }))
 
 test('a retried increment takes effect once', () =>

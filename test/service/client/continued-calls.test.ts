@@ -154,7 +154,6 @@ test.each(LISTINGS)('%s has the timeoutMs of connect for each page', async (_, c
     if (url?.startsWith('/keys?prefix=p')) time.nowMs += ++pages < 3 ? 4 : 5
     const keys = [{ key: `p${pages}`, value: '', modified: 1 }]
     if (pages < 3) response.end(JSON.stringify({ revision: 1, keys, next: `/keys?prefix=p&from=p${pages + 1}` }))
-    else setTimeout(() => response.end(JSON.stringify({ revision: 1, keys })), 20) // after the client's timer
   })
   const kv = await connect({ nodes: [await listen(server)], timeoutMs: 5 })
   onTestFinished(() => kv.close())
