@@ -48,3 +48,8 @@ test.each<[string, RetryInit, string]>([
     expect([error.message, performance.now() - startMs]).toEqual([expect.stringContaining(message), 0])
   }),
 )
+
+test.each([204, 205, 304])('a response with status %i, which has no body, is returned', (status) => {
+  mockFetch(() => new Response(null, { status }))
+  return asClient(async () => expect((await fetchWithRetries('http://shop')).status).toBe(status))
+})

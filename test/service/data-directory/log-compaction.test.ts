@@ -191,3 +191,14 @@ test('a compaction that is requested during another one follows it, and unused s
   folders.crash(() => 0)
   expect(await recovered(folders)).toBe('1 - abcdef')
 })
+
+test('the error for a damaged record names its file in the folder of the compacted log', async () => {
+  const { folders, clock, storage } = await withSnapshot('abcd', 'ab')
+  for (const save of [saveOf(1, 1, 'cd', { start: START }), saveOf(1, 3, 'x'), saveOf(1, 4, 'y')]) {
+    storage.save(save, () => {})
+    await clock.advance(20)
+  }
+  const segment = '0000000000000001.wal'
+  folders.disk('log-2').flip(segment, 8 * 20)
+  await expect(recovered(folders)).rejects.toMatchObject({ file: `log-2/${segment}` })
+})

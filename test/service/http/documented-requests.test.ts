@@ -119,6 +119,15 @@ describe('a transaction', () => {
   const get = { kind: 'get', key: 'a' }
   const other = { kind: 'other', key: 'a', type: 'hash', changeBase64: '' }
 
+  test('returns the result of a typed change in Base64 if it is not UTF-8', () => {
+    const client = new HttpClient()
+    const answers = [{ kind: 'value', value: Uint8Array.of(0xff) }] as const
+    vi.spyOn<Service, 'update'>(client.service, 'update').mockImplementation((_, settle) =>
+      settle({ kind: 'transaction', isHeld: true, answers, revision: 1 }),
+    )
+    expect(JSON.parse(textOf(transact(client, { steps: [other] }))).answers).toEqual([{ valueBase64: '/w==' }])
+  })
+
   test('sets a TTL as a duration, and expires a key at a point in time', () => {
     const client = new HttpClient()
     client.service.nowMs = 1_000

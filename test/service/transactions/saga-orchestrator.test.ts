@@ -89,6 +89,15 @@ test('a rejection after the point of no return stalls the saga, and compensates 
   expect([await run([seat, irreversible(email), survey]), seat.effects]).toMatchObject([{ code: 'SAGA_STALLED' }, 1])
 })
 
+test.each(['timeout', { status: 503 }, null, undefined])(
+  'a point of no return that throws %j stalls the saga',
+  async (thrown) => {
+    const { seat, run } = setUp()
+    const outcome = await run([seat, { ...failing('email', () => Promise.reject(thrown)), pointOfNoReturn: true }])
+    expect([outcome, seat.effects]).toMatchObject([{ code: 'SAGA_STALLED' }, 1])
+  },
+)
+
 test('a point of no return that forgets to return its result does not count as rejected', async () => {
   const { seat, run } = setUp()
   const outcome = await run([seat, { ...failing('email', () => undefined), pointOfNoReturn: true }])

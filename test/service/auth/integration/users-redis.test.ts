@@ -52,6 +52,13 @@ describe('a client authenticates', () => {
     expect(await service.connect()(`AUTH ${ada}`, 'AUTH wrong', 'ACL WHOAMI')).toBe(`+OK|${WRONG}|$3|ada`)
   })
 
+  test.each(['AUTH', 'HELLO 3 AUTH'])('and becomes another user with %s', async (command) => {
+    const ben = await service.add('ben', 'cart:')
+    const ask = service.connect()
+    await ask(`AUTH ${ada}`, `${command} ben ${ben}`)
+    expect(await ask('ACL WHOAMI', 'GET order:1')).toBe(`$3|ben|${NOPERM}`)
+  })
+
   test('and is unauthenticated again after RESET', async () => {
     expect(await service.connect()(`AUTH ${ada}`, 'RESET', 'GET order:1')).toBe(`+OK|+RESET|${NOAUTH}`)
   })
