@@ -2,22 +2,15 @@
  * For tests that use `quorum/sim` only as a network, a disk and a clock. `simulate` runs a system at least three times, to
  * verify that it is deterministic, and rejects a run that tested nothing. The simulator's own tests need both.
  */
-import { type Setup, type Sim, type SimulateOptions, simulate } from 'quorum/sim'
-import { interception } from '#sim/intercept/interception.node'
-import { settingsOf } from '#sim/options'
-import { runOnce } from '#sim/run.node'
-
-const SEED = 1
-const OPTIONS: SimulateOptions = { seed: SEED, faults: [], settleMs: 0, quiet: true }
+import { type Setup, type Sim, simulate } from 'quorum/sim'
+import { runWith } from '../sim/single-run.ts'
+import { CALM } from '../sim/support.ts'
 
 /** Runs the system once, without random faults. A run that fails is repeated with `simulate`, for its report. */
 export async function simulateOnce(setup: Setup): Promise<void> {
-  const settings = settingsOf(OPTIONS, undefined)
-  const { violation } = await interception.during(setup, (shared) =>
-    runOnce({ setup, settings, ...shared, notImporting: new Set(), workers: new Set() }, SEED, [], false),
-  )
+  const { violation } = await runWith([], {}, setup)
   if (violation === undefined) return
-  await simulate(OPTIONS, setup)
+  await simulate(CALM, setup)
   throw new Error(`only the first run failed: ${violation.rule}: ${violation.seen}`, { cause: violation.cause })
 }
 
