@@ -1,11 +1,12 @@
 /**
  * `tsx test/released/own-tests.ts [VITEST FLAGS]` runs the last two releases' own tests of `quorum/client`, `quorum/sim`
  * and the commands against the current code. It skips a test that is identical to a current one or to a newer
- * release's, and whatever `excluded-tests.json` lists.
+ * release's, and whatever `excluded-tests.json` lists. If `REPORT` names a file, it gets a JSON report of the tests that ran.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, existsSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { JsonTestResult, JsonTestResults } from 'vitest/node'
 import { runMain } from '../../chapters/commands/command-line.ts'
 import { filesBelow } from '../../chapters/commands/files.ts'
 import { root } from '../../chapters/commands/root.ts'
@@ -48,8 +49,23 @@ function publicTestsOf(book: string): readonly (readonly [file: string, text: st
     .map((file) => [file, readText(join(book, file))])
 }
 
-/** Returns whether the release's tests pass. `seen` has the fingerprints of the tests that need not run again. */
-function passes(commit: string, release: string, seen: Set<string>): boolean {
+/** Reads Vitest's report, omits the skipped tests, and names each file as `git show` does. */
+function resultsIn(report: string, commit: string): JsonTestResult[] {
+  const { testResults }: JsonTestResults = JSON.parse(readText(report))
+  return testResults.map((file) => ({
+    ...file,
+    name: file.name.replace(/^.*\/(?=test\/)/, `${commit}:`),
+    assertionResults: file.assertionResults.filter(({ status }) => status !== 'skipped'),
+  }))
+}
+
+interface Outcome {
+  readonly passed: boolean
+  readonly results: readonly JsonTestResult[]
+}
+
+/** Runs the release's tests. `seen` has the fingerprints of the tests that need not run again. */
+function runTests(commit: string, release: string, seen: Set<string>): Outcome {
   const exclusions = Object.values(EXCLUDED[commit] ?? {}).flat()
   const files: string[] = []
   for (const [file, text] of publicTestsOf(release)) {
@@ -60,14 +76,17 @@ function passes(commit: string, release: string, seen: Set<string>): boolean {
     files.push(file)
   }
   console.log(`Release ${commit}: ${files.length} files with changed tests to run`)
-  if (files.length === 0) return true
+  if (files.length === 0) return { passed: true, results: [] }
   const names = exclusions.flatMap((entry) => entry.split(' > ')[1]?.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&') ?? [])
   const filter = names.length === 0 ? [] : ['--testNamePattern', `^(?!.*(?:${names.join('|')})$)`]
   const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--project', 'reference', '--project', 'book']
   const cwd = bookWithTestsOf(release)
   try {
-    const args = [...vitest, ...files, ...filter, ...process.argv.slice(2)]
-    return spawnSync(process.execPath, args, { cwd, stdio: 'inherit' }).status === 0
+    const report = join(cwd, 'report.json')
+    const reporters = ['--reporter', 'default', '--reporter', 'json', '--outputFile.json', report]
+    const args = [...vitest, ...files, ...filter, ...reporters, ...process.argv.slice(2)]
+    const { status } = spawnSync(process.execPath, args, { cwd, stdio: 'inherit' })
+    return { passed: status === 0, results: existsSync(report) ? resultsIn(report, commit) : [] }
   } finally {
     rmSync(cwd, { recursive: true })
   }
@@ -75,14 +94,16 @@ function passes(commit: string, release: string, seen: Set<string>): boolean {
 
 runMain(async () => {
   const seen = new Set(publicTestsOf(root).flatMap(([, text]) => fingerprintsOf(text)))
-  const results = RELEASES.slice(0, 2).map((commit) => {
+  const outcomes = RELEASES.slice(0, 2).map((commit) => {
     const release = extractRelease(commit, FOLDERS)
     if (release === undefined) throw new Error(`the git history lacks the release ${commit}`)
     try {
-      return passes(commit, release, seen)
+      return runTests(commit, release, seen)
     } finally {
       rmSync(release, { recursive: true })
     }
   })
-  return results.every(Boolean) ? 0 : 1
+  const testResults = outcomes.flatMap(({ results }) => results)
+  if (process.env.REPORT) writeFileSync(process.env.REPORT, JSON.stringify({ testResults }))
+  return outcomes.every(({ passed }) => passed) ? 0 : 1
 })
