@@ -19,6 +19,7 @@ import {
   transactionBytesOf,
   usageOf,
 } from '#operations/backup/backup-contents.node'
+import { hasLastingKeys } from '#operations/backup/empty-cluster.node'
 import { findProgress } from '#operations/backup/restore-progress.node'
 import { RestoreSource } from '#operations/backup/restore-source.node'
 import { planWrites, RestoreSession, showKey } from '#operations/backup/restore-writes.node'
@@ -40,7 +41,7 @@ async function restoreFrom(cluster: ClusterRequests, source: RestoreSource): Pro
     summarize(partsOf(countingBytes(source.read(), 'restore: verified', show), path)),
   )
   if (summary.hasMarker) console.error(`warning: ${path} was taken during a restore, and may lack keys`)
-  const isResumed = (await cluster.get<{ readonly keys: readonly unknown[] }>('/keys?limit=1')).keys.length > 0
+  const isResumed = await hasLastingKeys(cluster)
   let status = await cluster.get<NodeStatus>('/cluster')
   if (isResumed) await requireMarker(cluster, source.hash, status)
   else if (!fits(summary, status)) status = await raiseQuota(cluster, summary)

@@ -97,8 +97,8 @@ async function backUpFlushAndRestore(flags: readonly string[]): Promise<void> {
     await flush()
     expect(await bank.run((each) => each.get('ada'), READ_ONLY)).toBeUndefined()
     await expect(early.get('cleo')).rejects.toThrow('restored, flushed or full')
-    // A slow transaction's announcement can race with the flush. The client then withdraws it.
-    await expect.poll(async () => (await kv.list('')).entries, { timeout: 20_000 }).toEqual([])
+    // A slow transaction's announcement can race with the flush.
+    if (file === files[0]) await kv.set(`txn:running:${crypto.randomUUID()}`, '0', { ttlMs: 1_000 })
     await restoreFromFile(admin, file)
     for (const each of [early, late]) await expect(each.commit()).rejects.toThrow(quorum.TransactionAborted)
     await underLoad(bank, async () => expect(await audit(bank)).toBe(TOTAL))
