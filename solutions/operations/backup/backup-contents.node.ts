@@ -13,6 +13,9 @@ import { KEY_PREFIX_BYTES } from '#production/etcd/key-layout'
 /** The marker key, which exists only while a restore is incomplete. */
 export const RESTORE_MARKER = 'quorum:restore'
 
+/** Matches the key with which a client announces its slow transactions. See `slow-transactions.ts` in chapter 11. */
+export const ANNOUNCEMENT_KEY = /running:[\da-f-]{36}$/
+
 /** A key in a backup. */
 export interface BackupEntry {
   readonly key: Uint8Array
@@ -71,6 +74,11 @@ export async function* partsOf(file: AsyncIterable<Uint8Array>, name: string): A
     const isKnown = error instanceof BackupRefused || (error instanceof Error && !('code' in error))
     throw new UsageError(`${name} ${isKnown ? error.message : `can't be read: ${errorMessage(error)}`}`)
   }
+}
+
+/** A client may rewrite its announcement during a restore. That is no conflict, because either value is safe. */
+export function isAnnouncement({ key, expiresAtMs }: BackupEntry): boolean {
+  return expiresAtMs !== undefined && ANNOUNCEMENT_KEY.test(toBinaryString(key))
 }
 
 function isMarker({ key }: BackupEntry): boolean {

@@ -4,7 +4,7 @@ import type { Revision } from '#key-value-service/operation'
 import { toBinaryString } from '#key-value-service/store/binary-string'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import type { ClusterRequests } from '#operations/admin/cluster-requests.node'
-import { type BackupPart, partsOf } from '#operations/backup/backup-contents.node'
+import { type BackupPart, isAnnouncement, partsOf } from '#operations/backup/backup-contents.node'
 import { downloadBackup } from '#operations/backup/download.node'
 import { conflict, type PiecesDone, showKey } from '#operations/backup/restore-writes.node'
 
@@ -50,7 +50,7 @@ async function visitPrefixes(
       continue
     }
     revision = Math.max(revision, part.revision)
-    for (const { key, value, typed } of part.entries) {
+    for (const { key, value, typed } of part.entries.filter((entry) => !isAnnouncement(entry))) {
       if (typed === undefined) onPrefix(key, { count: 1, digest: digestOf('plain', value) })
       onEnd?.(key, typed?.changeCount ?? 1)
     }

@@ -1,13 +1,19 @@
 /**
  * Turns the entries of a backup into transactions. Guards ensure that a restore never overwrites a key that a client
- * wrote.
+ * wrote, except the announcement of a slow transaction.
  */
 
 import { sessionHeader } from '#key-value-service/http/session-header'
 import { KEY_OVERHEAD_BYTES } from '#key-value-service/store/usage'
 import { AdminRequestError, type NodeStatus } from '#operations/admin/admin-client.node'
 import type { ClusterRequests } from '#operations/admin/cluster-requests.node'
-import { type BackupEntry, type BackupPart, type BackupSummary, usageOf } from '#operations/backup/backup-contents.node'
+import {
+  type BackupEntry,
+  type BackupPart,
+  type BackupSummary,
+  isAnnouncement,
+  usageOf,
+} from '#operations/backup/backup-contents.node'
 import { toBase64 } from '#serialization/json/base64'
 import { shardOf, slotOf } from '#streams-and-shards/sharding/slots'
 
@@ -89,7 +95,7 @@ export function planWrites(cluster: ClusterRequests, input: RestoreInput, status
         ...(defersExpiry ? [] : expirySteps(entry)),
       ])
       await session.transact(
-        batch.map(({ key }) => ({ keyBase64: toBase64(key), exists: false })),
+        batch.filter((entry) => !isAnnouncement(entry)).map(({ key }) => ({ keyBase64: toBase64(key), exists: false })),
         steps,
       )
       onWritten(batch.length)

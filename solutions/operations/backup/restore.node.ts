@@ -19,7 +19,7 @@ import {
   transactionBytesOf,
   usageOf,
 } from '#operations/backup/backup-contents.node'
-import { hasLastingKeys } from '#operations/backup/empty-cluster.node'
+import { beginRestore, hasKeysAfterWaiting } from '#operations/backup/empty-cluster.node'
 import { findProgress } from '#operations/backup/restore-progress.node'
 import { RestoreSource } from '#operations/backup/restore-source.node'
 import { planWrites, RestoreSession, showKey } from '#operations/backup/restore-writes.node'
@@ -41,7 +41,7 @@ async function restoreFrom(cluster: ClusterRequests, source: RestoreSource): Pro
     summarize(partsOf(countingBytes(source.read(), 'restore: verified', show), path)),
   )
   if (summary.hasMarker) console.error(`warning: ${path} was taken during a restore, and may lack keys`)
-  const isResumed = await hasLastingKeys(cluster)
+  const isResumed = await hasKeysAfterWaiting(cluster)
   let status = await cluster.get<NodeStatus>('/cluster')
   if (isResumed) await requireMarker(cluster, source.hash, status)
   else if (!fits(summary, status)) status = await raiseQuota(cluster, summary)
@@ -50,8 +50,7 @@ async function restoreFrom(cluster: ClusterRequests, source: RestoreSource): Pro
 
   const parts = () => partsOf(source.read(), path)
   const progress = isResumed ? await findProgress(cluster, parts()) : undefined
-  const { revision } =
-    progress ?? (await cluster.post<{ readonly revision: number }>('/restore', { above: summary.revision }))
+  const revision = progress?.revision ?? (await beginRestore(cluster, summary.revision))
   const { isAtomic, write } = planWrites(cluster, { summary, parts, piecesDone: progress?.piecesDone }, status)
   const hasMarker = isResumed || !isAtomic
   const { keys } = summary
@@ -139,7 +138,7 @@ function fits(backup: BackupSummary, { shards = 1, quotaBytes = Infinity }: Clus
 /** Begins the restore, which raises a default quota to that of release 0.2.0, and returns the status after that. */
 async function raiseQuota(cluster: ClusterRequests, backup: BackupSummary): Promise<NodeStatus> {
   // A leader reconsiders its quota when it proposes a write, so the second request makes it notice the first.
-  for (let count = 0; count < 2; count++) await cluster.post('/restore', { above: backup.revision })
+  for (let count = 0; count < 2; count++) await beginRestore(cluster, backup.revision)
   for (let polls = 1; ; polls++) {
     const status = await cluster.get<NodeStatus>('/cluster')
     if (fits(backup, status) || polls === QUOTA_POLLS_MAX) return status

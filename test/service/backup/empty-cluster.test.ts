@@ -2,8 +2,9 @@
 import { randomUUID } from 'node:crypto'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { VirtualClock } from '#message-passing/virtual-clock'
+import { AdminRequestError } from '#operations/admin/admin-client.node'
 import { ClusterRequests } from '#operations/admin/cluster-requests.node'
-import { hasLastingKeys } from '#operations/backup/empty-cluster.node'
+import { beginRestore, hasKeysAfterWaiting } from '#operations/backup/empty-cluster.node'
 import type { Client, SetOptions } from '#production/client/api'
 import { SlowTransactions } from '#transactions/cluster/slow-transactions'
 import { DEFAULT_LEASE_MS } from '#transactions/lease-timing'
@@ -38,7 +39,10 @@ async function examine(entries: readonly Entry[]) {
     const live = entries.filter(({ expiresAtMs = Infinity }) => expiresAtMs > clock.now())
     return { json: async () => ({ keys: live.slice(0, Number(path.split('=')[1])) }) } as Response // needs no real I/O
   }
-  const result = hasLastingKeys(new ClusterRequests({ ask }, clock)).then((hasKeys) => ({ hasKeys, atMs: clock.now() }))
+  const result = hasKeysAfterWaiting(new ClusterRequests({ ask }, clock)).then((hasKeys) => ({
+    hasKeys,
+    atMs: clock.now(),
+  }))
   await clock.runUntilIdle()
   return { ...(await result), notices: printed.mock.calls.length }
 }
@@ -62,4 +66,21 @@ test.each<[Entry[], number]>([
 
 test('a restore stops waiting for a key that stays', async () => {
   expect(await examine([{ key: 'saga-lease:a', expiresAtMs: 1e6 }])).toMatchObject({ hasKeys: true, atMs: 35_000 })
+})
+
+test.each<[string, number, number, Entry[], [number | string, number]]>([
+  ['retries until etcd has deleted an expired key', 412, 2_500, [], [43, 2_500]],
+  ['gives up if the cluster keeps refusing', 412, Infinity, [], ['refused', 35_000]],
+  ['fails at once if the application has written a key', 412, Infinity, [{ key: 'a' }], ['refused', 0]],
+  ['fails at once without permission', 403, Infinity, [], ['refused', 0]],
+])('the request that begins a restore %s', async (_, status, untilMs, keys, expected) => {
+  const clock = new VirtualClock()
+  const ask = async (path: string) => {
+    if (path === '/restore' && clock.now() < untilMs) throw new AdminRequestError('refused', status)
+    return { json: async () => ({ keys, revision: 43 }) } as Response // needs no real I/O
+  }
+  const outcome = beginRestore(new ClusterRequests({ ask }, clock), 42).catch((error) => error.message)
+  const timed = outcome.then((result) => [result, clock.now()])
+  await clock.runUntilIdle()
+  expect(await timed).toEqual(expected)
 })

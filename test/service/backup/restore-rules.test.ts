@@ -84,6 +84,19 @@ test.each([2, 3, 4, 5, 6])('a restore that stops at write %i leaves its marker, 
   expect(await ask(node, ...QUESTIONS)).toBe(RESTORED)
 })
 
+test.each([false, true])('a client may repeat its announcement during a restore (resumed: %s)', async (isResumed) => {
+  const key = 'txn:running:00000000-0000-4000-8000-000000000000'
+  await saveBackupOf(...DATA, `SET ${key} 1 EX 30`)
+  const node = new StreamingNode()
+  const announce = async (count: number) => {
+    if (count === 2) await ask(node, `SET ${key} 2 EX 30`)
+    return count < 2 || !isResumed
+  }
+  if (isResumed) await expect(restore(node, {}, announce)).rejects.toThrow('run the command again')
+  await restore(node, {}, isResumed ? undefined : announce)
+  expect(await ask(node, `TTL ${key}`, `DEL ${key}`, ...QUESTIONS)).toBe(`:30 :1 ${RESTORED}`)
+})
+
 test('a restore rejects a cluster with keys, or with a part of another backup', async () => {
   const [used, partial] = [new StreamingNode(), new StreamingNode()]
   await saveBackupOf(...DATA)

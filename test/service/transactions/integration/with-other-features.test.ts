@@ -5,6 +5,7 @@ import { Redis } from 'ioredis'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Random } from '#message-passing/random'
 import { formatAddress } from '#networking/transport'
+import { AdminClient } from '#operations/admin/admin-client.node'
 import { backUp, restoreFromFile } from '#operations/backup/backup.node'
 import { digestOf, newToken } from '#production/auth/token.node'
 import { balancesOf, OPENING_BALANCE, openAccounts, totalOf, transfer } from '#transactions/simulated/bank'
@@ -55,7 +56,7 @@ async function startNode(flags: readonly string[], token?: string) {
     onTestFinished(() => client.close(), 90_000)
     return client
   }
-  const admin = { ask: (path: string, init?: RequestInit) => cluster.fetch('a', path, init) }
+  const admin = new AdminClient(cluster.member('a').forClients.port, cluster.member('a').forHttp)
   const flush = async () => {
     const redis = new Redis(cluster.member('a').forClients)
     await redis.flushall().finally(() => redis.disconnect())
