@@ -13,8 +13,11 @@ import { KEY_PREFIX_BYTES } from '#production/etcd/key-layout'
 /** The marker key, which exists only while a restore is incomplete. */
 export const RESTORE_MARKER = 'quorum:restore'
 
-/** Matches the key with which a client announces its slow transactions. See `slow-transactions.ts` in chapter 11. */
-export const ANNOUNCEMENT_KEY = /running:[\da-f-]{36}$/
+/**
+ * Matches the key with which a client announces its slow transactions, in any namespace. See `slow-transactions.ts` in
+ * chapter 11. A restore overwrites such a key, so this must not match an application's key such as `job:running:UUID`.
+ */
+export const ANNOUNCEMENT_KEY = /^(?:[\w.{}-]+:)?txn:running:[\da-f-]{36}$/
 
 /** A key in a backup. */
 export interface BackupEntry {

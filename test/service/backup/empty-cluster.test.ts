@@ -24,7 +24,7 @@ async function entriesWrittenBy(write: (client: Client) => Promise<unknown>): Pr
 
 function announce(client: Client): Promise<void> {
   const clock = new VirtualClock()
-  new SlowTransactions({ client, prefix: 'bank:', id: randomUUID(), clock, wallClockMs: () => 0 }).add()
+  new SlowTransactions({ client, prefix: '{bank}.eu-1:txn:', id: randomUUID(), clock, wallClockMs: () => 0 }).add()
   return clock.advance(3_000)
 }
 
@@ -58,6 +58,7 @@ test.each([
 test.each<[Entry[], number]>([
   [[{ key: 'session:1', expiresAtMs: 1_000 }], 0],
   [[{ key: 'saga-lease:mine' }], 0],
+  [[{ key: 'job:running:00000000-0000-4000-8000-000000000000', expiresAtMs: 1_000 }], 0],
   [[{ expiresAtMs: 1_000 }], 0], // a binary key
   [[{ key: 'saga-lease:a', expiresAtMs: 10_000 }, { key: 'saga:a' }], 100],
 ])("a restore does not wait for the application's keys %j", async (entries, atMs) => {

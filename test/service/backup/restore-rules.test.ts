@@ -97,6 +97,16 @@ test.each([false, true])('a client may repeat its announcement during a restore 
   expect(await ask(node, `TTL ${key}`, `DEL ${key}`, ...QUESTIONS)).toBe(`:30 :1 ${RESTORED}`)
 })
 
+test('a restore does not overwrite an application’s key that resembles an announcement', async () => {
+  const key = 'job:running:00000000-0000-4000-8000-000000000000'
+  await saveBackupOf(...DATA, `SET ${key} old EX 30`)
+  const node = new StreamingNode()
+  const interfere = async (count: number) => count !== 2 || (await ask(node, `SET ${key} new EX 30`)) !== ''
+  await expect(restore(node, {}, interfere)).rejects.toThrow('another client wrote')
+  await expect(restore(node), 'when resumed').rejects.toThrow(`another client wrote "${key}"`)
+  expect(await ask(node, `GET ${key}`)).toBe('$3 new')
+})
+
 test('a restore rejects a cluster with keys, or with a part of another backup', async () => {
   const [used, partial] = [new StreamingNode(), new StreamingNode()]
   await saveBackupOf(...DATA)
