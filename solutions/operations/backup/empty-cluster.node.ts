@@ -5,15 +5,17 @@
  * lease. Such a write can race with the `FLUSHALL` that precedes a restore. Both keys expire, so a restore waits for that.
  */
 import type { Revision } from '#key-value-service/operation'
-import { sleep } from '#message-passing/clock'
+import { type Clock, sleep } from '#message-passing/clock'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import type { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { ANNOUNCEMENT_KEY } from '#operations/backup/backup-contents.node'
+import { showKey } from '#operations/backup/restore-writes.node'
+import { isUsersKey } from '#production/auth/users-keys'
 
 /** The keys of `saga-timers.ts` in chapter 11. */
 const SAGA_TIMER_KEY = /^saga-lease:|^saga:.*\0lease:/s
 
-/** A little longer than the longest TTL of a background key. */
+/** A little longer than the TTL of an announcement. A saga's timer is shorter, unless the saga has a longer lease. */
 const WAIT_MS_MAX = 35_000
 
 const POLL_MS = 100
@@ -21,23 +23,19 @@ const POLL_MS = 100
 /** How many keys are examined before a wait. */
 const KEYS_MAX = 100
 
+/** A key in the response to `GET /keys`. It has `key` if it is text, and `keyBase64` otherwise. */
 interface ListedKey {
-  /** Absent if the key is not text. */
   readonly key?: string
+  readonly keyBase64?: string
   readonly expiresAtMs?: number
 }
 
-/** Returns whether the cluster has keys. If it has only background keys, first waits until they expire or are deleted. */
-export async function hasKeysAfterWaiting(cluster: ClusterRequests): Promise<boolean> {
-  const deadlineMs = cluster.clock.now() + WAIT_MS_MAX
-  for (let polls = 0; ; polls++) {
-    const path = `/keys?limit=${polls === 0 ? 1 : KEYS_MAX}`
-    const { keys } = await cluster.get<{ readonly keys: readonly ListedKey[] }>(path)
-    if (keys.length === 0) return false
-    if (!keys.every(isBackgroundKey) || cluster.clock.now() >= deadlineMs) return true
-    if (polls === 1) console.error(`waiting up to ${WAIT_MS_MAX / 1000} s for the clients' temporary keys to expire`)
-    await sleep(cluster.clock, POLL_MS)
-  }
+/**
+ * Returns one of the cluster's keys, or `undefined` if it is empty. If it has only background keys, first waits until they
+ * expire or are deleted. The key comes from a listing with the caller's credentials, so the caller may read it.
+ */
+export function findKeyAfterWaiting(cluster: ClusterRequests): Promise<Uint8Array | undefined> {
+  return findKey(cluster, startWait(cluster.clock))
 }
 
 /**
@@ -45,16 +43,53 @@ export async function hasKeysAfterWaiting(cluster: ClusterRequests): Promise<boo
  * can still refuse: a background key may have just arrived, and etcd deletes a key some seconds after it has expired.
  */
 export async function beginRestore(cluster: ClusterRequests, above: Revision): Promise<Revision> {
-  const deadlineMs = cluster.clock.now() + WAIT_MS_MAX
+  const pause = startWait(cluster.clock)
   for (;;) {
     try {
       return (await cluster.post<{ readonly revision: Revision }>('/restore', { above })).revision
     } catch (error) {
-      const isNotEmpty = error instanceof AdminRequestError && error.status === 412
-      if (!isNotEmpty || cluster.clock.now() >= deadlineMs || (await hasKeysAfterWaiting(cluster))) throw error
+      if (!(error instanceof AdminRequestError && error.status === 412)) throw error
+      const key = await findKey(cluster, pause)
+      if (key !== undefined) throw new AdminRequestError(`${error.message}. ${describeKey(key)}`, error.status)
+      if (!(await pause())) throw error
     }
-    await sleep(cluster.clock, POLL_MS)
   }
+}
+
+/** Returns the sentences of a refusal that name a key of the cluster, and say what to do about it. */
+export function describeKey(key: Uint8Array): string {
+  const remedy = isUsersKey(key, false)
+    ? 'That key stores the users, and FLUSHALL keeps it, so restore into a new cluster before you add users'
+    : 'If a client wrote that key during or after a FLUSHALL, stop the clients and flush again'
+  return `It has the key ${showKey(key)}. ${remedy}`
+}
+
+/** Sleeps until the next poll is due. Returns `false` at once if the wait is over. */
+type Pause = () => Promise<boolean>
+
+function startWait(clock: Clock): Pause {
+  const deadlineMs = clock.now() + WAIT_MS_MAX
+  let pauses = 0
+  return async () => {
+    if (clock.now() >= deadlineMs) return false
+    // Only the second pause is reported, because the first can be followed by a refusal.
+    if (++pauses === 2) console.error(`waiting up to ${WAIT_MS_MAX / 1000} s for the clients' temporary keys to expire`)
+    await sleep(clock, POLL_MS)
+    return true
+  }
+}
+
+async function findKey(cluster: ClusterRequests, pause: Pause): Promise<Uint8Array | undefined> {
+  for (let limit = 1; ; limit = KEYS_MAX) {
+    const { keys } = await cluster.get<{ readonly keys: readonly ListedKey[] }>(`/keys?limit=${limit}`)
+    const found = keys.find((key) => !isBackgroundKey(key)) ?? keys[0]
+    if (found === undefined) return undefined
+    if (!isBackgroundKey(found) || !(await pause())) return bytesOf(found)
+  }
+}
+
+function bytesOf({ key, keyBase64 = '' }: ListedKey): Uint8Array {
+  return key === undefined ? Buffer.from(keyBase64, 'base64') : Buffer.from(key)
 }
 
 function isBackgroundKey({ key = '', expiresAtMs }: ListedKey): boolean {

@@ -3,7 +3,9 @@
  * wrote, except the announcement of a slow transaction.
  */
 
+import { isUtf8 } from 'node:buffer'
 import { sessionHeader } from '#key-value-service/http/session-header'
+import { quoteText } from '#key-value-service/log-record'
 import { KEY_OVERHEAD_BYTES } from '#key-value-service/store/usage'
 import { AdminRequestError, type NodeStatus } from '#operations/admin/admin-client.node'
 import type { ClusterRequests } from '#operations/admin/cluster-requests.node'
@@ -63,9 +65,18 @@ export function conflict(keys: string): string {
 
 const KEY_SHOWN_MAX = 100
 
-/** Returns the start of a key, quoted for an error message. */
+/** Returns the start of a key, quoted and escaped for a terminal. A key that is not UTF-8 gets escapes such as `\xff`. */
 export function showKey(key: Uint8Array): string {
-  return JSON.stringify(new TextDecoder().decode(key.subarray(0, KEY_SHOWN_MAX)))
+  const start = key.subarray(0, KEY_SHOWN_MAX)
+  const quoted = isUtf8(key)
+    ? quoteText(new TextDecoder('utf-8', { ignoreBOM: true }).decode(start, { stream: true })) // omits a split character
+    : `"${Array.from(start, showByte).join('')}"`
+  return key.length > start.length ? `${quoted}… (${key.length} bytes)` : quoted
+}
+
+function showByte(byte: number): string {
+  const character = String.fromCharCode(byte)
+  return /[ -~]/.test(character) ? character.replace(/["\\]/, '\\$&') : `\\x${byte.toString(16).padStart(2, '0')}`
 }
 
 /**

@@ -7,6 +7,7 @@
 
 import { UsageError } from '#key-value-service/address'
 import { commandHint } from '#key-value-service/config/command-hint.node'
+import { escapeUnprintable } from '#key-value-service/log-record'
 import { headroomEndOf } from '#key-value-service/store/quota'
 import { sleep } from '#message-passing/clock'
 import { AdminRequestError, type NodeStatus } from '#operations/admin/admin-client.node'
@@ -19,7 +20,7 @@ import {
   transactionBytesOf,
   usageOf,
 } from '#operations/backup/backup-contents.node'
-import { beginRestore, hasKeysAfterWaiting } from '#operations/backup/empty-cluster.node'
+import { beginRestore, describeKey, findKeyAfterWaiting } from '#operations/backup/empty-cluster.node'
 import { findProgress } from '#operations/backup/restore-progress.node'
 import { RestoreSource } from '#operations/backup/restore-source.node'
 import { planWrites, RestoreSession, showKey } from '#operations/backup/restore-writes.node'
@@ -41,9 +42,10 @@ async function restoreFrom(cluster: ClusterRequests, source: RestoreSource): Pro
     summarize(partsOf(countingBytes(source.read(), 'restore: verified', show), path)),
   )
   if (summary.hasMarker) console.error(`warning: ${path} was taken during a restore, and may lack keys`)
-  const isResumed = await hasKeysAfterWaiting(cluster)
+  const found = await findKeyAfterWaiting(cluster)
+  const isResumed = found !== undefined
   let status = await cluster.get<NodeStatus>('/cluster')
-  if (isResumed) await requireMarker(cluster, source.hash, status)
+  if (isResumed) await requireMarker(cluster, source.hash, found, status)
   else if (!fits(summary, status)) status = await raiseQuota(cluster, summary)
   requireQuotaFor(summary, status, path)
   if (status.transactionMax !== undefined) requireFitting(summary, status.transactionMax, path)
@@ -88,21 +90,30 @@ function warnOfFullCluster(path: string): void {
   report({ warnings: [warning] })
 }
 
-/** Throws a `UsageError` unless the keys in the cluster come from an interrupted restore of the file with this hash. */
-async function requireMarker(cluster: ClusterRequests, hash: string, { transactionMax }: NodeStatus): Promise<void> {
+/**
+ * Throws a `UsageError` unless the keys in the cluster come from an interrupted restore of the file with this hash. `found`
+ * is one of those keys.
+ */
+async function requireMarker(
+  cluster: ClusterRequests,
+  hash: string,
+  found: Uint8Array,
+  { transactionMax }: NodeStatus,
+): Promise<void> {
   const steps = [{ kind: 'get', key: RESTORE_MARKER }]
   type Found = { readonly answers: readonly ({ readonly value?: string } | null)[] }
   const [marker] = (await cluster.post<Found>('/transactions', { steps })).answers
   if (marker?.value === hash) return
   if (marker?.value !== undefined) {
     const remedy = 'Run the command with that file, or use an empty cluster'
-    throw new UsageError(`the cluster holds an incomplete restore of another file (SHA-256 ${marker.value}). ${remedy}`)
+    const other = escapeUnprintable(marker.value.slice(0, hash.length)) // a client can write this key too
+    throw new UsageError(`the cluster holds an incomplete restore of another file (SHA-256 ${other}). ${remedy}`)
   }
   const empty =
     transactionMax === undefined
       ? ` (start one with ${commandHint('', '--data NEW')})`
       : '; etcd still holds keys from this cluster'
-  throw new UsageError(`the cluster already has keys: restore into an empty one${empty}`)
+  throw new UsageError(`the cluster already has keys: restore into an empty one${empty}. ${describeKey(found)}`)
 }
 
 /** Throws a `UsageError` for an entry that the cluster cannot store. */
