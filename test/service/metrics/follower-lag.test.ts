@@ -18,9 +18,15 @@ function setUp(nodeOf?: (replica: string) => string) {
     b.matchIndex = reach
     lag.onStep(state)
   }
+  /** Compacts the first `count` entries, which the follower has. Local indexes then count from the snapshot. */
+  const snapshot = (count: number) => {
+    Object.assign(state, { start: { index: state.start.index + count, term: 1 } })
+    state.log.entries.splice(0, count)
+    b.matchIndex -= count
+  }
   const seconds = () =>
     /^quorum_follower_lag_seconds\{follower="b"\} (.*)$/m.exec(exposition([followerLags([lag])]))?.[1]
-  return { clock, lag, state, b, step, seconds }
+  return { clock, lag, state, b, step, snapshot, seconds }
 }
 
 test('a follower that is always a few entries behind has almost no lag', async () => {
@@ -49,6 +55,52 @@ test('a follower that lacks compacted entries has a lag', async () => {
   Object.assign(b, { matchIndex: 0, hasStart: false })
   await clock.advance(1_000)
   expect(seconds()).toBe('1')
+})
+
+test('after a snapshot of the whole log, a follower lags only while it lacks a later entry', async () => {
+  const { clock, seconds, step, snapshot } = setUp()
+  for (let entry = 1; entry <= 5; entry++) await step(100, entry)
+  snapshot(5)
+  await clock.advance(1_000)
+  expect(seconds(), 'the follower has every entry of the snapshot').toBe('0')
+  await step(0, 0)
+  await clock.advance(2_000)
+  expect(seconds(), 'the follower lacks the first entry after the snapshot').toBe('2')
+  await step(100, 2)
+  expect(seconds(), 'the follower has caught up').toBe('0')
+})
+
+test('a snapshot does not reset the lag of a stalled follower', async () => {
+  const { clock, seconds, step, snapshot } = setUp()
+  for (let entry = 1; entry <= 5; entry++) await step(1_000, Math.min(entry, 3))
+  expect(seconds()).toBe('2')
+  snapshot(3)
+  await clock.advance(1_000)
+  expect(seconds()).toBe('3')
+})
+
+test('a leader that is elected again measures the lag from that election', async () => {
+  const { clock, state, step, seconds } = setUp()
+  const leader = state.role
+  await step(0, 0)
+  state.role = { kind: 'follower', leader: 'b', electionDueMs: 0 }
+  await step(1_000, 0)
+  state.role = leader
+  await step(60_000, 0)
+  await clock.advance(500)
+  expect(seconds()).toBe('0.5')
+})
+
+test('each follower has its own lag, which for a new follower starts when it joins', async () => {
+  const { clock, lag, state, b, step } = setUp()
+  await step(0, 0)
+  state.role = { kind: 'leader', followers: new Map(Object.entries({ b, c: { ...b } })), heartbeatDueMs: 0 }
+  await step(3_000, 0)
+  await clock.advance(1_000)
+  expect(followerLags([lag]).series).toEqual([
+    [{ follower: 'b' }, 4],
+    [{ follower: 'c' }, 1],
+  ])
 })
 
 test('only a leader reports follower lag', async () => {

@@ -228,6 +228,7 @@ test('a long KEYS listing waits for another one, and continues when that one fai
 
 describe('a cursor', () => {
   const [a, b] = [fromBinaryString('a'), fromBinaryString('b')]
+  const sixteenMiB = new Uint8Array(16 * 2 ** 20)
 
   test('is kept if its scan is among the 10,000 most recently used', () => {
     const cursors = new Cursors()
@@ -244,6 +245,51 @@ describe('a cursor', () => {
     expect(cursors.find(oldest)).toEqual(a)
     cursors.add(b)
     expect(cursors.find(oldest)).toBeUndefined()
+  })
+
+  test('of a scan of many pages counts only its last two keys towards the 16 MiB', () => {
+    const cursors = new Cursors()
+    const idle = cursors.add(a)
+    let cursor = 0
+    for (let page = 1; page <= 300; page++) cursor = cursors.add(new Uint8Array(100).fill(page), cursor)
+    cursors.add(sixteenMiB.subarray(a.length + 2 * 100))
+    expect(cursors.find(idle), 'at the limit').toEqual(a)
+    cursors.add(b)
+    expect(cursors.find(idle), 'one byte over the limit').toBeUndefined()
+    expect(cursors.find(cursor), 'forgetting one scan frees enough').toBeDefined()
+  })
+
+  test('pushes out as many scans as its key needs, but never its own', () => {
+    const cursors = new Cursors()
+    const [first, second] = [cursors.add(a), cursors.add(a)]
+    const long = cursors.add(sixteenMiB)
+    expect([cursors.find(first), cursors.find(second)]).toEqual([undefined, undefined])
+    expect(cursors.find(cursors.add(b, long))).toEqual(b)
+  })
+
+  test('can be retried after a lost reply, until the scan is two pages further', () => {
+    const cursors = new Cursors()
+    const [c, first] = [fromBinaryString('c'), cursors.add(a)]
+    cursors.add(b, first)
+    const second = cursors.add(b, first)
+    expect([first, second].map((cursor) => cursors.find(cursor))).toEqual([a, b])
+    const third = cursors.add(c, second)
+    expect([first, second, third].map((cursor) => cursors.find(cursor))).toEqual([undefined, b, c])
+  })
+
+  test('is not mistaken for the previous cursor of its scan if their keys have the same checksum', () => {
+    const [one, other] = [fromBinaryString('key:10878'), fromBinaryString('key:50606')]
+    expect(new Cursors().add(one), 'the keys collide').toBe(new Cursors().add(other))
+    const cursors = new Cursors()
+    const first = cursors.add(one)
+    expect([first, cursors.add(other, first)].map((cursor) => cursors.find(cursor))).toEqual([one, other])
+  })
+
+  test('keeps the shards of its own scan on every page', () => {
+    const cursors = new Cursors()
+    const [first, other] = [cursors.add(a, 0, [1, 3]), cursors.add(a, 0, [2])]
+    const second = cursors.add(b, first, cursors.shardsOf(first))
+    expect([second, other].map((cursor) => cursors.shardsOf(cursor))).toEqual([[1, 3], [2]])
   })
 
   test('of another node is not mistaken for a scan of this node', () => {

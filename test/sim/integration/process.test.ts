@@ -1,7 +1,8 @@
 /** `sim.process`: what a process has to itself, how it ends, and its errors. `fidelity.test.ts` covers the module system. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { fstatSync } from 'node:fs'
+import { once } from 'node:events'
+import { fstatSync, openSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import Module from 'node:module'
 import { join } from 'node:path'
@@ -9,7 +10,7 @@ import querystring from 'node:querystring'
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { type ProcessOptions, type Setup, simulate } from 'quorum/sim'
-import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { assert, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { inProcess } from '../single-run.ts'
 import { application, CALM, failureOf, inClient } from '../support.ts'
 
@@ -200,6 +201,14 @@ describe('a built-in function', () => {
 })
 
 describe('a process that ends', () => {
+  const inodeOf = (descriptor: number) => {
+    try {
+      return fstatSync(descriptor).ino
+    } catch {
+      return undefined
+    }
+  }
+
   if (process.platform === 'linux')
     test("kills its children's children, and detached ones", async () => {
       const main = `const [fs, file] = [require('fs'), __dirname + '/' + process.env.HOSTNAME]
@@ -213,6 +222,29 @@ describe('a process that ends', () => {
       expect(pid).toBeGreaterThan(0)
       await expect.poll(stateOf, { timeout: 30_000 }).toMatch(/^gone$|\) Z /)
     })
+
+  describe.each<ProcessOptions>([{}, { disk: '/data' }, { share: [] }])('with the options %j', (options) => {
+    test('kills its children', async () => {
+      const children: ChildProcess[] = []
+      // A child that survives exits with code 0 once its input ends, so the test can't hang.
+      const start = () =>
+        children.push(
+          spawn(process.execPath, ['-e', 'process.stdin.resume()'], { stdio: ['pipe', 'ignore', 'ignore'] }),
+        )
+      await inProcess(start, options)
+      const [child] = children
+      assert(child?.pid !== undefined, 'the child has started')
+      child.stdin?.destroy()
+      if (child.exitCode === null && child.signalCode === null) await once(child, 'exit')
+      expect(child.exitCode, 'the exit code of the child').not.toBe(0)
+    })
+
+    test('closes a real file', async () => {
+      let descriptor = -1
+      await inProcess(() => (descriptor = openSync(import.meta.filename, 'r')), options)
+      expect(inodeOf(descriptor)).not.toBe(statSync(import.meta.filename).ino)
+    })
+  })
 
   test('keeps its children if it uses share', async () => {
     const children: ChildProcess[] = []
@@ -249,13 +281,6 @@ describe('a process that ends', () => {
       require('http').createServer((_, response) => response.setHeader('opened', opened.join()).end()).listen(80)`
     // The descriptors can differ between two runs, so they travel in a header, which the simulator doesn't compare.
     const descriptors = async () => (await fetch('http://a')).headers.get('opened')?.split(',').map(Number) ?? []
-    const inodeOf = (descriptor: number) => {
-      try {
-        return fstatSync(descriptor).ino
-      } catch {
-        return undefined
-      }
-    }
     const files = await inClient(
       async () => (await descriptors()).map((fd) => [fd, inodeOf(fd)] as const),
       replicas({ 'main.js': main }),
