@@ -10,7 +10,7 @@
  * renewal interval, so the wait for the first one counts for the others.
  */
 import type { Clock } from '#message-passing/clock'
-import { DEFAULT_LEASE_MS, DRIFT_SHARE, GRACE_PERIOD_MS } from '#transactions/lease-timing'
+import { DEFAULT_LEASE_MS, DRIFT_SHARE, GRACE_PERIOD_MS, reliableMsOf } from '#transactions/lease-timing'
 import type { SagaLease } from '#transactions/saga-records'
 
 /** The most that the time between two reads counts. A longer gap may have been an outage. */
@@ -91,6 +91,8 @@ export class SagaRunners {
       if (timer === 'ended' && wasAvailable) this.#takeoverMs = readMs
       else if (timer === 'ended' && lease.timer?.isGracePeriod && !hasSeenGap) return true
       else if (watchedMs < DEFAULT_LEASE_MS) return timer !== 'ended' && this.#hasLapsedToo(lease)
+      // A live runner deletes its timer when its run ends, so a missing timer says nothing about its other leases.
+      if (watchedMs < reliableMsOf(DEFAULT_LEASE_MS)) return true
       this.#lapses.delete(client)
       this.#lapses.set(client, { atMs, seenMs: readMs })
       return true

@@ -126,6 +126,23 @@ test('a resume loop waits for one lease, however many sagas a client of release 
   expect(await finish(resume())).toEqual([undefined, 10])
 })
 
+test('a saga that ends between two reads of a waiting call does not cost its runner another saga', async () => {
+  const { clock, connect, finish } = setUp()
+  const runner = connect()
+  const slow = vi.fn(() => sleep(clock, 8_000))
+  const running = Promise.all([
+    runner(
+      'a',
+      stepsThat(() => sleep(clock, 4_020)),
+    ),
+    runner('b', stepsThat(slow)),
+  ])
+  await clock.advance(0)
+  const waiter = connect((key) => key.startsWith('saga-lease:') && clock.now() >= 4_000 && sleep(clock, 50))
+  await finish(Promise.all([running, waiter('a').then(() => waiter('b', stepsThat(slow)))]))
+  expect(slow).toHaveBeenCalledTimes(1)
+})
+
 test.each([true, false])('an aborted runner keeps its lease until its step ends (same client: %s)', async (isSame) => {
   const { clock, connect, finish, keys } = setUp()
   const leaving = connect()
