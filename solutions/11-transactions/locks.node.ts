@@ -161,16 +161,24 @@ async function acquire(
   if (signal) setMaxListeners(0, signal)
   const lock = lockOf(client, name, graceMs)
   const granted = lock.acquire(leaseMs, waitMs, signal)
+  const result = within(new RealClock(), { signal }, () => granted)
+  const release = async (kept: BasicClient) => {
+    const grant = await result.then(
+      () => undefined, // the caller has received the lease
+      () => granted,
+    )
+    if (grant !== undefined) await lockOf(kept, name, graceMs).release(grant.lease)
+  }
+  // This starts within the abort, because the caller may close the client next. If it fails, the lease expires by itself.
+  const onAbort = () => void keepOpen(client, release).catch(() => {})
+  if (signal?.aborted) onAbort()
+  signal?.addEventListener('abort', onAbort)
   try {
-    return await within(new RealClock(), { signal }, () => granted)
+    return await result
   } catch (error) {
-    if (!signal?.aborted) throw error
-    const release = async (kept: BasicClient) => {
-      const grant = await granted
-      if (grant !== undefined) await lockOf(kept, name, graceMs).release(grant.lease)
-    }
-    keepOpen(client, release).catch(() => {}) // the lease then expires by itself
-    throw abortedBy(signal, lock.isTaking)
+    throw signal?.aborted ? abortedBy(signal, lock.isTaking) : error
+  } finally {
+    signal?.removeEventListener('abort', onAbort)
   }
 }
 

@@ -146,8 +146,11 @@ export async function forgetSaga(client: BasicClient, id: string, options: Abort
 function logStore(client: BasicClient, signal: AbortSignal | undefined): Store {
   return {
     ...abortableStore(client, signal),
-    compareAndSwap: (key, ifRevision, value) =>
-      setWithHeadroom(client, key, value, { ifRevision, signal, useHeadroom: ifRevision > 0 }),
+    async compareAndSwap(key, ifRevision, value) {
+      // The signal doesn't interrupt the write, so that a run learns of a lease that it has taken, and can release it.
+      throwIfAborted(signal)
+      return setWithHeadroom(client, key, value, { ifRevision, useHeadroom: ifRevision > 0 })
+    },
   }
 }
 

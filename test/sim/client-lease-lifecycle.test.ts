@@ -1,8 +1,9 @@
 /** What the leases of locks and of sagas have in common, against one node in the simulator. */
 import { setTimeout } from 'node:timers/promises'
-import { type Client, connect, saga, withLock } from 'quorum/client'
+import { type Client, connect, distributedLock, saga, withLock } from 'quorum/client'
 import type { Sim } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
+import { throwIfAborted } from '#production/client/translate-error'
 import { onceInClient } from '../harness/simulate-once.ts'
 import { outcomeOf } from '../service/client/scripted-client.ts'
 
@@ -62,3 +63,38 @@ describe.each([
       expect([await keysOf(other), await isFree(other)]).toEqual([kept, true])
     }, withStore))
 })
+
+/** Calls `interrupt` once the store has applied the client's write to `key`, and before that write returns. */
+function duringWrite(kv: Client, key: string, interrupt: () => void): void {
+  const set = kv.set.bind(kv)
+  kv.set = async (written, value, options) => {
+    const revision = await set(written, value, options)
+    if (written === key) interrupt()
+    throwIfAborted(options?.signal)
+    return revision
+  }
+}
+
+test('a saga that is aborted while it takes its lease releases the lease', () =>
+  onceInClient(async () => {
+    const [holder, other] = [await open(), await open()]
+    const controller = new AbortController()
+    duringWrite(holder, 'saga:job', () => controller.abort())
+    expect(await outcomeOf(holdSaga(holder, () => expect.fail('aborted'), controller.signal))).toBe('ABORTED true')
+    await holder.close()
+    expect(await holdSaga(other, async () => {}, AbortSignal.timeout(150))).toBe('completed')
+  }, withStore))
+
+test('a distributedLock that is granted after an abort is released, although the client is closed at once', () =>
+  onceInClient(async () => {
+    const [holder, other] = [await open(), await open()]
+    const controller = new AbortController()
+    duringWrite(holder, 'lock:job', () => {
+      controller.abort()
+      void holder.close()
+    })
+    const acquiring = distributedLock(holder, 'job').acquire(10_000, 0, { signal: controller.signal })
+    expect(await outcomeOf(acquiring)).toBe('ABORTED true')
+    await holder.close()
+    expect(await keysOf(other)).toEqual([])
+  }, withStore))
