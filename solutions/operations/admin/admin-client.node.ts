@@ -100,6 +100,10 @@ export class AdminClient {
   readonly #protection: AdminCredentials | undefined
   /** Why the last request got no response. */
   #lastCause = ''
+  /** How many nodes `ask` skips, because they did not respond. A frozen node would cost every request a timeout. */
+  #skipped = 0
+  /** The index of the local node that last listed the members. For the same reason, `all` asks that node first. */
+  #firstLocal = 0
 
   /** `port` is the Redis port of the first node on this machine. */
   constructor(port: number, host?: Address, protection?: AdminCredentials, clock: Clock = new RealClock()) {
@@ -129,9 +133,10 @@ export class AdminClient {
     const { pass, nodes = [] } = this.#protection ?? {}
     if (this.host !== undefined) return [{ id: formatAddress(this.host), forHttp: this.host, pass }]
     if (nodes.length > 0) return nodes.map((node) => ({ ...node, pass }))
-    for (const member of this.localNodes(NODE_NAMES)) {
+    for (const member of startingAt(this.localNodes(NODE_NAMES), this.#firstLocal)) {
       const status = await this.statusOf(member)
       if (status === undefined) continue
+      this.#firstLocal = NODE_NAMES.indexOf(member.id)
       const ids = status.members.map(({ id }) => id).sort()
       return this.localNodes(ids.filter((id) => NODE_NAMES.includes(id))) // the others run elsewhere
     }
@@ -175,10 +180,11 @@ export class AdminClient {
    */
   async ask(path: string, init: RequestInit = {}, attempt = 0): Promise<Response> {
     const nodes = await this.all()
-    const first = attempt % nodes.length
-    for (const node of [...nodes.slice(first), ...nodes.slice(0, first)]) {
+    const skipped = this.#skipped
+    for (const [position, node] of startingAt(nodes, attempt + skipped).entries()) {
       const response = await this.#tryFetch(node, path, init)
       if (response === undefined) continue
+      this.#skipped = response.ok ? skipped + position : 0
       if (response.ok) return response
       throw await readProblem(node, response, this.clock)
     }
@@ -218,6 +224,12 @@ export class AdminClient {
       this.host === undefined ? `no node responds to ${path}` : `no response from ${formatAddress(this.host)}`
     return new AdminRequestError(`${where}${this.#lastCause}`)
   }
+}
+
+/** Rotates the nodes so that the one at `index`, modulo their number, comes first. */
+function startingAt(nodes: readonly AdminTarget[], index: number): readonly AdminTarget[] {
+  const first = index % nodes.length
+  return [...nodes.slice(first), ...nodes.slice(0, first)]
 }
 
 /** Reads a JSON body. Rejects with `AdminRequestError` if the body is cut off, is not JSON, or does not arrive in time. */

@@ -1,6 +1,8 @@
 /** How long operator commands retry, and what they say about the outcome. */
 import { beforeEach, describe, expect, test, vi } from 'vitest'
+import { AdminClient } from '#operations/admin/admin-client.node'
 import { ClusterRequests } from '#operations/admin/cluster-requests.node'
+import { membersAt } from '#operations/local-cluster/options'
 import { removeMember } from '#operations/membership/remove-member.node'
 import { manageUsers } from '#operations/users/command.node'
 import { inTurn, type Script, ScriptedNodes, type ScriptedResponse } from './scripted-nodes.ts'
@@ -27,6 +29,32 @@ describe('a request of backup or restore', () => {
   test('gets past a node that is down and a node that is cut off', async () => {
     const nodes = new ScriptedNodes((request) => ({ a: 0, b: 503 })[request.charAt(0)] ?? 200)
     expect(await nodes.finish(new ClusterRequests(nodes.client, nodes.clock).get('/keys'))).toEqual(['ok', 0])
+  })
+
+  test.each([
+    ['listed', 10],
+    ['local', 20], // finding the members takes another timeout
+  ])('waits only once for the first %s node if that node is frozen', async (kind, seconds) => {
+    const nodes = new ScriptedNodes(() => 200)
+    const members = membersAt(6_380, [...'abc'])
+    const fetch = (url: string, { signal }: RequestInit) =>
+      new Promise<Response>((resolve, reject) => {
+        if (Number(new URL(url).port) === members[0]?.forHttp.port) signal?.addEventListener('abort', reject)
+        else resolve({ ok: true, json: async () => ({ members }) } as Response) // all that the client uses
+      })
+    const credentials = { pass: { headers: {}, fetch }, nodes: kind === 'listed' ? members : [] }
+    const cluster = new ClusterRequests(new AdminClient(6_380, undefined, credentials, nodes.clock), nodes.clock)
+    const writeAll = async () => {
+      for (let count = 0; count < 5; count++) await cluster.post('/transactions', {})
+    }
+    expect(await nodes.finish(writeAll())).toEqual(['ok', seconds])
+  })
+
+  test('returns to a node that was down once the node that replaced it fails', async () => {
+    const responses = [0, 200, 200, 503, 200]
+    const nodes = new ScriptedNodes(() => responses.shift() ?? 0)
+    for (let count = 0; count < 4; count++) await nodes.finish(nodes.client.ask('/ready'))
+    expect(nodes.requests.map((request) => request.charAt(0)).join('')).toBe('abbba')
   })
 
   test('is also retried if it is a write', async () => {
