@@ -88,7 +88,7 @@ export class LeasedSagaLog {
     while ('step' in this.#record.state && !this.#isOwner) {
       const { lease } = this.#record
       const timer = lease?.timer && (await leases?.timers?.read(lease.timer, signal))
-      if (lease === undefined || hasEnded?.(lease, timer)) await this.#store(this.#record)
+      if (lease === undefined || hasEnded?.(lease, timer)) await this.#takeOver(lease)
       else if (this.#needsTimer(lease, timer)) await this.#addTimer(lease, timer === 'ended')
       else if (this.#canMark && !this.#record.isAwaited) await this.#markAwaited(lease)
       else {
@@ -147,6 +147,11 @@ export class LeasedSagaLog {
   #isAt(record: SagaRecord): boolean {
     const isSame = progressOf(record) === progressOf(this.#record)
     return this.#isOwner && isSame && record.pointOfNoReturn === this.#record.pointOfNoReturn
+  }
+
+  async #takeOver(lease: SagaLease | undefined): Promise<void> {
+    const isTaken = await this.#store(this.#record)
+    if (isTaken && lease !== undefined) this.#context.leases?.runners.noteTakeover(lease)
   }
 
   #needsTimer(lease: SagaLease, timer: 'running' | 'ended' | undefined): boolean {

@@ -22,7 +22,7 @@ const TAKEOVER_AGE_MS_MAX = DEFAULT_LEASE_MS / 2
 /** A silent client may only have been suspended, so what is known about it expires. */
 const LAPSE_AGE_MS_MAX = 6 * DEFAULT_LEASE_MS
 
-/** A lease that began at `atMs` on its runner's clock, and was seen to end at `seenMs` on this client's. */
+/** A lease that began at `atMs` on its runner's clock, and had run its whole length at `seenMs` on this client's. */
 interface Lapse {
   readonly atMs: number
   readonly seenMs: number
@@ -99,6 +99,15 @@ export class SagaRunners {
     }
   }
 
+  /**
+   * Notes that this client has replaced a lease in the log. The runner may have deleted the lease's timer early, so the
+   * lease counts for that client's other leases only after its whole length has passed.
+   */
+  noteTakeover({ client, atMs }: SagaLease): void {
+    if (client === this.#client || this.#lapses.has(client)) return
+    this.#lapses.set(client, { atMs, seenMs: this.#clock.now() + DEFAULT_LEASE_MS })
+  }
+
   /** Returns whether the lease has ended, and its renewal was due while another lease of its client was watched. */
   #hasLapsedToo({ client, atMs }: SagaLease): boolean {
     const nowMs = this.#clock.now()
@@ -107,7 +116,7 @@ export class SagaRunners {
       this.#lapses.delete(each)
     }
     const lapse = this.#lapses.get(client)
-    if (lapse === undefined) return false
+    if (lapse === undefined || nowMs < lapse.seenMs) return false
     return atMs - lapse.atMs <= Math.min(DEFAULT_LEASE_MS / 2, (nowMs - lapse.seenMs) * (1 - DRIFT_SHARE))
   }
 }

@@ -126,6 +126,39 @@ test('a resume loop waits for one lease, however many sagas a client of release 
   expect(await finish(resume())).toEqual([undefined, 10])
 })
 
+test('a resume loop with a deadline of five seconds does not wait for each lease of release 0.3.0', async () => {
+  const { connect, crashOldClientIn, finish } = setUp()
+  const ids = [...'abcdef']
+  await crashOldClientIn(ids)
+  const resume = async (saga = connect()) => {
+    for (const id of ids) while ((await saga(id, stepsThat(), 5_000)) === 'ABORTED');
+  }
+  expect(await finish(resume())).toEqual([undefined, 23])
+})
+
+test('a resume loop with slow steps does not give a crashed client a grace period for each saga', async () => {
+  const { clock, connect, crashIn, finish } = setUp()
+  const ids = [...'abcdef']
+  await crashIn(ids)
+  await clock.advance(60_000)
+  const slow = stepsThat(() => sleep(clock, 6_000))
+  const resume = async (saga = connect()) => {
+    for (const id of ids) expect(await saga(id, slow)).toBe('completed')
+  }
+  expect(await finish(resume())).toEqual([undefined, 6 * 6 + 2 * 3])
+})
+
+test('a runner that could not release one saga keeps its others', async () => {
+  const { clock, connect, finish } = setUp()
+  const runner = connect((key) => key === 'saga:a' && clock.now() >= 4_000 && Promise.reject(new Error('no majority')))
+  const [brief, slow] = [stepsThat(() => sleep(clock, 4_020)), vi.fn(() => sleep(clock, 30_000))]
+  const running = Promise.all([runner('a', brief), runner('b', stepsThat(slow))])
+  await clock.advance(0)
+  const waiter = connect()
+  await finish(Promise.all([running, waiter('a').then(() => waiter('b', stepsThat(slow)))]))
+  expect(slow).toHaveBeenCalledTimes(1)
+})
+
 test('a saga that ends between two reads of a waiting call does not cost its runner another saga', async () => {
   const { clock, connect, finish } = setUp()
   const runner = connect()
