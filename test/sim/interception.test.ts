@@ -94,3 +94,10 @@ test('tls.connect calls back, also on a socket that is still connecting, and app
       expect([secured, sim.nowMs]).toEqual([[true, true], expect.closeTo(500, -2)])
     })
   }))
+
+test('a signal ends a wait of node:timers/promises', () =>
+  inClient(async (sim) => {
+    const startMs = sim.nowMs
+    await expect(setTimeout(500, undefined, { signal: AbortSignal.timeout(50) })).rejects.toThrow('aborted')
+    expect(sim.nowMs - startMs).toBeCloseTo(50)
+  }))

@@ -55,6 +55,7 @@ export function adoptTimeout(process: HostProcess, timeout: Timeout): void {
   process.listedTimers.add(() => {
     unlist(timeout)
     keepNumber(process, timeout)
+    keepAbortable(timeout)
   })
 }
 
@@ -71,6 +72,27 @@ function keepNumber(process: HostProcess, timeout: Timeout): void {
   Reflect.set(timeout, hasNumber, false)
   const number = Number(timeout)
   process.cleanups.add(() => clearTimeout(number))
+}
+
+/**
+ * `node:timers/promises` ignores the signal of a timer that is `_destroyed`, as `unlist` leaves it. The callback of such a
+ * timer is a promise's `resolve`, with one argument.
+ */
+function keepAbortable(timeout: Timeout): void {
+  const { _onTimeout, _timerArgs } = timeout
+  if (_onTimeout?.name !== '' || _timerArgs?.length !== 1 || !String(_onTimeout).includes('[native code]')) return
+  // Node must not count the timer among those that keep the real process alive, so `ref` and `unref` see it as destroyed.
+  let isChangingRef = false
+  Object.defineProperty(timeout, '_destroyed', { get: () => isChangingRef || !timeout._onTimeout })
+  for (const name of ['ref', 'unref']) {
+    const change: () => Timeout = Reflect.get(timeout, name)
+    Reflect.set(timeout, name, () => {
+      isChangingRef = true
+      change.call(timeout)
+      isChangingRef = false
+      return timeout
+    })
+  }
 }
 
 /** Takes a timer off Node's list, and leaves it looking active. */
