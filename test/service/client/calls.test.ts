@@ -318,6 +318,13 @@ describe('a session', () => {
     expect([linesOf(sent).slice(4), connection.closings]).toEqual([['DELETE /sessions/2'], 1])
   })
 
+  test('is closed after the last call in flight, even if an earlier one fails', async () => {
+    const { kv, connection, finish } = answering(403, { delayMs: 100 })
+    const [denied, slow] = [outcomeOf(kv.set('a', '1')), kv.set('b', '1').then(() => connection.closings)]
+    await finish(kv.close())
+    expect([await denied, await slow, connection.closings]).toEqual(['PERMISSION_DENIED false', 0, 1])
+  })
+
   test('that has expired is replaced once for all of its writes, and the new one is closed', async () => {
     const { kv, sent, finish } = answering(410, 410, 201)
     await finish(Promise.all([kv.set('a', '1'), kv.set('b', '1')]).then(() => kv.close()))
