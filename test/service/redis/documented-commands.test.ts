@@ -259,7 +259,7 @@ describe('a cursor', () => {
     expect(cursors.find(cursor), 'forgetting one scan frees enough').toBeDefined()
   })
 
-  test('pushes out as many scans as its key needs, but never its own', () => {
+  test('evicts as many scans as its key needs, but never its own', () => {
     const cursors = new Cursors()
     const [first, second] = [cursors.add(a), cursors.add(a)]
     const long = cursors.add(sixteenMiB)

@@ -57,7 +57,7 @@ async function backUpFullCluster(shards: number): Promise<OperatedCluster> {
 }
 
 describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards) => {
-  test.each([...'abc'])('a restore outwaits an announcement although %s crashes meanwhile', async (id) => {
+  test.each([...'abc'])('a restore waits for an announcement although %s crashes meanwhile', async (id) => {
     const cluster = await OperatedCluster.start(shards)
     await restoreDuringCrash(cluster, id, shards === 1 ? 30_000 : 5_000) // shards are slower to simulate
     expect(await keysOf(cluster)).toEqual(['a', 'b'])
