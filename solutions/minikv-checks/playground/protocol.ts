@@ -1,0 +1,195 @@
+/** What a page asks of the playground, and what it gets back. Both are plain JSON, and browsers import this module. */
+import type { Failure } from '#minikv-checks/report'
+
+/** The limits of a run. A request beyond them is rejected, and what a program produces beyond them is left out. */
+export const LIMITS = {
+  actions: 200,
+  /** The length of a command's text. */
+  commandLength: 1_000,
+  /** The latest time of an action, and of `untilMs`. */
+  durationMs: 120_000,
+  /** Console lines, and among them those that the program prints. */
+  lines: 3_000,
+  printedLines: 1_000,
+  lineLength: 500,
+  messages: 20_000,
+  states: 5_000,
+  chunks: 1_000,
+  /** Of a longer file or chunk, a run has this many bytes. */
+  shownBytes: 1_024,
+} as const
+
+/** How the program runs: at its prompt (stages 1 and 2), as one server (3 and 4), or as three nodes. */
+export type Mode = 'prompt' | 'server' | 'cluster'
+
+/** Returns the mode of a step or checkpoint, such as `5b` or `5b.2`. */
+export function modeOf(step: string): Mode {
+  const stage = Number.parseInt(step, 10)
+  return stage <= 2 ? 'prompt' : stage <= 4 ? 'server' : 'cluster'
+}
+
+/** The reader's program, ours after the step, or ours before it. */
+export type Whose = 'mine' | 'ours' | 'before'
+
+/** In a cluster: `a`, `b`, `c`, or the node that is the `leader` or a `follower` at that time. Default: the leader. */
+export type Target = string
+
+/** Something that the reader does. Outside a cluster, `node` is left out. */
+export type Action =
+  /** Several lines are sent in one piece. `cuts` are the offsets in `bytesOf(text)` at which a server's chunks end. */
+  | { readonly kind: 'command'; readonly text: string; readonly node?: Target; readonly cuts?: readonly number[] }
+  /** A power failure loses all that is unsynced. `stop` sends SIGTERM. `restart` also kills a process that still runs. */
+  | { readonly kind: 'kill' | 'power-failure' | 'stop' | 'restart' | 'pause' | 'resume'; readonly node?: Target }
+  /** Flips the lowest bit of a byte. A program notices when it next reads the file. */
+  | { readonly kind: 'flip'; readonly path: string; readonly offset: number; readonly node?: Target }
+  /** A `stalled` disk finishes no sync. */
+  | { readonly kind: 'disk'; readonly state: DiskState; readonly node?: Target }
+  /** Cuts the links between these nodes and all others. Links that are already cut stay so. */
+  | { readonly kind: 'partition'; readonly nodes: readonly Target[] }
+  /** `cut` and `repair` affect both directions. TCP can't skip a message, so `drop` resets the connections that carry one. */
+  | { readonly kind: 'cut' | 'repair' | 'drop'; readonly from: Target; readonly to: Target }
+  /** Repairs all links. */
+  | { readonly kind: 'heal' }
+
+export type DiskState = 'working' | 'full' | 'stalled'
+
+/** `afterMs` counts from the run's `readyMs`, because a situation takes each program a different time to reach. */
+export type TimedAction = Action & { readonly afterMs: number }
+
+/** The same request on the same program gives the same run. An action changes nothing before its time. */
+export interface RunRequest {
+  /** A step or checkpoint. It decides the mode, the promises that are checked, and which program is ours. */
+  readonly step: string
+  /** Default: `mine`, or `ours` if the reader hasn't begun. */
+  readonly program?: Whose
+  /** From 1. Default: 1. */
+  readonly seed?: number
+  /** A key of `SITUATIONS`. */
+  readonly situation?: string
+  /** The name of a failed check's replay file. The run then repeats that check, and takes no seed, situation or action. */
+  readonly check?: string
+  /** Those with the same time happen in this order. */
+  readonly actions?: readonly TimedAction[]
+  /** The run goes on for a few seconds after its last action, and at least until this time after `readyMs`. */
+  readonly untilMs?: number
+}
+
+/** A line of the console. `event` is something that happened to a node, its disk or the network. */
+export interface Line {
+  readonly atMs: number
+  readonly kind: 'command' | 'reply' | 'stdout' | 'stderr' | 'event' | 'fault'
+  readonly node?: string
+  /** It has no control characters, and must be shown as text. */
+  readonly text: string
+  /** A command and its reply have the same number. At the prompt, replies are `stdout`. */
+  readonly command?: number
+}
+
+/** A node's state from `atMs` on. Role and term come from `INFO`, unless the node publishes its state. */
+export interface NodeState {
+  readonly atMs: number
+  readonly node: string
+  /** A node that is down keeps the other fields. */
+  readonly condition: 'up' | 'down' | 'paused'
+  readonly disk: DiskState
+  readonly role?: string
+  readonly term?: number
+  readonly votedFor?: string
+  /** The terms of the log's last entries, from index `firstIndex` on. */
+  readonly terms?: readonly number[]
+  readonly firstIndex?: number
+  readonly commitIndex?: number
+  /** The other published fields, such as `matchIndex`, as text. */
+  readonly rest?: string
+}
+
+/** A message between two nodes. The fields after `text` are guessed from its JSON, for drawing. */
+export interface Message {
+  readonly from: string
+  readonly to: string
+  readonly sentMs: number
+  /** When the receiver read it, or when it was lost. Without it, the message is still held up at the end of the run. */
+  readonly endMs?: number
+  readonly isLost?: boolean
+  /** As in a check's report. */
+  readonly text: string
+  readonly term?: number
+  readonly isVote?: boolean
+  readonly entries?: number
+  /** For a response, whether it accepts. */
+  readonly isYes?: boolean
+}
+
+/** The links that are cut from `atMs` on. Each direction is listed. */
+export interface Cuts {
+  readonly atMs: number
+  readonly links: readonly { readonly from: string; readonly to: string }[]
+}
+
+export interface DiskFile {
+  readonly path: string
+  readonly size: number
+  /** The file's last bytes, one in each character, from `offset` on. */
+  readonly bytes: string
+  readonly offset: number
+  /** The ranges of offsets whose bytes a power failure may lose. A range excludes its end. */
+  readonly unsynced: readonly (readonly [start: number, end: number])[]
+  /** If the file's directory hasn't been synced since its creation, a power failure may lose the whole file. */
+  readonly isNameSynced: boolean
+}
+
+/** A single server's files from `atMs` on. */
+export interface Files {
+  readonly atMs: number
+  readonly files: readonly DiskFile[]
+}
+
+/** What a single server got in one read from a client. */
+export interface Chunk {
+  readonly atMs: number
+  /** Its first bytes, one in each character. */
+  readonly bytes: string
+  readonly size: number
+}
+
+/** A promise or rule that the program broke. Each is flagged once, and the run goes on. */
+export interface Flag {
+  readonly atMs: number
+  /** A clause, such as `a term has at most one leader`. */
+  readonly promise: string
+  /** What was observed, as in a check's report. Show it with its line breaks, in a monospaced font. */
+  readonly seen: string
+}
+
+/** Times are simulated, and count from the start of the run. Every list is in the order of time. */
+export interface Run {
+  readonly mode: Mode
+  /** `minikv`, or `a`, `b` and `c`. Some checks have five nodes. */
+  readonly nodes: readonly string[]
+  /** The time that a page shows first. */
+  readonly openMs: number
+  /** When the situation is prepared, and the reader can act. */
+  readonly readyMs: number
+  readonly endMs: number
+  readonly lines: readonly Line[]
+  readonly states: readonly NodeState[]
+  readonly messages: readonly Message[]
+  readonly cuts: readonly Cuts[]
+  readonly files: readonly Files[]
+  readonly chunks: readonly Chunk[]
+  readonly flags: readonly Flag[]
+  /** Sentences for the reader: why the situation wasn't reached, or which limit the run exceeded. */
+  readonly notices: readonly string[]
+  /** The name of the check that the run repeats. */
+  readonly check?: string
+}
+
+/** The response to a valid request. It has a run, a failure, or both if the failure ended the run early. */
+export interface RunResult {
+  readonly program: Whose
+  /** Whether the reader's program differs from the starter. */
+  readonly hasBegun: boolean
+  readonly run?: Run
+  /** The program doesn't compile, loops or runs out of memory. The text is that of a check. */
+  readonly failure?: Failure
+}

@@ -1,0 +1,156 @@
+/** The situations at which a page can open the playground. `scripts.node.ts` prepares them. */
+import type { Action, Mode, TimedAction } from '#minikv-checks/playground/protocol'
+
+export interface Situation {
+  readonly mode: Mode
+  readonly title: string
+  /** What the reader should do first. */
+  readonly instruction: string
+  /** Actions that follow the instruction. A published site's recording has them. */
+  readonly demo: readonly TimedAction[]
+}
+
+/** Spaces actions out evenly. A string is a command. */
+function every(gapMs: number, ...actions: readonly (Action | string)[]): readonly TimedAction[] {
+  return actions.map((action, index) => ({
+    ...(typeof action === 'string' ? { kind: 'command', text: action } : action),
+    afterMs: (index + 1) * gapMs,
+  }))
+}
+
+const RESTART = { kind: 'restart' } as const
+
+const ALL = {
+  prompt: {
+    mode: 'prompt',
+    title: 'The prompt',
+    instruction: 'Type SET name Ada, and then GET name.',
+    demo: every(500, 'SET name Ada', 'GET name', 'INCR visits', 'INCR name', 'DEL name', 'GET name'),
+  },
+  kill: {
+    mode: 'prompt',
+    title: 'A killed process',
+    instruction: 'Two keys are set. Kill the process, restart it, and type GET name.',
+    demo: every(500, { kind: 'kill' }, RESTART, 'GET name'),
+  },
+  'flipped-bit': {
+    mode: 'prompt',
+    title: 'A flipped bit',
+    instruction: 'The balance was set to 100, and then a bit of the file flipped. Restart, and type GET balance.',
+    demo: every(500, RESTART, 'GET balance'),
+  },
+  'power-failure': {
+    mode: 'prompt',
+    title: 'A power failure',
+    instruction: 'The program has answered OK. Cut the power, restart it, and type GET name.',
+    demo: every(500, { kind: 'power-failure' }, RESTART, 'GET name'),
+  },
+  'split-command': {
+    mode: 'server',
+    title: 'A command in pieces',
+    instruction: 'SET name Ada arrived in three chunks. Send GET name, and split it somewhere else.',
+    demo: every(500, { kind: 'command', text: 'GET name', cuts: [3, 19] }, 'INCR visits\nINCR visits'),
+  },
+  'full-disk': {
+    mode: 'server',
+    title: 'A full disk',
+    instruction: 'The disk is full. Type SET name Grace. Then free the disk, and type GET name.',
+    demo: every(500, 'SET name Grace', { kind: 'disk', state: 'working' }, 'GET name', 'SET name Grace'),
+  },
+  peers: {
+    mode: 'cluster',
+    title: 'Three nodes',
+    instruction: 'Play the run, and read the messages that the nodes send each other.',
+    demo: [],
+  },
+  'peer-dies': {
+    mode: 'cluster',
+    title: 'A peer dies',
+    instruction: 'Node c was killed. Restart it, and watch whether messages reach it again.',
+    demo: every(500, { kind: 'restart', node: 'c' }),
+  },
+  election: {
+    mode: 'cluster',
+    title: 'The first election',
+    instruction: 'Play the run, and watch which node asks for votes first.',
+    demo: [],
+  },
+  'leader-dies': {
+    mode: 'cluster',
+    title: 'The leader dies',
+    instruction: 'Kill the leader, and watch the others replace it.',
+    demo: every(200, { kind: 'kill', node: 'leader' }),
+  },
+  replication: {
+    mode: 'cluster',
+    title: 'A write is replicated',
+    instruction: 'Send SET x 1 to the leader, and follow the entry to the other logs.',
+    demo: every(300, 'SET x 1', 'INCR x', 'GET x'),
+  },
+  'cut-off-leader': {
+    mode: 'cluster',
+    title: 'A leader is cut off',
+    instruction: 'Cut off the leader, and send it SET x 2. Wait for a new leader, and then reconnect the old one.',
+    demo: [
+      ...every(10, { kind: 'partition', nodes: ['leader'] }, 'SET x 2'),
+      ...every(900, 'SET x 3', { kind: 'heal' }, 'GET x'),
+    ],
+  },
+  'log-repair': {
+    mode: 'cluster',
+    title: 'A log that needs repair',
+    instruction: 'The old leader is cut off, with entries that no other node has. Reconnect it, and watch its log.',
+    demo: [...every(200, { kind: 'heal' }), ...every(2_000, 'GET x')],
+  },
+  'stale-candidate': {
+    mode: 'cluster',
+    title: 'A candidate that missed a write',
+    instruction: 'A follower missed SET x new, and campaigns first. Play the run, and watch whether it gets a vote.',
+    demo: [],
+  },
+  'figure-8': {
+    mode: 'cluster',
+    title: 'An old entry on a majority',
+    instruction: 'A leader copies entries of an earlier term to a majority. Play the run, and watch its commit index.',
+    demo: [],
+  },
+  'restart-all': {
+    mode: 'cluster',
+    title: 'All nodes lose power',
+    instruction: 'After SET x 1, all nodes lost power. Restart them, wait for a leader, and send GET x.',
+    demo: [...every(100, ...['a', 'b', 'c'].map((node) => ({ ...RESTART, node }))), ...every(1_500, 'GET x')],
+  },
+  forwarding: {
+    mode: 'cluster',
+    title: 'A command at a follower',
+    instruction: 'Send SET x 1 to a follower, and follow it to the leader and back.',
+    demo: every(300, ...['SET x 1', 'GET x'].map((text) => ({ kind: 'command', text, node: 'follower' }) as const)),
+  },
+  'no-majority': {
+    mode: 'cluster',
+    title: 'No majority',
+    instruction: 'Both followers are down. Send SET x 2 to the leader, and see how long the reply takes.',
+    demo: every(20, 'SET x 2'),
+  },
+  retry: {
+    mode: 'cluster',
+    title: 'The leader dies during a command',
+    instruction: 'The leader dies while a follower waits for INCR n. Play the run, and see whether n becomes 1 or 2.',
+    demo: [],
+  },
+  'graceful-stop': {
+    mode: 'cluster',
+    title: 'A graceful stop',
+    instruction: 'The leader gets SIGTERM while INCR n is in progress. Play the run, and watch for the reply.',
+    demo: [],
+  },
+} as const satisfies Record<string, Situation>
+
+export type SituationId = keyof typeof ALL
+
+export const SITUATIONS: Readonly<Record<SituationId, Situation>> = ALL
+
+/** Whether a text is the ID of a situation. */
+export function isSituation(id: string): id is SituationId {
+  return Object.hasOwn(SITUATIONS, id)
+}
