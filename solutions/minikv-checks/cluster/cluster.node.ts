@@ -11,6 +11,7 @@ import type { ClientOptions } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { SERVER_ARGS } from '#minikv-checks/harness/program.node'
 import type { Command } from '#minikv-checks/harness/reply'
+import { Inspector } from '#minikv-checks/inspection/inspector.node'
 
 const PEER_PORT = 7401
 /** The time within which a majority must have a leader that answers. */
@@ -27,6 +28,7 @@ export class Cluster {
   readonly random: Random
   readonly network: PeerNetwork
   readonly monitor: Monitor
+  readonly inspector: Inspector
   /** How long to wait for an election that need not happen. It grows with the time that the first one took. */
   patienceMs = 1_500
   /** Numbers the next action, and returns false if it is skipped. */
@@ -40,6 +42,7 @@ export class Cluster {
     this.acts = acts
     this.network = new PeerNetwork(lab, nodes)
     this.monitor = new Monitor(lab, nodes)
+    this.inspector = new Inspector(lab, nodes)
     this.network.onNews = (node) => this.monitor.poll(node)
   }
 

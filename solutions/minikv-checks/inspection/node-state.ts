@@ -1,0 +1,99 @@
+/** Reads the state that a node publishes on the diagnostics channel `minikv`, and copies it. */
+import type { LogTerms, Run } from '#minikv-checks/inspection/log-terms'
+import { showValue } from '#minikv-checks/inspection/show-value'
+
+const FIELDS = new Set(['role', 'term', 'votedFor', 'log', 'commitIndex', 'matchIndex'])
+const FURTHER_FIELDS_MAX = 12
+
+/** What a node has published, as JSON data. A field that the node left out is undefined. */
+export interface NodeState {
+  /** In lower case. Only `leader`, `candidate` and `follower` have a meaning for the rules. */
+  readonly role: string | undefined
+  readonly term: number | undefined
+  /** Null if the node has not voted in this term. */
+  readonly votedFor: string | null | undefined
+  readonly log: LogTerms | undefined
+  readonly commitIndex: number | undefined
+  readonly matchIndex: Readonly<Record<string, number>> | undefined
+  /** The other fields, each as one short line of text. */
+  readonly further: Readonly<Record<string, string>>
+}
+
+/** A published field has a value that it can't have. */
+export class MalformedState extends Error {
+  constructor(field: string, value: unknown, wanted: string) {
+    super(
+      `${field} is ${typeof value === 'string' ? `"${showValue(value)}"` : showValue(value)}, but should be ${wanted}.`,
+    )
+  }
+}
+
+/** Throws a `MalformedState` that names the first wrong field. `nodes` are the IDs of the cluster's members. */
+export function readState(published: unknown, nodes: readonly string[]): NodeState {
+  if (typeof published !== 'object' || published === null || Symbol.iterator in published)
+    throw new MalformedState('the state', published, 'an object such as { role, term }')
+  const fields: Partial<Record<string, unknown>> = published as Record<string, unknown>
+  const further = Object.keys(fields)
+    .filter((name) => !FIELDS.has(name) && fields[name] !== undefined)
+    .slice(0, FURTHER_FIELDS_MAX)
+  return {
+    role: optional(fields.role, readRole),
+    term: optional(fields.term, (term) => readCount('term', term)),
+    votedFor: 'votedFor' in fields ? readVote(fields.votedFor, nodes) : undefined,
+    log: optional(fields.log, readLog),
+    commitIndex: optional(fields.commitIndex, (index) => readCount('commitIndex', index)),
+    matchIndex: optional(fields.matchIndex, (indexes) => readMatchIndex(indexes, nodes)),
+    further: Object.fromEntries(further.map((name) => [showValue(name), showValue(fields[name])])),
+  }
+}
+
+function optional<T>(value: unknown, read: (value: unknown) => T): T | undefined {
+  return value === undefined || value === null ? undefined : read(value)
+}
+
+function readRole(role: unknown): string {
+  if (typeof role !== 'string') throw new MalformedState('role', role, '"follower", "candidate" or "leader"')
+  return showValue(role).toLowerCase()
+}
+
+function readCount(field: string, value: unknown): number {
+  const count = typeof value === 'bigint' ? Number(value) : value
+  if (typeof count === 'number' && Number.isSafeInteger(count) && count >= 0) return count
+  const advice = count === -1 && field.includes('Index') ? '. The first entry has index 1, and 0 stands for none' : ''
+  throw new MalformedState(field, value, `a whole number from 0 up${advice}`)
+}
+
+function readVote(vote: unknown, nodes: readonly string[]): string | null {
+  if (vote === undefined || vote === null || vote === '') return null
+  if (typeof vote === 'string' && nodes.includes(vote)) return vote
+  throw new MalformedState('votedFor', vote, `null or a node's ID (${nodes.join(', ')})`)
+}
+
+/** An element is a term, or an entry with a `term`. A placeholder for index 0 is left out. */
+function readLog(log: unknown): LogTerms {
+  if (!Array.isArray(log)) throw new MalformedState('log', log, 'an array with the term of each entry')
+  const termOf = (entry: unknown) =>
+    typeof entry === 'object' && entry !== null && 'term' in entry ? entry.term : entry
+  const start = [0, -1, null, undefined].some((placeholder) => placeholder === termOf(log[0])) ? 1 : 0
+  const runs: Run[] = []
+  for (let at = start; at < log.length; ) {
+    const term = termOf(log[at])
+    const checked = readCount(`log[${at}]`, term)
+    while (at < log.length && (log[at] === term || termOf(log[at]) === term)) at++
+    runs.push({ term: checked, lastIndex: at - start })
+  }
+  return runs
+}
+
+function readMatchIndex(indexes: unknown, nodes: readonly string[]): Record<string, number> {
+  const wanted = `a Map or an object with a number for each follower's ID (${nodes.join(', ')})`
+  if (typeof indexes !== 'object' || indexes === null) throw new MalformedState('matchIndex', indexes, wanted)
+  const pairs: unknown[] = Symbol.iterator in indexes ? [...(indexes as Iterable<unknown>)] : Object.entries(indexes)
+  const read: Record<string, number> = {}
+  for (const pair of pairs) {
+    if (!Array.isArray(pair) || !nodes.includes(pair[0])) throw new MalformedState('matchIndex', indexes, wanted)
+    const [node, index] = pair
+    if (index !== undefined) read[node] = readCount(`matchIndex of ${node}`, index?.matchIndex ?? index)
+  }
+  return read
+}
