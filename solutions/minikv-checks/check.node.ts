@@ -21,6 +21,7 @@ interface Task {
   readonly index: number
   readonly seeds: readonly number[]
   outcome?: Failure | 'passed'
+  warning?: string
 }
 
 /** Runs a step's own checks, and then those of all earlier steps, until one fails. Invalid options cause a `RangeError`. */
@@ -107,7 +108,7 @@ async function runTasks(
   { folder, replayFolder, signal, onResult }: CheckOptions,
 ): Promise<readonly CheckReport[]> {
   const reports: CheckReport[] = []
-  const report = ({ step, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure'>) => {
+  const report = ({ step, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>) => {
     reports.push({ step, name, ...rest })
     onResult?.({ step, name, ...rest })
   }
@@ -121,7 +122,8 @@ async function runTasks(
           reported = tasks.length
           return finish()
         }
-        if (tasks[reported + 1]?.check !== task.check) report(task.check, { state: 'passed' })
+        if (tasks[reported + 1]?.check !== task.check)
+          report(task.check, { state: 'passed', ...(task.warning && { warning: task.warning }) })
       }
     }
     const work = async (worker: WorkerProcess) => {
@@ -130,6 +132,10 @@ async function runTasks(
         const job = { index, seeds, folder, replayFolder: replayFolder && resolve(replayFolder) }
         task.outcome = 'failure' in program ? program.failure : ((await worker.run({ ...job, ...program })) ?? 'passed')
         signal?.throwIfAborted()
+        if (task.check.isOptional && task.outcome !== 'passed') {
+          task.warning = task.outcome.text.split('\n\n')[0]?.replace(/^Broken promise/, 'Optional') ?? ''
+          task.outcome = 'passed'
+        }
         hasFailed ||= task.outcome !== 'passed'
         advance()
       }

@@ -45,6 +45,8 @@ export interface CheckReport {
   readonly name: string
   readonly state: 'passed' | 'failed' | 'skipped'
   readonly failure?: Failure
+  /** What an optional check has found. Such a check counts as passed. */
+  readonly warning?: string
 }
 
 /** The results of the step's own checks, and then those of the earlier steps, from the first step on. */

@@ -81,6 +81,7 @@ async function run(): Promise<void> {
           <li v-for="check in others" :key="check.name" :class="check.state">{{ check.name }}</li>
         </ul>
       </details>
+      <p v-for="check in own.filter((each) => each.warning)" :key="check.name" class="checks-warning">{{ check.warning }}</p>
       <p v-if="warning" class="checks-warning">{{ warning }}</p>
     </section>
   </div>

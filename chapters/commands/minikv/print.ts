@@ -20,9 +20,9 @@ export function formatFailure({ name, failure }: CheckReport): string {
   return `${wrap(`✗ ${name}`, COLUMNS)}\n\n${failure?.text.trimEnd() ?? ''}`
 }
 
-/** Returns the line for a check that has passed. */
-export function formatPass({ name }: CheckReport): string {
-  return wrap(`✓ ${name}`, COLUMNS)
+/** Returns the line for a check that has passed, or its warning. */
+export function formatPass({ name, warning }: CheckReport): string {
+  return warning === undefined ? wrap(`✓ ${name}`, COLUMNS) : `! ${warning}`
 }
 
 /** Returns the line that ends a report in which everything has passed. */

@@ -18,6 +18,8 @@ export interface Check<Plan = unknown> {
   readonly seeds?: number
   /** Whether these seeds cover every case, so that a thorough run needs no more of them. */
   readonly isExhaustive?: boolean
+  /** Whether a failure is only a warning, because the step does not demand this behaviour. */
+  readonly isOptional?: boolean
   /** The hosts that can run the program. None is started. Default: one, named `minikv`. */
   readonly hosts?: readonly string[]
   /** Default: `main.ts`. */

@@ -11,6 +11,7 @@ export interface Listed {
   readonly entry: Entry
   readonly seeds: number
   readonly isExhaustive: boolean
+  readonly isOptional: boolean
 }
 
 /** A check's seeds are split into jobs of this size, which several workers can share. */

@@ -20,8 +20,9 @@ function beat(seed: number): void {
   Atomics.store(pulse, 1, seed)
 }
 
-const checks = all.map(({ step, check: { name, entry = 'main.ts', seeds = 1, isExhaustive = false } }) => {
-  return { step, name, entry, seeds, isExhaustive }
+const checks = all.map(({ step, check }) => {
+  const { name, entry = 'main.ts', seeds = 1, isExhaustive = false, isOptional = false } = check
+  return { step, name, entry, seeds, isExhaustive, isOptional }
 })
 post({ kind: 'ready', checks })
 new Worker(new URL('minikv-watchdog.mjs', import.meta.url), { workerData: pulse }).unref()

@@ -1,6 +1,7 @@
 /** Faults that are aimed at what the program does with its disk. */
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import type { Disk } from '#sim/disk/disk'
+import { DiskFile } from '#sim/disk/file'
 
 /** How a process is ended. After `power failure`, the seed decides what remains of the unsynced bytes. */
 export type Crash = 'kill' | 'power failure' | 'total loss'
@@ -57,6 +58,21 @@ export function failSyncAfterSaving(lab: Lab): void {
     const finish = beginSync.apply(disk, args)
     return () => {
       if (finish()) disk.note('gets EIO from that sync, although the bytes are saved')
+      return false
+    }
+  }
+}
+
+/** Makes the next sync of a file fail as on Linux: its bytes stay readable, and later syncs succeed without saving them. */
+export function failSyncKeepingCache(lab: Lab): void {
+  const disk = diskOf(lab)
+  const { beginSync } = disk
+  disk.beginSync = (entry, path) => {
+    if (!(entry instanceof DiskFile)) return beginSync.call(disk, entry, path)
+    disk.beginSync = beginSync
+    return () => {
+      entry.abandonUnsynced()
+      lab.noteFault(`the sync of ${path} fails; its bytes stay only in the cache`)
       return false
     }
   }

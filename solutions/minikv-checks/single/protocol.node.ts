@@ -20,6 +20,8 @@ import { KEYS, pick, randomCommands, several, smallerLists } from '#minikv-check
 
 const IN_ORDER = "a connection's commands take effect, and are answered, in order"
 const LINEARIZABLE = 'clients see one order of commands, which survives a power failure'
+/** A server that speaks RESP3 answers HELLO 3 with a map. */
+const RESP3_GREETING = '(map)'
 const ALL_BYTES = String.fromCharCode(...Array.from({ length: 256 }, (_, byte) => byte))
 const ODD_WRITES: readonly Command[] = [
   ['SET', 'empty', ''],
@@ -59,10 +61,11 @@ async function sendInPieces(lab: Lab, list: readonly Command[], pieceMax: number
 
 async function shakeHands(lab: Lab): Promise<void> {
   const client = await startServer(lab)
-  const promise = 'the server answers what ioredis sends when it connects'
+  const promise = 'the server answers what a client library sends when it connects'
   for (const command of commands('HELLO 3', 'CLIENT SETINFO LIB-NAME ioredis')) {
     const reply = await client.send(...command)
-    if (!reply.startsWith('(error) ERR unknown command') && !(command[0] === 'CLIENT' && reply === 'OK'))
+    const success = command[0] === 'HELLO' ? RESP3_GREETING : 'OK'
+    if (!reply.startsWith('(error) ERR unknown command') && reply !== success)
       lab.fail(
         promise,
         `${showCommand(command)} returned ${showReply(reply)}, but should return ERR unknown command ….`,
@@ -78,6 +81,21 @@ async function shakeHands(lab: Lab): Promise<void> {
       )
   }
   lab.expect(promise, ['QUIT'], await client.send('QUIT'), 'OK')
+}
+
+async function requireAddress(lab: Lab, flags: readonly string[], wanted: string): Promise<void> {
+  const { host } = await lab.program().start(['--port', String(PORT), '--dir', DIR, ...flags])
+  await lab.listening()
+  for (const server of host.servers) {
+    const { address, port } = Object(server.address())
+    if (port !== PORT || address === wanted) continue
+    const where =
+      address === '0.0.0.0' ? 'every address of its machine, where anyone on the network can connect' : address
+    lab.fail(
+      'the server listens on 127.0.0.1, unless --host names another address',
+      `${flags.length === 0 ? 'Without --host' : `With ${flags.join(' ')}`}, it listens on ${where}. Pass ${wanted} to listen.`,
+    )
+  }
 }
 
 /** Concurrent clients, until the power fails right after one of their replies. */
@@ -134,7 +152,32 @@ export const PROTOCOL_CHECKS: readonly Check[] = [
       await expectEach(lab, client, 'an idle connection stays open', commands('PING'))
     },
   }),
-  simulated({ name: "the server answers ioredis' handshake, INFO and QUIT", isExhaustive: true, run: shakeHands }),
+  simulated({
+    name: 'the server listens only on 127.0.0.1, or on --host',
+    isExhaustive: true,
+    run: async (lab) => {
+      await requireAddress(lab, [], '127.0.0.1')
+      await requireAddress(lab, ['--host', '127.0.0.2'], '127.0.0.2')
+    },
+  }),
+  simulated({
+    name: "the server answers a client library's handshake, INFO and QUIT",
+    isExhaustive: true,
+    run: shakeHands,
+  }),
+  simulated({
+    name: 'ioredis can connect with its default options',
+    isExhaustive: true,
+    isOptional: true,
+    run: async (lab) => {
+      const reply = await (await startServer(lab)).send('HELLO', '3')
+      if (reply === RESP3_GREETING || /hello/i.test(reply)) return
+      lab.fail(
+        'ioredis can connect with its default options',
+        `HELLO 3 returned ${showReply(reply)}. ioredis gives up unless that error also contains the word HELLO.`,
+      )
+    },
+  }),
   simulated({
     name: 'an error is one line, and the connection stays open',
     isExhaustive: true,

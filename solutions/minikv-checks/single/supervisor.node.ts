@@ -5,7 +5,13 @@ import type { Client } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { SERVER_ARGS } from '#minikv-checks/harness/program.node'
 import { type Command, isSuccess, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
-import { crash, failSyncAfterSaving, runOutOfSpace, slowDownAccess } from '#minikv-checks/single/disk-faults.node'
+import {
+  crash,
+  failSyncAfterSaving,
+  failSyncKeepingCache,
+  runOutOfSpace,
+  slowDownAccess,
+} from '#minikv-checks/single/disk-faults.node'
 import { tearWrite } from '#minikv-checks/single/power-failure.node'
 import { commands, Prompt } from '#minikv-checks/single/prompt.node'
 import { startServer, verifyAfter } from '#minikv-checks/single/server.node'
@@ -105,6 +111,20 @@ async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
 export const SUPERVISOR_CHECKS: readonly Check[] = [
   failsOnce('the server survives a failed write, and tells the truth about it', 'one write', 10),
   failsOnce('the server survives a failed sync, and tells the truth about it', 'one sync', 5),
+  simulated({
+    name: 'what a failed sync leaves in the page cache is not trusted',
+    seeds: 2,
+    isExhaustive: true,
+    run: async (lab) => {
+      const client = await start(lab)
+      failSyncKeepingCache(lab)
+      await attempt(lab, client, commands('SET a 2'))
+      await succeed(lab, client, ['GET', 'a'], 'a GET on its own is answered after a failed sync')
+      if (lab.sim.seed % 2 === 0) await repair(lab, client, ['SET', 'b', '1'])
+      lab.program().promiseToRun = 'the program starts again after a failed write or sync'
+      await verifyAfter(lab, 'total loss', ['a', 'b'], TRUTHFUL)
+    },
+  }),
   simulated<Failure>({
     name: 'the log stays whole when failures follow a recovery, or each other',
     seeds: 2,

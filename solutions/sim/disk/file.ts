@@ -65,6 +65,7 @@ export class DiskFile extends Inode {
   #syncedChanges = 0
   /** How often the unsynced changes were discarded. */
   #discards = 0
+  #hasAbandonedWrites = false
 
   /** A view that the next change may overwrite. */
   get bytes(): Uint8Array {
@@ -94,8 +95,16 @@ export class DiskFile extends Inode {
     }
   }
 
+  /** Leaves the unsynced writes readable until the power fails, but lets no sync save them, as Linux does after a failed sync. */
+  abandonUnsynced(): void {
+    this.#discards++
+    this.#unsynced = this.#unsynced.filter(({ bytes }) => bytes === undefined)
+    this.#hasAbandonedWrites = true
+  }
+
   /** Reverts the file to its durable bytes. */
   discardUnsynced(): void {
+    this.#hasAbandonedWrites = false
     this.#discards++
     this.#unsynced = []
     this.#visible = new Content()
@@ -107,7 +116,7 @@ export class DiskFile extends Inode {
    * data never follows a hole. Returns undefined if nothing was lost.
    */
   losePower(random: Random | undefined): FileLoss | undefined {
-    if (this.#unsynced.length === 0) return undefined
+    if (this.#unsynced.length === 0 && !this.#hasAbandonedWrites) return undefined
     const lost = this.#unsynced.slice(random?.integer(0, this.#unsynced.length + 1) ?? 0)
     for (const change of this.#unsynced.slice(0, this.#unsynced.length - lost.length)) this.#durable.apply(change)
     const [unsyncedBytes, [torn]] = [countBytes(this.#unsynced), lost]

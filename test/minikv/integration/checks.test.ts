@@ -32,6 +32,7 @@ test('a store with synchronous calls and snapshots passes steps 1a to 4b', async
   expect(checks.filter(({ state }) => state !== 'passed')).toEqual([])
   expect([...new Set(checks.map(({ step }) => step))]).toEqual(['4b', '1a', '1b', '2a', '2b', '3a', '3b', '4a'])
   expect(passed).toBe(true)
+  expect(checks.flatMap(({ warning }) => warning ?? [])).toEqual([expect.stringMatching(/ioredis gives up.*HELLO/s)])
 })
 
 test.for([
@@ -43,6 +44,7 @@ test.for([
     'input += chunk',
     'keys and values are bytes',
   ],
+  ['3a', 'listens on every address', 'Number(port), host)', 'Number(port))', 'listens on 127.0.0.1'],
   ['3b', 'buffers without a limit', 'input.length > LIMIT', 'false', 'more than 1 MiB'],
   [
     '4a',

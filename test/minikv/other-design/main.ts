@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util'
 
 const LIMIT = 2 ** 20
 const text = { type: 'string' } as const
-const { dir = 'data', port, host } = parseArgs({ options: { dir: text, port: text, host: text } }).values
+const { dir = 'data', port, host = '127.0.0.1' } = parseArgs({ options: { dir: text, port: text, host: text } }).values
 const file = join(dir, 'snapshot')
 const digest = (json: string) => createHash('md5').update(json).digest('hex')
 const store = { data: new Map<string, string>() }
