@@ -5,11 +5,12 @@ import { join } from 'node:path'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 /** The commit of the last release. */
-export const LAST_RELEASE = 'a739e4fe'
+export const LAST_RELEASE = '91947f0b'
 
 /** The commits of all releases, newest first. */
 export const RELEASES = [
   LAST_RELEASE,
+  'a739e4fe',
   '79f1cb4d',
   '3b4708c6',
   'dc2bc2b1',

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest'
 import { changedFiles, testFiles, testsReachedBy } from '../../harness/changed.ts'
 import { ImportGraph } from '../../harness/import-graph.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
-import { LISTED_FILES, tierOf } from '../../harness/tiers.ts'
+import { tierOf } from '../../harness/tiers.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const clone = new TemporaryClone({ without: ['docs', 'solutions', 'test'] })
@@ -47,7 +47,7 @@ test.for([
 
 test('a change selects a test that uses a file that was deleted', () => {
   const selected = testsReachedBy(root, ['test/01-message-passing/golden/deleted.txt'])
-  expect(selected).toContain('test/01-message-passing/programs.test.ts')
+  expect(selected).toContain('test/01-message-passing/book/programs.test.ts')
 })
 
 test.for(['vitest.config.ts', 'package.json', 'chapters/commands/exercise-runner/random-cases.ts'])(
@@ -60,9 +60,4 @@ test('the fast tier covers every chapter, and depends on no file that a reader e
   expect(new Set(fast.flatMap((file) => /^test\/(\d\d)-/.exec(file)?.[1] ?? [])).size).toBe(12)
   const reached = new Set(fast.flatMap((file) => graph.from(file)))
   expect([...reached].filter((file) => /^chapters\/(?:\d\d-|challenges\/|examples\/)/.test(file))).toEqual([])
-})
-
-test('every test that the tiers list exists', () => {
-  const tests = testFiles(root)
-  expect(LISTED_FILES.filter((file) => !tests.includes(file))).toEqual([])
 })

@@ -19,6 +19,7 @@ const CLIENT_RELEASES = [
   { version: '0.1.0', commit: '3b4708c6', application: 'theatre' },
   { version: '0.2.0', commit: '79f1cb4d', application: 'billing' },
   { version: '0.3.0', commit: 'a739e4fe', application: 'warehouse' },
+  { version: '0.4.0', commit: '91947f0b', application: 'library' },
 ]
 const folder = temporaryFolder('released-clients')
 const libraries = new Map<string, typeof quorum>()

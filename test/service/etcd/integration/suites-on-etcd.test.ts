@@ -6,8 +6,7 @@ import { EtcdThread } from '../etcd-store.ts'
 
 /** Omits the suites that write thousands of keys: etcd takes 128 per transaction, and syncs its disk for each. */
 const HTTP_SUITES = ['api', 'transactions', 'sessions']
-const REDIS_SUITES = ['api', 'transactions', 'rename']
-const REDIS_INTEGRATION_SUITES = ['ioredis']
+const REDIS_SUITES = ['api', 'transactions', 'rename', 'ioredis']
 
 const servers = await EtcdServers.start()
 if (servers === undefined) test('the API suites pass on etcd', (context) => context.annotate(NO_ETCD))
@@ -21,5 +20,4 @@ else {
   })
   for (const suite of HTTP_SUITES) await import(`../../http/${suite}.test.ts?on=etcd`)
   for (const suite of REDIS_SUITES) await import(`../../redis/${suite}.test.ts?on=etcd`)
-  for (const suite of REDIS_INTEGRATION_SUITES) await import(`../../redis/integration/${suite}.test.ts?on=etcd`)
 }

@@ -1,4 +1,0 @@
-import { throughBufbuild } from './interop/bufbuild.ts'
-import { exchangesWith } from './interop/exchange.ts'
-
-exchangesWith('@bufbuild/protobuf', throughBufbuild)

@@ -1,0 +1,4 @@
+import { playSimulated } from '../rpc-fixture.ts'
+import { rpcContractSuite } from '../rpc-suite.ts'
+
+rpcContractSuite(playSimulated)

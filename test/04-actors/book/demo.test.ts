@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest'
+import { VirtualClock } from '#message-passing/virtual-clock'
+import { demo } from '../../../chapters/04-actors/demo.ts'
+import { outputOf } from '../../harness/program.ts'
+
+const runDemo = (options: Readonly<Record<string, string>> = {}, seed = 1) =>
+  outputOf(({ clock, print }) => demo({ clock, print, seed, options }))
+
+test('the demo finishes and prints the output that the chapter page shows', async () => {
+  await expect(await runDemo()).toMatchFileSnapshot('../golden/demo.txt')
+})
+
+test('no accepted order is lost, whichever boxes break', async () => {
+  for (let seed = 2; seed < 12; seed++) expect(await runDemo({}, seed)).toContain('18 of 18 accepted orders are packed')
+})
+
+test('a dispatcher whose packers always fail is restarted and loses its orders', async () => {
+  const output = await runDemo({ failures: '12' })
+  expect(output).toMatch(/packer-\d failed.*: escalate\)\n.*\/dispatcher failed.*: restart\)/)
+  expect(output).not.toContain('18 of 18')
+})
+
+test.each([{ packers: '0' }, { packers: '10' }, { failures: '13' }, { patience: '0' }])(
+  'rejects %o with an error that includes the value',
+  async (options) => {
+    const print = () => expect.fail('the demo started')
+    const [value] = Object.values(options)
+    await expect(demo({ clock: new VirtualClock(), print, seed: 1, options })).rejects.toThrow(`not ${value}`)
+  },
+)

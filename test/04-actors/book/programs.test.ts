@@ -1,0 +1,36 @@
+import { describe, expect, test } from 'vitest'
+import { outputOf } from '../../harness/program.ts'
+import { atAnyPrice } from '../programs/at-any-price.ts'
+import { inTheirOrder } from '../programs/in-their-order.ts'
+import { lostAtClosing } from '../programs/lost-at-closing.ts'
+import { lostConnection } from '../programs/lost-connection.ts'
+import { neverOpened } from '../programs/never-opened.ts'
+import { cancelledInTime, cancelledTooLate } from '../programs/one-seat-three-orders.ts'
+import { openOffice } from '../programs/open-office.ts'
+import { refusedTooEarly } from '../programs/refused-too-early.ts'
+import { rightPrice } from '../programs/right-price.ts'
+import { silentOffice } from '../programs/silent-office.ts'
+import { storedAtClosing } from '../programs/stored-at-closing.ts'
+import { withPatience } from '../programs/with-patience.ts'
+import { wrongPrice } from '../programs/wrong-price.ts'
+
+describe('the example programs print the output that the pages show', () => {
+  test.each([
+    ['silent-office', silentOffice],
+    ['open-office', openOffice],
+    ['refused-too-early', refusedTooEarly],
+    ['in-their-order', inTheirOrder],
+    ['wrong-price', wrongPrice],
+    ['right-price', rightPrice],
+    ['at-any-price', atAnyPrice],
+    ['with-patience', withPatience],
+    ['lost-at-closing', lostAtClosing],
+    ['stored-at-closing', storedAtClosing],
+    ['cancelled-too-late', cancelledTooLate],
+    ['cancelled-in-time', cancelledInTime],
+    ['never-opened', neverOpened],
+    ['lost-connection', lostConnection],
+  ])('%s', async (name, program) => {
+    await expect(await outputOf(program)).toMatchFileSnapshot(`../golden/${name}.txt`)
+  })
+})
