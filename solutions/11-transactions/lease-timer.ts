@@ -4,7 +4,8 @@
  * TTL. That key is the lease's timer.
  */
 import type { CallOptions, Client, SetOptions } from '#production/client/api'
-import { QuorumError } from '#production/client/quorum-error'
+import type { QuorumError } from '#production/client/quorum-error'
+import { hasCode } from '#production/client/translate-error'
 
 /** The requests that a lease needs. */
 export type LeaseClient = Pick<Client, 'get' | 'set' | 'delete'>
@@ -55,7 +56,7 @@ export async function setWithHeadroom(
 
 /** Returns whether a full store has rejected a write. */
 export function isStoreFull(error: unknown): error is QuorumError {
-  return error instanceof QuorumError && error.code === 'QUOTA_EXCEEDED'
+  return hasCode(error, 'QUOTA_EXCEEDED')
 }
 
 /** Returns the shortest valid TTL that covers a duration. */

@@ -1,8 +1,8 @@
 /** One run's access to the log of a saga. Only the run that holds the log's lease calls steps and advances the log. */
-import { type Clock, sleep } from '#message-passing/clock'
+import { sleep } from '#message-passing/clock'
 import { within } from '#networking/deadline'
 import { QuorumError } from '#production/client/quorum-error'
-import { throwIfAborted } from '#production/client/translate-error'
+import { hasCode, throwIfAborted } from '#production/client/translate-error'
 import { isStoreFull } from '#transactions/lease-timer'
 import {
   DEFAULT_LEASE_MS,
@@ -31,6 +31,8 @@ const POLL_MS = 200
 /** What a run needs. */
 export interface RunContext extends SagaContext {
   readonly signal?: AbortSignal | undefined
+  /** Aborted when the client is closed. */
+  readonly closing?: AbortSignal | undefined
   /** Without it, the run neither takes a lease nor waits for one, like the orchestrator of exercise 11.5. */
   readonly leases?: {
     readonly runners: SagaRunners
@@ -38,12 +40,10 @@ export interface RunContext extends SagaContext {
     readonly store: Store
     /** Without them, only a call that waits can time a lease. */
     readonly timers?: SagaTimers
-    /** Schedules the renewals. The default is the run's clock. */
-    readonly clock?: Clock
   }
 }
 
-/** The run renews its lease until `release`, even after an abort, because its step may still be running. */
+/** The run renews its lease until `release`, and those renewals keep the process alive. */
 export class LeasedSagaLog {
   /** The saga's name in messages. */
   readonly name: string
@@ -136,7 +136,11 @@ export class LeasedSagaLog {
     }
     const stopTimers = () =>
       Promise.all([this.#lease?.timer && leases.timers?.stop(this.#lease.timer), this.#stopAddedTimer()])
-    const release = () => this.#enqueue(() => write().finally(stopTimers))
+    const release = (): Promise<void> =>
+      this.#enqueue(() => write().finally(stopTimers)).catch((error: unknown) => {
+        // Other clients would take a lease that is left behind for a crash, and end this client's other leases too.
+        if (hasCode(error, 'UNAVAILABLE') && leases.runners.isBusy) clock.schedule(POLL_MS, release)
+      })
     await within(clock, { timeoutMs: LAST_RELEASE_MS }, release).catch(() => {})
   }
 
@@ -207,12 +211,13 @@ export class LeasedSagaLog {
       while (this.#isOwner && !renewing.signal.aborted) if (await this.#store(this.#record, leases.store, true)) return
       if (!renewing.signal.aborted) this.#stopRenewing()
     }
-    const lease = {
-      leaseMs: DEFAULT_LEASE_MS,
-      sentMs: () => this.#lease?.atMs ?? 0,
-      renew: () => this.#enqueue(write),
-    }
-    void keepRenewing(leases.clock ?? clock, lease, renewing.signal)
+    const renew = () =>
+      this.#enqueue(write).catch((error: unknown) => {
+        if (hasCode(error, 'CLOSED')) this.#stopRenewing() // a wrapper without `keepOpen` reports its close only this way
+        throw error
+      })
+    const sentMs = () => this.#lease?.atMs ?? 0
+    void keepRenewing(clock, { leaseMs: DEFAULT_LEASE_MS, sentMs, renew }, renewing.signal)
   }
 
   #stopRenewing(): void {

@@ -3,8 +3,10 @@
  * why a saga is compensated, lets one run at a time call the steps, and stops if the saga's log is deleted or goes
  * backwards.
  */
+import type { CancelTimer } from '#message-passing/clock'
+import { within } from '#networking/deadline'
 import { QuorumError } from '#production/client/quorum-error'
-import { afterEffects, throwIfAborted } from '#production/client/translate-error'
+import { abortedBy, afterEffects, throwIfAborted } from '#production/client/translate-error'
 import { LeasedSagaLog, type RunContext } from '#transactions/leased-saga-log'
 import { type SagaOutcome, withRetries } from '#transactions/saga'
 import type { SagaRecord } from '#transactions/saga-records'
@@ -22,6 +24,9 @@ export interface StepDefinition {
    */
   compensate?(idempotencyKey: string): Promise<void>
 }
+
+/** How long a run waits for its step, and so keeps its lease, after an abort or a `close`. */
+const ABANDON_AFTER_MS = 30_000
 
 /** The longest reason that a log stores. */
 const REASON_LENGTH_MAX = 1_000
@@ -48,6 +53,7 @@ export class Orchestrator {
   readonly #id: string
   readonly #steps: readonly StepDefinition[]
   readonly #initial: SagaRecord
+  readonly #abandoned = new AbortController()
 
   constructor(context: RunContext, id: string, steps: readonly StepDefinition[]) {
     this.#context = context
@@ -65,6 +71,7 @@ export class Orchestrator {
   async run(): Promise<SagaOutcome> {
     const { pointOfNoReturn } = this.#initial
     const log = new LeasedSagaLog(this.#context, this.#id, this.#initial)
+    const cancelLimit = this.#limitAfterStop()
     try {
       for (;;) {
         const record = await log.acquire()
@@ -77,7 +84,26 @@ export class Orchestrator {
     } catch (error) {
       throw log.hasStarted ? afterEffects(error) : error
     } finally {
+      cancelLimit()
       await log.release()
+    }
+  }
+
+  /** Aborts `#abandoned` some time after an abort or a `close`. Returns a function that cancels that. */
+  #limitAfterStop(): () => void {
+    const { clock, signal, closing } = this.#context
+    let cancelTimer: CancelTimer | undefined
+    const abandon = () => this.#abandoned.abort(signal?.aborted ? abortedBy(signal, true) : closing?.reason)
+    const startTimer = () => {
+      cancelTimer ??= clock.schedule(ABANDON_AFTER_MS, abandon)
+    }
+    for (const stop of [signal, closing]) {
+      if (stop?.aborted) startTimer()
+      stop?.addEventListener('abort', startTimer)
+    }
+    return () => {
+      cancelTimer?.()
+      for (const stop of [signal, closing]) stop?.removeEventListener('abort', startTimer)
     }
   }
 
@@ -118,11 +144,17 @@ export class Orchestrator {
   ): Promise<{ readonly result: unknown } | { readonly error: unknown } | undefined> {
     const { clock, signal } = this.#context
     let holding = Promise.resolve(true)
-    const called = await withRetries(clock, async () => {
+    const abandoned = this.#abandoned.signal
+    const attempt = async () => {
+      if (abandoned.aborted) return undefined
       holding = log.holds(record)
-      const mayCall = (await holding.catch(() => false)) && !signal?.aborted
+      const mayCall = (await holding.catch(() => false)) && !signal?.aborted && !abandoned.aborted
       return mayCall ? { result: await call() } : undefined
-    }).catch((error: unknown) => ({ error }))
+    }
+    const called = await within(clock, { signal: abandoned }, () => withRetries(clock, attempt)).catch(
+      (error: unknown) => ({ error }),
+    )
+    abandoned.throwIfAborted()
     await holding
     if (called === undefined) throwIfAborted(signal)
     return called

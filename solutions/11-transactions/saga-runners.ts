@@ -16,9 +16,6 @@ import type { SagaLease } from '#transactions/saga-records'
 /** The most that the time between two reads counts. A longer gap may have been an outage. */
 const READ_GAP_MS_MAX = 1_000
 
-/** An outage that began after a takeover needs longer than this to make a live runner's lease expire. */
-const TAKEOVER_AGE_MS_MAX = DEFAULT_LEASE_MS / 2
-
 /** A silent client may only have been suspended, so what is known about it expires. */
 const LAPSE_AGE_MS_MAX = 6 * DEFAULT_LEASE_MS
 
@@ -35,8 +32,6 @@ export class SagaRunners {
   readonly #active = new Set<number>()
   /** The last lease that each other client has failed to renew. Oldest first. */
   readonly #lapses = new Map<string, Lapse>()
-  /** When this client last found a runner dead. The store had then been available for a grace period. */
-  #takeoverMs = -Infinity
   #runs = 0
 
   /** `client` must be unique among all clients of the store. */
@@ -54,6 +49,11 @@ export class SagaRunners {
   /** Ends a run. This client can then resume the saga at once, even if the lease could not be released. */
   end(run: number): void {
     this.#active.delete(run)
+  }
+
+  /** Whether any run has yet to end. */
+  get isBusy(): boolean {
+    return this.#active.size > 0
   }
 
   /** Returns a lease that begins now. */
@@ -80,17 +80,14 @@ export class SagaRunners {
       const isGap = gapMs > READ_GAP_MS_MAX
       const isSame = watched?.client === client && watched.run === run && watched.atMs === atMs
       if (isGap || (watched !== undefined && !isSame)) this.#lapses.delete(client)
-      if (isGap) this.#takeoverMs = -Infinity
       watchedMs = isSame ? watchedMs + Math.min(gapMs, READ_GAP_MS_MAX) * (1 - DRIFT_SHARE) : 0
       availableMs = isGap ? 0 : availableMs + gapMs
       hasSeenGap ||= isGap && watched !== undefined
       watched = lease
       readMs += gapMs
-      const wasAvailable =
-        availableMs >= GRACE_PERIOD_MS * (1 - DRIFT_SHARE) || readMs - this.#takeoverMs < TAKEOVER_AGE_MS_MAX
-      if (timer === 'ended' && wasAvailable) this.#takeoverMs = readMs
-      else if (timer === 'ended' && lease.timer?.isGracePeriod && !hasSeenGap) return true
-      else if (watchedMs < DEFAULT_LEASE_MS) return timer !== 'ended' && this.#hasLapsedToo(lease)
+      const hadGrace = availableMs >= GRACE_PERIOD_MS * (1 - DRIFT_SHARE) || (lease.timer?.isGracePeriod && !hasSeenGap)
+      if (watchedMs < DEFAULT_LEASE_MS && !(timer === 'ended' && hadGrace))
+        return timer !== 'ended' && this.#hasLapsedToo(lease)
       // A live runner deletes its timer when its run ends, so a missing timer says nothing about its other leases.
       if (watchedMs < reliableMsOf(DEFAULT_LEASE_MS)) return true
       this.#lapses.delete(client)

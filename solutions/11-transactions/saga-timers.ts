@@ -5,7 +5,7 @@
  * user may have permission only on the prefix of their sagas. Such a user's timers are beside the log, and hold a
  * forgotten log, which later releases skip.
  */
-import { QuorumError } from '#production/client/quorum-error'
+import { hasCode } from '#production/client/translate-error'
 import { type LeaseClient, LeaseTimer } from '#transactions/lease-timer'
 import { encodeSaga, SAGA_PREFIX, type SagaTimer } from '#transactions/saga-records'
 
@@ -13,6 +13,9 @@ const FORGOTTEN_LOG = encodeSaga({ steps: [], state: { phase: 'completed' }, isF
 
 /** A timer's key repeats the saga's ID only up to this length, so that the longest valid ID can have a timer too. */
 const ID_LENGTH_MAX = 1_000
+
+/** The errors after which repeating the request would not help. */
+const REFUSALS = ['PERMISSION_DENIED', 'QUOTA_EXCEEDED', 'INVALID_ARGUMENT'] as const
 
 /** What one client has learned about its user's permissions. */
 export interface TimerAccess {
@@ -39,7 +42,7 @@ export class SagaTimers {
       return timer
     } catch (error) {
       if (this.#noteDenial(timer, error)) return this.start(id, durationMs, useHeadroom)
-      if (isRefusal(error)) return undefined
+      if (hasCode(error, ...REFUSALS)) return undefined
       throw error
     }
   }
@@ -50,7 +53,7 @@ export class SagaTimers {
     try {
       return (await this.#open(timer).isRunning({ signal })) ? 'running' : 'ended'
     } catch (error) {
-      if (this.#noteDenial(timer, error) || isRefusal(error)) return undefined
+      if (this.#noteDenial(timer, error) || hasCode(error, ...REFUSALS)) return undefined
       throw error
     }
   }
@@ -63,7 +66,7 @@ export class SagaTimers {
   }
 
   #noteDenial(timer: SagaTimer, error: unknown): boolean {
-    if (timer.isBesideLog || !(error instanceof QuorumError && error.code === 'PERMISSION_DENIED')) return false
+    if (timer.isBesideLog || !hasCode(error, 'PERMISSION_DENIED')) return false
     this.#access.isConfined = true
     return true
   }
@@ -76,11 +79,4 @@ export class SagaTimers {
       ? new LeaseTimer(this.#client, `${SAGA_PREFIX}${sagaId}\0lease:${id}${tag}`, FORGOTTEN_LOG)
       : new LeaseTimer(this.#client, `saga-lease:${sagaId}:${id}${tag}`)
   }
-}
-
-/** Whether repeating the request would not help. */
-function isRefusal(error: unknown): boolean {
-  return (
-    error instanceof QuorumError && ['PERMISSION_DENIED', 'QUOTA_EXCEEDED', 'INVALID_ARGUMENT'].includes(error.code)
-  )
 }

@@ -8,7 +8,6 @@ import { describeType, invalid, requireFunction, requireString } from '#producti
 import { QuorumError } from '#production/client/quorum-error'
 import { abortedBy, throwIfAborted } from '#production/client/translate-error'
 import { keepConnected, scan, sharedState } from '#production/client/wrapped-client'
-import { BACKGROUND_CLOCK } from '#transactions/background-clock.node'
 import {
   type AbortOptions,
   abortableStore,
@@ -73,11 +72,12 @@ export async function saga(
     runners: new SagaRunners(clock, randomUUID()),
     access: { isConfined: false },
   }))
-  const run = (kept: BasicClient) => {
+  const run = (kept: BasicClient, closing: AbortSignal) => {
     const timers = new SagaTimers(kept, sagaId, access)
-    // A step that will never end must not keep the process alive through its renewals.
-    const leases = { runners, store: logStore(kept, undefined), timers, clock: BACKGROUND_CLOCK }
-    return new Orchestrator({ store: logStore(client, signal), clock, signal, leases }, sagaId, [...steps]).run()
+    const leases = { runners, store: logStore(kept, undefined), timers }
+    return new Orchestrator({ store: logStore(client, signal), clock, signal, closing, leases }, sagaId, [
+      ...steps,
+    ]).run()
   }
   return within(clock, { signal }, () => keepConnected(client, clock, LAST_RELEASE_MS, run)).catch((error: unknown) => {
     throw signal?.aborted ? abortedBy(signal, true) : error

@@ -46,3 +46,8 @@ function codeOf(error: unknown): QuorumErrorCode {
   if (error instanceof QuotaExceeded) return 'QUOTA_EXCEEDED'
   return error instanceof RpcError && error.code === 'FAILED_PRECONDITION' ? error.code : 'UNAVAILABLE'
 }
+
+/** Returns whether the error is a `QuorumError` with one of these codes. */
+export function hasCode(error: unknown, ...codes: readonly QuorumErrorCode[]): error is QuorumError {
+  return error instanceof QuorumError && codes.includes(error.code)
+}

@@ -54,10 +54,10 @@ export function keepConnected<T>(
   client: BasicClient,
   clock: Clock,
   waitMs: number,
-  work: (client: BasicClient) => Promise<T>,
+  work: (client: BasicClient, closing: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const started = keepOpen(client, async (kept, closing) => {
-    const result = work(kept)
+    const result = work(kept, closing)
     kept[LINGER]?.(result)
     let cancelTimer = () => {}
     let startTimer = () => {}

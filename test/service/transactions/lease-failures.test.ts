@@ -143,12 +143,34 @@ test.each([
   expect(await after(101, waiting)).toBe(outcome)
 })
 
-test('neither a hanging step nor an abandoned transaction keeps the process alive', async () => {
+test('a running saga keeps the process alive, and an abandoned transaction does not', async () => {
   const { kv } = setUp()
   const timers = vi.spyOn(globalThis, 'setTimeout')
   await after(0, saga(kv, 'x', [step('seat', () => new Promise(() => {}))]))
   await transactions(kv, { namespace: 'theatre' }).begin()
-  expect(timers.mock.results.map(({ value }) => value.hasRef())).toEqual([false, false])
+  expect(timers.mock.results.map(({ value }) => value.hasRef())).toEqual([true, false])
+})
+
+test.each(['ABORTED', 'CLOSED'])('30 s after a saga is %s, its hung step holds nothing any more', async (code) => {
+  const [{ kv, keys, connection }, controller] = [setUp(), new AbortController()]
+  const run = vi.fn(() => sleep(clock, 32_000).then(() => Promise.reject(new Error('too late'))))
+  const running = outcomeOf(saga(kv, 'x', [step('seat', run)], { signal: controller.signal }))
+  await vi.advanceTimersByTimeAsync(1_000)
+  void (code === 'CLOSED' ? kv.close() : controller.abort())
+  await vi.advanceTimersByTimeAsync(29_999)
+  expect(keys()).toHaveLength(2)
+  expect([await after(1, running), keys()]).toEqual([`${code} true`, ['saga:x']])
+  expect([vi.getTimerCount(), connection.closings]).toEqual([1, Number(code === 'CLOSED')]) // the step's own timer
+  await vi.advanceTimersByTimeAsync(2_000)
+  expect([run.mock.calls.length, (await sagaStatus(kv, 'x'))?.phase]).toEqual([1, 'running'])
+})
+
+test('a hung step does not keep the process alive once a wrapper without keepOpen is closed', async () => {
+  const { kv, rules } = setUp()
+  await after(0, saga(Object({ ...kv, keepOpen: undefined }), 'x', [step('seat', () => new Promise(() => {}))]))
+  rules.refuse = () => 'CLOSED'
+  await vi.advanceTimersByTimeAsync(4_000)
+  expect(vi.getTimerCount()).toBe(0)
 })
 
 test('sagas and transactions work with a mock that has neither scan nor keepOpen', async () => {

@@ -103,8 +103,8 @@ test.each([
 })
 
 test.each([
-  [0, 10],
-  [60_000, 3],
+  [0, 10 + 4 * 13],
+  [60_000, 5 * 13],
 ])('a resume loop that starts %i ms after five clients crashed takes %i s', async (delayMs, seconds) => {
   const { clock, connect, crashIn, finish } = setUp()
   const ids = Array.from({ length: 50 }, (_, index) => `order:${index}`)
@@ -179,7 +179,7 @@ test('a saga that ends between two reads of a waiting call does not cost its run
 test.each([true, false])('an aborted runner keeps its lease until its step ends (same client: %s)', async (isSame) => {
   const { clock, connect, finish, keys } = setUp()
   const leaving = connect()
-  const charge = stepsThat(() => sleep(clock, 45_000))
+  const charge = stepsThat(() => sleep(clock, 30_000))
   void leaving('7', charge, 500)
   await clock.advance(1_000)
   let startMs = 0
@@ -187,8 +187,47 @@ test.each([true, false])('an aborted runner keeps its lease until its step ends 
     startMs = clock.now()
   })
   const left = (isSame ? leaving : connect())('7', repeat).then((outcome) => [outcome, keys()])
-  expect(await finish(left)).toEqual([['completed', ['saga:7']], 44])
-  expect(startMs).toBeGreaterThanOrEqual(45_000)
+  expect(await finish(left)).toEqual([['completed', ['saga:7']], 29])
+  expect(startMs).toBeGreaterThanOrEqual(30_000)
+})
+
+test.each([true, false])('an aborted runner gives up a hung step after 30 s (same client: %s)', async (isSame) => {
+  const { clock, connect, finish, keys } = setUp()
+  const leaving = connect()
+  const aborted = leaving('7', stepsThat(never), 5_000)
+  await clock.advance(5_000)
+  expect(await finish((isSame ? leaving : connect())('7'))).toEqual(['completed', 30])
+  expect([await aborted, keys()]).toEqual(['ABORTED', ['saga:7']])
+})
+
+/** Rejects the requests for one saga from `fromMs` until `untilMs`, like a shard that is down. */
+function shardDown(clock: VirtualClock, id: string, fromMs: number, untilMs: number): Gate {
+  const isDown = (key: string) => key.split(':')[1] === id && clock.now() >= fromMs && clock.now() < untilMs
+  return (key) => isDown(key) && Promise.reject(new QuorumError('UNAVAILABLE', 'no majority'))
+}
+
+test('a takeover in one shard does not cost a live runner its grace period in another', async () => {
+  const { clock, connect, crashIn, finish } = setUp()
+  await crashIn(['dead'])
+  const slow = vi.fn(() => sleep(clock, 40_000))
+  const running = connect(shardDown(clock, 'live', 1_000, 21_000))('live', stepsThat(slow))
+  await clock.advance(17_000)
+  const resumer = connect()
+  await finish(Promise.all([running, resumer('dead').then(() => resumer('live', stepsThat(slow)))]))
+  expect(slow).toHaveBeenCalledTimes(1)
+})
+
+test('a release that an outage prevented is repeated, so that the runner is not taken for dead', async () => {
+  const { clock, connect, finish } = setUp()
+  const [short, long] = [shardDown(clock, 'a', 1_000, 15_000), shardDown(clock, 'b', 1_000, 40_000)]
+  const runner = connect((key) => short(key) || long(key))
+  const [brief, slow] = [stepsThat(() => sleep(clock, 2_000)), vi.fn(() => sleep(clock, 60_000))]
+  const running = Promise.all([runner('a', brief), runner('b', stepsThat(slow))])
+  const resumer = connect()
+  clock.schedule(15_000, () => resumer('a'))
+  clock.schedule(39_500, () => resumer('b', stepsThat(slow)))
+  expect((await finish(running))[0]).toEqual(['UNAVAILABLE', 'completed'])
+  expect(slow).toHaveBeenCalledTimes(1)
 })
 
 test('a live runner keeps its saga through an outage of any length, whenever other calls arrive', async () => {
