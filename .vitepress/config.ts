@@ -23,6 +23,7 @@ import { quizContainer } from './markdown/quiz.ts'
 import { runItNotes } from './markdown/run-it.ts'
 import { syntaxTheme } from './markdown/syntax-theme.ts'
 import { emptyCorners, unbrokenEquations } from './markdown/tables.ts'
+import { minikvFiles } from './minikv-files.ts'
 import { mutantsPlugin } from './mutant-workers.ts'
 import { type BookTheme, readChapters, readOthers } from './navigation.ts'
 import { readableWithoutScripts } from './not-found.ts'
@@ -101,6 +102,7 @@ export default defineConfigWithTheme<BookTheme>({
       liveChecks(root),
       challengeProgress(root),
       minikvChecks(root),
+      minikvFiles(root),
       readerFiles(root),
       replayFiles(root),
       stubFiles(root),

@@ -1,11 +1,13 @@
 /** Estimates the time that pages, chapters and routes take, from their words, their figures and the lines to write. */
 import { join } from 'node:path'
 import { readBook } from '../chapters/commands/exercises.ts'
+import { readSource } from '../chapters/commands/minikv/source.ts'
+import { CHECKPOINTS } from '../chapters/commands/minikv/steps.ts'
 import { readText } from '../chapters/commands/text-file.ts'
 import { readDesigns } from './challenges.ts'
 import { linesOfCode, linesToWrite } from './line-counts.ts'
 import { type PageEntry, readChapters, readOthers } from './navigation.ts'
-import { isStage, ROUTE, SHORT_PATH, SHORT_PATH_EXERCISES, stepsOn } from './theme/page-links.ts'
+import { isStage, ROUTE, SHORT_PATH, SHORT_PATH_EXERCISES } from './theme/page-links.ts'
 import { plural } from './theme/plural.ts'
 
 /**
@@ -52,7 +54,13 @@ export function readingMinutesOf(markdown: string): number {
 /** Returns the cost of every page in the navigation. */
 export function readCosts(root: string): readonly PageCost[] {
   const exercises = readBook(root).flatMap((chapter) => chapter.exercises)
-  const linesOf = ({ link, exercise, challenge }: PageEntry): number => {
+  const minikv = [...readSource(root).values()].flat()
+  const linesOf = (page: PageEntry): number => {
+    const { link, exercise, challenge } = page
+    if (isStage(page)) {
+      const added = minikv.filter(({ addedBy }) => `/${CHECKPOINTS[addedBy.position]?.page}` === link)
+      return linesOfCode(added.map(({ text }) => text).join('\n'))
+    }
     if (link === '/start') return linesOfCode(FIRST_SOLUTION.exec(readText(join(root, 'docs/start.md')))?.[1] ?? '')
     const found = exercises.find(({ number }) => number === exercise)
     if (found !== undefined) return linesToWrite(root, found)
@@ -65,10 +73,7 @@ export function readCosts(root: string): readonly PageCost[] {
       ...page,
       part,
       readingMinutes: readingMinutesOf(readText(join(root, 'docs', fileOf(page)))),
-      writingMinutes: stepsOn(page).reduce(
-        (total, { minutes }) => total + minutes,
-        linesOf(page) * RATES.minutesPerLine,
-      ),
+      writingMinutes: linesOf(page) * RATES.minutesPerLine,
     }))
   const others = readOthers(root)
   return [

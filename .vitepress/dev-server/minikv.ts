@@ -8,10 +8,11 @@ import { join } from 'node:path'
 import type { Plugin } from 'vite'
 import { fingerprintOfFiles, MINE, readSources } from '../../chapters/commands/minikv/folder.ts'
 import { readResult } from '../../chapters/commands/minikv/results.ts'
-import { STEPS } from '../../chapters/commands/minikv/steps.ts'
+import { CHECKPOINTS, STEPS } from '../../chapters/commands/minikv/steps.ts'
 import { isSameOrigin, privateHeaders } from './loopback.ts'
 import { type MinikvState, minikvAddress, minikvEvents } from './minikv-state.ts'
 
+const IDS = [...new Set([...STEPS, ...CHECKPOINTS].map(({ id }) => id))]
 const POLL_MS = 500
 const STDERR_LENGTH_MAX = 2_000
 
@@ -58,7 +59,7 @@ export class MinikvRuns {
   async handle(request: IncomingMessage): Promise<readonly [status: number, text: string]> {
     if (!isSameOrigin(request)) return [403, 'only the book’s own pages may run the checks']
     if (request.method !== 'POST') return [405, 'the method must be POST']
-    const step = STEPS.find(({ id }) => request.url === minikvAddress + id)?.id
+    const step = IDS.find((id) => request.url === minikvAddress + id)
     if (step === undefined) return [404, 'there is no such step']
     this.#run?.child.kill()
     const args = [join(this.#root, 'chapters/commands/launch.mjs'), 'chapters/commands/minikv.ts', 'check', step]
@@ -82,7 +83,7 @@ export class MinikvRuns {
 
   #refresh(): MinikvState {
     const files = fingerprintOfFiles(readSources(join(this.#root, MINE)))
-    const results = STEPS.flatMap(({ id }) => {
+    const results = IDS.flatMap((id) => {
       const result = readResult(this.#root, id)
       return result === undefined ? [] : [[id, { checks: result.checks, isCurrent: result.files === files }] as const]
     })

@@ -21,27 +21,6 @@ export function quoteDeclarations(text: string, names: readonly string[], style:
   return exported.map((statement) => render(statement, file, style)).join('\n\n')
 }
 
-/**
- * Returns the index of the line on which a declaration or a class member starts, including the comments above it. A
- * member may be named without its class, unless another declaration has the same name.
- */
-export function firstLineOf(text: string, name: string): number {
-  const file = ts.createSourceFile('quoted.ts', text, ts.ScriptTarget.Latest, true)
-  const members = file.statements
-    .filter(ts.isClassDeclaration)
-    .flatMap((owner) => owner.members.map((node) => ({ node, name: `${owner.name?.text}.${memberName(node)}` })))
-  const all = [...file.statements.flatMap((node) => namesOf(node).map((name) => ({ node, name }))), ...members]
-  const exact = all.filter((each) => each.name === name)
-  const [found, ...others] = exact.length > 0 ? exact : all.filter((each) => each.name.endsWith(`.${name}`))
-  if (found === undefined) throw missing(name, [...new Set(all.map((each) => each.name))])
-  const other = others.find((each) => each.name !== found.name)
-  if (other !== undefined) throw new Error(`${name} is ambiguous; write ${found.name} or ${other.name}`)
-  const lines = text.split('\n')
-  let { line } = file.getLineAndCharacterOfPosition(found.node.getStart(file))
-  while (/^\s*(?:\/\/|\/?\*)/.test(lines[line - 1] ?? '')) line--
-  return line
-}
-
 function quoteOne(file: ts.SourceFile, name: string, style: QuoteStyle): string {
   const [outer = '', member] = name.split('.')
   const statements = file.statements.filter((statement) => namesOf(statement).includes(outer))

@@ -1,67 +1,84 @@
 /**
- * The fence ` ```ts minikv 5b raft.ts ` shows what a step changes in a file of minikv: a new file whole, and otherwise
- * the changed lines with some context. A last word `FROM..TO` limits it to the part from the declaration or class member
- * FROM up to, and not including, TO. Either name may be empty, and a member may be written as `Class.member`.
+ * The fence ` ```ts minikv 5b.2 raft.ts commit ` shows one listing of our minikv: the lines that the marked source gives
+ * this checkpoint and name, among those that the reader has typed in from the listings before it.
  */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import type { MarkdownOptions } from 'vitepress'
-import { type DiffLine, diffLines, hunksOf } from '../../chapters/commands/minikv/diff.ts'
+import { type DiffLine, hunksOf } from '../../chapters/commands/minikv/diff.ts'
 import { findStep } from '../../chapters/commands/minikv/find-step.ts'
-import { OURS } from '../../chapters/commands/minikv/folder.ts'
-import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
-import { STEPS } from '../../chapters/commands/minikv/steps.ts'
-import { firstLineOf } from './declarations.ts'
+import { isPresent, type Listing, readSource, SOURCE } from '../../chapters/commands/minikv/source.ts'
+import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
+import { readText } from '../../chapters/commands/text-file.ts'
 import type { Quoted } from './fences.ts'
 
 type CodeTransformer = NonNullable<MarkdownOptions['codeTransformers']>[number]
 
-/** What a step changes in a file. */
-export interface StepChange {
-  /** The file before the step. Empty if the step creates it, or replaces the starter. */
-  readonly before: string
-  readonly after: string
-  /** The runs of adjacent lines to show. */
-  readonly hunks: readonly (readonly DiffLine[])[]
+/** Returns the listings of a checkpoint in the order of its page, each as the words after the checkpoint's ID. */
+export function walkOf(root: string, { id, page }: Step): readonly (readonly [file: string, name: string])[] {
+  const path = join(root, `docs/${page}.md`)
+  const fences = (existsSync(path) ? readText(path) : '').matchAll(/^`{3,}ts minikv (\S+) (\S+) *(\S*)/gm)
+  return [...fences].flatMap(([, each, file = '', name = '']) => (each === id ? [[file, name] as const] : []))
 }
 
-/** Returns the change that a fence's words name. Throws if there is no such step, file, declaration or change. */
-export function readStepChange(root: string, [id = '', file = '', range, surplus]: readonly string[]): StepChange {
-  const step = findStep(id)
-  const files = programAfter(root, step.id)
-  const after = files.get(file)
-  if (after === undefined) throw new Error(`step ${id} has no file "${file}"; it has ${[...files.keys()].join(', ')}`)
-  const [from = '', to, more] = (range ?? '..').split('..')
-  if (to === undefined || (more ?? surplus) !== undefined) throw new Error('only FROM..TO may follow the file’s name')
-  const start = from === '' ? 0 : firstLineOf(after, from)
-  const end = to === '' ? Number.POSITIVE_INFINITY : firstLineOf(after, to)
-  const before = step === STEPS[0] ? '' : (programBefore(root, step.id).get(file) ?? '')
-  const hunks = hunksOf(diffLines(before, after), (line) => line.new >= start && line.new < end)
-  if (hunks.length === 0) throw new Error(`step ${id} changes nothing in ${range ? `${range} of ` : ''}${file}`)
-  return { before, after, hunks }
+/** Returns the whole file, with the lines that a fence's listing adds and removes. Throws if there is no such listing. */
+export function readListing(
+  root: string,
+  [id = '', file = '', name = '', surplus]: readonly string[],
+): readonly DiffLine[] {
+  const checkpoint = findStep(id)
+  const position = CHECKPOINTS.indexOf(checkpoint)
+  if (position < 0) throw new Error(`step ${id} is divided; name one of its checkpoints, such as ${id}.1`)
+  if (surplus !== undefined) throw new Error('only the name of a listing may follow the file’s name')
+  const source = readSource(root).get(file)
+  if (source === undefined) throw new Error(`${SOURCE}/ has no file "${file}.txt"`)
+  const names = walkOf(root, checkpoint).flatMap((listing) => (listing[0] === file ? [listing[1]] : []))
+  const earlier = names.slice(0, Math.max(0, names.indexOf(name)))
+  const isEarlier = (each: Listing) =>
+    each.position < position || (each.position === position && earlier.includes(each.name))
+  const isThis = (each: Listing | undefined) => each?.position === position && each.name === name
+  const lines: DiffLine[] = []
+  const counts = { old: 0, new: 0 }
+  for (const line of source) {
+    if (!isThis(line.addedBy) && !isPresent(line, isEarlier)) continue
+    const kind = isThis(line.addedBy) ? 'added' : isThis(line.removedBy) ? 'removed' : 'same'
+    lines.push({ kind, text: line.text, ...counts })
+    if (kind !== 'added') counts.old++
+    if (kind !== 'removed') counts.new++
+  }
+  if (lines.some(({ kind }) => kind !== 'same')) return lines
+  throw new Error(`${SOURCE}/${file}.txt has no marker for ${`${id} ${name}`.trim()}`)
 }
 
 /**
  * Returns the content of the fence. A hunk alone may start inside a comment or a class, and would get the wrong colours.
- * So the highlighter receives both versions whole, and `selectedRows` then keeps the rows that `info` lists.
+ * So the highlighter receives the file from its start, and `selectedRows` then keeps the rows that `info` lists.
  */
 export function quoteStep(root: string, words: readonly string[]): Quoted {
-  const [id, file, range] = words
-  const { before, after, hunks } = readStepChange(root, words)
-  const oldStart = after.split('\n').length
-  const rowOf = (line: DiffLine) => {
-    if (line.kind === 'removed') return `r${oldStart + line.old}`
-    return `${line.kind === 'added' && before !== '' ? 'a' : 's'}${line.new}`
-  }
-  const rows = hunks.map((hunk) => hunk.map(rowOf).join('_')).join('_g_')
-  const hasRemovals = hunks.flat().some(({ kind }) => kind === 'removed')
-  const isContinued = range !== undefined && !range.startsWith('..')
-  const what = before !== '' ? `changes in step ${id}` : isContinued ? 'continued' : 'a new file'
+  const [id, file] = words
+  const lines = readListing(root, words)
+  const hunks = hunksOf(lines)
+  const isNew = lines.every(({ kind }) => kind === 'added')
+  const letters = { same: 's', added: isNew ? 's' : 'a', removed: 'r' }
+  const rows = hunks.map((hunk) => hunk.map((line) => letters[line.kind] + lines.indexOf(line)).join('_')).join('_g_')
+  const shown = new Set(hunks.flat())
   return {
-    file: `${OURS}/${file}`,
-    text: hasRemovals ? `${after}\n${before}` : after,
+    file: `${SOURCE}/${file}.txt`,
+    text: lines
+      .slice(0, lines.findLastIndex((line) => shown.has(line)) + 1)
+      .map(({ text }) => text)
+      .join('\n'),
     kind: 'step',
-    caption: `<code>${file}</code>, ${what}`,
+    caption: `<code>${file}</code>, ${placeOf(lines)} <MinikvFile step="${id}" file="${file}" />`,
     info: `ts rows=${rows}`,
   }
+}
+
+function placeOf(lines: readonly DiffLine[]): string {
+  const first = lines.findIndex(({ kind }) => kind !== 'same')
+  if (lines.every(({ kind }) => kind === 'added')) return 'a new file'
+  if (lines.slice(first).every(({ kind }) => kind === 'added')) return 'at the end'
+  return first === 0 ? 'from the top' : `from line ${first + 1}`
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Finds how far a returning reader is, and where they continue. */
-import { pageOf, progressKeyOf, unfinishedStep } from '../../chapters/commands/minikv/find-step.ts'
-import { STEPS } from '../../chapters/commands/minikv/steps.ts'
+import { anchorOf, PROGRESS_KEYS, pageOf, recordOf, unfinishedStep } from '../../chapters/commands/minikv/find-step.ts'
+import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import type { Progress } from '../../chapters/commands/progress.ts'
 import type { PageEntry } from '../navigation.ts'
 import { ROUTE_END } from './page-links.ts'
@@ -23,8 +23,6 @@ export interface Tally {
   readonly unit: string
 }
 
-const STEP_KEYS = STEPS.map(progressKeyOf)
-
 /**
  * Stays with what was checked last. After a step of minikv, returns the unfinished step, or the end of the route. After
  * an exercise or a challenge, returns the same one unless it has passed, and otherwise the next unfinished challenge, or
@@ -33,7 +31,7 @@ const STEP_KEYS = STEPS.map(progressKeyOf)
 export function continuationOf(order: readonly PageEntry[], progress: Progress): Continuation | undefined {
   const latestKey = Object.keys(progress).at(-1)
   if (latestKey === undefined) return undefined
-  if (STEP_KEYS.includes(latestKey)) return continuationOfRoute(order, progress)
+  if (PROGRESS_KEYS.includes(latestKey)) return continuationOfRoute(order, progress)
   const latest = order.find((page) => keyOf(page) === latestKey)
   const isCandidate = (page: PageEntry): boolean =>
     latest?.challenge === undefined ? page.way === 'do' : page.challenge !== undefined
@@ -43,18 +41,21 @@ export function continuationOf(order: readonly PageEntry[], progress: Progress):
   return page && { page, hash: '', name: keyOf(page), title: page.title }
 }
 
-/** Counts what was checked last with its own kind: minikv's steps, the exercises of one chapter, or the challenges. */
+/** Counts what was checked last with its own kind: minikv's checkpoints, the exercises of one chapter, or the challenges. */
 export function tallyOf(order: readonly PageEntry[], progress: Progress): Tally | undefined {
   const exercises = order.flatMap(({ exercise }) => exercise ?? [])
   const challenges = order.flatMap(({ challenge }) => challenge ?? [])
-  const latest = Object.keys(progress).findLast((key) => [...STEP_KEYS, ...exercises, ...challenges].includes(key))
+  const latest = Object.keys(progress).findLast((key) => [...PROGRESS_KEYS, ...exercises, ...challenges].includes(key))
   if (latest === undefined) return undefined
   const count = (keys: readonly string[], unit: string): Tally => ({
     done: keys.filter((key) => progress[key]?.state === 'passed').length,
     total: keys.length,
     unit,
   })
-  if (STEP_KEYS.includes(latest)) return count(STEP_KEYS, 'steps')
+  if (PROGRESS_KEYS.includes(latest)) {
+    const done = CHECKPOINTS.filter((checkpoint) => recordOf(progress, checkpoint)?.state === 'passed').length
+    return { done, total: CHECKPOINTS.length, unit: 'checkpoints' }
+  }
   if (challenges.includes(latest)) return count(challenges, 'challenges')
   const [chapter] = latest.split('.')
   const inChapter = exercises.filter((number) => number.startsWith(`${chapter}.`))
@@ -65,7 +66,7 @@ function continuationOfRoute(order: readonly PageEntry[], progress: Progress): C
   const step = unfinishedStep(progress)
   const page = order.find(({ link }) => link === (step === undefined ? ROUTE_END : `/${pageOf(step)}`))
   if (step === undefined) return page && { page, hash: '', name: 'chapter 7', title: 'The full service' }
-  return page && { page, hash: `#step-${step.id}`, name: `step ${step.id}`, title: step.title }
+  return page && { page, hash: `#${anchorOf(step)}`, name: `step ${step.id}`, title: step.title }
 }
 
 function keyOf(page: PageEntry): string {

@@ -16,6 +16,7 @@ const Challenge = defineAsyncComponent(() => import('./challenges/Challenge.vue'
 const ChallengeLevels = defineAsyncComponent(() => import('./challenges/ChallengeLevels.vue'))
 const ChallengeList = defineAsyncComponent(() => import('./challenges/ChallengeList.vue'))
 const Layers = defineAsyncComponent(() => import('./components/Layers.vue'))
+const MinikvFile = defineAsyncComponent(() => import('./components/MinikvFile.vue'))
 const MinikvChecks = defineAsyncComponent(() => import('./components/MinikvChecks.vue'))
 const Mistakes = defineAsyncComponent(() => import('./components/Mistakes.vue'))
 const RequestPath = defineAsyncComponent(() => import('./components/RequestPath.vue'))
@@ -36,6 +37,7 @@ const theme: Theme = {
       RunItNote,
       Layers,
       MinikvChecks,
+      MinikvFile,
       Mistakes,
       RequestPath,
       WrittenModules,

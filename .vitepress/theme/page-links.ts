@@ -1,6 +1,6 @@
 /** The recommended route and the short path, and the links that lead from a page to the previous and the next one. */
 import { pageOf } from '../../chapters/commands/minikv/find-step.ts'
-import { STEPS, type Step } from '../../chapters/commands/minikv/steps.ts'
+import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
 import type { PageEntry } from '../navigation.ts'
 
 /** The links in a page's footer. */
@@ -16,11 +16,11 @@ export interface PageLinks {
 export const ROUTE_END = '/07-key-value-service/'
 
 /** The pages of the recommended route, in order. A stage explains all that it needs, so no chapter's opening precedes it. */
-export const ROUTE: readonly string[] = ['/start', ...new Set(STEPS.map((step) => `/${pageOf(step)}`)), ROUTE_END]
+export const ROUTE: readonly string[] = ['/start', ...new Set(CHECKPOINTS.map((step) => `/${pageOf(step)}`)), ROUTE_END]
 
-/** Returns the steps of minikv that a page describes. Only a stage has any. */
+/** Returns the checkpoints of minikv that a page describes. Only a stage has any. */
 export function stepsOn(page: PageEntry | undefined): readonly Step[] {
-  return STEPS.filter((step) => `/${pageOf(step)}` === page?.link)
+  return CHECKPOINTS.filter((step) => `/${pageOf(step)}` === page?.link)
 }
 
 /** Whether the page is a stage of minikv. */

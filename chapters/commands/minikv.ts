@@ -23,6 +23,7 @@ npm run minikv compare [STEP]  compares your code with ours after that step
 npm run minikv export FOLDER   writes your service as a project of its own
 
 Add the word ours to check, run or cluster to use our finished program.
+A STEP is a step such as 5b, or one of its checkpoints, such as 5b.2.
 Your program is in ${MINE}/. Its steps are:
 ${STEPS.map(({ id, title }) => `  ${id}  ${title}`).join('\n')}`
 
@@ -67,7 +68,7 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
       return 0
     }
     default: {
-      const meant = /^\d[a-z]$|^ours$|^--seed/.test(command) ? `; try npm run minikv check ${command}` : ''
+      const meant = /^\d[a-z](?:\.\d)?$|^ours$|^--seed/.test(command) ? `; try npm run minikv check ${command}` : ''
       throw new CommandLineError(`npm run minikv has no command "${command}"${meant}\n\n${USAGE.split('\n\n')[0]}`)
     }
   }

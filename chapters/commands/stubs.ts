@@ -8,8 +8,9 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readCommand, runMain } from './command-line.ts'
 import { type Chapter, readBook } from './exercises.ts'
-import { MINE, OURS } from './minikv/folder.ts'
+import { MINE } from './minikv/folder.ts'
 import { programBefore } from './minikv/program.ts'
+import { SOURCE } from './minikv/source.ts'
 import { readStarters } from './starters.ts'
 import { isPristine, makeStub } from './stub.ts'
 
@@ -32,7 +33,7 @@ export function compareStubs(root: string, book: readonly Chapter[] = readBook(r
         text: makeStub(exercise, module, readFileSync(join(root, module.reference), 'utf8')),
       })),
     )
-  const minikv = existsSync(join(root, OURS)) ? [...programBefore(root, '1a')] : []
+  const minikv = existsSync(join(root, SOURCE)) ? [...programBefore(root, '1a')] : []
   const starters = [...readStarters(root), ...minikv.map(([name, text]) => ({ mine: `${MINE}/${name}`, text }))]
   return [...stubs, ...starters].map(({ mine, text }) => ({
     file: mine,

@@ -6,7 +6,14 @@ import { fileURLToPath } from 'node:url'
 import { type Compiled, compileProgram, WORKER_FILE, writeWorkers } from '#minikv-checks/harness/compile.node'
 import { type Entry, type Listed, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
 import { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
-import { type CheckOptions, type CheckReport, type Failure, STEP_IDS, type StepReport } from '#minikv-checks/report'
+import {
+  type CheckOptions,
+  type CheckReport,
+  type Failure,
+  isCheckOf,
+  STEP_IDS,
+  type StepReport,
+} from '#minikv-checks/report'
 
 export type { CheckOptions, CheckReport, Failure, Place, StepReport } from '#minikv-checks/report'
 export { writeWorkers }
@@ -62,7 +69,7 @@ export async function checkStep(options: CheckOptions): Promise<StepReport> {
 }
 
 function validate({ step, seed, seeds }: CheckOptions): void {
-  if (!STEP_IDS.some((id) => id === step))
+  if (!STEP_IDS.some((id) => id === step.replace(/\.\d$/, '')))
     throw new RangeError(`minikv has no step "${step}"; its steps are ${STEP_IDS.join(', ')}`)
   for (const [name, value, most] of [
     ['seed', seed, SEED_MAX],
@@ -82,10 +89,14 @@ async function findWorkerFile(scratch: string): Promise<string> {
 }
 
 function tasksOf(listed: readonly Listed[], { step, only, names, seed, seeds = 0 }: CheckOptions): readonly Task[] {
-  const earlier = only ? [] : STEP_IDS.filter((id) => id < step)
-  return [step, ...earlier].flatMap((id) =>
+  const idOf = (check: Listed) => check.checkpoint ?? check.step
+  const idsOf = (checks: readonly Listed[]) => [...new Set(checks.map(idOf))].sort()
+  const own = idsOf(listed.filter((check) => isCheckOf(check, step)))
+  if (own.length === 0) throw new RangeError(`minikv has no checkpoint "${step}"`)
+  const earlier = only ? [] : idsOf(listed).filter((id) => id < step)
+  return [...own, ...earlier].flatMap((id) =>
     listed.flatMap((check, index) => {
-      if (check.step !== id || (names !== undefined && check.name.search(names) < 0)) return []
+      if (idOf(check) !== id || (names !== undefined && check.name.search(names) < 0)) return []
       if (seed !== undefined) return [{ check, index, seeds: [seed] }]
       const count = check.isExhaustive ? check.seeds : Math.max(check.seeds, seeds)
       return Array.from({ length: Math.ceil(count / SEEDS_PER_JOB) }, (_, job) => {
@@ -108,9 +119,10 @@ async function runTasks(
   { folder, replayFolder, signal, onResult }: CheckOptions,
 ): Promise<readonly CheckReport[]> {
   const reports: CheckReport[] = []
-  const report = ({ step, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>) => {
-    reports.push({ step, name, ...rest })
-    onResult?.({ step, name, ...rest })
+  const report = ({ step, checkpoint, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>) => {
+    const result = { step, ...(checkpoint && { checkpoint }), name, ...rest }
+    reports.push(result)
+    onResult?.(result)
   }
   const waiting = tasks.values()
   let [reported, hasFailed] = [0, false]

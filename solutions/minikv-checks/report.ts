@@ -42,6 +42,8 @@ export interface Failure {
 /** The result of one check. The checks after the first failure are skipped. */
 export interface CheckReport {
   readonly step: string
+  /** Such as `5b.2`. A step that is not divided has none. */
+  readonly checkpoint?: string
   readonly name: string
   readonly state: 'passed' | 'failed' | 'skipped'
   readonly failure?: Failure
@@ -49,8 +51,14 @@ export interface CheckReport {
   readonly warning?: string
 }
 
+/** Whether a check is one of a step's or a checkpoint's own. */
+export function isCheckOf(check: Pick<CheckReport, 'step' | 'checkpoint'>, id: string): boolean {
+  return check.step === id || check.checkpoint === id
+}
+
 /** The results of the step's own checks, and then those of the earlier steps, from the first step on. */
 export interface StepReport {
+  /** The step or checkpoint that was checked. */
   readonly step: string
   readonly passed: boolean
   readonly checks: readonly CheckReport[]
@@ -60,12 +68,13 @@ export interface StepReport {
 export interface CheckOptions {
   /** The folder that contains `main.ts`. */
   readonly folder: string
+  /** A step such as `5b`, or a checkpoint such as `5b.2`. */
   readonly step: string
   /** Runs each check with only this seed. */
   readonly seed?: number | undefined
   /** Runs each random check with at least this many seeds. */
   readonly seeds?: number | undefined
-  /** Skips the earlier steps' checks. */
+  /** Skips the checks of earlier steps and checkpoints. */
   readonly only?: boolean | undefined
   /** Runs only the checks whose name matches. */
   readonly names?: RegExp | undefined

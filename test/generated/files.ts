@@ -8,6 +8,7 @@ import { root } from '../../chapters/commands/root.ts'
 import { asModule, writtenModules } from './exercise-modules.ts'
 import { FIGURE_EVENTS } from './figure-events.ts'
 import { FIGURE_STATES } from './figure-states.ts'
+import { MINIKV_FILES } from './minikv.ts'
 import { exampleRun } from './replay-example.ts'
 
 const figures = Object.entries({ ...FIGURE_STATES, ...FIGURE_EVENTS })
@@ -16,6 +17,7 @@ const figures = Object.entries({ ...FIGURE_STATES, ...FIGURE_EVENTS })
 export const GENERATED_FILES: ReadonlyMap<string, () => Promise<string>> = new Map([
   ['solutions/operations/dashboard/exercise-modules.ts', async () => asModule(writtenModules(root))],
   ['.vitepress/theme/replay/golden/example.jsonl', exampleRun],
+  ...MINIKV_FILES.map(([file, text]) => [file, async () => text] as const),
   ...figures.map(([file, generate]) => [`.vitepress/theme/figures/${file}`, generate] as const),
 ])
 

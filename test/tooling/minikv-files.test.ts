@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import type { StepReport } from '#minikv-checks/report'
 import { compareWithOurs } from '../../chapters/commands/minikv/compare.ts'
 import { findStep } from '../../chapters/commands/minikv/find-step.ts'
-import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
+import { MINE, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import {
   currentStep,
   fingerprintOfMine,
@@ -16,6 +16,7 @@ import {
 } from '../../chapters/commands/minikv/passes.ts'
 import { formatEnding } from '../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
+import { SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { startAt } from '../../chapters/commands/minikv/start.ts'
 import { importFromFolder } from '../../chapters/update/from-folder.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
@@ -27,7 +28,7 @@ const WORK = { 'main.ts': '// mine\r\n', 'raft/log.ts': 'export {}\n', 'notes.tx
 function copyWith(files: Record<string, string | Buffer> = {}): string {
   const root = temporaryFolder('minikv')
   onTestFinished(() => rmSync(root, { recursive: true }))
-  for (const folder of [OURS, 'chapters/commands/minikv'])
+  for (const folder of [SOURCE, 'chapters/commands/minikv'])
     cpSync(join(book, folder), join(root, folder), { recursive: true })
   writeFiles(root, new Map(Object.entries({ 'package.json': '{ "imports": {} }', 'chapters/tsconfig.json': '' })))
   writeFiles(join(root, MINE), new Map([...programBefore(book, '1a'), ...Object.entries(files)]))

@@ -2,11 +2,10 @@
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { firstLineOf } from '../../.vitepress/markdown/declarations.ts'
 import { readFence } from '../../.vitepress/markdown/fences.ts'
-import { readStepChange } from '../../.vitepress/markdown/minikv.ts'
 import { diffLines, hunksOf } from '../../chapters/commands/minikv/diff.ts'
-import { programAfter } from '../../chapters/commands/minikv/program.ts'
+import { isPresent, parseSource } from '../../chapters/commands/minikv/source.ts'
+import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 
 const root = join(import.meta.dirname, '../..')
 const MARKS = { same: ' ', added: '+', removed: '-' }
@@ -52,35 +51,49 @@ describe('a difference', () => {
   })
 })
 
-describe('a part of a file', () => {
-  const text = `${classOf(method('a'), method('#b'))}\n/** A queue. */\nclass Queue {\n${method('a')}}\n`
+describe('the marked source', () => {
+  const position = CHECKPOINTS.findIndex(({ id }) => id === '2b')
+
+  test('has a line from the listing that adds it, until the one that removes it', () => {
+    const lines = parseSource('//> starter until 2b sync\nold\n  //> 2b sync\nnew\n//> starter\nboth\n', 'a.txt')
+    const at = (last: number) => lines.filter((line) => isPresent(line, (each) => each.position <= last))
+    expect(at(position - 1).map(({ text }) => text)).toEqual(['old', 'both'])
+    expect(at(position).map(({ text }) => text)).toEqual(['new', 'both'])
+    expect(lines[0]?.removedBy).toEqual({ position, name: 'sync' })
+  })
 
   test.each([
-    ['Node', 0],
-    ['#b', 8],
-    ['Node.a', 1],
-    ['Queue', 16],
-  ])('that is named %s starts at its comment, on line %i', (name, line) => {
-    expect(firstLineOf(text, name)).toBe(line)
+    ['code', 'a.txt:1: the file must begin with a marker'],
+    ['//> 2b\n//> 9z', 'a.txt:2: chapters/commands/minikv/steps.ts has no checkpoint "9z"'],
+    ['//> 2b until', 'a.txt:1: "//> 2b until" is not of the form'],
+    ['//> 2b one until 2b two', 'can only be removed by a later checkpoint, not by 2b'],
+  ])('rejects %j', (source, message) => {
+    expect(() => parseSource(source, 'a.txt')).toThrow(message)
   })
 
-  test('needs its class if two have such a member', () => {
-    expect(() => firstLineOf(text, 'a')).toThrow('a is ambiguous; write Node.a or Queue.a')
-  })
-
-  test('ends where the next part starts', () => {
-    const linesOf = (range: string) => readStepChange(root, ['1b', 'channel.ts', range]).hunks.flat()
-    const texts = [...linesOf('..trySend'), ...linesOf('trySend..')].map((line) => line.text)
-    expect(texts.filter(Boolean)).toEqual(programAfter(root, '1b').get('channel.ts')?.split('\n').filter(Boolean))
+  test('keeps every line that is not a marker, or names the line that it rejects', () => {
+    const word = fc.constantFrom('//>', '2b', '4b', 'starter', 'until', 'name', '', '\n', '\n//> 2b\n', '\u0000')
+    fc.assert(
+      fc.property(fc.array(word, { maxLength: 12 }), (words) => {
+        const all = `//> 2b\n${words.join(' ')}`.split('\n')
+        let texts: readonly string[]
+        try {
+          texts = parseSource(`${all.join('\n')}\n`, 'a.txt').map(({ text }) => text)
+        } catch (error) {
+          return void expect(String(error)).toMatch(/^Error: a\.txt:\d+: /)
+        }
+        expect(texts).toEqual(all.filter((line) => !line.trimStart().startsWith('//>')))
+      }),
+      { seed: 1, numRuns: 500 },
+    )
   })
 })
 
 test.each([
   ['9z main.ts', 'minikv has no step "9z"'],
-  ['1a raft.ts', 'step 1a has no file "raft.ts"'],
-  ['1b channel.ts trySing..', 'nothing is named trySing'],
-  ['1b channel.ts trySend', 'only FROM..TO may follow'],
-  ['1b channel.ts receive..Channel', 'step 1b changes nothing in receive..Channel of channel.ts'],
+  ['2b rat.ts', 'has no file "rat.ts.txt"'],
+  ['2b raft.ts', 'raft.ts.txt has no marker for 2b'],
+  ['2b log.ts one two', 'only the name of a listing may follow'],
 ])('the fence "minikv %s" fails the build', (words, message) => {
   expect(() => readFence(root, `ts minikv ${words}`)).toThrow(message)
 })

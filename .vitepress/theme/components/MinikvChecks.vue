@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The checks of a step of minikv. Under `npm start` it shows their latest results, and elsewhere only the command. */
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef } from 'vue'
+import { isCheckOf } from '#minikv-checks/report'
 import { type MinikvState, minikvAddress, minikvEvents } from '../../dev-server/minikv-state.ts'
 import { useLive } from '../live.ts'
 import { useReplayLink } from '../replay/link.ts'
@@ -24,7 +25,7 @@ onBeforeUnmount(() => import.meta.hot?.off(minikvEvents.state, receive))
 const result = computed(() => latest.value?.results[step])
 const isRunning = computed(() => latest.value?.running === step)
 const failed = computed(() => result.value?.checks.find(({ state }) => state === 'failed'))
-const own = computed(() => result.value?.checks.filter((check) => check.step === step) ?? [])
+const own = computed(() => result.value?.checks.filter((check) => isCheckOf(check, step)) ?? [])
 const others = computed(() => own.value.filter(({ state }) => state !== 'failed'))
 const passedCount = computed(() => own.value.filter(({ state }) => state === 'passed').length)
 const replay = computed(() => /([^\\/]+)\.jsonl$/.exec(failed.value?.failure?.replayFile ?? '')?.[1])
@@ -40,7 +41,8 @@ const summary = computed(() => {
   if (result.value === undefined) return 'Not checked yet'
   if (!result.value.isCurrent) return `${failed.value ? 'Failed' : 'Passed'} before your last change`
   if (failed.value === undefined) return `Step ${step} passes`
-  return failed.value.step === step ? `Step ${step} fails` : `Step ${failed.value.step}, an earlier step, fails`
+  const id = failed.value.checkpoint ?? failed.value.step
+  return isCheckOf(failed.value, step) ? `Step ${id} fails` : `Step ${id}, an earlier step, fails`
 })
 
 async function run(): Promise<void> {

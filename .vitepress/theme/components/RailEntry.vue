@@ -2,7 +2,7 @@
 /** A page in the table of contents, with the reader's result. The current page also lists its sections. */
 import { useData, withBase } from 'vitepress'
 import { computed } from 'vue'
-import { progressKeyOf } from '../../../chapters/commands/minikv/find-step.ts'
+import { recordOf } from '../../../chapters/commands/minikv/find-step.ts'
 import type { PageEntry } from '../../navigation.ts'
 import { pageUrl } from '../book.ts'
 import { useLive } from '../live.ts'
@@ -24,8 +24,8 @@ const sections = computed(() => (entry === current ? page.value.headers.filter((
 /** The results of the page's exercise, challenge or steps. */
 const states = computed(() => {
   const key = entry.exercise ?? entry.challenge
-  const keys = key === undefined ? stepsOn(entry).map(progressKeyOf) : [key]
-  return keys.map((each) => live.state.value.progress[each]?.state)
+  const { progress } = live.state.value
+  return key === undefined ? stepsOn(entry).map((step) => recordOf(progress, step)?.state) : [progress[key]?.state]
 })
 const state = computed(() => {
   if (states.value.includes('failed')) return 'failed'

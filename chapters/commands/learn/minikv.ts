@@ -2,15 +2,13 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Exercise } from '../exercises.ts'
-import { progressKeyOf, unfinishedStep } from '../minikv/find-step.ts'
+import { PROGRESS_KEYS, unfinishedStep } from '../minikv/find-step.ts'
 import { MINE, readSources } from '../minikv/folder.ts'
 import { fingerprintOfMine, isUnstarted } from '../minikv/passes.ts'
-import { STEPS } from '../minikv/steps.ts'
 import { type Progress, progressFile } from '../progress.ts'
 import { isUnchecked, lastWorkedOn } from '../recheck.ts'
 import { Watcher, type WatchOptions } from './watcher.ts'
 
-const STEP_KEYS = STEPS.map(progressKeyOf)
 const QUIT_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /**
@@ -25,7 +23,7 @@ export function subjectOf(
   const exercise = lastWorkedOn(root, exercises, progress)
   if (isUnstarted(root)) return exercise === undefined ? 'minikv' : 'exercises'
   const keys = Object.keys(progress)
-  const stepKey = keys.findLast((key) => STEP_KEYS.includes(key)) ?? ''
+  const stepKey = keys.findLast((key) => PROGRESS_KEYS.includes(key)) ?? ''
   const isEdited = progress[stepKey]?.files !== fingerprintOfMine(root)
   if (exercise !== undefined) {
     const checkedMs = modifiedMs(root, [progressFile])

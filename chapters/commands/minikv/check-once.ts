@@ -1,6 +1,7 @@
 /** Runs a step's checks and prints their results. Exported projects get a bundle of this module. */
 import pc from 'picocolors'
 import { type CheckOptions, type CheckReport, checkStep, type StepReport } from '#minikv-checks/check.node'
+import { isCheckOf } from '#minikv-checks/report'
 import { CommandLineError } from '../command-line.ts'
 import { terminalScreen } from '../screen.ts'
 import type { Step } from './find-step.ts'
@@ -34,9 +35,10 @@ export async function checkAndPrint(
   let hasReachedEarlier = false
   const onResult = (check: CheckReport) => {
     if (check.state === 'skipped') return
-    if (check.step === step.id && check.state === 'passed') console.log(colored(formatPass(check)))
-    if (check.step !== step.id && !hasReachedEarlier) console.log(pc.dim('Checking the earlier steps…'))
-    hasReachedEarlier ||= check.step !== step.id
+    const isOwn = isCheckOf(check, step.id)
+    if (isOwn && check.state === 'passed') console.log(colored(formatPass(check)))
+    if (!isOwn && !hasReachedEarlier) console.log(pc.dim('Checking the earlier steps…'))
+    hasReachedEarlier ||= !isOwn
   }
   const report = await checkStep({ ...options, step: step.id, onResult })
   const { columns, rows } = terminalScreen()

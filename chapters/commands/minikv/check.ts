@@ -2,13 +2,14 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pc from 'picocolors'
-import { checkStep, type StepReport } from '#minikv-checks/check.node'
+import { type CheckReport, checkStep, type StepReport } from '#minikv-checks/check.node'
 import { checkAndPrint, type Seeds } from './check-once.ts'
-import { findStep, pageOf, type Step, stepAfter } from './find-step.ts'
+import { anchorOf, findStep, pageOf, type Step, stepAfter } from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
 import { currentStep, fingerprintOfMine, isUnstarted, recordReport } from './passes.ts'
 import type { Subject } from './print.ts'
 import { saveResults } from './results.ts'
+import { CHECKPOINTS } from './steps.ts'
 
 /** Polling a few small files is cheap, and works on every disk and for files that the reader adds. */
 const POLL_MS = 100
@@ -31,7 +32,7 @@ export async function check(root: string, { step: named, isOurs, ...options }: C
   const report = await checkAndPrint(step, subject, { ...options, ...places })
   const hasOtherSeeds = (options.seed ?? options.seeds) !== undefined
   if (isOurs || (hasOtherSeeds && report.passed)) return report.passed
-  record(root, report, files)
+  record(root, report, files, options.seed !== undefined)
   if (!report.passed) return false
   const next = named === undefined ? await advance(root, step, files, options.signal) : stepAfter(step)
   console.log(next === undefined ? FINISHED : `\nNext is step ${next.id}: ${pc.bold(next.title)}\n${readingOf(next)}`)
@@ -52,7 +53,7 @@ export async function advance(
   files: string,
   signal: AbortSignal,
 ): Promise<Step | undefined> {
-  for (let step = passed ? stepAfter(passed) : findStep('1a'); step !== undefined; step = stepAfter(step)) {
+  for (let step = passed ? stepAfter(passed) : CHECKPOINTS[0]; step !== undefined; step = stepAfter(step)) {
     const report = await checkStep({ folder: join(root, MINE), step: step.id, only: true, signal })
     if (!report.passed || !record(root, report, files)) return step
     console.log(pc.green(`Step ${step.id} passes${passed ? ' too' : ''}.`))
@@ -99,15 +100,20 @@ async function nextSave(root: string, signal: AbortSignal): Promise<void> {
 }
 
 /** Stores a report, and returns true, unless the program has changed while it was checked. */
-function record(root: string, report: StepReport, files: string): boolean {
+function record(root: string, report: StepReport, files: string, isPartial = false): boolean {
   if (fingerprintOfMine(root) !== files) return false
-  recordReport(root, report, files)
-  saveResults(root, report, files)
+  recordReport(root, report, files, isPartial)
+  // The checks that passed in a partial run may still fail with another seed.
+  saveResults(root, isPartial ? { ...report, checks: report.checks.map(skipIfPassed) } : report, files)
   return true
 }
 
+function skipIfPassed(check: CheckReport): CheckReport {
+  return check.state === 'passed' ? { ...check, state: 'skipped' } : check
+}
+
 function readingOf(step: Step): string {
-  return `Read docs/${pageOf(step)}.md#step-${step.id}`
+  return `Read docs/${pageOf(step)}.md#${anchorOf(step)}`
 }
 
 function subjectOf(isOurs: boolean): Subject {

@@ -66,21 +66,14 @@ function linesOf(text: string): readonly string[] {
 
 /**
  * Returns the changes as runs of adjacent lines: each change with its context, and the first lines of the class and the
- * function that it is in. Only lines for which `isInRange` holds are shown as changes or context.
+ * function that it is in.
  */
-export function hunksOf(
-  lines: readonly DiffLine[],
-  isInRange: (line: DiffLine) => boolean = () => true,
-): readonly (readonly DiffLine[])[] {
-  const isShown = lines.map(
-    (line, index) =>
-      isInRange(line) &&
-      lines
-        .slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1)
-        .some((near) => near.kind !== 'same' && isInRange(near)),
+export function hunksOf(lines: readonly DiffLine[]): readonly (readonly DiffLine[])[] {
+  const isShown = lines.map((_, index) =>
+    lines.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1).some(({ kind }) => kind !== 'same'),
   )
   for (const [index, line] of lines.entries()) {
-    const isStart = line.kind !== 'same' && lines[index - 1]?.kind === 'same' && isInRange(line)
+    const isStart = line.kind !== 'same' && lines[index - 1]?.kind === 'same'
     if (isStart) for (const at of enclosingLines(lines, index)) isShown[at] = true
   }
   const hunks: DiffLine[][] = []

@@ -73,7 +73,7 @@ async function lastPassingStep(root: string, signal: AbortSignal): Promise<Step 
   const verified = recorded !== undefined && isVerified(root, recorded) ? recorded : undefined
   console.log('Finding the last step that your program passes…')
   const failing = await advance(root, verified, fingerprintOfMine(root), signal)
-  return STEPS[(failing === undefined ? STEPS.length : STEPS.indexOf(failing)) - 1]
+  return STEPS[(failing === undefined ? STEPS.length : STEPS.findIndex(({ id }) => id === failing.stepId)) - 1]
 }
 
 /** Writes the program in `source` as a project into `target`, which is empty or missing. A failure leaves it empty. */

@@ -1,37 +1,68 @@
-/** Looks up minikv's steps. This module does no I/O, so that the site can use it too. */
-import type { Progress } from '../progress.ts'
-import { STEPS } from './steps.ts'
+/** Looks up minikv's steps and checkpoints. This module does no I/O, so that the site can use it too. */
+import type { ExerciseProgress, Progress } from '../progress.ts'
+import { CHECKPOINTS, STEPS, type Step } from './steps.ts'
 
-/** One entry of `STEPS`. */
-export type Step = (typeof STEPS)[number]
+export type { Step }
 
-const CHAPTERS = ['01-message-passing', '02-serialization', '03-networking', '04-actors', '05-raft', '06-resilience']
-
-/** Returns the step with this ID. Throws an error that lists the steps if there is none. */
+/** Returns the step or checkpoint with this ID. Throws an error that lists the IDs if there is none. */
 export function findStep(id: string): Step {
-  const step = STEPS.find((each) => each.id === id.toLowerCase())
+  const wanted = id.toLowerCase()
+  const step = [...STEPS, ...CHECKPOINTS].find((each) => each.id === wanted)
   if (step !== undefined) return step
-  throw new Error(`minikv has no step "${id}"; its steps are ${STEPS.map((each) => each.id).join(', ')}`)
+  const ids = (steps: readonly Step[]) => steps.map((each) => each.id).join(', ')
+  const near = CHECKPOINTS.filter(({ stepId }) => wanted.startsWith(`${stepId}.`))
+  if (near.length > 0) throw new Error(`minikv has no checkpoint "${id}"; try ${ids(near)}`)
+  throw new Error(`minikv has no step "${id}"; its steps are ${ids(STEPS)}`)
 }
 
-/** Returns the following step, or `undefined` after the last. */
+/** Returns the checkpoints of a step, or a checkpoint by itself. */
+export function checkpointsOf(step: Step): readonly Step[] {
+  return CHECKPOINTS.filter(({ id, stepId }) => id === step.id || stepId === step.id)
+}
+
+/** Returns the positions in `CHECKPOINTS` at which a step or checkpoint begins and ends. */
+export function spanOf(step: Step): { readonly first: number; readonly last: number } {
+  const own = checkpointsOf(step)
+  const first = CHECKPOINTS.findIndex((checkpoint) => own.includes(checkpoint))
+  return { first, last: first + own.length - 1 }
+}
+
+/** Returns the following checkpoint, or `undefined` after the last. */
 export function stepAfter(step: Step): Step | undefined {
-  return STEPS[STEPS.indexOf(step) + 1]
+  return CHECKPOINTS[spanOf(step).last + 1]
 }
 
-/** Returns the step's page below `docs/`, without an extension: `'05-raft/minikv'`. */
+/** Returns the page below `docs/`, without an extension: `'05-raft/minikv'`. */
 export function pageOf(step: Step): string {
-  return `${CHAPTERS[step.stage - 1]}/minikv`
+  return step.page
 }
 
-/** Returns the key of the step's record in `.progress.json`: `'minikv-5b'`. */
+/** Returns the ID of the heading on that page: `'step-5b'`, or `'step-5b-2'`. */
+export function anchorOf(step: Step): string {
+  return `step-${step.id.replace('.', '-')}`
+}
+
+/** Returns the key of the record in `.progress.json`: `'minikv-5b'`, or `'minikv-5b.2'`. */
 export function progressKeyOf(step: Step): string {
   return `minikv-${step.id}`
 }
 
-/** Returns the step that the records say is next, or `undefined` once the last step has passed. */
+/** The keys of all records of minikv. */
+export const PROGRESS_KEYS: readonly string[] = [...new Set([...STEPS, ...CHECKPOINTS].map(progressKeyOf))]
+
+/**
+ * Returns a checkpoint's record. Version 0.4.0 recorded only whole steps, so a step's record stands in for a missing
+ * one: a pass for all of its checkpoints, and a failure for the first.
+ */
+export function recordOf(progress: Progress, checkpoint: Step): ExerciseProgress | undefined {
+  const own = progress[progressKeyOf(checkpoint)]
+  const ofStep = progress[`minikv-${checkpoint.stepId}`]
+  return own ?? (ofStep?.state === 'passed' || checkpoint.id.endsWith('.1') ? ofStep : undefined)
+}
+
+/** Returns the checkpoint that the records say is next, or `undefined` once the last one has passed. */
 export function unfinishedStep(progress: Progress): Step | undefined {
-  const furthest = STEPS.findLast((step) => progressKeyOf(step) in progress)
-  if (furthest === undefined) return STEPS[0]
-  return progress[progressKeyOf(furthest)]?.state === 'passed' ? stepAfter(furthest) : furthest
+  const furthest = CHECKPOINTS.findLast((checkpoint) => recordOf(progress, checkpoint) !== undefined)
+  if (furthest === undefined) return CHECKPOINTS[0]
+  return recordOf(progress, furthest)?.state === 'passed' ? stepAfter(furthest) : furthest
 }

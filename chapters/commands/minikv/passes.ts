@@ -1,14 +1,22 @@
 /**
- * Stores which steps the reader's program has passed. Each step has a record in `.progress.json`, with the fingerprint
- * of the code that was checked. The furthest record also tells which step the reader is at.
+ * Stores which steps and checkpoints the reader's program has passed. Each has a record in `.progress.json`, with the
+ * fingerprint of the code that was checked. The furthest record also tells which checkpoint the reader is at.
  */
 import { join } from 'node:path'
-import type { StepReport } from '#minikv-checks/check.node'
+import { isCheckOf, type StepReport } from '#minikv-checks/report'
 import { forgetProgress, readProgress, storeOutcome } from '../progress.ts'
-import { findStep, progressKeyOf, type Step, unfinishedStep } from './find-step.ts'
+import {
+  checkpointsOf,
+  findStep,
+  PROGRESS_KEYS,
+  progressKeyOf,
+  type Step,
+  spanOf,
+  unfinishedStep,
+} from './find-step.ts'
 import { fingerprintOfFiles, MINE, readSources } from './folder.ts'
 import { programBefore } from './program.ts'
-import { STEPS } from './steps.ts'
+import { CHECKPOINTS, STEPS } from './steps.ts'
 
 /** Returns the fingerprint of the reader's program as it is now. */
 export function fingerprintOfMine(root: string): string {
@@ -21,8 +29,8 @@ export function isUnstarted(root: string): boolean {
 }
 
 /**
- * Returns the steps that passed when they were last checked. The reader may have edited the program since, as they do
- * all through the next step.
+ * Returns the whole steps that passed when they were last checked. The reader may have edited the program since, as they
+ * do all through the next step.
  */
 export function passedSteps(root: string): readonly Step[] {
   const progress = readProgress(root)
@@ -35,33 +43,46 @@ export function isVerified(root: string, step: Step): boolean {
   return record?.state === 'passed' && record.files === fingerprintOfMine(root)
 }
 
-/** Returns the step that the reader is working on. That remains the last step once it has passed. */
+/** Returns the checkpoint that the reader is working on. That remains the last one once it has passed. */
 export function currentStep(root: string): Step {
-  return isUnstarted(root) ? findStep('1a') : (unfinishedStep(readProgress(root)) ?? findStep('6c'))
+  return (unfinishedStep(isUnstarted(root) ? {} : readProgress(root)) ?? CHECKPOINTS.at(-1)) as Step // there are checkpoints
 }
 
-/** Records a run of the code with the fingerprint `files`. A failed check of a step far ahead doesn't move the reader. */
-export function recordReport(root: string, report: StepReport, files: string): void {
+/**
+ * Records a run of the code with the fingerprint `files`. A failed check of a step far ahead doesn't move the reader.
+ * A run that `isPartial` had only some of the usual checks or seeds, so it can prove a failure, but no pass.
+ */
+export function recordReport(root: string, report: StepReport, files: string, isPartial = false): void {
   if (isUnstarted(root)) return forgetSteps(root)
-  const current = STEPS.indexOf(currentStep(root))
-  for (const [index, step] of STEPS.entries()) {
-    const checks = report.checks.filter((check) => check.step === step.id)
+  const current = CHECKPOINTS.indexOf(currentStep(root))
+  const { last } = spanOf(findStep(report.step))
+  const store = (step: Step, isPassed: boolean) => {
+    const checks = report.checks.filter((check) => isCheckOf(check, step.id))
     const passed = checks.filter(({ state }) => state === 'passed').length
-    const hasRun = checks.some(({ state }) => state !== 'skipped')
-    const isPassed = step.id === report.step ? report.passed : hasRun && passed === checks.length
     const outcome = { state: isPassed ? 'passed' : 'failed', passed, failed: checks.length - passed, files } as const
-    if (hasRun) storeOutcome(root, progressKeyOf(step), outcome, console.warn)
-    if (!isPassed && index >= current) return
+    storeOutcome(root, progressKeyOf(step), outcome, console.warn)
+  }
+  for (const [index, checkpoint] of CHECKPOINTS.slice(0, last + 1).entries()) {
+    const states = report.checks.filter((check) => isCheckOf(check, checkpoint.id)).map(({ state }) => state)
+    const isPassed = index === last ? report.passed : states.length > 0 && states.every((state) => state === 'passed')
+    if (isPartial ? states.includes('failed') : states.some((state) => state !== 'skipped')) {
+      const step = findStep(checkpoint.stepId)
+      if (step !== checkpoint && (!isPassed || index === spanOf(step).last)) store(step, isPassed)
+      store(checkpoint, isPassed)
+    }
+    if ((!isPassed || isPartial) && index >= current) return
   }
 }
 
-/** Forgets all passes, because the code was replaced, and puts the reader at this step. */
+/** Forgets all passes, because the code was replaced, and puts the reader at the beginning of this step or checkpoint. */
 export function recordStart(root: string, step: Step): void {
   forgetSteps(root)
-  if (step !== STEPS[0])
-    storeOutcome(root, progressKeyOf(step), { state: 'failed', passed: 0, failed: 0 }, console.warn)
+  const [checkpoint = step] = checkpointsOf(step)
+  if (checkpoint !== CHECKPOINTS[0])
+    storeOutcome(root, progressKeyOf(checkpoint), { state: 'failed', passed: 0, failed: 0 }, console.warn)
 }
 
 function forgetSteps(root: string): void {
-  for (const step of STEPS) forgetProgress(root, progressKeyOf(step))
+  const progress = readProgress(root)
+  for (const key of PROGRESS_KEYS) if (key in progress) forgetProgress(root, key)
 }

@@ -1,6 +1,6 @@
 /** Formats the results of minikv's checks for a terminal. Exported projects get a bundle of this module. */
 import { basename } from 'node:path'
-import type { CheckReport, StepReport } from '#minikv-checks/report'
+import { type CheckReport, isCheckOf, type StepReport } from '#minikv-checks/report'
 import { forShell } from '../for-shell.ts'
 import { fitOnScreen, type Screen } from '../screen.ts'
 import { wrap } from '../wrap.ts'
@@ -27,7 +27,7 @@ export function formatPass({ name, warning }: CheckReport): string {
 
 /** Returns the line that ends a report in which everything has passed. */
 export function formatSuccess({ step, checks }: StepReport): string {
-  const earlier = checks.filter((check) => check.step !== step).length
+  const earlier = checks.filter((check) => !isCheckOf(check, step)).length
   const own = checks.length - earlier
   return `Step ${step} passes: ${count(own, 'check')}${earlier === 0 ? '' : `, and ${earlier} of the earlier steps`}.`
 }
@@ -42,14 +42,14 @@ export function formatEnding(report: StepReport, subject: Subject, screen?: Scre
   const { place, seed, replayFile } = failed.failure ?? {}
   const passed = report.checks.filter(({ state }) => state === 'passed').length
   const rest = report.checks.length - passed - 1
-  const which =
-    failed.step === report.step ? `Step ${failed.step} fails` : `Step ${failed.step}, an earlier step, fails`
+  const id = failed.checkpoint ?? failed.step
+  const which = isCheckOf(failed, report.step) ? `Step ${id} fails` : `Step ${id}, an earlier step, fails`
   const footer = [
     '',
     `${which}. ${count(passed, 'check')} passed, and ${rest} more did not run.`,
     ...(place === undefined ? [] : [`place:  ${subject.folder}/${place.file}:${place.line}`]),
     ...(replayFile === undefined ? [] : [`replay: npm start, then\n  /replay?run=${basename(replayFile, '.jsonl')}`]),
-    `rerun:  ${forShell(subject.command(failed.step, seed))}`,
+    `rerun:  ${forShell(subject.command(id, seed))}`,
   ].join('\n')
   const [head = '', ...body] = formatFailure(failed).split('\n')
   if (screen === undefined) return [head, ...body, footer].join('\n')

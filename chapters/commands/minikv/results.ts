@@ -1,7 +1,7 @@
 /** Keeps each step's latest results in `.data/`, where the local site finds them. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CheckReport, StepReport } from '#minikv-checks/report'
+import { type CheckReport, isCheckOf, type StepReport } from '#minikv-checks/report'
 
 /** The latest run of a step's checks. */
 export interface StepResult {
@@ -14,14 +14,15 @@ export interface StepResult {
 /** The folder of the results, relative to the root. */
 export const RESULTS = '.data/minikv-results'
 
-/** Saves the results of every step that the report reached. */
+/** Saves the results of every checkpoint that the report reached. */
 export function saveResults(root: string, report: StepReport, files: string): void {
-  const reached = new Set(report.checks.filter(({ state }) => state !== 'skipped').map(({ step }) => step))
+  const ran = report.checks.filter(({ state }) => state !== 'skipped')
+  const reached = new Set([report.step, ...ran.map(({ step, checkpoint }) => checkpoint ?? step)])
   try {
     mkdirSync(join(root, RESULTS), { recursive: true })
     for (const id of reached) {
       const checks = report.checks.filter(
-        ({ step, state }) => step === id || (id === report.step && state === 'failed'),
+        (check) => isCheckOf(check, id) || (id === report.step && check.state === 'failed'),
       )
       writeFileSync(join(root, RESULTS, `${id}.json`), JSON.stringify({ files, checks } satisfies StepResult))
     }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { checkStep } from '#minikv-checks/check.node'
-import { pageOf, type Step } from './find-step.ts'
+import type { Step } from './find-step.ts'
 import { MINE, writeFiles } from './folder.ts'
 import { isUnstarted, isVerified } from './passes.ts'
 import { programAfter } from './program.ts'
@@ -30,7 +30,7 @@ export async function stageDemo(root: string, stage: number, wantsMine: boolean)
     const lines = await playScene(root, [String(stage), folder], join(scratch, 'data'))
     const title = isMine ? `Your minikv at stage ${stage}` : `Our minikv after stage ${stage}`
     const why = wantsMine && !isMine ? ` (you haven't passed ${step.id} yet)` : ''
-    const invitation = isMine ? [] : [`Build your own: docs/${pageOf(step)}.md`]
+    const invitation = isMine ? [] : [`Build your own: docs/${STEPS.find((each) => each.stage === stage)?.page}.md`]
     return [`${title}, in the simulator${why}:`, lines.trimEnd(), ...invitation].join('\n')
   } finally {
     rmSync(scratch, { recursive: true, force: true, maxRetries: 5 })

@@ -1,30 +1,64 @@
-/** The steps in which the reader builds minikv. Stage N belongs to chapter N. */
+/** The steps in which the reader builds minikv, and their checkpoints. Stage N belongs to chapter N. */
 
-const ROWS = [
-  ['1a', 1, 'A store at a prompt', 20],
-  ['1b', 1, 'One owner, behind a channel', 30],
-  ['2a', 2, 'A log of checksummed records', 35],
-  ['2b', 2, 'Surviving a power failure', 25],
-  ['3a', 3, "Speaking Redis' protocol", 35],
-  ['3b', 3, 'Clients that misbehave', 25],
-  ['4a', 4, 'A supervisor', 30],
-  ['4b', 4, 'A slow client', 15],
-  ['5a', 5, 'Electing a leader', 60],
-  ['5b', 5, 'Replicating the log', 60],
-  ['5c', 5, 'Surviving restarts', 25],
-  ['5d', 5, 'Forwarding', 15],
-  ['6a', 6, 'Deadlines and load shedding', 20],
-  ['6b', 6, 'Retries that apply once', 30],
-  ['6c', 6, 'A graceful stop', 20],
-] as const
+/** A step's ID and title, and the titles of its checkpoints. A step without any is its own only checkpoint. */
+type Row = readonly [id: string, title: string, ...checkpoints: string[]]
 
+const ROWS: readonly Row[] = [
+  // Stage 1
+  ['1a', 'A store at a prompt'],
+  ['1b', 'One owner, behind a channel'],
+  // Stage 2
+  ['2a', 'A log of checksummed records'],
+  ['2b', 'Surviving a power failure'],
+  // Stage 3
+  ['3a', "Speaking Redis' protocol"],
+  ['3b', 'Clients that misbehave'],
+  // Stage 4
+  ['4a', 'A supervisor'],
+  ['4b', 'A slow client'],
+  // Stage 5
+  ['5a', 'Electing a leader'],
+  ['5b', 'Replicating the log'],
+  ['5c', 'Surviving restarts'],
+  ['5d', 'Forwarding'],
+  // Stage 6
+  ['6a', 'Deadlines and load shedding'],
+  ['6b', 'Retries that apply once'],
+  ['6c', 'A graceful stop'],
+]
+
+/** The pages below `docs/`, in order, each with its first checkpoint or step. */
+const PAGES: readonly (readonly [first: string, page: string])[] = [
+  ['1a', '01-message-passing/minikv'],
+  ['2a', '02-serialization/minikv'],
+  ['3a', '03-networking/minikv'],
+  ['4a', '04-actors/minikv'],
+  ['5a', '05-raft/minikv'],
+  ['6a', '06-resilience/minikv'],
+]
+
+/** A step, or a checkpoint within one. */
 export interface Step {
-  /** Such as `5b`. */
+  /** Such as `5b`, or `5b.2`. */
   readonly id: string
+  /** The ID of the whole step. */
+  readonly stepId: string
   readonly stage: number
   readonly title: string
-  /** The estimated time to write the step, without reading its page. */
-  readonly minutes: number
+  /** The page on which it begins, below `docs/` and without an extension: `'05-raft/minikv'`. */
+  readonly page: string
 }
 
-export const STEPS: readonly Step[] = ROWS.map(([id, stage, title, minutes]) => ({ id, stage, title, minutes }))
+function entryOf(id: string, title: string): Step {
+  const page = PAGES.findLast(([first]) => first <= id)?.[1] ?? '' // a step has at most nine checkpoints
+  return { id, stepId: id.slice(0, 2), stage: Number(id[0]), title, page }
+}
+
+/** The whole steps, in order. */
+export const STEPS: readonly Step[] = ROWS.map(([id, title]) => entryOf(id, title))
+
+/** What the reader passes one at a time, in order. */
+export const CHECKPOINTS: readonly Step[] = STEPS.flatMap((step, index) => {
+  const titles = ROWS[index]?.slice(2) ?? []
+  return titles.length === 0 ? [step] : titles.map((title, at) => entryOf(`${step.id}.${at + 1}`, title))
+})

@@ -16,6 +16,7 @@ export interface Plan {
 /** A check in which a script aims faults and commands at a cluster. */
 export interface Scenario {
   readonly name: string
+  readonly checkpoint?: number
   readonly seeds: number
   /** Default: 3. */
   readonly size?: 3 | 5
@@ -40,7 +41,7 @@ export function scenario({ run, ...settings }: Scenario): Check {
 
 /** Like `scenario`, for a check that makes its own plans. */
 export function scenarioWith<Own extends Plan>(
-  { name, seeds, size = 3, promise = 'the cluster behaves like one store' }: Omit<Scenario, 'run'>,
+  { name, checkpoint, seeds, size = 3, promise = 'the cluster behaves like one store' }: Omit<Scenario, 'run'>,
   { run, ...planning }: Pick<Check<Own>, 'plan' | 'guide'> & { run(cluster: Cluster, plan: Own): Promise<void> },
 ): Check {
   const hosts = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
@@ -48,6 +49,7 @@ export function scenarioWith<Own extends Plan>(
   const reached = new WeakMap<Plan, number>()
   return simulated<Own>({
     name,
+    ...(checkpoint && { checkpoint }),
     seeds,
     hosts,
     eventsMax: EVENTS_MAX,

@@ -14,6 +14,8 @@ export interface Reaction extends Point {
 export interface Check<Plan = unknown> {
   /** A sentence about behaviour, of at most 72 characters. */
   readonly name: string
+  /** The number of its checkpoint within the step, from 1. The checks of a step that is not divided have none. */
+  readonly checkpoint?: number
   /** The number of seeds in an ordinary run. Default: 1. */
   readonly seeds?: number
   /** Whether these seeds cover every case, so that a thorough run needs no more of them. */

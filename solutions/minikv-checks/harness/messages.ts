@@ -7,6 +7,8 @@ export type Entry = 'main.ts' | 'channel.ts'
 /** A check, as a worker lists it. */
 export interface Listed {
   readonly step: StepId
+  /** Such as `5b.2`. A step that is not divided has none. */
+  readonly checkpoint?: string
   readonly name: string
   readonly entry: Entry
   readonly seeds: number

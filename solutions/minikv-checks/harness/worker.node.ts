@@ -22,7 +22,8 @@ function beat(seed: number): void {
 
 const checks = all.map(({ step, check }) => {
   const { name, entry = 'main.ts', seeds = 1, isExhaustive = false, isOptional = false } = check
-  return { step, name, entry, seeds, isExhaustive, isOptional }
+  const checkpoint = check.checkpoint === undefined ? {} : { checkpoint: `${step}.${check.checkpoint}` }
+  return { step, ...checkpoint, name, entry, seeds, isExhaustive, isOptional }
 })
 post({ kind: 'ready', checks })
 new Worker(new URL('minikv-watchdog.mjs', import.meta.url), { workerData: pulse }).unref()
