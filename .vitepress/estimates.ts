@@ -6,8 +6,9 @@ import { CHECKPOINTS } from '../chapters/commands/minikv/steps.ts'
 import { readText } from '../chapters/commands/text-file.ts'
 import { readDesigns } from './challenges.ts'
 import { linesOfCode, linesToWrite } from './line-counts.ts'
+import { walkOf } from './markdown/minikv.ts'
 import { type PageEntry, readChapters, readOthers } from './navigation.ts'
-import { isStage, ROUTE, SHORT_PATH, SHORT_PATH_EXERCISES } from './theme/page-links.ts'
+import { isStage, ROUTE, SHORT_PATH, SHORT_PATH_EXERCISES, stepsOn } from './theme/page-links.ts'
 import { plural } from './theme/plural.ts'
 
 /**
@@ -22,6 +23,8 @@ export interface PageCost extends PageEntry {
   readonly part: number | 'before' | 'after' | 'challenges' | 'handbook' | 'appendix'
   readonly readingMinutes: number
   readonly writingMinutes: number
+  /** On a page of minikv, the time to study our listings and copy them, instead of writing. */
+  readonly followingMinutes: number
 }
 
 /** The estimated minutes of the routes through the book. */
@@ -46,7 +49,7 @@ export function readingMinutesOf(markdown: string): number {
   const prose = markdown
     .replace(/^---\n.*?^---$/ms, (frontMatter, offset) => (offset === 0 ? '' : frontMatter))
     .replace(/^<script.*?<\/script>|^(`{3,}).*?^\1$/gms, '')
-  const figures = prose.match(/^<\w+Figure\b/gm)?.length ?? 0
+  const figures = prose.match(/^<(?:\w+Figure|MinikvPlayground)\b/gm)?.length ?? 0
   const words = prose.replace(/<\/?[a-z][^>\n]*>|\]\([^)]*\)/gi, ' ').match(/\S*[\p{L}\d]\S*/gu)?.length ?? 0
   return words / RATES.wordsPerMinute + figures * RATES.minutesPerFigure
 }
@@ -74,6 +77,7 @@ export function readCosts(root: string): readonly PageCost[] {
       part,
       readingMinutes: readingMinutesOf(readText(join(root, 'docs', fileOf(page)))),
       writingMinutes: linesOf(page) * RATES.minutesPerLine,
+      followingMinutes: stepsOn(page).flatMap((step) => walkOf(root, step)).length * RATES.minutesPerFigure,
     }))
   const others = readOthers(root)
   return [
@@ -90,6 +94,8 @@ export function estimateFor(costs: readonly PageCost[], file: string): string | 
   if (page === undefined || UNTIMED.includes(page.link)) return undefined
   const reading = formatMinutes(page.readingMinutes)
   if (page.part === 'before') return `Estimated: ${formatMinutes(inFull(page))}`
+  if (isStage(page))
+    return `Estimated: ${formatMinutes(following(page))} if you follow our code, ${formatMinutes(inFull(page))} if you write your own`
   if (page.writingMinutes > 0) return `Estimated: ${reading} to read, ${formatMinutes(page.writingMinutes)} to code`
   if (typeof page.part !== 'number' || !page.link.endsWith('/')) return `Estimated: ${reading}`
   const chapter = costs.filter((each) => each.part === page.part && !isStage(each))
@@ -97,9 +103,19 @@ export function estimateFor(costs: readonly PageCost[], file: string): string | 
   return `Estimated: ${reading} for this page, ${main} for the chapter${main === all ? '' : ` (${all} with its optional parts)`}`
 }
 
-/** Returns the minutes of each page of the recommended route, in order. */
-export function minutesOnRoute(costs: readonly PageCost[]): readonly number[] {
-  return ROUTE.map((link) => sum(costs, (page) => (page.link === link ? inFull(page) : 0)))
+/** The minutes for a part of the recommended route, if the reader follows our code, and if they write their own. */
+export interface MinutesOnRoute {
+  readonly following: number
+  readonly writing: number
+}
+
+/** Returns the minutes of the first page, of each stage, and of the route's last page, in order. */
+export function minutesOnRoute(costs: readonly PageCost[]): readonly MinutesOnRoute[] {
+  const pages = ROUTE.flatMap((link) => costs.filter((page) => page.link === link))
+  return [...new Set(pages.map(({ part }) => part))].map((part) => {
+    const own = pages.filter((page) => page.part === part)
+    return { following: sum(own, following), writing: sum(own, inFull) }
+  })
 }
 
 /** Adds up the other ways through the book. */
@@ -129,6 +145,10 @@ export function formatMinutes(minutes: number): string {
 
 function inFull({ readingMinutes, writingMinutes }: PageCost): number {
   return readingMinutes + writingMinutes
+}
+
+function following(page: PageCost): number {
+  return isStage(page) ? page.readingMinutes + page.followingMinutes : inFull(page)
 }
 
 function onMainPath(page: PageCost): number {

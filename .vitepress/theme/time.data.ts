@@ -1,12 +1,22 @@
 /** Estimates, at build time, how long each route through the book takes. */
 import { fileURLToPath } from 'node:url'
-import { formatMinutes, minutesOnRoute, RATES, type RouteMinutes, readCosts, routeMinutesOf } from '../estimates.ts'
+import {
+  formatMinutes,
+  type MinutesOnRoute,
+  minutesOnRoute,
+  RATES,
+  type RouteMinutes,
+  readCosts,
+  routeMinutesOf,
+} from '../estimates.ts'
+
+type TwoTimes = Readonly<Record<keyof MinutesOnRoute, string>>
 
 /** Each route's time in words, and the rates behind the estimates. */
 export type Times = Readonly<Record<keyof RouteMinutes, string>> & {
-  /** The recommended route, and each of its pages. */
-  readonly route: string
-  readonly routePages: readonly string[]
+  /** The recommended route, and each of its parts. */
+  readonly route: TwoTimes
+  readonly routeParts: readonly TwoTimes[]
   readonly rates: typeof RATES
 }
 
@@ -20,9 +30,13 @@ export default {
     const costs = readCosts(root)
     const { start, shortPath, mainPath, optional, challenges } = routeMinutesOf(costs)
     const route = minutesOnRoute(costs)
+    const timesOf = (parts: readonly MinutesOnRoute[]): TwoTimes => ({
+      following: formatMinutes(parts.reduce((total, part) => total + part.following, 0)),
+      writing: formatMinutes(parts.reduce((total, part) => total + part.writing, 0)),
+    })
     return {
-      route: formatMinutes(route.reduce((total, minutes) => total + minutes)),
-      routePages: route.map(formatMinutes),
+      route: timesOf(route),
+      routeParts: route.map((part) => timesOf([part])),
       start: formatMinutes(start),
       shortPath: formatMinutes(shortPath),
       mainPath: formatMinutes(mainPath),

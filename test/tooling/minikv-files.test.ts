@@ -85,6 +85,13 @@ describe('a comparison', () => {
     expect(readSources(join(root, '.data/minikv-compare/1b'))).toEqual(ours)
     expectWork(join(root, '.data/minikv-compare/1b.mine-backup'))
   })
+
+  test('only names the files of a program with another design', () => {
+    const own = Array.from({ length: 200 }, (_, line) => `mine(${line})\n`).join('')
+    const lines = compareWithOurs(copyWith({ 'main.ts': own, 'node.ts': own }), findStep('6c')).split('\n')
+    expect(lines.slice(0, 2)).toEqual(['Too different to compare line by line: main.ts', 'Only in yours: node.ts'])
+    expect(lines.length).toBeLessThan(12)
+  })
 })
 
 describe('an update from a folder', () => {

@@ -1,15 +1,18 @@
 /** The recommended route: its links, its length, and where the site and `npm run learn` continue. */
-import { readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { readCosts } from '../../.vitepress/estimates.ts'
+import { minutesOnRoute, RATES, readCosts } from '../../.vitepress/estimates.ts'
+import { linesOfCode } from '../../.vitepress/line-counts.ts'
 import { continuationOf, tallyOf } from '../../.vitepress/theme/continuation.ts'
-import { pageLinksAt, ROUTE, stepsOn } from '../../.vitepress/theme/page-links.ts'
+import { isStage, pageLinksAt, ROUTE } from '../../.vitepress/theme/page-links.ts'
 import { readBook } from '../../chapters/commands/exercises.ts'
 import { withFingerprint } from '../../chapters/commands/fingerprint.ts'
 import { subjectOf } from '../../chapters/commands/learn/minikv.ts'
-import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
+import { MINE, OURS, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import { fingerprintOfMine } from '../../chapters/commands/minikv/passes.ts'
+import { readSource, SOURCE } from '../../chapters/commands/minikv/source.ts'
+import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import { fingerprintsOf, type Progress, progressFile } from '../../chapters/commands/progress.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
@@ -45,19 +48,27 @@ test('no page off the route leads to a stage', () => {
     .filter(({ link }) => !ROUTE.includes(link))
     .map(({ link }) => linksOf(link))
     .flatMap(({ previous, next, aside }) => [previous, next, ...aside])
-  expect(targets.filter((target) => target?.link.endsWith('/minikv'))).toEqual([])
+  expect(targets.filter((target) => isStage(target))).toEqual([])
 })
 
-test('redis-cli connects within the four hours that the README promises', () => {
-  const pages = route.slice(0, route.findIndex((each) => stepsOn(each).some(({ id }) => id === '3a')) + 1)
-  expect(pages).toHaveLength(4)
-  expect(pages.reduce((sum, each) => sum + each.readingMinutes + each.writingMinutes, 0)).toBeLessThan(240)
+test('a stage takes the book’s rate for each line of our code, and less time for a reader who follows it', () => {
+  const added = readSource(root).values()
+  const lines = linesOfCode(
+    [...added]
+      .flat()
+      .flatMap(({ text, addedBy }) => (addedBy.position < 0 ? [] : text))
+      .join('\n'),
+  )
+  expect(route.filter(isStage).reduce((sum, page) => sum + page.writingMinutes, 0)).toBe(lines * RATES.minutesPerLine)
+  const stages = minutesOnRoute(costs).slice(1, -1)
+  expect(stages.map(({ following, writing }) => following < writing)).toEqual(Array(6).fill(true))
 })
 
 test('the home page lists the route, each stage offers all of its exercises, and the last page names all of minikv', () => {
   const table = /<div class="route">.*?<\/div>/s.exec(page('index.md'))?.[0] ?? ''
-  expect(Array.from(table.matchAll(/\]\((.*?)\)/g), ([, link]) => link)).toEqual(ROUTE)
-  for (const stage of route.slice(1, -1)) {
+  const firstPages = route.filter((each, index) => each.part !== route[index - 1]?.part).map(({ link }) => link)
+  expect(Array.from(table.matchAll(/\]\((.*?)\)/g), ([, link]) => link)).toEqual(firstPages)
+  for (const stage of route.filter((each, index) => isStage(each) && each.part !== route[index + 1]?.part)) {
     const offer = page(`${stage.link}.md`).split('## Go deeper')[1]
     const exercises = order.filter(({ part, exercise }) => part === stage.part && exercise)
     expect(exercises.map(({ link }) => link).filter((link) => !offer?.includes(`(${link})`))).toEqual([])
@@ -66,10 +77,15 @@ test('the home page lists the route, each stage offers all of its exercises, and
   expect(readdirSync(join(root, OURS)).filter((name) => !opening.includes(`\`${name}\``))).toEqual([])
 })
 
+const tallyOfSteps = (...steps: string[]) =>
+  `${CHECKPOINTS.filter(({ stepId }) => steps.includes(stepId)).length} of ${CHECKPOINTS.length} checkpoints`
+
 test.each([
-  ['minikv-1a minikv-1b', '2 of 15 steps', 'step 2a'],
-  ['5.1! minikv-1a minikv-1b!', '1 of 15 steps', 'step 1b'],
-  ['minikv-6c', '1 of 15 steps', 'chapter 7'],
+  // Version 0.4.0 recorded only whole steps.
+  ['minikv-1a minikv-1b', tallyOfSteps('1a', '1b'), 'step 2a.1'],
+  ['5.1! minikv-1a minikv-1b!', tallyOfSteps('1a'), 'step 1b.1'],
+  ['minikv-6c', tallyOfSteps('6c'), 'chapter 7'],
+  ['minikv-1a.1 minikv-1a! minikv-1a.2!', `1 of ${CHECKPOINTS.length} checkpoints`, 'step 1a.2'],
   ['minikv-1a 1.1 5.1', '1 of 9 in chapter 5', '5.2'],
   ['1.1 echo', '1 of 9 challenges', 'unique-ids'],
 ])('after %s, the header says %s and continues with %s', (keys, count, name) => {
@@ -95,7 +111,7 @@ test.each([
   onTestFinished(() => rmSync(book, { recursive: true }))
   const exercises = firstExercise
   const files = exercises.flatMap(({ modules }) => modules.map(({ mine }) => mine))
-  writeFiles(join(book, OURS), readSources(join(root, OURS)))
+  cpSync(join(root, SOURCE), join(book, SOURCE), { recursive: true })
   writeFiles(book, new Map(files.map((file) => [file, withFingerprint('// An exercise', 'throw 1\n')])))
   if (keys.includes('minikv')) writeFiles(join(book, MINE), new Map([['main.ts', '// checked']]))
   const progress = progressOf(keys, (key) =>

@@ -45,6 +45,11 @@ function titleOnRoute(entry: PageEntry): string | undefined {
   return entry.link === ROUTE_END ? 'The full service' : entry.title.split(': ')[isStage(entry) ? 1 : 0]
 }
 
+/** Only the first page of a stage has a number, which is that of its chapter. */
+function numberOnRoute(entry: PageEntry): number | undefined {
+  return theme.value.chapters.find(({ pages }) => pages.find(({ link }) => ROUTE.includes(link)) === entry)?.number
+}
+
 /** Scrolls only the rail. `scrollIntoView` could move the page too. */
 function revealCurrent(): void {
   const link = rail.value?.querySelector<HTMLElement>('[aria-current]')
@@ -69,11 +74,11 @@ function closeAfterLink({ target }: MouseEvent): void {
     <ol class="rail-route" aria-labelledby="rail-route">
       <!-- The route's last page is marked in its chapter instead, which is open then. -->
       <RailEntry
-        v-for="(entry, index) in route"
+        v-for="entry in route"
         :key="entry.link"
         :entry
         :current="entry.link === ROUTE_END ? undefined : current"
-        :number="index || undefined"
+        :number="numberOnRoute(entry)"
         :title="titleOnRoute(entry)"
       />
     </ol>

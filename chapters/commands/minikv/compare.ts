@@ -4,10 +4,13 @@ import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import pc from 'picocolors'
 import { backupFor } from '../backup.ts'
+import { wrap } from '../wrap.ts'
 import { type DiffLine, diffLines, hunksOf } from './diff.ts'
 import type { Step } from './find-step.ts'
 import { entriesOf, hasOnly, MINE, readSources, writeFiles } from './folder.ts'
-import { programAfter } from './program.ts'
+import { programAfter, programBefore } from './program.ts'
+
+const COLUMNS = 80
 
 /** Writes our code after the step to a folder under `.data/`, and returns the difference to print. */
 export function compareWithOurs(root: string, step: Step): string {
@@ -21,19 +24,29 @@ export function compareWithOurs(root: string, step: Step): string {
   }
   writeFiles(join(root, place), ours)
   const mine = readSources(join(root, MINE))
-  const names = [...new Set([...ours.keys(), ...mine.keys()])]
-    .sort()
-    .filter((name) => mine.get(name) !== ours.get(name))
-  const changes = names.flatMap((name) => {
-    const hunks = hunksOf(diffLines(mine.get(name) ?? '', ours.get(name) ?? ''))
-    const only = !mine.has(name) ? ' (only in ours)' : ours.has(name) ? '' : ' (only in yours)'
-    return [pc.bold(`${name}${only}`), ...hunks.flatMap(formatHunk), '']
-  })
+  const shared = [...ours.keys()].filter((name) => mine.has(name) && mine.get(name) !== ours.get(name))
+  const diffs = shared.map((name) => ({ name, lines: diffLines(mine.get(name) ?? '', ours.get(name) ?? '') }))
+  const alike = diffs.filter(({ lines }) => isAlike(lines))
+  const changes = alike.flatMap(({ name, lines }) => [pc.bold(name), ...hunksOf(lines).flatMap(formatHunk), ''])
+  const before = programBefore(root, step.id)
+  const lists = Object.entries({
+    'Too different to compare line by line': diffs.filter((diff) => !alike.includes(diff)).map(({ name }) => name),
+    'Only in yours': [...mine.keys()].filter((name) => !ours.has(name)),
+    'Only in ours': [...ours.keys()].filter((name) => !mine.has(name)),
+  }).flatMap(([label, names]) => (names.length === 0 ? [] : wrap(`${label}: ${names.join(', ')}`, COLUMNS)))
+  if (alike.length > 0) notes.push('Lines with - are only in yours, and lines with + only in ours.')
+  const changed = [...ours.keys()].filter((name) => ours.get(name) !== before.get(name))
   const verdict =
-    names.length === 0
+    changes.length + lists.length === 0
       ? 'Your program is the same.'
-      : `${names.length === 1 ? '1 file differs' : `${names.length} files differ`}. Lines with - are only in yours, and lines with + only in ours.`
-  return [...changes, ...notes, `Our code after step ${step.id} is in ${place}/.`, verdict].join('\n')
+      : wrap(`This step changes our ${changed.join(', ')}.`, COLUMNS)
+  return [...changes, ...lists, ...notes, `Our code after step ${step.id} is in ${place}/.`, verdict].join('\n')
+}
+
+/** Whether at least half of the shorter version's lines are in the other one too. */
+function isAlike(lines: readonly DiffLine[]): boolean {
+  const count = (wanted: DiffLine['kind']) => lines.filter(({ kind }) => kind === wanted).length
+  return count('same') >= Math.min(count('added'), count('removed'))
 }
 
 function formatHunk(hunk: readonly DiffLine[]): readonly string[] {
