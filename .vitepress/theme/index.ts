@@ -18,6 +18,7 @@ const ChallengeList = defineAsyncComponent(() => import('./challenges/ChallengeL
 const Layers = defineAsyncComponent(() => import('./components/Layers.vue'))
 const MinikvFile = defineAsyncComponent(() => import('./components/MinikvFile.vue'))
 const MinikvChecks = defineAsyncComponent(() => import('./components/MinikvChecks.vue'))
+const MinikvPlayground = defineAsyncComponent(() => import('./playground/MinikvPlayground.vue'))
 const Mistakes = defineAsyncComponent(() => import('./components/Mistakes.vue'))
 const RequestPath = defineAsyncComponent(() => import('./components/RequestPath.vue'))
 const WrittenModules = defineAsyncComponent(() => import('./components/WrittenModules.vue'))
@@ -38,6 +39,7 @@ const theme: Theme = {
       Layers,
       MinikvChecks,
       MinikvFile,
+      MinikvPlayground,
       Mistakes,
       RequestPath,
       WrittenModules,

@@ -61,7 +61,7 @@ function onKey(event: KeyboardEvent): void {
     <p v-if="wrong" class="figure-trouble" role="alert">{{ wrong }}</p>
     <p v-if="codeSource?.fallback.value" class="figure-trouble" role="status">{{ codeSource.fallback.value }}</p>
     <div class="figure-controls"><slot name="controls" /></div>
-    <details class="figure-keys">
+    <details v-if="keys.length > 0" class="figure-keys">
       <summary>Keys</summary>
       <dl>
         <div v-for="key in keys" :key="key.key"><dt><kbd>{{ key.name }}</kbd></dt><dd>{{ key.does }}</dd></div>

@@ -60,6 +60,5 @@ export const figures: Readonly<Record<string, Component>> = {
   RingFigure: defineFigure(() => import('./ring/RingFigure.vue'), [582, 706]),
   QuorumFigure: defineFigure(() => import('./quorums/QuorumFigure.vue'), [402, 532]),
   GossipFigure: defineFigure(() => import('./gossip/GossipFigure.vue'), [479, 640]),
-  MinikvPlayground: defineFigure(() => import('../playground/MinikvPlayground.vue')),
   ReplayFigure: defineFigure(() => import('../replay/Replay.vue'), [848, 1080]),
 }

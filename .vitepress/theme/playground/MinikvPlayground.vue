@@ -1,8 +1,59 @@
 <script setup lang="ts">
-/** Runs the reader's minikv, or ours, in the simulator. */
-defineProps<{ readonly step: string; readonly situation?: string; readonly program?: 'ours' }>()
+/** A playground on a page. Its code loads near the viewport, so this part scrolls there if the address names it. */
+import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef } from 'vue'
+import { defineFigure } from '../figures/define-figure.ts'
+import { isAddressed, keyOf } from './address.ts'
+
+const props = defineProps<{
+  /** A step or checkpoint, such as `5b` or `5b.2`. */
+  readonly step: string
+  readonly situation?: string | undefined
+  /** Starts with our program after the step, or before it, instead of the reader's. */
+  readonly program?: 'ours' | 'before' | undefined
+  /** The name of a failed check's replay file. The playground then repeats that check. */
+  readonly check?: string | undefined
+}>()
+
+/** The heights of stages 1 to 5, on a wide screen and on a phone. Stage 6 is like 5. */
+const HEIGHTS = [
+  [400, 460],
+  [640, 800],
+  [640, 800],
+  [640, 800],
+  [730, 1_100],
+] as const
+const Playground = defineFigure(
+  () => import('./Playground.vue'),
+  HEIGHTS[Number.parseInt(props.step, 10) - 1] ?? HEIGHTS[4],
+)
+
+const place = useTemplateRef<HTMLElement>('place')
+const storageKey = computed(() => keyOf(props))
+/** Changes when the reader pastes another address of this playground, so that it starts again from that address. */
+const visit = ref(0)
+
+function reveal(): void {
+  if (isAddressed(storageKey.value)) place.value?.scrollIntoView({ behavior: 'instant' })
+}
+function revisit(): void {
+  if (isAddressed(storageKey.value)) visit.value++
+  reveal()
+}
+onMounted(() => {
+  reveal()
+  addEventListener('hashchange', revisit)
+})
+onBeforeUnmount(() => removeEventListener('hashchange', revisit))
 </script>
 
 <template>
-  <div class="playground" :data-step="step" />
+  <div ref="place" class="playground-place">
+    <Playground :key="visit" v-bind="props" :storage-key="storageKey" />
+  </div>
 </template>
+
+<style>
+.playground-place {
+  scroll-margin-top: -1rem;
+}
+</style>

@@ -18,6 +18,10 @@ const props = defineProps<{
   live?: boolean
   /** The selected server, to which keys and buttons apply. */
   chosen?: string | undefined
+  /** Uses the shorter layout for three servers. */
+  short?: boolean
+  /** What a click on a server does, for screen readers. */
+  pressLabel?: string
 }>()
 const emit = defineEmits<{
   press: [id: string]
@@ -30,7 +34,7 @@ const svg = useTemplateRef<SVGSVGElement>('svg')
 // These are strings, so that values derived from them aren't recomputed on every frame.
 const ids = computed(() => props.scene.servers.map(({ id }) => id).join('\n'))
 const cuts = computed(() => props.scene.cuts.map(({ from, to }) => `${from} ${to}`).join('\n'))
-const layout = computed(() => layoutOf(props.arrangement, ids.value.split('\n').length))
+const layout = computed(() => layoutOf(props.arrangement, ids.value.split('\n').length, props.short))
 const table = computed(() => layout.value.rows.table)
 const links = computed(() => linksOf(ids.value.split('\n'), new Set(cuts.value.split('\n')), layout.value))
 const servers = computed(() => serversOf(props.scene, layout.value))
@@ -80,13 +84,14 @@ function press(id: string): void {
       <g v-memo="[layout, cuts]" class="cluster-links">
         <path v-for="link in links" :key="link.key" :class="{ 'is-cut': link.isCut }" :d="link.d" />
       </g>
+      <slot name="links" :layout="layout" />
       <line v-if="shownLine" class="cluster-line" :x1="shownLine.from.x" :y1="shownLine.from.y" :x2="shownLine.to.x" :y2="shownLine.to.y" />
 
       <g
         v-for="(server, index) in servers" :key="server.id" class="cluster-server" :data-server="server.id"
         :class="[server.tone, { 'is-chosen': live && server.id === chosen, 'is-parted': parted?.has(index), 'is-live': live }]"
         :transform="`translate(${server.place.x} ${server.place.y})`" :role="live ? 'button' : undefined" :tabindex="live ? 0 : undefined"
-        :aria-label="live ? `${server.spoken}. Crash or restart it` : undefined"
+        :aria-label="live ? `${server.spoken}. ${pressLabel ?? 'Crash or restart it'}` : undefined"
         @click="press(server.id)" @focus="live && emit('choose', server.id)" @keydown.enter.space.prevent="live && emit('press', server.id)"
       >
         <circle class="cluster-room" :r="layout.discRadius + RING_GAP + 5" />
@@ -107,6 +112,7 @@ function press(id: string): void {
     <g class="cluster-flights" :class="{ 'is-live': live }" aria-hidden="true" @pointerdown="grasp" @touchmove="live && line.hold($event)">
       <path v-for="flight in flights" :key="flight.id" :d="flight.d" :class="flight.tone" :transform="flight.transform" :opacity="flight.opacity" />
     </g>
+    <slot name="flights" :flights="flights" :layout="layout" />
 
     <g v-if="arrangement !== 'circle'" class="cluster-rows" aria-hidden="true">
       <g v-if="table" v-memo="[heads[0]?.index, layout]" class="cluster-head">

@@ -2,21 +2,24 @@
 /** The timeline of writes, leaders, actions and any violation. It hides everything after the time shown. */
 import { computed } from 'vue'
 import type { LeaderTerm } from './leader-terms.ts'
-import { type Input, RUN_MS } from './setups.ts'
+import { RUN_MS } from './setups.ts'
 import { hueOf } from './view-model.ts'
 import { WRITE_TIMEOUT_MS, type Write } from './writes.ts'
 
 const props = defineProps<{
   leaderTerms: readonly LeaderTerm[]
-  inputs: readonly Input[]
+  inputs: readonly { readonly atMs: number; readonly action: { readonly kind: string } }[]
   /** The client's writes so far, if the figure shows them. */
   writes: readonly Write[] | undefined
   nowMs: number
   brokenMs: number | undefined
+  /** The run's length, if it isn't that of the cluster figure. */
+  endMs?: number
 }>()
 
 const LANE = 15
-const percent = (ms: number) => `${((100 * ms) / RUN_MS).toFixed(2)}%`
+const runMs = computed(() => props.endMs ?? RUN_MS)
+const percent = (ms: number) => `${((100 * ms) / runMs.value).toFixed(2)}%`
 
 const bars = computed(() =>
   props.leaderTerms
@@ -29,8 +32,8 @@ const bars = computed(() =>
         x: percent(fromMs),
         width: percent(lengthMs),
         y: 1 + lane * LANE,
-        isShort: lengthMs < RUN_MS / 6,
-        text: lengthMs > RUN_MS / 14 ? `${leader}, term ${term}` : '',
+        isShort: lengthMs < runMs.value / 6,
+        text: lengthMs > runMs.value / 14 ? `${leader}, term ${term}` : '',
       }
     }),
 )

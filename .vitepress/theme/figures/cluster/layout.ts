@@ -60,32 +60,35 @@ export const BOX = { width: 22, height: 20 } as const
 /** The gap between a server's disc and its timeout ring. */
 export const RING_GAP = 6
 
+/** `height` is the picture's minimum height, and `top` is the y coordinate of the table's head. */
 const shapes = {
-  wide: { width: 764, center: { x: 188, y: 186 }, radius: 122, discRadius: 24, rowHeight: 32 },
-  narrow: { width: 354, center: { x: 177, y: 152 }, radius: 104, discRadius: 21, rowHeight: 29 },
+  wide: { width: 764, center: { x: 188, y: 186 }, radius: 122, discRadius: 24, rowHeight: 32, height: 366, top: 30 },
+  narrow: { width: 354, center: { x: 177, y: 152 }, radius: 104, discRadius: 21, rowHeight: 29, height: 0, top: 313 },
 } as const
-const WIDE_HEIGHT = 366
-const WIDE_TABLE_TOP = 30
-const NARROW_TABLE_TOP = 313
+/** For three servers, in a figure that needs room for more than the picture. */
+const shortShapes = {
+  wide: { ...shapes.wide, center: { x: 188, y: 136 }, radius: 112, height: 258, top: 20, rowHeight: 30 },
+  narrow: { ...shapes.narrow, center: { x: 177, y: 141 }, radius: 92, top: 288 },
+} as const
 
-export function layoutOf(arrangement: Arrangement, servers: number): Layout {
+export function layoutOf(arrangement: Arrangement, servers: number, isShort = false): Layout {
   if (arrangement !== 'wide' && arrangement !== 'narrow') return compactLayout(arrangement, servers)
-  const { width, radius, discRadius, rowHeight, ...shape } = shapes[arrangement]
+  const { width, radius, discRadius, rowHeight, height, top, ...shape } = (isShort ? shortShapes : shapes)[arrangement]
   const spare = (1 - lowestOf(servers)) * radius
   const isWide = arrangement === 'wide'
   const center = { x: shape.center.x, y: shape.center.y + (isWide ? spare / 2 : 0) }
-  const headY = isWide ? WIDE_TABLE_TOP : NARROW_TABLE_TOP - spare
+  const headY = isWide ? top : top - spare
   const { boxX, ...columns } = isWide ? wideColumns : narrowColumns
   const logAt = (server: number) => ({ x: 0, y: headY + 22 + server * rowHeight })
   const tableEnd = logAt(servers - 1).y + BOX.height / 2 + 8
   return {
     arrangement,
     width,
-    height: isWide ? Math.max(WIDE_HEIGHT, tableEnd) : tableEnd,
+    height: Math.max(height, tableEnd),
     center,
     radius,
     discRadius,
-    ground: isWide ? `M0 0h${2 * center.x}v${WIDE_HEIGHT}H0z` : disc(center, radius + discRadius + 10),
+    ground: isWide ? `M0 0h${2 * center.x}v${height}H0z` : disc(center, radius + discRadius + 10),
     places: placesOf(servers, { center, radius, discRadius }),
     rows: { table: { ...columns, headY }, slots: SLOTS, logAt, boxX },
   }

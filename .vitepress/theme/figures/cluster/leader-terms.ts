@@ -18,15 +18,15 @@ export class LeaderTerms {
 
   add(events: readonly TraceEvent[]): void {
     for (const event of events) {
-      if (event.kind === 'crash') this.#end(event.host, event.atMs)
+      if (event.kind === 'crash') this.end(event.host, event.atMs)
       const view = event.kind === 'state' ? viewOf(event.state) : undefined
-      if (event.kind === 'state' && view !== undefined) this.#recordRole(event.host, event.atMs, view)
+      if (event.kind === 'state' && view !== undefined) this.recordRole(event.host, event.atMs, view)
     }
   }
 
-  #recordRole(host: string, atMs: number, { role, term }: { readonly role: string; readonly term: number }): void {
+  recordRole(host: string, atMs: number, { role, term }: { readonly role: string; readonly term: number }): void {
     const before = this.#lasting.get(host)
-    if (before !== undefined && (role !== 'leader' || term !== before.term)) this.#end(host, atMs)
+    if (before !== undefined && (role !== 'leader' || term !== before.term)) this.end(host, atMs)
     if (role !== 'leader' || this.#lasting.has(host)) return
     const taken = new Set([...this.#lasting.values()].map(({ lane }) => lane))
     const lane = [0, 1, 2].find((free) => !taken.has(free)) ?? 0
@@ -35,7 +35,7 @@ export class LeaderTerms {
     this.all.push(leaderTerm)
   }
 
-  #end(host: string, atMs: number): void {
+  end(host: string, atMs: number): void {
     const leaderTerm = this.#lasting.get(host)
     if (leaderTerm !== undefined) leaderTerm.toMs = atMs
     this.#lasting.delete(host)

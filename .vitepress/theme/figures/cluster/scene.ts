@@ -15,7 +15,7 @@ export interface ServerSnapshot {
   readonly id: string
   /** If the server is down, the other fields hold its state at the time of the crash. */
   readonly condition: 'up' | 'down' | 'paused'
-  readonly role: Role['kind']
+  readonly role: Role['kind'] | 'unknown'
   readonly term: number
   readonly votedFor: string | undefined
   /** The terms of the last entries in the log, starting at index `firstIndex`. */
@@ -26,6 +26,8 @@ export interface ServerSnapshot {
   readonly commitIndex: number
   /** The remaining fraction of its election timeout, or of a leader's heartbeat interval, from 1 to 0. */
   readonly waitLeft: number
+  /** Replaces the description for screen readers, if some of the fields above aren't known. */
+  readonly description?: string
 }
 
 /** A message in flight. */

@@ -92,7 +92,7 @@ export function serversOf(scene: ClusterSnapshot, layout: Layout): readonly Draw
         vote: condition === 'up' && voteAt !== undefined ? voteMark(place, voteAt, layout) : undefined,
         ring: `${condition === 'up' ? waitLeft.toFixed(3) : 0} 1`,
         label: `term ${term}`,
-        spoken: `${id}, ${describeServer(server)}`,
+        spoken: `${id}, ${server.description ?? describeServer(server)}`,
       },
     ]
   })

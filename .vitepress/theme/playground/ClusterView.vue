@@ -1,0 +1,94 @@
+<script setup lang="ts">
+/** The cluster figure's picture, with the program's own names on its messages, and links that a click cuts. */
+import { withBase } from 'vitepress'
+import { computed } from 'vue'
+import type { Action, Cuts, NodeState } from '#minikv-checks/playground/protocol'
+import ClusterLegend from '../figures/cluster/ClusterLegend.vue'
+import ClusterPicture from '../figures/cluster/ClusterPicture.vue'
+import type { Layout } from '../figures/cluster/layout.ts'
+import type { ClusterSnapshot } from '../figures/cluster/scene.ts'
+import type { DrawnFlight } from '../figures/cluster/view-model.ts'
+import { snapshotOf } from './cluster-scene.ts'
+import { linkFault } from './faults.ts'
+import { flightsAt } from './flights.ts'
+import type { Timeline } from './timeline.ts'
+
+const props = defineProps<{
+  timeline: Timeline
+  nowMs: number
+  states: readonly NodeState[]
+  links: Cuts['links']
+  name: string
+  isWide: boolean
+  live: boolean
+  chosen: string | undefined
+}>()
+const emit = defineEmits<{ choose: [node: string]; act: [action: Action] }>()
+
+const servers = computed(() => props.states.map(snapshotOf))
+const scene = computed<ClusterSnapshot>(() => ({
+  atMs: props.nowMs,
+  servers: servers.value,
+  flights: flightsAt(props.timeline.flights, props.nowMs),
+  cuts: props.links,
+  broken: undefined,
+}))
+const hasTerms = computed(() => props.timeline.run.states.some(({ term }) => term !== undefined))
+const hasLogs = computed(() => props.timeline.run.states.some(({ terms }) => terms !== undefined))
+
+function linksIn({ places }: Layout) {
+  const nodes = places.map((place, at) => ({ ...place, node: props.states[at]?.node ?? '' }))
+  return nodes.flatMap((from, at) =>
+    nodes.slice(at + 1).map((to) => ({ from, to, ...linkFault(from.node, to.node, props.links) })),
+  )
+}
+
+/** Names the first piece of news in each direction of a link, on the side of the link on which it travels. */
+function labelsOf(flights: readonly DrawnFlight[], { center, places }: Layout) {
+  const labelled = new Set<string>()
+  return flights.flatMap(({ id, at, opacity }) => {
+    const leg = props.timeline.flights.legs[id]
+    if (!leg?.isNews || leg.name === '') return []
+    const ends = [leg.message.from, leg.message.to]
+    if (labelled.has(ends.toSorted().join())) return []
+    labelled.add(ends.toSorted().join())
+    const [from = center, to = center] = ends.map((node) => places[props.timeline.run.nodes.indexOf(node)])
+    const side = Math.abs(from.y - to.y) < 1 ? 0 : Math.sign(from.x + to.x - 2 * center.x)
+    const anchor = side === 0 ? 'middle' : side > 0 ? 'start' : 'end'
+    return [{ id, name: leg.name, x: at.x + 20 * side, y: at.y + (side === 0 ? 24 : 0), anchor, opacity }]
+  })
+}
+
+function drop(flight: number): void {
+  const message = props.timeline.flights.legs[flight]?.message
+  if (message !== undefined) emit('act', { kind: 'drop', from: message.from, to: message.to })
+}
+</script>
+
+<template>
+  <div class="playground-cluster" :class="{ 'is-wide': isWide, 'has-no-terms': !hasTerms, 'has-no-logs': !hasLogs, 'is-large': states.length > 3 }">
+    <ClusterPicture
+      :scene="scene" :arrangement="isWide ? 'wide' : 'narrow'" :short="states.length <= 3" :name="name" :live="live" :chosen="chosen" press-label="Aim at it"
+      @press="emit('choose', $event)" @part="emit('act', { kind: 'partition', nodes: $event })" @lose="drop"
+    >
+      <template #links="{ layout }">
+        <g v-for="{ from, to, text, action, isCause } in linksIn(layout)" :key="from.node + to.node" class="playground-link" :class="{ 'is-cut': !isCause, 'is-live': live }" @click="live && action && emit('act', action)">
+          <title v-if="live">{{ text }}</title>
+          <line :x1="from.x" :y1="from.y" :x2="to.x" :y2="to.y" />
+          <path d="M-5 -5L5 5M5 -5L-5 5" :transform="`translate(${(from.x + to.x) / 2} ${(from.y + to.y) / 2})`" />
+        </g>
+      </template>
+      <template #flights="{ flights, layout }">
+        <text v-for="{ id, name, x, y, anchor, opacity } in labelsOf(flights, layout)" :key="id" class="cluster-term playground-label" :x="x" :y="y" :text-anchor="anchor" :opacity="opacity" aria-hidden="true">{{ name }}</text>
+      </template>
+    </ClusterPicture>
+    <div class="playground-aside">
+      <p v-if="hasLogs">Each row is a node’s log. A box is an entry, and shows its term.</p>
+      <p v-else>To see each node’s vote and log here, <a :href="withBase('/debugging.html#the-playground')">publish its state</a>.</p>
+      <ClusterLegend :servers="servers" without-timeouts />
+      <p v-if="live">Click a node to aim at it, a link to cut it, or a message to drop it.</p>
+    </div>
+  </div>
+</template>
+
+<style src="../figures/cluster/controls.css"></style>

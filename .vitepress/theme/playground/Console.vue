@@ -1,0 +1,129 @@
+<script setup lang="ts">
+/** The program's replies and output, and a field for commands. In stage 3, the reader also splits a command's bytes. */
+import { computed, ref, watch } from 'vue'
+import { bytesOf, linesOf } from '#minikv-checks/playground/command-line'
+import { type Action, LIMITS, type Line, type Mode } from '#minikv-checks/playground/protocol'
+import Bytes from './Bytes.vue'
+import Transcript, { type Row } from './Transcript.vue'
+
+const props = defineProps<{
+  lines: readonly Line[]
+  nowMs: number
+  mode: Mode
+  live: boolean
+  hasClock: boolean
+  canSplit: boolean
+  suggestions: readonly string[]
+  /** In a cluster, the node that gets the next command. */
+  receiver: string | undefined
+  /** Returns whether the command was accepted. */
+  send: (command: Action & { readonly kind: 'command' }) => boolean
+}>()
+const emit = defineEmits<{ go: [atMs: number]; clear: [] }>()
+
+const text = ref('')
+const cuts = ref<readonly number[]>([])
+const problem = ref('')
+const sent: string[] = []
+let recalled = 0
+watch(text, () => {
+  cuts.value = []
+  problem.value = ''
+})
+
+const rows = computed(() => {
+  const isCluster = props.mode === 'cluster'
+  const commands = new Map<number | undefined, string>()
+  let latest: number | undefined
+  return props.lines.flatMap(({ atMs, kind, node = '', text, command }): readonly Row[] => {
+    if (isCluster && (kind === 'fault' || kind === 'event')) return [] // the journal has them
+    const name = isCluster ? node : ''
+    if (kind === 'command') {
+      commands.set(command, text)
+      latest = command
+      return [{ atMs, text, tone: kind, lead: `${name}>` }]
+    }
+    if (kind !== 'reply') return [{ atMs, text, tone: kind, lead: name && `${name} prints:` }]
+    const question = command === latest || !commands.has(command) ? '' : `${commands.get(command)} →`
+    return [{ atMs, text, tone: text.startsWith('(error)') ? 'error' : kind, lead: question }]
+  })
+})
+
+const bytes = computed(() => {
+  try {
+    return props.canSplit ? bytesOf(text.value) : ''
+  } catch {
+    return '' // a quote is still open
+  }
+})
+function toggleCut(offset: number): void {
+  const end = offset + 1
+  if (end >= bytes.value.length) return
+  cuts.value = cuts.value.includes(end)
+    ? cuts.value.filter((cut) => cut !== end)
+    : [...cuts.value, end].sort((a, b) => a - b)
+}
+
+function problemOf(command: string): string {
+  if (command.length > LIMITS.commandLength)
+    return `A command can have at most ${LIMITS.commandLength} characters, and this one has ${command.length}.`
+  try {
+    if (props.mode !== 'prompt') bytesOf(command)
+    return ''
+  } catch (error) {
+    return `This command can’t be sent: ${error instanceof Error ? error.message : error}.`
+  }
+}
+
+/** Returns whether the command was sent. */
+function submit(command: string): boolean {
+  problem.value = problemOf(command)
+  if (problem.value !== '' || linesOf(command).length === 0) return false
+  if (!props.send({ kind: 'command', text: command, ...(cuts.value.length > 0 && { cuts: cuts.value }) })) return false
+  recalled = sent.push(command)
+  return true
+}
+function submitField(): void {
+  if (submit(text.value)) text.value = ''
+}
+function suggest(command: string): void {
+  if (props.canSplit) text.value = command
+  else submit(command)
+}
+
+/** Enter sends, Shift+Enter begins another command, and the arrow keys recall earlier commands. */
+function onKey(event: KeyboardEvent): void {
+  const by = text.value.includes('\n') ? undefined : { ArrowUp: -1, ArrowDown: 1 }[event.key]
+  if (event.isComposing || event.shiftKey || (event.key !== 'Enter' && by === undefined)) return
+  event.preventDefault()
+  if (by === undefined) return submitField()
+  recalled = Math.min(Math.max(0, recalled + by), sent.length)
+  text.value = sent[recalled] ?? ''
+}
+</script>
+
+<template>
+  <section class="playground-pane playground-console" aria-label="Console">
+    <header>
+      <b>Console</b>
+      <template v-if="live">
+        <button v-for="command in suggestions" :key="command" type="button" class="playground-suggestion" @click="suggest(command)">{{ command.replace('\n', ' ⏎ ') }}</button>
+        <button v-if="!hasClock" type="button" @click="emit('clear')">Start over</button>
+      </template>
+    </header>
+    <Transcript :rows="rows" :now-ms="nowMs" name="Replies and output" empty="Replies and the program’s output appear here." :has-clock="hasClock" @go="emit('go', $event)" />
+    <form v-if="live" @submit.prevent="submitField">
+      <b aria-hidden="true">{{ receiver }}&gt;</b>
+      <textarea
+        v-model="text" :rows="Math.min(3, text.split('\n').length)" :aria-label="receiver ? `Command for node ${receiver}` : 'Command'" placeholder="Type a command"
+        autocapitalize="off" autocomplete="off" spellcheck="false" enterkeyhint="send" @keydown="onKey"
+      />
+      <button type="submit">Send</button>
+    </form>
+    <div v-if="live && canSplit" class="playground-splitter">
+      <p>{{ bytes === '' ? 'The command’s bytes appear here, so that you can split them.' : `Click a byte to end a chunk after it. These bytes arrive in ${cuts.length === 0 ? 'one chunk' : `${cuts.length + 1} chunks`}.` }}</p>
+      <Bytes v-if="bytes" :bytes="bytes" :tone-at="(at) => (cuts.includes(at + 1) ? 'is-last' : '')" name="The command’s bytes" does="End a chunk after it" @pick="toggleCut" />
+    </div>
+    <p v-if="problem" class="figure-trouble" role="alert">{{ problem }}</p>
+  </section>
+</template>

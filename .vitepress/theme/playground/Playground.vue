@@ -1,0 +1,182 @@
+<script setup lang="ts">
+/** Runs the reader's minikv, or ours, in the simulator: a picture of the stage, its faults, a clock and a console. */
+import { type ComponentPublicInstance, computed, ref, useTemplateRef } from 'vue'
+import { type Action, LIMITS, modeOf, type RunRequest } from '#minikv-checks/playground/protocol'
+import { isSituation, SITUATIONS } from '#minikv-checks/playground/situations'
+import Clock from '../figures/Clock.vue'
+import Count from '../figures/Count.vue'
+import ClusterTrack from '../figures/cluster/ClusterTrack.vue'
+import Fold from '../figures/Fold.vue'
+import Stage, { type Key } from '../figures/Stage.vue'
+import { useScreen } from '../figures/screen.ts'
+import Chunks from './Chunks.vue'
+import ClusterView from './ClusterView.vue'
+import Console from './Console.vue'
+import { captionOf, leadersOf, leaderTermsOf, statesAfter } from './cluster-scene.ts'
+import Disk from './Disk.vue'
+import Faults from './Faults.vue'
+import { faultsOf } from './faults.ts'
+import { defaultsOf, serverCaptionOf } from './instructions.ts'
+import Journal from './Journal.vue'
+import ProgramSwitch from './ProgramSwitch.vue'
+import { countUpTo, lastUpTo } from './sorted.ts'
+import { formatTime } from './timeline.ts'
+import { usePlayground } from './use-playground.ts'
+import { IS_LIVE } from './use-result.ts'
+import Verdict from './Verdict.vue'
+
+const props = defineProps<{
+  step: string
+  situation?: string | undefined
+  program?: 'ours' | 'before' | undefined
+  check?: string | undefined
+  storageKey: string
+}>()
+
+const WIDE_FROM_PX = 700
+const LONGER_MS = 5_000
+const SEED_MAX = 9_999
+
+const { step, situation, program, check } = props
+const opening: RunRequest = {
+  step,
+  ...(situation && { situation }),
+  ...(program && { program }),
+  ...(check && { check }),
+}
+const prepared = situation !== undefined && isSituation(situation) ? SITUATIONS[situation] : undefined
+const stage = Number.parseInt(step, 10)
+const canAct = IS_LIVE && check === undefined
+
+const frame = useTemplateRef<ComponentPublicInstance>('frame')
+const screen = useScreen(computed(() => frame.value?.$el ?? null))
+/** Stage 1 has only a console, and no use for a clock. */
+const hasClock = stage > 1 || check !== undefined
+const session = usePlayground(opening, props.storageKey, screen, !hasClock)
+const { request, answer, timeline, playback, isLoading } = session
+const { nowMs, playing } = playback
+
+const run = computed(() => timeline.value?.run)
+const mode = computed(() => run.value?.mode ?? modeOf(step))
+const defaults = computed(() => defaultsOf(stage, prepared))
+const shownMs = computed(() => (hasClock ? nowMs.value : Infinity))
+const stateCount = computed(() => countUpTo(run.value?.states ?? [], shownMs.value))
+const states = computed(() => (run.value === undefined ? [] : statesAfter(run.value, stateCount.value)))
+const cuts = computed(() => lastUpTo(run.value?.cuts ?? [], nowMs.value))
+const links = computed(() => cuts.value?.links ?? [])
+const files = computed(() => lastUpTo(run.value?.files ?? [], nowMs.value))
+const flag = computed(() => lastUpTo(run.value?.flags ?? [], shownMs.value))
+const picture = computed(() => {
+  if (mode.value === 'cluster') return 'cluster'
+  if (check !== undefined) return run.value?.files.some(({ files }) => files.length > 0) ? 'disk' : undefined
+  return stage === 1 ? undefined : stage === 3 ? 'chunks' : 'disk'
+})
+
+/** The node that the buttons and the console address. Until the reader chooses one, it is whichever node leads. */
+const choice = ref('leader')
+const target = computed(() => {
+  const leader = leadersOf(states.value)[0]
+  if (choice.value === 'leader' && leader !== undefined) return { name: 'leader', state: leader }
+  const state = states.value.find(({ node }) => node === choice.value) ?? states.value[0]
+  return state && { name: state.node, state }
+})
+const faults = computed(() => faultsOf({ stage, target: target.value, states: states.value, links: links.value }))
+
+const sentence = computed(() => {
+  if (run.value === undefined) return isLoading.value ? (IS_LIVE ? 'Starting the program…' : 'Loading…') : ''
+  if (mode.value === 'cluster') return captionOf(states.value, links.value)
+  return serverCaptionOf(states.value[0], picture.value === 'disk' ? files.value?.files : undefined)
+})
+const leaderTerms = computed(() => (run.value?.mode === 'cluster' ? leaderTermsOf(run.value) : []))
+const ticks = computed(() =>
+  (run.value?.lines ?? [])
+    .filter(({ kind }) => kind === 'fault' || kind === 'command')
+    .map(({ atMs, kind }) => ({ atMs, action: { kind } })),
+)
+
+function goTo(atMs: number): void {
+  playback.pause()
+  playback.scrub(atMs)
+}
+function send(command: Action & { readonly kind: 'command' }): boolean {
+  return session.act(mode.value === 'cluster' && target.value ? { ...command, node: target.value.name } : command)
+}
+function runLonger(): void {
+  if (run.value === undefined) return
+  session.change({ untilMs: Math.min(LIMITS.durationMs, Math.ceil(run.value.endMs - run.value.readyMs) + LONGER_MS) })
+}
+
+const copied = ref('')
+async function copyLink(): Promise<void> {
+  session.flush()
+  copied.value = await navigator.clipboard.writeText(location.href).then(
+    () => 'Copied',
+    () => 'The link is in the address bar',
+  )
+}
+
+const keys: readonly Key[] = [
+  { key: ' ', name: 'Space', does: 'play or pause', press: playback.toggle },
+  { key: 'ArrowLeft', name: '←', does: 'go to the previous event', press: () => playback.step(-1) },
+  { key: 'ArrowRight', name: '→', does: 'go to the next event', press: () => playback.step(1) },
+]
+</script>
+
+<template>
+  <Stage
+    ref="frame" class="playground" :class="[`is-${mode}`, `has-${picture ?? 'no-picture'}`, { 'is-loading': isLoading }]" :aria-busy="isLoading"
+    :title="check ? 'Playground: a check’s run' : `Playground: ${prepared?.title ?? `step ${step}`}`"
+    :sentence="sentence" :moving="playing" :keys="hasClock ? keys : []" :trouble="session.trouble.value"
+  >
+    <template #situations>
+      <ProgramSwitch :answer="answer" :asked="request.program" :offers-before="program === 'before'" @choose="session.change({ program: $event })" />
+      <p v-if="check" class="playground-instruction">This is the run of the check <i>{{ run?.check }}</i>. Go back in time to see what led to the failure. Each save repeats the check.</p>
+      <p v-else-if="IS_LIVE" class="playground-instruction">{{ defaults.instruction }}</p>
+      <p v-else class="playground-instruction">
+        {{ defaults.instruction }}
+        <span>This recording does that for you{{ hasClock ? ': press Play' : '' }}. In a clone of the book, <code>npm start</code> runs your own program here, with your commands and faults.</span>
+      </p>
+      <Faults v-if="canAct && hasClock" v-model="choice" :faults="faults.main" :nodes="mode === 'cluster' ? (run?.nodes ?? ['a', 'b', 'c']) : []" @act="session.act" />
+    </template>
+
+    <pre v-if="answer?.failure" class="playground-failure" role="alert" tabindex="0">{{ answer.failure.text }}
+
+The playground runs again when you save.</pre>
+    <div v-if="picture && (timeline || !answer?.failure)" class="playground-picture">
+      <template v-if="timeline">
+        <ClusterView
+          v-if="picture === 'cluster'" :timeline="timeline" :now-ms="nowMs" :states="states" :links="links" :name="sentence"
+          :is-wide="(screen.width.value ?? Infinity) >= WIDE_FROM_PX" :live="canAct" :chosen="target?.state.node" @choose="choice = $event" @act="session.act"
+        />
+        <Disk v-else-if="picture === 'disk'" :files="files?.files ?? []" :live="canAct" @act="session.act" />
+        <Chunks v-else :run="timeline.run" :now-ms="nowMs" />
+      </template>
+    </div>
+
+    <template #controls>
+      <Clock v-if="hasClock" :playback="playback" in-ms :position="formatTime(nowMs)" @restart="session.startOver">
+        <ClusterTrack :leader-terms="leaderTerms" :inputs="ticks" :writes="undefined" :now-ms="nowMs" :broken-ms="run?.flags[0]?.atMs" :end-ms="run?.endMs || 1" />
+      </Clock>
+      <Verdict v-if="answer" :answer="answer" :flag="flag" @go="goTo" />
+      <div class="playground-panes">
+        <Console
+          :lines="run?.lines ?? []" :now-ms="shownMs" :mode="mode" :live="canAct" :suggestions="defaults.commands" :can-split="picture === 'chunks'"
+          :receiver="mode === 'cluster' ? target?.state.node : undefined" :has-clock="hasClock" :send="send" @go="goTo" @clear="session.startOver"
+        />
+        <Journal v-if="mode === 'cluster'" :timeline="timeline" :now-ms="nowMs" :states="states" @go="goTo" />
+      </div>
+      <Fold v-if="canAct && hasClock" always more="More faults and settings" less="Fewer faults and settings">
+        <Faults v-if="faults.more.length > 0" :faults="faults.more" :nodes="[]" @act="session.act" />
+        <div class="figure-actions playground-settings">
+          <Count title="seed" name="Seed" :value="request.seed ?? 1" :min="1" :max="SEED_MAX" less="Previous seed" more="Next seed" @change="session.change({ seed: $event })" />
+          <button type="button" @click="runLonger">Run {{ LONGER_MS / 1_000 }} s longer</button>
+          <button type="button" @click="copyLink" @blur="copied = ''">Copy link</button>
+          <span role="status">{{ copied }}</span>
+        </div>
+        <p class="figure-hint">An action takes effect at the time shown, and replaces your later actions. The seed decides the random delays and timeouts.</p>
+      </Fold>
+    </template>
+  </Stage>
+</template>
+
+<style src="./playground.css"></style>

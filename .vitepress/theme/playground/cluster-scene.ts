@@ -1,0 +1,97 @@
+/** Turns a run into what the cluster figure draws, and into a caption. */
+import type { Cuts, NodeState, Run } from '#minikv-checks/playground/protocol'
+import { type LeaderTerm, LeaderTerms } from '../figures/cluster/leader-terms.ts'
+import type { ServerSnapshot } from '../figures/cluster/scene.ts'
+import { lastIndexOf, sharedLength } from './narration.ts'
+
+const list = new Intl.ListFormat('en-GB')
+
+/** Returns each node's state after the first `count` states of the run. */
+export function statesAfter({ nodes, states }: Run, count: number): readonly NodeState[] {
+  const past = states.slice(0, count)
+  return nodes.map(
+    (node) => past.findLast((state) => state.node === node) ?? { atMs: 0, node, condition: 'up', disk: 'working' },
+  )
+}
+
+export function snapshotOf(state: NodeState): ServerSnapshot {
+  const { node, condition, role, term, votedFor, terms, firstIndex = 1, commitIndex = 0 } = state
+  const known = role === 'leader' || role === 'candidate' ? role : 'follower'
+  return {
+    id: node,
+    condition,
+    role: role === undefined ? 'unknown' : known,
+    term: term ?? 0,
+    votedFor,
+    terms: terms ?? [],
+    firstIndex,
+    commitIndex,
+    waitLeft: 0,
+    ...(terms === undefined && { description: `${condition}, ${role ?? 'role unknown'}, term ${term ?? 'unknown'}` }),
+  }
+}
+
+/** Returns the nodes that are up and believe that they lead, with the newest term first. */
+export function leadersOf(states: readonly NodeState[]): readonly NodeState[] {
+  const leaders = states.filter(({ role, condition }) => role === 'leader' && condition !== 'down')
+  return leaders.sort((a, b) => (b.term ?? 0) - (a.term ?? 0))
+}
+
+export function leaderTermsOf({ states }: Run): readonly LeaderTerm[] {
+  const terms = new LeaderTerms()
+  for (const { node, atMs, condition, role = '', term = 0 } of states) {
+    if (condition === 'down') terms.end(node, atMs)
+    else terms.recordRole(node, atMs, { role, term })
+  }
+  return terms.all
+}
+
+/** Whether all of a node's links are cut. */
+export function isCutOff(node: string, nodeCount: number, links: Cuts['links']): boolean {
+  return links.filter(({ from }) => from === node).length === nodeCount - 1
+}
+
+/** Says who leads, how the logs compare, and which nodes are missing. */
+export function captionOf(states: readonly NodeState[], links: Cuts['links']): string {
+  const that = (test: (state: NodeState) => boolean, what: string) => {
+    const nodes = states.filter(test).map(({ node }) => node)
+    return nodes.length === 0 ? [] : [`${list.format(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${what}.`]
+  }
+  if (states.every(({ condition }) => condition === 'down')) return 'All nodes are down.'
+  return [
+    ...leadership(states),
+    ...that(({ condition }) => condition === 'down', 'down'),
+    ...that(({ condition }) => condition === 'paused', 'paused'),
+    ...that(({ node, condition }) => condition !== 'down' && isCutOff(node, states.length, links), 'cut off'),
+  ].join(' ')
+}
+
+function leadership(states: readonly NodeState[]): readonly string[] {
+  const up = states.filter(({ condition }) => condition !== 'down')
+  if (up.every(({ role }) => role === undefined)) return ['No node has reported a role.']
+  const termOf = ({ term }: NodeState) => (term === undefined ? '' : ` term ${term}`)
+  const [leader, ...others] = leadersOf(states)
+  const candidates = up.filter(({ role, term = 0 }) => role === 'candidate' && term > (leader?.term ?? -1))
+  const names = list.format(candidates.map(({ node }) => node))
+  const campaign = candidates.length === 0 ? [] : [`${names} ${candidates.length === 1 ? 'asks' : 'ask'} for votes.`]
+  if (leader === undefined) return ['There is no leader.', ...campaign]
+  return [
+    `${leader.node} leads${termOf(leader)}.`,
+    ...others.map((other) => `${other.node} still believes that it leads${termOf(other)}.`),
+    ...campaign,
+    ...(others.length + campaign.length === 0 ? logs(leader, up) : []),
+  ]
+}
+
+function logs(leader: NodeState, up: readonly NodeState[]): readonly string[] {
+  const last = lastIndexOf(leader)
+  if (last === 0 || up.some(({ terms }) => terms === undefined)) return []
+  const conflicting = up.find((state) => sharedLength(leader, state) < lastIndexOf(state))
+  if (conflicting !== undefined) return [`${conflicting.node} has entries that the leader doesn’t have.`]
+  const { commitIndex = last } = leader
+  if (commitIndex < last) return [`Its entry ${commitIndex + 1} is not committed.`]
+  const behind = up.filter((state) => lastIndexOf(state) < last).map(({ node }) => node)
+  if (behind.length > 0)
+    return [`${list.format(behind)} ${behind.length === 1 ? 'lacks' : 'lack'} some of its entries.`]
+  return ['The logs match.']
+}

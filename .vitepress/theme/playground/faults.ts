@@ -1,0 +1,93 @@
+/** The buttons that cause and repair each stage's faults. They keep their places, so that the focus stays on them. */
+import type { Action, Cuts, NodeState } from '#minikv-checks/playground/protocol'
+import { isCutOff } from './cluster-scene.ts'
+
+/** A button. It is disabled if it has no action. */
+export interface Fault {
+  readonly text: string
+  readonly action: Action | undefined
+  readonly isCause: boolean
+}
+
+/** What the buttons depend on. */
+export interface Moment {
+  readonly stage: number
+  /** The node that the buttons address. `name` is `leader`, or the node's own name. */
+  readonly target: { readonly name: string; readonly state: NodeState } | undefined
+  readonly states: readonly NodeState[]
+  readonly links: Cuts['links']
+}
+
+/** `main` is always visible, and `more` is folded. */
+export interface Faults {
+  readonly main: readonly Fault[]
+  readonly more: readonly Fault[]
+}
+
+const cause = (text: string, isPossible: boolean, action: Action): Fault => ({
+  text,
+  action: isPossible ? action : undefined,
+  isCause: true,
+})
+const repair = (text: string, isPossible: boolean, action: Action): Fault => ({
+  ...cause(text, isPossible, action),
+  isCause: false,
+})
+
+export function faultsOf(moment: Moment): Faults {
+  return moment.stage >= 5 ? clusterFaults(moment) : serverFaults(moment)
+}
+
+function serverFaults({ stage, target }: Moment): Faults {
+  const isThere = target !== undefined
+  const disk = target?.state.disk ?? 'working'
+  const kill = cause('Kill the process', target?.state.condition === 'up', { kind: 'kill' })
+  const power = cause('Cut the power', isThere, { kind: 'power-failure' })
+  const restart = repair('Restart', isThere, { kind: 'restart' })
+  const fill =
+    disk === 'full'
+      ? repair('Free the disk', true, { kind: 'disk', state: 'working' })
+      : cause('Fill the disk', isThere, { kind: 'disk', state: 'full' })
+  const stall =
+    disk === 'stalled'
+      ? repair('Let syncs finish', true, { kind: 'disk', state: 'working' })
+      : cause('Stall the disk', isThere, { kind: 'disk', state: 'stalled' })
+  if (stage === 4) return { main: [fill, kill, power, restart], more: [stall] }
+  return { main: [kill, power, restart], more: [fill, stall] }
+}
+
+function clusterFaults({ stage, target, states, links }: Moment): Faults {
+  const node = target?.name ?? 'leader'
+  const who = node === 'leader' ? 'the leader' : `node ${node}`
+  const condition = target?.state.condition
+  const isRunning = condition === 'up' || condition === 'paused'
+  const isConnected = target !== undefined && !isCutOff(target.state.node, states.length, links)
+  const down = states.filter((state) => state.condition === 'down').map((state) => state.node)
+  const paused = states.find((state) => state.condition === 'paused')?.node
+  const pairs = states.flatMap(({ node: from }, at) => states.slice(at + 1).map(({ node: to }) => ({ from, to })))
+  return {
+    main: [
+      cause(`Cut off ${who}`, isConnected, { kind: 'partition', nodes: [node] }),
+      repair('Reconnect', links.length > 0, { kind: 'heal' }),
+      cause(`Kill ${who}`, isRunning, { kind: 'kill', node }),
+      down.length > 1 && condition === 'down' && node !== states[0]?.node
+        ? repair(`Restart ${node}`, true, { kind: 'restart', node })
+        : repair(`Restart ${down.join(', ')}`.trim(), down.length > 0, { kind: 'restart', node: 'down' }),
+    ],
+    more: [
+      cause(`Pause ${who}`, condition === 'up', { kind: 'pause', node }),
+      repair(`Resume ${paused ?? ''}`.trim(), paused !== undefined, { kind: 'resume', node: paused ?? node }),
+      cause(`Cut the power of ${who}`, target !== undefined, { kind: 'power-failure', node }),
+      ...(stage >= 6 ? [cause(`Send SIGTERM to ${who}`, condition === 'up', { kind: 'stop', node })] : []),
+      ...pairs.map(({ from, to }) => linkFault(from, to, links)),
+      ...pairs.map(({ from, to }) => cause(`Drop messages ${from}–${to}`, true, { kind: 'drop', from, to })),
+    ],
+  }
+}
+
+/** Returns the button that cuts a link, or repairs it. */
+export function linkFault(from: string, to: string, links: Cuts['links']): Fault {
+  return links.some((link) => link.from === from && link.to === to)
+    ? repair(`Repair link ${from}–${to}`, true, { kind: 'repair', from, to })
+    : cause(`Cut link ${from}–${to}`, true, { kind: 'cut', from, to })
+}

@@ -1,0 +1,93 @@
+/** Tells what a cluster's nodes do, in sentences. It compares each state of a node with the one before. */
+import type { NodeState, Run } from '#minikv-checks/playground/protocol'
+
+/** A sentence about one moment. */
+export interface Happening {
+  readonly atMs: number
+  readonly text: string
+  /** `notable` marks a new leader, and entries that a node removes. */
+  readonly tone: 'plain' | 'notable' | 'fault' | 'broken'
+}
+
+type Sentence = Omit<Happening, 'atMs'>
+
+const plain = (text: string): Sentence => ({ text, tone: 'plain' })
+
+/** Returns the faults, the changes of the nodes' states, and the broken promises, in the order of time. */
+export function narrate({ lines, states, flags }: Pick<Run, 'lines' | 'states' | 'flags'>): readonly Happening[] {
+  const happenings: Happening[] = []
+  for (const { atMs, kind, node, text } of lines) {
+    if (kind !== 'fault' && kind !== 'event') continue
+    const isNamed = node === undefined || text.split(/\W+/).includes(node)
+    happenings.push({ atMs, text: isNamed ? text : `${node}: ${text}`, tone: kind === 'fault' ? 'fault' : 'plain' })
+  }
+  const latest = new Map<string, NodeState>()
+  for (const state of states) {
+    const before = latest.get(state.node)
+    if (state.condition === 'down' || (state.role === undefined && state.terms === undefined)) continue
+    latest.set(state.node, state)
+    if (before === undefined) continue
+    const sentences = [...roleChanges(before, state), ...logChanges(before, state)]
+    happenings.push(...sentences.map((sentence) => ({ ...sentence, atMs: state.atMs })))
+  }
+  for (const { atMs, promise } of flags) happenings.push({ atMs, text: `Broken promise: ${promise}`, tone: 'broken' })
+  return happenings.sort((a, b) => a.atMs - b.atMs)
+}
+
+function roleChanges(before: NodeState, { node, role, term, votedFor }: NodeState): readonly Sentence[] {
+  const isNewTerm = term !== undefined && term !== before.term
+  const inTerm = term === undefined ? '' : ` in term ${term}`
+  if (role === 'leader' && (before.role !== role || isNewTerm))
+    return [{ text: `${node} becomes the leader${inTerm}`, tone: 'notable' }]
+  if (role === 'candidate' && (before.role !== role || isNewTerm))
+    return [plain(`${node} becomes a candidate${inTerm}, and asks for votes`)]
+  const sentences: Sentence[] = []
+  const hasVoted = votedFor !== undefined && votedFor !== node && (isNewTerm || votedFor !== before.votedFor)
+  if (before.role === 'leader' && role !== 'leader')
+    sentences.push(plain(`${node} is no longer the leader${inTerm && `, and is${inTerm}`}`))
+  else if (role !== undefined && role !== before.role) sentences.push(plain(`${node} is now a ${role}${inTerm}`))
+  else if (isNewTerm && !hasVoted) sentences.push(plain(`${node} moves to term ${term}`))
+  if (hasVoted) sentences.push(plain(`${node} votes for ${votedFor}${inTerm}`))
+  return sentences
+}
+
+function logChanges(before: NodeState, after: NodeState): readonly Sentence[] {
+  const { node, commitIndex = 0 } = after
+  const sentences: Sentence[] = []
+  if (before.terms !== undefined && after.terms !== undefined) {
+    const shared = sharedLength(before, after)
+    if (lastIndexOf(before) > shared)
+      sentences.push({ text: `${node} removes its ${entriesOf(before, shared)}`, tone: 'notable' })
+    if (lastIndexOf(after) > shared) sentences.push(plain(`${node} appends ${entriesOf(after, shared)}`))
+  }
+  const committed = before.commitIndex ?? 0
+  if (commitIndex > committed) sentences.push(plain(`${node} commits ${rangeOf(committed + 1, commitIndex)}`))
+  return sentences
+}
+
+/** Returns the index of the last entry in a node's log. */
+export function lastIndexOf({ firstIndex = 1, terms = [] }: NodeState): number {
+  return firstIndex - 1 + terms.length
+}
+
+/** Returns the index up to which two logs agree. Entries that a state leaves out count as equal. */
+export function sharedLength(one: NodeState, other: NodeState): number {
+  const termAt = ({ firstIndex = 1, terms = [] }: NodeState, index: number) => terms[index - firstIndex]
+  const last = Math.min(lastIndexOf(one), lastIndexOf(other))
+  for (let index = Math.max(one.firstIndex ?? 1, other.firstIndex ?? 1); index <= last; index++) {
+    if (termAt(one, index) !== termAt(other, index)) return index - 1
+  }
+  return last
+}
+
+/** Names the entries that follow `index`, with their term if they share one. */
+function entriesOf(state: NodeState, index: number): string {
+  const { firstIndex = 1, terms = [] } = state
+  const [term, ...others] = new Set(terms.slice(Math.max(0, index + 1 - firstIndex)))
+  return rangeOf(index + 1, lastIndexOf(state)) + (others.length === 0 ? ` of term ${term}` : '')
+}
+
+function rangeOf(first: number, last: number): string {
+  if (first === last) return `entry ${first}`
+  return `entries ${first} ${last === first + 1 ? 'and' : 'to'} ${last}`
+}

@@ -1,0 +1,53 @@
+/** What a run shows at each time, where playback stops, and how fast it plays. */
+import type { Run } from '#minikv-checks/playground/protocol'
+import { type Flights, indexFlights } from './flights.ts'
+import { type Happening, narrate } from './narration.ts'
+import { countUpTo } from './sorted.ts'
+
+/** A run with its indexes. */
+export interface Timeline {
+  readonly run: Run
+  readonly flights: Flights
+  readonly happenings: readonly Happening[]
+  /** The times at which stepping stops. */
+  readonly marksMs: readonly number[]
+  /** After this time, nothing happens but heartbeats and logging. */
+  readonly settledMs: number | undefined
+}
+
+/** The real time for which a message is in flight on the screen, if it is news and if it is routine. */
+const NEWS_SHOWN_MS = 480
+const ROUTINE_SHOWN_MS = 110
+const QUIET_PACE = 0.7
+/** Outside a cluster, playback slows down towards each event, so that a write and its sync can be told apart. */
+const APPROACH_MS = 90
+const CLOSE_PACE = 0.02
+
+export function timelineOf(run: Run): Timeline {
+  const flights = indexFlights(run)
+  const happenings = run.mode === 'cluster' ? narrate(run) : []
+  const lines = run.lines.filter(({ kind }) => run.mode === 'prompt' || (kind !== 'stdout' && kind !== 'stderr'))
+  const eventsMs = [...happenings, ...lines, ...run.files, ...run.chunks, ...run.flags].map(({ atMs }) => atMs)
+  const lastOutputMs = run.mode === 'server' ? run.lines.slice(-1).map(({ atMs }) => atMs) : []
+  const marksMs = [...new Set([...eventsMs, ...lastOutputMs])].sort((a, b) => a - b)
+  return { run, flights, happenings, marksMs, settledMs: marksMs.at(-1) }
+}
+
+/** Returns the simulated time that passes per real time at `nowMs`. */
+export function paceAt({ run, flights, marksMs }: Timeline, nowMs: number): number {
+  if (run.mode !== 'cluster') {
+    const nextMs = marksMs.find((ms) => ms > nowMs) ?? run.endMs
+    return Math.max(CLOSE_PACE, (nextMs - nowMs) / APPROACH_MS)
+  }
+  const { legs, latencyMs } = flights
+  // A frame at the quiet pace could skip most of a flight, so look a little ahead.
+  const soon = legs.slice(countUpTo(legs, nowMs - flights.longestMs), countUpTo(legs, nowMs + latencyMs / 2))
+  const shown = soon.filter(({ endMs }) => endMs > nowMs)
+  if (shown.length === 0) return QUIET_PACE
+  return latencyMs / (shown.some(({ isNews }) => isNews) ? NEWS_SHOWN_MS : ROUTINE_SHOWN_MS)
+}
+
+/** Formats a time for lists and the clock. */
+export function formatTime(ms: number): string {
+  return `${(ms / 1_000).toFixed(3)} s`
+}

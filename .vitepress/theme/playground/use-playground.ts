@@ -1,0 +1,184 @@
+/**
+ * The state of a playground: the reader's plan, its run, and the time shown. An action takes effect at the time shown,
+ * and replaces all later actions. The run then plays until nothing new happens, or until a promise breaks.
+ */
+import { computed, onBeforeUnmount, onMounted, type Ref, ref, shallowRef, watch } from 'vue'
+import { type Action, LIMITS, type RunRequest } from '#minikv-checks/playground/protocol'
+import { usePlayback } from '../figures/playback.ts'
+import type { Screen } from '../figures/screen.ts'
+import { load, type Plan, save } from './address.ts'
+import { paceAt, timelineOf } from './timeline.ts'
+import { useResult } from './use-result.ts'
+
+/** Browsers limit how often a page may change its address. */
+const SAVE_AFTER_MS = 250
+/** A command that is sent while the previous action still plays follows that action by at least this time. */
+const TYPING_GAP_MS = 100
+
+export type Session = ReturnType<typeof usePlayground>
+
+/** `opening` is the request that the page's tag describes. With `isInstant`, an action's effect shows at once. */
+export function usePlayground(opening: RunRequest, key: string, screen: Screen, isInstant: boolean) {
+  const request = shallowRef(opening)
+  const refusal = ref<string>()
+  const { answer, problem, isLoading } = useResult(request, screen.onScreen, () => {
+    request.value = answer.value?.request ?? request.value
+    playsNext = false
+  })
+  const timeline = computed(() => answer.value?.run && timelineOf(answer.value.run))
+  const position = usePosition(timeline, screen)
+  const { playback } = position
+  let playsNext = false
+
+  watch(answer, () => {
+    position.restore()
+    if (playsNext) position.playOn(isInstant || screen.reducedMotion.value)
+    playsNext = false
+  })
+
+  function change(plan: Plan): void {
+    refusal.value = undefined
+    request.value = { ...request.value, ...plan }
+  }
+
+  /** Returns whether the action was accepted. */
+  function act(action: Action): boolean {
+    const run = timeline.value?.run
+    if (run === undefined) return false
+    const { actions = [] } = request.value
+    // One millisecond later, so that the action follows everything that the picture shows.
+    let afterMs = Math.max(0, Math.floor(playback.nowMs.value - run.readyMs) + 1)
+    const lastMs = actions.at(-1)?.afterMs ?? 0
+    if (playsNext) afterMs = Math.max(afterMs, lastMs + (run.mode === 'cluster' ? 0 : TYPING_GAP_MS))
+    else if (action.kind === 'command' && run.mode !== 'cluster' && playback.playing.value)
+      afterMs = Math.max(afterMs, lastMs + TYPING_GAP_MS)
+    const earlier = actions.filter((each) => each.afterMs <= afterMs)
+    refusal.value = limitReached(earlier.length, afterMs)
+    if (refusal.value !== undefined) return false
+    playback.pause()
+    position.moveTo(afterMs)
+    playsNext = true
+    change({ actions: [...earlier, { ...action, afterMs }] })
+    return true
+  }
+
+  function startOver(): void {
+    const { program } = request.value
+    playback.pause()
+    position.moveTo(undefined)
+    refusal.value = undefined
+    playsNext = false
+    request.value = { ...opening, ...(program && { program }) }
+  }
+
+  const flush = useSaving(key, request, position, refusal)
+  const trouble = computed(() => refusal.value ?? problem.value)
+  return { request, answer, timeline, playback, isLoading, trouble, change, act, startOver, flush }
+}
+
+function limitReached(actionCount: number, afterMs: number): string | undefined {
+  const advice = 'Go back in time, or start over.'
+  if (actionCount >= LIMITS.actions) return `A run can have at most ${LIMITS.actions} actions. ${advice}`
+  if (afterMs > LIMITS.durationMs) return `A run can last at most ${LIMITS.durationMs / 1_000} seconds. ${advice}`
+  return undefined
+}
+
+/** The time shown. It is remembered apart from the playback, because a failing program's run may end before it. */
+function usePosition(timeline: Readonly<Ref<ReturnType<typeof timelineOf> | undefined>>, screen: Screen) {
+  /** Counts from the run's `readyMs`. Until the reader moves, it is undefined, and the run shows its opening. */
+  const positionMs = ref<number>()
+  const endMs = () => timeline.value?.run.endMs ?? 0
+  const playback = usePlayback({
+    ...screen,
+    startMs: 0,
+    get endMs() {
+      return endMs()
+    },
+    get pace(): number {
+      return timeline.value === undefined ? 1 : paceAt(timeline.value, playback.nowMs.value)
+    },
+    reachedMs: () => (playback.playing.value ? nextStopMs() : endMs()),
+    marksMs: () => timeline.value?.marksMs ?? [],
+  })
+  const { nowMs, playing } = playback
+  const stopsMs = computed(() => {
+    const { run, settledMs = Infinity } = timeline.value ?? {}
+    return [...(run?.flags ?? []).map(({ atMs }) => atMs), settledMs]
+  })
+  const nextStopMs = (): number => Math.min(endMs(), ...stopsMs.value.filter((ms) => ms > nowMs.value))
+
+  let isRestoring = false
+  watch(
+    nowMs,
+    (ms) => {
+      if (isRestoring || timeline.value === undefined) return
+      positionMs.value = ms - timeline.value.run.readyMs
+      if (stopsMs.value.includes(ms)) playing.value = false
+    },
+    { flush: 'sync' },
+  )
+
+  /** Shows the remembered time in the current run. */
+  function restore(): void {
+    const run = timeline.value?.run
+    if (run === undefined) return playback.pause()
+    const atMs = positionMs.value === undefined ? run.openMs : run.readyMs + positionMs.value
+    isRestoring = true
+    // A rounding error must not hide the event at which the reader stopped.
+    playback.scrub(timeline.value?.marksMs.find((ms) => Math.abs(ms - atMs) < 1e-6) ?? atMs)
+    isRestoring = false
+  }
+
+  function moveTo(ms: number | undefined): void {
+    positionMs.value = ms
+    restore()
+  }
+
+  /** Plays an action's effect, if it has one that is still to come. */
+  function playOn(isInstant: boolean): void {
+    const { run, settledMs = 0 } = timeline.value ?? {}
+    if (run === undefined || (run.mode !== 'cluster' && settledMs <= nowMs.value) || nowMs.value >= run.endMs) return
+    if (isInstant) playback.scrub(run.mode === 'cluster' ? nextStopMs() : settledMs)
+    else playback.play()
+  }
+
+  return { playback, positionMs, restore, moveTo, playOn }
+}
+
+/** Loads the saved run, and saves each change. Returns a function that saves at once. */
+function useSaving(
+  key: string,
+  request: Ref<RunRequest>,
+  { positionMs, playback }: ReturnType<typeof usePosition>,
+  refusal: Ref<string | undefined>,
+): () => void {
+  let timer: ReturnType<typeof setTimeout> | undefined
+  function flush(): void {
+    clearTimeout(timer)
+    timer = undefined
+    const { step: _step, situation: _situation, check: _check, ...plan } = request.value
+    save(key, { plan, positionMs: positionMs.value })
+  }
+  function flushPending(): void {
+    if (timer !== undefined) flush()
+  }
+
+  onMounted(() => {
+    const saved = load(key)
+    if (saved === 'damaged') refusal.value = 'The run in this address is damaged, so the playground starts anew.'
+    else if (saved !== undefined) {
+      request.value = { ...request.value, ...saved.plan }
+      positionMs.value = saved.positionMs
+    }
+    watch(request, flush)
+    watch([positionMs, playback.playing], () => {
+      timer ??= setTimeout(flush, playback.playing.value ? 4 * SAVE_AFTER_MS : SAVE_AFTER_MS)
+    })
+    addEventListener('beforeunload', flushPending)
+  })
+  onBeforeUnmount(() => {
+    clearTimeout(timer)
+    removeEventListener('beforeunload', flushPending)
+  })
+  return flush
+}
