@@ -1,9 +1,11 @@
 <script setup lang="ts">
 /** The checks of a step of minikv. Under `npm start` it shows their latest results, and elsewhere only the command. */
-import { computed, onBeforeUnmount, onMounted, ref, shallowRef } from 'vue'
+import { computed, onBeforeUnmount, onMounted, ref, shallowRef, useTemplateRef } from 'vue'
 import { isCheckOf } from '#minikv-checks/report'
 import { type MinikvState, minikvAddress, minikvEvents } from '../../dev-server/minikv-state.ts'
 import { useLive } from '../live.ts'
+import MinikvPlayground from '../playground/MinikvPlayground.vue'
+import { useOpenedCheck } from '../playground/use-opened-check.ts'
 import { useReplayLink } from '../replay/link.ts'
 
 const { step } = defineProps<{ readonly step: string }>()
@@ -12,6 +14,7 @@ const { served } = useLive()
 const linkTo = useReplayLink()
 const latest = shallowRef<MinikvState>()
 const warning = ref('')
+const { opened, open } = useOpenedCheck(useTemplateRef<HTMLElement>('panel'))
 
 function receive(state: MinikvState): void {
   latest.value = state
@@ -58,7 +61,7 @@ async function run(): Promise<void> {
 </script>
 
 <template>
-  <div v-if="served" class="your-turn">
+  <div v-if="served" ref="panel" class="your-turn" :data-step="step">
     <section class="checks minikv-checks" :class="state" :aria-label="`Checks for step ${step}`">
       <header>
         <span class="checks-mark" aria-hidden="true"></span>
@@ -72,6 +75,7 @@ async function run(): Promise<void> {
           <summary>{{ failed.name }}</summary>
           <pre tabindex="0">{{ failed.failure?.text }}</pre>
           <p v-if="replay || failed.failure?.place" class="checks-actions">
+            <button v-if="replay && failed.failure?.canPlay" type="button" class="checks-link" @click="open(`${replay}.jsonl`)">Watch it in the playground</button>
             <a v-if="replay" v-bind="linkTo(replay)">Step through this run</a>
             <code v-if="failed.failure?.place">chapters/minikv/{{ failed.failure.place.file }}:{{ failed.failure.place.line }}</code>
           </p>
@@ -86,6 +90,10 @@ async function run(): Promise<void> {
       <p v-for="check in own.filter((each) => each.warning)" :key="check.name" class="checks-warning">{{ check.warning }}</p>
       <p v-if="warning" class="checks-warning">{{ warning }}</p>
     </section>
+    <template v-if="opened">
+      <MinikvPlayground :key="opened" :step="step" :check="opened" />
+      <button type="button" class="checks-link" @click="open()">Close the playground</button>
+    </template>
   </div>
   <div v-else class="language-sh"><pre tabindex="0"><code><span class="line">npm run minikv check {{ step }}</span></code></pre></div>
 </template>

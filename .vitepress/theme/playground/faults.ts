@@ -70,14 +70,13 @@ function clusterFaults({ stage, target, states, links }: Moment): Faults {
       cause(`Cut off ${who}`, isConnected, { kind: 'partition', nodes: [node] }),
       repair('Reconnect', links.length > 0, { kind: 'heal' }),
       cause(`Kill ${who}`, isRunning, { kind: 'kill', node }),
-      down.length > 1 && condition === 'down' && node !== states[0]?.node
-        ? repair(`Restart ${node}`, true, { kind: 'restart', node })
-        : repair(`Restart ${down.join(', ')}`.trim(), down.length > 0, { kind: 'restart', node: 'down' }),
+      repair(`Restart ${down.join(', ')}`.trim(), down.length > 0, { kind: 'restart', node: 'down' }),
     ],
     more: [
       cause(`Pause ${who}`, condition === 'up', { kind: 'pause', node }),
       repair(`Resume ${paused ?? ''}`.trim(), paused !== undefined, { kind: 'resume', node: paused ?? node }),
       cause(`Cut the power of ${who}`, target !== undefined, { kind: 'power-failure', node }),
+      repair(`Restart only ${who}`, target !== undefined, { kind: 'restart', node }),
       ...(stage >= 6 ? [cause(`Send SIGTERM to ${who}`, condition === 'up', { kind: 'stop', node })] : []),
       ...pairs.map(({ from, to }) => linkFault(from, to, links)),
       ...pairs.map(({ from, to }) => cause(`Drop messages ${from}–${to}`, true, { kind: 'drop', from, to })),

@@ -1,0 +1,37 @@
+/** The failed check that a panel of checks shows in a playground. The page's address names it, as `?check=FILE`. */
+import { nextTick, onMounted, type Ref, ref } from 'vue'
+
+/** `panel` is the panel's element, which has its step in `data-step`. */
+export function useOpenedCheck(panel: Readonly<Ref<HTMLElement | null>>) {
+  /** The name of the check's replay file. It stays set when the check passes, so that the reader sees the fix work. */
+  const opened = ref<string>()
+
+  async function reveal(): Promise<void> {
+    await nextTick()
+    panel.value?.querySelector('.playground-place')?.scrollIntoView({ behavior: 'instant' })
+  }
+
+  /** Shows a check's run, or without an argument closes it. */
+  function open(file?: string): void {
+    opened.value = file
+    const address = new URL(location.href)
+    address.search = file === undefined ? '' : new URLSearchParams({ check: file }).toString()
+    address.hash = ''
+    history.replaceState(history.state, '', address)
+    void reveal()
+  }
+
+  onMounted(() => {
+    const file = new URLSearchParams(location.search).get('check')
+    if (file === null) return
+    const panels = [...document.querySelectorAll<HTMLElement>('[data-step]')]
+    const owner =
+      panels.find(({ dataset }) => file.startsWith(`minikv-${dataset.step}-`)) ??
+      panels.findLast(({ dataset }) => file.startsWith(`minikv-${dataset.step?.split('.')[0]}`)) ??
+      panels[0]
+    if (owner !== panel.value) return
+    opened.value = file
+    if (!location.hash.startsWith('#run=')) void reveal() // otherwise the playground that it names scrolls
+  })
+  return { opened, open }
+}
