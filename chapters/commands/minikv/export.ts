@@ -107,7 +107,7 @@ function manifestOf(root: string, step: Step): object {
   return {
     ...{ name: 'minikv', version: '1.0.0', private: true, type: 'module', engines },
     scripts: { start: startOf(step).script, test: `node tools/minikv.mjs check ${step.id}`, typecheck: 'tsc' },
-    dependencies: pinned('picocolors', 'tsx'),
+    dependencies: pinned('esbuild', 'picocolors', 'tsx'),
     devDependencies: pinned('@types/node', 'typescript'),
     allowScripts: { esbuild: false }, // it works without its install script, about which npm would warn
   }

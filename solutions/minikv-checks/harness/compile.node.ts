@@ -1,27 +1,31 @@
 /** Compiles the program under test, and the checks' workers, to JavaScript. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
-import { dirname, join, posix, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { join, relative, resolve, sep } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import type * as Esbuild from 'esbuild'
-import type { Entry } from '#minikv-checks/harness/messages'
+import type { Entry, Manifest } from '#minikv-checks/harness/messages'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
+import type { Precompiled } from '#sim/process/compiler.node'
+import { oneLine } from '#sim/report/message'
 
 /** The file that `writeWorkers` writes for `node` to run. */
 export const WORKER_FILE = 'minikv-worker.mjs'
 
-/** The parts of the simulator that no check uses: `fetch`'s pools and the databases. They are most of its size. */
-const UNUSED = /^(?:undici|#sim\/(?:kv-cluster|postgres\/host|redis\/host)\.node)$/
+/** The parts of the simulator that no check uses: the service and the databases. They are most of its size. */
+const UNUSED = /^#sim\/(?:kv-cluster|postgres\/host|redis\/host)\.node$/
 const UNUSED_EXPORTS = `class Absent { constructor() { throw new Error("minikv's checks leave out this part of the simulator") } }
-export { Absent as Agent, Absent as SimulatedCluster, Absent as PostgresHost, Absent as RedisHost }
+export { Absent as SimulatedCluster, Absent as PostgresHost, Absent as RedisHost }
 export function startDatabases() {}`
 
-/** A compiled entry file, or why there is none. */
+const COMMON = { platform: 'node', target: `node${process.versions.node}`, logLevel: 'silent' } as const
+
+/** The file that describes a compiled program to a worker, or why there is none. */
 export type Compiled = { readonly file: string } | { readonly failure: Failure }
 
 function loadEsbuild(): typeof Esbuild {
-  return createRequire(createRequire(import.meta.url).resolve('tsx'))('esbuild') // installed with tsx
+  return createRequire(import.meta.url)('esbuild') // an import would put it into a bundle of this module
 }
 
 /**
@@ -34,6 +38,7 @@ export async function writeWorkers(folder: string): Promise<void> {
     name: 'without unused modules',
     setup: (build) => {
       build.onResolve({ filter: UNUSED }, ({ path }) => ({ path, namespace: 'absent' }))
+      build.onResolve({ filter: /^undici$/ }, () => ({ path: source('fetch') }))
       build.onLoad({ filter: /^/, namespace: 'absent' }, () => ({ contents: UNUSED_EXPORTS }))
     },
   }
@@ -47,75 +52,91 @@ export async function writeWorkers(folder: string): Promise<void> {
 }
 
 /**
- * Compiles an entry file and its imports from `folder` into `output`. Each file stays a module of its own, because a bundle
- * would hide some errors, such as a constant that is used before its declaration.
+ * Verifies an entry file and its imports, and compiles them for a worker. The simulator runs each as a module of its own
+ * under its real path, so `import.meta` and stack traces are as in Node. Use a new `output` folder for each version.
  */
 export async function compileProgram(folder: string, entry: Entry, output: string): Promise<Compiled> {
   if (!existsSync(join(folder, entry))) return { failure: { text: `The program has no file ${entry} yet.` } }
-  const { build, transform } = loadEsbuild()
-  const common = {
-    platform: 'node',
-    format: 'esm',
-    target: `node${process.versions.node}`,
-    logLevel: 'silent',
-  } as const
+  let modules: Manifest['modules']
   try {
-    const options = { absWorkingDir: folder, entryPoints: [`./${entry}`], plugins: [ownImportsOnly(folder)] }
-    const { metafile } = await build({
-      ...common,
-      ...options,
-      bundle: true,
-      write: false,
-      metafile: true,
-      tsconfigRaw: {},
+    const { metafile } = await loadEsbuild().build({
+      ...{ ...COMMON, format: 'esm', bundle: true, write: false, metafile: true, tsconfigRaw: {} },
+      ...{ absWorkingDir: folder, entryPoints: [`./${entry}`], plugins: [ownImportsOnly(folder)] },
     })
-    const files = Object.entries(metafile.inputs).map(async ([name, { imports }]) => {
-      const loader = name.endsWith('.json') ? 'json' : 'ts'
-      const sourcefile = join(folder, name)
-      const compiled = await transform(readFileSync(sourcefile), { ...common, loader, sourcefile, sourcemap: true })
-      let { code } = compiled
-      for (const { path, original } of imports.filter(({ external }) => !external))
-        code = code.replaceAll(
-          JSON.stringify(original),
-          JSON.stringify(`./${posix.relative(posix.dirname(name), path)}.mjs`),
-        )
-      const file = join(output, `${name}.mjs`)
-      mkdirSync(dirname(file), { recursive: true })
-      writeFileSync(file, code)
-      writeFileSync(`${file}.map`, compiled.map)
-    })
-    await Promise.all(files)
+    const sources = Object.entries(metafile.inputs).filter(([name]) => !isBuiltin(name) && !name.endsWith('.json'))
+    const compiled = sources.map(async ([name, { imports }]) => [
+      resolve(folder, name),
+      await compileFile(folder, name, imports),
+    ])
+    modules = Object.fromEntries(await Promise.all(compiled))
   } catch (error) {
     const [first]: readonly Esbuild.Message[] = Object(error).errors ?? []
     if (first === undefined) throw error
-    return { failure: describe(first) }
+    return { failure: describe(first, folder) }
   }
-  if (entry === 'main.ts') return { file: join(output, 'main.ts.mjs') }
-  const file = join(output, 'exports.mjs')
-  writeFileSync(
-    file,
-    `import * as all from './${entry}.mjs'\nprocess.minikvExports = all\nsetInterval(() => {}, 2 ** 30)\n`,
-  )
+  mkdirSync(output, { recursive: true })
+  const source = join(folder, entry)
+  const manifest: Manifest = { folder, modules, entry: entry === 'main.ts' ? source : writeImporter(source, output) }
+  const file = join(output, 'program.json')
+  writeFileSync(file, JSON.stringify(manifest))
   return { file }
 }
 
+async function compileFile(
+  folder: string,
+  name: string,
+  found: Esbuild.Metafile['inputs'][string]['imports'],
+): Promise<Precompiled> {
+  const sourcefile = resolve(folder, name)
+  const { code, map } = await loadEsbuild().transform(readFileSync(sourcefile), {
+    ...{ ...COMMON, sourcefile, sourcemap: true, loader: /\.[cm]?js$/.test(name) ? 'js' : 'ts' },
+    ...(name.endsWith('.cts') && { format: 'cjs' }),
+  })
+  const own = found.filter(({ external, path }) => !external && !isBuiltin(path))
+  const imports = Object.fromEntries(own.map(({ path, original = path }) => [original, resolve(folder, path)]))
+  return { code, map, imports }
+}
+
+/** Writes a program that imports a module, offers its exports to the check, and keeps running. */
+function writeImporter(source: string, output: string): string {
+  const file = join(output, 'exports.mjs')
+  const url = JSON.stringify(pathToFileURL(source).href)
+  writeFileSync(file, `import * as all from ${url}\nprocess.minikvExports = all\nsetInterval(() => {}, 2 ** 30)\n`)
+  return file
+}
+
+/** Rejects packages. A built-in module becomes a list of its exports, so that esbuild finds a name that it lacks. */
 function ownImportsOnly(folder: string): Esbuild.Plugin {
   return {
     name: 'own imports only',
-    setup: (build) =>
-      build.onResolve({ filter: /^/ }, ({ path, resolveDir }) => {
-        if (isBuiltin(path)) return { external: true }
+    setup(build) {
+      build.onResolve({ filter: /^/ }, ({ path, resolveDir, kind }) => {
+        if (isBuiltin(path) && kind !== 'import-statement') return { external: true }
+        if (isBuiltin(path)) return { namespace: 'node', path: path.replace(/^node:/, '') }
         if (path.startsWith('.') && resolve(resolveDir, path).startsWith(join(folder, '/'))) return undefined
         const text = `it imports "${path}". minikv may import only Node's built-in modules, such as "node:fs", and the files in its own folder, such as "./store.ts"`
         return { errors: [{ text }] }
-      }),
+      })
+      build.onLoad({ filter: /^/, namespace: 'node' }, ({ path }) => {
+        const names = new Set(['default', ...Object.keys(createRequire(import.meta.url)(`node:${path}`))])
+        return { contents: `let any; export { ${[...names].map((name) => `any as ${JSON.stringify(name)}`)} }` }
+      })
+    },
   }
 }
 
-function describe({ text, location }: Esbuild.Message): Failure {
-  const head = wrap(`The program cannot be loaded: ${text.replace(/\.$/, '')}.`).slice(0, 8)
+function describe({ text, location }: Esbuild.Message, folder: string): Failure {
+  const sentence = (reason: string) => wrap(`The program cannot be loaded: ${oneLine(reason)}.`).slice(0, 8)
+  const head = sentence(text.replace(/\.$/, ''))
   if (location === null) return { text: head.join('\n') }
-  const { file, line, lineText } = location
-  const source = wrap(`    at ${file}:${line}\n    ${lineText.trim().replace(/\p{Cc}/gu, ' ')}`)
-  return { text: [...head, ...source].join('\n'), place: { file, line } }
+  const path = resolve(folder, location.file)
+  const place = { file: relative(folder, path).replaceAll(sep, '/'), line: location.line }
+  const start = existsSync(path) ? readFileSync(path).subarray(0, 4) : Buffer.alloc(0)
+  // UTF-16 and UTF-32 put a zero byte into every ASCII character.
+  if (start.includes(0) || /^(?:fffe|feff)/.test(start.toString('hex'))) {
+    const remedy = 'Save it as UTF-8 (in VS Code: Change File Encoding, Save with Encoding, UTF-8)'
+    return { text: sentence(`${place.file} is saved as UTF-16 or UTF-32. ${remedy}`).join('\n'), place }
+  }
+  const source = wrap(`    at ${place.file}:${place.line}\n    ${location.lineText.trim().replace(/\p{Cc}/gu, ' ')}`)
+  return { text: [...head, ...source].join('\n'), place }
 }

@@ -1,8 +1,18 @@
 /** The messages between `checkStep` and its worker processes. */
 import type { Failure, StepId } from '#minikv-checks/report'
+import type { Precompiled } from '#sim/process/compiler.node'
 
 /** The module of the program that a check runs. */
 export type Entry = 'main.ts' | 'channel.ts'
+
+/** What `compileProgram` writes. All paths are absolute. */
+export interface Manifest {
+  /** The folder of the program's sources. */
+  readonly folder: string
+  /** The file that a process starts with. */
+  readonly entry: string
+  readonly modules: Readonly<Record<string, Precompiled>>
+}
 
 /** A check, as a worker lists it. */
 export interface Listed {
@@ -24,14 +34,14 @@ export interface Job {
   /** The check's index in the worker's list. */
   readonly index: number
   readonly seeds: readonly number[]
-  /** The compiled entry file. */
+  /** The file with the program's `Manifest`. */
   readonly file: string
   /** The folder of the program's sources. */
   readonly folder: string
   readonly replayFolder: string | undefined
 }
 
-/** A position in a compiled file. Both numbers count from 0. */
+/** A position in the JavaScript of a file. Both numbers count from 0. */
 export interface Position {
   readonly file: string
   readonly line: number

@@ -1,10 +1,15 @@
 /** The program under test on one simulated host: its starts and ends, its standard streams and its disk. */
 import { Readable, Writable } from 'node:stream'
-import { errorMessage } from '#message-passing/error-message'
+import { emitterOf } from '#minikv-checks/harness/exceptions.node'
+import { ONLY_SIMULATED, READS_DESCRIPTOR } from '#minikv-checks/harness/limits'
+import { loadProgram } from '#minikv-checks/harness/load.node'
+import { describeThrown, OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
 import type { RunContext } from '#minikv-checks/harness/run-context'
+import { withStandardFiles } from '#minikv-checks/harness/standard-files.node'
 import { Broken } from '#minikv-checks/harness/story'
 import type { HostDisk } from '#sim/api'
 import type { HostProcess } from '#sim/host-process.node'
+import { oneLine } from '#sim/report/message'
 
 /** The port on which clients connect. */
 export const PORT = 6401
@@ -13,8 +18,7 @@ export const DIR: string = process.cwd()
 /** The arguments of a server without peers. */
 export const SERVER_ARGS: readonly string[] = ['--port', String(PORT), '--dir', DIR, '--host', '0.0.0.0']
 
-const ERROR_LINES_MAX = 2
-/** A program that prints more than this is in a loop. */
+/** How much of each stream a `Life` keeps. */
 const OUTPUT_BYTES_MAX = 2 ** 24
 
 /** How a process ended by itself, or by a signal that it doesn't handle. */
@@ -45,15 +49,19 @@ export class Program {
   /** The latest process. */
   life: Life | undefined
   readonly #context: RunContext
-  readonly #file: string
+  readonly #entry: string
+  readonly #output: OutputRecorder
   #args: readonly string[] | undefined
   #startFirst: (() => void) | undefined
 
+  /** `file` is a result of `compileProgram`. */
   constructor(context: RunContext, name: string, file: string) {
     this.name = name
     this.#context = context
-    this.#file = file
-    context.sim.process(name, file, { disk: DIR, env: { TMPDIR: DIR, TEMP: DIR, HOME: DIR, USERPROFILE: DIR } })
+    const { entry, folder } = loadProgram(file)
+    this.#entry = entry
+    this.#output = OutputRecorder.of(context.world, folder)
+    context.sim.process(name, entry, { disk: DIR, env: { TMPDIR: DIR, TEMP: DIR, HOME: DIR, USERPROFILE: DIR } })
   }
 
   get disk(): HostDisk {
@@ -111,14 +119,15 @@ export class Program {
     return this.exit
   }
 
-  /** Says how the latest process ended, with its last words. */
+  /** Says how the latest process ended. Its last output is in the recording. */
   describeExit(): string {
-    const { exit, stderr = '' } = this.life ?? {}
+    const { exit } = this
     if (exit === undefined) return `${this.name} is still running.`
-    if ('error' in exit) return `${this.name} crashed: ${String(exit.error).split('\n')[0]}`
-    const lines = stderr.split('\n').filter((line) => line.trim() !== '' && !/^\s+at /.test(line))
-    const words = lines.slice(-ERROR_LINES_MAX).map((line) => Buffer.from(line, 'latin1').toString().trim())
-    return [`${this.name} exited with code ${exit.code}${words.length > 0 ? ', and wrote:' : '.'}`, ...words].join('\n')
+    if (!('error' in exit)) return `${this.name} exited with code ${exit.code}.`
+    const emitter = emitterOf(exit.error)
+    const event =
+      emitter === undefined ? '' : `\nThe ${emitter} that emitted this 'error' event has no listener for it.`
+    return `${this.name} crashed: ${oneLine(describeThrown(exit.error))}${event}`
   }
 
   /** Ends the run because of how the latest process ended. */
@@ -150,25 +159,38 @@ export class Program {
       const stream = new Writable({ write: (chunk, _, done) => done(void host.onOutput?.(fd, chunk)) })
       return Object.assign(stream, { fd })
     }
-    const argv = [process.execPath, this.#file, ...(this.#args ?? [])]
+    const argv = [process.execPath, this.#entry, ...(this.#args ?? [])]
     Object.assign(stdin, { fd: 0, ref: () => stdin, unref: () => stdin })
     Object.assign(Object(host.copies.get(process)), { argv, stdin, stdout: output(1), stderr: output(2) })
+    host.files &&= withStandardFiles(host, host.files, () => {
+      const broken = new Broken(ONLY_SIMULATED, READS_DESCRIPTOR, { cause: new Error('the place of the read') })
+      this.#context.record(broken)
+      host.exit(1) // or a program that retries the read would never stop
+      throw broken
+    })
     host.onExit = (code) => this.#onExit(life, { code, atMs: this.#context.sim.nowMs })
     host.onError = (error) => {
-      life.stderr += errorMessage(error)
+      life.stderr += describeThrown(error)
+      this.#output.crash(this.name, error)
       this.#onExit(life, { code: 1, atMs: this.#context.sim.nowMs, error })
     }
     return life
   }
 
   #onOutput(life: Life, descriptor: 1 | 2, bytes: Buffer): void {
-    if (life.host.os === undefined || life.stdout.length + life.stderr.length > OUTPUT_BYTES_MAX) return
-    life[descriptor === 1 ? 'stdout' : 'stderr'] += bytes.toString('latin1')
-    if (descriptor === 2) life.host.os.log(bytes.toString().trimEnd())
+    if (life.host.os === undefined) return
+    const stream = descriptor === 1 ? 'stdout' : 'stderr'
+    // At the prompt, standard output has the replies, which the story already shows.
+    const isReply = descriptor === 1 && this.#entry.endsWith('.ts') && !this.#args?.includes('--port')
+    if (!isReply) this.#output.print(this.name, bytes)
+    if (life[stream].length <= OUTPUT_BYTES_MAX) life[stream] += bytes.toString('latin1')
+    else if (isReply)
+      this.#context.record(new Broken('the program prints one line for each command', 'It printed more than 16 MiB.'))
   }
 
   #onExit(life: Life, exit: Exit): void {
     life.exit = exit
+    if (exit.code !== 0) this.#output.fail(this.name)
     this.#context.injector.exit(this.name, exit.code)
     if (!this.mayExit) this.#context.record(new Broken(this.promiseToRun, this.describeExit(), { cause: exit.error }))
   }

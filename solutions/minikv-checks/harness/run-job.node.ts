@@ -6,11 +6,14 @@ import { explore, minimize, type Trial } from '#message-passing/simulation/explo
 import { guidedSearch } from '#message-passing/simulation/guided-search'
 import { replayLines } from '#message-passing/simulation/replay-excerpt'
 import type { Check, Reaction } from '#minikv-checks/harness/check'
+import { placesIn, watchingExceptions } from '#minikv-checks/harness/exceptions.node'
 import { CLIENT_HOST, Lab } from '#minikv-checks/harness/lab.node'
+import { limitNote } from '#minikv-checks/harness/limits'
 import { type Job, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
+import { outputPlace } from '#minikv-checks/harness/output'
 import { DIR } from '#minikv-checks/harness/program.node'
 import { Broken, type KeysOfNotes, tell } from '#minikv-checks/harness/story'
-import type { Failure, Place } from '#minikv-checks/report'
+import type { Failure } from '#minikv-checks/report'
 import type { Sim } from '#sim/api'
 import type { Violation } from '#sim/failure'
 import type { FaultInjector } from '#sim/faults/injector'
@@ -32,6 +35,8 @@ export interface Session {
   readonly shared: SharedState
   /** Tells the watchdog that the run of this seed is advancing. */
   beat(seed: number): void
+  /** Is given a function that repeats the run that a failure describes. */
+  readonly onFailure?: ((repeat: () => Promise<unknown>) => Promise<void>) | undefined
 }
 
 interface Result extends Outcome {
@@ -64,13 +69,19 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
     seed,
     failed.found,
   )
-  const { violation, recording, keysOfNotes } = smallest.outcome
+  const repeat = () => run(session, check, job.file, smallest.plan, { seed, simulationSeed })
+  const watched = await watchingExceptions(repeat)
+  const outcome = ruleOf(watched) === ruleOf(smallest.outcome) ? watched : smallest.outcome
+  await session.onFailure?.(repeat)
+  const { violation, recording, keysOfNotes } = outcome
   if (violation === undefined) return undefined
   const found = brokenOf(violation)
-  const place = placeOf(found.cause, job.folder)
-  const seen = withoutPaths(found.message, job) + (place === undefined ? '' : `\n    at ${place.file}:${place.line}`)
+  const [thrownAt] = placesIn(String(Object(found.cause).stack), job.folder)
+  const place = thrownAt ?? outputPlace(recording)
+  const at = thrownAt === undefined ? '' : `\n    at ${thrownAt.file}:${thrownAt.line}`
+  const seen = withoutPaths(found.message, job) + at + limitNote(outcome.suspects)
   const broken = new Broken(found.promise, seen, { key: found.key, storyLength: found.storyLength })
-  const replayFile = saveReplay(smallest.outcome, broken, { check: check.name, seed }, job.replayFolder, step)
+  const replayFile = saveReplay(outcome, broken, { check: check.name, seed }, job.replayFolder, step)
   return {
     text: tell(broken, recording, keysOfNotes, (text) => withoutPaths(text, job)),
     seed,
@@ -153,16 +164,6 @@ function brokenOf({ kind, seen, cause }: Violation): Broken {
     'the program waits when it has nothing to do',
     `${seen.split(/[.?] /)[0]?.replace(/^it/, 'The run')}. ${advice}`,
   )
-}
-
-/** Returns the innermost line of the program in an error's stack. */
-function placeOf(error: unknown, folder: string): Place | undefined {
-  const frames = error instanceof Error ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : []
-  for (const frame of frames) {
-    const [, file, line] = /^(.+):(\d+):\d+\)?$/.exec(frame.split(folder + sep)[1] ?? '') ?? []
-    if (file !== undefined) return { file: file.replaceAll(sep, '/'), line: Number(line) }
-  }
-  return undefined
 }
 
 function withoutPaths(text: string, { folder, file }: Job): string {

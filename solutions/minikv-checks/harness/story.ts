@@ -1,10 +1,11 @@
 /** What a failure tells about its run: the commands and replies, between the faults and the disk's events. */
+import { lastOutput } from '#minikv-checks/harness/output'
 import type { Entry } from '#sim/recording'
 
 /** The width of a failure's text, which leaves room to indent it in a terminal of 80 columns. */
 export const COLUMNS = 76
 /** The number of lines of a failure's text. */
-const LINES_MAX = 16
+const LINES_MAX = 17
 const TIME_COLUMNS = 11
 const NOISE = /^cannot connect to |\(0 new bytes\)$/
 
@@ -69,13 +70,14 @@ export function tell(
   keys: KeysOfNotes,
   clean: (text: string) => string,
 ): string {
-  const head = wrap(`Broken promise: ${broken.promise}.\n${broken.message}`).slice(0, LINES_MAX - 5)
+  const head = wrap(`Broken promise: ${broken.promise}.\n${broken.message}`).slice(0, LINES_MAX - 8)
+  const output = lastOutput(recording, clean)
   const lines = recording
     .slice(0, broken.storyLength)
     .flatMap((entry) => lineOf(entry, keys.get(entry), broken.key))
     .map((line) => ({ ...line, text: clean(line.text) }))
-  if (lines.length === 0) return head.join('\n')
-  return [...head, '', ...excerpt(lines, LINES_MAX - head.length - 1)].join('\n')
+  if (lines.length === 0) return [...head, ...output].join('\n')
+  return [...head, '', ...excerpt(lines, LINES_MAX - head.length - output.length - 1), ...output].join('\n')
 }
 
 function lineOf(entry: Entry, key: string | undefined, focus: string | undefined): readonly Line[] {

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import { relative, sep } from 'node:path'
 import { createInterface } from 'node:readline'
-import type { Job, Listed, Position, WorkerMessage } from '#minikv-checks/harness/messages'
+import type { Job, Listed, Manifest, Position, WorkerMessage } from '#minikv-checks/harness/messages'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure, Place } from '#minikv-checks/report'
 
@@ -46,7 +46,7 @@ export class WorkerProcess {
     if (message?.kind === 'loop')
       return describeLoop(
         message.seed,
-        message.stack.flatMap((each) => placeOf(each, job.folder)),
+        message.stack.flatMap((each) => placeOf(each, job.file)),
       )
     const reason = /out of memory|invalid size/i.test(this.#stderr)
       ? 'The program ran out of memory. Look for a loop that keeps adding to an array or a buffer.'
@@ -67,10 +67,12 @@ export class WorkerProcess {
   }
 }
 
-function placeOf({ file, line, column }: Position, folder: string): readonly Place[] {
-  const entry = new SourceMap(JSON.parse(readFileSync(`${file}.map`, 'utf8'))).findEntry(line, column)
-  if (!('originalSource' in entry)) return []
-  return [{ file: relative(folder, entry.originalSource).replaceAll(sep, '/'), line: entry.originalLine + 1 }]
+function placeOf({ file, line, column }: Position, manifest: string): readonly Place[] {
+  const { folder, modules }: Manifest = JSON.parse(readFileSync(manifest, 'utf8'))
+  const map = modules[file]?.map
+  const entry = map === undefined ? {} : new SourceMap(JSON.parse(map)).findEntry(line, column)
+  if (!('originalLine' in entry)) return []
+  return [{ file: relative(folder, file).replaceAll(sep, '/'), line: entry.originalLine + 1 }]
 }
 
 function describeLoop(seed: number, places: readonly Place[]): Failure {

@@ -85,6 +85,11 @@ class Interception {
     return { compiler: this.#compiler, globals: this.#globals }
   }
 
+  /** Call it if `fetch` was first loaded during the simulation. */
+  adoptDispatchers(): void {
+    this.#dispatchers.patch(this.#networkPatches)
+  }
+
   #install(realms: readonly Realm[]): void {
     this.#networkPatches.restore()
     for (const patch of [patchNet, patchAgents, patchDns, patchUdp, patchFileSystem]) patch(this.#networkPatches)

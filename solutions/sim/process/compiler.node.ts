@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { isBuiltin, SourceMap } from 'node:module'
 import { dirname, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { compileFunction } from 'node:vm'
 import { errorMessage } from '#message-passing/error-message'
 import { outsideHosts } from '#sim/host-process.node'
@@ -31,6 +31,17 @@ export interface Compiled {
   readonly links: Links | undefined
   /** Whether the function needs a value for `IMPORT`. */
   readonly usesImport: boolean
+  /** Whether an imported name must exist. In TypeScript, it may be a type. */
+  readonly checksImports: boolean
+}
+
+/** A file that a harness has compiled to JavaScript, without its imports of types. */
+export interface Precompiled {
+  readonly code: string
+  /** The source map, as JSON. */
+  readonly map: string
+  /** The file that each relative specifier names. */
+  readonly imports: Readonly<Record<string, string>>
 }
 
 export class Compiler {
@@ -42,6 +53,23 @@ export class Compiler {
   readonly #compiled = new Map<string, Compiled>()
   readonly #options = new Map<string, CompilerOptions>()
   readonly #maps = new Map<string, SourceMap>()
+  #provided: ReadonlyMap<string, Precompiled> = new Map()
+  /** The latest version of each provided file. It outlasts `refresh`, so that V8 keeps what it has optimized. */
+  readonly #reusable = new Map<string, { readonly code: string; readonly compiled: Compiled }>()
+  #isDebugged = false
+
+  /** Uses this JavaScript in place of the files' contents, until the next call. */
+  provide(modules: ReadonlyMap<string, Precompiled>): void {
+    this.#provided = modules
+    this.refresh()
+  }
+
+  /** From now on, each script has its file's name and an inline source map, by which a debugger finds its breakpoints. */
+  prepareForDebugger(): void {
+    this.#isDebugged = true
+    this.#reusable.clear()
+    this.refresh()
+  }
 
   /** Forgets the application's own files, which may have changed since the last simulation. */
   refresh(): void {
@@ -52,6 +80,8 @@ export class Compiler {
   resolve(specifier: string, parent: string, kind: LoadKind): string {
     const known = cached(this.#resolved[kind], parent, () => new Map<string, string>())
     return cached(known, specifier, () => {
+      const { imports = {} } = this.#provided.get(parent) ?? {}
+      if (Object.hasOwn(imports, specifier)) return String(imports[specifier])
       const mayBeAlias = TYPESCRIPT_FILE.test(parent) && !specifier.startsWith('.') && !isBuiltin(specifier)
       return (mayBeAlias && resolveAlias(specifier, this.#optionsOf(parent))) || resolveModule(specifier, parent, kind)
     })
@@ -78,15 +108,20 @@ export class Compiler {
   patchStackTraces(patches: Patches): void {
     const previous: typeof Error.prepareStackTrace | undefined = Error.prepareStackTrace
     patches.set(Error, 'prepareStackTrace', (error: Error, frames: NodeJS.CallSite[]) => {
-      const isOurs = frames.some((frame) => frame.getScriptNameOrSourceURL()?.startsWith(MAPPED))
+      const isOurs = this.#isDebugged || frames.some((frame) => frame.getScriptNameOrSourceURL()?.startsWith(MAPPED))
       if (!isOurs && previous !== undefined) return previous(error, frames)
       const lines = frames.map((frame) =>
-        String(frame).replace(MAPPED_FRAME, (_, file, line, column) =>
+        this.#textOf(frame).replace(MAPPED_FRAME, (_, file, line, column) =>
           this.#original(decodeURIComponent(file), line - 1, column),
         ),
       )
       return [Error.prototype.toString.call(error), ...lines].join('\n    at ')
     })
+  }
+
+  #textOf(frame: NodeJS.CallSite): string {
+    const file = (this.#isDebugged && frame.getFileName()) || ''
+    return this.#maps.has(file) ? String(frame).replace(file, () => mappedName(file)) : String(frame)
   }
 
   #original(file: string, line: number, column: number): string {
@@ -100,21 +135,32 @@ export class Compiler {
 
   #compileAs(file: string, isEsm: boolean): Compiled {
     const { code, map } = this.#javaScriptOf(file, isEsm)
+    if (map !== undefined) this.#maps.set(file, new SourceMap(JSON.parse(map)))
+    const previous = this.#reusable.get(file)
+    if (previous?.code === code && (previous.compiled.links !== undefined) === isEsm) return previous.compiled
     const esm = isEsm ? rewriteModule(code) : undefined
     let body = esm
       ? `with ($mports) return (${esm.code})`
       : `return (function (exports, require, module, __filename, __dirname) {\n${rewriteScript(code)}\n})`
-    if (map !== undefined) {
-      this.#maps.set(file, new SourceMap(JSON.parse(map)))
-      body += `\n//# sourceURL=${MAPPED}${encodeURIComponent(file).replaceAll("'", '%27')}`
-    }
+    if (map !== undefined)
+      body += this.#isDebugged
+        ? `\n//# sourceMappingURL=${inlineMap(file, map)}`
+        : `\n//# sourceURL=${mappedName(file)}`
     // The wrapper takes the first line. V8 applies no offset to a `sourceURL`, so `patchStackTraces` does.
     const instantiate = compileFunction(body, PARAMETERS, { filename: file, lineOffset: map === undefined ? -1 : 0 })
-    const usesImport = body.includes(IMPORT)
-    return { instantiate: instantiate as Compiled['instantiate'], links: esm?.links, usesImport } // `body` returns such a function
+    const compiled = {
+      instantiate: instantiate as Compiled['instantiate'], // `body` returns such a function
+      links: esm?.links,
+      usesImport: body.includes(IMPORT),
+      checksImports: this.#provided.has(file) || !TYPESCRIPT_FILE.test(file),
+    }
+    if (this.#provided.has(file)) this.#reusable.set(file, { code, compiled })
+    return compiled
   }
 
   #javaScriptOf(file: string, isEsm: boolean): Transpiled {
+    const provided = this.#provided.get(file)
+    if (provided !== undefined) return { code: provided.code.replace(/^#!.*/, ''), map: provided.map }
     const source = readText(file).replace(/^#!.*/, '')
     if (file.endsWith('.json'))
       return { code: `module.exports = JSON.parse(${JSON.stringify(JSON.stringify(JSON.parse(source)))})` }
@@ -127,6 +173,17 @@ export class Compiler {
     const config = findUp(file, 'tsconfig.json')
     return config === undefined ? {} : cached(this.#options, config, () => readCompilerOptions(config))
   }
+}
+
+function mappedName(file: string): string {
+  return MAPPED + encodeURIComponent(file).replaceAll("'", '%27')
+}
+
+/** Returns a source map as a URL, moved down by the wrapper's line. */
+function inlineMap(file: string, json: string): string {
+  const map = JSON.parse(json)
+  const moved = { ...map, sources: [pathToFileURL(file).href], mappings: `;${map.mappings}` }
+  return `data:application/json;base64,${Buffer.from(JSON.stringify(moved)).toString('base64')}`
 }
 
 /** Computes outside the process, or the first run would use random numbers and timers that later runs don't. */

@@ -11,7 +11,6 @@ import { overlay, type ProcessGlobals } from '#sim/process/globals.node'
 import { EsModule, type ModuleRecord, type Namespace, requiredModule } from '#sim/process/module-record.node'
 import { ownModule } from '#sim/process/own-modules.node'
 import { packageNameOf } from '#sim/process/resolve.node'
-import { TYPESCRIPT_FILE } from '#sim/process/typescript.node'
 
 /**
  * Packages that attach themselves to the real process for good, so that each fresh copy would leak. None of them keeps state
@@ -213,7 +212,7 @@ export class Loader {
         ? requiredModule(() => this.#require(file, specifier))
         : new EsModule({
             links,
-            checksImports: !TYPESCRIPT_FILE.test(file),
+            checksImports: this.#compiler.compile(file).checksImports,
             find: (each) => this.#find(each, file),
             instantiate: (imports, onExports) => this.#instantiate(file, imports)(onExports),
           })

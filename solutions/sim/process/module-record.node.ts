@@ -1,4 +1,5 @@
 /** Links and evaluates the modules that one process imports, in the order that the language specifies. */
+import { isBuiltin } from 'node:module'
 import type { Binding, Links } from '#sim/process/esm.node'
 
 type Getters = readonly (readonly [name: string, get: () => unknown])[]
@@ -75,14 +76,11 @@ export class EsModule implements ModuleRecord {
   }
 
   #checkImports(): void {
-    for (const { specifier, imported } of this.#source.links.imports) {
+    const { imports, reexports } = this.#source.links
+    for (const { specifier, imported } of [...imports, ...reexports]) {
       const module = this.#dependencies.get(specifier)
-      if (
-        imported !== undefined &&
-        module instanceof EsModule &&
-        module.#hasAllExports &&
-        !(imported in module.namespace)
-      )
+      const isComplete = module instanceof EsModule ? module.#hasAllExports : isBuiltin(specifier)
+      if (imported !== undefined && module !== undefined && isComplete && !(imported in module.namespace))
         throw new SyntaxError(`The requested module '${specifier}' does not provide an export named '${imported}'`)
     }
   }
