@@ -4,7 +4,7 @@ import type { Entry } from '#sim/recording'
 import { oneLine } from '#sim/report/message'
 
 const COLUMNS = 76
-const LINES_MAX = 4
+const LINES_MAX = 3
 const PLACES_MAX = 3
 
 /** An entry of the recording for something that the program printed or threw. */

@@ -5,7 +5,7 @@ import type { Entry } from '#sim/recording'
 /** The width of a failure's text, which leaves room to indent it in a terminal of 80 columns. */
 export const COLUMNS = 76
 /** The number of lines of a failure's text. */
-const LINES_MAX = 17
+const LINES_MAX = 16
 const TIME_COLUMNS = 11
 const NOISE = /^cannot connect to |\(0 new bytes\)$/
 
@@ -70,7 +70,7 @@ export function tell(
   keys: KeysOfNotes,
   clean: (text: string) => string,
 ): string {
-  const head = wrap(`Broken promise: ${broken.promise}.\n${broken.message}`).slice(0, LINES_MAX - 8)
+  const head = wrap(`Broken promise: ${broken.promise}.\n${broken.message}`).slice(0, LINES_MAX - 7)
   const output = lastOutput(recording, clean)
   const lines = recording
     .slice(0, broken.storyLength)

@@ -72,7 +72,7 @@ function placeOf({ file, line, column }: Position, manifest: string): readonly P
   const map = modules[file]?.map
   const entry = map === undefined ? {} : new SourceMap(JSON.parse(map)).findEntry(line, column)
   if (!('originalLine' in entry)) return []
-  return [{ file: relative(folder, file).replaceAll(sep, '/'), line: entry.originalLine + 1 }]
+  return [{ file: relative(folder, file).replaceAll(sep, '/'), line: Number(entry.originalLine) + 1 }]
 }
 
 function describeLoop(seed: number, places: readonly Place[]): Failure {
