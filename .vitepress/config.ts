@@ -8,6 +8,7 @@ import { challengeProgress } from './dev-server/challenge-progress.ts'
 import { readerFiles } from './dev-server/files.ts'
 import { loadingPage } from './dev-server/loading-page.ts'
 import { minikvChecks } from './dev-server/minikv.ts'
+import { minikvPlayground } from './dev-server/playground.ts'
 import { liveChecks } from './dev-server/plugin.ts'
 import { replayFiles } from './dev-server/replays.ts'
 import { dottedRoutesPlugin } from './dotted-routes.ts'
@@ -102,6 +103,7 @@ export default defineConfigWithTheme<BookTheme>({
       liveChecks(root),
       challengeProgress(root),
       minikvChecks(root),
+      minikvPlayground(root),
       minikvFiles(root),
       readerFiles(root),
       replayFiles(root),

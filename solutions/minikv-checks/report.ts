@@ -36,6 +36,8 @@ export interface Failure {
   readonly seed?: number
   /** The absolute path of the file for the replay page. */
   readonly replayFile?: string
+  /** Whether the playground can repeat the run, by the name of `replayFile`. */
+  readonly canPlay?: boolean
   readonly place?: Place
 }
 

@@ -44,6 +44,7 @@ export class Cluster {
     this.monitor = new Monitor(lab, nodes)
     this.inspector = new Inspector(lab, nodes)
     this.network.onNews = (node) => this.monitor.poll(node)
+    lab.onCluster(this)
   }
 
   get nowMs(): number {

@@ -23,6 +23,7 @@ interface View {
   input: string
   request: 'none' | 'sent' | 'outdated'
   unchanged: number
+  role: string | undefined
   isLeader: boolean
   term: number
 }
@@ -56,6 +57,11 @@ export class Monitor {
     return this.#view(node).term
   }
 
+  /** The role that the node's current process last reported. */
+  role(node: string): string | undefined {
+    return this.#view(node).role
+  }
+
   isLeader(node: string): boolean {
     return this.#view(node).isLeader && this.#lab.program(node).isRunning
   }
@@ -84,6 +90,7 @@ export class Monitor {
         input: '',
         request: 'none',
         unchanged: 0,
+        role: undefined,
         isLeader: false,
         term: -1,
       }
@@ -110,6 +117,7 @@ export class Monitor {
     if (header === undefined || (length !== undefined && view.input.length < header.length + Number(length) + 2)) return
     const { input, request } = view
     Object.assign(view, { input: '', request: 'none' })
+    view.role = /^role:([\w-]{1,20})\r$/m.exec(input)?.[1]
     const term = /^term:(\d+)\r$/m.exec(input)?.[1]
     if (term !== undefined) this.#update(node, view, Number(term), /^role:leader\r$/m.test(input))
     if (request === 'outdated') this.poll(node)

@@ -1,6 +1,7 @@
 /** What a check works with during one run: the hosts, the clients, the faults and the verdict. */
 
 import { History } from '#key-value-service/checker/history'
+import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
 import { firstViolation } from '#minikv-checks/harness/first-violation'
 import { isDataCommand, matches } from '#minikv-checks/harness/model'
@@ -26,6 +27,8 @@ export class Lab {
   /** The data commands of all clients. */
   readonly history = new History<Command, string>()
   readonly keysOfNotes = new Map<Entry, string>()
+  /** Called when the run creates a cluster. */
+  onCluster = (_cluster: Cluster): void => {}
   readonly #programs: ReadonlyMap<string, Program>
   /** For each result in the history, the length of the recording with its note. */
   readonly #resultPositions: number[] = []

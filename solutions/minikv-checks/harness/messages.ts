@@ -1,4 +1,5 @@
 /** The messages between `checkStep` and its worker processes. */
+import type { Run, RunRequest } from '#minikv-checks/playground/protocol'
 import type { Failure, StepId } from '#minikv-checks/report'
 import type { Precompiled } from '#sim/process/compiler.node'
 
@@ -41,6 +42,26 @@ export interface Job {
   readonly replayFolder: string | undefined
 }
 
+/** The shrunk run of a check that failed. `step` is the check's checkpoint or step. */
+export interface SavedRun {
+  readonly step: string
+  readonly name: string
+  readonly plan: unknown
+  readonly simulationSeed: number
+}
+
+/** A run of the playground. */
+export interface PlayJob extends Pick<Job, 'file' | 'folder'> {
+  readonly request: RunRequest
+  readonly repeat?: SavedRun
+}
+
+/** A run, the failure that prevented it, or both if the failure ended it early. */
+export interface Played {
+  readonly run?: Run
+  readonly failure?: Failure | undefined
+}
+
 /** A position in the JavaScript of a file. Both numbers count from 0. */
 export interface Position {
   readonly file: string
@@ -51,7 +72,7 @@ export interface Position {
 /** What a worker writes, as one line of JSON. After `loop`, the worker is of no more use. */
 export type WorkerMessage =
   | { readonly kind: 'ready'; readonly checks: readonly Listed[] }
-  | { readonly kind: 'done'; readonly failure?: Failure | undefined }
+  | ({ readonly kind: 'done' } & Played)
   | { readonly kind: 'loop'; readonly seed: number; readonly stack: readonly Position[] }
 
 /** The file descriptor to which a worker writes its messages. */

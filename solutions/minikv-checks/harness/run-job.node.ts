@@ -12,6 +12,7 @@ import { limitNote } from '#minikv-checks/harness/limits'
 import { type Job, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
 import { outputPlace } from '#minikv-checks/harness/output'
 import { DIR } from '#minikv-checks/harness/program.node'
+import { saveRun } from '#minikv-checks/harness/saved-run.node'
 import { Broken, type KeysOfNotes, tell } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
 import type { Sim } from '#sim/api'
@@ -82,10 +83,14 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
   const seen = withoutPaths(found.message, job) + at + limitNote(outcome.suspects)
   const broken = new Broken(found.promise, seen, { key: found.key, storyLength: found.storyLength })
   const replayFile = saveReplay(outcome, broken, { check: check.name, seed }, job.replayFolder, step)
+  const id = check.checkpoint === undefined ? step : `${step}.${check.checkpoint}`
+  const saved = { step: id, name: check.name, plan: smallest.plan, simulationSeed }
+  const canPlay = replayFile !== undefined && check.entry !== 'channel.ts' && saveRun(replayFile, saved)
   return {
     text: tell(broken, recording, keysOfNotes, (text) => withoutPaths(text, job)),
     seed,
     ...(replayFile && { replayFile }),
+    ...(canPlay && { canPlay }),
     ...(place && { place }),
   }
 }
@@ -124,7 +129,8 @@ async function trySearch(session: Session, check: Check, job: Job): Promise<Fail
   return found && { ...seeds, found }
 }
 
-async function run(session: Session, check: Check, file: string, plan: unknown, seeds: Seeds): Promise<Result> {
+/** Runs a check once. */
+export async function run(session: Session, check: Check, file: string, plan: unknown, seeds: Seeds): Promise<Result> {
   const { seed, simulationSeed } = seeds
   const { hosts = ['minikv'], eventsMax = EVENTS_MAX } = check
   let inside: readonly [World, FaultInjector] | undefined
@@ -156,7 +162,8 @@ async function run(session: Session, check: Check, file: string, plan: unknown, 
   return { ...outcome, keysOfNotes }
 }
 
-function brokenOf({ kind, seen, cause }: Violation): Broken {
+/** Returns the promise that a violation breaks. */
+export function brokenOf({ kind, seen, cause }: Violation): Broken {
   if (cause instanceof Broken) return cause
   if (kind !== 'stuck') return new Broken('the program throws no exception', String(cause ?? seen), { cause })
   const advice = 'Look for a loop that retries or polls without a pause.'
@@ -166,7 +173,8 @@ function brokenOf({ kind, seen, cause }: Violation): Broken {
   )
 }
 
-function withoutPaths(text: string, { folder, file }: Job): string {
+/** Removes what differs between machines. */
+export function withoutPaths(text: string, { folder, file }: Pick<Job, 'folder' | 'file'>): string {
   return text
     .replaceAll(DIR + sep, 'DIR/')
     .replaceAll(DIR, 'DIR')

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import { relative, sep } from 'node:path'
 import { createInterface } from 'node:readline'
-import type { Job, Listed, Manifest, Position, WorkerMessage } from '#minikv-checks/harness/messages'
+import type { Job, Listed, Manifest, Played, PlayJob, Position, WorkerMessage } from '#minikv-checks/harness/messages'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure, Place } from '#minikv-checks/report'
 
@@ -42,7 +42,23 @@ export class WorkerProcess {
   async run(job: Job): Promise<Failure | undefined> {
     this.#child.stdin.write(`${JSON.stringify(job)}\n`)
     const message = await this.#next()
-    if (message?.kind === 'done') return message.failure
+    return message?.kind === 'done' ? message.failure : this.#describeEnd(message, job)
+  }
+
+  /** Resolves with a run of the playground. */
+  async play(job: PlayJob): Promise<Played> {
+    this.#child.stdin.write(`${JSON.stringify(job)}\n`)
+    const message = await this.#next()
+    if (message?.kind !== 'done') return { failure: this.#describeEnd(message, job) }
+    const { kind: _, ...played } = message
+    return played
+  }
+
+  get isRunning(): boolean {
+    return this.#child.exitCode === null && this.#child.signalCode === null
+  }
+
+  #describeEnd(message: WorkerMessage | undefined, job: Job | PlayJob): Failure {
     if (message?.kind === 'loop')
       return describeLoop(
         message.seed,

@@ -2,8 +2,9 @@
 import { writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { Worker } from 'node:worker_threads'
-import { type Job, MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/harness/messages'
+import { type Job, MESSAGE_DESCRIPTOR, type PlayJob, type WorkerMessage } from '#minikv-checks/harness/messages'
 import { runJob } from '#minikv-checks/harness/run-job.node'
+import { play } from '#minikv-checks/playground/play.node'
 import { CHECKS } from '#minikv-checks/registry.node'
 import { STEP_IDS } from '#minikv-checks/report'
 import { interception } from '#sim/intercept/interception.node'
@@ -11,8 +12,16 @@ import { interception } from '#sim/intercept/interception.node'
 const all = STEP_IDS.flatMap((step) => CHECKS[step].map((check) => ({ step, check })))
 const pulse = new Uint32Array(new SharedArrayBuffer(8))
 
+/** A long message doesn't fit into the pipe at once. */
 function post(message: WorkerMessage): void {
-  writeSync(MESSAGE_DESCRIPTOR, `\n${JSON.stringify(message)}\n`)
+  for (let rest = Buffer.from(`\n${JSON.stringify(message)}\n`); rest.length > 0; ) {
+    try {
+      rest = rest.subarray(writeSync(MESSAGE_DESCRIPTOR, rest))
+    } catch (error) {
+      if (Object(error).code !== 'EAGAIN') throw error
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)
+    }
+  }
 }
 
 function beat(seed: number): void {
@@ -32,7 +41,14 @@ await interception.during(
   () => {},
   async (shared) => {
     for await (const line of createInterface({ input: process.stdin })) {
-      const job: Job = JSON.parse(line)
+      const job: Job | PlayJob = JSON.parse(line)
+      if ('request' in job) {
+        const repeated = all.find(
+          ({ step, check }) => check.name === job.repeat?.name && job.repeat.step.startsWith(step),
+        )
+        post({ kind: 'done', ...(await play({ shared, beat }, job, repeated?.check)) })
+        continue
+      }
       const listed = all[job.index]
       if (listed === undefined) throw new RangeError(`there is no check number ${job.index}`)
       post({ kind: 'done', failure: await runJob({ shared, beat }, listed.check, job, listed.step) })

@@ -6,6 +6,8 @@ export const LIMITS = {
   actions: 200,
   /** The length of a command's text. */
   commandLength: 1_000,
+  /** The number of cuts in one command. */
+  cuts: 100,
   /** The latest time of an action, and of `untilMs`. */
   durationMs: 120_000,
   /** Console lines, and among them those that the program prints. */
@@ -15,6 +17,7 @@ export const LIMITS = {
   messages: 20_000,
   states: 5_000,
   chunks: 1_000,
+  fileChanges: 1_000,
   /** Of a longer file or chunk, a run has this many bytes. */
   shownBytes: 1_024,
 } as const
@@ -31,7 +34,7 @@ export function modeOf(step: string): Mode {
 /** The reader's program, ours after the step, or ours before it. */
 export type Whose = 'mine' | 'ours' | 'before'
 
-/** In a cluster: `a`, `b`, `c`, or the node that is the `leader` or a `follower` at that time. Default: the leader. */
+/** In a cluster: `a`, `b`, `c`, or the `leader` or a `follower` at that time. `restart` also takes `down`, for all nodes that are down. Default: `leader`, but `down` for `restart`. `resume` without a name resumes all. */
 export type Target = string
 
 /** Something that the reader does. Outside a cluster, `node` is left out. */
@@ -89,7 +92,7 @@ export interface Line {
 export interface NodeState {
   readonly atMs: number
   readonly node: string
-  /** A node that is down keeps the other fields. */
+  /** A node that is down keeps what it last published. */
   readonly condition: 'up' | 'down' | 'paused'
   readonly disk: DiskState
   readonly role?: string

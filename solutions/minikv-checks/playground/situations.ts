@@ -93,7 +93,7 @@ const ALL = {
     instruction: 'Cut off the leader, and send it SET x 2. Wait for a new leader, and then reconnect the old one.',
     demo: [
       ...every(10, { kind: 'partition', nodes: ['leader'] }, 'SET x 2'),
-      ...every(900, 'SET x 3', { kind: 'heal' }, 'GET x'),
+      ...every(2_000, 'SET x 3', { kind: 'heal' }, 'GET x'),
     ],
   },
   'log-repair': {
@@ -135,7 +135,7 @@ const ALL = {
   retry: {
     mode: 'cluster',
     title: 'The leader dies during a command',
-    instruction: 'The leader dies while a follower waits for INCR n. Play the run, and see whether n becomes 1 or 2.',
+    instruction: 'Twice, the leader dies while a follower waits for INCR n. Play the run, and see whether n ends at 2.',
     demo: [],
   },
   'graceful-stop': {

@@ -72,6 +72,27 @@ export class DiskFile extends Inode {
     return this.#visible.bytes
   }
 
+  /** The offsets that unsynced writes have changed, without each range's end. Consecutive writes share a range. */
+  get unsyncedRanges(): readonly (readonly [start: number, end: number])[] {
+    const ranges: [number, number][] = []
+    for (const { offset, bytes } of this.#unsynced) {
+      const [last, end] = [ranges.at(-1), Math.min(this.bytes.length, offset + (bytes?.length ?? 0))]
+      if (end <= offset) continue
+      if (last?.[1] === offset) last[1] = end
+      else ranges.push([offset, end])
+    }
+    return ranges
+  }
+
+  /** Flips the lowest bit of a byte in every copy of it, and syncs nothing. */
+  flipBit(at: number): void {
+    const copies = [{ offset: 0, bytes: this.bytes }, { offset: 0, bytes: this.#durable.bytes }, ...this.#unsynced]
+    for (const { offset, bytes } of copies) {
+      const byte = bytes?.[at - offset]
+      if (byte !== undefined) bytes?.set([byte ^ 1], at - offset)
+    }
+  }
+
   write(offset: number, bytes: Uint8Array): void {
     if (bytes.length > 0) this.#change({ offset, bytes: new Uint8Array(bytes) })
   }

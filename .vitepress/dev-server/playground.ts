@@ -1,0 +1,90 @@
+/** The server side of `<MinikvPlayground>`. It executes the runs that the book's pages ask for, and tells them of a save. */
+import type { IncomingMessage } from 'node:http'
+import type { Connect, Plugin } from 'vite'
+import { errorMessage } from '#message-passing/error-message'
+import { type Play, Playground } from '#minikv-checks/playground/playground.node'
+import type { RunResult } from '#minikv-checks/playground/protocol'
+import { fingerprintOfMine } from '../../chapters/commands/minikv/passes.ts'
+import { readRequest, runRequest } from '../../chapters/commands/minikv/playground.ts'
+import { textOf } from './files.ts'
+import { isSameOrigin, privateHeaders } from './loopback.ts'
+import { playgroundAddress, playgroundSaved } from './playground-address.ts'
+
+/** Polling works on every disk, and also sees new files and a folder that is replaced. */
+const POLL_MS = 150
+
+type Reply = readonly [status: number, body: RunResult | { readonly problem: string }]
+
+/** Returns the Vite plugin. */
+export function minikvPlayground(root: string): Plugin {
+  return {
+    name: 'quorum:minikv-playground',
+    apply: 'serve',
+    configureServer(server) {
+      const route = new PlaygroundRoute(root, () => server.environments.client.hot.send(playgroundSaved))
+      server.middlewares.use(route.middleware)
+      server.httpServer?.once('close', () => void route.close())
+    },
+  }
+}
+
+/** It starts no worker and reads no file until a page asks for a run. */
+export class PlaygroundRoute {
+  readonly #root: string
+  readonly #onSaved: () => void
+  readonly #playground = new Playground()
+  #timer: NodeJS.Timeout | undefined
+  /** The fingerprints of the reader's program at the last poll, and at the last notice or request. */
+  #polled = ''
+  #announced = ''
+
+  constructor(root: string, onSaved: () => void) {
+    this.#root = root
+    this.#onSaved = onSaved
+  }
+
+  readonly middleware: Connect.NextHandleFunction = (request, response, next) => {
+    if (request.url !== playgroundAddress) return next()
+    const left = new AbortController()
+    response.once('close', () => left.abort())
+    this.#handle(request, left.signal)
+      .catch((error): Reply => [500, { problem: `The run could not be executed: ${errorMessage(error)}` }])
+      .then(([status, body]) =>
+        response.writeHead(status, { 'content-type': 'application/json', ...privateHeaders }).end(JSON.stringify(body)),
+      )
+  }
+
+  close(): Promise<void> {
+    clearInterval(this.#timer)
+    return this.#playground.close()
+  }
+
+  async #handle(request: IncomingMessage, signal: AbortSignal): Promise<Reply> {
+    if (!isSameOrigin(request)) return [403, { problem: 'Only the book’s own pages may start a run.' }]
+    if (request.method !== 'POST') return [405, { problem: `The method must be POST, got ${request.method}.` }]
+    const text = await textOf(request)
+    if (text === undefined) return [413, { problem: 'The request is larger than 1 MB.' }]
+    let play: Play
+    try {
+      play = readRequest(this.#root, JSON.parse(text))
+    } catch (error) {
+      return [400, { problem: `This run is not possible: ${errorMessage(error)}.` }]
+    }
+    this.#watch()
+    return [200, await runRequest(this.#root, this.#playground, play, signal)]
+  }
+
+  /** A change is announced when two polls agree, because an editor may empty a file before it writes it. */
+  #watch(): void {
+    const current = fingerprintOfMine(this.#root)
+    // A run in the middle of a save needs a notice, even if the save restores the previous text.
+    this.#announced = this.#timer === undefined || current === this.#announced ? current : ''
+    this.#timer ??= setInterval(() => {
+      const [before, now] = [this.#polled, fingerprintOfMine(this.#root)]
+      this.#polled = now
+      if (now !== before || now === this.#announced) return
+      this.#announced = now
+      this.#onSaved()
+    }, POLL_MS).unref()
+  }
+}

@@ -1,0 +1,53 @@
+/** Executes a request of the playground on the program that it names: the reader's, or a version of ours. */
+import { existsSync, realpathSync } from 'node:fs'
+import { join } from 'node:path'
+import { readSavedRun } from '#minikv-checks/harness/saved-run.node'
+import type { Play, Playground, Source } from '#minikv-checks/playground/playground.node'
+import type { RunResult, Whose } from '#minikv-checks/playground/protocol'
+import { parseRequest } from '#minikv-checks/playground/request'
+import { fingerprintOfFiles, MINE, writeFiles } from './folder.ts'
+import { fingerprintOfMine, isUnstarted } from './passes.ts'
+import { programAfter, programBefore } from './program.ts'
+import { CHECKPOINTS, STEPS } from './steps.ts'
+
+const IDS = [...new Set([...STEPS, ...CHECKPOINTS].map(({ id }) => id))]
+
+/** Throws a `RangeError` for the reader if the request is not valid. */
+export function readRequest(root: string, value: unknown): Play {
+  const request = parseRequest(value, IDS)
+  if (request.check === undefined) return { request }
+  const repeat = readSavedRun(join(root, '.data/replays', request.check))
+  if (repeat === undefined || !IDS.includes(repeat.step))
+    throw new RangeError(`the run of ${request.check} is no longer saved; run the checks again`)
+  return { request: { ...request, step: repeat.step }, repeat }
+}
+
+/** `signal` withdraws a request that is still waiting for its turn. */
+export async function runRequest(
+  root: string,
+  playground: Playground,
+  play: Play,
+  signal?: AbortSignal,
+): Promise<RunResult> {
+  const hasBegun = !isUnstarted(root)
+  const { step, program = hasBegun ? 'mine' : 'ours' } = play.request
+  return { program, hasBegun, ...(await playground.run(() => sourceOf(root, program, step), play, signal)) }
+}
+
+function sourceOf(root: string, program: Whose, step: string): Source {
+  if (program === 'mine') {
+    const folder = join(root, MINE)
+    return {
+      fingerprint: `mine ${fingerprintOfMine(root)}`,
+      folder: () => (existsSync(folder) ? realpathSync(folder) : folder),
+    }
+  }
+  const files = (program === 'ours' ? programAfter : programBefore)(root, step)
+  return {
+    fingerprint: fingerprintOfFiles(files),
+    folder(unused) {
+      writeFiles(unused, files)
+      return unused
+    },
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Flags the promises that a program breaks, and lets the run go on. The reader may cause faults that the step doesn't yet
+ * promise to survive, and what follows from those is not flagged.
+ */
+import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { list } from '#minikv-checks/cluster/network.node'
+import type { Lab } from '#minikv-checks/harness/lab.node'
+import { Broken } from '#minikv-checks/harness/story'
+import { type Flag, modeOf } from '#minikv-checks/playground/protocol'
+import { rounded } from '#minikv-checks/playground/traffic'
+
+const POLL_MS = 100
+
+export class Judge {
+  readonly #lab: Lab
+  readonly #step: string
+  readonly #nodes: readonly string[]
+  readonly #flags = new Map<string, Flag>()
+  #isJudging = true
+  #judgesReplies = true
+  #hasFaultyDisk = false
+
+  constructor(lab: Lab, step: string, nodes: readonly string[]) {
+    this.#lab = lab
+    this.#step = step
+    this.#nodes = nodes
+    this.#judgesReplies = modeOf(step) !== 'cluster' || this.hasReached('5b')
+    lab.record = (broken) => this.#flag(broken)
+  }
+
+  /** Whether the run's step is this one or a later one. A checkpoint counts as its step. */
+  hasReached(step: string): boolean {
+    return this.#step >= step
+  }
+
+  /** Judges the replies, and returns all flags. */
+  finish(): Flag[] {
+    this.stopJudgingReplies()
+    return [...this.#flags.values()].sort((one, other) => one.atMs - other.atMs)
+  }
+
+  /** Announces a fault that a program survives only from `step` on. */
+  beforeFault(step: string, fault: string): void {
+    if (this.hasReached(step) || !this.#isJudging) return
+    this.stopJudgingReplies()
+    this.#isJudging = false
+    this.#lab.note(`only step ${step} promises to survive ${fault}, so nothing is flagged from here on`)
+  }
+
+  /** From now on, a program may exit, or keep a command waiting. */
+  beforeDiskFault(): void {
+    this.#hasFaultyDisk = true
+  }
+
+  /** Judges the replies so far, because something happens that the model of the store doesn't cover. */
+  stopJudgingReplies(): void {
+    if (!this.#judgesReplies) return
+    this.#judgesReplies = false
+    try {
+      this.#lab.requireLinearizable(`the ${this.#nodes.length > 1 ? 'cluster' : 'program'} behaves like one store`)
+    } catch (error) {
+      if (!(error instanceof Broken)) throw error
+    }
+  }
+
+  /** Flags a majority that can communicate, and has no leader for too long. */
+  watchElections(cluster: Cluster): void {
+    const { world } = this.#lab
+    let [previous, sinceMs] = ['', 0]
+    const poll = () => {
+      const { majority = [] } = cluster
+      const leaderless = cluster.leaderAmong(majority) === undefined ? list(majority) : ''
+      if (leaderless !== previous) [previous, sinceMs] = [leaderless, world.nowMs]
+      const seen = `${leaderless} could communicate for 5 s, and elected no leader.`
+      if (leaderless !== '' && world.nowMs - sinceMs >= RECOVERY_MS)
+        this.#flag(new Broken('a majority has a leader within 5 s', seen))
+      world.at(world.nowMs + POLL_MS, poll)
+    }
+    poll()
+  }
+
+  #flag(broken: Broken): void {
+    if (this.#flags.has(broken.promise) || this.#isExcused(broken)) return
+    this.#flags.set(broken.promise, flagOf(broken, this.#lab))
+  }
+
+  #isExcused({ promise, cause }: Broken): boolean {
+    const programs = this.#nodes.map((node) => this.#lab.program(node))
+    if (promise === programs[0]?.promiseToRun) return this.#hasFaultyDisk && cause === undefined
+    // A program that has ended or is paused can't listen or reply, and its end has its own flag or line.
+    const isStopped = programs.some(({ name, isRunning }) => !isRunning || this.#lab.world.isPaused(name))
+    if (/accepts connections|one line for each/.test(promise)) return isStopped || this.#hasFaultyDisk
+    return !this.#isJudging
+  }
+}
+
+/** A wrong reply is found later, and flagged at the time at which it arrived. */
+export function flagOf({ promise, message, storyLength }: Broken, { world }: Lab): Flag {
+  const atMs = storyLength === undefined ? undefined : world.recording[storyLength - 1]?.atMs
+  return { atMs: rounded(atMs ?? world.nowMs), promise, seen: message }
+}

@@ -1,0 +1,118 @@
+/** Follows the nodes' states and a single server's files, without affecting the run. */
+import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import type { Lab } from '#minikv-checks/harness/lab.node'
+import type { Life } from '#minikv-checks/harness/program.node'
+import { lastIndexOf, termsOf } from '#minikv-checks/inspection/log-terms'
+import type { NodeState as Published } from '#minikv-checks/inspection/node-state'
+import { type DiskFile, type DiskState, type Files, LIMITS, type NodeState } from '#minikv-checks/playground/protocol'
+import { rounded } from '#minikv-checks/playground/traffic'
+import type { Disk } from '#sim/disk/disk'
+import { DiskFile as SimulatedFile } from '#sim/disk/file'
+import { Directory } from '#sim/disk/tree'
+
+const TERMS_MAX = 32
+const FILES_MAX = 8
+
+/** What a node's state is made from. It is compared after every event, so it has nothing that takes long to get. */
+type Sources = readonly [
+  condition: NodeState['condition'],
+  disk: DiskState,
+  role: string | undefined,
+  term: number,
+  published: Published | undefined,
+]
+
+export class Observer {
+  /** Each list has at most one item more than its limit. */
+  readonly states: NodeState[] = []
+  readonly files: Files[] = []
+  readonly #lab: Lab
+  readonly #latest = new Map<string, { readonly sources: Sources; readonly text: string }>()
+  readonly #published = new Map<string, { readonly life: Life | undefined; readonly state: Published }>()
+  #cluster: Cluster | undefined
+  /** How much of the inspector's history has been read. */
+  #snapshots = 0
+  #filesText = '[]'
+
+  constructor(lab: Lab, nodes: readonly string[]) {
+    this.#lab = lab
+    lab.onCluster = (cluster) => {
+      this.#cluster = cluster
+    }
+    lab.afterEachEvent(() => {
+      this.#readPublished()
+      for (const node of nodes) this.#observeNode(node)
+      if (nodes.length === 1) this.#observeFiles()
+    })
+  }
+
+  #readPublished(): void {
+    const history = this.#cluster?.inspector.history ?? []
+    if (history.length === this.#snapshots) return
+    for (const { node, state } of history.slice(this.#snapshots))
+      this.#published.set(node, { life: this.#lab.program(node).life, state })
+    this.#snapshots = history.length
+  }
+
+  #observeNode(node: string): void {
+    const { world } = this.#lab
+    const [{ life, isRunning }, published] = [this.#lab.program(node), this.#published.get(node)]
+    if (life === undefined || this.states.length > LIMITS.states) return
+    const [disk, monitor] = [world.disks.get(node), this.#cluster?.monitor]
+    const sources: Sources = [
+      isRunning ? (world.isPaused(node) ? 'paused' : 'up') : 'down',
+      disk?.failing.writes === Infinity ? 'full' : disk?.syncDelayMs === Infinity ? 'stalled' : 'working',
+      monitor?.role(node),
+      monitor?.term(node) ?? -1,
+      published?.life === life ? published.state : undefined,
+    ]
+    const latest = this.#latest.get(node)
+    if (latest?.sources.every((source, index) => source === sources[index])) return
+    const state = stateOf(sources)
+    const text = JSON.stringify(state)
+    if (text !== latest?.text) this.states.push({ atMs: rounded(world.nowMs), node, ...state })
+    this.#latest.set(node, { sources, text })
+  }
+
+  #observeFiles(): void {
+    const { world } = this.#lab
+    const disk: Disk | undefined = world.disks.get(this.#lab.program().name)
+    if (disk === undefined || this.files.length > LIMITS.fileChanges) return
+    const files = filesIn(disk.tree.root, '', true)
+    const text = JSON.stringify(files)
+    if (text !== this.#filesText) this.files.push({ atMs: rounded(world.nowMs), files })
+    this.#filesText = text
+  }
+}
+
+function stateOf([condition, disk, reportedRole, reportedTerm, published]: Sources): Omit<NodeState, 'atMs' | 'node'> {
+  const { role = reportedRole, term = reportedTerm, votedFor, log, commitIndex, matchIndex, further } = published ?? {}
+  const firstIndex = Math.max(1, lastIndexOf(log ?? []) - TERMS_MAX + 1)
+  const matches = Object.entries(matchIndex ?? {}).map((pair) => pair.join(':'))
+  const fields = [...(matches.length > 0 ? [['matchIndex', matches.join(' ')]] : []), ...Object.entries(further ?? {})]
+  return {
+    condition,
+    disk,
+    ...(role !== undefined && { role }),
+    ...(term >= 0 && { term }),
+    ...(typeof votedFor === 'string' && { votedFor }),
+    ...(log !== undefined && { terms: termsOf(log, firstIndex), firstIndex }),
+    ...(commitIndex !== undefined && { commitIndex }),
+    ...(fields.length > 0 && { rest: fields.map((field) => field.join(' ')).join(', ') }),
+  }
+}
+
+function filesIn(directory: Directory, prefix: string, isDirectorySynced: boolean): DiskFile[] {
+  const files: DiskFile[] = []
+  for (const [name, entry] of directory.entries) {
+    if (files.length >= FILES_MAX) break
+    const isNameSynced = isDirectorySynced && directory.durableEntries.get(name) === entry
+    if (entry instanceof Directory) files.push(...filesIn(entry, `${prefix}${name}/`, isNameSynced))
+    if (!(entry instanceof SimulatedFile)) continue
+    const size = entry.bytes.length
+    const offset = Math.max(0, size - LIMITS.shownBytes)
+    const bytes = Buffer.from(entry.bytes.subarray(offset)).toString('latin1')
+    files.push({ path: prefix + name, size, bytes, offset, unsynced: entry.unsyncedRanges, isNameSynced })
+  }
+  return files.slice(0, FILES_MAX)
+}

@@ -1,0 +1,241 @@
+/** Prepares the situations. A script aims at roles and waits for events, so it relies on no particular design. */
+import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { bulk } from '#minikv-checks/cluster/moves.node'
+import { list, type Nodes } from '#minikv-checks/cluster/network.node'
+import { errorCode, isSuccess, showReply } from '#minikv-checks/harness/reply'
+import type { Controls } from '#minikv-checks/playground/controls.node'
+import type { SituationId } from '#minikv-checks/playground/situations'
+import { LATENCY_MS } from '#minikv-checks/playground/traffic'
+
+/** Long enough for the followers to hear what the leader has done. */
+const SETTLE_MS = 250
+const ATTEMPTS_MAX = 5
+
+/** The program didn't do what a situation needs. The message is a clause. */
+export class Unreached extends Error {}
+
+/** Runs after the nodes have started. It may return the time that a page shows first, which is otherwise its end. */
+type Script = (controls: Controls) => Promise<number> | Promise<void>
+
+function clusterOf({ cluster }: Controls): Cluster {
+  if (cluster === undefined) throw new Error('the situation needs a cluster')
+  return cluster
+}
+
+/** Resolves in the instant in which one of the nodes leads. */
+async function awaitLeader(controls: Controls, nodes: Nodes = controls.nodes): Promise<string> {
+  const cluster = clusterOf(controls)
+  await controls.lab.until(() => cluster.leaderAmong(nodes) !== undefined, RECOVERY_MS)
+  const leader = cluster.leaderAmong(nodes)
+  if (leader === undefined) throw new Unreached(`none of ${list(nodes)} reported role:leader in INFO within 5 s`)
+  return leader
+}
+
+/** Waits for a leader whose followers know it, and has it execute some commands. */
+async function settle(controls: Controls, ...commands: readonly string[]): Promise<[string, string, string]> {
+  await awaitLeader(controls)
+  await controls.lab.sleep(SETTLE_MS)
+  if (commands.length > 0 && controls.judge.hasReached('5b')) {
+    await execute(controls, ...commands)
+    await controls.lab.sleep(SETTLE_MS)
+  }
+  const leader = await awaitLeader(controls)
+  const [first = '', second = ''] = controls.nodes.filter((node) => node !== leader)
+  return [leader, first, second]
+}
+
+/** Sends commands to the leader or the only program, one at a time. Each must succeed. */
+async function execute(controls: Controls, ...commands: readonly string[]): Promise<void> {
+  for (const command of commands) {
+    const reply = await attempt(controls, command)
+    if (!isSuccess(reply)) throw new Unreached(`${command} returned ${showReply(reply)}`)
+  }
+}
+
+/** Retries a command that is turned away, as a new leader or a recovering server may do. */
+async function attempt(controls: Controls, command: string): Promise<string> {
+  for (let attempts = 1; ; attempts++) {
+    const reply = await controls.terminal.send(controls.find('leader'), command)
+    if (errorCode(reply) !== 'NOTDONE' || attempts === ATTEMPTS_MAX) return reply
+    await controls.lab.sleep(SETTLE_MS)
+  }
+}
+
+/** Sends a command whose reply may never come. */
+async function offer(controls: Controls, node: string, text: string): Promise<void> {
+  controls.perform({ kind: 'command', node, text })
+  await controls.lab.sleep(LATENCY_MS)
+}
+
+/** Resolves in the instant in which a node writes a text to another, or with false after the timeout. */
+function awaitWrite({ lab }: Controls, from: string, to: string, text: string, timeoutMs: number): Promise<boolean> {
+  const { recording } = lab.world
+  let position = recording.length
+  return lab.until(() => {
+    const entries = recording.slice(position)
+    position = recording.length
+    return entries.some(
+      (entry) =>
+        entry.kind === 'write' &&
+        entry.flow.from === from &&
+        entry.flow.to === to &&
+        Buffer.from(entry.bytes).includes(text),
+    )
+  }, timeoutMs)
+}
+
+/** From now on, only these two nodes can communicate. */
+function pair(controls: Controls, ...nodes: Nodes): void {
+  const text = `only ${list(nodes)} can communicate`
+  controls.setLinks(text, (from, to) => (nodes.includes(from) && nodes.includes(to) ? 'repair' : 'cut'))
+}
+
+async function flipBit(controls: Controls): Promise<void> {
+  await execute(controls, 'SET balance 100', 'SET owner Ada')
+  await controls.lab.sleep(SETTLE_MS)
+  controls.perform({ kind: 'kill' })
+  const { disk } = controls.lab.program()
+  const [path] = disk.files().sort((one, other) => disk.read(other).length - disk.read(one).length)
+  const bytes = Buffer.from(path === undefined ? [] : disk.read(path))
+  if (path === undefined || bytes.length === 0) throw new Unreached('the program wrote nothing to its disk')
+  const value = bytes.indexOf('100', Math.max(0, bytes.indexOf('balance')))
+  controls.perform({ kind: 'flip', path, offset: value < 0 ? bytes.length >> 2 : value + 2 })
+}
+
+async function divergeLogs(controls: Controls): Promise<void> {
+  const [old, ...others] = await settle(controls, 'SET x 1')
+  controls.perform({ kind: 'partition', nodes: [old] })
+  for (const value of [2, 3, 4]) await offer(controls, old, `SET x ${value}`)
+  await awaitLeader(controls, others)
+  await controls.lab.sleep(SETTLE_MS)
+  await execute(controls, 'SET x 5')
+  await controls.lab.sleep(SETTLE_MS)
+}
+
+/** The leader's heartbeats keep the up-to-date follower from campaigning, until the stale one has begun. */
+async function campaignWithStaleLog(controls: Controls): Promise<number> {
+  const [{ lab }, { monitor }] = [controls, clusterOf(controls)]
+  const [leader, stale, voter] = await settle(controls, 'SET x old')
+  const [openMs, term] = [lab.world.nowMs, monitor.term(leader)]
+  await lab.sleep(LATENCY_MS)
+  controls.perform({ kind: 'cut', from: leader, to: stale })
+  await execute(controls, 'SET x new')
+  lab.note(`${leader} and ${voter} have SET x new, and ${stale} has missed it`)
+  await lab.until(() => monitor.term(stale) > term, 2_000) // with PreVote, its term stays
+  controls.perform({ kind: 'kill', node: leader })
+  await awaitLeader(controls, [stale, voter])
+  await lab.sleep(SETTLE_MS)
+  await attempt(controls, 'GET x')
+  return openMs
+}
+
+/** Figure 8 of the Raft paper, with three nodes. In each election, the logs leave only one possible winner. */
+async function spreadOldEntries(controls: Controls): Promise<number> {
+  const { lab } = controls
+  const [first, ...others] = await settle(controls)
+  const openMs = lab.world.nowMs
+  await lab.sleep(LATENCY_MS)
+  controls.perform({ kind: 'partition', nodes: [first] })
+  await offer(controls, first, 'SET x old')
+  lab.note('the next value fills an append, so that later entries need another one')
+  await offer(controls, first, `SET padding ${bulk('.')}`)
+  const second = await awaitLeader(controls, others)
+  const voter = others.find((node) => node !== second) ?? ''
+  pair(controls, first, voter)
+  controls.drop(second, voter)
+  await offer(controls, second, 'SET y new')
+  const isCopied = awaitWrite(controls, first, voter, 'padding', 2 * RECOVERY_MS)
+  if ((await awaitLeader(controls, [first, voter])) !== first)
+    throw new Unreached(`${voter} won an election against ${first}, whose log is longer`)
+  if (!(await isCopied)) throw new Unreached(`no message from ${first} to ${voter} contained the key "padding" as text`)
+  const text = `further messages from ${first} to ${voter} are lost`
+  controls.setLinks(text, (from, to) => (from === first && to === voter ? 'cut' : undefined))
+  await lab.sleep(8 * LATENCY_MS)
+  lab.note(`${first} and ${voter} have SET x old, but ${second} has an entry of a later term in its place`)
+  pair(controls, second, voter)
+  await awaitLeader(controls, [second, voter])
+  await lab.sleep(SETTLE_MS)
+  await attempt(controls, 'SET y newer')
+  controls.perform({ kind: 'heal' })
+  await lab.sleep(2_000)
+  await awaitLeader(controls)
+  await attempt(controls, 'GET x')
+  return openMs
+}
+
+/** The first leader dies before it has the command, so a retry is needed. The second has replicated it, so one does harm. */
+async function killDuringCommands(controls: Controls): Promise<number> {
+  const { lab, terminal } = controls
+  const openMs: number[] = []
+  for (const isReplicated of [false, true]) {
+    if (isReplicated) controls.perform({ kind: 'restart', node: 'down' })
+    const [leader, follower, other] = await settle(controls)
+    const warmUp = await terminal.send(follower, 'GET n')
+    if (!isSuccess(warmUp)) throw new Unreached(`at the follower ${follower}, GET n returned ${showReply(warmUp)}`)
+    await lab.sleep(SETTLE_MS)
+    openMs.push(lab.world.nowMs)
+    await lab.sleep(LATENCY_MS)
+    const reply = terminal.send(follower, 'INCR n')
+    if (isReplicated) await awaitWrite(controls, leader, other, 'INCR', 2 * LATENCY_MS)
+    await lab.sleep((isReplicated ? 1.5 : 0.5) * LATENCY_MS)
+    controls.perform({ kind: 'kill', node: leader })
+    await reply
+    await awaitLeader(controls, [follower, other])
+  }
+  await lab.sleep(SETTLE_MS)
+  await attempt(controls, 'GET n')
+  return Math.min(...openMs)
+}
+
+async function stopDuringCommand(controls: Controls): Promise<number> {
+  const { lab, terminal } = controls
+  const [leader, ...others] = await settle(controls)
+  const openMs = lab.world.nowMs
+  await lab.sleep(LATENCY_MS)
+  const reply = terminal.send(leader, 'INCR n')
+  await lab.sleep(LATENCY_MS)
+  controls.perform({ kind: 'stop', node: leader })
+  await reply
+  await awaitLeader(controls, others)
+  await lab.sleep(SETTLE_MS)
+  await attempt(controls, 'GET n')
+  return openMs
+}
+
+const nothing: Script = async () => {}
+
+export const SCRIPTS: Readonly<Record<SituationId, Script>> = {
+  prompt: nothing,
+  kill: (controls) => execute(controls, 'SET name Ada', 'INCR visits'),
+  'flipped-bit': flipBit,
+  'power-failure': (controls) => execute(controls, 'SET name Ada'),
+  'split-command': async ({ terminal, lab }) => void (await terminal.send(lab.program().name, 'SET name Ada', [9, 20])),
+  async 'full-disk'(controls) {
+    await execute(controls, 'SET name Ada')
+    controls.perform({ kind: 'disk', state: 'full' })
+  },
+  peers: nothing,
+  async 'peer-dies'(controls) {
+    await controls.lab.sleep(1_000)
+    controls.perform({ kind: 'kill', node: 'c' })
+    await controls.lab.sleep(SETTLE_MS)
+  },
+  election: nothing,
+  'leader-dies': async (controls) => void (await settle(controls)),
+  replication: async (controls) => void (await settle(controls)),
+  'cut-off-leader': async (controls) => void (await settle(controls, 'SET x 1')),
+  'log-repair': divergeLogs,
+  'stale-candidate': campaignWithStaleLog,
+  'figure-8': spreadOldEntries,
+  async 'restart-all'(controls) {
+    await settle(controls, 'SET x 1')
+    for (const node of controls.nodes) controls.perform({ kind: 'power-failure', node })
+  },
+  forwarding: async (controls) => void (await settle(controls)),
+  async 'no-majority'(controls) {
+    const [, ...followers] = await settle(controls, 'SET x 1')
+    for (const node of followers) controls.perform({ kind: 'kill', node })
+  },
+  retry: killDuringCommands,
+  'graceful-stop': stopDuringCommand,
+}
