@@ -85,7 +85,7 @@ function drop(flight: number): void {
     <div class="playground-aside">
       <p v-if="hasLogs">Each row is a node’s log. A box is an entry, and shows its term.</p>
       <p v-else>To see each node’s vote and log here, <a :href="withBase('/debugging.html#the-playground')">publish its state</a>.</p>
-      <ClusterLegend :servers="servers" without-timeouts />
+      <ClusterLegend :servers="servers" without-timeouts noun="node" />
       <p v-if="live">Click a node to aim at it, a link to cut it, or a message to drop it.</p>
     </div>
   </div>

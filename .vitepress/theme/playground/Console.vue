@@ -4,7 +4,8 @@ import { computed, ref, watch } from 'vue'
 import { bytesOf, linesOf } from '#minikv-checks/playground/command-line'
 import { type Action, LIMITS, type Line, type Mode } from '#minikv-checks/playground/protocol'
 import Bytes from './Bytes.vue'
-import Transcript, { type Row } from './Transcript.vue'
+import { consoleRowsOf } from './rows.ts'
+import Transcript from './Transcript.vue'
 
 const props = defineProps<{
   lines: readonly Line[]
@@ -31,23 +32,7 @@ watch(text, () => {
   problem.value = ''
 })
 
-const rows = computed(() => {
-  const isCluster = props.mode === 'cluster'
-  const commands = new Map<number | undefined, string>()
-  let latest: number | undefined
-  return props.lines.flatMap(({ atMs, kind, node = '', text, command }): readonly Row[] => {
-    if (isCluster && (kind === 'fault' || kind === 'event')) return [] // the journal has them
-    const name = isCluster ? node : ''
-    if (kind === 'command') {
-      commands.set(command, text)
-      latest = command
-      return [{ atMs, text, tone: kind, lead: `${name}>` }]
-    }
-    if (kind !== 'reply') return [{ atMs, text, tone: kind, lead: name && `${name} prints:` }]
-    const question = command === latest || !commands.has(command) ? '' : `${commands.get(command)} →`
-    return [{ atMs, text, tone: text.startsWith('(error)') ? 'error' : kind, lead: question }]
-  })
-})
+const rows = computed(() => consoleRowsOf(props.lines, props.mode))
 
 const bytes = computed(() => {
   try {
@@ -111,7 +96,7 @@ function onKey(event: KeyboardEvent): void {
         <button v-if="!hasClock" type="button" @click="emit('clear')">Start over</button>
       </template>
     </header>
-    <Transcript :rows="rows" :now-ms="nowMs" name="Replies and output" empty="Replies and the program’s output appear here." :has-clock="hasClock" @go="emit('go', $event)" />
+    <Transcript :rows="rows" :now-ms="nowMs" name="Replies and output" :empty="mode === 'cluster' ? 'Replies appear here.' : 'Replies and the program’s output appear here.'" :has-clock="hasClock" @go="emit('go', $event)" />
     <form v-if="live" @submit.prevent="submitField">
       <b aria-hidden="true">{{ receiver }}&gt;</b>
       <textarea

@@ -16,6 +16,7 @@ import { captionOf, leadersOf, leaderTermsOf, statesAfter } from './cluster-scen
 import Disk from './Disk.vue'
 import Faults from './Faults.vue'
 import { faultsOf } from './faults.ts'
+import { flightsAt } from './flights.ts'
 import { defaultsOf, serverCaptionOf } from './instructions.ts'
 import Journal from './Journal.vue'
 import ProgramSwitch from './ProgramSwitch.vue'
@@ -80,7 +81,11 @@ const target = computed(() => {
   const state = states.value.find(({ node }) => node === choice.value) ?? states.value[0]
   return state && { name: state.node, state }
 })
-const faults = computed(() => faultsOf({ stage, target: target.value, states: states.value, links: links.value }))
+const message = computed(() => {
+  const flights = timeline.value?.flights
+  return flights?.legs[flightsAt(flights, nowMs.value).find(({ isLost }) => !isLost)?.id ?? -1]?.message
+})
+const faults = computed(() => faultsOf({ stage, target: target.value, states: states.value, links: links.value, message: message.value }))
 
 const sentence = computed(() => {
   if (run.value === undefined) return isLoading.value ? (IS_LIVE ? 'Starting the program…' : 'Loading…') : ''
@@ -90,7 +95,7 @@ const sentence = computed(() => {
 const leaderTerms = computed(() => (run.value?.mode === 'cluster' ? leaderTermsOf(run.value) : []))
 const ticks = computed(() =>
   (run.value?.lines ?? [])
-    .filter(({ kind }) => kind === 'fault' || kind === 'command')
+    .filter(({ kind }) => kind === 'fault' || (kind === 'command' && mode.value !== 'cluster'))
     .map(({ atMs, kind }) => ({ atMs, action: { kind } })),
 )
 

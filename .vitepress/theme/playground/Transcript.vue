@@ -1,16 +1,9 @@
 <script setup lang="ts">
 /** A list of what has happened so far. It follows its end, and a click on a line's time goes to that moment. */
 import { computed, useTemplateRef, watch } from 'vue'
+import type { Row } from './rows.ts'
 import { countUpTo } from './sorted.ts'
 import { formatTime } from './timeline.ts'
-
-export interface Row {
-  readonly atMs: number
-  readonly text: string
-  readonly tone: string
-  /** Stands before the text, such as the node's name. */
-  readonly lead?: string | undefined
-}
 
 const props = defineProps<{ rows: readonly Row[]; nowMs: number; name: string; empty: string; hasClock: boolean }>()
 const emit = defineEmits<{ go: [atMs: number] }>()
@@ -28,9 +21,9 @@ watch([shown, box], () => box.value?.scrollTo({ top: box.value.scrollHeight }), 
   <div ref="box" v-memo="[shown, empty]" class="playground-transcript" role="log" :aria-label="name" tabindex="0">
     <p v-if="shown.length === 0" class="is-event">{{ empty }}</p>
     <p v-if="first > 0" class="is-event">Go back in time to see the {{ first }} earlier lines.</p>
-    <p v-for="({ atMs, text, tone, lead }, at) in shown" :key="first + at" :class="`is-${tone}`">
+    <p v-for="({ atMs, text, tone, lead, answeredMs = 0 }, at) in shown" :key="first + at" :class="`is-${tone}`">
       <button v-if="hasClock" type="button" class="playground-time" tabindex="-1" title="Go to this moment" @click="emit('go', atMs)">{{ formatTime(atMs) }}</button>
-      <span><b v-if="lead">{{ `${lead} ` }}</b>{{ text }}</span>
+      <span><b v-if="lead">{{ `${lead} ` }}</b>{{ text }}<em v-if="answeredMs > nowMs"> no reply yet</em></span>
     </p>
   </div>
 </template>

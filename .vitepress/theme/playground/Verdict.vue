@@ -23,7 +23,7 @@ const isAfterSave = computed(() => props.answer.isAfterSave && props.answer.prog
       {{ isAfterSave ? 'Your saved code ran the same events again, and breaks a promise' : 'A promise breaks' }} later in this run.
       <button type="button" class="playground-time" @click="emit('go', first.atMs)">Go to {{ formatTime(first.atMs) }}</button>
     </p>
-    <p v-else-if="isAfterSave && !first" class="playground-verdict">Your saved code ran the same events again, and broke no promise.</p>
+    <p v-else-if="isAfterSave && !first" class="playground-verdict">Your saved code ran the same events again, and no broken promise was found.</p>
     <p v-for="notice in answer.run?.notices" :key="notice" class="playground-verdict is-notice">{{ notice }}</p>
   </div>
 </template>

@@ -1,5 +1,5 @@
 /** The buttons that cause and repair each stage's faults. They keep their places, so that the focus stays on them. */
-import type { Action, Cuts, NodeState } from '#minikv-checks/playground/protocol'
+import type { Action, Cuts, Message, NodeState } from '#minikv-checks/playground/protocol'
 import { isCutOff } from './cluster-scene.ts'
 
 /** A button. It is disabled if it has no action. */
@@ -16,6 +16,8 @@ export interface Moment {
   readonly target: { readonly name: string; readonly state: NodeState } | undefined
   readonly states: readonly NodeState[]
   readonly links: Cuts['links']
+  /** The oldest message in flight. */
+  readonly message: Message | undefined
 }
 
 /** `main` is always visible, and `more` is folded. */
@@ -56,7 +58,7 @@ function serverFaults({ stage, target }: Moment): Faults {
   return { main: [kill, power, restart], more: [fill, stall] }
 }
 
-function clusterFaults({ stage, target, states, links }: Moment): Faults {
+function clusterFaults({ stage, target, states, links, message }: Moment): Faults {
   const node = target?.name ?? 'leader'
   const who = node === 'leader' ? 'the leader' : `node ${node}`
   const condition = target?.state.condition
@@ -79,7 +81,7 @@ function clusterFaults({ stage, target, states, links }: Moment): Faults {
       repair(`Restart only ${who}`, target !== undefined, { kind: 'restart', node }),
       ...(stage >= 6 ? [cause(`Send SIGTERM to ${who}`, condition === 'up', { kind: 'stop', node })] : []),
       ...pairs.map(({ from, to }) => linkFault(from, to, links)),
-      ...pairs.map(({ from, to }) => cause(`Drop messages ${from}–${to}`, true, { kind: 'drop', from, to })),
+      { text: 'Drop a message in flight', action: message && { kind: 'drop', from: message.from, to: message.to }, isCause: true },
     ],
   }
 }

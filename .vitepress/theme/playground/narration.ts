@@ -16,18 +16,19 @@ const plain = (text: string): Sentence => ({ text, tone: 'plain' })
 /** Returns the faults, the changes of the nodes' states, and the broken promises, in the order of time. */
 export function narrate({ lines, states, flags }: Pick<Run, 'lines' | 'states' | 'flags'>): readonly Happening[] {
   const happenings: Happening[] = []
-  for (const { atMs, kind, node, text } of lines) {
+  for (const { atMs, kind, text } of lines) {
     if (kind !== 'fault' && kind !== 'event') continue
-    const isNamed = node === undefined || text.split(/\W+/).includes(node)
-    happenings.push({ atMs, text: isNamed ? text : `${node}: ${text}`, tone: kind === 'fault' ? 'fault' : 'plain' })
+    if (/^\w+ leads term \d+$/.test(text)) continue // the states below tell it
+    happenings.push({ atMs, text, tone: kind === 'fault' ? 'fault' : 'plain' })
   }
   const latest = new Map<string, NodeState>()
   for (const state of states) {
     const before = latest.get(state.node)
     if (state.condition === 'down' || (state.role === undefined && state.terms === undefined)) continue
     latest.set(state.node, state)
-    if (before === undefined) continue
-    const sentences = [...roleChanges(before, state), ...logChanges(before, state)]
+    if (before === undefined && state.role !== 'leader') continue
+    const earlier = before ?? { ...state, role: 'follower' }
+    const sentences = [...roleChanges(earlier, state), ...logChanges(earlier, state)]
     happenings.push(...sentences.map((sentence) => ({ ...sentence, atMs: state.atMs })))
   }
   for (const { atMs, promise } of flags) happenings.push({ atMs, text: `Broken promise: ${promise}`, tone: 'broken' })
@@ -44,7 +45,7 @@ function roleChanges(before: NodeState, { node, role, term, votedFor }: NodeStat
   const sentences: Sentence[] = []
   const hasVoted = votedFor !== undefined && votedFor !== node && (isNewTerm || votedFor !== before.votedFor)
   if (before.role === 'leader' && role !== 'leader')
-    sentences.push(plain(`${node} is no longer the leader${inTerm && `, and is${inTerm}`}`))
+    sentences.push(plain(`${node} ${isNewTerm ? `learns of term ${term}, and ` : ''}stops leading`))
   else if (role !== undefined && role !== before.role) sentences.push(plain(`${node} is now a ${role}${inTerm}`))
   else if (isNewTerm && !hasVoted) sentences.push(plain(`${node} moves to term ${term}`))
   if (hasVoted) sentences.push(plain(`${node} votes for ${votedFor}${inTerm}`))

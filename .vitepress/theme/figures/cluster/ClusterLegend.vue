@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import type { ServerSnapshot } from './scene.ts'
 import { hueOf, SHAPES } from './view-model.ts'
 
-const props = defineProps<{ servers: readonly ServerSnapshot[]; withoutTimeouts?: boolean }>()
+const props = defineProps<{ servers: readonly ServerSnapshot[]; withoutTimeouts?: boolean; noun?: string }>()
 const hue = computed(() => hueOf(Math.max(0, ...props.servers.map(({ term }) => term))))
 
 const messages = [
@@ -24,7 +24,7 @@ const messages = [
     <li><i class="is-open" />uncommitted entry</li>
     <li><i class="is-committed" />committed entry</li>
     <li v-if="!withoutTimeouts"><svg viewBox="-9 -9 18 18" aria-hidden="true"><circle r="7" pathLength="1" stroke-dasharray="0.62 1" transform="rotate(-90)" /></svg>time to timeout</li>
-    <li><svg viewBox="-9 -9 18 18" aria-hidden="true"><path d="M-5 -4.5L4 0L-5 4.5z" /></svg>on a server: its vote</li>
+    <li><svg viewBox="-9 -9 18 18" aria-hidden="true"><path d="M-5 -4.5L4 0L-5 4.5z" /></svg>on a {{ noun ?? 'server' }}: its vote</li>
     <li class="is-role"><svg viewBox="-9 -9 18 18" aria-hidden="true"><circle class="is-candidate" r="7" pathLength="14" /></svg>candidate</li>
   </ul>
 </template>

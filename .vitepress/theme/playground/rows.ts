@@ -1,0 +1,49 @@
+/** The lines of the console and of the journal. */
+import type { Line, Mode, NodeState } from '#minikv-checks/playground/protocol'
+import type { Sent } from './flights.ts'
+
+export interface Row {
+  readonly atMs: number
+  readonly text: string
+  readonly tone: string
+  /** Stands before the text, such as the node's name. */
+  readonly lead?: string | undefined
+  /** For a command, when its reply arrives. */
+  readonly answeredMs?: number | undefined
+}
+
+/** A cluster's console has only commands and replies, because the journal has the rest. */
+export function consoleRowsOf(lines: readonly Line[], mode: Mode): readonly Row[] {
+  const answeredMs = new Map(lines.filter(({ kind }) => kind === 'reply').map(({ command, atMs }) => [command, atMs]))
+  const commands = new Map<number | undefined, string>()
+  let latest: number | undefined
+  return lines.flatMap(({ atMs, kind, node = '', text, command }): readonly Row[] => {
+    if (kind === 'command') {
+      commands.set(command, text)
+      latest = command
+      const row = { atMs, text, tone: kind, lead: `${mode === 'cluster' ? node : ''}>` }
+      return [mode === 'prompt' ? row : { ...row, answeredMs: answeredMs.get(command) ?? Infinity }]
+    }
+    if (kind !== 'reply') return mode === 'cluster' ? [] : [{ atMs, text, tone: kind }]
+    const question = command === latest || !commands.has(command) ? '' : `${commands.get(command)} →`
+    return [{ atMs, text, tone: text.startsWith('(error)') ? 'error' : kind, lead: question }]
+  })
+}
+
+/** Returns what a cluster's nodes print. */
+export function outputRowsOf(lines: readonly Line[]): readonly Row[] {
+  return lines
+    .filter(({ kind }) => kind === 'stdout' || kind === 'stderr')
+    .map(({ atMs, node, text }) => ({ atMs, text, lead: node, tone: 'message' }))
+}
+
+export function messageRowOf({ atMs, isNews, message: { from, to, text, isLost, endMs } }: Sent): Row {
+  const fate = isLost ? ' (lost)' : endMs === undefined ? ' (never read)' : ''
+  return { atMs, text, lead: `${from}→${to}${fate}`, tone: isNews ? 'message' : 'routine' }
+}
+
+export function stateRowOf({ node, atMs: _atMs, disk: _disk, firstIndex = 1, terms, rest, ...fields }: NodeState): Row {
+  const log = terms && `log:${firstIndex > 1 ? '… ' : ''}[${terms.join(' ')}]`
+  const words = [...Object.entries(fields).map(([name, value]) => `${name}:${value}`), log, rest]
+  return { atMs: 0, lead: node, text: words.filter(Boolean).join(' '), tone: 'message' }
+}

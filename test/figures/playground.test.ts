@@ -1,0 +1,80 @@
+/** The parts of minikv's playground that draw nothing: its sentences, its messages in flight, and its address. */
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import type { Message, NodeState } from '#minikv-checks/playground/protocol'
+import { decodeSaved, encodeSaved } from '../../.vitepress/theme/playground/address.ts'
+import { captionOf } from '../../.vitepress/theme/playground/cluster-scene.ts'
+import { flightsAt, indexFlights } from '../../.vitepress/theme/playground/flights.ts'
+import { narrate } from '../../.vitepress/theme/playground/narration.ts'
+
+const state = (node: string, fields: Partial<NodeState>): NodeState => ({
+  atMs: 0,
+  node,
+  condition: 'up',
+  disk: 'working',
+  role: 'follower',
+  term: 1,
+  ...fields,
+})
+const story = (...states: NodeState[]) => narrate({ lines: [], flags: [], states }).map(({ text }) => text)
+
+test('the repair of a log is told as the entries that a node removes, appends and commits', () => {
+  const before = state('a', { role: 'leader', terms: [1, 1, 1], commitIndex: 1 })
+  expect(story(before, state('a', { term: 2, terms: [1, 2], commitIndex: 2 }))).toEqual([
+    'a learns of term 2, and stops leading',
+    'a removes its entries 2 and 3 of term 1',
+    'a appends entry 2 of term 2',
+    'a commits entry 2',
+  ])
+})
+
+test('entries that a long log’s state leaves out are not told as removed', () => {
+  const before = state('a', { terms: [1, 1], firstIndex: 7 })
+  expect(story(before, state('a', { terms: [1, 2], firstIndex: 8 }))).toEqual(['a appends entry 9 of term 2'])
+})
+
+test('the caption names a leader that has been replaced, and a node that is cut off', () => {
+  const states = [state('a', { role: 'leader' }), state('b', { role: 'leader', term: 2 }), state('c', { term: 2 })]
+  const links = ['b', 'c'].flatMap((other) => [
+    { from: 'a', to: other },
+    { from: other, to: 'a' },
+  ])
+  expect(captionOf(states, links)).toBe('b leads term 2. a still believes that it leads term 1. a is cut off.')
+})
+
+const heartbeat = (sentMs: number, fields: Partial<Message> = {}): Message => ({
+  from: 'a',
+  to: 'b',
+  sentMs,
+  endMs: sentMs + 10,
+  text: '{type:append}',
+  term: 1,
+  ...fields,
+})
+
+test('the first heartbeat and an entry are news, and later heartbeats are routine', () => {
+  const messages = [heartbeat(0), heartbeat(100), heartbeat(200, { entries: 1 }), heartbeat(300)]
+  expect(indexFlights({ messages, cuts: [] }).sent.map(({ isNews }) => isNews)).toEqual([true, false, true, false])
+})
+
+test('a message on a cut link fades when it is sent, and crosses when the link is repaired', () => {
+  const cuts = [{ atMs: 50, links: [{ from: 'a', to: 'b' }] }]
+  const flights = indexFlights({ messages: [heartbeat(0), heartbeat(100, { endMs: 900 })], cuts })
+  expect(flightsAt(flights, 102)).toMatchObject([{ isLost: true, share: 0.2 }])
+  expect(flightsAt(flights, 500)).toEqual([])
+  expect(flightsAt(flights, 898)).toMatchObject([{ isLost: false, share: 0.8 }])
+})
+
+test('an address keeps any command, and needs no escaping', () => {
+  const property = fc.property(fc.string({ unit: 'binary' }), fc.nat(), (text, afterMs) => {
+    const saved = { plan: { actions: [{ kind: 'command', text, afterMs } as const] }, positionMs: afterMs }
+    expect(encodeSaved(saved)).toMatch(/^[\w-]+$/)
+    expect(decodeSaved(encodeSaved(saved))).toEqual(saved)
+  })
+  fc.assert(property, { seed: 1 })
+})
+
+test.each(['', '%', btoa('null'), btoa('{"plan":{"actions":[null]}}'), btoa('{"plan":{},"positionMs":"x"}')])(
+  'the damaged address "%s" is rejected',
+  (text) => expect(decodeSaved(text)).toBeUndefined(),
+)
