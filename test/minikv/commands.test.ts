@@ -3,13 +3,14 @@ import { PassThrough } from 'node:stream'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseOptions } from '#minikv/options'
 import { runPrompt } from '#minikv/prompt'
-import { encodeReply } from '#minikv/resp'
+import { ReplyEncoder } from '#minikv/resp'
 import { answer } from '#minikv/service'
 import { memoryService } from './memory-service.ts'
 
 /** Returns the encoded replies of a new store to one batch. */
 async function repliesTo(...batch: string[][]): Promise<string[]> {
-  return (await answer(memoryService(), batch)).map(encodeReply)
+  const encoder = new ReplyEncoder()
+  return (await answer(memoryService(), batch)).map((reply) => encoder.encode(reply))
 }
 
 const ERR = expect.stringMatching(/^-ERR [^\r\n]*\r\n$/)

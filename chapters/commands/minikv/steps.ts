@@ -5,16 +5,23 @@ type Row = readonly [id: string, title: string, ...checkpoints: string[]]
 
 const ROWS: readonly Row[] = [
   // Stage 1
-  ['1a', 'A store at a prompt'],
-  ['1b', 'One owner, behind a channel'],
+  ['1a', 'A store at a prompt', 'Lines in, lines out', 'A map behind the prompt', 'Counting exactly'],
+  ['1b', 'One owner, behind a channel', 'An owner and its queue', 'A limit on the queue'],
   // Stage 2
-  ['2a', 'A log of checksummed records'],
+  ['2a', 'A log of checksummed records', 'A write-ahead log', 'Noticing damage'],
   ['2b', 'Surviving a power failure'],
   // Stage 3
-  ['3a', "Speaking Redis' protocol"],
-  ['3b', 'Clients that misbehave'],
+  ['3a', "Speaking Redis' protocol", 'Listening on a port', 'Commands and replies', 'Framing', 'Real clients'],
+  [
+    '3b',
+    'Clients that misbehave',
+    'Malformed input',
+    'A limit on every length',
+    'Clients that leave',
+    'One sync for many writes',
+  ],
   // Stage 4
-  ['4a', 'A supervisor'],
+  ['4a', 'A supervisor', 'Restarting from the log', 'After a failed sync'],
   ['4b', 'A slow client'],
   // Stage 5
   ['5a', 'Electing a leader'],

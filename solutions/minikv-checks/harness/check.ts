@@ -44,3 +44,8 @@ export interface Check<Plan = unknown> {
 export function simulated<Plan = undefined>(check: Check<Plan>): Check {
   return check
 }
+
+/** Returns the checks of a step, given those of each of its checkpoints. */
+export function inCheckpoints(...groups: readonly (readonly Check[])[]): readonly Check[] {
+  return groups.flatMap((checks, index) => checks.map((check) => ({ ...check, checkpoint: index + 1 })))
+}

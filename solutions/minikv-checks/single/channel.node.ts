@@ -1,7 +1,7 @@
 /** Step 1b: the channel. Its calls may take effect in any microtask, so most promises are checked once those have run. */
 import { inspect } from 'node:util'
 import { sublists } from '#message-passing/simulation/explore'
-import { type Check, simulated } from '#minikv-checks/harness/check'
+import { type Check, inCheckpoints, simulated } from '#minikv-checks/harness/check'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 
 interface Channel {
@@ -143,7 +143,7 @@ async function run(lab: Lab, { capacity, actions }: Plan, values: readonly unkno
   if (typeof Class !== 'function') lab.fail('channel.ts exports the class Channel', 'It has no such export.')
   lab.note(`new Channel(${capacity})`)
   const trial = new Trial(lab, new Class(capacity), capacity, values)
-  new Class(capacity + 1).trySend('a message for another channel')
+  void new Class(capacity + 1).send('a message for another channel')
   for (const action of actions) {
     const pending = trial[action]()
     if (action === 'tick' || action === 'settle') await pending
@@ -169,40 +169,53 @@ function scripted(name: string, capacity: number, actions: readonly Action[], va
 }
 
 /** The checks of step 1b. */
-export const CHANNEL_CHECKS: readonly Check[] = [
-  scripted('receive takes all buffered messages, in order', 3, ['trySend', 'send', 'trySend']),
-  scripted('receive waits for a message', 2, ['receive', 'settle', 'trySend', 'settle', 'receive', 'settle', 'send']),
-  scripted('trySend refuses a message when the channel is full', 2, [
-    'trySend',
-    'trySend',
-    'settle',
-    'trySend',
-    'receive',
-    'settle',
-    'trySend',
-  ]),
-  scripted('send waits for room, and nobody overtakes it', 2, [
-    'send',
-    'send',
-    'send',
-    'send',
-    'send',
-    'settle',
-    'receive',
-    'trySend',
-    'send',
-  ]),
-  scripted('any value can be a message', 2, ['receive', ...ODD_VALUES.map((): Action => 'send')], ODD_VALUES),
-  simulated<Plan>({
-    name: 'any mix of calls keeps the order and the bound',
-    entry: 'channel.ts',
-    seeds: 20,
-    shrinkRunsMax: 200,
-    plan: (random) => ({
-      capacity: random.integer(1, 4),
-      actions: Array.from({ length: 60 }, () => RANDOM_ACTIONS[random.integer(0, RANDOM_ACTIONS.length)] ?? 'tick'),
+export const CHANNEL_CHECKS: readonly Check[] = inCheckpoints(
+  [
+    scripted('receive takes all messages that were sent, in order', 3, ['send', 'send', 'send']),
+    scripted('receive waits for a send', 2, ['receive', 'settle', 'send', 'settle', 'receive', 'settle', 'send']),
+    scripted(
+      'any value can be a message',
+      ODD_VALUES.length,
+      ['receive', ...ODD_VALUES.map((): Action => 'send')],
+      ODD_VALUES,
+    ),
+  ],
+  [
+    scripted('send waits while the channel is full', 2, ['send', 'send', 'send']),
+    scripted('trySend and send share one buffer', 3, ['trySend', 'send', 'trySend']),
+    scripted('trySend wakes the receiver', 2, ['receive', 'settle', 'trySend', 'settle', 'receive', 'settle', 'send']),
+    scripted('trySend refuses a message when the channel is full', 2, [
+      'trySend',
+      'trySend',
+      'settle',
+      'trySend',
+      'receive',
+      'settle',
+      'trySend',
+    ]),
+    scripted('send waits for room, and nobody overtakes it', 2, [
+      'send',
+      'send',
+      'send',
+      'send',
+      'send',
+      'settle',
+      'receive',
+      'trySend',
+      'send',
+    ]),
+    scripted('any value can wait for room', 2, ['receive', ...ODD_VALUES.map((): Action => 'send')], ODD_VALUES),
+    simulated<Plan>({
+      name: 'any mix of calls keeps the order and the bound',
+      entry: 'channel.ts',
+      seeds: 20,
+      shrinkRunsMax: 200,
+      plan: (random) => ({
+        capacity: random.integer(1, 4),
+        actions: Array.from({ length: 60 }, () => RANDOM_ACTIONS[random.integer(0, RANDOM_ACTIONS.length)] ?? 'tick'),
+      }),
+      run: (lab, plan) => run(lab, plan),
+      smaller,
     }),
-    run: (lab, plan) => run(lab, plan),
-    smaller,
-  }),
-]
+  ],
+)

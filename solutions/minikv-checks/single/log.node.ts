@@ -1,7 +1,7 @@
 /** Step 2a: data that outlives the process, and damage that is detected. */
 import { join } from 'node:path'
 import { sublists } from '#message-passing/simulation/explore'
-import { type Check, simulated } from '#minikv-checks/harness/check'
+import { type Check, inCheckpoints, simulated } from '#minikv-checks/harness/check'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { DIR } from '#minikv-checks/harness/program.node'
 import { type Command, isUnanswered, utf8 } from '#minikv-checks/harness/reply'
@@ -74,70 +74,74 @@ async function startDamaged(lab: Lab, files: Files, expected: Expectations): Pro
 }
 
 /** The checks of step 2a. */
-export const LOG_CHECKS: readonly Check[] = [
-  scripted('a value survives the end of the program', [['SET', 'seat', 'Ada'], 'exit', ['GET', 'seat']]),
-  scripted('every kind of write survives a kill, and a failed one has no effect', [
-    ...commands('SET a 1', 'SET b tea', 'INCR n', 'INCR b', 'SET b', 'INCR n 5', 'FLY b', 'DEL a'),
-    'kill',
-    ...commands('GET a', 'GET b', 'INCR n'),
-    'kill',
-    'exit',
-    ...commands('GET a', 'GET b', 'GET n'),
-  ]),
-  scripted('long values and unusual keys survive a restart', [
-    ...ODD_WRITES,
-    'exit',
-    ...ODD_WRITES.map(([, key = '']) => ['GET', key]),
-  ]),
-  simulated({
-    name: 'the data is in --dir, which is created with its parents',
-    isExhaustive: true,
-    run: async (lab) => {
-      const [first, second] = [new Expectations(), new Expectations()]
-      for (const [folder, expected] of [
-        ['x/y/one', first],
-        ['x/y/two', second],
-        ['x/y/one', first],
-      ] as const) {
-        lab.note(`the next start has --dir DIR/${folder}`)
-        const prompt = await Prompt.start(lab, ['--dir', join(DIR, folder)])
-        await prompt.expect('each --dir holds its own data', commands('INCR n'), expected)
+export const LOG_CHECKS: readonly Check[] = inCheckpoints(
+  [
+    scripted('a value survives the end of the program', [['SET', 'seat', 'Ada'], 'exit', ['GET', 'seat']]),
+    scripted('every kind of write survives a kill, and a failed one has no effect', [
+      ...commands('SET a 1', 'SET b tea', 'INCR n', 'INCR b', 'SET b', 'INCR n 5', 'FLY b', 'DEL a'),
+      'kill',
+      ...commands('GET a', 'GET b', 'INCR n'),
+      'kill',
+      'exit',
+      ...commands('GET a', 'GET b', 'GET n'),
+    ]),
+    scripted('long values and unusual keys survive a restart', [
+      ...ODD_WRITES,
+      'exit',
+      ...ODD_WRITES.map(([, key = '']) => ['GET', key]),
+    ]),
+    simulated({
+      name: 'the data is in --dir, which is created with its parents',
+      isExhaustive: true,
+      run: async (lab) => {
+        const [first, second] = [new Expectations(), new Expectations()]
+        for (const [folder, expected] of [
+          ['x/y/one', first],
+          ['x/y/two', second],
+          ['x/y/one', first],
+        ] as const) {
+          lab.note(`the next start has --dir DIR/${folder}`)
+          const prompt = await Prompt.start(lab, ['--dir', join(DIR, folder)])
+          await prompt.expect('each --dir holds its own data', commands('INCR n'), expected)
+          await prompt.end()
+        }
+      },
+    }),
+    simulated<Script>({
+      name: 'the data survives many restarts',
+      seeds: 2,
+      plan: (random) => [
+        ...several(random, 4, 5, () => [
+          ...randomCommands(random, 0, 8),
+          pick<'exit' | 'kill'>(random, ['exit', 'kill']),
+        ]).flat(),
+        ...KEYS.map((key) => ['GET', key]),
+      ],
+      run: runScript,
+      smaller: sublists,
+    }),
+  ],
+  [
+    simulated({
+      name: 'a damaged byte is detected, and nothing is erased',
+      plan: (_, seed) => 1 << ((seed + 1) % 8),
+      run: async (lab, mask) => {
+        const [prompt, expected] = [await Prompt.start(lab), new Expectations()]
+        await prompt.expect(SURVIVES, commands('SET a 1', 'INCR n', 'SET b 2'), expected)
+        const earlier = readFiles(lab)
+        await prompt.expect(SURVIVES, commands('SET c 3'), expected)
         await prompt.end()
-      }
-    },
-  }),
-  simulated<Script>({
-    name: 'the data survives many restarts',
-    seeds: 2,
-    plan: (random) => [
-      ...several(random, 4, 5, () => [
-        ...randomCommands(random, 0, 8),
-        pick<'exit' | 'kill'>(random, ['exit', 'kill']),
-      ]).flat(),
-      ...KEYS.map((key) => ['GET', key]),
-    ],
-    run: runScript,
-    smaller: sublists,
-  }),
-  simulated({
-    name: 'a damaged byte is detected, and nothing is erased',
-    plan: (_, seed) => 1 << ((seed + 1) % 8),
-    run: async (lab, mask) => {
-      const [prompt, expected] = [await Prompt.start(lab), new Expectations()]
-      await prompt.expect(SURVIVES, commands('SET a 1', 'INCR n', 'SET b 2'), expected)
-      const earlier = readFiles(lab)
-      await prompt.expect(SURVIVES, commands('SET c 3'), expected)
-      await prompt.end()
-      const [files, { length }] = [readFiles(lab), lab.world.recording]
-      for (const [path, offset] of positionsOf(earlier, files)) {
-        const bytes = Buffer.from(files.get(path) ?? [])
-        bytes.writeUInt8(bytes.readUInt8(offset) ^ mask, offset)
-        const damaged = new Map([...files, [path, bytes]])
-        for (const [each, content] of damaged) replaceFile(lab, each, content)
-        lab.world.recording.length = length // the story needs only the last attempt
-        lab.noteFault(`one bit flips in ${path}, at offset ${offset} of ${bytes.length} bytes`)
-        await startDamaged(lab, damaged, expected)
-      }
-    },
-  }),
-]
+        const [files, { length }] = [readFiles(lab), lab.world.recording]
+        for (const [path, offset] of positionsOf(earlier, files)) {
+          const bytes = Buffer.from(files.get(path) ?? [])
+          bytes.writeUInt8(bytes.readUInt8(offset) ^ mask, offset)
+          const damaged = new Map([...files, [path, bytes]])
+          for (const [each, content] of damaged) replaceFile(lab, each, content)
+          lab.world.recording.length = length // the story needs only the last attempt
+          lab.noteFault(`one bit flips in ${path}, at offset ${offset} of ${bytes.length} bytes`)
+          await startDamaged(lab, damaged, expected)
+        }
+      },
+    }),
+  ],
+)

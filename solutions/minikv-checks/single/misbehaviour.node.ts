@@ -1,5 +1,5 @@
 /** Step 3b: clients that send nonsense or too much, that leave early, or that come in crowds. */
-import { type Check, simulated } from '#minikv-checks/harness/check'
+import { type Check, inCheckpoints, simulated } from '#minikv-checks/harness/check'
 import type { Client } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { ERR } from '#minikv-checks/harness/model'
@@ -135,71 +135,81 @@ async function shareSyncs(lab: Lab, clients: number, rounds: number, pipelined: 
 }
 
 /** The checks of step 3b. */
-export const MISBEHAVIOUR_CHECKS: readonly Check[] = [
-  simulated({
-    name: 'malformed input gets an error, and ends its connection',
-    seeds: MALFORMED.length,
-    isExhaustive: true,
-    run: (lab) => sendInvalid(lab, MALFORMED[(lab.sim.seed - 1) % MALFORMED.length] ?? '', true),
-  }),
-  simulated({
-    name: 'a length over the limit is rejected without waiting for the bytes',
-    seeds: 2,
-    isExhaustive: true,
-    run: (lab) => sendInvalid(lab, `${SET_X}$${lab.sim.seed % 2 === 1 ? 2 * MIB : 2 ** 32 + 1}\r\n`, false),
-  }),
-  simulated({
-    name: 'an endless header or list of arguments is rejected',
-    seeds: FLOODS.length,
-    isExhaustive: true,
-    run: (lab) => flood(lab, FLOODS[(lab.sim.seed - 1) % FLOODS.length] ?? ['', '', 'x']),
-  }),
-  simulated({
-    name: 'a value of 1,000,000 bytes works, and survives a restart',
-    isExhaustive: true,
-    run: async (lab) => {
-      const [promise, expected] = ['each command may have 1 MiB', new Expectations()]
-      const value = Buffer.from(Uint8Array.from({ length: 1_000 }, (_, index) => (index * 7) % 257)).toString('latin1')
-      const list: readonly Command[] = [
-        ['SET', 'big', value.repeat(1_000)],
-        ['SET', 'next', value.repeat(100)],
-      ]
-      const client = await startServer(lab)
-      await expectAll(
-        lab,
-        promise,
-        list,
-        list.map((command) => client.send(...command)),
-        expected,
-      )
-      await expectEach(lab, await startServer(lab), promise, commands('GET big', 'GET next'), expected)
-    },
-  }),
-  simulated({
-    name: 'a client that leaves at any point harms nobody',
-    seeds: 2,
-    run: (lab) => leaveEarly(lab, lab.sim.seed % 2 === 1 ? 'resets' : 'closes'),
-  }),
-  simulated({
-    name: 'a client that closes its sending side still gets its replies',
-    seeds: 2,
-    run: async (lab) => {
-      const [client, list] = [await startServer(lab), commands('SET a 1', 'INCR a', 'PING', 'GET a')]
-      lab.program().disk.delaySyncs(50)
-      const replies: Promise<string>[] = []
-      for (const command of list) {
-        replies.push(client.send(...command))
-        if (lab.sim.seed % 2 === 0) await lab.sleep(10)
-      }
-      client.socket.end()
-      lab.note('the client sends four commands, and closes its sending side')
-      await expectAll(lab, 'every command that was sent before the FIN is answered', list, replies)
-    },
-  }),
-  simulated({ name: 'pipelined writes share syncs', isExhaustive: true, run: (lab) => shareSyncs(lab, 1, 1, 1_000) }),
-  simulated({
-    name: 'the writes of concurrent clients share syncs',
-    isExhaustive: true,
-    run: (lab) => shareSyncs(lab, 50, 20, 1),
-  }),
-]
+export const MISBEHAVIOUR_CHECKS: readonly Check[] = inCheckpoints(
+  [
+    simulated({
+      name: 'malformed input gets an error, and ends its connection',
+      seeds: MALFORMED.length,
+      isExhaustive: true,
+      run: (lab) => sendInvalid(lab, MALFORMED[(lab.sim.seed - 1) % MALFORMED.length] ?? '', true),
+    }),
+  ],
+  [
+    simulated({
+      name: 'a length over the limit is rejected without waiting for the bytes',
+      seeds: 2,
+      isExhaustive: true,
+      run: (lab) => sendInvalid(lab, `${SET_X}$${lab.sim.seed % 2 === 1 ? 2 * MIB : 2 ** 32 + 1}\r\n`, false),
+    }),
+    simulated({
+      name: 'an endless header or list of arguments is rejected',
+      seeds: FLOODS.length,
+      isExhaustive: true,
+      run: (lab) => flood(lab, FLOODS[(lab.sim.seed - 1) % FLOODS.length] ?? ['', '', 'x']),
+    }),
+    simulated({
+      name: 'a value of 1,000,000 bytes works, and survives a restart',
+      isExhaustive: true,
+      run: async (lab) => {
+        const [promise, expected] = ['each command may have 1 MiB', new Expectations()]
+        const value = Buffer.from(Uint8Array.from({ length: 1_000 }, (_, index) => (index * 7) % 257)).toString(
+          'latin1',
+        )
+        const list: readonly Command[] = [
+          ['SET', 'big', value.repeat(1_000)],
+          ['SET', 'next', value.repeat(100)],
+        ]
+        const client = await startServer(lab)
+        await expectAll(
+          lab,
+          promise,
+          list,
+          list.map((command) => client.send(...command)),
+          expected,
+        )
+        await expectEach(lab, await startServer(lab), promise, commands('GET big', 'GET next'), expected)
+      },
+    }),
+  ],
+  [
+    simulated({
+      name: 'a client that closes its sending side still gets its replies',
+      seeds: 2,
+      run: async (lab) => {
+        const [client, list] = [await startServer(lab), commands('SET a 1', 'INCR a', 'PING', 'GET a')]
+        lab.program().disk.delaySyncs(50)
+        const replies: Promise<string>[] = []
+        for (const command of list) {
+          replies.push(client.send(...command))
+          if (lab.sim.seed % 2 === 0) await lab.sleep(10)
+        }
+        client.socket.end()
+        lab.note('the client sends four commands, and closes its sending side')
+        await expectAll(lab, 'every command that was sent before the FIN is answered', list, replies)
+      },
+    }),
+    simulated({
+      name: 'a client that leaves at any point harms nobody',
+      seeds: 2,
+      run: (lab) => leaveEarly(lab, lab.sim.seed % 2 === 1 ? 'resets' : 'closes'),
+    }),
+  ],
+  [
+    simulated({ name: 'pipelined writes share syncs', isExhaustive: true, run: (lab) => shareSyncs(lab, 1, 1, 1_000) }),
+    simulated({
+      name: 'the writes of concurrent clients share syncs',
+      isExhaustive: true,
+      run: (lab) => shareSyncs(lab, 50, 20, 1),
+    }),
+  ],
+)

@@ -1,6 +1,6 @@
 /** Step 3a: Redis' protocol, for many clients at once. */
 import { sublists } from '#message-passing/simulation/explore'
-import { type Check, simulated } from '#minikv-checks/harness/check'
+import { type Check, inCheckpoints, simulated } from '#minikv-checks/harness/check'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { DIR, PORT } from '#minikv-checks/harness/program.node'
 import {
@@ -83,6 +83,13 @@ async function shakeHands(lab: Lab): Promise<void> {
   lab.expect(promise, ['QUIT'], await client.send('QUIT'), 'OK')
 }
 
+async function ping(lab: Lab): Promise<void> {
+  await lab.program().start()
+  await lab.listening()
+  const [first, second] = [lab.connect(), lab.connect(undefined, { name: 'another' })]
+  for (const client of [first, second, first]) await expectEach(lab, client, 'PING gets PONG', commands('PING'))
+}
+
 async function requireAddress(lab: Lab, flags: readonly string[], wanted: string): Promise<void> {
   const { host } = await lab.program().start(['--port', String(PORT), '--dir', DIR, ...flags])
   await lab.listening()
@@ -130,170 +137,179 @@ async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
 }
 
 /** The checks of step 3a. */
-export const PROTOCOL_CHECKS: readonly Check[] = [
-  simulated({
-    name: 'the server answers each command in RESP, and ignores standard input',
-    isExhaustive: true,
-    run: async (lab) => {
-      const client = await startServer(lab, ['--port', String(PORT), '--dir', DIR])
-      for (const input of ['SET row 1\n', null]) lab.program().life?.input(input)
-      let received = ''
-      client.socket.on('data', (chunk) => {
-        received += chunk.toString('latin1')
-      })
-      for (const [line, bytes] of WIRE) {
-        received = ''
-        const reply = await client.send(...line.split(' '))
-        const seen = received === '' ? showReply(reply) : showBytes(received)
-        if (received !== bytes)
-          lab.fail('replies are RESP2', `${line} returned ${seen}, but should return ${showBytes(bytes)}.`)
-      }
-      await lab.sleep(60_000)
-      await expectEach(lab, client, 'an idle connection stays open', commands('PING'))
-    },
-  }),
-  simulated({
-    name: 'the server listens only on 127.0.0.1, or on --host',
-    isExhaustive: true,
-    run: async (lab) => {
-      await requireAddress(lab, [], '127.0.0.1')
-      await requireAddress(lab, ['--host', '127.0.0.2'], '127.0.0.2')
-    },
-  }),
-  simulated({
-    name: "the server answers a client library's handshake, INFO and QUIT",
-    isExhaustive: true,
-    run: shakeHands,
-  }),
-  simulated({
-    name: 'ioredis can connect with its default options',
-    isExhaustive: true,
-    isOptional: true,
-    run: async (lab) => {
-      const reply = await (await startServer(lab)).send('HELLO', '3')
-      if (reply === RESP3_GREETING || /hello/i.test(reply)) return
-      lab.fail(
-        'ioredis can connect with its default options',
-        `HELLO 3 returned ${showReply(reply)}. ioredis gives up unless that error also contains the word HELLO.`,
-      )
-    },
-  }),
-  simulated({
-    name: 'an error is one line, and the connection stays open',
-    isExhaustive: true,
-    run: async (lab) => {
-      const odd = 'x\r\n+OK\r\n'
-      const list = [
-        [odd],
-        ['GET'],
-        ['SET', odd, odd],
-        ['INCR', odd],
-        ['GET', odd, odd],
-        [''],
-        ['constructor'],
-        ['PING'],
-      ]
-      await expectEach(lab, await startServer(lab), 'an invalid command gets one line that starts with -ERR', list)
-    },
-  }),
-  simulated({
-    name: 'keys and values may be empty or hold any bytes, also after a restart',
-    isExhaustive: true,
-    plan: () => ODD_WRITES,
-    run: async (lab, writes) => {
-      const [promise, expected] = ['keys and values are bytes', new Expectations()]
-      const reads = writes.flatMap(([, key = '']) => [
-        ['GET', key],
-        ['INCR', key],
-      ])
-      await expectEach(lab, await startServer(lab), promise, [...writes, ...reads], expected)
-      const deletions = writes.map(([, key = '']) => ['DEL', key])
-      await expectEach(lab, await startServer(lab), promise, [...reads, ...deletions], expected)
-    },
-    smaller: sublists,
-  }),
-  simulated<readonly Command[]>({
-    name: 'a command may arrive one byte at a time',
-    isExhaustive: true,
-    plan: () => [
-      ['SET', 'a', utf8('é\r\n*1\r\n$4\r\n')],
-      ['GET', 'a'],
-      ['SET', 'b', ''],
-      ['INCR', 'n'],
-    ],
-    run: (lab, list) => sendInPieces(lab, list, 1, 10),
-    smaller: sublists,
-  }),
-  simulated<readonly Command[]>({
-    name: 'pipelined commands run in order, wherever their bytes are split',
-    seeds: 6,
-    plan: (random) =>
-      several(random, 8, 8, () => [
-        ...randomCommands(random, 1, 4),
-        pick<Command>(random, [['PING'], ['NOPE'], ['GET', 'n']]),
-      ]).flat(),
-    run: (lab, list) => sendInPieces(lab, list, [2_000, 40, 150][(lab.sim.seed - 1) % 3] ?? 1, 3),
-    smaller: sublists,
-  }),
-  simulated({
-    name: 'half a command on one connection does not disturb another',
-    isExhaustive: true,
-    run: async (lab) => {
-      const [promise, expected, command] = ['connections are independent', new Expectations(), ['SET', 'a', 'slow']]
-      const [slow, bytes] = [await startServer(lab), encode(command)]
-      slow.write(bytes.slice(0, -4))
-      lab.note('one client sends most of SET a slow')
-      await lab.sleep(50)
-      await expectEach(
-        lab,
-        lab.connect(undefined, { name: 'another' }),
-        promise,
-        commands('SET b 1', 'GET a'),
-        expected,
-      )
-      const reply = slow.expectReply(command)
-      slow.write(bytes.slice(-4))
-      await expectAll(lab, promise, [command], [reply], expected)
-      await expectEach(lab, slow, promise, commands('GET a'), expected)
-    },
-  }),
-  simulated({
-    name: 'no reply reveals a write that is still being synced',
-    seeds: 5,
-    isExhaustive: true,
-    plan: (_, seed) =>
-      commands(
-        ...([
-          ['SET a 2', 'GET a'],
-          ['DEL a', 'DEL a'],
-          ['SET a x', 'INCR a'],
-          ['SET a 2', 'SET a 2'],
-          ['SET b 2', 'INCR a'],
-        ][(seed - 1) % 5] ?? []),
-      ),
-    run: async (lab, [first = [], second = []]) => {
-      const writer = await startServer(lab)
-      await writer.send('SET', 'a', '1')
-      lab.program().disk.delaySyncs(200)
-      lab.note(`another client sends ${showCommand(first)}`)
-      void lab.connect(undefined, { name: 'another' }).send(...first)
-      await lab.sleep(50)
-      await writer.send(...second)
-      await verifyAfter(lab, 'total loss', ['a'], LINEARIZABLE)
-    },
-  }),
-  simulated<readonly Round[]>({
-    name: 'concurrent clients stay linearizable through power failures',
-    seeds: 6,
-    plan: (random) =>
-      several(random, 3, 3, () => ({
-        clients: several(random, 3, 4, () => randomCommands(random, 3, 5)),
-        replies: random.integer(2, 12),
-      })),
-    run: runRounds,
-    smaller: (rounds) =>
-      smallerLists(rounds, function* (round) {
-        for (const clients of smallerLists(round.clients, sublists)) yield { ...round, clients }
-      }),
-  }),
-]
+export const PROTOCOL_CHECKS: readonly Check[] = inCheckpoints(
+  [
+    simulated({ name: 'with --port, the server answers PING on each connection', isExhaustive: true, run: ping }),
+    simulated({
+      name: 'the server listens only on 127.0.0.1, or on --host',
+      isExhaustive: true,
+      run: async (lab) => {
+        await requireAddress(lab, [], '127.0.0.1')
+        await requireAddress(lab, ['--host', '127.0.0.2'], '127.0.0.2')
+      },
+    }),
+  ],
+  [
+    simulated({
+      name: 'the server answers each command in RESP, and ignores standard input',
+      isExhaustive: true,
+      run: async (lab) => {
+        const client = await startServer(lab, ['--port', String(PORT), '--dir', DIR])
+        for (const input of ['SET row 1\n', null]) lab.program().life?.input(input)
+        let received = ''
+        client.socket.on('data', (chunk) => {
+          received += chunk.toString('latin1')
+        })
+        for (const [line, bytes] of WIRE) {
+          received = ''
+          const reply = await client.send(...line.split(' '))
+          const seen = received === '' ? showReply(reply) : showBytes(received)
+          if (received !== bytes)
+            lab.fail('replies are RESP2', `${line} returned ${seen}, but should return ${showBytes(bytes)}.`)
+        }
+        await lab.sleep(60_000)
+        await expectEach(lab, client, 'an idle connection stays open', commands('PING'))
+      },
+    }),
+  ],
+  [
+    simulated<readonly Command[]>({
+      name: 'a command may arrive one byte at a time',
+      isExhaustive: true,
+      plan: () => [
+        ['SET', 'a', utf8('é\r\n*1\r\n$4\r\n')],
+        ['GET', 'a'],
+        ['SET', 'b', ''],
+        ['INCR', 'n'],
+      ],
+      run: (lab, list) => sendInPieces(lab, list, 1, 10),
+      smaller: sublists,
+    }),
+    simulated<readonly Command[]>({
+      name: 'pipelined commands run in order, wherever their bytes are split',
+      seeds: 6,
+      plan: (random) =>
+        several(random, 8, 8, () => [
+          ...randomCommands(random, 1, 4),
+          pick<Command>(random, [['PING'], ['NOPE'], ['GET', 'n']]),
+        ]).flat(),
+      run: (lab, list) => sendInPieces(lab, list, [2_000, 40, 150][(lab.sim.seed - 1) % 3] ?? 1, 3),
+      smaller: sublists,
+    }),
+    simulated({
+      name: 'keys and values may be empty or hold any bytes, also after a restart',
+      isExhaustive: true,
+      plan: () => ODD_WRITES,
+      run: async (lab, writes) => {
+        const [promise, expected] = ['keys and values are bytes', new Expectations()]
+        const reads = writes.flatMap(([, key = '']) => [
+          ['GET', key],
+          ['INCR', key],
+        ])
+        await expectEach(lab, await startServer(lab), promise, [...writes, ...reads], expected)
+        const deletions = writes.map(([, key = '']) => ['DEL', key])
+        await expectEach(lab, await startServer(lab), promise, [...reads, ...deletions], expected)
+      },
+      smaller: sublists,
+    }),
+    simulated({
+      name: 'half a command on one connection does not disturb another',
+      isExhaustive: true,
+      run: async (lab) => {
+        const [promise, expected, command] = ['connections are independent', new Expectations(), ['SET', 'a', 'slow']]
+        const [slow, bytes] = [await startServer(lab), encode(command)]
+        slow.write(bytes.slice(0, -4))
+        lab.note('one client sends most of SET a slow')
+        await lab.sleep(50)
+        await expectEach(
+          lab,
+          lab.connect(undefined, { name: 'another' }),
+          promise,
+          commands('SET b 1', 'GET a'),
+          expected,
+        )
+        const reply = slow.expectReply(command)
+        slow.write(bytes.slice(-4))
+        await expectAll(lab, promise, [command], [reply], expected)
+        await expectEach(lab, slow, promise, commands('GET a'), expected)
+      },
+    }),
+    simulated({
+      name: 'an error is one line, and the connection stays open',
+      isExhaustive: true,
+      run: async (lab) => {
+        const odd = 'x\r\n+OK\r\n'
+        const list = [
+          [odd],
+          ['GET'],
+          ['SET', odd, odd],
+          ['INCR', odd],
+          ['GET', odd, odd],
+          [''],
+          ['constructor'],
+          ['PING'],
+        ]
+        await expectEach(lab, await startServer(lab), 'an invalid command gets one line that starts with -ERR', list)
+      },
+    }),
+  ],
+  [
+    simulated({
+      name: "the server answers a client library's handshake, INFO and QUIT",
+      isExhaustive: true,
+      run: shakeHands,
+    }),
+    simulated({
+      name: 'ioredis can connect with its default options',
+      isExhaustive: true,
+      isOptional: true,
+      run: async (lab) => {
+        const reply = await (await startServer(lab)).send('HELLO', '3')
+        if (reply === RESP3_GREETING || /hello/i.test(reply)) return
+        lab.fail(
+          'ioredis can connect with its default options',
+          `HELLO 3 returned ${showReply(reply)}. ioredis gives up unless that error also contains the word HELLO.`,
+        )
+      },
+    }),
+    simulated({
+      name: 'no reply reveals a write that is still being synced',
+      seeds: 5,
+      isExhaustive: true,
+      plan: (_, seed) =>
+        commands(
+          ...([
+            ['SET a 2', 'GET a'],
+            ['DEL a', 'DEL a'],
+            ['SET a x', 'INCR a'],
+            ['SET a 2', 'SET a 2'],
+            ['SET b 2', 'INCR a'],
+          ][(seed - 1) % 5] ?? []),
+        ),
+      run: async (lab, [first = [], second = []]) => {
+        const writer = await startServer(lab)
+        await writer.send('SET', 'a', '1')
+        lab.program().disk.delaySyncs(200)
+        lab.note(`another client sends ${showCommand(first)}`)
+        void lab.connect(undefined, { name: 'another' }).send(...first)
+        await lab.sleep(50)
+        await writer.send(...second)
+        await verifyAfter(lab, 'total loss', ['a'], LINEARIZABLE)
+      },
+    }),
+    simulated<readonly Round[]>({
+      name: 'concurrent clients stay linearizable through power failures',
+      seeds: 6,
+      plan: (random) =>
+        several(random, 3, 3, () => ({
+          clients: several(random, 3, 4, () => randomCommands(random, 3, 5)),
+          replies: random.integer(2, 12),
+        })),
+      run: runRounds,
+      smaller: (rounds) =>
+        smallerLists(rounds, function* (round) {
+          for (const clients of smallerLists(round.clients, sublists)) yield { ...round, clients }
+        }),
+    }),
+  ],
+)

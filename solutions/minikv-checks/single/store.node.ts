@@ -1,6 +1,6 @@
 /** Step 1a: a store at a prompt. */
 import { sublists } from '#message-passing/simulation/explore'
-import { type Check, simulated } from '#minikv-checks/harness/check'
+import { type Check, inCheckpoints, simulated } from '#minikv-checks/harness/check'
 import { type Command, utf8 } from '#minikv-checks/harness/reply'
 import { commands, Expectations, Prompt } from '#minikv-checks/single/prompt.node'
 
@@ -59,59 +59,79 @@ const many = Array.from(
 const accented = utf8('SET a é\nGET a\n')
 
 /** The checks of step 1a. */
-export const STORE_CHECKS: readonly Check[] = [
-  typed(
-    'GET returns the value of the last SET',
-    commands('SET seat Ada', 'GET seat', 'GET row', 'SET seat Ben', 'GET seat', 'SET n 0', 'GET n', 'PING'),
-  ),
-  typed(
-    'DEL removes a key, and says whether it existed',
-    commands('SET a 0', 'SET b 2', 'DEL a', 'GET a', 'DEL a', 'GET b'),
-  ),
-  typed('INCR counts from 0, up to the largest 64-bit integer', [
-    ...commands('INCR n', 'INCR n', 'GET n', 'DEL n', 'INCR n'),
-    ...INTEGERS.flatMap((value) => commands(`SET n ${value}`, 'INCR n', 'GET n')),
-    ...commands('INCR n', 'GET n'),
-  ]),
-  typed(
-    'INCR rejects a value that is not an integer, and leaves it',
-    NOT_INTEGERS.flatMap((value) => commands(`SET n ${value}`, 'INCR n', 'GET n')),
-  ),
-  typed(
-    'an invalid command gets ERR, and has no effect',
-    commands(
-      'SET a 1',
-      'FLY a',
-      'constructor a',
-      '__proto__',
-      'SET a',
-      'SET',
-      'GET',
-      'DEL',
-      'INCR',
-      'GET a b',
-      'INCR a b',
-      'GET a',
+export const STORE_CHECKS: readonly Check[] = inCheckpoints(
+  [
+    typed('PING gets PONG, and an unknown command gets ERR', commands('PING', 'FLY away', 'ping')),
+    piped(
+      'each line is one command, wherever the input is split',
+      [' PING\t\r\n\n \r\nPI', 'NG\nFLY\r', '\nPING'],
+      commands('PING', 'PING', 'FLY', 'PING'),
     ),
-  ),
-  typed('any word can be a key or a value, and only command names ignore case', [
-    ...ODD_KEYS.flatMap((key) => commands(`get ${key}`, `Del ${key}`, `incr ${key}`, `sEt ${key} ${key}`)),
-    ...ODD_KEYS.map((key) => ['GET', key]),
-    ['ping'],
-  ]),
-  piped(
-    'extra spaces, tabs, blank lines and CRLF are ignored',
-    ['  SET \t a  1 \r\n\r\n \t\n\nGET\ta\r\n'],
-    commands('SET a 1', 'GET a'),
-  ),
-  piped(
-    'a line may arrive in pieces, and the last needs no line break',
-    [accented.slice(0, 2), accented.slice(2, 7), `${accented.slice(7)}INCR n\r`, '\nINCR n'],
-    commands(utf8('SET a é'), 'GET a', 'INCR n', 'INCR n'),
-  ),
-  piped(
-    'piped commands are all answered, in order, before the program exits',
-    [`${many.join('\n')}\nINCR n\n`],
-    commands(...many, 'INCR n'),
-  ),
-]
+  ],
+  [
+    typed(
+      'GET returns the value of the last SET',
+      commands('SET seat Ada', 'GET seat', 'GET row', 'SET seat Ben', 'GET seat', 'SET n 0', 'GET n', 'PING'),
+    ),
+    typed(
+      'a command with too few or too many words gets ERR',
+      commands('SET a 1', 'SET a', 'GET', 'GET a b', 'DEL', 'GET a'),
+    ),
+    typed(
+      'any word can be a key',
+      ODD_KEYS.flatMap((key) => commands(`GET ${key}`, `SET ${key} ${key}`, `GET ${key}`)),
+    ),
+    typed(
+      'DEL removes a key, and says whether it existed',
+      commands('SET a 0', 'SET b 2', 'DEL a', 'GET a', 'DEL a', 'GET b'),
+    ),
+    piped(
+      'extra spaces, tabs, blank lines and CRLF are ignored',
+      ['  SET \t a  1 \r\n\r\n \t\n\nGET\ta\r\n'],
+      commands('SET a 1', 'GET a'),
+    ),
+  ],
+  [
+    typed('INCR counts from 0, up to the largest 64-bit integer', [
+      ...commands('INCR n', 'INCR n', 'GET n', 'DEL n', 'INCR n'),
+      ...INTEGERS.flatMap((value) => commands(`SET n ${value}`, 'INCR n', 'GET n')),
+      ...commands('INCR n', 'GET n'),
+    ]),
+    typed(
+      'INCR rejects a value that is not an integer, and leaves it',
+      NOT_INTEGERS.flatMap((value) => commands(`SET n ${value}`, 'INCR n', 'GET n')),
+    ),
+    typed(
+      'an invalid command gets ERR, and has no effect',
+      commands(
+        'SET a 1',
+        'FLY a',
+        'constructor a',
+        '__proto__',
+        'SET a',
+        'SET',
+        'GET',
+        'DEL',
+        'INCR',
+        'GET a b',
+        'INCR a b',
+        'GET a',
+      ),
+    ),
+    typed('any word can be a key or a value, and only command names ignore case', [
+      ...ODD_KEYS.flatMap((key) => commands(`get ${key}`, `Del ${key}`, `incr ${key}`, `sEt ${key} ${key}`)),
+      ...ODD_KEYS.map((key) => ['GET', key]),
+      ['ping'],
+    ]),
+    piped(
+      'a line may arrive in pieces, and the last needs no line break',
+      [accented.slice(0, 2), accented.slice(2, 7), `${accented.slice(7)}INCR n\r`, '\nINCR n'],
+      commands(utf8('SET a é'), 'GET a', 'INCR n', 'INCR n'),
+    ),
+    piped(
+      'piped commands are all answered, in order, before the program exits',
+      [`${many.join('\n')}\nINCR n\n`],
+      commands(...many, 'INCR n'),
+    ),
+  ],
+)

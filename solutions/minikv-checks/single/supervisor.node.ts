@@ -1,6 +1,6 @@
 /** Step 4a: writes and syncs that fail. */
 import { sublists } from '#message-passing/simulation/explore'
-import { type Check, simulated } from '#minikv-checks/harness/check'
+import { type Check, inCheckpoints, simulated } from '#minikv-checks/harness/check'
 import type { Client } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { SERVER_ARGS } from '#minikv-checks/harness/program.node'
@@ -108,81 +108,85 @@ async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
 }
 
 /** The checks of step 4a. */
-export const SUPERVISOR_CHECKS: readonly Check[] = [
-  failsOnce('the server survives a failed write, and tells the truth about it', 'one write', 10),
-  failsOnce('the server survives a failed sync, and tells the truth about it', 'one sync', 5),
-  simulated({
-    name: 'what a failed sync leaves in the page cache is not trusted',
-    seeds: 2,
-    isExhaustive: true,
-    run: async (lab) => {
-      const client = await start(lab)
-      failSyncKeepingCache(lab)
-      await attempt(lab, client, commands('SET a 2'))
-      await succeed(lab, client, ['GET', 'a'], 'a GET on its own is answered after a failed sync')
-      if (lab.sim.seed % 2 === 0) await repair(lab, client, ['SET', 'b', '1'])
-      lab.program().promiseToRun = 'the program starts again after a failed write or sync'
-      await verifyAfter(lab, 'total loss', ['a', 'b'], TRUTHFUL)
-    },
-  }),
-  simulated<Failure>({
-    name: 'the log stays whole when failures follow a recovery, or each other',
-    seeds: 2,
-    plan: (_, seed) => (seed % 2 === 1 ? 'one write' : 'one sync'),
-    run: async (lab, failure) => {
-      const prompt = await Prompt.start(lab)
-      await prompt.send(['SET', 'a', '0'])
-      await tearWrite(lab, prompt, -3, false)
-      const client = await start(lab)
-      await succeed(lab, client, ['SET', 'b', 'é'.repeat(50)], 'a write to a working disk succeeds')
-      for (let round = 0; round < 2; round++) {
-        if (failure === 'one write') runOutOfSpace(lab)
-        else inject(lab, failure)
-        await attempt(lab, client, [['SET', 'n', '1'.repeat(200)]])
-        await repair(lab, client, ['INCR', 'a'])
-      }
-      lab.program().promiseToRun = 'the program starts again after a failed write or sync'
-      await verifyAfter(lab, 'total loss', KEYS, TRUTHFUL)
-    },
-  }),
-  simulated({
-    name: 'a full disk stops only the writes, and only while it is full',
-    seeds: 2,
-    run: async (lab) => {
-      const client = await start(lab)
-      inject(lab, 'all writes')
-      for (let round = 0; round < 12; round++) {
-        await attempt(lab, client, [round % 2 === 0 ? ['INCR', 'a'] : ['SET', 'a', `${round}00`]])
-        await succeed(lab, client, ['GET', 'a'], 'a GET on its own is answered while the disk is full')
-        await lab.sleep(lab.sim.seed % 2 === 0 ? 3_000 : 0)
-      }
-      lab.note('40 writes are sent together')
-      const crowd = lab.connect(undefined, { timeoutMs: REPLY_MS_MAX, isQuiet: true })
-      const sentMs = lab.sim.nowMs
-      await attempt(
-        lab,
-        crowd,
-        Array.from({ length: 40 }, () => ['SET', 'b', '1']),
-      )
-      if (lab.sim.nowMs - sentMs > REPLY_MS_MAX)
-        lab.fail(ANSWERS, `The last of 40 pipelined writes waited ${Math.round(lab.sim.nowMs - sentMs)} ms.`)
-      await repair(lab, client, ['INCR', 'n'])
-      await verifyAfter(lab, 'total loss', KEYS, TRUTHFUL)
-    },
-  }),
-  simulated<readonly Round[]>({
-    name: 'concurrent clients stay linearizable while the disk fails',
-    seeds: 6,
-    plan: (random) =>
-      several(random, 3, 3, () => ({
-        failure: pick<Failure>(random, ['one write', 'one sync', 'all writes']),
-        clients: several(random, 2, 3, () => randomCommands(random, 2, 4)),
-        losesPower: random.chance(0.3),
-      })),
-    run: runRounds,
-    smaller: (rounds) =>
-      smallerLists(rounds, function* (round) {
-        for (const clients of smallerLists(round.clients, sublists)) yield { ...round, clients }
-      }),
-  }),
-]
+export const SUPERVISOR_CHECKS: readonly Check[] = inCheckpoints(
+  [
+    failsOnce('the server survives a failed write, and tells the truth about it', 'one write', 10),
+    failsOnce('the server survives a failed sync, and tells the truth about it', 'one sync', 5),
+    simulated<Failure>({
+      name: 'the log stays whole when failures follow a recovery, or each other',
+      seeds: 2,
+      plan: (_, seed) => (seed % 2 === 1 ? 'one write' : 'one sync'),
+      run: async (lab, failure) => {
+        const prompt = await Prompt.start(lab)
+        await prompt.send(['SET', 'a', '0'])
+        await tearWrite(lab, prompt, -3, false)
+        const client = await start(lab)
+        await succeed(lab, client, ['SET', 'b', 'é'.repeat(50)], 'a write to a working disk succeeds')
+        for (let round = 0; round < 2; round++) {
+          if (failure === 'one write') runOutOfSpace(lab)
+          else inject(lab, failure)
+          await attempt(lab, client, [['SET', 'n', '1'.repeat(200)]])
+          await repair(lab, client, ['INCR', 'a'])
+        }
+        lab.program().promiseToRun = 'the program starts again after a failed write or sync'
+        await verifyAfter(lab, 'total loss', KEYS, TRUTHFUL)
+      },
+    }),
+    simulated({
+      name: 'a full disk stops only the writes, and only while it is full',
+      seeds: 2,
+      run: async (lab) => {
+        const client = await start(lab)
+        inject(lab, 'all writes')
+        for (let round = 0; round < 12; round++) {
+          await attempt(lab, client, [round % 2 === 0 ? ['INCR', 'a'] : ['SET', 'a', `${round}00`]])
+          await succeed(lab, client, ['GET', 'a'], 'a GET on its own is answered while the disk is full')
+          await lab.sleep(lab.sim.seed % 2 === 0 ? 3_000 : 0)
+        }
+        lab.note('40 writes are sent together')
+        const crowd = lab.connect(undefined, { timeoutMs: REPLY_MS_MAX, isQuiet: true })
+        const sentMs = lab.sim.nowMs
+        await attempt(
+          lab,
+          crowd,
+          Array.from({ length: 40 }, () => ['SET', 'b', '1']),
+        )
+        if (lab.sim.nowMs - sentMs > REPLY_MS_MAX)
+          lab.fail(ANSWERS, `The last of 40 pipelined writes waited ${Math.round(lab.sim.nowMs - sentMs)} ms.`)
+        await repair(lab, client, ['INCR', 'n'])
+        await verifyAfter(lab, 'total loss', KEYS, TRUTHFUL)
+      },
+    }),
+    simulated<readonly Round[]>({
+      name: 'concurrent clients stay linearizable while the disk fails',
+      seeds: 6,
+      plan: (random) =>
+        several(random, 3, 3, () => ({
+          failure: pick<Failure>(random, ['one write', 'one sync', 'all writes']),
+          clients: several(random, 2, 3, () => randomCommands(random, 2, 4)),
+          losesPower: random.chance(0.3),
+        })),
+      run: runRounds,
+      smaller: (rounds) =>
+        smallerLists(rounds, function* (round) {
+          for (const clients of smallerLists(round.clients, sublists)) yield { ...round, clients }
+        }),
+    }),
+  ],
+  [
+    simulated({
+      name: 'what a failed sync leaves in the page cache is not trusted',
+      seeds: 2,
+      isExhaustive: true,
+      run: async (lab) => {
+        const client = await start(lab)
+        failSyncKeepingCache(lab)
+        await attempt(lab, client, commands('SET a 2'))
+        await succeed(lab, client, ['GET', 'a'], 'a GET on its own is answered after a failed sync')
+        if (lab.sim.seed % 2 === 0) await repair(lab, client, ['SET', 'b', '1'])
+        lab.program().promiseToRun = 'the program starts again after a failed write or sync'
+        await verifyAfter(lab, 'total loss', ['a', 'b'], TRUTHFUL)
+      },
+    }),
+  ],
+)
