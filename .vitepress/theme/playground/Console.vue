@@ -32,7 +32,11 @@ watch(text, () => {
   problem.value = ''
 })
 
-const rows = computed(() => consoleRowsOf(props.lines, props.mode))
+/** Where the subject is chunks, the disk's syncs would only distract. */
+const shownLines = computed(() =>
+  props.canSplit ? props.lines.filter(({ kind, text }) => kind !== 'event' || !/ sync/.test(text)) : props.lines,
+)
+const rows = computed(() => consoleRowsOf(shownLines.value, props.mode))
 
 const bytes = computed(() => {
   try {

@@ -141,7 +141,7 @@ const keys: readonly Key[] = [
         {{ defaults.instruction }}
         <span>This recording does that for you{{ hasClock ? ': press Play' : '' }}. In a clone of the book, <code>npm start</code> runs your own program here, with your commands and faults.</span>
       </p>
-      <Faults v-if="canAct && hasClock" v-model="choice" :faults="faults.main" :nodes="mode === 'cluster' ? (run?.nodes ?? ['a', 'b', 'c']) : []" @act="session.act" />
+      <Faults v-if="canAct && hasClock && faults.main.length > 0" v-model="choice" :faults="faults.main" :nodes="mode === 'cluster' ? (run?.nodes ?? ['a', 'b', 'c']) : []" @act="session.act" />
     </template>
 
     <pre v-if="answer?.failure" class="playground-failure" role="alert" tabindex="0">{{ answer.failure.text }}

@@ -59,14 +59,14 @@ export function captionOf(states: readonly NodeState[], links: Cuts['links']): s
   }
   if (states.every(({ condition }) => condition === 'down')) return 'All nodes are down.'
   return [
-    ...leadership(states),
+    ...leadership(states, links),
     ...that(({ condition }) => condition === 'down', 'down'),
     ...that(({ condition }) => condition === 'paused', 'paused'),
     ...that(({ node, condition }) => condition !== 'down' && isCutOff(node, states.length, links), 'cut off'),
   ].join(' ')
 }
 
-function leadership(states: readonly NodeState[]): readonly string[] {
+function leadership(states: readonly NodeState[], links: Cuts['links']): readonly string[] {
   const up = states.filter(({ condition }) => condition !== 'down')
   if (up.every(({ role }) => role === undefined)) return ['No node has reported a role.']
   const termOf = ({ term }: NodeState) => (term === undefined ? '' : ` term ${term}`)
@@ -75,6 +75,8 @@ function leadership(states: readonly NodeState[]): readonly string[] {
   const names = list.format(candidates.map(({ node }) => node))
   const campaign = candidates.length === 0 ? [] : [`${names} ${candidates.length === 1 ? 'asks' : 'ask'} for votes.`]
   if (leader === undefined) return ['There is no leader.', ...campaign]
+  if (isCutOff(leader.node, states.length, links) && others.length + campaign.length === 0)
+    return [`${leader.node} leads${termOf(leader)}, but its heartbeats reach no other node.`]
   return [
     `${leader.node} leads${termOf(leader)}.`,
     ...others.map((other) => `${other.node} still believes that it leads${termOf(other)}.`),

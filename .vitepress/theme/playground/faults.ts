@@ -54,6 +54,7 @@ function serverFaults({ stage, target }: Moment): Faults {
     disk === 'stalled'
       ? repair('Let syncs finish', true, { kind: 'disk', state: 'working' })
       : cause('Stall the disk', isThere, { kind: 'disk', state: 'stalled' })
+  if (stage === 3) return { main: target?.state.condition === 'down' ? [restart] : [], more: [kill, power] }
   if (stage === 4) return { main: [fill, kill, power, restart], more: [stall] }
   return { main: [kill, power, restart], more: [fill, stall] }
 }

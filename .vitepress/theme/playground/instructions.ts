@@ -27,7 +27,7 @@ export function defaultsOf(stage: number, situation: Situation | undefined) {
 
 /** Says whether the process runs, and what a power failure would lose of its files. */
 export function serverCaptionOf(state: NodeState | undefined, files: readonly DiskFile[] | undefined): string {
-  const process = state?.condition === 'down' ? 'The process is not running.' : 'The process is running.'
+  const process = state?.condition === 'down' ? 'The process has ended.' : 'The process is running.'
   const disk = { working: '', full: ' The disk is full.', stalled: ' The disk finishes no sync.' }[
     state?.disk ?? 'working'
   ]

@@ -7,11 +7,14 @@ export interface Happening {
   readonly text: string
   /** `notable` marks a new leader, and entries that a node removes. */
   readonly tone: 'plain' | 'notable' | 'fault' | 'broken'
+  /** Whether it is what an action leads to: a change of leader, or a commit. */
+  readonly isOutcome?: boolean
 }
 
 type Sentence = Omit<Happening, 'atMs'>
 
 const plain = (text: string): Sentence => ({ text, tone: 'plain' })
+const outcome = (text: string): Sentence => ({ text, tone: 'plain', isOutcome: true })
 
 /** Returns the faults, the changes of the nodes' states, and the broken promises, in the order of time. */
 export function narrate({ lines, states, flags }: Pick<Run, 'lines' | 'states' | 'flags'>): readonly Happening[] {
@@ -39,13 +42,13 @@ function roleChanges(before: NodeState, { node, role, term, votedFor }: NodeStat
   const isNewTerm = term !== undefined && term !== before.term
   const inTerm = term === undefined ? '' : ` in term ${term}`
   if (role === 'leader' && (before.role !== role || isNewTerm))
-    return [{ text: `${node} becomes the leader${inTerm}`, tone: 'notable' }]
+    return [{ text: `${node} becomes the leader${inTerm}`, tone: 'notable', isOutcome: true }]
   if (role === 'candidate' && (before.role !== role || isNewTerm))
     return [plain(`${node} becomes a candidate${inTerm}, and asks for votes`)]
   const sentences: Sentence[] = []
   const hasVoted = votedFor !== undefined && votedFor !== node && (isNewTerm || votedFor !== before.votedFor)
   if (before.role === 'leader' && role !== 'leader')
-    sentences.push(plain(`${node} ${isNewTerm ? `learns of term ${term}, and ` : ''}stops leading`))
+    sentences.push(outcome(`${node} ${isNewTerm ? `learns of term ${term}, and ` : ''}stops leading`))
   else if (role !== undefined && role !== before.role) sentences.push(plain(`${node} is now a ${role}${inTerm}`))
   else if (isNewTerm && !hasVoted) sentences.push(plain(`${node} moves to term ${term}`))
   if (hasVoted) sentences.push(plain(`${node} votes for ${votedFor}${inTerm}`))
@@ -62,7 +65,7 @@ function logChanges(before: NodeState, after: NodeState): readonly Sentence[] {
     if (lastIndexOf(after) > shared) sentences.push(plain(`${node} appends ${entriesOf(after, shared)}`))
   }
   const committed = before.commitIndex ?? 0
-  if (commitIndex > committed) sentences.push(plain(`${node} commits ${rangeOf(committed + 1, commitIndex)}`))
+  if (commitIndex > committed) sentences.push(outcome(`${node} commits ${rangeOf(committed + 1, commitIndex)}`))
   return sentences
 }
 

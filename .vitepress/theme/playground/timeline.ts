@@ -2,7 +2,7 @@
 import type { Run } from '#minikv-checks/playground/protocol'
 import { type Flights, indexFlights } from './flights.ts'
 import { type Happening, narrate } from './narration.ts'
-import { countUpTo } from './sorted.ts'
+import { countUpTo, lastUpTo } from './sorted.ts'
 
 /** A run with its indexes. */
 export interface Timeline {
@@ -11,14 +11,17 @@ export interface Timeline {
   readonly happenings: readonly Happening[]
   /** The times at which stepping stops. */
   readonly marksMs: readonly number[]
-  /** After this time, nothing happens but heartbeats and logging. */
-  readonly settledMs: number | undefined
+  /** The times at which playback stops: when a promise breaks, after an action's outcome, and at the last event. */
+  readonly stopsMs: readonly number[]
 }
 
 /** The real time for which a message is in flight on the screen, if it is news and if it is routine. */
 const NEWS_SHOWN_MS = 480
 const ROUTINE_SHOWN_MS = 110
 const QUIET_PACE = 0.7
+/** A longer wait for the next event is a lull, which plays fast. It is longer than a usual election timeout. */
+const LULL_MS = 1_200
+const LULL_PACE = 1.5
 /** Outside a cluster, playback slows down towards each event, so that a write and its sync can be told apart. */
 const APPROACH_MS = 90
 const CLOSE_PACE = 0.02
@@ -30,15 +33,26 @@ export function timelineOf(run: Run): Timeline {
   const eventsMs = [...happenings, ...lines, ...run.files, ...run.chunks, ...run.flags].map(({ atMs }) => atMs)
   const lastOutputMs = run.mode === 'server' ? run.lines.slice(-1).map(({ atMs }) => atMs) : []
   const marksMs = [...new Set([...eventsMs, ...lastOutputMs])].sort((a, b) => a - b)
-  return { run, flights, happenings, marksMs, settledMs: marksMs.at(-1) }
+  const stopsMs = [...run.flags.map(({ atMs }) => atMs), ...lullsOf(run, happenings, marksMs), ...marksMs.slice(-1)]
+  return { run, flights, happenings, marksMs, stopsMs }
+}
+
+/** Returns the times after which nothing happens for a while, unless the latest action still awaits its outcome. */
+function lullsOf({ lines }: Run, happenings: readonly Happening[], marksMs: readonly number[]): readonly number[] {
+  const actions = lines.filter(({ kind }) => kind === 'command' || kind === 'fault')
+  const outcomes = [happenings.filter(({ isOutcome }) => isOutcome), lines.filter(({ kind }) => kind === 'reply')]
+  return marksMs.filter((ms, at) => {
+    if ((marksMs[at + 1] ?? ms) - ms < LULL_MS) return false
+    const actionMs = lastUpTo(actions, ms)?.atMs ?? 0
+    return outcomes.some((list) => (lastUpTo(list, ms)?.atMs ?? 0) > actionMs)
+  })
 }
 
 /** Returns the simulated time that passes per real time at `nowMs`. */
 export function paceAt({ run, flights, marksMs }: Timeline, nowMs: number): number {
-  if (run.mode !== 'cluster') {
-    const nextMs = marksMs.find((ms) => ms > nowMs) ?? run.endMs
-    return Math.max(CLOSE_PACE, (nextMs - nowMs) / APPROACH_MS)
-  }
+  const nextMs = marksMs.find((ms) => ms > nowMs)
+  if (run.mode !== 'cluster') return Math.max(CLOSE_PACE, ((nextMs ?? run.endMs) - nowMs) / APPROACH_MS)
+  if (nextMs !== undefined && nextMs - nowMs > LULL_MS) return LULL_PACE
   const { legs, latencyMs } = flights
   // A frame at the quiet pace could skip most of a flight, so look a little ahead.
   const soon = legs.slice(countUpTo(legs, nowMs - flights.longestMs), countUpTo(legs, nowMs + latencyMs / 2))

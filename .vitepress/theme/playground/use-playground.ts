@@ -101,10 +101,7 @@ function usePosition(timeline: Readonly<Ref<ReturnType<typeof timelineOf> | unde
     marksMs: () => timeline.value?.marksMs ?? [],
   })
   const { nowMs, playing } = playback
-  const stopsMs = computed(() => {
-    const { run, settledMs = Infinity } = timeline.value ?? {}
-    return [...(run?.flags ?? []).map(({ atMs }) => atMs), settledMs]
-  })
+  const stopsMs = computed(() => timeline.value?.stopsMs ?? [])
   const nextStopMs = (): number => Math.min(endMs(), ...stopsMs.value.filter((ms) => ms > nowMs.value))
 
   let isRestoring = false
@@ -136,7 +133,8 @@ function usePosition(timeline: Readonly<Ref<ReturnType<typeof timelineOf> | unde
 
   /** Plays an action's effect, if it has one that is still to come. */
   function playOn(isInstant: boolean): void {
-    const { run, settledMs = 0 } = timeline.value ?? {}
+    const run = timeline.value?.run
+    const settledMs = timeline.value?.marksMs.at(-1) ?? 0
     if (run === undefined || (run.mode !== 'cluster' && settledMs <= nowMs.value) || nowMs.value >= run.endMs) return
     if (isInstant) playback.scrub(run.mode === 'cluster' ? nextStopMs() : settledMs)
     else playback.play()
