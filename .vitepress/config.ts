@@ -25,6 +25,7 @@ import { runItNotes } from './markdown/run-it.ts'
 import { syntaxTheme } from './markdown/syntax-theme.ts'
 import { emptyCorners, unbrokenEquations } from './markdown/tables.ts'
 import { minikvFiles } from './minikv-files.ts'
+import { writeRecordings } from './minikv-recordings.ts'
 import { mutantsPlugin } from './mutant-workers.ts'
 import { type BookTheme, readChapters, readOthers } from './navigation.ts'
 import { readableWithoutScripts } from './not-found.ts'
@@ -86,7 +87,8 @@ export default defineConfigWithTheme<BookTheme>({
     const placed = html.replace('</head>', `<link rel="icon" href="${base}favicon.svg" type="image/svg+xml"></head>`)
     return page === '404.md' ? readableWithoutScripts(placed, base) : placed
   },
-  buildEnd({ outDir }) {
+  async buildEnd({ outDir }) {
+    await writeRecordings(root, outDir)
     writeRedirectPages(outDir)
     writeOfflineWorker(outDir)
   },

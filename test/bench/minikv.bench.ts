@@ -1,4 +1,4 @@
-/** Compares three nodes of our minikv with three of etcd, and times the checks of each stage. */
+/** Compares three nodes of our minikv with three of etcd, and times the checks of each stage and the playground. */
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -10,6 +10,7 @@ import { Contender } from './key-value/contender.ts'
 import { ETCD_PACKAGES, etcdLoad, etcdVersion, startEtcd } from './key-value/etcd.ts'
 import { type LoadGenerator, respLoad } from './key-value/load-generators.ts'
 import type { Case, Table } from './measure.ts'
+import { playgroundTable } from './minikv-playground.ts'
 
 const root = join(import.meta.dirname, '../..')
 const run = promisify(execFile)
@@ -61,6 +62,7 @@ export function tables(): readonly Table[] {
         measure: () => secondsToCheck(step),
       })),
     },
+    playgroundTable(root),
   ]
 }
 

@@ -4,6 +4,7 @@ import { type CheckReport, isCheckOf, type StepReport } from '#minikv-checks/rep
 import { forShell } from '../for-shell.ts'
 import { fitOnScreen, type Screen } from '../screen.ts'
 import { wrap } from '../wrap.ts'
+import { findStep } from './find-step.ts'
 
 /** Where the checked program is, and how the user checks it. */
 export interface Subject {
@@ -39,7 +40,7 @@ export function formatSuccess({ step, checks }: StepReport): string {
 export function formatEnding(report: StepReport, subject: Subject, screen?: Screen): string {
   const failed = report.checks.find(({ state }) => state === 'failed')
   if (failed === undefined) return formatSuccess(report)
-  const { place, seed, replayFile } = failed.failure ?? {}
+  const { place, seed, replayFile, canPlay } = failed.failure ?? {}
   const passed = report.checks.filter(({ state }) => state === 'passed').length
   const rest = report.checks.length - passed - 1
   const id = failed.checkpoint ?? failed.step
@@ -49,6 +50,7 @@ export function formatEnding(report: StepReport, subject: Subject, screen?: Scre
     `${which}. ${count(passed, 'check')} passed, and ${rest} more did not run.`,
     ...(place === undefined ? [] : [`place:  ${subject.folder}/${place.file}:${place.line}`]),
     ...(replayFile === undefined ? [] : [`replay: npm start, then\n  /replay?run=${basename(replayFile, '.jsonl')}`]),
+    ...(canPlay ? [`  /${findStep(id).page}?check=${basename(replayFile ?? '')}`] : []),
     `rerun:  ${forShell(subject.command(id, seed))}`,
   ].join('\n')
   const [head = '', ...body] = formatFailure(failed).split('\n')

@@ -6,16 +6,22 @@ import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { Broken } from '#minikv-checks/harness/story'
-import { type Flag, modeOf } from '#minikv-checks/playground/protocol'
+import { modeOf } from '#minikv-checks/playground/protocol'
 import { rounded } from '#minikv-checks/playground/traffic'
 
 const POLL_MS = 100
+
+/** A broken promise, and when it broke. */
+export interface Finding {
+  readonly atMs: number
+  readonly broken: Broken
+}
 
 export class Judge {
   readonly #lab: Lab
   readonly #step: string
   readonly #nodes: readonly string[]
-  readonly #flags = new Map<string, Flag>()
+  readonly #flags = new Map<string, Finding>()
   #isJudging = true
   #judgesReplies = true
   #hasFaultyDisk = false
@@ -33,8 +39,8 @@ export class Judge {
     return this.#step >= step
   }
 
-  /** Judges the replies, and returns all flags. */
-  finish(): Flag[] {
+  /** Judges the replies, and returns all that is flagged. */
+  finish(): Finding[] {
     this.stopJudgingReplies()
     return [...this.#flags.values()].sort((one, other) => one.atMs - other.atMs)
   }
@@ -81,7 +87,7 @@ export class Judge {
 
   #flag(broken: Broken): void {
     if (this.#flags.has(broken.promise) || this.#isExcused(broken)) return
-    this.#flags.set(broken.promise, flagOf(broken, this.#lab))
+    this.#flags.set(broken.promise, findingOf(broken, this.#lab))
   }
 
   #isExcused({ promise, cause }: Broken): boolean {
@@ -95,7 +101,8 @@ export class Judge {
 }
 
 /** A wrong reply is found later, and flagged at the time at which it arrived. */
-export function flagOf({ promise, message, storyLength }: Broken, { world }: Lab): Flag {
+export function findingOf(broken: Broken, { world }: Lab): Finding {
+  const { storyLength } = broken
   const atMs = storyLength === undefined ? undefined : world.recording[storyLength - 1]?.atMs
-  return { atMs: rounded(atMs ?? world.nowMs), promise, seen: message }
+  return { atMs: rounded(atMs ?? world.nowMs), broken }
 }

@@ -1,18 +1,22 @@
 /** Executes a run of the playground in the checks' worker. To the harness, it is one more check. */
 import type { Check } from '#minikv-checks/harness/check'
+import { placesIn, watchingExceptions } from '#minikv-checks/harness/exceptions.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
+import { limitNote } from '#minikv-checks/harness/limits'
 import type { Played, PlayJob } from '#minikv-checks/harness/messages'
+import type { Output } from '#minikv-checks/harness/output'
 import { brokenOf, run, type Session, withoutPaths } from '#minikv-checks/harness/run-job.node'
 import { wrap } from '#minikv-checks/harness/story'
 import { Console } from '#minikv-checks/playground/console.node'
 import { Controls } from '#minikv-checks/playground/controls.node'
-import { flagOf } from '#minikv-checks/playground/judge.node'
+import { type Finding, findingOf } from '#minikv-checks/playground/judge.node'
 import { Observer } from '#minikv-checks/playground/observer.node'
-import { type Flag, LIMITS, modeOf, type Run, type RunRequest } from '#minikv-checks/playground/protocol'
+import { type Flag, LIMITS, modeOf, type Run } from '#minikv-checks/playground/protocol'
 import { SCRIPTS, Unreached } from '#minikv-checks/playground/scripts.node'
 import { isSituation } from '#minikv-checks/playground/situations'
 import { REPLY_MS_MAX } from '#minikv-checks/playground/terminal.node'
 import { chunksOf, cutsOf, messagesOf, rounded } from '#minikv-checks/playground/traffic'
+import type { Entry } from '#sim/recording'
 
 const EVENTS_MAX = 400_000
 /** How long a run goes on after its last action. A cluster may take 5 s to recover. */
@@ -22,45 +26,59 @@ const START_MS = 100
 
 /** Resolves with the run. `repeated` is the check that the job names, if it names one. */
 export async function play(session: Session, job: PlayJob, repeated: Check | undefined): Promise<Played> {
-  const { request, repeat } = job
-  if (repeat !== undefined && repeated === undefined)
+  if (job.repeat !== undefined && repeated === undefined)
     return { failure: { text: 'This version of the book no longer has that check. Run the checks again.' } }
-  const nodes = repeated
-    ? (repeated.hosts ?? ['minikv'])
-    : modeOf(request.step) === 'cluster'
-      ? ['a', 'b', 'c']
-      : ['minikv']
+  const once = () => playOnce(session, job, repeated)
+  const { played, hidesException } = await once()
+  return hidesException ? (await watchingExceptions(once)).played : played
+}
+
+/** `hidesException` says that the program failed after it printed an exception without its place. */
+async function playOnce(
+  session: Session,
+  job: PlayJob,
+  repeated: Check | undefined,
+): Promise<{ readonly played: Played; readonly hidesException: boolean }> {
+  const { request, repeat } = job
+  const isCluster = repeated === undefined && modeOf(request.step) === 'cluster'
+  const nodes = repeated?.hosts ?? (isCluster ? ['a', 'b', 'c'] : ['minikv'])
   let live: LiveRun | undefined
   let finished: Run | undefined
   const check: Check = {
-    name: 'the playground',
-    hosts: nodes,
-    eventsMax: EVENTS_MAX,
-    ...repeated,
+    ...(repeated ?? { name: 'the playground', hosts: nodes, eventsMax: EVENTS_MAX }),
     async run(lab, plan) {
-      live = new LiveRun(lab, request, nodes, (text) => withoutPaths(text, job))
+      live = new LiveRun(lab, job, nodes)
       await (repeated === undefined ? live.perform() : live.repeat(repeated, plan))
       if (lab.world.violation === undefined) finished = live.result([]) // before the simulator heals all faults
     },
   }
   const seed = repeat?.simulationSeed ?? request.seed ?? 1
-  const { violation } = await run(session, check, job.file, repeat?.plan, { seed, simulationSeed: seed })
+  const { violation, recording } = await run(session, check, job.file, repeat?.plan, { seed, simulationSeed: seed })
   if (live === undefined) throw new Error(`the run did not begin: ${violation?.seen}`)
-  const broken = finished === undefined && violation !== undefined ? brokenOf(violation) : undefined
-  const result = finished ?? live.result(broken ? [flagOf(broken, live.lab)] : [])
-  if (repeated !== undefined) return { run: { ...result, check: repeated.name } }
-  if (broken === undefined) return { run: result }
-  const text = wrap(`Broken promise: ${broken.promise}.\n${withoutPaths(broken.message, job)}`).join('\n')
-  return { run: result, failure: { text } }
+  const last = finished === undefined && violation !== undefined ? findingOf(brokenOf(violation), live.lab) : undefined
+  const result = { ...(finished ?? live.result(last ? [last] : [])), ...(repeated && { check: repeated.name }) }
+  const flag = repeated === undefined && last !== undefined ? flagOf(last, job) : undefined
+  const failure = flag && { text: wrap(`Broken promise: ${flag.promise}.\n${flag.seen}`).join('\n') }
+  const hidesException = violation?.kind !== 'stuck' && result.flags.length > 0 && recording.some(lacksPlace)
+  return { played: { run: result, ...(failure && { failure }) }, hidesException }
+}
+
+function lacksPlace(entry: Entry): boolean {
+  const { places, isMistake, isFatal }: Partial<Output> = entry.kind === 'log' ? Object(entry) : {}
+  return places?.length === 0 && (isMistake === true || isFatal === true)
+}
+
+function flagOf({ atMs, broken }: Finding, job: PlayJob): Flag {
+  const [place] = placesIn(String(Object(broken.cause).stack), job.folder)
+  const at = place === undefined ? '' : `\n    at ${place.file}:${place.line}`
+  return { atMs, promise: broken.promise, seen: withoutPaths(broken.message, job) + at }
 }
 
 /** A run in progress, and what has been observed of it. */
 class LiveRun {
   readonly lab: Lab
-  readonly #request: RunRequest
+  readonly #job: PlayJob
   readonly #nodes: readonly string[]
-  /** Removes the machine's paths from a text. */
-  readonly #clean: (text: string) => string
   readonly #console: Console
   readonly #observer: Observer
   readonly #notices: string[] = []
@@ -68,14 +86,13 @@ class LiveRun {
   #openMs: number | undefined
   #readyMs: number | undefined
 
-  constructor(lab: Lab, request: RunRequest, nodes: readonly string[], clean: (text: string) => string) {
+  constructor(lab: Lab, job: PlayJob, nodes: readonly string[]) {
     this.lab = lab
-    this.#clean = clean
-    this.#request = request
+    this.#job = job
     this.#nodes = nodes
     this.#console = new Console(lab, nodes)
     this.#observer = new Observer(lab, nodes)
-    if (modeOf(request.step) === 'prompt') this.#console.followPrompt()
+    if (modeOf(job.request.step) === 'prompt') this.#console.followPrompt()
   }
 
   repeat(check: Check, plan: unknown): Promise<void> {
@@ -85,7 +102,7 @@ class LiveRun {
 
   async perform(): Promise<void> {
     const { lab } = this
-    const { step, actions = [], untilMs = 0 } = this.#request
+    const { step, actions = [], untilMs = 0 } = this.#job.request
     const controls = new Controls(lab, step, this.#nodes, this.#console)
     this.#controls = controls
     await this.#prepare(controls)
@@ -101,12 +118,13 @@ class LiveRun {
     await lab.until(() => controls.terminal.waiting === 0, REPLY_MS_MAX)
   }
 
-  /** `last` has the flag of what ended the run early. */
-  result(last: readonly Flag[]): Run {
-    const { recording, nowMs } = this.lab.world
-    const [mode, nodes] = [modeOf(this.#request.step), this.#nodes]
+  /** `last` has what ended the run early. */
+  result(last: readonly Finding[]): Run {
+    const { recording, nowMs, suspects } = this.lab.world
+    const [mode, nodes] = [modeOf(this.#job.request.step), this.#nodes]
     const flags = [...(this.#controls?.judge.finish() ?? []), ...last]
-    const notices = [...this.#notices]
+    const notices = [...this.#notices, limitNote([...suspects]).trim()].filter((notice) => notice !== '')
+    const lines = this.#console.lines().map((line) => ({ ...line, text: withoutPaths(line.text, this.#job) }))
     if (this.#console.isFlooded)
       notices.push(`The program printed more than ${LIMITS.printedLines} lines. The console shows only the first.`)
     const limited = <T>(items: readonly T[], countMax: number, what: string) => {
@@ -114,7 +132,6 @@ class LiveRun {
       return items.slice(0, countMax)
     }
     const readyMs = this.#readyMs ?? rounded(nowMs)
-    const lines = this.#console.lines().map((line) => ({ ...line, text: this.#clean(line.text) }))
     return {
       mode,
       nodes,
@@ -127,13 +144,13 @@ class LiveRun {
       cuts: cutsOf(recording),
       files: limited(this.#observer.files, LIMITS.fileChanges, 'changes of files'),
       chunks: limited(mode === 'server' ? chunksOf(recording, this.lab.program().name) : [], LIMITS.chunks, 'chunks'),
-      flags: flags.map((flag) => ({ ...flag, seen: this.#clean(flag.seen) })),
+      flags: flags.map((flag) => flagOf(flag, this.#job)),
       notices,
     }
   }
 
   async #prepare(controls: Controls): Promise<void> {
-    const { situation = '' } = this.#request
+    const { situation = '' } = this.#job.request
     await controls.start(...this.#nodes)
     if (controls.cluster === undefined) await this.lab.sleep(START_MS)
     if (!isSituation(situation)) return
