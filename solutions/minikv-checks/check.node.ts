@@ -116,7 +116,7 @@ async function runTasks(
   tasks: readonly Task[],
   workers: readonly WorkerProcess[],
   programs: Readonly<Record<Entry, Compiled>>,
-  { folder, replayFolder, signal, onResult }: CheckOptions,
+  { step: target, folder, replayFolder, signal, onResult }: CheckOptions,
 ): Promise<readonly CheckReport[]> {
   const reports: CheckReport[] = []
   const report = ({ step, checkpoint, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>) => {
@@ -141,7 +141,7 @@ async function runTasks(
     const work = async (worker: WorkerProcess) => {
       for (let task = waiting.next().value; task !== undefined && !hasFailed; task = waiting.next().value) {
         const [{ index, seeds }, program] = [task, programs[task.check.entry]]
-        const job = { index, seeds, folder, replayFolder: replayFolder && resolve(replayFolder) }
+        const job = { index, seeds, folder, target, replayFolder: replayFolder && resolve(replayFolder) }
         task.outcome = 'failure' in program ? program.failure : ((await worker.run({ ...job, ...program })) ?? 'passed')
         signal?.throwIfAborted()
         if (task.check.isOptional && task.outcome !== 'passed') {

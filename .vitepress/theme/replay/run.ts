@@ -19,7 +19,8 @@ export interface Run {
   readonly rows: readonly Row[]
   /** The faults, the events that the report cites, and the violation. */
   readonly landmarks: readonly Row[]
-  /** The index of the first cited event, or else of the first fault, or else of the violation. */
+  /** The index of the event that the report blames, or else of the first cited one,
+   * or else of the first fault, or else of the violation. */
   readonly start: number
   readonly hosts: HostTimeline
   /** The name of the failed check, if the file has it. */
@@ -111,7 +112,8 @@ class Draft {
     const broken = event?.kind === 'broken' ? event : undefined
     const { rows } = this.#rows
     const landmarks = rows.filter(isLandmark)
-    const start = landmarks.find((row) => row.event.cited !== undefined) ?? landmarks[0]
+    const cited = landmarks.filter((row) => row.event.cited !== undefined)
+    const start = cited.find((row) => row.event.isCause === true) ?? cited[0] ?? landmarks[0]
     return {
       name,
       events: this.#diagram.events,

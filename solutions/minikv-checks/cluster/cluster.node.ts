@@ -43,6 +43,7 @@ export class Cluster {
     this.network = new PeerNetwork(lab, nodes)
     this.monitor = new Monitor(lab, nodes)
     this.inspector = new Inspector(lab, nodes)
+    lab.cluster = this
     this.network.onNews = (node) => this.monitor.poll(node)
     lab.onCluster(this)
   }

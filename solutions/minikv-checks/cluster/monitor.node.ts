@@ -9,6 +9,7 @@ import { CLIENT_HOST, type Lab } from '#minikv-checks/harness/lab.node'
 import { type Life, PORT } from '#minikv-checks/harness/program.node'
 import { encode } from '#minikv-checks/harness/reply'
 import { Broken } from '#minikv-checks/harness/story'
+import { readState, type Snapshot } from '#minikv-checks/inspection/node-state'
 import type { KernelSocket } from '#sim/network/socket'
 
 const INFO = Buffer.from(encode(['INFO']))
@@ -31,6 +32,8 @@ interface View {
 export class Monitor {
   /** The leader of each term. */
   readonly leaders = new Map<number, string>()
+  /** Each change of a node's role or term. */
+  readonly history: Snapshot[] = []
   /** When the latest leader was first seen. */
   electedMs = 0
   readonly #lab: Lab
@@ -124,6 +127,12 @@ export class Monitor {
   }
 
   #update(node: string, view: View, term: number, isLeader: boolean): void {
+    const { nowMs: atMs, recording } = this.#lab.world
+    const last = this.history.findLast((snapshot) => snapshot.node === node)?.state
+    if (view.term !== term || last?.role !== view.role?.toLowerCase()) {
+      const state = readState({ role: view.role, term: Math.min(term, Number.MAX_SAFE_INTEGER) }, [])
+      this.history.push({ node, atMs, position: recording.length, state, isStart: view.term < 0 })
+    }
     const least = this.#terms.get(node) ?? 0
     if (term < least)
       this.#fail(

@@ -2,6 +2,7 @@
 import { connect, type Socket } from 'node:net'
 import { errorMessage } from '#message-passing/error-message'
 import { Queue } from '#message-passing/queue'
+import type { Call } from '#minikv-checks/harness/call'
 import { isDataCommand } from '#minikv-checks/harness/model'
 import { type Command, encode, errorCode, showBytes, showCommand, showReply } from '#minikv-checks/harness/reply'
 import type { RunContext } from '#minikv-checks/harness/run-context'
@@ -33,6 +34,7 @@ export class Client {
   /** Why no more replies can come, if that is so. */
   closed: string | undefined
   readonly #context: RunContext
+  readonly #host: string
   readonly #options: ClientOptions
   readonly #reader = new ReplyReader(LIMITS)
   readonly #waiting = new Queue<(reply: string) => void>()
@@ -40,6 +42,7 @@ export class Client {
 
   constructor(context: RunContext, host: string, port: number, options: ClientOptions) {
     this.#context = context
+    this.#host = host
     this.#options = options
     this.socket = connect({ host, port })
     this.socket.on('connect', () => {
@@ -72,11 +75,16 @@ export class Client {
   /** Waits for the reply to a command that the caller sends with `write`. */
   expectReply(command: Command, shown?: string): Promise<string> {
     if (this.closed !== undefined) return Promise.resolve(`(no reply: ${this.closed})`)
-    const { name, isQuiet, isUnrecorded } = this.#options
-    const complete = isUnrecorded ? undefined : this.#context.begin(name ?? 'client', command)
+    const { name, isQuiet = false, isUnrecorded } = this.#options
+    const { world, calls } = this.#context
+    const sent = { sentMs: world.nowMs, sentPosition: world.recording.length }
+    const call: Call = { host: this.#host, command: [...command], isQuiet, ...sent }
+    calls.push(call)
+    const complete = isUnrecorded ? undefined : this.#context.begin(name ?? 'client', call.command)
     if (this.#waiting.size === 0) this.#restartTimer()
     return new Promise((resolve) =>
       this.#waiting.add((reply) => {
+        call.reply = { text: reply, atMs: world.nowMs, position: world.recording.length }
         complete?.(this.hasConnected ? reply : undefined)
         resolve(reply)
         if (isQuiet) return

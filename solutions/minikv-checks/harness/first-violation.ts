@@ -9,6 +9,7 @@ type Call = Operation<Command, string>
 /** The first reply that no order of the commands explains. */
 export interface Violation {
   readonly key: string
+  readonly command: Command
   /** How many commands, on any key, had their result before this one. */
   readonly earlierResults: number
   readonly seen: string
@@ -32,10 +33,16 @@ export function firstViolation(operations: readonly Call[]): Violation | undefin
   const previous = answered.findLast((call) => call.answeredAt < calledAt)
   const after = previous === undefined ? '' : `, after ${KEY_MODEL.describe(previous.input, previous.output)}`
   const seen = `${showCommand(input)} returned ${showReply(output)}${after}. No order of the commands explains that.`
-  return { key: verdict.part, earlierResults: operations.filter((call) => call.answeredAt < answeredAt).length, seen }
+  return {
+    key: verdict.part,
+    command: input,
+    earlierResults: operations.filter((call) => call.answeredAt < answeredAt).length,
+    seen,
+  }
 }
 
-function isLinearizableUntil(calls: readonly Call[], moment: number): boolean {
+/** Whether the replies up to a moment of the history are linearizable. */
+export function isLinearizableUntil(calls: readonly Call[], moment: number): boolean {
   const known = calls.flatMap((call): readonly Call[] => {
     if (call.answeredAt <= moment) return [call]
     return call.calledAt > moment || call.input[0] === 'GET'

@@ -2,6 +2,7 @@
 
 import { History } from '#key-value-service/checker/history'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import type { Call } from '#minikv-checks/harness/call'
 import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
 import { firstViolation } from '#minikv-checks/harness/first-violation'
 import { isDataCommand, matches } from '#minikv-checks/harness/model'
@@ -26,7 +27,13 @@ export class Lab {
   readonly injector: FaultInjector
   /** The data commands of all clients. */
   readonly history = new History<Command, string>()
+  /** Every command of every client. */
+  readonly calls: Call[] = []
+  /** The step or checkpoint of the check. Raft's rules of later checkpoints don't end the run. */
+  checkpoint: string | undefined
   readonly keysOfNotes = new Map<Entry, string>()
+  /** The cluster that the run has created, if any. */
+  cluster: Cluster | undefined
   /** Called when the run creates a cluster. */
   onCluster = (_cluster: Cluster): void => {}
   readonly #programs: ReadonlyMap<string, Program>
@@ -146,8 +153,8 @@ export class Lab {
   requireLinearizable(promise: string): void {
     const violation = firstViolation(this.history.operations)
     if (violation === undefined) return
-    const { key, seen, earlierResults } = violation
-    const broken = new Broken(promise, seen, { key, storyLength: this.#resultPositions[earlierResults] })
+    const { key, command, seen, earlierResults } = violation
+    const broken = new Broken(promise, seen, { key, command, storyLength: this.#resultPositions[earlierResults] })
     this.record(broken)
     throw broken
   }

@@ -40,6 +40,8 @@ export interface Job {
   /** The folder of the program's sources. */
   readonly folder: string
   readonly replayFolder: string | undefined
+  /** The step or checkpoint that the reader is checking, which may be later than the check's own. */
+  readonly target?: string
 }
 
 /** The shrunk run of a check that failed. `step` is the check's checkpoint or step. */

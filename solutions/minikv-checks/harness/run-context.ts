@@ -1,4 +1,5 @@
 /** The part of the lab that its programs and clients use. */
+import type { Call } from '#minikv-checks/harness/call'
 import type { Command } from '#minikv-checks/harness/reply'
 import type { Broken } from '#minikv-checks/harness/story'
 import type { Sim } from '#sim/api'
@@ -10,6 +11,7 @@ export interface RunContext {
   readonly sim: Sim
   readonly world: World
   readonly injector: FaultInjector
+  readonly calls: Call[]
   record(broken: Broken): void
   note(text: string, key?: string): void
   until(condition: () => boolean, timeoutMs: number): Promise<boolean>

@@ -1,10 +1,10 @@
 /** Runs some seeds of a check in the simulator, and shrinks and describes the first failure. */
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname, join, sep } from 'node:path'
+import { dirname, sep } from 'node:path'
 import { Random } from '#message-passing/random'
 import { explore, minimize, type Trial } from '#message-passing/simulation/explore'
 import { guidedSearch } from '#message-passing/simulation/guided-search'
-import { replayLines } from '#message-passing/simulation/replay-excerpt'
+import { diagnose } from '#minikv-checks/diagnosis/diagnose'
+import { Evidence, type Records } from '#minikv-checks/diagnosis/evidence'
 import type { Check, Reaction } from '#minikv-checks/harness/check'
 import { placesIn, watchingExceptions } from '#minikv-checks/harness/exceptions.node'
 import { CLIENT_HOST, Lab } from '#minikv-checks/harness/lab.node'
@@ -12,15 +12,17 @@ import { limitNote } from '#minikv-checks/harness/limits'
 import { type Job, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
 import { outputPlace } from '#minikv-checks/harness/output'
 import { DIR } from '#minikv-checks/harness/program.node'
+import { saveReplay } from '#minikv-checks/harness/replay.node'
 import { saveRun } from '#minikv-checks/harness/saved-run.node'
 import { Broken, type KeysOfNotes, tell } from '#minikv-checks/harness/story'
+import { isTaught } from '#minikv-checks/inspection/lessons'
+import type { BrokenRule } from '#minikv-checks/inspection/observations'
 import type { Failure } from '#minikv-checks/report'
 import type { Sim } from '#sim/api'
 import type { Violation } from '#sim/failure'
 import type { FaultInjector } from '#sim/faults/injector'
 import type { SharedState } from '#sim/intercept/interception.node'
 import { settingsOf } from '#sim/options'
-import { timelineOf, traceEventsOf } from '#sim/report/timeline'
 import { type Outcome, runOnce } from '#sim/run.node'
 import type { World } from '#sim/world.node'
 
@@ -42,6 +44,9 @@ export interface Session {
 
 interface Result extends Outcome {
   readonly keysOfNotes: KeysOfNotes
+  /** A rule of a later checkpoint than the check's, which broke before the run ended. */
+  readonly untaught: BrokenRule | undefined
+  records(): Records
 }
 
 /** The seed by which a reader names a run, and that of its simulation. They differ only in a search. */
@@ -56,12 +61,13 @@ interface Failed extends Seeds {
 
 /** Resolves with the first seed's failure, or with undefined if all seeds pass. */
 export async function runJob(session: Session, check: Check, job: Job, step: string): Promise<Failure | undefined> {
-  const failed = await (check.guide === undefined ? trySeeds : trySearch)(session, check, job)
+  const id = check.checkpoint === undefined ? step : `${step}.${check.checkpoint}`
+  const failed = await (check.guide === undefined ? trySeeds : trySearch)(session, check, job, id)
   if (failed === undefined) return undefined
   const { seed, simulationSeed } = failed
   const { smallest } = await minimize<unknown, Result>(
     {
-      run: (plan) => run(session, check, job.file, plan, { seed, simulationSeed }),
+      run: (plan) => run(session, check, job.file, plan, { seed, simulationSeed }, id),
       violation: ruleOf,
       smaller: [({ plan }) => check.smaller?.(plan) ?? []],
       shrinkRunsMax: check.shrinkRunsMax ?? SHRINK_RUNS_MAX,
@@ -70,24 +76,29 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
     seed,
     failed.found,
   )
-  const repeat = () => run(session, check, job.file, smallest.plan, { seed, simulationSeed })
+  const repeat = () => run(session, check, job.file, smallest.plan, { seed, simulationSeed }, id)
   const watched = await watchingExceptions(repeat)
   const outcome = ruleOf(watched) === ruleOf(smallest.outcome) ? watched : smallest.outcome
   await session.onFailure?.(repeat)
-  const { violation, recording, keysOfNotes } = outcome
+  const { violation, recording, keysOfNotes, untaught } = outcome
   if (violation === undefined) return undefined
-  const found = brokenOf(violation)
+  const symptom = brokenOf(violation)
+  const isCause = untaught !== undefined && symptom.cause === undefined && isTaught(untaught.lesson, job.target)
+  const found = isCause ? Broken.byTurn(untaught) : symptom
   const [thrownAt] = placesIn(String(Object(found.cause).stack), job.folder)
   const place = thrownAt ?? outputPlace(recording)
   const at = thrownAt === undefined ? '' : `\n    at ${thrownAt.file}:${thrownAt.line}`
   const seen = withoutPaths(found.message, job) + at + limitNote(outcome.suspects)
-  const broken = new Broken(found.promise, seen, { key: found.key, storyLength: found.storyLength })
-  const replayFile = saveReplay(outcome, broken, { check: check.name, seed }, job.replayFolder, step)
-  const id = check.checkpoint === undefined ? step : `${step}.${check.checkpoint}`
+  const broken = new Broken(found.promise, seen, found)
+  const records = outcome.records()
+  const diagnosis = diagnose(broken, new Evidence(records, broken.storyLength, broken.turn?.atMs), step)
+  const hosts = [...outcome.topology.clients, ...outcome.topology.servers]
+  const failedRun = { check: check.name, seed, hosts, records, broken, diagnosis }
+  const replayFile = job.replayFolder && saveReplay(failedRun, job.replayFolder, step)
   const saved = { step: id, name: check.name, plan: smallest.plan, simulationSeed }
   const canPlay = replayFile !== undefined && check.entry !== 'channel.ts' && saveRun(replayFile, saved)
   return {
-    text: tell(broken, recording, keysOfNotes, (text) => withoutPaths(text, job)),
+    text: tell(broken, recording, keysOfNotes, (text) => withoutPaths(text, job), diagnosis),
     seed,
     ...(replayFile && { replayFile }),
     ...(canPlay && { canPlay }),
@@ -99,11 +110,11 @@ function ruleOf({ violation }: Result): string | undefined {
   return violation?.rule
 }
 
-async function trySeeds(session: Session, check: Check, job: Job): Promise<Failed | undefined> {
+async function trySeeds(session: Session, check: Check, job: Job, id: string): Promise<Failed | undefined> {
   const result = await explore<unknown, Result>({
     seeds: job.seeds,
     plan: (seed) => check.plan?.(new Random(seed).fork(check.name), seed),
-    run: (plan, { seed }) => run(session, check, job.file, plan, { seed, simulationSeed: seed }),
+    run: (plan, { seed }) => run(session, check, job.file, plan, { seed, simulationSeed: seed }, id),
     violation: ruleOf,
     smaller: [],
   })
@@ -111,7 +122,7 @@ async function trySeeds(session: Session, check: Check, job: Job): Promise<Faile
 }
 
 /** The seeds of a whole job are the runs of one search. So to repeat one of them, the job starts from its first. */
-async function trySearch(session: Session, check: Check, job: Job): Promise<Failed | undefined> {
+async function trySearch(session: Session, check: Check, job: Job, id: string): Promise<Failed | undefined> {
   const last = Math.max(...job.seeds)
   const first = last - ((last - 1) % SEEDS_PER_JOB)
   let seeds: Seeds = { seed: first - 1, simulationSeed: 0 }
@@ -122,23 +133,31 @@ async function trySearch(session: Session, check: Check, job: Job): Promise<Fail
     async run(guidance) {
       const plan = check.guide?.(guidance)
       seeds = { seed: seeds.seed + 1, simulationSeed: plan?.seed ?? 0 }
-      return { plan, outcome: await run(session, check, job.file, plan, seeds) }
+      return { plan, outcome: await run(session, check, job.file, plan, seeds, id) }
     },
     violation: ruleOf,
   })
   return found && { ...seeds, found }
 }
 
-/** Runs a check once. */
-export async function run(session: Session, check: Check, file: string, plan: unknown, seeds: Seeds): Promise<Result> {
+/** Runs a check once. `id` is its step or checkpoint. */
+export async function run(
+  session: Session,
+  check: Check,
+  file: string,
+  plan: unknown,
+  seeds: Seeds,
+  id?: string,
+): Promise<Result> {
   const { seed, simulationSeed } = seeds
   const { hosts = ['minikv'], eventsMax = EVENTS_MAX } = check
   let inside: readonly [World, FaultInjector] | undefined
-  let keysOfNotes: KeysOfNotes = new Map()
+  let used: Lab | undefined
   const setup = (sim: Sim) => {
     if (inside === undefined) throw new Error('the run has no world')
     const lab = new Lab(sim, ...inside, hosts, file)
-    keysOfNotes = lab.keysOfNotes
+    used = lab
+    lab.checkpoint = id
     lab.afterEachEvent(() => session.beat(seed))
     sim.client(CLIENT_HOST, async () => {
       await check.run(lab, plan)
@@ -159,7 +178,14 @@ export async function run(session: Session, check: Check, file: string, plan: un
   }
   session.beat(seed)
   const outcome = await runOnce(experiment, simulationSeed, [], false)
-  return { ...outcome, keysOfNotes }
+  const { keysOfNotes = new Map(), calls = [], history, cluster } = used ?? {}
+  const records = () => {
+    const { nodes = [], inspector, monitor } = cluster ?? {}
+    const snapshots = (inspector?.history.length ? inspector : monitor)?.history ?? []
+    const { recording, endMs } = outcome
+    return { recording, endMs, calls, operations: history?.operations ?? [], nodes, snapshots }
+  }
+  return { ...outcome, keysOfNotes, untaught: cluster?.inspector.untaught, records }
 }
 
 /** Returns the promise that a violation breaks. */
@@ -180,26 +206,4 @@ export function withoutPaths(text: string, { folder, file }: Pick<Job, 'folder' 
     .replaceAll(DIR, 'DIR')
     .replaceAll(folder + sep, '')
     .replaceAll(dirname(file) + sep, '')
-}
-
-function saveReplay(
-  outcome: Outcome,
-  { promise: rule, message: seen }: Broken,
-  header: { readonly check: string; readonly seed: number },
-  folder: string | undefined,
-  step: string,
-): string | undefined {
-  if (folder === undefined) return undefined
-  const durationMs = outcome.endMs - outcome.originMs
-  const events = [...traceEventsOf(timelineOf(outcome), []), { atMs: durationMs, kind: 'broken', rule, seen } as const]
-  const hosts = [...outcome.topology.clients, ...outcome.topology.servers]
-  const words = header.check.toLowerCase().match(/[a-z0-9]+/g) ?? []
-  const file = join(folder, `minikv-${step}-${words.slice(0, 7).join('-')}-seed-${header.seed}.jsonl`)
-  try {
-    mkdirSync(folder, { recursive: true })
-    writeFileSync(file, replayLines(events, { ...header, rule, seen, hosts, durationMs }))
-    return file
-  } catch {
-    return undefined // the failure matters more than its replay
-  }
 }

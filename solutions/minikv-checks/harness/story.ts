@@ -1,11 +1,18 @@
 /** What a failure tells about its run: the commands and replies, between the faults and the disk's events. */
-import { lastOutput } from '#minikv-checks/harness/output'
+import { type Call, showCall } from '#minikv-checks/harness/call'
+import { lastOutput, outputPlace } from '#minikv-checks/harness/output'
+import type { Command } from '#minikv-checks/harness/reply'
+import type { Lesson } from '#minikv-checks/inspection/lessons'
+import type { BrokenRule } from '#minikv-checks/inspection/observations'
 import type { Entry } from '#sim/recording'
 
 /** The width of a failure's text, which leaves room to indent it in a terminal of 80 columns. */
 export const COLUMNS = 76
 /** The number of lines of a failure's text. */
 const LINES_MAX = 16
+/** The events keep this many lines, however long the explanation is. */
+const EVENT_LINES_MIN = 3
+const UNANSWERED_MAX = 3
 const TIME_COLUMNS = 11
 const NOISE = /^cannot connect to |\(0 new bytes\)$/
 
@@ -17,6 +24,15 @@ export class Broken extends Error {
   readonly key: string | undefined
   /** If it is set, the story ends after this many entries of the recording. */
   readonly storyLength: number | undefined
+  /** The command with the wrong reply, as the history has it. */
+  readonly command: Command | undefined
+  /** The turn of a node that broke one of Raft's rules. */
+  readonly turn: BrokenRule | undefined
+
+  /** Returns the failure for a rule that a node broke. Its story ends with that turn. */
+  static byTurn(turn: BrokenRule): Broken {
+    return new Broken(turn.rule, turn.seen, { turn, storyLength: turn.position })
+  }
 
   constructor(
     promise: string,
@@ -24,6 +40,8 @@ export class Broken extends Error {
     options: {
       readonly key?: string | undefined
       readonly storyLength?: number | undefined
+      readonly command?: Command | undefined
+      readonly turn?: BrokenRule | undefined
       readonly cause?: unknown
     } = {},
   ) {
@@ -31,8 +49,23 @@ export class Broken extends Error {
     this.promise = promise
     this.key = options.key
     this.storyLength = options.storyLength
+    this.command = options.command
+    this.turn = options.turn
   }
 }
+
+/** What a failure shows besides its promise and its events. */
+export interface Explanation {
+  /** Sentences about the likely cause. */
+  readonly findings: readonly string[]
+  /** Rows with the nodes' states, and with their messages. */
+  readonly table: readonly string[]
+  readonly messages: readonly string[]
+  readonly lesson: Lesson | undefined
+  readonly unanswered: readonly Call[]
+}
+
+const NO_EXPLANATION: Explanation = { findings: [], table: [], messages: [], lesson: undefined, unanswered: [] }
 
 /** The key of each note that is about one key. */
 export type KeysOfNotes = ReadonlyMap<Entry, string>
@@ -69,15 +102,56 @@ export function tell(
   recording: readonly Entry[],
   keys: KeysOfNotes,
   clean: (text: string) => string,
+  { findings, table, messages, lesson, unanswered }: Explanation = NO_EXPLANATION,
 ): string {
-  const head = wrap(`Broken promise: ${broken.promise}.\n${broken.message}`).slice(0, LINES_MAX - 7)
-  const output = lastOutput(recording, clean)
-  const lines = recording
-    .slice(0, broken.storyLength)
-    .flatMap((entry) => lineOf(entry, keys.get(entry), broken.key))
+  const seen = wrap(`Broken promise: ${broken.promise}.\n${[broken.message, ...findings].join(' ')}`)
+  const head = seen.slice(0, LINES_MAX - 7)
+  const link = lesson === undefined ? [] : [`Read ${lesson}`]
+  const output = table.length === 0 ? lastOutput(recording, clean) : briefOutput(recording, clean)
+  const waiting = unanswered
+    .filter(({ command }) => broken.key === undefined || command[1] === broken.key)
+    .slice(-UNANSWERED_MAX)
+    .map((call) => ({
+      atMs: call.sentMs,
+      text: `at ${call.host}: ${showCall(call)}`.replace('at minikv: ', ''),
+      rank: 2,
+    }))
+  const told = recording.slice(0, broken.storyLength).flatMap((entry) => lineOf(entry, keys.get(entry), broken.key))
+  const lines = [...told, ...waiting]
+    .sort((one, other) => one.atMs - other.atMs)
     .map((line) => ({ ...line, text: clean(line.text) }))
-  if (lines.length === 0) return [...head, ...output].join('\n')
-  return [...head, '', ...excerpt(lines, LINES_MAX - head.length - output.length - 1), ...output].join('\n')
+  const room = LINES_MAX - head.length - link.length - output.length - 1
+  const rows = fitRows(table, messages, room - Math.min(lines.length, EVENT_LINES_MIN))
+  const events = lines.length === 0 ? [] : ['', ...excerpt(lines, room - rows.length)]
+  return [...head, ...rows, ...link, ...events, ...output].join('\n')
+}
+
+/** Next to a table of the nodes, there is no room for what they print when they start. */
+function briefOutput(recording: readonly Entry[], clean: (text: string) => string): readonly string[] {
+  if (outputPlace(recording) !== undefined) return lastOutput(recording, clean)
+  const start = recording.findIndex((entry) => entry.kind === 'write')
+  const greetings = new Set(recording.slice(0, start).map((entry) => entry.kind === 'log' && entry.text))
+  const later = recording.filter((entry) => entry.kind !== 'log' || !greetings.has(entry.text))
+  return lastOutput(start < 0 ? recording : later, clean, 2)
+}
+
+/** Gives up the earlier messages first, then the second rows of the table and of a message, and then the table. */
+function fitRows(table: readonly string[], messages: readonly string[], room: number): readonly string[] {
+  const folded = (row: string) => {
+    const end = row.length > COLUMNS ? row.lastIndexOf(' ', COLUMNS) : -1
+    return end > COLUMNS / 2 ? [row.slice(0, end), `     ${row.slice(end)}`] : [row]
+  }
+  const [last, firstRows] = [messages.slice(-1), table.filter((row) => !row.startsWith('    '))]
+  const choices = [
+    [...table, ...messages.flatMap(folded)],
+    [...firstRows, ...messages.flatMap(folded)],
+    [...table, ...last.flatMap(folded)],
+    [...firstRows, ...last.flatMap(folded)],
+    [...firstRows, ...last],
+    firstRows,
+    last,
+  ]
+  return (choices.find((rows) => rows.length <= room) ?? []).map((row) => cut(row, COLUMNS))
 }
 
 function lineOf(entry: Entry, key: string | undefined, focus: string | undefined): readonly Line[] {
@@ -94,10 +168,10 @@ function lineOf(entry: Entry, key: string | undefined, focus: string | undefined
 
 function excerpt(lines: readonly Line[], room: number): readonly string[] {
   const ranked = lines.toReversed().toSorted((one, other) => other.rank - one.rank)
-  const kept = new Set(lines.length <= room ? lines : ranked.slice(0, room - 1))
+  const kept = new Set(lines.length <= room ? lines : ranked.slice(0, room > EVENT_LINES_MIN + 1 ? room - 1 : room))
   const shown = lines
     .filter((line) => kept.has(line))
     .map(({ atMs, text }) => cut(`${`${Math.floor(atMs)} ms  `.padStart(TIME_COLUMNS)}${text}`, COLUMNS))
   const omitted = `${'…  '.padStart(TIME_COLUMNS)}(${kept.size} of ${lines.length} events)`
-  return kept.size === lines.length ? shown : [omitted, ...shown]
+  return kept.size === lines.length || kept.size === room ? shown : [omitted, ...shown]
 }

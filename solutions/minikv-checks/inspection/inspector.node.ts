@@ -3,67 +3,112 @@ import { subscribe } from 'node:diagnostics_channel'
 import { errorMessage } from '#message-passing/error-message'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { Broken } from '#minikv-checks/harness/story'
-import { LESSONS, type Lesson } from '#minikv-checks/inspection/lessons'
-import { type NodeState, readState } from '#minikv-checks/inspection/node-state'
-import { currentProcess } from '#sim/host-process.node'
+import { KEEPALIVE_BYTES_MAX } from '#minikv-checks/inspection/framing'
+import { isTaught, LESSONS } from '#minikv-checks/inspection/lessons'
+import {
+  lossBetween,
+  type Moment,
+  type NodeState,
+  readState,
+  type Snapshot,
+} from '#minikv-checks/inspection/node-state'
+import type { BrokenRule, Suspicion } from '#minikv-checks/inspection/observations'
+import { RuleChecker } from '#minikv-checks/inspection/rule-checker'
+import { currentProcess, type HostProcess } from '#sim/host-process.node'
 
-/** A node's state from one moment on. */
-export interface Snapshot {
-  readonly node: string
-  /** The time of the recording, and its length at that time. */
-  readonly atMs: number
-  readonly position: number
+interface Publication extends Moment {
+  readonly host: HostProcess
   readonly state: NodeState
-}
-
-/** A rule that a node broke. */
-export interface BrokenRule {
-  /** A clause, such as "a node votes once in a term". */
-  readonly rule: string
-  /** What happened, in sentences. */
-  readonly seen: string
-  readonly lesson: Lesson
-  readonly node: string
-  readonly atMs: number
-  readonly position: number
 }
 
 /** A thread runs one simulation at a time. */
 let onPublish: ((published: unknown) => void) | undefined
 
 export class Inspector {
+  readonly nodes: readonly string[]
   /** Every change of a node's state, in order. It stays empty if the program publishes nothing. */
   readonly history: Snapshot[] = []
   /** The first rule that broke. */
   broken: BrokenRule | undefined
-  /** Called for that rule. By default, it ends the run. */
-  onBroken = ({ rule, seen }: BrokenRule): void => this.#lab.record(new Broken(rule, seen))
+  /** Set instead, if that rule belongs to a later checkpoint than the lab's. The run then goes on. */
+  untaught: BrokenRule | undefined
+  /** Called for the first rule that broke. By default, it ends the run. */
+  onBroken = (turn: BrokenRule): void => this.#lab.record(Broken.byTurn(turn))
   readonly #lab: Lab
-  readonly #nodes: readonly string[]
-  readonly #latest = new Map<string, string>()
+  /** Undefined once a node has forgotten something. It may never have sent that, or not yet have a step that saves it. */
+  #checker: RuleChecker<Moment> | undefined
+  readonly #latest = new Map<string, Publication & { readonly json: string }>()
+  /** Only a node's last state in an event counts, because the earlier ones may be halfway through a change. */
+  readonly #unchecked = new Map<string, Publication>()
 
   constructor(lab: Lab, nodes: readonly string[]) {
     this.#lab = lab
-    this.#nodes = nodes
+    this.nodes = nodes
+    this.#checker = new RuleChecker(nodes, (node) => this.#hasSentSincePublishing(node))
+    lab.afterEachEvent(() => this.#checkAll())
     if (onPublish === undefined) subscribe('minikv', (published) => onPublish?.(published))
-    onPublish = (published) => this.#observe(published)
+    onPublish = (published) => this.#receive(published)
   }
 
-  #observe(published: unknown): void {
+  #receive(published: unknown): void {
     const { world } = this.#lab
     const host = currentProcess.getStore()
-    if (host === undefined || world.process(host.name) !== host || !this.#nodes.includes(host.name)) return
-    const moment = { node: host.name, atMs: world.nowMs, position: world.recording.length }
+    if (host === undefined || world.process(host.name) !== host || !this.nodes.includes(host.name)) return
+    const [node, atMs, position] = [host.name, world.nowMs, world.recording.length]
     try {
-      const state = readState(published, this.#nodes)
-      const text = JSON.stringify(state)
-      if (this.#latest.get(host.name) !== text) this.history.push({ ...moment, state })
-      this.#latest.set(host.name, text)
+      this.#unchecked.set(node, { node, atMs, position, host, state: readState(published, this.nodes) })
     } catch (error) {
-      if (this.broken !== undefined) return
-      const seen = `In the state that ${host.name} published, ${errorMessage(error)}`
-      this.broken = { ...moment, rule: 'the published state is well-formed', seen, lesson: LESSONS.publishState }
-      this.onBroken(this.broken)
+      const seen = `In the state that ${node} published, ${errorMessage(error)}`
+      const rule = 'the published state is well-formed'
+      this.#break({ rule, seen, lesson: LESSONS.publishState }, { node, atMs, position })
     }
+  }
+
+  #checkAll(): void {
+    if (this.#unchecked.size === 0) return
+    for (const publication of this.#unchecked.values()) this.#check(publication)
+    this.#unchecked.clear()
+  }
+
+  #check(publication: Publication): void {
+    const { node, atMs, position, host } = publication
+    const previous = this.#latest.get(node)
+    const json = JSON.stringify(publication.state)
+    const isSame = previous?.host === host && previous.json === json
+    const state = isSame ? previous.state : publication.state
+    const hasLost = previous !== undefined && !isSame && lossBetween(previous.state, state) !== undefined
+    const isStart = previous?.host !== host || (hasLost && this.#hasDiskFailed(node))
+    this.#latest.set(node, { node, atMs, position, host, state, json })
+    if (!isSame) this.history.push({ node, atMs, position, state, isStart })
+    if (isStart && hasLost) this.#checker = undefined
+    const turn = { node, before: isStart ? undefined : previous?.state, now: state }
+    const found = this.#checker?.check(turn, { node, atMs, position })
+    if (found !== undefined) this.#break(found.suspicion, found.moment)
+  }
+
+  #break({ rule, seen, lesson, peer, index }: Suspicion, moment: Moment): void {
+    this.#checker = undefined
+    if (this.broken !== undefined) return
+    const turn = { ...moment, rule, seen, lesson, peer, index }
+    if (isTaught(lesson, this.#lab.checkpoint)) this.broken = turn
+    else this.untaught = turn
+    if (this.broken !== undefined) this.onBroken(turn)
+  }
+
+  /** After a failed write, a supervisor may load the state again without a new process. */
+  #hasDiskFailed(node: string): boolean {
+    return this.#lab.world.recording.some(
+      (entry) => entry.kind === 'note' && entry.host === node && /^(?:fails to|writes only) /.test(entry.text),
+    )
+  }
+
+  #hasSentSincePublishing(node: string): boolean {
+    const { recording } = this.#lab.world
+    for (let at = this.#latest.get(node)?.position ?? 0; at < recording.length; at++) {
+      const entry = recording[at]
+      if (entry?.kind !== 'write' || entry.flow.from !== node || entry.bytes.length <= KEEPALIVE_BYTES_MAX) continue
+      if (this.nodes.includes(entry.flow.to)) return true
+    }
+    return false
   }
 }

@@ -25,6 +25,7 @@ export const LESSONS = {
   ownTerm: `${SAFETY}#rule-own-term`,
   saveFirst: `${RESTARTS}#rule-save-first`,
   notDone: `${RESTARTS}#rule-notdone`,
+  forwarding: `${RESTARTS}#step-5d`,
   deadlines: `${RESILIENCE}#step-6a`,
   retries: `${RESILIENCE}#step-6b`,
   shutdown: `${RESILIENCE}#step-6c`,
@@ -32,3 +33,23 @@ export const LESSONS = {
 
 /** The path and anchor of a paragraph. */
 export type Lesson = (typeof LESSONS)[keyof typeof LESSONS]
+
+/** The checkpoint from which a program must keep a rule. Before it, the program may be simpler on purpose. */
+const TAUGHT_AT: Partial<Record<Lesson, string>> = {
+  [LESSONS.newerTerm]: '5a.5',
+  [LESSONS.oneVote]: '5a.6',
+  [LESSONS.majority]: '5a.6',
+  [LESSONS.commitMajority]: '5b.3',
+  [LESSONS.matchIndex]: '5b.5',
+  [LESSONS.logMatching]: '5b.5',
+  [LESSONS.keepEntries]: '5b.5',
+  [LESSONS.followerCommit]: '5b.6',
+  [LESSONS.recentLog]: '5b.7',
+  [LESSONS.ownTerm]: '5b.8',
+}
+
+/** Whether a reader who has finished a step or checkpoint knows a rule. Without an `id`, the reader knows all. */
+export function isTaught(lesson: Lesson, id: string | undefined): boolean {
+  const since = TAUGHT_AT[lesson] ?? ''
+  return id === undefined || id >= since || since.startsWith(`${id}.`)
+}

@@ -1,5 +1,5 @@
 /** Reads the state that a node publishes on the diagnostics channel `minikv`, and copies it. */
-import type { LogTerms, Run } from '#minikv-checks/inspection/log-terms'
+import { commonLength, type LogTerms, lastIndexOf, type Run } from '#minikv-checks/inspection/log-terms'
 import { showValue } from '#minikv-checks/inspection/show-value'
 
 const FIELDS = new Set(['role', 'term', 'votedFor', 'log', 'commitIndex', 'matchIndex'])
@@ -17,6 +17,20 @@ export interface NodeState {
   readonly matchIndex: Readonly<Record<string, number>> | undefined
   /** The other fields, each as one short line of text. */
   readonly further: Readonly<Record<string, string>>
+}
+
+/** When a node published its state: the time of the recording, and its length at that time. */
+export interface Moment {
+  readonly node: string
+  readonly atMs: number
+  readonly position: number
+}
+
+/** A node's state from one moment on. */
+export interface Snapshot extends Moment {
+  readonly state: NodeState
+  /** Whether it is the first state of a process, or the first after a disk fault has made the node go back. */
+  readonly isStart: boolean
 }
 
 /** A published field has a value that it can't have. */
@@ -45,6 +59,24 @@ export function readState(published: unknown, nodes: readonly string[]): NodeSta
     matchIndex: optional(fields.matchIndex, (indexes) => readMatchIndex(indexes, nodes)),
     further: Object.fromEntries(further.map((name) => [showValue(name), showValue(fields[name])])),
   }
+}
+
+/** Names what a node had `before` and no longer has, such as "its vote for b in term 2". */
+export function lossBetween(before: NodeState, now: NodeState): string | undefined {
+  const losses: string[] = []
+  if ((now.term ?? Infinity) < (before.term ?? 0)) losses.push(`term ${before.term}`)
+  else if (
+    now.term === before.term &&
+    before.votedFor &&
+    now.votedFor !== undefined &&
+    now.votedFor !== before.votedFor
+  )
+    losses.push(`its vote for ${before.votedFor} in term ${before.term}`)
+  if (before.log !== undefined && now.log !== undefined) {
+    const [first, last] = [commonLength(before.log, now.log) + 1, lastIndexOf(before.log)]
+    if (first <= last) losses.push(first === last ? `entry ${last}` : `entries ${first} to ${last}`)
+  }
+  return losses.length === 0 ? undefined : losses.join(' and ')
 }
 
 function optional<T>(value: unknown, read: (value: unknown) => T): T | undefined {

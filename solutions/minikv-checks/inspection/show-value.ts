@@ -12,7 +12,7 @@ export function showValue(value: unknown, depth = 0): string {
   if (typeof value !== 'object' || value === null) {
     const text = String(value)
     if (text === '') return '""'
-    return oneLine(text.length > STRING_LENGTH_MAX ? `${text.slice(0, 8).toWellFormed()}…` : text)
+    return oneLine(text.length > STRING_LENGTH_MAX ? `${[...text.slice(0, 16)].slice(0, 8).join('')}…` : text)
   }
   if (depth >= DEPTH_MAX) return '…'
   const showItem = (item: unknown) => showValue(item, depth + 1)

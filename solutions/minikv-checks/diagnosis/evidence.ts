@@ -1,0 +1,112 @@
+/** What a failed run has left behind, up to the moment of its failure. */
+import type { Operation } from '#key-value-service/checker/history'
+import type { Call } from '#minikv-checks/harness/call'
+import type { Command } from '#minikv-checks/harness/reply'
+import type { Lesson } from '#minikv-checks/inspection/lessons'
+import type { NodeState, Snapshot } from '#minikv-checks/inspection/node-state'
+import { type PeerMessage, peerMessages } from '#minikv-checks/inspection/peer-messages'
+import type { Entry } from '#sim/recording'
+
+/** The records of one run. */
+export interface Records {
+  readonly recording: readonly Entry[]
+  readonly endMs: number
+  readonly calls: readonly Call[]
+  readonly operations: readonly Operation<Command, string>[]
+  /** Empty for a single server. */
+  readonly nodes: readonly string[]
+  /** What the nodes published, or else what `INFO` showed. */
+  readonly snapshots: readonly Snapshot[]
+}
+
+/** A fact about a failed run that a correct program rarely shows, and the paragraph that deals with it. */
+export interface Finding {
+  readonly text: string
+  readonly lesson?: Lesson | undefined
+  /** The messages that show it. */
+  readonly messages?: readonly PeerMessage[]
+}
+
+export class Evidence {
+  readonly recording: readonly Entry[]
+  readonly endMs: number
+  /** A command that was answered after the failure has no reply here. */
+  readonly calls: readonly Call[]
+  readonly operations: Records['operations']
+  readonly nodes: readonly string[]
+  readonly snapshots: readonly Snapshot[]
+  readonly messages: readonly PeerMessage[]
+  /** When the last fault began or ended. */
+  readonly calmMs: number
+  readonly #conditions = new Map<string, 'down' | 'paused'>()
+  readonly #cuts = new Set<string>()
+
+  /** `length` is that of the recording at the failure. */
+  constructor(records: Records, length = Infinity, endMs = records.recording[length - 1]?.atMs ?? records.endMs) {
+    this.recording = records.recording.slice(0, length)
+    this.endMs = endMs
+    this.calls = records.calls
+      .filter((call) => call.sentPosition < length)
+      .map((call) => ((call.reply?.position ?? 0) < length ? call : { ...call, reply: undefined }))
+    this.operations = records.operations
+    this.nodes = records.nodes
+    this.snapshots = records.snapshots.filter(({ position, atMs }) => position <= length && atMs <= endMs)
+    this.messages = peerMessages(this.recording, this.nodes)
+    this.calmMs = this.recording.findLast((entry) => 'events' in entry)?.atMs ?? 0
+    for (const event of this.recording.flatMap((entry) => ('events' in entry ? entry.events : []))) {
+      if (event.kind === 'cut') this.#cuts.add(`${event.host} ${event.to}`)
+      if (event.kind === 'repair') this.#cuts.delete(`${event.host} ${event.to}`)
+      if (event.kind === 'crash') this.#conditions.set(event.host, 'down')
+      if (event.kind === 'pause' && !this.#conditions.has(event.host)) this.#conditions.set(event.host, 'paused')
+      if (event.kind === 'restart' || (event.kind === 'resume' && this.#conditions.get(event.host) === 'paused'))
+        this.#conditions.delete(event.host)
+    }
+  }
+
+  /** The largest set of working nodes that can all reach each other. */
+  get group(): readonly string[] {
+    const working = this.nodes.filter((node) => !this.#conditions.has(node) && this.stateOf(node) !== undefined)
+    const sides = working.map((node) => working.filter((other) => this.#isLinked(node, other)))
+    const whole = sides.filter((side) => side.every((one) => side.every((other) => this.#isLinked(one, other))))
+    return whole.sort((one, other) => other.length - one.length)[0] ?? []
+  }
+
+  /** The node of `group` that leads the latest term. */
+  get leader(): string | undefined {
+    const termOf = (node: string) => this.stateOf(node)?.term ?? 0
+    return this.group
+      .filter((node) => this.stateOf(node)?.role === 'leader')
+      .sort((one, other) => termOf(other) - termOf(one))[0]
+  }
+
+  /** Returns the last state of a node, up to a time. */
+  stateOf(node: string, atMs = Infinity): NodeState | undefined {
+    return this.snapshots.findLast((snapshot) => snapshot.node === node && snapshot.atMs <= atMs)?.state
+  }
+
+  /** Returns since when a part of a node's state has been as it is. */
+  unchangedSinceMs(node: string, part: (state: NodeState) => unknown): number {
+    const own = this.snapshots.filter((snapshot) => snapshot.node === node)
+    const texts = own.map(({ state }) => JSON.stringify(part(state)))
+    return own[texts.findLastIndex((text) => text !== texts.at(-1)) + 1]?.atMs ?? 0
+  }
+
+  conditionOf(node: string): 'down' | 'paused' | 'cut off' | undefined {
+    const isAlone = this.nodes.every((other) => other === node || !this.#isLinked(node, other))
+    return this.#conditions.get(node) ?? (isAlone ? 'cut off' : undefined)
+  }
+
+  /** Returns the messages from one node to another. */
+  between(from: string, to: string): readonly PeerMessage[] {
+    return this.messages.filter((message) => message.from === from && message.to === to)
+  }
+
+  #isLinked(one: string, other: string): boolean {
+    return !this.#cuts.has(`${one} ${other}`) && !this.#cuts.has(`${other} ${one}`)
+  }
+}
+
+/** Formats a time as the story does. */
+export function ms(timeMs: number): string {
+  return `${Math.floor(timeMs)} ms`
+}

@@ -1,0 +1,146 @@
+/** Explains a reply that no order of the commands allows, by what would have made it right. */
+import type { Operation } from '#key-value-service/checker/history'
+import { sightingsOf } from '#minikv-checks/diagnosis/command-trace'
+import { type Evidence, type Finding, ms } from '#minikv-checks/diagnosis/evidence'
+import { type Call, showCall } from '#minikv-checks/harness/call'
+import { isLinearizableUntil } from '#minikv-checks/harness/first-violation'
+import { type Command, errorCode, isSuccess, showCommand } from '#minikv-checks/harness/reply'
+import { LESSONS } from '#minikv-checks/inspection/lessons'
+
+/** Each guess costs a check of the history. */
+const GUESSES_MAX = 12
+const REPLY_FORMS: Readonly<Record<string, RegExp>> = { GET: /^(?:"|\(nil\))/, SET: /^OK$/, DEL: /^\(integer\) [01]$/ }
+
+type Operations = readonly Operation<Command, string>[]
+
+/** The wrong reply, and the means to test a guess about it. */
+interface Case {
+  readonly evidence: Evidence
+  readonly wrong: Call
+  readonly operations: Operations
+  /** The last calls that write to the same key, the latest first. */
+  readonly writes: readonly Call[]
+  fits(operations: Operations): boolean
+}
+
+function named(call: Call): string {
+  return `${showCommand(call.command)} at ${call.host}`
+}
+
+/** Returns a further run of a call, which may take effect at any time after the call began. */
+function extraRun({ evidence, operations }: Case, call: Call): Operations[number] {
+  const earlier = new Set(evidence.calls.filter(({ sentMs }) => sentMs < call.sentMs).map(({ command }) => command))
+  const calledAt = operations.findLast(({ input }) => earlier.has(input))?.calledAt ?? -1
+  return { client: call.host, input: call.command, calledAt: calledAt + 0.5, answeredAt: Infinity, output: undefined }
+}
+
+function isUnconsulted({ messages }: Evidence, { host, sentPosition, reply }: Call): boolean {
+  const isAnswer = ({ to, sentPosition: sent, readPosition = Infinity }: (typeof messages)[number]) =>
+    to === host && sent > sentPosition && readPosition < (reply?.position ?? 0)
+  return reply !== undefined && isSuccess(reply.text) && !messages.some(isAnswer)
+}
+
+function sharedId({ evidence, wrong }: Case): Finding | undefined {
+  const ids = new Set(sightingsOf(wrong, evidence).flatMap(({ id }) => id ?? []))
+  for (const other of evidence.calls.filter(({ command }) => `${command}` !== `${wrong.command}`).slice(-GUESSES_MAX)) {
+    const isBatch = other.host === wrong.host && other.sentMs === wrong.sentMs
+    const shared = isBatch ? undefined : sightingsOf(other, evidence).find(({ id }) => id !== undefined && ids.has(id))
+    if (shared === undefined || /leader|from|sender/i.test(shared.id ?? '')) continue
+    const text = `${named(wrong)} and ${named(other)} both have ${shared.id} in the nodes' messages.`
+    return { text, lesson: LESSONS.forwarding }
+  }
+  return undefined
+}
+
+function foreignReply({ wrong }: Case): Finding | undefined {
+  const [name = ''] = wrong.command
+  const reply = wrong.reply?.text ?? ''
+  if (!isSuccess(reply) || (REPLY_FORMS[name] ?? /^\(integer\)/).test(reply)) return undefined
+  const text = `No ${name} has such a reply, so ${wrong.host} gave its client the result of another command.`
+  return { text, lesson: LESSONS.applyInOrder }
+}
+
+function localRead({ evidence, wrong }: Case): Finding | undefined {
+  if (!isUnconsulted(evidence, wrong)) return undefined
+  const text = `${wrong.host} answered from its own copy, without waiting for a message from any other node.`
+  return { text, lesson: wrong.command[0] === 'GET' ? LESSONS.reads : LESSONS.commitMajority }
+}
+
+function falseNotDone(known: Case): Finding | undefined {
+  const refused = known.writes.filter(({ reply }) => errorCode(reply?.text ?? '') === 'NOTDONE')
+  const sentBy = (call: Call) =>
+    sightingsOf(call, known.evidence).find(
+      ({ message }) => message.from === call.host && message.sentPosition < (call.reply?.position ?? 0),
+    )?.message
+  const runs = (calls: readonly Call[]) => [...known.operations, ...calls.map((call) => extraRun(known, call))]
+  const fitting = refused.filter((call) => known.fits(runs([call])))
+  const suspects = fitting.length === 0 && refused.length > 1 && known.fits(runs(refused)) ? refused : fitting
+  const call = suspects.find(sentBy) ?? suspects[0]
+  if (call === undefined) return undefined
+  const sent = sentBy(call)
+  const start = `It fits if ${named(call)} took effect, which got NOTDONE at ${ms(call.reply?.atMs ?? 0)}.`
+  const text = sent === undefined ? start : `${start} ${call.host} had sent it to ${sent.to} at ${ms(sent.sentMs)}.`
+  return { text, lesson: LESSONS.notDone }
+}
+
+function appliedTwice(known: Case): Finding | undefined {
+  const { evidence, operations } = known
+  const counters = known.writes.filter(
+    ({ command, reply }) => command[0] === 'INCR' && errorCode(reply?.text ?? '') !== 'NOTDONE',
+  )
+  const sentBy = (call: Call) => sightingsOf(call, evidence).filter(({ message }) => message.from === call.host)
+  const fitting = counters.filter((call) =>
+    [1, 2, 4, 8].some((count) =>
+      known.fits([
+        ...operations,
+        ...Array(count)
+          .fill(0)
+          .map(() => extraRun(known, call)),
+      ]),
+    ),
+  )
+  const call = fitting.toSorted((one, other) => sentBy(other).length - sentBy(one).length)[0]
+  if (call === undefined) return undefined
+  const start = `It fits if ${named(call)} was applied more than once.`
+  const copies = sentBy(call).filter(({ message }) => message.type === sentBy(call)[0]?.message.type)
+  const ids = new Set(copies.map(({ id }) => id))
+  const equals = counters.filter((other) => other.host === call.host && other.sentMs >= call.sentMs).length
+  if (copies.length <= equals || evidence.stateOf(call.host, call.sentMs)?.role === 'leader')
+    return { text: start, lesson: LESSONS.applyInOrder }
+  const how = ids.has(undefined) ? '' : ids.size > equals ? `, under ${ids.size} different IDs` : ', with the same ID'
+  const text = `${start} ${call.host} sent it ${copies.length} times${how}.`
+  return { text, lesson: LESSONS.retries, messages: copies.slice(-2).map(({ message }) => message) }
+}
+
+function lostWrite({ evidence, wrong, operations, writes, fits }: Case): Finding | undefined {
+  const acknowledged = writes.filter(
+    (call) => call.command !== wrong.command && isSuccess(call.reply?.text ?? '(no reply'),
+  )
+  const without = (calls: readonly Call[]) =>
+    operations.filter(({ input }) => !calls.some(({ command }) => command === input))
+  const call = acknowledged.find((each) => fits(without([each]))) ?? (fits(without(acknowledged)) && acknowledged[0])
+  if (!call) return undefined
+  const start = `${wrong.host} has not applied ${showCall(call)}, which ${call.host} answered at ${ms(call.reply?.atMs ?? 0)}`
+  if (!isUnconsulted(evidence, call)) return { text: `${start}.` }
+  return { text: `${start} without waiting for any other node.`, lesson: LESSONS.commitMajority }
+}
+
+/** Returns the likeliest explanation of a wrong reply. */
+export function replyFinding(evidence: Evidence, wrong: Call): Finding | undefined {
+  const operations = evidence.operations.filter(({ input }) => input[1] === wrong.command[1])
+  const moment = operations.find(({ input }) => input === wrong.command)?.answeredAt ?? 0
+  const writes = evidence.calls
+    .filter(({ command }) => command[1] === wrong.command[1] && command[0] !== 'GET')
+    .slice(-GUESSES_MAX)
+    .reverse()
+  const fits = (changed: Operations) =>
+    isLinearizableUntil(
+      changed.toSorted((one, other) => one.calledAt - other.calledAt),
+      moment,
+    )
+  for (const find of [sharedId, foreignReply, localRead, falseNotDone, appliedTwice, lostWrite]) {
+    const finding = find({ evidence, wrong, operations, writes, fits })
+    if (finding !== undefined) return finding
+  }
+  return undefined
+}

@@ -1,0 +1,102 @@
+/** Shows the nodes' states and messages in a failure's text. */
+import type { Evidence } from '#minikv-checks/diagnosis/evidence'
+import { type LogTerms, lastIndexOf } from '#minikv-checks/inspection/log-terms'
+import type { NodeState } from '#minikv-checks/inspection/node-state'
+import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
+import { showValue } from '#minikv-checks/inspection/show-value'
+
+/** A longer run of one term is shown as a count. */
+const RUN_LENGTH_MAX = 4
+const LOG_WORDS_MAX = 12
+
+/** Returns the terms of the entries, with a bar after the committed ones: `1×300 2 | 2`. */
+export function showLog(log: LogTerms, commitIndex?: number): string {
+  const wordsOf = (first: number, last: number) =>
+    log.flatMap(({ term, lastIndex }, at) => {
+      const count = Math.min(last, lastIndex) - Math.max(first - 1, log[at - 1]?.lastIndex ?? 0)
+      return count > RUN_LENGTH_MAX ? [`${term}×${count}`] : Array(Math.max(0, count)).fill(`${term}`)
+    })
+  if (log.length === 0) return 'empty'
+  const bar = commitIndex === undefined ? [] : ['|']
+  const words = [...wordsOf(1, commitIndex ?? 0), ...bar, ...wordsOf((commitIndex ?? 0) + 1, lastIndexOf(log))]
+  return (words.length > LOG_WORDS_MAX ? ['…', ...words.slice(-LOG_WORDS_MAX)] : words).join(' ')
+}
+
+/** Returns a row for each node, and a second one for what a leader knows about each follower. */
+export function nodeTable(evidence: Evidence): string[] {
+  const rows = evidence.nodes.map((node) => {
+    const state = evidence.stateOf(node)
+    const { role = '', term, votedFor, log, commitIndex } = state ?? {}
+    const [short, long] = state === undefined ? [[], []] : furtherFields(state)
+    const condition = evidence.conditionOf(node)
+    const cells = [
+      `  ${node}`,
+      state === undefined ? 'no state' : role,
+      term === undefined ? '' : `term ${term}`,
+      votedFor === undefined ? '' : `vote ${votedFor ?? '-'}`,
+      log === undefined ? '' : ` log: ${showLog(log, commitIndex)} `,
+      [...(condition === undefined ? [] : [`(${condition})`]), ...short].join(' '),
+    ]
+    return { cells, long: condition === 'down' ? [] : long }
+  })
+  return rows.flatMap(({ cells, long }) => {
+    const padded = cells.map((cell, at) => cell.padEnd(Math.max(...rows.map((row) => row.cells[at]?.length ?? 0))))
+    const row = padded.filter((cell) => cell !== '').join(' ')
+    return [row.trimEnd(), ...(long.length === 0 ? [] : [`    ${long.join('  ')}`])]
+  })
+}
+
+function furtherFields({ log, commitIndex, matchIndex, further }: NodeState): [short: string[], long: string[]] {
+  const fields = Object.entries({
+    ...(commitIndex !== undefined && (!log || commitIndex > lastIndexOf(log)) && { commitIndex: `${commitIndex}` }),
+    ...(matchIndex && { matchIndex: showValue(matchIndex) }),
+    ...further,
+  }).filter(([, text]) => text !== '{}' && text !== '[]')
+  const show = (isLong: boolean) =>
+    fields.filter(([, text]) => /^[{[]/.test(text) === isLong).map(([name, text]) => `${name}:${text}`)
+  return [show(false), show(true)]
+}
+
+/** Returns a message without its addresses, and with only the terms of its entries: `append term:2 entries:[1 2]`. */
+export function showMessage({ from, to, json, text, type }: PeerMessage): string {
+  if (typeof json !== 'object' || json === null || Array.isArray(json)) return text
+  const fieldsOf = (object: object, depth: number): string[] =>
+    Object.entries(object).flatMap(([name, value]: [string, unknown]) => {
+      if (value === type || (/^(?:from|to|src|dest|sender)$/.test(name) && (value === from || value === to))) return []
+      if (depth === 0 && /^(?:body|message|msg|payload|args|data)$/.test(name) && isRecord(value))
+        return fieldsOf(value, 1)
+      const log = Array.isArray(value) && value.length > 0 ? termsOfEntries(value) : undefined
+      return [`${showValue(name)}:${log === undefined ? showValue(value, 1) : `[${showLog(log)}]`}`]
+    })
+  const isTerm = (field: string) => Number(field.startsWith('term:'))
+  return [type, ...fieldsOf(json, 0).sort((one, other) => isTerm(other) - isTerm(one))].join(' ')
+}
+
+/** Whether a part of a message is an object with named fields. */
+export function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+function termsOfEntries(entries: readonly unknown[]): LogTerms | undefined {
+  const runs: { term: number; lastIndex: number }[] = []
+  for (const [at, entry] of entries.entries()) {
+    if (!isRecord(entry) || typeof entry.term !== 'number') return undefined
+    if (runs.at(-1)?.term === entry.term) runs.pop()
+    runs.push({ term: entry.term, lastIndex: at + 1 })
+  }
+  return runs
+}
+
+/** Returns a row for a message, with how often it has been sent, and with its fate if it wasn't read. */
+export function messageRow(message: PeerMessage, evidence: Evidence): string {
+  const { from, to, text, sentMs, readMs, isLost } = message
+  const count = evidence.between(from, to).filter((each) => each.text === text && each.sentMs <= sentMs).length
+  const fate = isLost ? ' (lost)' : readMs === undefined && evidence.endMs - sentMs > 20 ? ' (unread)' : ''
+  return `  ${Math.floor(sentMs)} ms ${from}→${to}${count > 1 ? ` ×${count}` : ''}${fate} ${showMessage(message)}`
+}
+
+/** Returns the last message of each type, the latest last. */
+export function lastOfEachType(messages: readonly PeerMessage[]): readonly PeerMessage[] {
+  const last = new Set(new Map(messages.map((message) => [message.type, message])).values())
+  return messages.filter((message) => last.has(message))
+}
