@@ -55,7 +55,16 @@ function labelsOf(flights: readonly DrawnFlight[], { center, places }: Layout) {
     const [from = center, to = center] = ends.map((node) => places[props.timeline.run.nodes.indexOf(node)])
     const side = Math.abs(from.y - to.y) < 1 ? 0 : Math.sign(from.x + to.x - 2 * center.x)
     const anchor = side === 0 ? 'middle' : side > 0 ? 'start' : 'end'
-    return [{ id, name: leg.name, x: at.x + 20 * side, y: at.y + (side === 0 ? 24 : 0), anchor, opacity }]
+    return [
+      {
+        id,
+        name: leg.name,
+        x: side === 0 ? center.x : at.x + 20 * side,
+        y: side === 0 ? from.y + 30 : at.y,
+        anchor,
+        opacity,
+      },
+    ]
   })
 }
 

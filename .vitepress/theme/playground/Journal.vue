@@ -23,7 +23,9 @@ const outputCount = computed(() => countUpTo(output.value, props.nowMs))
 const rows = computed(() => {
   if (view.value === 'State') return props.states.map(stateRowOf)
   if (view.value === 'Output') return output.value
-  return view.value === 'Messages' ? (props.timeline?.flights.sent ?? []).map(messageRowOf) : (props.timeline?.happenings ?? [])
+  return view.value === 'Messages'
+    ? (props.timeline?.flights.sent ?? []).map(messageRowOf)
+    : (props.timeline?.happenings ?? [])
 })
 </script>
 

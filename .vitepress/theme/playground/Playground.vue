@@ -85,7 +85,9 @@ const message = computed(() => {
   const flights = timeline.value?.flights
   return flights?.legs[flightsAt(flights, nowMs.value).find(({ isLost }) => !isLost)?.id ?? -1]?.message
 })
-const faults = computed(() => faultsOf({ stage, target: target.value, states: states.value, links: links.value, message: message.value }))
+const faults = computed(() =>
+  faultsOf({ stage, target: target.value, states: states.value, links: links.value, message: message.value }),
+)
 
 const sentence = computed(() => {
   if (run.value === undefined) return isLoading.value ? (IS_LIVE ? 'Starting the program…' : 'Loading…') : ''

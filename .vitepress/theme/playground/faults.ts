@@ -82,7 +82,11 @@ function clusterFaults({ stage, target, states, links, message }: Moment): Fault
       repair(`Restart only ${who}`, target !== undefined, { kind: 'restart', node }),
       ...(stage >= 6 ? [cause(`Send SIGTERM to ${who}`, condition === 'up', { kind: 'stop', node })] : []),
       ...pairs.map(({ from, to }) => linkFault(from, to, links)),
-      { text: 'Drop a message in flight', action: message && { kind: 'drop', from: message.from, to: message.to }, isCause: true },
+      {
+        text: 'Drop a message in flight',
+        action: message && { kind: 'drop', from: message.from, to: message.to },
+        isCause: true,
+      },
     ],
   }
 }
