@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import { inBrowser } from './in-browser.ts'
 import { serveSite } from './served-site.ts'
 
@@ -99,8 +100,10 @@ test('the home page offers the exercise that was started last, then the next one
   progress({ '1.1': { state: 'failed', passed: 0, failed: 9 }, '2.1': { state: 'passed', passed: 4, failed: 0 } })
   await expect.poll(() => offer.textContent()).toMatch(/^Continue with 2\.6, /)
   progress({ '2.1': { state: 'failed', passed: 3, failed: 1 }, 'minikv-1a': { state: 'passed', passed: 4, failed: 0 } })
-  await expect.poll(() => page.locator('.bar-progress').textContent()).toBe('1 of 15 stepsContinue with step 1b')
-  expect(await offer.getAttribute('href')).toBe('/01-message-passing/minikv.html#step-1b')
+  await expect
+    .poll(() => page.locator('.bar-progress').textContent())
+    .toBe(`3 of ${CHECKPOINTS.length} checkpointsContinue with step 1b.1`)
+  expect(await offer.getAttribute('href')).toBe('/01-message-passing/minikv.html#step-1b-1')
 }, 180_000)
 
 async function summaryIs(page: Page, text: string | RegExp): Promise<void> {

@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { StepReport } from '#minikv-checks/report'
 import { compareWithOurs } from '../../chapters/commands/minikv/compare.ts'
-import { findStep } from '../../chapters/commands/minikv/find-step.ts'
+import { checkpointsOf, findStep } from '../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import {
   currentStep,
@@ -18,6 +18,7 @@ import { formatEnding } from '../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
 import { SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { startAt } from '../../chapters/commands/minikv/start.ts'
+import { storeOutcome } from '../../chapters/commands/progress.ts'
 import { importFromFolder } from '../../chapters/update/from-folder.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
@@ -40,14 +41,24 @@ function expectWork(folder: string): void {
     expect(readFileSync(join(folder, name))).toEqual(Buffer.from(content))
 }
 
-/** Returns a report with one check for each step. The first step is the one that was checked. */
+/**
+ * Returns a report with one check for each checkpoint of these steps or checkpoints. The first is the one that was
+ * checked. Of a step that fails, only the first checkpoint runs.
+ */
 function reportOf(states: Record<string, 'passed' | 'failed' | 'skipped'>): StepReport {
-  const checks = Object.entries(states).map(([step, state]) => ({ step, name: 'it works', state }))
-  return { step: checks[0]?.step ?? '', passed: checks.every(({ state }) => state === 'passed'), checks }
+  const checks = Object.entries(states).flatMap(([id, state]) =>
+    checkpointsOf(findStep(id)).map((checkpoint, index) => ({
+      step: checkpoint.stepId,
+      checkpoint: checkpoint.id,
+      name: 'it works',
+      state: state === 'failed' && index > 0 ? 'skipped' : state,
+    })),
+  )
+  return { step: Object.keys(states)[0] ?? '', passed: checks.every(({ state }) => state === 'passed'), checks }
 }
 
-function record(root: string, states: Parameters<typeof reportOf>[0]): string {
-  recordReport(root, reportOf(states), fingerprintOfMine(root))
+function record(root: string, states: Parameters<typeof reportOf>[0], isPartial = false): string {
+  recordReport(root, reportOf(states), fingerprintOfMine(root), isPartial)
   return currentStep(root).id
 }
 
@@ -56,7 +67,7 @@ describe('starting at a step', () => {
     const root = copyWith({ ...WORK, '.git/HEAD': 'mine' })
     expect(startAt(root, findStep('5b'))).toContain(`saved in ${MINE}.mine-backup/`)
     expect(readSources(join(root, MINE))).toEqual(programBefore(book, '5b'))
-    expect([currentStep(root).id, existsSync(join(root, MINE, '.git/HEAD'))]).toEqual(['5b', true])
+    expect([currentStep(root).id, existsSync(join(root, MINE, '.git/HEAD'))]).toEqual(['5b.1', true])
     writeFiles(join(root, MINE), new Map([['plan.md', 'second']]))
     expect(startAt(root, findStep('5b'))).toContain(`saved in ${MINE}.mine-backup-2/`)
     expectWork(join(root, `${MINE}.mine-backup`))
@@ -107,10 +118,42 @@ describe('an update from a folder', () => {
 describe('the current step', () => {
   test('follows passes, and stays when the reader breaks an earlier step or tries a later one', () => {
     const root = copyWith(WORK)
-    expect(record(root, { '1b': 'passed', '1a': 'passed' })).toBe('2a')
-    expect(record(root, { '2b': 'failed', '1a': 'skipped', '1b': 'skipped', '2a': 'skipped' })).toBe('2a')
-    expect(record(root, { '2a': 'passed', '1a': 'failed', '1b': 'skipped' })).toBe('2a')
+    expect(record(root, { '1b': 'passed', '1a': 'passed' })).toBe('2a.1')
+    expect(record(root, { '2b': 'failed', '1a': 'skipped', '1b': 'skipped', '2a': 'skipped' })).toBe('2a.1')
+    expect(record(root, { '2a': 'passed', '1a': 'failed', '1b': 'skipped' })).toBe('2a.1')
     expect(passedSteps(root).map(({ id }) => id)).toEqual(['1b'])
+  })
+
+  test('moves by checkpoints, and a step has passed only after its last', () => {
+    const root = copyWith(WORK)
+    expect([record(root, { '1a.1': 'passed' }), passedSteps(root)]).toEqual(['1a.2', []])
+    expect(record(root, { '1a.3': 'failed', '1a.1': 'skipped', '1a.2': 'skipped' })).toBe('1a.2')
+    expect(record(root, { '1a.3': 'passed', '1a.1': 'passed', '1a.2': 'passed' })).toBe('1b.1')
+    expect(passedSteps(root).map(({ id }) => id)).toEqual(['1a'])
+  })
+
+  test('starts at the checkpoint that the reader names, also the last of a step', () => {
+    const root = copyWith()
+    startAt(root, findStep('1a.3'))
+    expect([currentStep(root).id, readSources(join(root, MINE))]).toEqual(['1a.3', programAfter(book, '1a.2')])
+  })
+
+  test('continues from the whole steps that version 0.4.0 recorded', () => {
+    const root = copyWith(WORK)
+    const store = (key: string, state: 'passed' | 'failed') =>
+      storeOutcome(root, key, { state, passed: 1, failed: 0 }, expect.unreachable)
+    store('minikv-1a', 'passed')
+    expect(currentStep(root).id).toBe('1b.1')
+    store('minikv-3a', 'failed')
+    expect([currentStep(root).id, passedSteps(root).map(({ id }) => id)]).toEqual(['3a.1', ['1a']])
+  })
+
+  test('learns no pass from a run with one seed', () => {
+    const root = copyWith(WORK)
+    record(root, { '1a': 'passed' })
+    record(root, { '1b.1': 'passed', '1a': 'failed' })
+    expect(record(root, { '1b.1': 'passed', '1a': 'passed' }, true)).toBe('1b.1')
+    expect(passedSteps(root)).toEqual([])
   })
 
   test('is verified only for the code that passed, and is the first again for the starter', () => {
@@ -118,10 +161,10 @@ describe('the current step', () => {
     record(root, { '1a': 'passed' })
     expect(isVerified(root, findStep('1a'))).toBe(true)
     writeFiles(join(root, MINE), new Map([['raft/vote.ts', '']]))
-    expect([isVerified(root, findStep('1a')), currentStep(root).id]).toEqual([false, '1b'])
+    expect([isVerified(root, findStep('1a')), currentStep(root).id]).toEqual([false, '1b.1'])
     rmSync(join(root, MINE), { recursive: true })
     writeFiles(join(root, MINE), programBefore(book, '1a'))
-    expect([passedSteps(root), currentStep(root).id]).toEqual([[], '1a'])
+    expect([passedSteps(root), currentStep(root).id]).toEqual([[], '1a.1'])
   })
 })
 
@@ -130,7 +173,7 @@ test('a long failure is shortened to the screen, and ends with its place and its
   const failure = { text, seed: 7, place: { file: 'log.ts', line: 3 } }
   const checks = [
     { step: '2b', name: 'it syncs', state: 'failed', failure } as const,
-    ...reportOf({ '2a': 'skipped' }).checks,
+    ...reportOf({ '2a.1': 'skipped' }).checks,
   ]
   const subject = { folder: MINE, command: (step: string, seed?: number) => `check ${step} ${seed}` }
   const lines = formatEnding({ step: '2b', passed: false, checks }, subject, { columns: 80, rows: 22 }).split('\n')

@@ -62,9 +62,12 @@ export function recordReport(root: string, report: StepReport, files: string, is
     const outcome = { state: isPassed ? 'passed' : 'failed', passed, failed: checks.length - passed, files } as const
     storeOutcome(root, progressKeyOf(step), outcome, console.warn)
   }
+  let hasFailed = false
   for (const [index, checkpoint] of CHECKPOINTS.slice(0, last + 1).entries()) {
     const states = report.checks.filter((check) => isCheckOf(check, checkpoint.id)).map(({ state }) => state)
-    const isPassed = index === last ? report.passed : states.length > 0 && states.every((state) => state === 'passed')
+    hasFailed ||= states.includes('failed')
+    const isOwnPass = states.length > 0 && states.every((state) => state === 'passed')
+    const isPassed = isOwnPass && !(hasFailed && (index >= current || index === last)) // moving on needs the earlier ones too
     if (isPartial ? states.includes('failed') : states.some((state) => state !== 'skipped')) {
       const step = findStep(checkpoint.stepId)
       if (step !== checkpoint && (!isPassed || index === spanOf(step).last)) store(step, isPassed)

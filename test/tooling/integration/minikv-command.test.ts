@@ -76,19 +76,19 @@ test('a failed check exits with 1, fits a screen, and ends with the command that
 
 test('the watcher checks a save, recognises the solved steps, and names the next page', async () => {
   const { next } = start(COMMAND)
-  await next(/docs\/01-message-passing\/minikv\.md#step-1a\nSave a file/)
+  await next(/docs\/01-message-passing\/minikv\.md#step-1a-1\nSave a file/)
   writeMine(new Map([...programAfter(book, '1b'), ['main.ts', 'let = = 1']]))
   await next(/place: +chapters\/minikv\/main\.ts:1\n/)
   writeMine(programAfter(book, '1b'))
   await next(
-    /Step 1a passes.*\nStep 1b passes too\.\n\nNext is step 2a.*\nRead docs\/02-serialization\/minikv\.md#step-2a/,
+    /Step 1a\.1 passes.*\n(?:Step .* passes too\.\n)+\nNext is step 2a\.1.*\nRead docs\/02-serialization\/minikv\.md#step-2a-1/,
   )
-  expect(readResult(clone.root, '1b')?.checks[0]?.state).toBe('passed')
+  expect(readResult(clone.root, '1b.2')?.checks[0]?.state).toBe('passed')
 })
 
 test('npm run learn begins with minikv, and changes to an exercise that the reader saves', async () => {
   const { next } = start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts'])
-  await next(/Step 1a: A store at a prompt.*npm run learn 1\.1/s)
+  await next(/Step 1a\.1: .*npm run learn 1\.1/s)
   const file = 'chapters/01-message-passing/task-group.ts'
   const stub = clone.read(file)
   onTestFinished(() => clone.write(file, stub))
