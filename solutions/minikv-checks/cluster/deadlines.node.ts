@@ -58,6 +58,7 @@ async function overload(cluster: Cluster, seed: number): Promise<void> {
 export const DEADLINE_CHECKS: readonly Check[] = [
   scenario({
     name: 'without a majority, every command gets a true reply within 5 s',
+    checkpoint: 1,
     seeds: 4,
     async run(cluster, seed) {
       const [leader, follower, other] = await boot(cluster)
@@ -78,9 +79,15 @@ export const DEADLINE_CHECKS: readonly Check[] = [
       await read(cluster, 'n')
     },
   }),
-  scenario({ name: 'an overloaded node refuses commands at once, and later serves again', seeds: 2, run: overload }),
+  scenario({
+    name: 'an overloaded node refuses commands at once, and later serves again',
+    checkpoint: 2,
+    seeds: 2,
+    run: overload,
+  }),
   scenario({
     name: 'a healthy cluster refuses none of 100 clients',
+    checkpoint: 2,
     seeds: 1,
     async run(cluster, seed) {
       const [leader, follower] = await boot(cluster)

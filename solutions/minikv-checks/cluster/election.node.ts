@@ -1,23 +1,13 @@
 /** Step 5a: electing a leader. */
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { requireLocalAnswers } from '#minikv-checks/cluster/links.node'
 import { boot, ROUND_MS } from '#minikv-checks/cluster/moves.node'
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
-import { bulkOf, showReply } from '#minikv-checks/harness/reply'
 
 /** Several election timeouts of most designs. */
 const WATCH_MS = 2_500
-
-async function requireLocalAnswers(cluster: Cluster, node: string): Promise<void> {
-  const promise = 'a node answers PING and INFO by itself, even without a majority'
-  const options = { timeoutMs: 1_000, isQuiet: true }
-  cluster.lab.expect(promise, ['PING'], await cluster.request(node, ['PING'], options), 'PONG')
-  const reply = await cluster.request(node, ['INFO'], options)
-  const lines = bulkOf(reply)?.split('\r\n') ?? []
-  if (lines.some((line) => /^role:\S+$/.test(line)) && lines.some((line) => /^term:\d+$/.test(line))) return
-  cluster.lab.fail('INFO has the lines role:WORD and term:N', `At ${node}, INFO returned ${showReply(reply)}.`)
-}
 
 /** Fails if one of these nodes, which have no way to a majority, wins a term. */
 async function requireNoWinner(cluster: Cluster, minority: Nodes): Promise<void> {
@@ -56,25 +46,11 @@ async function nextCandidate(cluster: Cluster, nodes: Nodes): Promise<string | u
   return find()
 }
 
-/** The checks of step 5a, the simplest first. */
+/** The checks of checkpoints 5a.6 and 5a.7, the simplest first. */
 export const ELECTION_CHECKS: readonly Check[] = [
   scenario({
-    name: 'three nodes elect one leader, and keep it',
-    seeds: 2,
-    async run(cluster, seed) {
-      if (seed % 2 === 0 && cluster.acts()) {
-        cluster.lab.splitWrites()
-        cluster.network.slowDown(19)
-      }
-      await cluster.start(...cluster.nodes)
-      await cluster.lab.sleep(ROUND_MS)
-      for (const node of cluster.nodes) await requireLocalAnswers(cluster, node)
-      await cluster.leader()
-      await requireStableLeader(cluster)
-    },
-  }),
-  scenario({
     name: 'nodes may start in any order, and one alone never leads',
+    checkpoint: 6,
     seeds: 2,
     async run(cluster) {
       const [first = '', second = '', third = ''] = cluster.others()
@@ -92,28 +68,8 @@ export const ELECTION_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
-    name: 'a leader that is killed, paused or cut off is replaced',
-    seeds: 6,
-    async run(cluster, seed) {
-      cluster.network.dropsPackets = true
-      const [leader] = await boot(cluster)
-      const fault = variant(seed, ['kill', 'pause', 'cut', 'reset', 'reset', 'power failure'])
-      for (let count = 0; fault === 'reset' && count < 3; count++) {
-        cluster.reset(...cluster.nodes)
-        await cluster.lab.sleep(cluster.random.integer(1, 400))
-      }
-      if (fault === 'pause') cluster.pause(leader)
-      else if (fault === 'cut') cluster.isolate(leader)
-      else cluster.crash(fault === 'reset' ? 'kill' : fault, await cluster.leader())
-      await cluster.leader()
-      if (fault !== 'pause' && fault !== 'cut') return
-      cluster.resume(leader)
-      cluster.heal()
-      await requireStableLeader(cluster)
-    },
-  }),
-  scenario({
     name: 'two of five nodes never elect a leader, and three do',
+    checkpoint: 6,
     seeds: 2,
     size: 5,
     async run(cluster, seed) {
@@ -129,6 +85,7 @@ export const ELECTION_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'two candidates never win the same term',
+    checkpoint: 6,
     seeds: 10,
     async run(cluster, seed) {
       const { lab, monitor } = cluster
@@ -154,6 +111,7 @@ export const ELECTION_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a vote that arrives late does not count in a later term',
+    checkpoint: 6,
     seeds: 12,
     async run(cluster) {
       const { lab, monitor } = cluster
@@ -172,6 +130,44 @@ export const ELECTION_CHECKS: readonly Check[] = [
       await nextCandidate(cluster, [candidate])
       cluster.unblock(voters.slice(0, 1), [candidate])
       await lab.until(() => voters.some((voter) => monitor.isLeader(voter)), cluster.patienceMs)
+    },
+  }),
+  scenario({
+    name: 'three nodes elect one leader, and keep it',
+    checkpoint: 7,
+    seeds: 2,
+    async run(cluster, seed) {
+      if (seed % 2 === 0 && cluster.acts()) {
+        cluster.lab.splitWrites()
+        cluster.network.slowDown(19)
+      }
+      await cluster.start(...cluster.nodes)
+      await cluster.lab.sleep(ROUND_MS)
+      for (const node of cluster.nodes) await requireLocalAnswers(cluster, node)
+      await cluster.leader()
+      await requireStableLeader(cluster)
+    },
+  }),
+  scenario({
+    name: 'a leader that is killed, paused or cut off is replaced',
+    checkpoint: 7,
+    seeds: 6,
+    async run(cluster, seed) {
+      cluster.network.dropsPackets = true
+      const [leader] = await boot(cluster)
+      const fault = variant(seed, ['kill', 'pause', 'cut', 'reset', 'reset', 'power failure'])
+      for (let count = 0; fault === 'reset' && count < 3; count++) {
+        cluster.reset(...cluster.nodes)
+        await cluster.lab.sleep(cluster.random.integer(1, 400))
+      }
+      if (fault === 'pause') cluster.pause(leader)
+      else if (fault === 'cut') cluster.isolate(leader)
+      else cluster.crash(fault === 'reset' ? 'kill' : fault, await cluster.leader())
+      await cluster.leader()
+      if (fault !== 'pause' && fault !== 'cut') return
+      cluster.resume(leader)
+      cluster.heal()
+      await requireStableLeader(cluster)
     },
   }),
 ]

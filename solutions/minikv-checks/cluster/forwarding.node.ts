@@ -1,7 +1,7 @@
 /** Step 5d: forwarding. */
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { requireOrder } from '#minikv-checks/cluster/first-writes.node'
 import { boot, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
-import { requireOrder } from '#minikv-checks/cluster/replication.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { type Command, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'

@@ -36,6 +36,7 @@ export class PeerNetwork {
   readonly #blocked = new Map<string, Map<KernelSocket, () => void> | 'cut'>()
   /** The connections on which a message has been held. */
   readonly #carriers = new WeakSet<KernelSocket>()
+  readonly #writes = new Map<string, number>()
   readonly #traffic = new Map<string, { readonly count: number; readonly last: Uint8Array }>()
 
   constructor(lab: Lab, nodes: Nodes) {
@@ -54,6 +55,11 @@ export class PeerNetwork {
   /** How many messages one node has sent to another. */
   sent(from: string, to: string): number {
     return this.#traffic.get(`${from} ${to}`)?.count ?? 0
+  }
+
+  /** Like `sent`, but it also counts the writes that are as short as a keepalive. */
+  writes(from: string, to: string): number {
+    return this.#writes.get(`${from} ${to}`) ?? 0
   }
 
   isOpen(from: string, to: string): boolean {
@@ -137,6 +143,7 @@ export class PeerNetwork {
     const held = this.#blocked.get(link)
     if (held instanceof Map && !held.has(socket)) held.set(socket, socket.pipe.hold())
     const [before, entry] = [this.#traffic.get(link), this.#lab.world.recording.at(-1)]
+    if (entry?.kind === 'write') this.#writes.set(link, this.writes(from, to) + 1)
     if (entry?.kind !== 'write' || entry.bytes.length <= KEEPALIVE_BYTES_MAX) return
     if (held instanceof Map) this.#carriers.add(socket)
     this.#traffic.set(link, { count: (before?.count ?? 0) + 1, last: entry.bytes })

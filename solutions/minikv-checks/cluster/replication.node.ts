@@ -1,12 +1,9 @@
-/** Step 5b: replicating the log. */
+/** The last checkpoints of step 5b: no election loses a committed entry. */
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { executeEachCommand, KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
 import { audit, boot, bulk, favour, offer, ROUND_MS, read, serve, startLoad } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
-import { type Command, isSuccess } from '#minikv-checks/harness/reply'
-
-const KEEPS_WRITES = 'an acknowledged write is never lost'
-const EVERY_BYTE = String.fromCharCode(...Array.from({ length: 256 }, (_, byte) => byte))
 
 /** Sends `count` writes to other keys, from many clients at once. */
 export async function writeMany(cluster: Cluster, node: string, count: number, timeoutMs: number): Promise<void> {
@@ -18,30 +15,6 @@ export async function writeMany(cluster: Cluster, node: string, count: number, t
     client.close()
   }
   await cluster.within(timeoutMs, Promise.all(Array.from({ length: 50 }, work)))
-}
-
-/** Sends a pipeline, whose successful commands must take effect in order. */
-export async function requireOrder(cluster: Cluster, node: string): Promise<void> {
-  const client = cluster.lab.connect(node, { name: `at ${node}` })
-  const commands: Command[] = [
-    ['SET', 'p', '5'],
-    ['INCR', 'p'],
-    ['GET', 'p'],
-    ['DEL', 'p'],
-    ['INCR', 'p'],
-    ['GET', 'p'],
-  ]
-  const expected = ['OK', '(integer) 6', '"6"', '(integer) 1', '(integer) 1', '"1"']
-  const replies = await client.pipeline(commands)
-  client.close()
-  if (!replies.every(isSuccess)) return
-  for (const [index, command] of commands.entries())
-    cluster.lab.expect(
-      "one connection's commands take effect in order",
-      command,
-      replies[index] ?? '',
-      expected[index] ?? '',
-    )
 }
 
 /** Figure 8 of the Raft paper: a leader spreads entries of its earlier term, and a rival's entry still replaces them. */
@@ -116,49 +89,11 @@ async function repairInParts(cluster: Cluster, seed: number): Promise<void> {
   await audit(cluster, old, 'x', 'n')
 }
 
-/** The checks of step 5b, the simplest first. */
+/** The checks of checkpoints 5b.7 and 5b.8, the simplest first. */
 export const REPLICATION_CHECKS: readonly Check[] = [
   scenario({
-    name: 'the leader executes commands, and its successor has the data',
-    seeds: 3,
-    promise: KEEPS_WRITES,
-    async run(cluster, seed) {
-      if (seed > 1 && cluster.acts()) cluster.lab.splitWrites()
-      await boot(cluster)
-      await serve(cluster, 'SET', 'x', '1')
-      await serve(cluster, 'SET', 'ÿ\n', EVERY_BYTE)
-      for (const command of ['INCR', 'DEL', 'DEL', 'GET']) await serve(cluster, command, 'n')
-      await serve(cluster, 'INCR', 'ÿ\n')
-      await requireOrder(cluster, await cluster.leader())
-      await serve(cluster, 'INCR', 'x')
-      cluster.crash('kill', await cluster.leader())
-      await cluster.within(ROUND_MS, cluster.send(await cluster.leader(), 'GET', 'x'))
-      await read(cluster, 'x', 'ÿ\n', 'n')
-    },
-  }),
-  scenario({
-    name: 'a deposed leader answers nothing from its own copy',
-    seeds: 4,
-    promise: 'a read returns the latest acknowledged write',
-    async run(cluster, seed) {
-      const [old, ...followers] = await boot(cluster)
-      await serve(cluster, 'SET', 'x', '1')
-      if (seed % 2 === 0) {
-        cluster.block(followers.slice(0, 2), [old]) // when these answers arrive, they no longer prove that it leads
-        await cluster.within(2 * ROUND_MS, cluster.send(old, 'GET', 'y'))
-      }
-      cluster.isolate(old)
-      if (seed % 4 > 1) cluster.pause(old)
-      await serve(cluster, 'SET', 'x', '2')
-      const reading = cluster.send(old, 'GET', 'x')
-      cluster.resume(old)
-      await cluster.within(ROUND_MS, reading)
-      cluster.heal()
-      await cluster.within(ROUND_MS, reading)
-    },
-  }),
-  scenario({
     name: 'a node that missed a write cannot win an election',
+    checkpoint: 7,
     seeds: 7,
     promise: KEEPS_WRITES,
     async run(cluster, seed) {
@@ -180,7 +115,43 @@ export const REPLICATION_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: 'the leader executes commands, and its successor has the data',
+    checkpoint: 7,
+    seeds: 3,
+    promise: KEEPS_WRITES,
+    async run(cluster, seed) {
+      if (seed > 1 && cluster.acts()) cluster.lab.splitWrites()
+      await executeEachCommand(cluster)
+      cluster.crash('kill', await cluster.leader())
+      await cluster.within(ROUND_MS, cluster.send(await cluster.leader(), 'GET', 'x'))
+      await read(cluster, 'x', 'ÿ\n', 'n')
+    },
+  }),
+  scenario({
+    name: 'a deposed leader answers nothing from its own copy',
+    checkpoint: 7,
+    seeds: 4,
+    promise: 'a read returns the latest acknowledged write',
+    async run(cluster, seed) {
+      const [old, ...followers] = await boot(cluster)
+      await serve(cluster, 'SET', 'x', '1')
+      if (seed % 2 === 0) {
+        cluster.block(followers.slice(0, 2), [old]) // when these answers arrive, they no longer prove that it leads
+        await cluster.within(2 * ROUND_MS, cluster.send(old, 'GET', 'y'))
+      }
+      cluster.isolate(old)
+      if (seed % 4 > 1) cluster.pause(old)
+      await serve(cluster, 'SET', 'x', '2')
+      const reading = cluster.send(old, 'GET', 'x')
+      cluster.resume(old)
+      await cluster.within(ROUND_MS, reading)
+      cluster.heal()
+      await cluster.within(ROUND_MS, reading)
+    },
+  }),
+  scenario({
     name: "a deposed leader's commands get true replies, or none",
+    checkpoint: 7,
     seeds: 8,
     async run(cluster, seed) {
       const [old, ...followers] = await boot(cluster)
@@ -207,6 +178,7 @@ export const REPLICATION_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a follower catches up, also after many writes or large ones',
+    checkpoint: 7,
     seeds: 2,
     promise: KEEPS_WRITES,
     async run(cluster, seed) {
@@ -225,6 +197,7 @@ export const REPLICATION_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a message that arrives late erases no newer write',
+    checkpoint: 7,
     seeds: 3,
     promise: KEEPS_WRITES,
     async run(cluster) {
@@ -244,12 +217,19 @@ export const REPLICATION_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: "an earlier term's entry is not committed by counting its copies",
+    checkpoint: 8,
     seeds: 8,
     run: spreadOldEntries,
   }),
-  scenario({ name: 'a follower trusts only the part of its log that matches', seeds: 6, run: repairInParts }),
+  scenario({
+    name: 'a follower trusts only the part of its log that matches',
+    checkpoint: 8,
+    seeds: 6,
+    run: repairInParts,
+  }),
   scenario({
     name: 'a leader that is elected again counts only new answers',
+    checkpoint: 8,
     seeds: 4,
     size: 5,
     promise: KEEPS_WRITES,
@@ -257,6 +237,7 @@ export const REPLICATION_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'commands are linearizable while one leader after another fails',
+    checkpoint: 8,
     seeds: 6,
     async run(cluster, seed) {
       const { lab, random } = cluster

@@ -1,7 +1,8 @@
 /** Step 6b: retries that apply once. */
 import { type Cluster, SKIPPED } from '#minikv-checks/cluster/cluster.node'
+import { requireOrder } from '#minikv-checks/cluster/first-writes.node'
 import { boot, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
-import { requireOrder, writeMany } from '#minikv-checks/cluster/replication.node'
+import { writeMany } from '#minikv-checks/cluster/replication.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
