@@ -13,10 +13,11 @@ import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { seedOf } from './chapters/commands/command-line.ts'
 import type {} from './chapters/commands/exercise-runner/check-meta.ts' // declares the values that a check can inject
-import { PageOrder } from './chapters/commands/exercise-runner/sequencer.ts'
 import { onReadersFiles, viteTransformOptions } from './chapters/commands/exercise-runner/settings.ts'
 import { readBook } from './chapters/commands/exercises.ts'
 import { root } from './chapters/commands/root.ts'
+import { constantExports } from './test/harness/constant-exports.ts'
+import { SlowestFirst } from './test/harness/slowest-first.ts'
 
 /** In the checkout, the package's entry points are their sources, as in the `paths` of tsconfig.json. */
 const ENTRY_POINTS = { 'quorum/client': join(root, 'chapters/client.ts'), 'quorum/sim': join(root, 'chapters/sim.ts') }
@@ -26,7 +27,7 @@ export default defineConfig({
   test: {
     pool: 'threads',
     maxWorkers: '100%', // the book's tests often wait for other processes
-    sequence: { sequencer: PageOrder },
+    sequence: { sequencer: SlowestFirst },
     update: 'none',
     watch: false,
     provide: { seed: seedOfEnvironment() },
@@ -34,6 +35,7 @@ export default defineConfig({
       {
         ...viteTransformOptions,
         resolve: { ...viteTransformOptions.resolve, alias: ENTRY_POINTS },
+        plugins: [constantExports],
         test: {
           pool: 'threads',
           name: 'reference',

@@ -8,7 +8,8 @@
  *
  * `--changed` runs only the tests that uncommitted changes affect, and `--changed main` those affected by the
  * differences from that commit. That is an author's question, so `npm test -- --changed` includes the book tier.
- * `--json FILE` also writes Vitest's report.
+ * `--json FILE` also writes Vitest's report. `.ci/run` passes `--planned`, which runs only the tests in its plan, and
+ * records those that pass.
  */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -17,6 +18,7 @@ import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import picocolors from 'picocolors'
 import { readCommand, runMain } from '../chapters/commands/command-line.ts'
+import { readPlan } from './ci/plan.ts'
 import { changedFiles, testFiles, testsReachedBy } from './harness/changed.ts'
 import type { Progress } from './harness/folder-reporter.ts'
 import { type Tier, tierOf } from './harness/tiers.ts'
@@ -58,15 +60,18 @@ interface Selection {
   readonly changed: readonly string[] | undefined
   /** Where Vitest writes its report. */
   readonly json: string | undefined
+  /** If set, the only test files that may run. */
+  readonly planned: readonly string[] | undefined
 }
 
 /** The lanes run in parallel, and each runs its parts in order. */
-function lanes({ tiers, changed, json }: Selection): readonly (readonly Part[])[] {
+function lanes({ tiers, changed, json, planned }: Selection): readonly (readonly Part[])[] {
   const reporters = ['--reporter', 'default', '--reporter', './test/harness/folder-reporter.ts']
   if (json !== undefined) reporters.push('--reporter', 'json', '--outputFile.json', json)
+  if (planned !== undefined) reporters.push('--reporter', './test/ci/pass-reporter.ts')
   const options = ['--project', 'reference', '--project', 'book']
   if (tiers.includes('integration')) options.push('--maxWorkers', `${availableParallelism() + 1}`) // these often wait
-  const candidates = changed === undefined ? testFiles(root) : testsReachedBy(root, changed)
+  const candidates = planned ?? (changed === undefined ? testFiles(root) : testsReachedBy(root, changed))
   const files = candidates.filter((file) => tiers.includes(tierOf(file)))
   const tests: readonly Part[] =
     files.length === 0 ? [] : [{ name: 'tests', command: ['vitest', 'run', ...files, ...options, ...reporters] }]
@@ -116,9 +121,10 @@ function runPart({ name, command: [program, ...args] }: Part): Promise<Outcome> 
     env: { ...process.env, ...colours },
     stdio: ['ignore', 'pipe', 'pipe', program === 'vitest' ? 'ipc' : 'ignore'],
   })
-  child.on('message', ({ passed, path, filesDone, filesTotal }: Progress) =>
-    console.log(`  ${markOf(passed)} ${path} ${pc.dim(`(${filesDone} of ${filesTotal} files)`)}`),
-  )
+  child.on('message', ({ passed, path, filesDone, filesTotal, failures }: Progress) => {
+    console.log(`  ${markOf(passed)} ${path} ${pc.dim(`(${filesDone} of ${filesTotal} files)`)}`)
+    for (const failure of failures) console.log(`      ${stripVTControlCharacters(failure)}`)
+  })
   const chunks: Buffer[] = []
   child.stdout?.on('data', (chunk: Buffer) => chunks.push(chunk))
   child.stderr?.on('data', (chunk: Buffer) => chunks.push(chunk))
@@ -140,6 +146,7 @@ async function main(): Promise<number> {
       changed: { type: 'boolean' },
       integration: { type: 'boolean' },
       json: { type: 'string' },
+      planned: { type: 'boolean' },
     },
     positionals: [1, 'one commit'],
   })
@@ -152,9 +159,15 @@ async function main(): Promise<number> {
     return 0
   }
   const tier = values.integration ? 'integration' : values.book ? 'book' : 'fast'
-  const planned = lanes({ tiers: tier === 'fast' && changed ? ['fast', 'book'] : [tier], changed, json: values.json })
-  console.log(`Running: ${planned.flatMap((lane) => lane.map(({ name }) => name)).join('; ')}`)
-  const outcomes = (await Promise.all(planned.map(runLane))).flat()
+  const jobs = values.planned ? readPlan(process.env.CI_PLAN ?? '').jobs : undefined
+  const selected = lanes({
+    tiers: tier === 'fast' && changed ? ['fast', 'book'] : [tier],
+    changed,
+    json: values.json,
+    planned: jobs?.flatMap(({ name, runs }) => (runs ? [name] : [])),
+  })
+  console.log(`Running: ${selected.flatMap((lane) => lane.map(({ name }) => name)).join('; ')}`)
+  const outcomes = (await Promise.all(selected.map(runLane))).flat()
   const failed = outcomes.filter((outcome) => !outcome.passed)
   const counts = /^.*Tests .*passed.*$/m.exec(outcomes[0]?.output ?? '')?.[0].trim() ?? ''
   console.log(failed.length === 0 ? `Passed. ${counts}` : `Failed: ${failed.map((each) => each.name).join('; ')}`)

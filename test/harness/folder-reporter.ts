@@ -8,7 +8,11 @@ export interface Progress {
   readonly path: string
   readonly filesDone: number
   readonly filesTotal: number
+  /** The first line of a failed file's first errors. Vitest prints the details only at the end of the run. */
+  readonly failures: readonly string[]
 }
+
+const FAILURES_MAX = 3
 
 // biome-ignore lint/style/noDefaultExport: Vitest loads a reporter's default export
 export default class FolderReporter implements Reporter {
@@ -24,14 +28,28 @@ export default class FolderReporter implements Reporter {
 
   onTestModuleEnd(module: TestModule): void {
     this.#filesDone++
-    if (!module.ok()) return this.#send(false, module.moduleId)
+    if (!module.ok()) return this.#send(false, module.moduleId, failuresOf(module))
     this.#open.delete(module.moduleId)
     const folder = dirname(module.moduleId)
     if (![...this.#open].some((file) => dirname(file) === folder)) this.#send(true, folder)
   }
 
-  #send(passed: boolean, absolutePath: string): void {
+  #send(passed: boolean, absolutePath: string, failures: readonly string[] = []): void {
     const path = relative(process.cwd(), absolutePath).replaceAll('\\', '/')
-    process.send?.({ passed, path, filesDone: this.#filesDone, filesTotal: this.#filesTotal } satisfies Progress)
+    process.send?.({
+      passed,
+      path,
+      filesDone: this.#filesDone,
+      filesTotal: this.#filesTotal,
+      failures,
+    } satisfies Progress)
   }
+}
+
+function failuresOf(module: TestModule): readonly string[] {
+  const tests = [...module.children.allTests('failed')].map(
+    (test) => `${test.name}: ${test.result().errors?.[0]?.message}`,
+  )
+  const all = [...module.errors().map(({ message }) => message), ...tests]
+  return all.slice(0, FAILURES_MAX).map((failure) => failure.split('\n')[0] ?? '')
 }

@@ -68,7 +68,9 @@ interface Outcome {
 function runTests(commit: string, release: string, seen: Set<string>): Outcome {
   const exclusions = Object.values(EXCLUDED[commit] ?? {}).flat()
   const files: string[] = []
-  for (const [file, text] of publicTestsOf(release)) {
+  const tests = publicTestsOf(release)
+  if (tests.length === 0) throw new Error(`the release ${commit} has no public tests`)
+  for (const [file, text] of tests) {
     const changed = skippingSeen(text, seen)
     for (const fingerprint of fingerprintsOf(text)) seen.add(fingerprint)
     if (changed === undefined || exclusions.includes(file)) continue

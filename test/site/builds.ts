@@ -27,11 +27,7 @@ const launcher = join(import.meta.dirname, '../../chapters/commands/launch.mjs')
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   const kept = process.env.SITE_BUILDS
   const folder = kept ? resolve(kept) : mkdtempSync(join(tmpdir(), 'quorum-builds-'))
-  const [site, figures] = [join(folder, 'book'), join(folder, 'figures')]
-  await Promise.all([
-    build(copyProject, site, '--base', `${base}/`, '--origin', 'https://book.example'),
-    build(copyFigurePage, figures),
-  ])
+  const [site, figures] = await buildSites(folder)
   const servers = await Promise.all([serveFolder(site, base), serveFolder(figures)])
   const [siteServer, figureServer] = servers
   project.provide('builtSite', { address: siteServer.address + base, folder: site })
@@ -40,6 +36,16 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
     await Promise.all(servers.map((server) => server.close()))
     if (!kept) rmSync(folder, { recursive: true, force: true })
   }
+}
+
+/** Builds both sites into subfolders of `folder`, and returns those. */
+export async function buildSites(folder: string): Promise<readonly [site: string, figures: string]> {
+  const [site, figures] = [join(folder, 'book'), join(folder, 'figures')]
+  await Promise.all([
+    build(copyProject, site, '--base', `${base}/`, '--origin', 'https://book.example'),
+    build(copyFigurePage, figures),
+  ])
+  return [site, figures]
 }
 
 /** Builds a copy as `npm run site` does, unless the folder has a build. Rejects with VitePress's output. */

@@ -1,0 +1,41 @@
+/**
+ * The commands with which `.ci/run` uses its plan. `CI_PLAN` names the plan's file.
+ *
+ * - `plan [--release]` writes the plan, lists the jobs to run in `$CI_PLAN.jobs`, and prints what runs and what is
+ *   skipped. `CI_TOOLS` has the versions of the external programs.
+ * - `passed STAGE` and `failed STAGE` record a stage's result.
+ * - `slowest REPORT...` prints the slowest test files in Vitest's JSON reports.
+ */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { relative } from 'node:path'
+import type { JsonTestResults } from 'vitest/node'
+import { describePlan, readPlan, recordFailure, recordPass } from './plan.ts'
+
+const SLOWEST_COUNT = 10
+
+function slowest(reports: readonly string[]): readonly string[] {
+  return reports
+    .filter((report) => existsSync(report))
+    .flatMap((report) => (JSON.parse(readFileSync(report, 'utf8')) as JsonTestResults).testResults) // Vitest wrote it
+    .map(({ name, startTime, endTime }) => ({ name: relative('.', name), seconds: (endTime - startTime) / 1000 }))
+    .sort((left, right) => right.seconds - left.seconds)
+    .slice(0, SLOWEST_COUNT)
+    .map(({ name, seconds }) => `  ${seconds.toFixed(0).padStart(5)} s  ${name}`)
+}
+
+async function run(file: string, [command, ...args]: readonly string[]): Promise<readonly string[]> {
+  const [first = ''] = args
+  if (command === 'slowest') return slowest(args)
+  if (command === 'passed') recordPass(readPlan(file), first)
+  else if (command === 'failed') recordFailure(readPlan(file), first)
+  else if (command === 'plan') {
+    const { makePlan } = await import('./make-plan.ts') // loads a parser
+    const plan = makePlan(process.cwd(), { release: first === '--release', tools: process.env.CI_TOOLS })
+    writeFileSync(file, JSON.stringify(plan))
+    writeFileSync(`${file}.jobs`, plan.jobs.flatMap(({ name, runs }) => (runs ? [`${name}\n`] : [])).join(''))
+    return describePlan(plan)
+  } else throw new Error(`unknown command "${command}"`)
+  return []
+}
+
+for (const line of await run(process.env.CI_PLAN ?? '', process.argv.slice(2))) console.log(line)

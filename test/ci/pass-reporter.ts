@@ -1,0 +1,39 @@
+/** A Vitest reporter that records each test file as soon as it has passed. `CI_PLAN` names the file with the plan. */
+import { relative } from 'node:path'
+import type { Reporter, SerializedError, TestModule, Vitest } from 'vitest/node'
+import { readPlan, recordFailure, recordPass } from './plan.ts'
+
+// biome-ignore lint/style/noDefaultExport: Vitest loads a reporter's default export
+export default class PassReporter implements Reporter {
+  readonly #plan = readPlan(process.env.CI_PLAN ?? '')
+  readonly #ended: string[] = []
+  #vitest: Vitest | undefined
+
+  onInit(vitest: Vitest): void {
+    this.#vitest = vitest
+  }
+
+  onTestModuleEnd(module: TestModule): void {
+    const name = relative(this.#plan.root, module.moduleId).replaceAll('\\', '/')
+    this.#ended.push(name)
+    if (this.#vitest?.state.getUnhandledErrors().length !== 0) this.#forgetAll()
+    else if (hasPassed(module)) recordPass(this.#plan, name)
+    else recordFailure(this.#plan, name)
+  }
+
+  onTestRunEnd(_modules: readonly TestModule[], unhandled: readonly SerializedError[]): void {
+    if (unhandled.length > 0) this.#forgetAll()
+  }
+
+  /** Files share a worker, so any file that has ended may have caused an unhandled error. */
+  #forgetAll(): void {
+    for (const name of this.#ended) recordFailure(this.#plan, name)
+  }
+}
+
+/** In CI, a skipped test counts as a failure. */
+function hasPassed(module: TestModule): boolean {
+  const tests = [...module.children.allTests()]
+  const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors())
+  return module.state() === 'passed' && errors.length === 0 && tests.every((test) => test.result().state === 'passed')
+}

@@ -1,0 +1,31 @@
+/** Starts the slowest test files first, so that none of them runs alone at the end while the other cores are idle. */
+import type { TestSpecification } from 'vitest/node'
+import { PageOrder } from '../../chapters/commands/exercise-runner/sequencer.ts'
+
+/** The start of the paths of slow tests, roughly from the slowest. The summary of `.ci/run` lists the ten slowest files. */
+const SLOWEST = [
+  'test/minikv/integration/steps',
+  'test/service/upgrades/integration/rolling-',
+  'test/sim/integration/lesson',
+  'test/minikv/integration/',
+  'test/sim/integration/',
+  'test/service/transactions/integration/',
+  'test/site/pages',
+  'test/site/checks-in-page',
+  'test/site/published',
+  'test/site/editor',
+  'test/site/replay',
+  'test/site/panel',
+  'test/site/reading',
+  'test/site/start',
+]
+
+export class SlowestFirst extends PageOrder {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rankOf = ({ moduleId }: TestSpecification) => {
+      const rank = SLOWEST.findIndex((start) => moduleId.includes(`/${start}`))
+      return rank === -1 ? SLOWEST.length : rank
+    }
+    return (await super.sort(files)).sort((left, right) => rankOf(left) - rankOf(right))
+  }
+}

@@ -1,0 +1,110 @@
+/** Runs `.ci/run` in a small project, with the real test runners, and stand-ins for the other stages. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { root } from '../../../chapters/commands/root.ts'
+import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { notOnWindows } from '../../harness/windows.ts'
+
+const folder = temporaryFolder('ci')
+afterAll(() => rmSync(folder, { recursive: true }))
+const [book, log] = [join(folder, 'book'), join(folder, 'log')]
+
+const COPIED = [
+  '.ci/run',
+  'chapters/commands',
+  'test/all.ts',
+  'test/ci',
+  'test/harness',
+  'test/site/run.ts',
+  'test/site/failed-tests-reporter.ts',
+]
+
+const NPM = `#!/usr/bin/env bash
+report='{"testResults":[{"name":"a","startTime":0,"endTime":1,"assertionResults":[{"status":"passed"}]}]}'
+case "$1 $2" in
+  'run test:integration') exec node --import tsx test/all.ts --integration "\${@:4}" ;;
+  'test --' | 'run test:book') echo "$report" >"\${@: -1}" ;;
+  'run mutants') echo mutants >>${log} && echo '[{"state":"caught"}]' >"\${@: -1}" ;;
+  'run torture') echo torture >>${log} && ! grep -q bug docs/handbook/a.md ;;
+esac
+`
+
+const projectOf = (name: string, include: string) => ({ test: { name, include: [include], pool: 'threads' } })
+const PROJECTS = [
+  projectOf('reference', 'test/{service,sim,challenges}/**/*.test.ts'),
+  projectOf('book', 'test/tooling/**/*.test.ts'),
+  projectOf('site', 'test/site/*.test.ts'),
+]
+
+/** A test that logs its name, and misbehaves as its page says. */
+const testOf = (name: string, page: string) => `import fs from 'node:fs'
+import { expect, test } from 'vitest'
+test('a', async ({ skip }) => {
+  fs.appendFileSync('${log}', '${name}\\n')
+  const text = fs.readFileSync('${page}', 'utf8')
+  if (text === 'skip') skip()
+  if (text === 'leak') await new Promise((done) => [Promise.reject(new Error('leaked')), setImmediate(done)])
+  expect(text).not.toBe('bug')
+})`
+
+const FILES = {
+  'package.json': '{ "type": "module", "imports": {} }',
+  '.gitignore': 'node_modules',
+  '.ci/from-debian': '',
+  'bin/npm': NPM,
+  'node_modules/vue-tsc/bin/vue-tsc.js': '',
+  'vitest.config.mjs': `export default ${JSON.stringify({ test: { projects: PROJECTS } })}`,
+  'docs/handbook/a.md': 'bug',
+  'docs/sim.md': '',
+  'docs/challenges/a.md': 'skip',
+  'docs/05-raft/minikv.md': 'leak',
+  'test/service/integration/a.test.ts': testOf('service', 'docs/handbook/a.md'),
+  'test/sim/integration/a.test.ts': testOf('sim', 'docs/sim.md'),
+  'test/challenges/integration/a.test.ts': testOf('challenges', 'docs/challenges/a.md'),
+  'test/site/pages.test.ts': testOf('pages', 'docs/05-raft/minikv.md'),
+  'test/site/build.ts': '',
+  'test/released/own-tests.ts': `import fs from 'node:fs'\nfs.writeFileSync(process.env.REPORT, '{"testResults":[]}')`,
+}
+
+function write(files: Readonly<Record<string, string>>): void {
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(book, file)), { recursive: true })
+    writeFileSync(join(book, file), text, { mode: 0o755 })
+  }
+}
+
+function run(...flags: readonly string[]) {
+  writeFileSync(log, '')
+  const env = { ...process.env, PATH: `${book}/bin:${process.env.PATH}`, XDG_CACHE_HOME: folder, NO_COLOR: '1' }
+  const { status, stdout, stderr } = spawnSync('bash', [join(book, '.ci/run'), ...flags], { env, encoding: 'utf8' })
+  return { status, output: stdout + stderr, stdout, ran: readFileSync(log, 'utf8').split('\n').sort().join(' ').trim() }
+}
+
+test('a run repeats only the slow jobs that have failed or whose inputs have changed', (context) => {
+  notOnWindows(context, 'has no bash')
+  write(FILES)
+  for (const path of COPIED) cpSync(join(root, path), join(book, path), { recursive: true })
+  for (const name of ['tsx', 'vite', 'vitest', 'picocolors'])
+    symlinkSync(join(root, 'node_modules', name), join(book, 'node_modules', name), 'junction')
+  execFileSync('git', ['init', '--quiet', book])
+
+  const first = run()
+  expect(first, first.output).toMatchObject({ status: 1, ran: 'challenges mutants pages service sim torture' })
+  expect(first.stdout).toMatch(/Slowest files\n +\d+ s {2}test\//)
+  expect(first.stdout).toMatch(/\n10 passed, 4 failed\n$/)
+
+  const plan = run('--plan')
+  expect(plan, plan.output).toMatchObject({ status: 0, ran: '' })
+  expect(plan.stdout).toMatch(/challenges +1 to run\n.*service +2 to run\n.*whole project +1 to run\n/s)
+
+  write({ 'docs/handbook/a.md': '', 'docs/challenges/a.md': '', 'docs/05-raft/minikv.md': '' })
+  const second = run()
+  expect(second, second.output).toMatchObject({ status: 0, ran: 'challenges pages service torture' })
+  expect(second.stdout).toMatch(/simulator +0 to run, 1 skipped: passed on this machine with identical inputs\n/)
+
+  const third = run()
+  expect(third, third.output).toMatchObject({ status: 0, ran: '' })
+  expect(third.stdout).toMatch(/npm test +1 passed.*\n +book +1 passed/)
+}, 600_000)
