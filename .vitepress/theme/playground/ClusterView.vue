@@ -91,12 +91,13 @@ function drop(flight: number): void {
         <text v-for="{ id, name, x, y, anchor, opacity } in labelsOf(flights, layout)" :key="id" class="cluster-term playground-label" :x="x" :y="y" :text-anchor="anchor" :opacity="opacity" aria-hidden="true">{{ name }}</text>
       </template>
     </ClusterPicture>
-    <div class="playground-aside">
+    <details class="playground-aside" :open="isWide">
+      <summary>How to read the picture</summary>
       <p v-if="hasLogs">Each row is a node’s log. A box is an entry, and shows its term.</p>
       <p v-else>To see each node’s vote and log here, <a :href="withBase('/debugging.html#the-playground')">publish its state</a>.</p>
       <ClusterLegend :servers="servers" without-timeouts noun="node" />
       <p v-if="live">Click a node to aim at it, a link to cut it, or a message to drop it.</p>
-    </div>
+    </details>
   </div>
 </template>
 

@@ -141,7 +141,7 @@ const keys: readonly Key[] = [
       <p v-else-if="IS_LIVE" class="playground-instruction">{{ defaults.instruction }}</p>
       <p v-else class="playground-instruction">
         {{ defaults.instruction }}
-        <span>This recording does that for you{{ hasClock ? ': press Play' : '' }}. In a clone of the book, <code>npm start</code> runs your own program here, with your commands and faults.</span>
+        <span><template v-if="prepared?.demo.length">This recording does that for you{{ hasClock ? ': press Play' : '' }}. </template>In a clone of the book, <code>npm start</code> runs your own program here, with your commands and faults.</span>
       </p>
       <Faults v-if="canAct && hasClock && faults.main.length > 0" v-model="choice" :faults="faults.main" :nodes="mode === 'cluster' ? (run?.nodes ?? ['a', 'b', 'c']) : []" @act="session.act" />
     </template>

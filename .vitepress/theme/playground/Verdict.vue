@@ -1,5 +1,6 @@
 <script setup lang="ts">
 /** Shows a broken promise from its moment on, points to one that is still to come, and confirms a save. */
+import { withBase } from 'vitepress'
 import { computed } from 'vue'
 import type { Flag } from '#minikv-checks/playground/protocol'
 import { formatTime } from './timeline.ts'
@@ -17,6 +18,7 @@ const isAfterSave = computed(() => props.answer.isAfterSave && props.answer.prog
     <strong>Broken promise: {{ flag.promise }}.</strong>
     <button type="button" class="playground-time" title="Go to this moment" @click="emit('go', flag.atMs)">at {{ formatTime(flag.atMs) }}</button>
     <pre tabindex="0">{{ flag.seen }}</pre>
+    <a v-if="flag.lesson" :href="withBase(flag.lesson)">Read why this matters</a>
   </div>
   <div role="status">
     <p v-if="first && !flag" class="playground-verdict is-broken">
