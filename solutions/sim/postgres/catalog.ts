@@ -139,18 +139,42 @@ const TIME_INPUT = [
   ),
 ]
 
-/** `rewrite` passes the operand of `EXECUTE` through this function, which has the simulator rewrite the finished statement. */
+const [STRING, NUMBER] = ["'[^']*'", String.raw`\m\d+\M`]
+const LITERAL = `$r$${STRING}|${NUMBER}$r$`
+/** Whether `shape` is one query without comments or unusual quotes. `LITERAL` then finds its literals, and none of them is code. */
+const IS_PLAIN = String.raw`shape ~* $r$^\s*(?:insert|update|delete|merge|select|with)\M$r$ and strpos($1, chr(92)) = 0
+  and regexp_replace(shape, $r$"\w+"$r$, '', 'g') !~ $r$"|--|/\*|\$\D|;\s*\S$r$`
+
+/**
+ * `rewrite` passes the operand of `EXECUTE` through this function, which has the simulator rewrite the finished statement. That
+ * takes milliseconds, and a trigger may do it for each row. So the transaction keeps the answers in 256 settings, as templates for
+ * `format`, and the queries that differ only in their literals share one. An exact repeat skips even the patterns.
+ */
 const DYNAMIC_SQL = define(
   'sim_rewrite(text)',
   'text strict security definer',
-  `declare answer text; begin
-    if $1 !~* '${RELEVANT.source}' or ${field('pid')} <> real_pg_backend_pid() then return $1; end if;
-    ${request(`'rewrite ' || md5($1) || ' ' || encode(convert_to($1, 'UTF8'), 'hex')`)}
-    loop
-      answer := pg_read_file('${REWRITTEN_FILE}');
-      if left(answer, 32) = md5($1) then return substr(answer, 33); end if;
-      perform real_pg_sleep(0.001);
-    end loop;
+  `declare shape text; literals text[]; digest text; slot text; answer text; begin
+    if $1 <> '' and $1 = real_current_setting('sim.last_dynamic', true) then return real_current_setting('sim.last_rewritten'); end if;
+    if $1 !~* '${RELEVANT.source}' then return $1; end if;
+    shape := regexp_replace(regexp_replace($1, $r$${STRING}$r$, $r$''$r$, 'g'), $r$${NUMBER}$r$, '1', 'g');
+    if ${IS_PLAIN} then literals := array(select found_one[1] from regexp_matches($1, ${LITERAL}, 'g') as found_one);
+    else shape := $1; end if;
+    digest := md5(shape); slot := 'sim.rewritten_' || left(digest, 2);
+    answer := real_current_setting(slot, true);
+    if left(answer, 32) is distinct from digest then
+      if ${field('pid')} <> real_pg_backend_pid() then return $1; end if;
+      ${request(`'rewrite ' || digest || ' ' || encode(convert_to(shape, 'UTF8'), 'hex')`)}
+      loop
+        answer := pg_read_file('${REWRITTEN_FILE}');
+        exit when left(answer, 32) = digest;
+        perform real_pg_sleep(0.001);
+      end loop;
+      answer := replace(substr(answer, 33), '%', '%%');
+      if literals is not null then answer := regexp_replace(answer, ${LITERAL}, '%s', 'g'); end if;
+      answer := real_set_config(slot, digest || answer, true);
+    end if;
+    shape := real_set_config('sim.last_dynamic', $1, true);
+    return real_set_config('sim.last_rewritten', format(substr(answer, 33), variadic literals), true);
   end`,
 )
 

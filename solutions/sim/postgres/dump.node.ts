@@ -9,6 +9,9 @@ const HEADER = /^-- PostgreSQL database (?:cluster )?dump/m
 const MAINTENANCE_DATABASE = 'postgres'
 /** Only these statements are parsed. */
 const RELEVANT = /\b(?:database|role|user|group|owner|grant|revoke|policy|authorization|client_encoding|names)\b/i
+/** What `--clean` drops. A new database has none of it, except for what the server itself needs. */
+const DROP = /^\s*(?:drop\s|alter\s[^;']*\sdrop\s)/i
+const SERVER_DROP = /^\s*(?:drop (?:database|role)\s|update pg_catalog\.pg_database set datistemplate\b)/i
 
 const name = (text: string) => `"${text.replaceAll('"', '""')}"`
 const literal = (text: string) => `e'${text.replace(/['\\]/g, '\\$&')}'`
@@ -17,7 +20,7 @@ export class Dump {
   readonly #server: PostgresServer
   readonly #database: string
   /** `pg_dump` names roles without creating them. In any other script, an unknown role is a mistake. */
-  readonly #createsRoles: boolean
+  readonly #isDump: boolean
   /** The roles that were created because the script named them. */
   readonly #assumedRoles = new Set<string>()
   readonly #created = new Set<string>()
@@ -27,11 +30,13 @@ export class Dump {
   #main: string | undefined
   /** The statement that undoes `#promote`. */
   #demotion: string | undefined
+  /** The last user that a dump has named in `SET SESSION AUTHORIZATION`. */
+  #sessionUser: string | undefined
 
   constructor(server: PostgresServer, database: string, script: string) {
     this.#server = server
     this.#database = database
-    this.#createsRoles = HEADER.test(script)
+    this.#isDump = HEADER.test(script)
   }
 
   /** Every name leads to the host's database. Until there is a table, it takes over what the script has given the named one. */
@@ -90,6 +95,9 @@ export class Dump {
 
   /** Returns what is to run instead of a statement, if anything. */
   async adapt(sql: string, backend: Backend): Promise<string | undefined> {
+    if (this.#isDump && SERVER_DROP.test(sql)) return ''
+    if (this.#isDump && DROP.test(sql)) return dropIfExists(sql, backend)
+    if (/^\s*create (?:unlogged )?table\s/i.test(sql)) await this.#adoptOwner(this.#sessionUser, backend)
     if (!RELEVANT.test(sql) || /^\s*insert\b/i.test(sql)) return undefined
     const [{ stmt } = {}, another] = this.#server.parser.tree(sql) ?? []
     if (stmt === undefined || another !== undefined) return undefined
@@ -105,12 +113,13 @@ export class Dump {
       return `alter role ${sql.slice(start)}`
     }
     if ('DropdbStmt' in stmt) return stmt.DropdbStmt.dbname === this.#database ? '' : undefined
-    for (const role of this.#createsRoles ? rolesOf(stmt) : []) {
+    for (const role of this.#isDump ? rolesOf(stmt) : []) {
       if (await exists('pg_roles', 'rolname', role)) continue
       await backend.query(`create role ${name(role)} login`)
       this.#assumedRoles.add(role)
     }
-    if (this.#createsRoles) await this.#adoptOwner(stmt, backend)
+    if (this.#isDump && 'AlterTableStmt' in stmt) await this.#adoptOwner(rolesOf(stmt)[0], backend)
+    if (this.#isDump) await this.#switchUser(sessionUserOf(stmt))
     if (!('CreatedbStmt' in stmt)) return undefined
     // The database only holds settings, so its locale needn't exist on this machine.
     const { dbname = '', options = [] } = stmt.CreatedbStmt
@@ -125,16 +134,38 @@ export class Dump {
       : `create database ${name(dbname)} owner ${role}`
   }
 
+  /** Such a dump creates each object as its owner, whose rights came from a database that the dump doesn't include. */
+  async #switchUser(user: string | undefined): Promise<void> {
+    if (user === undefined) return
+    this.#sessionUser = user
+    await this.#promote(user)
+  }
+
   /** Without `--create`, a dump doesn't name the database's owner, who may create tables. So the first table's owner gets that role. */
-  async #adoptOwner(statement: Node, backend: Backend): Promise<void> {
-    const [owner] = 'AlterTableStmt' in statement && this.#visited.size === 1 ? rolesOf(statement) : []
-    if (owner === undefined) return
+  async #adoptOwner(owner: string | undefined, backend: Backend): Promise<void> {
+    if (owner === undefined || this.#visited.size !== 1) return
     await backend.query(`update pg_catalog.pg_database set datdba = ${literal(name(owner))}::regrole
       where datname = ${literal(this.#database)} and datdba = '${SUPERUSER}'::regrole and datacl is null`)
   }
 }
 
+/** Runs the statement. After any error but a missing object, it leaves the statement to the script, which reports the line. */
+function dropIfExists(sql: string, backend: Backend): Promise<string | undefined> {
+  return backend.query(sql).then(
+    () => '',
+    (error: Error) => (error.message.endsWith('does not exist') ? '' : undefined),
+  )
+}
+
+function sessionUserOf(statement: Node): string | undefined {
+  if (!('VariableSetStmt' in statement) || statement.VariableSetStmt.name !== 'session_authorization') return undefined
+  const [value] = statement.VariableSetStmt.args ?? []
+  return value === undefined ? SUPERUSER : 'A_Const' in value ? value.A_Const.sval?.sval : undefined
+}
+
 function rolesOf(statement: Node): readonly string[] {
   if ('DropRoleStmt' in statement) return []
+  const user = sessionUserOf(statement)
+  if (user !== undefined) return [user]
   return nodesOf(statement).flatMap(([, node]: readonly [string, RoleSpec]) => node.rolename ?? [])
 }

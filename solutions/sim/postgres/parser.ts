@@ -4,6 +4,9 @@ import type { LibpgQuery as Library } from '#sim/postgres/libpg-query.node'
 /** Every run repeats the same queries, so results are kept for this much text. */
 const CACHED_LENGTH_MAX = 2 ** 22
 const WRITES = ['InsertStmt', 'UpdateStmt', 'DeleteStmt', 'MergeStmt']
+/** These calls have their own grammar from version 16 or 17 on. With `$` for `_`, they are plain calls, as on an older server. */
+const NEWER_SYNTAX =
+  /\b(json|merge)_((?:query|value|exists|table|scalar|serialize|(?:array|object)(?:agg)?|action)\s*\()/gi
 
 /** One write without parameters. It can be very long, and seldom has to be parsed. */
 export const PLAIN_WRITE = /^\s*(?:insert|update|delete)\s[^;$]*(?:;\s*)?$/i
@@ -62,7 +65,11 @@ export class Parser {
     const entry = this.#entry(sql)
     if ('statements' in entry) return entry.statements
     const indexOf = indexerOf(sql)
-    entry.statements = this.tree(this.#mask(sql))?.map((each) => summarize(each, indexOf))
+    const masked = this.#mask(sql)
+    const older = masked.replace(NEWER_SYNTAX, '$1$$$2')
+    entry.statements = (this.tree(masked) ?? (older === masked ? undefined : this.tree(older)))?.map((each) =>
+      summarize(each, indexOf),
+    )
     return entry.statements
   }
 
@@ -145,7 +152,8 @@ function summarize(raw: Library.RawStmt, indexOf: (byte: number) => number): Sta
   const nodes = nodesOf(raw.stmt ?? {})
   const all = <T>(...keys: readonly string[]) =>
     nodes.filter(([key]) => keys.includes(key)).map(([, node]) => node as T) // a field's name determines its type
-  const nameOf = ({ funcname }: Pick<Library.FuncCall, 'funcname'>) => textOf(funcname?.at(-1)) ?? ''
+  const nameOf = ({ funcname }: Pick<Library.FuncCall, 'funcname'>) =>
+    (textOf(funcname?.at(-1)) ?? '').replace(/^(json|merge)\$/, '$1_')
   const [kind, start] = [nodes[1]?.[0] ?? '', raw.stmt_location ?? 0]
   const [routine] = all<Library.CreateFunctionStmt>('CreateFunctionStmt')
   const [trigger] = all<Library.CreateTrigStmt>('CreateTrigStmt')

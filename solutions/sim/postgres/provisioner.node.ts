@@ -18,11 +18,15 @@ const DROPS = `select format('drop database %I with (force)', datname) from pg_d
   union all select format('drop role %I', rolname) from pg_roles where oid >= 16384`
 
 /** A copy lacks the owner, the privileges and the settings of its template. These statements restore them. */
-const RESTORES = `select format('update pg_database set datdba = %s, datacl = %L where datname = %L', datdba, datacl, datname)
+const RESTORES = `select format('update pg_database set datdba = %s, datacl = %L where datname = %L', datdba, datacl, datname), datname
     from pg_database where not datistemplate and (datacl is not null or datdba <> '${SUPERUSER}'::regrole)
   union all select format('insert into pg_db_role_setting values (coalesce((select oid from pg_database where datname = %L), 0), %s, %L)',
-    datname, setrole, array(select regexp_replace(setting, '^(${Object.keys(TIMEOUTS).join('|')})=', 'sim.\\1=') from unnest(setconfig) as setting))
-    from pg_db_role_setting left join pg_database on oid = setdatabase`
+    datname, setrole, array(select regexp_replace(setting, '^(${Object.keys(TIMEOUTS).join('|')})=', 'sim.\\1=') from unnest(setconfig) as setting)),
+    coalesce(datname, '') from pg_db_role_setting left join pg_database on oid = setdatabase`
+
+/** Clears what one host's `init` has given to databases, because the next one may use the same names. */
+const CLEAR_DATABASES = `delete from pg_db_role_setting where setdatabase <> 0;
+  update pg_database set datdba = '${SUPERUSER}'::regrole, datacl = null where not datistemplate`
 
 /** The roles' attributes and memberships. */
 const ROLES = `select (to_jsonb(pg_authid) - 'rolpassword')::text from pg_authid
@@ -97,13 +101,19 @@ class Provisioner {
 async function buildTemplates(server: PostgresServer, databases: readonly Declaration[]) {
   const { admin } = server
   for (const statement of await dropsExcept(server, new Set())) await admin.query(statement)
-  for (const { name, init } of databases) {
+  const restoresOf = async (database: string) =>
+    (await admin.query(RESTORES)).flatMap(([restore = '', name = '']) => (name === database ? [restore] : []))
+  const restores: string[] = []
+  for (const [index, { name, init }] of databases.entries()) {
     await admin.query(copy(server, 'template1', name))
     await initialize(server, name, init)
+    restores.push(...(await restoresOf(name)))
+    await admin.query(CLEAR_DATABASES, `alter database "${name}" rename to "run template ${index}"`)
+    // The script may have created a database with another host's name.
+    for (const other of databases) await admin.query(`drop database if exists "${other.name}" with (force)`)
   }
-  const restores = (await admin.query(`${RESTORES}; delete from pg_db_role_setting`)).flat()
-  for (const [index, { name }] of databases.entries())
-    await admin.query(`alter database "${name}" rename to "run template ${index}"`)
+  restores.push(...(await restoresOf(''))) // the roles' own settings
+  await admin.query('delete from pg_db_role_setting')
   return { restores, roles: String(await admin.query(ROLES)), kept: new Set((await admin.query(DROPS)).flat()) }
 }
 

@@ -39,6 +39,15 @@ test.each([
   expect(rewrite(parser, sql.replace('@', 'CURRENT_DATE')).sql).toBe(sql.replace('@', ' "current_date"()'))
 })
 
+test.each(['json_query', 'JSON_VALUE', 'merge_action'])('a timeout is adapted beside an own function %s', (name) => {
+  const sql = `set local statement_timeout = 100; select ${name}('{}')`
+  expect(rewrite(parser, sql)).toMatchObject({
+    sql: sql.replace('local ', 'local sim.'),
+    timeouts: [['statement_timeout', '100']],
+  })
+  expect(parser.parse(sql)?.[1]?.calls).toEqual([name.toLowerCase()])
+})
+
 test.each([
   ['select a into x from t; select b into y from u', ['races between its queries']],
   ['update t set a = 1; update u set a = 2', ['races between its queries']],

@@ -31,6 +31,10 @@ const CASES: Readonly<Record<string, string>> = {
   "select * from json_to_record(json_build_object('at', '12:00:00.6')) as (at time(0))": '12:00:01',
   "select '2030-02-30'::date": 'error 22008',
   "select evaluate('CURRENT_DATE'), evaluate('''é'' || current_date + 1')": '2030-01-01,é2030-01-02',
+  "select evaluate(format('%L || current_date + %s || 7 %% 4', t, n)) from (values ('a%s', 1), ('it''s 5', 2), ('it''s 5', 2), ('\\', 3)) as v (t, n)":
+    "a%s2030-01-023 it's 52030-01-033 it's 52030-01-033 \\2030-01-043",
+  "select evaluate(n || ' || /* it''s */ current_date::text -- ' || n) from generate_series(1, 2) as n":
+    '12030-01-01 22030-01-01',
   "select prosrc ~ 'sim_rewrite' from pg_proc where proname = 'evaluate'": 't',
   "select count(distinct id), bool_and(id::text ~ '^.{14}4.{4}[89ab]') from (select unnest(array[gen_random_uuid(), uuid_generate_v4()]) as id from generate_series(1, 20)) as ids":
     '40,t',

@@ -2,7 +2,9 @@
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { basename } from 'node:path'
+import { simulate } from 'quorum/sim'
 import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { CALM } from '../../support.ts'
 import { connect, withDatabase } from '../support.ts'
 
 const TABLE = 'create table items (); grant select on items to public;'
@@ -39,6 +41,21 @@ function testScripts(loader: string): void {
 
 describe('with psql, init', { timeout: 180_000 }, () => {
   testScripts('psql')
+
+  test("gives a host nothing from another host's databases, whatever their names", async () => {
+    const seen: string[] = []
+    await simulate(CALM, (sim) => {
+      sim.postgres('a', {
+        init: `${SHOP} create database b; alter database b set work_mem = '7MB';\n\\c shop\n${TABLE}`,
+      })
+      sim.postgres('b', { init: `create database a; alter database a set work_mem = '8MB';\n\\c shop\n${TABLE}` })
+      sim.client('ada', async () => {
+        for (const host of 'ab')
+          seen.push(await (await connect(`postgres://postgres@${host}/shop`)).ask('show work_mem'))
+      })
+    })
+    expect(seen.slice(-2)).toEqual(['5MB', '4MB'])
+  })
 
   test('keeps a text that looks like a command', async () => {
     const text = '\n\\c shop clerk /nowhere\n'

@@ -65,7 +65,9 @@ describe('like a plain server, sim.postgres', { timeout: 180_000 }, () => {
   test.each([
     ['pg_dump shop', 'read committed; 0; 4MB'],
     ['pg_dump --create --clean --if-exists shop', 'serializable; 7s; 4MB'],
+    ['pg_dump --clean --use-set-session-authorization shop', 'read committed; 0; 4MB'],
     ['pg_dumpall', 'serializable; 7s; 5MB'],
+    ['pg_dumpall --clean', 'serializable; 7s; 5MB'],
   ])('loads the output of %s', async (command, settings) => {
     const [program = '', ...flags] = command.split(' ')
     const seen = await withDatabase(dump(program, ...flags), async () => {
