@@ -89,6 +89,30 @@ test('a process has its own working directory, which a restart resets, and which
 })
 
 test.each([
+  ['a CommonJS file', "'./job.cjs', {"],
+  ['an ES module', "require('url').pathToFileURL('job.mjs'), {"],
+  ['evaluated code', "require('fs').readFileSync('job.cjs', 'utf8'), { eval: true,"],
+])('a worker thread that runs %s has the working directory of its process', async (_, start) => {
+  const job = `workerData[0] = existsSync('page') && existsSync(process.cwd() + '/page') ? 1 : 2; Atomics.notify(workerData, 0)`
+  const files = {
+    'main.cjs': `process.chdir(__dirname)
+      const workerData = new Int32Array(new SharedArrayBuffer(4))
+      new (require('worker_threads').Worker)(${start} workerData, execArgv: [] })
+      Atomics.wait(workerData, 0, 0, 20_000)
+      ${serve('workerData[0]')}`,
+    'job.cjs': `const { workerData } = require('worker_threads'), { existsSync } = require('fs'); ${job}`,
+    'job.mjs': `import { workerData } from 'worker_threads'; import { existsSync } from 'fs'; ${job}`,
+    page: '',
+  }
+  expect(
+    await inClient(
+      () => get('a'),
+      (sim) => sim.process('a', join(application(files), 'main.cjs')),
+    ),
+  ).toBe(1)
+})
+
+test.each([
   "new Function('name', 'return import(name)')('./state.mjs')",
   'Function(\'return import("./state.mjs")\')()',
   "((name) => eval('import(name)'))('./state.mjs')",
@@ -187,6 +211,17 @@ describe('a built-in function', () => {
     expect(await inClient(() => get('a'), replicas({ 'main.js': main }))).toEqual(names.map(() => 2))
     expect(current()).toEqual(before)
     expect(inspect(new Error('shown'))).toContain('shown')
+  })
+
+  test.each([
+    ['removable', 'JSON.isPatched = true', 'JSON.stringify'],
+    ['permanent', "Object.defineProperty(owner, 'isPatched', { value: true })", 'owner.toASCII'],
+  ])('that a program patches only once, with a %s mark, is patched in every run', async (_, mark, name) => {
+    const main = `${wrap}; const owner = ${name.startsWith('JSON') ? 'JSON' : "require('punycode')"}
+      if (!owner.isPatched) { ${mark}; ${name} = wrap(${name}) }
+      ${serve(`${name}.depth`)}`
+    expect(await inClient(() => get('a'), replicas({ 'main.js': main }))).toBe(1)
+    expect('isPatched' in JSON).toBe(false)
   })
 
   test('that a shared package replaces stays replaced, because the package loads once', async () => {

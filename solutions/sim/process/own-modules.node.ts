@@ -7,6 +7,11 @@ import perfHooks from 'node:perf_hooks'
 import workerThreads from 'node:worker_threads'
 import type { HostProcess } from '#sim/host-process.node'
 import { overlay } from '#sim/process/globals.node'
+import { inProgramFolder } from '#sim/process/worker-folder.node'
+
+const WORKER = new Proxy(workerThreads.Worker, {
+  construct: (target, args, newTarget) => Reflect.construct(target, inProgramFolder(args), newTarget),
+})
 
 /** Returns undefined if the process can use the module as it is. */
 export function ownModule(name: string, host: HostProcess): object | undefined {
@@ -32,7 +37,7 @@ export function ownModule(name: string, host: HostProcess): object | undefined {
         monitorEventLoopDelay: owned(perfHooks.monitorEventLoopDelay, disable),
       })
     case 'node:worker_threads':
-      return overlay(workerThreads, { Worker: owned(workerThreads.Worker, terminate) })
+      return overlay(workerThreads, { Worker: owned(WORKER, terminate) })
     default:
       return undefined
   }
