@@ -11,7 +11,7 @@ import { type Sent, timelineOf } from '#sim/report/timeline'
 import { type FailingRoute, Routes, SERVER_ERROR } from '#sim/routes'
 import type { Outcome } from '#sim/run.node'
 import { sharedModulesWarning } from '#sim/shared-modules'
-import { type FailingStatement, Statements, unsupportedCommand } from '#sim/statements'
+import { type FailingStatement, Statements, unsupportedCommand, WRITE_ONLY_COMMAND } from '#sim/statements'
 import type { Attempt } from '#sim/tcp'
 
 const SIMULATED_STORE_PORTS: readonly number[] = [5432, 6379, 8380]
@@ -49,7 +49,10 @@ export class Coverage {
   readonly #databaseWarnings = new Set<string>()
   /** Such as `shop used a child process`. */
   readonly #outsideWork = new Set<string>()
-  readonly #unsupported = new Set<string>()
+  /** Such as `shop sent PUBLISH`, and whether its sender may have meant to ignore a failure. */
+  readonly #unsupported = new Map<string, boolean>()
+  /** Whether the clients got replies, and no server error, before the first fault of the calm run. */
+  readonly #isServed: boolean
   /** The source texts of the actions of `sim.at` that have run, and of those that were skipped in some run. */
   readonly #ranActions = new Set<string>()
   readonly #skippedActions = new Map<string, Gap>()
@@ -69,6 +72,8 @@ export class Coverage {
     const isUndisturbed = ({ atMs, isUnanswered }: Sent) =>
       isUnanswered ? calm.hits.length === 0 : atMs < firstFaultMs
     const undisturbed = messages.filter(isUndisturbed)
+    const replies = undisturbed.filter(({ to, isReply }) => isReply && calm.topology.clients.includes(to))
+    this.#isServed = replies.length > 0 && !replies.some(({ text }) => SERVER_ERROR.test(text))
     this.#routes = new Routes(undisturbed, calm.topology.clients)
     this.#statements = new Statements(undisturbed, calm.topology, calm.clientsStartMs - calm.originMs)
     if (settings.seed === undefined) this.#exceptions.add(calm.uncaught, 0, false)
@@ -105,7 +110,9 @@ export class Coverage {
     for (const suspect of outcome.suspects) if (OUTSIDE_WORK.test(suspect)) this.#outsideWork.add(suspect)
     for (const message of messages) {
       const command = outcome.topology.nodes.includes(message.from) ? unsupportedCommand(message) : undefined
-      if (command !== undefined) this.#unsupported.add(`${message.to} sent ${command}`)
+      if (command === undefined) continue
+      const isOptional = WRITE_ONLY_COMMAND.test(command) && outcome.topology.servers.includes(message.to)
+      this.#unsupported.set(`${message.to} sent ${command}`, isOptional)
     }
     for (const host of [...outcome.listeners, ...outcome.attempts.map(({ host }) => host)]) this.#networked.add(host)
     for (const action of outcome.scripted) {
@@ -119,10 +126,11 @@ export class Coverage {
   get certainGaps(): readonly Gap[] {
     const unsupported: Gap = {
       rule: 'the store supports every command',
-      problem: `${[...this.#unsupported].join(', and ')}, which the simulated store does not support`,
+      problem: `${[...this.#unsupported.keys()].join(', and ')}, which the simulated store does not support`,
       remedy:
         'sim.redis has more commands than sim.kv, such as those for Lua, lists and Pub/Sub. If both lack one, put a fake into a sim.server.',
-      isFatal: true,
+      isFatal:
+        !this.#isServed || this.#statements.failing.length > 0 || [...this.#unsupported.values()].includes(false),
       allowance: 'unsupported-commands',
     }
     return this.#unintended([...this.#unreached, ...(this.#unsupported.size > 0 ? [unsupported] : [])])

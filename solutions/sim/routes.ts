@@ -15,6 +15,11 @@ export interface FailingRoute {
 const REQUEST = /^[A-Z]+ \/[^\s?]*/
 /** With these, a server turns a request away before the application has handled it. */
 const REJECTION = /^(?:40[01345]|415|42[29])\b/
+/** Any other redirect may follow a success, as it does after a form. */
+const LOGIN_REDIRECT =
+  /^30[1237] to [^\s?]*(?:\b|_)(?:log[-_]?[io]n|sign[-_]?in|o?auth(?:2|ori[sz]e|enticate)?|sso|sessions?\/new)\b/i
+/** These routes lead to a login page when they succeed. */
+const LOGIN_ROUTE = /\b(?:log[-_]?(?:in|out)|sign[-_]?(?:in|out|up)|register|o?auth|sso)\b/i
 /** GraphQL reports a failure with the status 200. */
 const GRAPHQL_ERROR = /^200 \{(?:"data":.*,)?"errors":\[\{"message"/
 /** Matches the text of a reply with a 5xx status. */
@@ -42,7 +47,7 @@ export class Routes {
   add(messages: readonly Sent[]): void {
     if (this.#failing.size === 0) return
     for (const { host, request, reply } of this.#exchangesOf(messages)) {
-      if (reply === undefined || SERVER_ERROR.test(reply) || isRejection(reply)) continue
+      if (reply === undefined || SERVER_ERROR.test(reply) || isRejection(request, reply)) continue
       const route = routeOf(host, request)
       if (reply.startsWith('4') && SERVER_ERROR.test(this.#failing.get(route)?.reply ?? '')) this.#doubtful.add(route)
       else this.#failing.delete(route)
@@ -54,7 +59,7 @@ export class Routes {
     return [...this.#failing.values()].flatMap((route) => {
       const { request, reply = '' } = route
       const isFamilyFailing = this.#failingFamilies.has(familyOf(request))
-      if (isRejection(reply) && !isFamilyFailing) return []
+      if (isRejection(request, reply) && !isFamilyFailing) return []
       if (this.#doubtful.has(routeOf(route.host, request))) return [{ ...route, isBroken: false }]
       return [{ ...route, isBroken: SERVER_ERROR.test(reply) && (isFamilyFailing || !reply.startsWith('503')) }]
     })
@@ -70,8 +75,10 @@ export class Routes {
   }
 }
 
-function isRejection(reply: string): boolean {
-  return REJECTION.test(reply) || GRAPHQL_ERROR.test(reply)
+function isRejection(request: string, reply: string): boolean {
+  return (
+    REJECTION.test(reply) || GRAPHQL_ERROR.test(reply) || (LOGIN_REDIRECT.test(reply) && !LOGIN_ROUTE.test(request))
+  )
 }
 
 /** A path segment that contains a digit is taken for an ID. */

@@ -26,6 +26,9 @@ const UNSUPPORTED =
   /^ERR (?:unknown (?:sub)?command '|Unknown Redis command called from script|Malformed function registration|.* is not supported here)/
 const SQL_WRITE = /^(?:INSERT|UPDATE|DELETE|MERGE)\b/
 
+/** A store that lacks such a command also lacks those that read its data, and a host that tried one would fail the test. */
+export const WRITE_ONLY_COMMAND: RegExp = /^(?:S?PUBLISH|PFADD|[LR]PUSHX?|LTRIM|SADD|ZADD|ZINCRBY|GEOADD|SETBIT)$/i
+
 /** Returns the command that a store's reply rejects as unknown, unless it is only a probe. */
 export function unsupportedCommand({ text, answers = '' }: Sent): string | undefined {
   if (!UNSUPPORTED.test(text) || PROBE.test(answers)) return undefined

@@ -83,6 +83,11 @@ test.each([
   ['500', '409', [false]],
   ['500', '100', [true]],
   ['302', '302', []],
+  ['303 to /orders/7', '303 to /orders/7', []],
+  ['302 to /authors', '302 to /authors', []],
+  ['302 to /login?next=/seats', '302 to /login', [false]],
+  ['302 to https://id.example/users/sign_in', '500', [false]],
+  ['302 to /login', '201', []],
   ...['400', '403', '405', '415', '429'].map((status): [string, string, boolean[]] => [status, status, [false]]),
 ])('a route that returns %s without faults, and %s later, is broken: %j', (calm, later, isBroken) => {
   const exchange = (text: string, seat: number) => [reply('shop', 'ada', `PUT /seats/${seat}`, text)]
@@ -188,6 +193,26 @@ describe('a simulation', () => {
     const runs = [missing(5432), action('sim.crash(a)'), UNSUPPORTED, { sometimes: new Map([['a retry', false]]) }]
     const excusing = runs.map((run) => all.filter((each) => verdictOf([run], { allow: [each] }) !== 'fails'))
     expect(excusing).toEqual([['unreached-hosts'], ['skipped-faults'], ['unsupported-commands'], []])
+  })
+
+  test.each([
+    ['warns', 'PUBLISH', 200],
+    ['fails', 'PUBLISH', 503],
+    ['fails', 'SUBSCRIBE', 200],
+    ['fails', 'EVAL', 200],
+  ])('%s if a server sends %s, which the store lacks, and replies %i', (verdict, name, status) => {
+    const sent = exchange('shop', 'db', `*1\r\n$${name.length}\r\n${name}\r\n`, `-ERR unknown command '${name}'\r\n`)
+    const topology = { ...runOf().topology, processes: [] }
+    expect(verdictOf([{ topology, recording: [...order(status), ...USE_OF_STORE, ...sent] }])).toBe(verdict)
+  })
+
+  test.each([
+    ['warns', '/orders'],
+    ['passes', '/logout'],
+  ])('%s if %s only redirects to the login page', (verdict, path) => {
+    const redirect = 'HTTP/1.1 302 Found\r\nLocation: /login\r\ncontent-length: 0\r\n\r\n'
+    const recording = [...exchange('ada', 'shop', `POST ${path} HTTP/1.1\r\n\r\n`, redirect), ...USE_OF_STORE]
+    expect(verdictOf([{ recording }])).toBe(verdict)
   })
 
   test('fails if a command is unsupported in one seed only', () => {

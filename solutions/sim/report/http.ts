@@ -43,7 +43,9 @@ function readResponses(server: Cursor, request: string, responses: Message[], de
     status = Number(/^HTTP\/1\.\d (\d{3})/.exec(head)?.[1])
     if (Number.isNaN(status)) throw new SyntaxError('not an HTTP response')
     const hasBody = status >= 200 && status !== 204 && status !== 304 && !request.startsWith('HEAD ')
-    const text = withBody(`${status}`, hasBody ? readBody(server, head, Infinity, decompress) : new Uint8Array())
+    const location = status >= 300 && status < 400 ? /^location:[ \t]*(\S+)/im.exec(head)?.[1] : undefined
+    const line = location === undefined ? `${status}` : `${status} to ${oneLine(location)}`
+    const text = withBody(line, hasBody ? readBody(server, head, Infinity, decompress) : new Uint8Array())
     responses.push({ start, end: server.offset, text, answers: request })
   }
   return status
