@@ -103,7 +103,12 @@ const FORMAT = `
       return digits
     end
     string = __extend(string, {format = function(template, ...)
-      local args, at = {...}, 0
+      local args, at, isSmall = {...}, 0, true
+      for i = 1, #args do
+        local value = tonumber(args[i])
+        if value and not (value < 2^31 and value >= 0) then isSmall = false end
+      end
+      if isSmall then return format(template, ...) end
       template = string.gsub(template, '%%([-+ #0]*)(%d*)(%.?%d*)(.)', function(flags, width, precision, kind)
         if kind == '%' then return end
         at = at + 1

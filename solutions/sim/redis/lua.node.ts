@@ -18,7 +18,8 @@ const RESET = Buffer.from(`math.randomseed(0)
   cjson.encode_number_precision(14) cjson.encode_sparse_array(false, 2, 10) cjson.encode_keep_buffer(true)
   cjson.encode_max_depth(1000) cjson.encode_invalid_numbers(false)
   cjson.decode_max_depth(1000) cjson.decode_invalid_numbers(true)`)
-const INSTRUCTIONS_MAX = 10_000_000
+/** The prelude's instructions count too, and can be ten times those of the script. */
+const INSTRUCTIONS_MAX = 100_000_000
 /** The engine replies to these with an array, and Redis with a set. */
 const SET_COMMAND = /^(?:smembers|sinter|sunion|sdiff|spop)$/
 const CONSTANTS = {

@@ -136,6 +136,8 @@ describe('sim.redis', { timeout: 60_000 }, () => {
 
   test('stops a script that never ends', async () => {
     expect(await withRedis((redis) => redis.eval('while true do end', 0).catch(String))).toMatch(/Script killed/)
+    const long = "local n = 0 for i = 1, 150000 do n = n + #string.format('%d:%s', i, 'a') end return n"
+    expect(await withRedis((redis) => redis.eval(long, 0))).toBe(1_088_895)
   })
 
   test.each([
