@@ -16,17 +16,6 @@ export type FaultKind =
 /** The signs of a vacuous pass that a test can declare to be intended. */
 export type Allowance = 'unreached-hosts' | 'warm-up' | 'skipped-faults' | 'unsupported-commands' | 'shared-modules'
 
-/**
- * The string `'all'`. In release 0.2.0, `faults` was always a list, and helpers from then call a list's methods on it.
- * This type lets them compile, although the string has no such methods. So new code must check for `'all'` first.
- */
-type AllFaults = 'all' & CallableIfAbsent<Pick<readonly FaultKind[], ListMethod>>
-type ListMethod = 'every' | 'filter' | 'find' | 'flatMap' | 'forEach' | 'join' | 'map' | 'reduce' | 'some'
-
-/** Like `Partial`, but reading a member doesn't yield `undefined`: the inference keeps the `?`, and drops that type. */
-type CallableIfAbsent<T> = { [K in keyof T]?: [T[K]] } extends Wrapped<infer Members> ? Members : never
-type Wrapped<T> = { [K in keyof T]: [T[K]] | undefined }
-
 /** Options for `simulate`. All times are simulated. */
 export interface SimulateOptions {
   /** How many seeds to try, starting at 1. Default: 100. */
@@ -37,7 +26,7 @@ export interface SimulateOptions {
    * The kinds of fault to inject at random. `'all'` also enables long pauses, and faults after the clients have finished.
    * Default: `'all'` if the test uses `sim.process`, and otherwise all kinds except `split`, `half-open`, `deploy` and `skew`.
    */
-  readonly faults?: readonly FaultKind[] | AllFaults | undefined
+  readonly faults?: readonly FaultKind[] | 'all' | undefined
   /**
    * Adds further faults: a reply that never comes, a connection that breaks inside a message,
    * faults during the first start-up, and outages of up to two minutes. It implies the full set. Default: false.

@@ -1,12 +1,12 @@
 /** Typed helpers for `quorum/sim`, as users of earlier releases wrote them. The type check verifies that they compile. */
 import type { FaultKind, SimulateOptions } from 'quorum/sim'
 
-/** For 0.2.0, in which `faults` is a list. */
-export function withoutCrashes(options: SimulateOptions): SimulateOptions {
-  return { ...options, faults: (options.faults ?? []).filter((kind) => kind !== 'crash') }
+/** For 0.3.0. */
+export function seedsFor(faults: NonNullable<SimulateOptions['faults']>): number {
+  return typeof faults === 'string' ? { all: 100 }[faults] : 20 * faults.length
 }
 
-/** For 0.3.0, in which it can also be `'all'`. */
+/** For 0.3.0. */
 export function withFaults(faults: readonly FaultKind[] | 'all' = 'all'): SimulateOptions {
   return { faults }
 }
