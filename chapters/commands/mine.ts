@@ -71,18 +71,19 @@ export function describeModuleSources(
   }
   if (mine.length < exercises.length)
     lines.push(`  All ${mine.length > 0 ? 'other ' : ''}exercises run on the reference.`)
-  return [...lines, '', ...whyNotMine(exercises, progress)].join('\n')
+  return [...lines, '', ...whyNotMine(exercises, chapter, progress)].join('\n')
 }
 
 /** The maximum number of exercises to list individually. Above it, only their count is printed. */
 const NAMED_MAX = 10
 
 /** Explains why some exercises use the reference: their checks failed, or their files are still stubs. */
-function whyNotMine(exercises: readonly Exercise[], progress: Progress): readonly string[] {
+function whyNotMine(exercises: readonly Exercise[], chapter: Chapter, progress: Progress): readonly string[] {
   const numbers = (state: 'failed' | undefined) =>
     exercises.map(({ number }) => number).filter((number) => progress[number]?.state === state)
   const [failed, unknown] = [numbers('failed'), numbers(undefined)]
-  const [first] = [...failed, ...unknown]
+  const isHere = (number: string) => chapter.exercises.some((exercise) => exercise.number === number)
+  const [first] = [...failed.filter(isHere), ...unknown.filter(isHere), ...failed] // earlier ones may be skipped on purpose
   return [
     ...(failed.length === 0
       ? []

@@ -98,6 +98,12 @@ describe('the scripts of the book', () => {
     expect(stdout).toContain('npm run check 1.3 shows what is left')
   })
 
+  test('mine suggests an exercise of its own chapter before an earlier one', () => {
+    omitScene()
+    passed('2.1')
+    expect(run('chapters/commands/run.ts', '2', 'mine').stdout).toContain('npm run check 2.2 shows what is left')
+  })
+
   test('mine stays in the commands that a demo suggests', () => {
     omitScene()
     passed()
