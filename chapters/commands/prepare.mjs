@@ -7,6 +7,16 @@
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 
+// npm passes --global on to the install in its temporary clone. That installs no packages there, and replaces the global folder
+// with a link to the clone, which npm then deletes. npm would report a success, so this script has to fail.
+const isGlobal = process.env.npm_config_global === 'true' || process.env.npm_config_location === 'global'
+if (isGlobal && process.env._PACOTE_NO_PREPARE_ !== undefined) {
+  console.error(
+    "npm can't install this package globally from a git URL. Run npm pack with that URL, and pass the file that it writes to npm install --global.",
+  )
+  process.exit(1)
+}
+
 /** The project in which npm was started. Other package managers don't set it, and run `prepack` themselves. */
 const project = process.env.npm_config_local_prefix
 if (project !== undefined && realpathSync(project) !== realpathSync(join(import.meta.dirname, '../..'))) {
