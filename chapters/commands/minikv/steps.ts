@@ -62,6 +62,11 @@ const PAGES: readonly (readonly [first: string, page: string])[] = [
   ['3a', '03-networking/minikv'],
   ['4a', '04-actors/minikv'],
   ['5a', '05-raft/minikv'],
+  ['5a.4', '05-raft/minikv-election'],
+  ['5b', '05-raft/minikv-replication'],
+  ['5b.4', '05-raft/minikv-repair'],
+  ['5b.7', '05-raft/minikv-safety'],
+  ['5c', '05-raft/minikv-restarts'],
   ['6a', '06-resilience/minikv'],
 ]
 

@@ -2,6 +2,7 @@
 
 const ELECTION = '/05-raft/minikv-election'
 const REPLICATION = '/05-raft/minikv-replication'
+const REPAIR = '/05-raft/minikv-repair'
 const SAFETY = '/05-raft/minikv-safety'
 const RESTARTS = '/05-raft/minikv-restarts'
 const RESILIENCE = '/06-resilience/minikv'
@@ -16,9 +17,9 @@ export const LESSONS = {
   publishState: `${ELECTION}#publish-state`,
   commitMajority: `${REPLICATION}#rule-commit-majority`,
   matchIndex: `${REPLICATION}#rule-match-index`,
-  followerCommit: `${REPLICATION}#rule-follower-commit`,
-  logMatching: `${REPLICATION}#rule-log-matching`,
-  keepEntries: `${REPLICATION}#rule-keep-entries`,
+  followerCommit: `${REPAIR}#rule-follower-commit`,
+  logMatching: `${REPAIR}#rule-log-matching`,
+  keepEntries: `${REPAIR}#rule-keep-entries`,
   applyInOrder: `${REPLICATION}#rule-apply-in-order`,
   reads: `${REPLICATION}#rule-reads`,
   recentLog: `${SAFETY}#rule-recent-log`,
