@@ -1,0 +1,62 @@
+/** Our code for each checkpoint passes its checks and all earlier ones, and the code before it does not. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { checkStep } from '#minikv-checks/check.node'
+import { type CheckOptions, isCheckOf } from '#minikv-checks/report'
+import { findStep, spanOf } from '../../../chapters/commands/minikv/find-step.ts'
+import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { formatFailure } from '../../../chapters/commands/minikv/print.ts'
+import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
+import { CHECKPOINTS, type Step } from '../../../chapters/commands/minikv/steps.ts'
+import { root } from '../../../chapters/commands/root.ts'
+
+/**
+ * The finished program runs every seed of every check. Another checkpoint runs every seed of its own checks. At the end
+ * of a step, the earlier checks then run with one seed. `MINIKV_SEEDS=all` runs everything for every checkpoint.
+ */
+function runsFor(checkpoint: Step): readonly Omit<CheckOptions, 'folder'>[] {
+  const step = checkpoint.id
+  if (checkpoint === CHECKPOINTS.at(-1) || process.env.MINIKV_SEEDS === 'all') return [{ step }]
+  const previous = CHECKPOINTS[CHECKPOINTS.indexOf(checkpoint) - 1]
+  const endsStep = checkpoint === CHECKPOINTS[spanOf(findStep(checkpoint.stepId)).last]
+  return [{ step, only: true }, ...(endsStep && previous ? [{ step: previous.id, seed: 1 }] : [])]
+}
+
+function folderWith(files: ReadonlyMap<string, string>) {
+  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFiles(folder, files)
+  return folder
+}
+
+/** Declares the tests of the checkpoints in these stages. A failure that a page quotes has a golden file. */
+export function testCheckpoints(...stages: readonly number[]): void {
+  const checkpoints = CHECKPOINTS.filter(({ stage }) => stages.includes(stage))
+
+  test('the checks name exactly the checkpoints of the book', async () => {
+    const { checks } = await checkStep({ folder: folderWith(new Map()), step: '6c' }) // names every check, and runs none
+    const own = checks.filter(({ step }) => stages.includes(findStep(step).stage))
+    const ids = new Set(own.map(({ step, checkpoint }) => checkpoint ?? step))
+    expect([...ids].sort()).toEqual(checkpoints.map(({ id }) => id))
+  })
+
+  describe.for(checkpoints.map(({ id }) => id))('checkpoint %s', { timeout: 300_000 }, (id) => {
+    test('our code passes its checks and all earlier ones', async () => {
+      const folder = folderWith(programAfter(root, id))
+      for (const options of runsFor(findStep(id))) {
+        const { checks } = await checkStep({ folder, ...options })
+        expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
+        expect(isCheckOf(checks[0] ?? expect.unreachable(), options.step)).toBe(true)
+      }
+    })
+
+    test('the code before it fails one of its checks', async () => {
+      const { checks } = await checkStep({ folder: folderWith(programBefore(root, id)), step: id, only: true })
+      const failed = checks.find(({ state }) => state === 'failed') ?? expect.unreachable('every check passed')
+      const golden = join(root, `test/minikv/golden/before-${id}.txt`)
+      if (existsSync(golden)) await expect(`${formatFailure(failed)}\n`).toMatchFileSnapshot(golden)
+    })
+  })
+}
