@@ -45,7 +45,6 @@ export class Cluster {
     this.inspector = new Inspector(lab, nodes)
     lab.cluster = this
     this.network.onNews = (node) => this.monitor.poll(node)
-    lab.onCluster(this)
   }
 
   get nowMs(): number {

@@ -34,8 +34,6 @@ export class Lab {
   readonly keysOfNotes = new Map<Entry, string>()
   /** The cluster that the run has created, if any. */
   cluster: Cluster | undefined
-  /** Called when the run creates a cluster. */
-  onCluster = (_cluster: Cluster): void => {}
   readonly #programs: ReadonlyMap<string, Program>
   /** For each result in the history, the length of the recording with its note. */
   readonly #resultPositions: number[] = []

@@ -50,6 +50,8 @@ export interface SavedRun {
   readonly name: string
   readonly plan: unknown
   readonly simulationSeed: number
+  /** Whether the report named a rule of a later checkpoint as the cause. */
+  readonly showsRule?: boolean
 }
 
 /** A run of the playground. */

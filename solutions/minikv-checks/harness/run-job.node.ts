@@ -94,8 +94,8 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
   const diagnosis = diagnose(broken, new Evidence(records, broken.storyLength, broken.turn?.atMs), step)
   const hosts = [...outcome.topology.clients, ...outcome.topology.servers]
   const failedRun = { check: check.name, seed, hosts, records, broken, diagnosis }
-  const replayFile = job.replayFolder && saveReplay(failedRun, job.replayFolder, step)
-  const saved = { step: id, name: check.name, plan: smallest.plan, simulationSeed }
+  const replayFile = job.replayFolder && saveReplay(failedRun, job.replayFolder, id)
+  const saved = { step: id, name: check.name, plan: smallest.plan, simulationSeed, ...(isCause && { showsRule: true }) }
   const canPlay = replayFile !== undefined && check.entry !== 'channel.ts' && saveRun(replayFile, saved)
   return {
     text: tell(broken, recording, keysOfNotes, (text) => withoutPaths(text, job), diagnosis),

@@ -21,9 +21,13 @@ export function saveRun(replayFile: string, run: SavedRun): boolean {
 /** Returns undefined if the file is missing, damaged or of another version. */
 export function readSavedRun(replayFile: string): SavedRun | undefined {
   try {
-    const { version, step, name, plan, simulationSeed } = JSON.parse(readFileSync(pathOf(replayFile), 'utf8'))
+    const { version, step, name, plan, simulationSeed, showsRule } = JSON.parse(
+      readFileSync(pathOf(replayFile), 'utf8'),
+    )
     const isValid = typeof step === 'string' && typeof name === 'string' && Number.isInteger(simulationSeed)
-    return version === VERSION && isValid ? { step, name, plan, simulationSeed } : undefined
+    return version === VERSION && isValid
+      ? { step, name, plan, simulationSeed, showsRule: showsRule === true }
+      : undefined
   } catch {
     return undefined
   }

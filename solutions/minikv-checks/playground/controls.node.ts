@@ -40,7 +40,7 @@ export class Controls {
       for (const to of nodes)
         lab.world.network.link(from, to).change({ latencyMs: (random) => LATENCY_MS * (0.8 + 0.4 * random.uniform()) })
     }
-    if (!step.startsWith('5a.')) this.judge.watchElections(this.cluster)
+    if (this.judge.hasReached('5a.6')) this.judge.watchElections(this.cluster)
   }
 
   /** Starts nodes that are down. Resolves when they listen, or have failed to. */

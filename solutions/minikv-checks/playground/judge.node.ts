@@ -6,22 +6,18 @@ import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { Broken } from '#minikv-checks/harness/story'
+import { type Breach, breachOf } from '#minikv-checks/playground/flags.node'
 import { modeOf } from '#minikv-checks/playground/protocol'
-import { rounded } from '#minikv-checks/playground/traffic'
 
 const POLL_MS = 100
-
-/** A broken promise, and when it broke. */
-export interface Finding {
-  readonly atMs: number
-  readonly broken: Broken
-}
+/** The checkpoint from which a program executes all data commands. */
+const COMMANDS_WORK_AT = { prompt: '1a.3', server: '3a.2', cluster: '5b.3' } as const
 
 export class Judge {
   readonly #lab: Lab
   readonly #step: string
   readonly #nodes: readonly string[]
-  readonly #flags = new Map<string, Finding>()
+  readonly #flags = new Map<string, Breach>()
   #isJudging = true
   #judgesReplies = true
   #hasFaultyDisk = false
@@ -30,19 +26,24 @@ export class Judge {
     this.#lab = lab
     this.#step = step
     this.#nodes = nodes
-    this.#judgesReplies = modeOf(step) !== 'cluster' || this.hasReached('5b')
+    this.#judgesReplies = this.expectsReplies
     lab.record = (broken) => this.#flag(broken)
   }
 
-  /** Whether the run's step is this one or a later one. A checkpoint counts as its step. */
+  /** Whether the run's step includes a step or checkpoint. A step's first checkpoint counts as that step. */
   hasReached(step: string): boolean {
-    return this.#step >= step
+    return this.#step >= step || step.startsWith(`${this.#step}.`)
+  }
+
+  /** Whether the program is expected to execute commands. */
+  get expectsReplies(): boolean {
+    return this.hasReached(COMMANDS_WORK_AT[modeOf(this.#step)])
   }
 
   /** Judges the replies, and returns all that is flagged. */
-  finish(): Finding[] {
+  finish(): Breach[] {
     this.stopJudgingReplies()
-    return [...this.#flags.values()].sort((one, other) => one.atMs - other.atMs)
+    return [...this.#flags.values()]
   }
 
   /** Announces a fault that a program survives only from `step` on. */
@@ -87,7 +88,7 @@ export class Judge {
 
   #flag(broken: Broken): void {
     if (this.#flags.has(broken.promise) || this.#isExcused(broken)) return
-    this.#flags.set(broken.promise, findingOf(broken, this.#lab))
+    this.#flags.set(broken.promise, breachOf(broken, this.#lab.world))
   }
 
   #isExcused({ promise, cause }: Broken): boolean {
@@ -98,11 +99,4 @@ export class Judge {
     if (/accepts connections|one line for each/.test(promise)) return isStopped || this.#hasFaultyDisk
     return !this.#isJudging
   }
-}
-
-/** A wrong reply is found later, and flagged at the time at which it arrived. */
-export function findingOf(broken: Broken, { world }: Lab): Finding {
-  const { storyLength } = broken
-  const atMs = storyLength === undefined ? undefined : world.recording[storyLength - 1]?.atMs
-  return { atMs: rounded(atMs ?? world.nowMs), broken }
 }

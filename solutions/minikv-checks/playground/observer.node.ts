@@ -1,5 +1,4 @@
 /** Follows the nodes' states and a single server's files, without affecting the run. */
-import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import type { Life } from '#minikv-checks/harness/program.node'
 import { lastIndexOf, termsOf } from '#minikv-checks/inspection/log-terms'
@@ -29,25 +28,23 @@ export class Observer {
   readonly #lab: Lab
   readonly #latest = new Map<string, { readonly sources: Sources; readonly text: string }>()
   readonly #published = new Map<string, { readonly life: Life | undefined; readonly state: Published }>()
-  #cluster: Cluster | undefined
   /** How much of the inspector's history has been read. */
   #snapshots = 0
   #filesText = '[]'
 
   constructor(lab: Lab, nodes: readonly string[]) {
     this.#lab = lab
-    lab.onCluster = (cluster) => {
-      this.#cluster = cluster
-    }
-    lab.afterEachEvent(() => {
+    // Not `afterEachEvent`: this must run after the inspector, which a check may create later.
+    lab.world.rules.always('the playground observes', () => {
       this.#readPublished()
       for (const node of nodes) this.#observeNode(node)
       if (nodes.length === 1) this.#observeFiles()
+      return true
     })
   }
 
   #readPublished(): void {
-    const history = this.#cluster?.inspector.history ?? []
+    const history = this.#lab.cluster?.inspector.history ?? []
     if (history.length === this.#snapshots) return
     for (const { node, state } of history.slice(this.#snapshots))
       this.#published.set(node, { life: this.#lab.program(node).life, state })
@@ -58,7 +55,7 @@ export class Observer {
     const { world } = this.#lab
     const [{ life, isRunning }, published] = [this.#lab.program(node), this.#published.get(node)]
     if (life === undefined || this.states.length > LIMITS.states) return
-    const [disk, monitor] = [world.disks.get(node), this.#cluster?.monitor]
+    const [disk, monitor] = [world.disks.get(node), this.#lab.cluster?.monitor]
     const sources: Sources = [
       isRunning ? (world.isPaused(node) ? 'paused' : 'up') : 'down',
       disk?.failing.writes === Infinity ? 'full' : disk?.syncDelayMs === Infinity ? 'stalled' : 'working',

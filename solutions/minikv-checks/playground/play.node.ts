@@ -1,17 +1,17 @@
 /** Executes a run of the playground in the checks' worker. To the harness, it is one more check. */
 import type { Check } from '#minikv-checks/harness/check'
-import { placesIn, watchingExceptions } from '#minikv-checks/harness/exceptions.node'
+import { watchingExceptions } from '#minikv-checks/harness/exceptions.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { limitNote } from '#minikv-checks/harness/limits'
 import type { Played, PlayJob } from '#minikv-checks/harness/messages'
 import type { Output } from '#minikv-checks/harness/output'
 import { brokenOf, run, type Session, withoutPaths } from '#minikv-checks/harness/run-job.node'
-import { wrap } from '#minikv-checks/harness/story'
+import { Broken, wrap } from '#minikv-checks/harness/story'
 import { Console } from '#minikv-checks/playground/console.node'
 import { Controls } from '#minikv-checks/playground/controls.node'
-import { type Finding, findingOf } from '#minikv-checks/playground/judge.node'
+import { type Breach, breachOf, flagsOf } from '#minikv-checks/playground/flags.node'
 import { Observer } from '#minikv-checks/playground/observer.node'
-import { type Flag, LIMITS, modeOf, type Run } from '#minikv-checks/playground/protocol'
+import { LIMITS, modeOf, type Run } from '#minikv-checks/playground/protocol'
 import { SCRIPTS, Unreached } from '#minikv-checks/playground/scripts.node'
 import { isSituation } from '#minikv-checks/playground/situations'
 import { REPLY_MS_MAX } from '#minikv-checks/playground/terminal.node'
@@ -43,24 +43,30 @@ async function playOnce(
   const isCluster = repeated === undefined && modeOf(request.step) === 'cluster'
   const nodes = repeated?.hosts ?? (isCluster ? ['a', 'b', 'c'] : ['minikv'])
   let live: LiveRun | undefined
-  let finished: Run | undefined
+  let finished: Observed | undefined
   const check: Check = {
     ...(repeated ?? { name: 'the playground', hosts: nodes, eventsMax: EVENTS_MAX }),
     async run(lab, plan) {
       live = new LiveRun(lab, job, nodes)
       await (repeated === undefined ? live.perform() : live.repeat(repeated, plan))
-      if (lab.world.violation === undefined) finished = live.result([]) // before the simulator heals all faults
+      if (lab.world.violation === undefined) finished = live.result() // before the simulator heals all faults
     },
   }
   const seed = repeat?.simulationSeed ?? request.seed ?? 1
-  const { violation, recording } = await run(session, check, job.file, repeat?.plan, { seed, simulationSeed: seed })
+  const outcome = await run(session, check, job.file, repeat?.plan, { seed, simulationSeed: seed }, request.step)
+  const { violation, untaught } = outcome
   if (live === undefined) throw new Error(`the run did not begin: ${violation?.seen}`)
-  const last = finished === undefined && violation !== undefined ? findingOf(brokenOf(violation), live.lab) : undefined
-  const result = { ...(finished ?? live.result(last ? [last] : [])), ...(repeated && { check: repeated.name }) }
-  const flag = repeated === undefined && last !== undefined ? flagOf(last, job) : undefined
+  const { world } = live.lab
+  const ending = finished === undefined && violation !== undefined ? brokenOf(violation) : undefined
+  const rule = ending && untaught && repeat?.showsRule ? Broken.byTurn(untaught) : undefined
+  const { breaches, ...observed } = finished ?? live.result()
+  const last = [rule, ending].flatMap((broken) => (broken === undefined ? [] : breachOf(broken, world)))
+  const flags = flagsOf([...breaches, ...last], outcome.records, job)
+  const ofCheck = repeated && { check: repeated.name, openMs: flags[0]?.atMs ?? observed.endMs }
+  const flag = repeated === undefined ? flags.find(({ promise }) => promise === ending?.promise) : undefined
   const failure = flag && { text: wrap(`Broken promise: ${flag.promise}.\n${flag.seen}`).join('\n') }
-  const hidesException = violation?.kind !== 'stuck' && result.flags.length > 0 && recording.some(lacksPlace)
-  return { played: { run: result, ...(failure && { failure }) }, hidesException }
+  const hidesException = violation?.kind !== 'stuck' && flags.length > 0 && outcome.recording.some(lacksPlace)
+  return { played: { run: { ...observed, flags, ...ofCheck }, ...(failure && { failure }) }, hidesException }
 }
 
 function lacksPlace(entry: Entry): boolean {
@@ -68,11 +74,7 @@ function lacksPlace(entry: Entry): boolean {
   return places?.length === 0 && (isMistake === true || isFatal === true)
 }
 
-function flagOf({ atMs, broken }: Finding, job: PlayJob): Flag {
-  const [place] = placesIn(String(Object(broken.cause).stack), job.folder)
-  const at = place === undefined ? '' : `\n    at ${place.file}:${place.line}`
-  return { atMs, promise: broken.promise, seen: withoutPaths(broken.message, job) + at }
-}
+type Observed = Omit<Run, 'flags'> & { readonly breaches: readonly Breach[] }
 
 /** A run in progress, and what has been observed of it. */
 class LiveRun {
@@ -118,11 +120,10 @@ class LiveRun {
     await lab.until(() => controls.terminal.waiting === 0, REPLY_MS_MAX)
   }
 
-  /** `last` has what ended the run early. */
-  result(last: readonly Finding[]): Run {
+  result(): Observed {
     const { recording, nowMs, suspects } = this.lab.world
     const [mode, nodes] = [modeOf(this.#job.request.step), this.#nodes]
-    const flags = [...(this.#controls?.judge.finish() ?? []), ...last]
+    const breaches = this.#controls?.judge.finish() ?? []
     const notices = [...this.#notices, limitNote([...suspects]).trim()].filter((notice) => notice !== '')
     const lines = this.#console.lines().map((line) => ({ ...line, text: withoutPaths(line.text, this.#job) }))
     if (this.#console.isFlooded)
@@ -135,7 +136,7 @@ class LiveRun {
     return {
       mode,
       nodes,
-      openMs: this.#controls === undefined ? (flags[0]?.atMs ?? readyMs) : rounded(this.#openMs ?? readyMs),
+      openMs: rounded(this.#openMs ?? readyMs),
       readyMs,
       endMs: rounded(nowMs),
       lines: limited(lines, LIMITS.lines, 'console lines'),
@@ -144,7 +145,7 @@ class LiveRun {
       cuts: cutsOf(recording),
       files: limited(this.#observer.files, LIMITS.fileChanges, 'changes of files'),
       chunks: limited(mode === 'server' ? chunksOf(recording, this.lab.program().name) : [], LIMITS.chunks, 'chunks'),
-      flags: flags.map((flag) => flagOf(flag, this.#job)),
+      breaches,
       notices,
     }
   }

@@ -162,6 +162,8 @@ export interface Flag {
   readonly promise: string
   /** What was observed, as in a check's report. Show it with its line breaks, in a monospaced font. */
   readonly seen: string
+  /** The path and anchor of the paragraph that explains it. */
+  readonly lesson?: string
 }
 
 /** Times are simulated, and count from the start of the run. Every list is in the order of time. */

@@ -35,7 +35,7 @@ async function awaitLeader(controls: Controls, nodes: Nodes = controls.nodes): P
 async function settle(controls: Controls, ...commands: readonly string[]): Promise<[string, string, string]> {
   await awaitLeader(controls)
   await controls.lab.sleep(SETTLE_MS)
-  if (commands.length > 0 && controls.judge.hasReached('5b')) {
+  if (commands.length > 0 && controls.judge.expectsReplies) {
     await execute(controls, ...commands)
     await controls.lab.sleep(SETTLE_MS)
   }
