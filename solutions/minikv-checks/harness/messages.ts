@@ -63,7 +63,7 @@ export interface PlayJob extends Pick<Job, 'file' | 'folder'> {
 /** A run, the failure that prevented it, or both if the failure ended it early. */
 export interface Played {
   readonly run?: Run
-  readonly failure?: Failure | undefined
+  readonly failure?: Failure
 }
 
 /** A position in the JavaScript of a file. Both numbers count from 0. */
@@ -76,7 +76,8 @@ export interface Position {
 /** What a worker writes, as one line of JSON. After `loop`, the worker is of no more use. */
 export type WorkerMessage =
   | { readonly kind: 'ready'; readonly checks: readonly Listed[] }
-  | ({ readonly kind: 'done' } & Played)
+  | { readonly kind: 'done'; readonly failure?: Failure | undefined }
+  | { readonly kind: 'played'; readonly played: Played }
   | { readonly kind: 'loop'; readonly seed: number; readonly stack: readonly Position[] }
 
 /** The file descriptor to which a worker writes its messages. */

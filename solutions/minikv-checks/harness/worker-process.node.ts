@@ -49,9 +49,7 @@ export class WorkerProcess {
   async play(job: PlayJob): Promise<Played> {
     this.#child.stdin.write(`${JSON.stringify(job)}\n`)
     const message = await this.#next()
-    if (message?.kind !== 'done') return { failure: this.#describeEnd(message, job) }
-    const { kind: _, ...played } = message
-    return played
+    return message?.kind === 'played' ? message.played : { failure: this.#describeEnd(message, job) }
   }
 
   get isRunning(): boolean {

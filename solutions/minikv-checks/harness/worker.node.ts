@@ -46,7 +46,7 @@ await interception.during(
         const repeated = all.find(
           ({ step, check }) => check.name === job.repeat?.name && job.repeat.step.startsWith(step),
         )
-        post({ kind: 'done', ...(await play({ shared, beat }, job, repeated?.check)) })
+        post({ kind: 'played', played: await play({ shared, beat }, job, repeated?.check) })
         continue
       }
       const listed = all[job.index]

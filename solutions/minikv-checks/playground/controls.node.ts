@@ -93,8 +93,9 @@ export class Controls {
       case 'cut':
       case 'repair': {
         const ends = [this.find(action.from), this.find(action.to)]
-        const text = `the link between ${list(ends)} is ${action.kind === 'cut' ? 'cut' : 'repaired'}`
-        return this.setLinks(text, (from, to) => (ends.includes(from) && ends.includes(to) ? action.kind : undefined))
+        const change = action.kind
+        const text = `the link between ${list(ends)} is ${change === 'cut' ? 'cut' : 'repaired'}`
+        return this.setLinks(text, (from, to) => (ends.includes(from) && ends.includes(to) ? change : undefined))
       }
       case 'drop':
         return this.drop(this.find(action.from), this.find(action.to))

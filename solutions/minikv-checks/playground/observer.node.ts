@@ -34,12 +34,16 @@ export class Observer {
 
   constructor(lab: Lab, nodes: readonly string[]) {
     this.#lab = lab
-    // Not `afterEachEvent`: this must run after the inspector, which a check may create later.
-    lab.world.rules.always('the playground observes', () => {
+    const observe = () => {
       this.#readPublished()
       for (const node of nodes) this.#observeNode(node)
       if (nodes.length === 1) this.#observeFiles()
-      return true
+    }
+    // The cluster's inspector must see each event first, so this observer registers after it.
+    const stop = lab.afterEachEvent(() => {
+      if (nodes.length > 1 && lab.cluster === undefined) return
+      stop()
+      lab.afterEachEvent(observe)
     })
   }
 

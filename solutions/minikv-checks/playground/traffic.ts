@@ -11,17 +11,20 @@ export function rounded(timeMs: number): number {
   return Math.ceil(timeMs * 100) / 100
 }
 
+function changesLinks(entry: Entry): boolean {
+  return 'events' in entry && entry.events.some(({ kind }) => kind === 'cut' || kind === 'repair')
+}
+
 export function cutsOf(recording: readonly Entry[]): Cuts[] {
   const cuts: Cuts[] = []
   const links = new Map<string, Cuts['links'][number]>()
   for (const entry of recording) {
-    const events =
-      'events' in entry ? entry.events.filter((event) => event.kind === 'cut' || event.kind === 'repair') : []
-    for (const { kind, host: from, to } of events) {
-      if (kind === 'cut') links.set(`${from} ${to}`, { from, to })
-      else links.delete(`${from} ${to}`)
+    if (!changesLinks(entry)) continue
+    for (const event of 'events' in entry ? entry.events : []) {
+      if (event.kind === 'cut') links.set(`${event.host} ${event.to}`, { from: event.host, to: event.to })
+      if (event.kind === 'repair') links.delete(`${event.host} ${event.to}`)
     }
-    if (events.length > 0) cuts.push({ atMs: rounded(entry.atMs), links: [...links.values()] })
+    cuts.push({ atMs: rounded(entry.atMs), links: [...links.values()] })
   }
   return cuts
 }
@@ -29,7 +32,7 @@ export function cutsOf(recording: readonly Entry[]): Cuts[] {
 /** A message that is sent on a cut link is lost. If TCP delivers it after the repair, that is a second message. */
 export function messagesOf(recording: readonly Entry[], nodes: readonly string[]): Message[] {
   const cuts = cutsOf(recording)
-  const changes = recording.flatMap((entry, position) => (cutsOf([entry]).length > 0 ? [position] : []))
+  const changes = recording.flatMap((entry, position) => (changesLinks(entry) ? [position] : []))
   const closedMs = new Map<Flow, number>()
   for (const entry of recording)
     if (entry.kind === 'close' && !closedMs.has(entry.flow)) closedMs.set(entry.flow, entry.atMs)
