@@ -4,7 +4,8 @@ import { PageOrder } from '../../chapters/commands/exercise-runner/sequencer.ts'
 
 /** The start of the paths of slow tests, roughly from the slowest. The summary of `.ci/run` lists the ten slowest files. */
 const SLOWEST = [
-  'test/minikv/integration/steps',
+  'test/minikv/integration/cluster-steps',
+  'test/minikv/integration/server-steps',
   'test/service/upgrades/integration/rolling-',
   'test/sim/integration/lesson',
   'test/minikv/integration/',

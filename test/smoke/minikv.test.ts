@@ -1,6 +1,6 @@
 /**
  * The promises of our finished minikv, with one seed of each check. `test/minikv/` tests the rules that need rarer runs, and
- * `test/minikv/integration/steps.test.ts` runs all seeds.
+ * `test/minikv/integration/checkpoints.ts` runs all seeds.
  */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
