@@ -1,10 +1,10 @@
 /** The results of minikv's checks under `npm start`. Client and server share this module. */
-import type { CheckReport } from '#minikv-checks/report'
+import type { StepResult } from '../../chapters/commands/minikv/results.ts'
 
 /** The server always sends the whole state. */
 export interface MinikvState {
   /** Each step's latest results, and whether they are for the code that is in the folder now. */
-  readonly results: Readonly<Record<string, { readonly checks: readonly CheckReport[]; readonly isCurrent: boolean }>>
+  readonly results: Readonly<Record<string, Omit<StepResult, 'files'> & { readonly isCurrent: boolean }>>
   /** The step whose checks a page has started. */
   readonly running: string | undefined
 }

@@ -85,7 +85,9 @@ export class MinikvRuns {
     const files = fingerprintOfFiles(readSources(join(this.#root, MINE)))
     const results = IDS.flatMap((id) => {
       const result = readResult(this.#root, id)
-      return result === undefined ? [] : [[id, { checks: result.checks, isCurrent: result.files === files }] as const]
+      if (result === undefined) return []
+      const { files: checked, ...shown } = result
+      return [[id, { ...shown, isCurrent: checked === files }] as const]
     })
     const state = { results: Object.fromEntries(results), running: this.#run?.step }
     const text = JSON.stringify(state)

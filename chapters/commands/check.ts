@@ -11,6 +11,7 @@ import { CheckRunner } from './exercise-runner/runner.ts'
 import { withTypeCheck } from './exercise-runner/type-errors.ts'
 import { type Chapter, type Exercise, findChapter, findExercise, readBook } from './exercises.ts'
 import { forShell } from './for-shell.ts'
+import { announceDebugger, DEBUG_FLAGS, inspectPortOf } from './inspect-flags.ts'
 import { recordProgress } from './progress.ts'
 import { Rechecker } from './recheck.ts'
 import { wrap } from './wrap.ts'
@@ -25,16 +26,11 @@ npm run check 1.5 -- --seed 17    use only seed 17 in checks that run many seeds
 npm run check 1.1 -- --inspect    wait for a debugger on 127.0.0.1:9229, and run without time limits
 npm run check 1.1 -- --inspect-port 9230   the same on another port`
 
-/** The port on which Node's debuggers look by default. */
-const INSPECT_PORT = '9229'
-
 const command = {
   name: 'npm run check',
   options: {
     seed: { type: 'string' },
-    name: { type: 'string', short: 't' },
-    inspect: { type: 'boolean' },
-    'inspect-port': { type: 'string' },
+    ...DEBUG_FLAGS,
     help: { type: 'boolean' },
   },
   positionals: [Number.POSITIVE_INFINITY, 'exercises and chapters'],
@@ -70,16 +66,6 @@ function exerciseOfFile(book: readonly Chapter[], path: string): Exercise {
   throw new Error(`${path} does not belong to an exercise; choose an exercise file in chapters/, or one of its checks`)
 }
 
-function portOf(text: string): number {
-  if (/^\d+$/.test(text) && Number(text) <= 65_535) return Number(text)
-  throw new Error(`--inspect-port must be an integer from 0 to 65535, not ${text}`)
-}
-
-function onWaitingForDebugger(url: string): void {
-  console.log(`Waiting for a debugger on ${url}`)
-  console.log('Attach from your editor or from chrome://inspect, or press Ctrl-C to stop. See docs/debugging.md.')
-}
-
 /** Runs the command on the book in `root`, and returns the exit code. */
 export async function main(root: string, args: readonly string[]): Promise<number> {
   const { values, positionals } = readCommand(args, command)
@@ -87,13 +73,13 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
     console.log(forShell(usage))
     return 0
   }
-  const port = values['inspect-port'] ?? (values.inspect ? INSPECT_PORT : undefined)
+  const port = inspectPortOf(values)
   const options: RunOptions = {
     seed: values.seed === undefined ? undefined : seedOf({ flags: { seed: values.seed } }),
     name: values.name,
-    inspectPort: port === undefined ? undefined : portOf(port),
+    inspectPort: port,
   }
-  const runner = new CheckRunner(root, { onWaitingForDebugger })
+  const runner = new CheckRunner(root, { onWaitingForDebugger: (url) => announceDebugger(url) })
   runner.prepare()
   const book = readBook(root)
   const chosen = positionals.length > 0 ? chooseExercises(book, positionals) : await continuation(root, book, runner)

@@ -1,7 +1,7 @@
 /** `npm run minikv` checks, runs and exports the key-value service that the reader writes in chapters 1 to 6. */
 import { existsSync } from 'node:fs'
+import Module from 'node:module'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { CommandLineError, flagsConsumedByNpm, readCommand, runMain } from './command-line.ts'
 import { forShell } from './for-shell.ts'
 import { findStep } from './minikv/find-step.ts'
@@ -12,15 +12,19 @@ import { isLinked, root } from './root.ts'
 
 const USAGE = `npm run minikv                 checks your current step, again on every save
 npm run minikv check [STEP]    checks a step once
+    -- -t NAME                 runs only the checks whose name contains NAME
     -- --seed N                replays one run
     -- --seeds N               tries N seeds for each random check
+    -- --inspect               repeats the failed run under a debugger
+    -- --inspect-port N        does the same on a port other than 9229
 npm run minikv run [-- FLAGS]  runs your main.ts with these flags
 npm run minikv cluster         starts three nodes that you can kill
     -- --port N                moves their ports (default: 6401 to 6403)
 npm run minikv start STEP      backs up your code, and gives you ours from
                                before that step
 npm run minikv compare [STEP]  compares your code with ours after that step
-npm run minikv export FOLDER   writes your service as a project of its own
+npm run minikv export FOLDER   writes your service as a project of its own,
+                               or updates that project
 
 Add the word ours to check, run or cluster to use our finished program.
 A STEP is a step such as 5b, or one of its checkpoints, such as 5b.2.
@@ -68,20 +72,22 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
       return 0
     }
     default: {
-      const meant = /^\d[a-z](?:\.\d)?$|^ours$|^--seed/.test(command) ? `; try npm run minikv check ${command}` : ''
+      const meant = /^\d[a-z](?:\.\d)?$|^ours$|^--seed|^--inspect|^-t$/.test(command)
+        ? `; try npm run minikv check ${command}`
+        : ''
       throw new CommandLineError(`npm run minikv has no command "${command}"${meant}\n\n${USAGE.split('\n\n')[0]}`)
     }
   }
 }
 
 async function checkOnce(args: readonly string[]): Promise<number> {
-  const { parseSeeds, SEED_FLAGS, untilInterrupted } = await import('./minikv/check-once.ts')
+  const { CHECK_FLAGS, parseSelection, untilInterrupted } = await import('./minikv/check-once.ts')
   const { isOurs, rest } = takeOurs(args)
   const name = 'npm run minikv check'
-  const { values, positionals } = readCommand(rest, { name, options: SEED_FLAGS, positionals: [1, 'one step'] })
+  const { values, positionals } = readCommand(rest, { name, options: CHECK_FLAGS, positionals: [1, 'one step'] })
   const step = positionals[0] === undefined ? undefined : findStep(positionals[0])
   const { check } = await import('./minikv/check.ts')
-  return (await check(root, { step, isOurs, ...parseSeeds(values), signal: untilInterrupted() })) ? 0 : 1
+  return (await check(root, { step, isOurs, ...parseSelection(values), signal: untilInterrupted() })) ? 0 : 1
 }
 
 async function startCluster(args: readonly string[]): Promise<number> {
@@ -115,10 +121,7 @@ async function runProgram(args: readonly string[]): Promise<void> {
   const file = mainFileOf(first === 'ours')
   process.argv = [process.execPath, file, ...consumed, ...(first === 'ours' || first === 'mine' ? others : args)]
   process.chdir(cwd)
-  await import(pathToFileURL(file).href).catch((error: unknown) => {
-    console.error(error) // with its stack, as Node would
-    process.exit(1)
-  })
+  Module.runMain() // unlike an import, this makes the file the entry point, with `import.meta.main`
 }
 
 /** Removes the word `ours`. `mine`, which other commands take, is the default here. */

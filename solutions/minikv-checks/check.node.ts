@@ -1,11 +1,11 @@
 /** Checks a minikv program from outside. The checks run in worker processes, so that any program can be stopped. */
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
-import { availableParallelism, tmpdir } from 'node:os'
+import { existsSync, realpathSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { type Compiled, compileProgram, WORKER_FILE, writeWorkers } from '#minikv-checks/harness/compile.node'
+import { type Compiled, compileProgram, writeWorkers } from '#minikv-checks/harness/compile.node'
 import { type Entry, type Listed, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
-import { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
+import { filterFor, hasPart, selectNames } from '#minikv-checks/harness/names'
+import type { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
+import { Workers } from '#minikv-checks/harness/workers.node'
 import {
   type CheckOptions,
   type CheckReport,
@@ -16,9 +16,8 @@ import {
 } from '#minikv-checks/report'
 
 export type { CheckOptions, CheckReport, Failure, Place, StepReport } from '#minikv-checks/report'
-export { writeWorkers }
+export { Workers, writeWorkers }
 
-const WORKERS_MAX = 4
 const SEED_MAX = 2 ** 32 - 1
 const SEEDS_MAX = 1_000_000
 
@@ -31,40 +30,78 @@ interface Task {
   warning?: string
 }
 
-/** Runs a step's own checks, and then those of all earlier steps, until one fails. Invalid options cause a `RangeError`. */
-export async function checkStep(options: CheckOptions): Promise<StepReport> {
-  const { step, signal } = options
-  validate(options)
-  const folder = existsSync(options.folder) ? realpathSync(options.folder) : resolve(options.folder)
-  const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'minikv-')))
-  const workers: WorkerProcess[] = []
-  const endWorkers = () => Promise.all(workers.map((worker) => worker.end()))
-  signal?.addEventListener('abort', endWorkers)
+/** A program that is ready to run. */
+interface Prepared {
+  readonly folder: string
+  readonly listed: readonly Listed[]
+  readonly programs: Readonly<Record<Entry, Compiled>>
+}
+
+/**
+ * Runs a step's own checks, and then those of all earlier steps, until one fails. Invalid options cause a `RangeError`.
+ * It ends the workers, which the caller may have started in advance.
+ */
+export function checkStep(options: CheckOptions, workers: Workers = new Workers()): Promise<StepReport> {
+  return withProgram(options, workers, async (prepared) => {
+    const checks = await runTasks(tasksOf(prepared.listed, options), workers, prepared, options)
+    return { step: options.step, passed: checks.every(({ state }) => state === 'passed'), checks }
+  })
+}
+
+/**
+ * Repeats a part of `report` under a debugger, without time limits: only the shrunk run that its failure describes, or
+ * else all its checks. `onWaiting` gets the URL at which the debugger can attach.
+ */
+export async function debugStep(
+  options: CheckOptions,
+  report: StepReport,
+  port: number,
+  onWaiting: (url: string) => void,
+): Promise<void> {
+  const failed = report.checks.find(({ state }) => state === 'failed')
+  const selection = failed === undefined ? options : { ...options, filter: failed.name, seed: failed.failure?.seed }
+  let hasWaited = false
+  // An endless loop never gets as far as a failure, so the second attempt waits for the debugger first.
+  for (const runs of failed === undefined ? (['all'] as const) : (['failure', 'all'] as const)) {
+    const workers = new Workers(1)
+    await withProgram(options, workers, async ({ folder, listed, programs }) => {
+      for (const { check, index, seeds } of tasksOf(listed, selection)) {
+        const program = programs[check.entry]
+        if ('failure' in program) return
+        const job = { index, seeds, folder, ...program, replayFolder: undefined, inspect: { port, runs } }
+        await workers.processes[0]?.run(job, (url) => {
+          hasWaited = true
+          onWaiting(url)
+        })
+        options.signal?.throwIfAborted()
+      }
+    })
+    if (hasWaited) return
+  }
+}
+
+async function withProgram<T>(
+  options: CheckOptions,
+  workers: Workers,
+  use: (prepared: Prepared) => Promise<T>,
+): Promise<T> {
+  const { signal } = options
+  const kill = () => void workers.kill()
+  signal?.addEventListener('abort', kill)
   try {
-    const [workerFile, main, channel] = await Promise.all([
-      findWorkerFile(scratch),
-      compileProgram(folder, 'main.ts', join(scratch, 'main')),
-      compileProgram(folder, 'channel.ts', join(scratch, 'channel')),
+    validate(options)
+    const folder = existsSync(options.folder) ? realpathSync(options.folder) : resolve(options.folder)
+    const [main, channel] = await Promise.all([
+      compileProgram(folder, 'main.ts', join(workers.scratch, 'main')),
+      compileProgram(folder, 'channel.ts', join(workers.scratch, 'channel')),
     ])
     signal?.throwIfAborted()
-    const cwd = join(scratch, 'data')
-    mkdirSync(cwd)
-    for (let count = Math.min(WORKERS_MAX, availableParallelism()); count > 0; count--)
-      workers.push(new WorkerProcess(workerFile, cwd))
-    const [listed = []] = await Promise.all(workers.map((worker) => worker.list()))
-    const checks = await runTasks(
-      tasksOf(listed, options),
-      workers,
-      { 'main.ts': main, 'channel.ts': channel },
-      { ...options, folder },
-    )
-    return { step, passed: checks.every(({ state }) => state === 'passed'), checks }
+    return await use({ folder, listed: await workers.listed, programs: { 'main.ts': main, 'channel.ts': channel } })
   } catch (error) {
     throw signal?.aborted ? signal.reason : error
   } finally {
-    signal?.removeEventListener('abort', endWorkers)
-    await endWorkers()
-    rmSync(scratch, { recursive: true, force: true, maxRetries: 5 })
+    signal?.removeEventListener('abort', kill)
+    await workers.end()
   }
 }
 
@@ -80,23 +117,31 @@ function validate({ step, seed, seeds }: CheckOptions): void {
   }
 }
 
-/** A bundle of this module has the workers next to it. */
-async function findWorkerFile(scratch: string): Promise<string> {
-  const bundled = fileURLToPath(new URL(WORKER_FILE, import.meta.url))
-  if (existsSync(bundled)) return bundled
-  await writeWorkers(scratch)
-  return join(scratch, WORKER_FILE)
+function idOf(check: Listed): string {
+  return check.checkpoint ?? check.step
 }
 
-function tasksOf(listed: readonly Listed[], { step, only, names, seed, seeds = 0 }: CheckOptions): readonly Task[] {
-  const idOf = (check: Listed) => check.checkpoint ?? check.step
+/** Returns the names of the checks that `filter` selects among those of some checkpoints. Throws if there are none. */
+function namesFor(listed: readonly Listed[], ids: readonly string[], step: string, filter: string): readonly string[] {
+  const names = listed.filter((check) => ids.includes(idOf(check))).map(({ name }) => name)
+  const selected = selectNames(names, filter)
+  if (selected.length > 0) return selected
+  const other = listed.find(({ name }) => hasPart(name, filter))
+  const advice = other === undefined ? `Its checks are:\n  ${names.join('\n  ')}` : `Step ${idOf(other)} has one.`
+  throw new RangeError(`Step ${step} has no check with ${JSON.stringify(filter)} in its name. ${advice}`)
+}
+
+function tasksOf(listed: readonly Listed[], options: CheckOptions): readonly Task[] {
+  const { step, only, names, filter, seed, seeds = 0 } = options
   const idsOf = (checks: readonly Listed[]) => [...new Set(checks.map(idOf))].sort()
   const own = idsOf(listed.filter((check) => isCheckOf(check, step)))
   if (own.length === 0) throw new RangeError(`minikv has no checkpoint "${step}"`)
   const earlier = only ? [] : idsOf(listed).filter((id) => id < step)
+  const selected = filter === undefined ? undefined : namesFor(listed, [...own, ...earlier], step, filter)
   return [...own, ...earlier].flatMap((id) =>
     listed.flatMap((check, index) => {
       if (idOf(check) !== id || (names !== undefined && check.name.search(names) < 0)) return []
+      if (selected?.includes(check.name) === false) return []
       if (seed !== undefined) return [{ check, index, seeds: [seed] }]
       const count = check.isExhaustive ? check.seeds : Math.max(check.seeds, seeds)
       return Array.from({ length: Math.ceil(count / SEEDS_PER_JOB) }, (_, job) => {
@@ -114,9 +159,9 @@ function tasksOf(listed: readonly Listed[], { step, only, names, seed, seeds = 0
 /** The report is the one that a single worker would give, whichever task finishes first. */
 async function runTasks(
   tasks: readonly Task[],
-  workers: readonly WorkerProcess[],
-  programs: Readonly<Record<Entry, Compiled>>,
-  { step: target, folder, replayFolder, signal, onResult }: CheckOptions,
+  workers: Workers,
+  { folder, listed, programs }: Prepared,
+  { step: target, replayFolder, signal, onResult, onEarlier }: CheckOptions,
 ): Promise<readonly CheckReport[]> {
   const reports: CheckReport[] = []
   const report = ({ step, checkpoint, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>) => {
@@ -130,12 +175,15 @@ async function runTasks(
     const advance = () => {
       for (let task = tasks[reported]; task?.outcome !== undefined; task = tasks[++reported]) {
         if (task.outcome !== 'passed') {
-          report(task.check, { state: 'failed', failure: task.outcome })
+          const { check } = task
+          const names = listed.filter(({ step }) => step === check.step).map(({ name }) => name)
+          report(check, { state: 'failed', failure: { ...task.outcome, filter: filterFor(check.name, names) } })
           reported = tasks.length
           return finish()
         }
-        if (tasks[reported + 1]?.check !== task.check)
-          report(task.check, { state: 'passed', ...(task.warning && { warning: task.warning }) })
+        const next = tasks[reported + 1]?.check
+        if (next !== task.check) report(task.check, { state: 'passed', ...(task.warning && { warning: task.warning }) })
+        if (next !== undefined && isCheckOf(task.check, target) && !isCheckOf(next, target)) onEarlier?.()
       }
     }
     const work = async (worker: WorkerProcess) => {
@@ -152,7 +200,7 @@ async function runTasks(
         advance()
       }
     }
-    Promise.all(workers.map(work)).then(() => finish(), reject)
+    Promise.all(workers.processes.map(work)).then(() => finish(), reject)
   })
   for (const check of [...new Set(tasks.map(({ check }) => check))].slice(reports.length))
     report(check, { state: 'skipped' })

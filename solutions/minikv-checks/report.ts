@@ -34,11 +34,18 @@ export interface Failure {
   readonly text: string
   /** The option `seed` replays the failure. */
   readonly seed?: number
+  /** The option `filter` selects only this check. */
+  readonly filter?: string
   /** The absolute path of the file for the replay page. */
   readonly replayFile?: string
   /** Whether the playground can repeat the run, by the name of `replayFile`. */
   readonly canPlay?: boolean
   readonly place?: Place
+}
+
+/** Returns the flags that repeat only the run that failed. */
+export function rerunFlags({ filter, seed }: Partial<Failure> = {}): string {
+  return [filter === undefined ? [] : `-t "${filter}"`, seed === undefined ? [] : `--seed ${seed}`].flat().join(' ')
 }
 
 /** The result of one check. The checks after the first failure are skipped. */
@@ -80,10 +87,14 @@ export interface CheckOptions {
   readonly only?: boolean | undefined
   /** Runs only the checks whose name matches. */
   readonly names?: RegExp | undefined
+  /** Runs only the checks whose name contains this text. If there is none, `checkStep` throws a `RangeError`. */
+  readonly filter?: string | undefined
   /** Where a failure's replay file is written. Without it, there is none. */
   readonly replayFolder?: string | undefined
   /** Ends the checks. `checkStep` then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined
   /** Called for each check, in the order of the report. */
   readonly onResult?: ((check: CheckReport) => void) | undefined
+  /** Called when the step's own checks have passed, if those of earlier steps follow. */
+  readonly onEarlier?: (() => void) | undefined
 }

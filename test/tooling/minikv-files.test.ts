@@ -170,20 +170,20 @@ describe('the current step', () => {
 
 test('a long failure is shortened to the screen, and ends with its place and its replay', () => {
   const text = Array.from({ length: 40 }, (_, line) => `event ${line}`).join('\n')
-  const failure = { text, seed: 7, place: { file: 'log.ts', line: 3 } }
+  const failure = { text, seed: 7, filter: 'syncs', place: { file: 'log.ts', line: 3 } }
   const checks = [
     { step: '2b', name: 'it syncs', state: 'failed', failure } as const,
     ...reportOf({ '2a.1': 'skipped' }).checks,
   ]
-  const subject = { folder: MINE, command: (step: string, seed?: number) => `check ${step} ${seed}` }
+  const subject = { folder: MINE, help: 'the help', command: (step: string, flags: string) => `check ${step} ${flags}` }
   const lines = formatEnding({ step: '2b', passed: false, checks }, subject, { columns: 80, rows: 22 }).split('\n')
   expect([lines.length, lines[0], ...lines.slice(-5)]).toEqual([
     22,
     '✗ it syncs',
     'event 39',
     '',
-    'Step 2b fails. 0 checks passed, and 1 more did not run.',
+    'Step 2b fails. See the help',
     'place:  chapters/minikv/log.ts:3',
-    'rerun:  check 2b 7',
+    'rerun:  check 2b -t "syncs" --seed 7',
   ])
 })

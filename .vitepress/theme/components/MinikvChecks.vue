@@ -1,14 +1,18 @@
 <script setup lang="ts">
 /** The checks of a step of minikv. Under `npm start` it shows their latest results, and elsewhere only the command. */
+import { withBase } from 'vitepress'
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, useTemplateRef } from 'vue'
-import { isCheckOf } from '#minikv-checks/report'
+import { isCheckOf, rerunFlags } from '#minikv-checks/report'
 import { type MinikvState, minikvAddress, minikvEvents } from '../../dev-server/minikv-state.ts'
+import { pageUrl } from '../book.ts'
 import { useLive } from '../live.ts'
 import MinikvPlayground from '../playground/MinikvPlayground.vue'
 import { useOpenedCheck } from '../playground/use-opened-check.ts'
 import { useReplayLink } from '../replay/link.ts'
 
 const { step } = defineProps<{ readonly step: string }>()
+
+const TYPE_ERRORS_MAX = 3
 
 const { served } = useLive()
 const linkTo = useReplayLink()
@@ -33,6 +37,11 @@ const others = computed(() => own.value.filter(({ state }) => state !== 'failed'
 const passedCount = computed(() => own.value.filter(({ state }) => state === 'passed').length)
 const replay = computed(() => /([^\\/]+)\.jsonl$/.exec(failed.value?.failure?.replayFile ?? '')?.[1])
 
+const rerun = computed(() => {
+  const { checkpoint, step: id, failure } = failed.value ?? {}
+  return failure?.filter && `npm run minikv check ${checkpoint ?? id} -- ${rerunFlags(failure)}`
+})
+
 const state = computed(() => {
   if (isRunning.value) return 'running'
   if (!result.value?.isCurrent) return 'fresh'
@@ -43,6 +52,7 @@ const summary = computed(() => {
   if (isRunning.value) return 'Running'
   if (result.value === undefined) return 'Not checked yet'
   if (!result.value.isCurrent) return `${failed.value ? 'Failed' : 'Passed'} before your last change`
+  if (result.value.isUnfinished) return `The checks of step ${step} pass; the earlier steps follow`
   if (failed.value === undefined) return `Step ${step} passes`
   const id = failed.value.checkpoint ?? failed.value.step
   return isCheckOf(failed.value, step) ? `Step ${id} fails` : `Step ${id}, an earlier step, fails`
@@ -70,15 +80,18 @@ async function run(): Promise<void> {
         <button type="button" class="checks-link" :aria-disabled="isRunning" @click="run">Run the checks</button>
       </header>
       <p v-if="result === undefined">Write your code in <code>chapters/minikv/</code>, in your own editor. While <code>npm run minikv</code> runs in a terminal, it checks every save, and the results appear here too.</p>
+      <p v-for="{ file, line, column, message } in result?.typeErrors?.slice(0, TYPE_ERRORS_MAX)" :key="`${file}:${line}:${column}`" class="checks-warning">Type error at <code>{{ file }}:{{ line }}</code>: {{ message }}</p>
       <div v-if="failed" class="checks-failed">
         <details class="fold" open>
           <summary>{{ failed.name }}</summary>
           <pre tabindex="0">{{ failed.failure?.text }}</pre>
-          <p v-if="replay || failed.failure?.place" class="checks-actions">
+          <p class="checks-actions">
             <button v-if="replay && failed.failure?.canPlay" type="button" class="checks-link" @click="open(`${replay}.jsonl`)">Watch it in the playground</button>
             <a v-if="replay" v-bind="linkTo(replay)">Step through this run</a>
+            <a :href="`${withBase(pageUrl('/debugging'))}#minikv`">How to debug it</a>
             <code v-if="failed.failure?.place">chapters/minikv/{{ failed.failure.place.file }}:{{ failed.failure.place.line }}</code>
           </p>
+          <p v-if="rerun">To run only this check: <code>{{ rerun }}</code></p>
         </details>
       </div>
       <details v-if="others.length > 0" class="checks-passed fold">

@@ -2,13 +2,13 @@
 import pc from 'picocolors'
 import type { Exercise } from '../exercises.ts'
 import { cutToRows, fitOnScreen, rowsOf, type Screen, terminalScreen } from '../screen.ts'
+import { renderTypes } from '../type-check.ts'
 import { type CheckReport, type CheckResult, countChecks, isUnwritten, type TypeCheck } from './report.ts'
 
 /**
  * The number of failures that are shown in full. One bug often fails many checks, and the first ones explain it best.
  */
 const failuresMax = 4
-const typeErrorsMax = 8
 /** The limits for console output if several checks have printed. */
 const printedChecksMax = 4
 const printedLinesMax = 20
@@ -73,19 +73,6 @@ function describeLastCalls(exercise: Exercise, check: CheckResult | undefined): 
   const { lastCalls = [], failure = '' } = check ?? {}
   if (failure.split('\n').some((line) => isPlaceIn(exercise, line))) return []
   return lastCalls.map((place, index) => `  ${index === 0 ? 'ran last:' : 'before it:'} ${place}`)
-}
-
-function renderTypes({ errors, unavailable }: TypeCheck = { errors: [] }): string {
-  if (unavailable !== undefined) return pc.dim(`  Types were not checked: ${unavailable}`)
-  const lines = errors
-    .slice(0, typeErrorsMax)
-    .flatMap(({ file, line, column, message, source }) => [
-      pc.yellow(`  Type error at ${file}:${line}:${column}`),
-      indent(message, 6),
-      pc.dim(indent(source, 8)),
-    ])
-  const omitted = errors.length - typeErrorsMax
-  return [...lines, ...(omitted > 0 ? [pc.dim(`  (${counted(omitted, 'more type error')} not shown)`)] : [])].join('\n')
 }
 
 /** Returns closing lines about type errors, because a long list of checks scrolls them out of view. */

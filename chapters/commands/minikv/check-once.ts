@@ -1,20 +1,50 @@
 /** Runs a step's checks and prints their results. Exported projects get a bundle of this module. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import pc from 'picocolors'
-import { type CheckOptions, type CheckReport, checkStep, type StepReport } from '#minikv-checks/check.node'
+import {
+  type CheckOptions,
+  type CheckReport,
+  checkStep,
+  debugStep,
+  type StepReport,
+  type Workers,
+} from '#minikv-checks/check.node'
 import { isCheckOf } from '#minikv-checks/report'
-import { CommandLineError } from '../command-line.ts'
+import { CommandLineError, type ParsedArguments } from '../command-line.ts'
+import type { TypeCheck, TypeDiagnostic } from '../exercise-runner/report.ts'
+import { announceDebugger, DEBUG_FLAGS, inspectPortOf } from '../inspect-flags.ts'
 import { terminalScreen } from '../screen.ts'
+import { renderTypes, typeCheck } from '../type-check.ts'
+import { wrap } from '../wrap.ts'
 import type { Step } from './find-step.ts'
 import { formatEnding, formatPass, type Subject } from './print.ts'
 
-/** The flags that choose seeds, in the format of Node's `parseArgs`. */
-export const SEED_FLAGS = { seed: { type: 'string' }, seeds: { type: 'string' } } as const
+/** The flags of a check, in the format of Node's `parseArgs`. */
+export const CHECK_FLAGS = { seed: { type: 'string' }, seeds: { type: 'string' }, ...DEBUG_FLAGS } as const
 
-/** The seeds that the user asked for. */
-export type Seeds = Pick<CheckOptions, 'seed' | 'seeds'>
+/** What the user asked for with `CHECK_FLAGS`. */
+export interface Selection extends Pick<CheckOptions, 'seed' | 'seeds' | 'filter'> {
+  readonly inspectPort?: number | undefined
+}
 
-/** Converts the values of `SEED_FLAGS`. `checkStep` validates their range. */
-export function parseSeeds(values: { readonly seed?: string; readonly seeds?: string }): Seeds {
+/** A report, with the program's type errors. They are advice, and never fail a step. */
+export interface Verdict extends StepReport {
+  readonly typeErrors?: readonly TypeDiagnostic[]
+}
+
+/** The options of `checkAndPrint`. */
+export interface PrintOptions extends Selection, Pick<CheckOptions, 'replayFolder' | 'signal'> {
+  /** The folder of the book, or of the exported project. */
+  readonly root: string
+  readonly compiler?: 'typescript'
+  readonly workers?: Workers | undefined
+  /** Called when the step's own checks have passed, and those of earlier steps follow. */
+  readonly onOwnPassed?: (verdict: Verdict) => void
+}
+
+/** Converts the values of `CHECK_FLAGS`. `checkStep` validates the range of the seeds. */
+export function parseSelection(values: ParsedArguments<typeof CHECK_FLAGS>['values']): Selection {
   if (values.seed !== undefined && values.seeds !== undefined)
     throw new CommandLineError('--seed replays one run, and --seeds tries many; use only one of them')
   const parse = (flag: 'seed' | 'seeds') => {
@@ -22,30 +52,59 @@ export function parseSeeds(values: { readonly seed?: string; readonly seeds?: st
     if (text === undefined || /^\d+$/.test(text)) return text === undefined ? undefined : Number(text)
     throw new CommandLineError(`--${flag} must be a positive integer, not ${text}`)
   }
-  return { seed: parse('seed'), seeds: parse('seeds') }
+  return { seed: parse('seed'), seeds: parse('seeds'), filter: values.name, inspectPort: inspectPortOf(values) }
 }
 
-/** Prints each of the step's own checks as it passes, and then the verdict. */
-export async function checkAndPrint(
-  step: Step,
-  subject: Subject,
-  options: Omit<CheckOptions, 'step' | 'onResult'>,
-): Promise<StepReport> {
+/** Whether the run leaves out some of the usual checks or seeds, so that it cannot prove a pass. */
+export function isPartial({ seed, filter, inspectPort }: Selection): boolean {
+  return (seed ?? filter ?? inspectPort) !== undefined
+}
+
+/** Prints the type errors, each of the step's own checks as it passes, and the verdict. A debugger's turn comes last. */
+export async function checkAndPrint(step: Step, subject: Subject, given: PrintOptions): Promise<Verdict> {
+  const { root, compiler, workers, inspectPort, onOwnPassed, ...rest } = given
+  const only = (rest.filter ?? inspectPort) !== undefined
+  const options = { ...rest, only, step: step.id, folder: join(root, subject.folder) }
   console.log(pc.bold(`Step ${step.id}: ${step.title}`))
-  let hasReachedEarlier = false
-  const onResult = (check: CheckReport) => {
-    if (check.state === 'skipped') return
-    const isOwn = isCheckOf(check, step.id)
-    if (isOwn && check.state === 'passed') console.log(colored(formatPass(check)))
-    if (!isOwn && !hasReachedEarlier) console.log(pc.dim('Checking the earlier steps…'))
-    hasReachedEarlier ||= !isOwn
+  const types = checkTypes(subject, given)
+  const own: CheckReport[] = []
+  let queue: Promise<readonly TypeDiagnostic[]> | undefined
+  /** Runs the tasks in order, after the type errors have been printed. */
+  const enqueue = (task: (typeErrors: readonly TypeDiagnostic[]) => void) => {
+    queue = (queue ?? types.then(printTypes)).then((errors) => {
+      if (!rest.signal?.aborted) task(errors)
+      return errors
+    })
   }
-  const report = await checkStep({ ...options, step: step.id, onResult })
+  const printTypes = (result: TypeCheck) => {
+    // A syntax error would be reported twice.
+    if (rest.signal?.aborted || own[0]?.failure?.text.startsWith('The program cannot be loaded')) return []
+    if (renderTypes(result) !== '') console.log(`\n${wrap(renderTypes(result))}\n`)
+    return result.errors
+  }
+  const onResult = (check: CheckReport) => {
+    if (!isCheckOf(check, step.id)) return
+    own.push(check)
+    enqueue(() => check.state === 'passed' && console.log(colored(formatPass(check))))
+  }
+  const onEarlier = () =>
+    enqueue((typeErrors) => {
+      console.log(`${pc.green(`The checks of step ${step.id} pass.`)} ${pc.dim('Checking the earlier steps…')}`)
+      onOwnPassed?.({ step: step.id, passed: true, checks: own, typeErrors })
+    })
+  const report = await checkStep({ ...options, onResult, onEarlier }, workers).finally(() => types)
+  const verdict = { ...report, typeErrors: (await queue) ?? [] }
+  rest.signal?.throwIfAborted()
   const { columns, rows } = terminalScreen()
-  const screen = process.stdout.isTTY && options.seed === undefined ? { columns, rows: rows - 1 } : undefined // one row for a note
-  const ending = formatEnding(report, subject, screen)
+  const screen = process.stdout.isTTY && rest.seed === undefined ? { columns, rows: rows - 1 } : undefined // one row for a note
+  const ending = formatEnding(verdict, subject, screen, isPartial(given))
   console.log(`\n${report.passed ? pc.green(ending) : colored(ending)}`)
-  return report
+  if (inspectPort === undefined) return verdict
+  await debugStep(options, report, inspectPort, (url) => {
+    console.log(`\nThe debugger gets ${report.passed ? 'these checks again' : 'the run that failed'}.`)
+    announceDebugger(url, subject.help)
+  })
+  return verdict
 }
 
 /** Returns a signal that aborts at Ctrl+C, so that the checks can end their processes and delete their files. */
@@ -54,6 +113,12 @@ export function untilInterrupted(): AbortSignal {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     process.on(signal, () => controller.abort(new Error('The checks were interrupted.')))
   return controller.signal
+}
+
+async function checkTypes({ folder }: Subject, { root, compiler, signal }: PrintOptions): Promise<TypeCheck> {
+  const files = [`${folder}/main.ts`, `${folder}/channel.ts`].filter((file) => existsSync(join(root, file)))
+  if (files.length === 0) return { errors: [] }
+  return typeCheck(root, { files, own: `${folder}/`, signal, ...(compiler && { compiler }) })
 }
 
 function colored(text: string): string {

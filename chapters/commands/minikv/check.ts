@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pc from 'picocolors'
-import { type CheckReport, checkStep, type StepReport } from '#minikv-checks/check.node'
-import { checkAndPrint, type Seeds } from './check-once.ts'
+import { type CheckReport, checkStep, Workers } from '#minikv-checks/check.node'
+import { checkAndPrint, isPartial, type Selection, type Verdict } from './check-once.ts'
 import { anchorOf, findStep, pageOf, type Step, stepAfter } from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
 import { currentStep, fingerprintOfMine, isUnstarted, recordReport } from './passes.ts'
@@ -16,26 +16,35 @@ const POLL_MS = 100
 const CLEAR_SCREEN = '\u001B[2J\u001B[3J\u001B[H'
 
 /** What `check` should do. */
-export interface CheckRequest extends Seeds {
-  /** Without a step, the reader's current one is checked, and a pass moves them on. */
+export interface CheckRequest extends Selection {
+  /** Without a step, the reader's current one is checked. */
   readonly step: Step | undefined
+  /** Whether a pass also checks the following steps, to find the first that fails. Default: if there is no `step`. */
+  readonly isAdvancing?: boolean
   readonly isOurs: boolean
   readonly signal: AbortSignal
+  readonly workers?: Workers | undefined
+  /** Called when the step's own checks have passed, and those of earlier steps follow. */
+  readonly onOwnPassed?: () => void
 }
 
 /** Checks a step once, prints the results, and returns whether it passed. */
-export async function check(root: string, { step: named, isOurs, ...options }: CheckRequest): Promise<boolean> {
+export async function check(root: string, request: CheckRequest): Promise<boolean> {
+  const { step: named, isOurs, isAdvancing = named === undefined, ...options } = request
   const step = named ?? (isOurs ? findStep('6c') : currentStep(root))
-  const subject = subjectOf(isOurs)
-  const places = { folder: join(root, subject.folder), replayFolder: join(root, '.data/replays') }
   const files = fingerprintOfMine(root)
-  const report = await checkAndPrint(step, subject, { ...options, ...places })
-  const hasOtherSeeds = (options.seed ?? options.seeds) !== undefined
-  if (isOurs || (hasOtherSeeds && report.passed)) return report.passed
-  record(root, report, files, options.seed !== undefined)
+  const isUsual = !isOurs && !isPartial(options) && options.seeds === undefined
+  const onOwnPassed = (own: Verdict) => {
+    if (isUsual && fingerprintOfMine(root) === files) saveResults(root, { ...own, isUnfinished: true }, files)
+    options.onOwnPassed?.()
+  }
+  const replayFolder = join(root, '.data/replays')
+  const report = await checkAndPrint(step, subjectOf(isOurs), { ...options, root, replayFolder, onOwnPassed })
+  if (isOurs || (!isUsual && report.passed)) return report.passed
+  record(root, report, files, isPartial(options))
   if (!report.passed) return false
-  const next = named === undefined ? await advance(root, step, files, options.signal) : stepAfter(step)
-  console.log(next === undefined ? FINISHED : `\nNext is step ${next.id}: ${pc.bold(next.title)}\n${readingOf(next)}`)
+  const next = isAdvancing ? await advance(root, step, files, options.signal) : stepAfter(step)
+  console.log(next === undefined ? FINISHED : `\n${announce(next)}`)
   return true
 }
 
@@ -67,23 +76,36 @@ export async function advance(
  */
 export async function watch(root: string, signal: AbortSignal, firstAdvice?: string): Promise<void> {
   let hasSaved = false
+  let workers: Workers | undefined
+  /** A reader who saves while the earlier steps are being checked has moved on, although no pass is recorded yet. */
+  let ahead: { readonly recorded: Step; readonly step: Step } | undefined
   while (!signal.aborted) {
     const run = new AbortController()
     const saved = nextSave(root, signal).then(() => run.abort())
     if (process.stdout.isTTY) process.stdout.write(CLEAR_SCREEN)
     try {
-      const step = currentStep(root)
+      const recorded = currentStep(root)
+      const step = ahead?.recorded === recorded ? ahead.step : recorded
+      const onOwnPassed = () => {
+        const next = stepAfter(step)
+        ahead = next && { recorded, step: next }
+        if (next !== undefined) console.log(`${announce(next)}\nYou can begin it now.`)
+      }
       if (!hasSaved && isUnstarted(root))
         console.log(`${pc.bold(`Step ${step.id}: ${step.title}`)}\n${readingOf(step)}`)
-      else await check(root, { step: undefined, isOurs: false, signal: run.signal })
+      else await check(root, { step, isAdvancing: true, isOurs: false, signal: run.signal, workers, onOwnPassed })
+      ahead = { recorded, step }
     } catch (error) {
       if (!run.signal.aborted) console.error(error instanceof Error ? error.message : error)
     }
+    await workers?.end()
+    workers = signal.aborted ? undefined : new Workers() // they start while the reader types
     if (!run.signal.aborted) console.log(pc.dim(`Save a file in ${MINE}/ to run the checks. Ctrl+C quits.`))
     if (firstAdvice !== undefined && !hasSaved && isUnstarted(root)) console.log(pc.dim(firstAdvice))
     await saved
     hasSaved = true
   }
+  await workers?.end()
 }
 
 /** Resolves when the program has changed and is stable again, or when the signal aborts. */
@@ -100,7 +122,7 @@ async function nextSave(root: string, signal: AbortSignal): Promise<void> {
 }
 
 /** Stores a report, and returns true, unless the program has changed while it was checked. */
-function record(root: string, report: StepReport, files: string, isPartial = false): boolean {
+function record(root: string, report: Verdict, files: string, isPartial = false): boolean {
   if (fingerprintOfMine(root) !== files) return false
   recordReport(root, report, files, isPartial)
   // The checks that passed in a partial run may still fail with another seed.
@@ -112,6 +134,10 @@ function skipIfPassed(check: CheckReport): CheckReport {
   return check.state === 'passed' ? { ...check, state: 'skipped' } : check
 }
 
+function announce(next: Step): string {
+  return `Next is step ${next.id}: ${pc.bold(next.title)}\n${readingOf(next)}`
+}
+
 function readingOf(step: Step): string {
   return `Read docs/${pageOf(step)}.md#${anchorOf(step)}`
 }
@@ -119,7 +145,7 @@ function readingOf(step: Step): string {
 function subjectOf(isOurs: boolean): Subject {
   return {
     folder: isOurs ? OURS : MINE,
-    command: (step, seed) =>
-      `npm run minikv check ${step}${isOurs ? ' ours' : ''}${seed === undefined ? '' : ` -- --seed ${seed}`}`,
+    help: 'docs/debugging.md#minikv',
+    command: (step, flags) => `npm run minikv check ${step}${isOurs ? ' ours' : ''}${flags && ` -- ${flags}`}`,
   }
 }

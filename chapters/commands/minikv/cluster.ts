@@ -31,7 +31,13 @@ const FIRST_PORT = 6401
 /** A node's peer port is its client port plus this. */
 const PEER_PORT_OFFSET = 100
 const FIRST_PORT_MAX = 65_535 - PEER_PORT_OFFSET - (IDS.length - 1)
-const HELP = 'Type kill a (SIGKILL), stop a (SIGTERM) or start a. Ctrl+C ends all nodes.'
+const HELP = 'Type kill a (SIGKILL), stop a (SIGTERM) or start a. Ctrl+C stops all nodes.'
+/** Step 6c allows a graceful stop this long. */
+const STOP_MS_MAX = 10_000
+/** npm forwards the terminal's signal, so one Ctrl+C can arrive twice. */
+const REPEAT_MS_MIN = 300
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT']
+const IS_WINDOWS = process.platform === 'win32'
 
 /** One node, which is down until it is started. */
 class ClusterNode {
@@ -53,7 +59,12 @@ class ClusterNode {
 
   start(): void {
     if (this.#child !== undefined) return console.log(`${this.id} is already running, with pid ${this.#child.pid}`)
-    const child = spawn(process.execPath, this.#args, { cwd: this.#cwd, stdio: ['ignore', 'pipe', 'pipe'] })
+    // In a process group of its own, the node gets one SIGTERM at Ctrl+C, and not the terminal's SIGINT as well.
+    const child = spawn(process.execPath, this.#args, {
+      cwd: this.#cwd,
+      detached: !IS_WINDOWS,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
     this.#child = child
     console.log(`${this.id} started on port ${this.#port}, with pid ${child.pid}`)
     for (const input of [child.stdout, child.stderr]) {
@@ -100,7 +111,7 @@ export async function runCluster({ program, cwd, data, port, command, advice }: 
   const allExited = () => Promise.all(nodes.map((node) => node.exited))
   process.on('exit', killAll)
   const interrupted = new Promise<number>((done) => {
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => done(0))
+    for (const signal of STOP_SIGNALS) process.on(signal, () => done(0))
   })
 
   console.log(`The nodes keep their data in ${folder}/.\n${HELP}`)
@@ -122,10 +133,25 @@ export async function runCluster({ program, cwd, data, port, command, advice }: 
   isOver = true
   clearInterval(keepAlive)
   input.close()
+  await stopGracefully(nodes)
   killAll()
   await allExited()
   if (code !== 0) console.error(forShell(advice))
   return code
+}
+
+/** Resolves when the nodes have exited, their time is up, or the user presses Ctrl+C again. */
+async function stopGracefully(nodes: readonly ClusterNode[]): Promise<void> {
+  const startMs = performance.now()
+  if (!IS_WINDOWS) for (const node of nodes) node.signal('SIGTERM') // on Windows, the console has sent Ctrl+C to them
+  const timers: NodeJS.Timeout[] = []
+  await new Promise((done) => {
+    const notice = () => console.log('Waiting for the nodes to stop. Ctrl+C kills them.')
+    timers.push(setTimeout(notice, REPEAT_MS_MIN), setTimeout(done, STOP_MS_MAX))
+    for (const signal of STOP_SIGNALS) process.on(signal, () => performance.now() - startMs > REPEAT_MS_MIN && done(0))
+    void Promise.all(nodes.map((node) => node.exited)).then(done)
+  })
+  for (const timer of timers) clearTimeout(timer)
 }
 
 async function obey(line: string, nodes: readonly ClusterNode[]): Promise<void> {

@@ -1,6 +1,7 @@
 /** `npm run minikv export FOLDER` writes the reader's service as a project that needs nothing from the book. */
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { tmpdir } from 'node:os'
 import { dirname, join, resolve, sep } from 'node:path'
 import { writeWorkers } from '#minikv-checks/check.node'
 import { bundle, readManifest } from '../build-client.ts'
@@ -9,6 +10,7 @@ import { advance } from './check.ts'
 import type { Step } from './find-step.ts'
 import { entriesOf, MINE, writeFiles } from './folder.ts'
 import { fingerprintOfMine, isVerified, passedSteps } from './passes.ts'
+import { isExported, refreshProject } from './refresh.ts'
 import { STEPS } from './steps.ts'
 
 /** The file that the macOS Finder leaves in folders that it has shown. */
@@ -42,18 +44,25 @@ const COMPILER_OPTIONS = {
   ...{ strict: true, noEmit: true, allowImportingTsExtensions: true, resolveJsonModule: true, skipLibCheck: true },
 }
 
-/** Exports the reader's program at the last step that it passes, and returns the next steps to print. */
+const DEBUG_CONFIGURATION = {
+  ...{ name: 'Debug minikv', type: 'node', request: 'launch', cwd: `\${workspaceFolder}`, runtimeExecutable: 'npm' },
+  ...{ runtimeArgs: ['test', '--', '--inspect-port', '9229'], attachSimplePort: 9229, timeout: 120_000 },
+  ...{ console: 'integratedTerminal', skipFiles: ['<node_internals>/**', '**/minikv-worker.mjs'] },
+}
+
+/** Exports the reader's program at the last step that it passes, or updates an earlier export, and returns the next steps to print. */
 export async function exportMine(root: string, cwd: string, name: string, signal: AbortSignal): Promise<string> {
   const target = resolve(cwd, name)
-  requireEmpty(target, name)
+  requireUsable(target, name)
   if (`${target}${sep}`.startsWith(`${join(root, MINE)}${sep}`))
     throw new Error(`${name} is inside ${MINE}/: choose a folder outside the book, such as ../minikv`)
   const step = await lastPassingStep(root, signal)
   if (step === undefined)
     throw new Error(`${MINE}/ does not pass step 1a yet, so nothing was exported; run npm run minikv check 1a`)
-  requireEmpty(target, name) // the checks took a while
-  await writeProject(root, join(root, MINE), step, target)
-  return `Your service is in ${name}, with the checks up to step ${step.id}. Next:
+  requireUsable(target, name) // the checks took a while
+  const backup = await writeOrRefresh(root, step, target)
+  const kept = backup === undefined ? '' : `The files that were replaced are in ${join(name, backup)}.\n`
+  return `${kept}Your service is in ${name}, with the checks up to step ${step.id}. Next:
 
   cd ${/^[\w./\\:-]+$/.test(name) ? name : `"${name}"`}
   npm install
@@ -61,8 +70,20 @@ export async function exportMine(root: string, cwd: string, name: string, signal
   npm test      runs the checks`
 }
 
-function requireEmpty(target: string, name: string): void {
-  if (!existsSync(target)) return
+/** Returns the folder with the files that were replaced, if there were any. */
+async function writeOrRefresh(root: string, step: Step, target: string): Promise<string | undefined> {
+  if (!isExported(target)) return writeProject(root, join(root, MINE), step, target).then(() => undefined)
+  const fresh = mkdtempSync(join(tmpdir(), 'minikv-export-'))
+  try {
+    await writeProject(root, join(root, MINE), step, fresh)
+    return refreshProject(fresh, target)
+  } finally {
+    rmSync(fresh, { recursive: true, force: true })
+  }
+}
+
+function requireUsable(target: string, name: string): void {
+  if (!existsSync(target) || isExported(target)) return
   if (!statSync(target).isDirectory()) throw new Error(`${name} is a file: choose another name`)
   if (readdirSync(target).some((file) => file !== FINDER))
     throw new Error(`${name} is not empty: choose another folder`)
@@ -85,6 +106,7 @@ export async function writeProject(root: string, source: string, step: Step, tar
     ['tsconfig.json', json({ compilerOptions: COMPILER_OPTIONS, include: ['src'] })],
     ['.gitignore', 'node_modules/\n.data/\n'],
     ['README.md', readmeOf(root, step)],
+    ['.vscode/launch.json', json({ version: '0.2.0', configurations: [DEBUG_CONFIGURATION] })],
     ['tools/minikv.mjs', bundle(root, 'chapters/commands/minikv/exported.ts', 'esm', ['picocolors'])],
     ['tools/license.txt', readFileSync(join(root, 'LICENSE'))],
     ['tools/babel-parser-license.txt', parserLicense],
@@ -96,7 +118,8 @@ export async function writeProject(root: string, source: string, step: Step, tar
     for (const entry of entriesOf(source))
       cpSync(join(source, entry), join(target, 'src', entry), { recursive: true, dereference: true })
   } catch (error) {
-    for (const each of [...files.keys(), 'tools', 'src']) rmSync(join(target, each), { recursive: true, force: true })
+    for (const each of [...files.keys(), '.vscode', 'tools', 'src'])
+      rmSync(join(target, each), { recursive: true, force: true })
     throw error
   }
 }

@@ -1,7 +1,7 @@
 /** The entry point of `tools/minikv.mjs` in an exported project, which `npm start` and `npm test` run there. */
 import { join } from 'node:path'
 import { CommandLineError, readCommand, runMain } from '../command-line.ts'
-import { checkAndPrint, parseSeeds, SEED_FLAGS, untilInterrupted } from './check-once.ts'
+import { CHECK_FLAGS, checkAndPrint, parseSelection, untilInterrupted } from './check-once.ts'
 import { runCluster } from './cluster.ts'
 import { findStep } from './find-step.ts'
 import type { Subject } from './print.ts'
@@ -10,18 +10,24 @@ const project = join(import.meta.dirname, '..')
 
 const SUBJECT: Subject = {
   folder: 'src',
-  command: (step, seed) => `npm test -- ${step}${seed === undefined ? '' : ` --seed ${seed}`}`,
+  help: 'README.md#debugging',
+  command: (step, flags) => `npm test -- ${step} ${flags}`.trim(),
 }
 
 async function main([command, ...args]: readonly string[]): Promise<number> {
   if (command === 'check') {
     const { values, positionals } = readCommand(args, {
       name: 'npm test',
-      options: SEED_FLAGS,
+      options: CHECK_FLAGS,
       positionals: [2, 'one step'],
     })
     const step = findStep(positionals.at(-1) ?? '6c') // a step that the user adds follows the one in package.json
-    const options = { ...parseSeeds(values), folder: join(project, 'src'), signal: untilInterrupted() }
+    const options = {
+      ...parseSelection(values),
+      root: project,
+      compiler: 'typescript',
+      signal: untilInterrupted(),
+    } as const
     return (await checkAndPrint(step, SUBJECT, options)).passed ? 0 : 1
   }
   if (command !== 'cluster') throw new CommandLineError('usage: minikv.mjs check [STEP], or minikv.mjs cluster')

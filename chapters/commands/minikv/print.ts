@@ -1,20 +1,25 @@
 /** Formats the results of minikv's checks for a terminal. Exported projects get a bundle of this module. */
 import { basename } from 'node:path'
-import { type CheckReport, isCheckOf, type StepReport } from '#minikv-checks/report'
+import { type CheckReport, isCheckOf, rerunFlags, type StepReport } from '#minikv-checks/report'
 import { forShell } from '../for-shell.ts'
 import { fitOnScreen, type Screen } from '../screen.ts'
 import { wrap } from '../wrap.ts'
+import type { Verdict } from './check-once.ts'
 import { findStep } from './find-step.ts'
 
 /** Where the checked program is, and how the user checks it. */
 export interface Subject {
   /** The program's folder, as the user would type it. */
   readonly folder: string
-  /** Returns the command that runs a step's checks, with one seed if it is given. */
-  command(step: string, seed: number | undefined): string
+  /** Where the user can read how to debug a failure. */
+  readonly help: string
+  /** Returns the command that runs a step's checks. `flags` may be empty. */
+  command(step: string, flags: string): string
 }
 
 const COLUMNS = 80
+/** The room that a failure's name and its 16 lines leave on a screen of 24, with the prompt. */
+const FOOTER_LINES = 5
 
 /** Returns a failed check's name and message, in 80 columns. The pages quote this text. */
 export function formatFailure({ name, failure }: CheckReport): string {
@@ -34,28 +39,51 @@ export function formatSuccess({ step, checks }: StepReport): string {
 }
 
 /**
- * Returns the end of a failed report: the first failure, its place, a count of the rest, and the command that replays
- * it. If that doesn't fit on the `screen`, the middle of the message is left out.
+ * Returns the end of a report. That of a failed one has the first failure, its place, its replay and the command that
+ * reruns it. If that doesn't fit on the `screen`, the middle of the message is left out.
  */
-export function formatEnding(report: StepReport, subject: Subject, screen?: Screen): string {
+export function formatEnding(report: Verdict, subject: Subject, screen?: Screen, isPartial = false): string {
   const failed = report.checks.find(({ state }) => state === 'failed')
-  if (failed === undefined) return formatSuccess(report)
-  const { place, seed, replayFile, canPlay } = failed.failure ?? {}
-  const passed = report.checks.filter(({ state }) => state === 'passed').length
-  const rest = report.checks.length - passed - 1
+  const types = remindOfTypeErrors(report)
+  if (failed === undefined) {
+    const partial = `Step ${report.step} passes this partial run: ${count(report.checks.length, 'check')}.`
+    return [isPartial ? partial : formatSuccess(report), ...types].join('\n')
+  }
+  const { place, replayFile, canPlay } = failed.failure ?? {}
   const id = failed.checkpoint ?? failed.step
-  const which = isCheckOf(failed, report.step) ? `Step ${id} fails` : `Step ${id}, an earlier step, fails`
-  const footer = [
-    '',
-    `${which}. ${count(passed, 'check')} passed, and ${rest} more did not run.`,
+  const replay = `/replay?run=${basename(replayFile ?? '', '.jsonl')}`
+  const lines = [
+    ...types,
+    `${summarize(report, failed)} See ${subject.help}`,
     ...(place === undefined ? [] : [`place:  ${subject.folder}/${place.file}:${place.line}`]),
-    ...(replayFile === undefined ? [] : [`replay: npm start, then\n  /replay?run=${basename(replayFile, '.jsonl')}`]),
+    ...(replayFile === undefined ? [] : [firstThatFits(`replay: npm start, then ${replay}`, `replay: ${replay}`)]),
     ...(canPlay ? [`  /${findStep(id).page}?check=${basename(replayFile ?? '')}`] : []),
-    `rerun:  ${forShell(subject.command(id, seed))}`,
-  ].join('\n')
+    `rerun:  ${forShell(subject.command(id, rerunFlags(failed.failure)))}`,
+  ]
+  const footer = [...(lines.length < FOOTER_LINES ? [''] : []), ...lines].join('\n')
   const [head = '', ...body] = formatFailure(failed).split('\n')
   if (screen === undefined) return [head, ...body, footer].join('\n')
   return fitOnScreen(screen, [head, body, footer], '    … the rerun command prints every line')
+}
+
+function summarize({ step, checks }: StepReport, failed: CheckReport): string {
+  const id = failed.checkpoint ?? failed.step
+  if (!isCheckOf(failed, step)) return `Step ${id}, an earlier step, fails.`
+  const own = checks.filter((check) => isCheckOf(check, step))
+  const passed = own.filter(({ state }) => state === 'passed').length
+  return own.length === 1 ? `Step ${id} fails.` : `Step ${id} fails at check ${passed + 1} of ${own.length}.`
+}
+
+/** The list of passed checks may have scrolled the errors out of view. */
+function remindOfTypeErrors({ typeErrors = [] }: Verdict): readonly string[] {
+  const [first] = typeErrors
+  if (first === undefined) return []
+  const which = typeErrors.length > 1 ? ', the first' : ''
+  return [`Your code has ${count(typeErrors.length, 'type error')}${which} at ${first.file}:${first.line}.`]
+}
+
+function firstThatFits(long: string, short: string): string {
+  return long.length <= COLUMNS ? long : short
 }
 
 function count(number: number, noun: string): string {

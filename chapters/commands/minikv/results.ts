@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CheckReport, isCheckOf, type StepReport } from '#minikv-checks/report'
+import type { TypeDiagnostic } from '../exercise-runner/report.ts'
 
 /** The latest run of a step's checks. */
 export interface StepResult {
@@ -9,13 +10,21 @@ export interface StepResult {
   readonly files: string
   /** The step's own checks, and the failed check of an earlier step if there was one. */
   readonly checks: readonly CheckReport[]
+  readonly typeErrors?: readonly TypeDiagnostic[] | undefined
+  /** Whether the earlier steps were still being checked. */
+  readonly isUnfinished?: boolean | undefined
 }
 
 /** The folder of the results, relative to the root. */
 export const RESULTS = '.data/minikv-results'
 
 /** Saves the results of every checkpoint that the report reached. */
-export function saveResults(root: string, report: StepReport, files: string): void {
+export function saveResults(
+  root: string,
+  report: StepReport & Pick<StepResult, 'typeErrors' | 'isUnfinished'>,
+  files: string,
+): void {
+  const { typeErrors, isUnfinished } = report
   const ran = report.checks.filter(({ state }) => state !== 'skipped')
   const reached = new Set([report.step, ...ran.map(({ step, checkpoint }) => checkpoint ?? step)])
   try {
@@ -24,7 +33,10 @@ export function saveResults(root: string, report: StepReport, files: string): vo
       const checks = report.checks.filter(
         (check) => isCheckOf(check, id) || (id === report.step && check.state === 'failed'),
       )
-      writeFileSync(join(root, RESULTS, `${id}.json`), JSON.stringify({ files, checks } satisfies StepResult))
+      writeFileSync(
+        join(root, RESULTS, `${id}.json`),
+        JSON.stringify({ files, checks, typeErrors, isUnfinished } satisfies StepResult),
+      )
     }
   } catch (error) {
     console.warn(`The site cannot show this result: ${error instanceof Error ? error.message : error}`)

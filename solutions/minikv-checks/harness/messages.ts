@@ -42,6 +42,8 @@ export interface Job {
   readonly replayFolder: string | undefined
   /** The step or checkpoint that the reader is checking, which may be later than the check's own. */
   readonly target?: string
+  /** Waits for a debugger on this port: before the first run, or before it repeats the run that a failure describes. */
+  readonly inspect?: { readonly port: number; readonly runs: 'all' | 'failure' }
 }
 
 /** The shrunk run of a check that failed. `step` is the check's checkpoint or step. */
@@ -78,6 +80,8 @@ export type WorkerMessage =
   | { readonly kind: 'ready'; readonly checks: readonly Listed[] }
   | { readonly kind: 'done'; readonly failure?: Failure | undefined }
   | { readonly kind: 'played'; readonly played: Played }
+  /** The worker waits for a debugger. Without a `url`, it could not open the port. */
+  | { readonly kind: 'waiting'; readonly url: string | undefined }
   | { readonly kind: 'loop'; readonly seed: number; readonly stack: readonly Position[] }
 
 /** The file descriptor to which a worker writes its messages. */

@@ -38,10 +38,18 @@ export class WorkerProcess {
     return message.checks
   }
 
-  /** Resolves with the job's failure, if it has one. */
-  async run(job: Job): Promise<Failure | undefined> {
+  /** Resolves with the job's failure, if it has one. `onWaiting` gets the URL at which a debugger can attach. */
+  async run(job: Job, onWaiting?: (url: string) => void): Promise<Failure | undefined> {
     this.#child.stdin.write(`${JSON.stringify(job)}\n`)
-    const message = await this.#next()
+    let message = await this.#next()
+    if (message?.kind === 'waiting') {
+      if (message.url === undefined)
+        throw new Error(
+          `cannot listen for a debugger on 127.0.0.1:${job.inspect?.port}; choose another port with --inspect-port`,
+        )
+      onWaiting?.(message.url)
+      message = await this.#next()
+    }
     return message?.kind === 'done' ? message.failure : this.#describeEnd(message, job)
   }
 

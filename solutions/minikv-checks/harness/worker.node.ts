@@ -1,5 +1,6 @@
 /** A process that runs checks. It reads jobs from standard input, one line of JSON each, and ends with that input. */
 import { writeSync } from 'node:fs'
+import inspector from 'node:inspector'
 import { createInterface } from 'node:readline'
 import { Worker } from 'node:worker_threads'
 import { type Job, MESSAGE_DESCRIPTOR, type PlayJob, type WorkerMessage } from '#minikv-checks/harness/messages'
@@ -29,13 +30,24 @@ function beat(seed: number): void {
   Atomics.store(pulse, 1, seed)
 }
 
+/** Waits until a debugger has attached. It may pause the program for any time, so the watchdog ends first. */
+async function awaitDebugger(port: number): Promise<void> {
+  if (inspector.url() !== undefined) return
+  await watchdog.terminate()
+  interception.programs.compiler.prepareForDebugger()
+  inspector.open(port, '127.0.0.1')
+  post({ kind: 'waiting', url: inspector.url() })
+  inspector.waitForDebugger()
+}
+
 const checks = all.map(({ step, check }) => {
   const { name, entry = 'main.ts', seeds = 1, isExhaustive = false, isOptional = false } = check
   const checkpoint = check.checkpoint === undefined ? {} : { checkpoint: `${step}.${check.checkpoint}` }
   return { step, ...checkpoint, name, entry, seeds, isExhaustive, isOptional }
 })
 post({ kind: 'ready', checks })
-new Worker(new URL('minikv-watchdog.mjs', import.meta.url), { workerData: pulse }).unref()
+const watchdog = new Worker(new URL('minikv-watchdog.mjs', import.meta.url), { workerData: pulse })
+watchdog.unref()
 // One simulation for all jobs, so that the program is compiled once.
 await interception.during(
   () => {},
@@ -51,7 +63,12 @@ await interception.during(
       }
       const listed = all[job.index]
       if (listed === undefined) throw new RangeError(`there is no check number ${job.index}`)
-      post({ kind: 'done', failure: await runJob({ shared, beat }, listed.check, job, listed.step) })
+      const { inspect } = job
+      if (inspect?.runs === 'all') await awaitDebugger(inspect.port)
+      const onFailure = async (repeat: () => Promise<unknown>) => {
+        if (inspect?.runs === 'failure') await awaitDebugger(inspect.port).then(repeat)
+      }
+      post({ kind: 'done', failure: await runJob({ shared, beat, onFailure }, listed.check, job, listed.step) })
     }
   },
 )

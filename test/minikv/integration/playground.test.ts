@@ -247,7 +247,7 @@ test.for(['2b', '5c'])(
     const report = await checkStep({ ...places, step, only: true })
     const { name, failure } = report.checks.find(({ state }) => state === 'failed') ?? {}
     const check = basename(failure?.replayFile ?? '')
-    expect(formatEnding(report, { folder: MINE, command: () => '' })).toMatch(
+    expect(formatEnding(report, { folder: MINE, help: '', command: () => '' })).toMatch(
       new RegExp(`/minikv[\\w-]*\\?check=${check}\n`),
     )
     const failed = await runOf({ step, check, program: 'mine' })

@@ -1,0 +1,62 @@
+/** Updates a project that `npm run minikv export` wrote earlier, without losing what its owner has changed. */
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { backupFor } from '../backup.ts'
+import { readText } from '../text-file.ts'
+import { clearProgram, entriesOf } from './folder.ts'
+
+/** The scripts that an export may have written. Any other is the owner's. */
+const GENERATED_SCRIPT =
+  /^node (?:tools\/minikv\.mjs (?:cluster|check \w+)|--import tsx src\/main\.ts(?: --dir \.data\/minikv --port 6401)?)$/
+
+/** Whether the folder is an exported project. */
+export function isExported(folder: string): boolean {
+  return ['tools/minikv.mjs', 'package.json'].every((file) => existsSync(join(folder, file)))
+}
+
+/**
+ * Gives `target` the program, the tools and the README of the project `fresh`, and merges their `package.json` files.
+ * If that changes the program or the README, returns the folder, relative to `target`, that has the earlier ones.
+ */
+export function refreshProject(fresh: string, target: string): string | undefined {
+  const manifest = mergeManifests(join(target, 'package.json'), join(fresh, 'package.json'))
+  const replaced = ['src', 'README.md'].filter(
+    (name) => existsSync(join(target, name)) && !isSame(join(target, name), join(fresh, name)),
+  )
+  const backup = backupFor(target, '.data/export')
+  for (const name of replaced) {
+    mkdirSync(join(target, backup), { recursive: true })
+    cpSync(join(target, name), join(target, backup, name), { recursive: true, dereference: true })
+  }
+  clearProgram(join(target, 'src'))
+  rmSync(join(target, 'README.md'), { force: true })
+  for (const name of ['src', 'tools', 'README.md']) cpSync(join(fresh, name), join(target, name), { recursive: true })
+  for (const name of ['tsconfig.json', '.gitignore', '.vscode/launch.json'])
+    cpSync(join(fresh, name), join(target, name), { force: false })
+  writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`)
+  return replaced.length > 0 ? backup : undefined
+}
+
+function mergeManifests(ownFile: string, freshFile: string): object {
+  const [own, fresh] = [ownFile, freshFile].map((file) => {
+    try {
+      return { ...JSON.parse(readText(file)) }
+    } catch (cause) {
+      throw new Error(`${file} is not valid JSON (${Object(cause).message}), so nothing was exported`, { cause })
+    }
+  })
+  const ownScripts = Object.entries(own.scripts ?? {}).filter(([, script]) => !GENERATED_SCRIPT.test(String(script)))
+  return {
+    ...own,
+    scripts: { ...fresh.scripts, ...Object.fromEntries(ownScripts) },
+    dependencies: { ...own.dependencies, ...fresh.dependencies },
+    devDependencies: { ...fresh.devDependencies, ...own.devDependencies },
+  }
+}
+
+function isSame(one: string, other: string): boolean {
+  const [first, second] = [one, other].map((path) => statSync(path, { throwIfNoEntry: false }))
+  if (first?.isFile() && second?.isFile()) return readFileSync(one).equals(readFileSync(other))
+  if (!first?.isDirectory() || !second?.isDirectory()) return false
+  return [...entriesOf(one), ...entriesOf(other)].every((name) => isSame(join(one, name), join(other, name)))
+}

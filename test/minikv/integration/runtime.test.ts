@@ -1,0 +1,135 @@
+/** The checks run a program as Node does, and report its exceptions and output. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { type CheckOptions, checkStep, Workers } from '#minikv-checks/check.node'
+import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+
+const original = (name: string) => readFileSync(join(import.meta.dirname, '../other-design', name), 'utf8')
+const FIRST_CHECK = { step: '1a', only: true, filter: 'value of the last SET', seed: 1 }
+
+type Files = Record<string, string | Uint8Array>
+
+/** Checks a correct program that begins with `code`. Returns the failure. */
+async function check(code: string, files: Files = {}, options: Omit<CheckOptions, 'folder'> = FIRST_CHECK) {
+  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const program = { 'main.ts': `${code}\n${original('main.ts')}`, 'channel.ts': original('channel.ts'), ...files }
+  writeFiles(folder, new Map(Object.entries(program)))
+  const { checks } = await checkStep({ folder, replayFolder: join(folder, 'replays'), ...options }, new Workers(1))
+  const failure = checks.find(({ state }) => state === 'failed')?.failure
+  const lines = failure?.text.split('\n') ?? []
+  expect(lines.length).toBeLessThanOrEqual(16)
+  expect(lines.filter((line) => line.length > 76 || line.includes(folder) || /\p{Cc}/u.test(line))).toEqual([])
+  return failure && { ...failure, prose: failure.text.replace(/\s+/g, ' ') }
+}
+
+test('CommonJS, JSON, files beside main.ts, import.meta and much logging work as in Node', async () => {
+  const code = `
+    import assert from 'node:assert'
+    import * as files from 'node:fs'
+    import { createRequire } from 'node:module'
+    import helper from './lib/helper.cjs'
+    import settings from './settings.json' with { type: 'json' }
+    import { typed } from './lib/typed.js'
+    assert.deepEqual([helper, settings, typed], ['helper.cjs', { a: 1 }, 7])
+    assert.deepEqual(createRequire(import.meta.url)('./other.json'), [2])
+    assert.equal(files.readFileSync(new URL('help.txt', import.meta.url), 'utf8'), 'help')
+    assert.equal(import.meta.filename, process.argv[1])
+    assert.match(import.meta.url, /main\\.ts$/)
+    for (let count = 0; count < 20; count++) files.writeFileSync(2, 'x'.repeat(2 ** 20))`
+  const files = {
+    'lib/helper.cjs': "module.exports = require('node:path').basename(__filename)",
+    'lib/typed.ts': '\uFEFFexport const typed: number = 7\r\n',
+    ...{ 'settings.json': '{"a":1}', 'other.json': '[2]', 'help.txt': 'help' },
+  }
+  expect(await check(code, files)).toBeUndefined()
+})
+
+test('fetch works in every run, with a new pool for each process', async () => {
+  const code = `
+    import { createServer as createHttpServer } from 'node:http'
+    const web = createHttpServer((_, response) => response.end('hello')).listen(80)
+    for (const _ of [1, 2]) if ((await (await fetch('http://minikv/')).text()) !== 'hello') process.exit(2)
+    web.close().closeAllConnections()`
+  expect(await check(code, {}, { step: '1a', only: true, seed: 1 })).toBeUndefined()
+})
+
+test.for<[string, string, Files, string, string | undefined]>([
+  [
+    'a missing export of Node',
+    "import { exists } from 'node:fs/promises'; export const use = () => exists",
+    {},
+    '"exists"',
+    'main.ts',
+  ],
+  [
+    'a file in UTF-16',
+    "import './a.ts'",
+    { 'a.ts': Buffer.from('\uFEFFexport {}', 'utf16le') },
+    'a.ts is saved as UTF-16',
+    'a.ts',
+  ],
+  [
+    'a type that is exported as a value',
+    "export { T } from './a.ts'",
+    { 'a.ts': 'export type T = 1; export const a = 1' },
+    "export named 'T'",
+    undefined,
+  ],
+  ['a blocking read', "import * as files from 'node:fs'; files.readFileSync(0)", {}, 'Read process.stdin', 'main.ts'],
+  [
+    'a worker thread',
+    "import { Worker } from 'node:worker_threads'; await new Promise(() => new Worker('', { eval: true }))",
+    {},
+    'worker thread, which is not simulated',
+    undefined,
+  ],
+  [
+    'an error event',
+    "import { connect as dial } from 'node:net'; await new Promise(() => dial(1, 'minikv'))",
+    {},
+    "The Socket that emitted this 'error' event",
+    undefined,
+  ],
+  [
+    'a fatal error that is printed without its stack',
+    "import { run } from './a.ts'; await run().catch((error) => { console.error(error.message); process.exit(1) })",
+    { 'a.ts': "export async function run() { throw new Error('no luck') }" },
+    'It printed: no luck at a.ts:1, from main.ts:1',
+    'a.ts',
+  ],
+  [
+    'a mistake that is swallowed',
+    'try { Object(0).a.b } catch {}; process.exit(0)',
+    {},
+    'It threw and caught: TypeError',
+    'main.ts',
+  ],
+])('%s is named in the report', async ([, code, files, message, file]) => {
+  const failure = await check(code, files)
+  expect(failure?.prose).toContain(message)
+  expect(failure?.place).toEqual(file && { file, line: 1 })
+})
+
+test('a report ends with the last distinct output of both streams, and the replay has all of it', async () => {
+  const code = String.raw`
+    for (const text of ['first', 'second']) console.log(text)
+    for (const _ of [1, 2, 3]) console.error('\x1b[31magain\x1b[0m\x07')
+    console.log({ term: 1 }, 'x'.repeat(99))
+    process.exit(0)`
+  const failure = await check(code, {}, { step: '3a', only: true, seed: 1 })
+  expect(failure?.text.split('\n').slice(-3)).toEqual([
+    'It printed: second',
+    String.raw`It printed 3 times: again\x07`,
+    expect.stringMatching(/^It printed: \{ term: 1 \} x+…$/),
+  ])
+  expect(readFileSync(failure?.replayFile ?? '', 'utf8')).toContain('first')
+})
+
+test('a filter that matches no check of the step names the step that has one', async () => {
+  await expect(check('', {}, { ...FIRST_CHECK, step: '2a' })).rejects.toThrow(
+    /no check with "value of.* Step 1a\S* has one/,
+  )
+})
