@@ -116,13 +116,13 @@ test.for<[string, string, Files, string, string | undefined]>([
 test('a report ends with the last distinct output of both streams, and the replay has all of it', async () => {
   const code = String.raw`
     for (const text of ['first', 'second']) console.log(text)
-    for (const _ of [1, 2, 3]) console.error('\x1b[31magain\x1b[0m\x07')
+    for (const _ of [1, 2, 3]) console.error('\x1b[31magain\x08\x1b[0m')
     console.log({ term: 1 }, 'x'.repeat(99))
     process.exit(0)`
   const failure = await check(code, {}, { step: '3a', only: true, seed: 1 })
   expect(failure?.text.split('\n').slice(-3)).toEqual([
     'It printed: second',
-    String.raw`It printed 3 times: again\x07`,
+    String.raw`It printed 3 times: again\x08`,
     expect.stringMatching(/^It printed: \{ term: 1 \} x+…$/),
   ])
   expect(readFileSync(failure?.replayFile ?? '', 'utf8')).toContain('first')
