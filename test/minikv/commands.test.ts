@@ -117,6 +117,10 @@ describe('the flags', () => {
     })
   })
 
+  test.each(['[::1]:7', '::1:7'])('take the IPv6 address of the peer %s', (address) => {
+    expect(parseOptions(['--id', 'a', '--peers', `a=${address}`]).cluster?.address).toEqual({ host: '::1', port: 7 })
+  })
+
   test.each([
     ['--port 0', 'from 1 to 65535'],
     ['--port 65536', 'from 1 to 65535'],

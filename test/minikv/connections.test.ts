@@ -120,10 +120,14 @@ describe('a server that stops', () => {
       await quick.exchange(encode('INCR 500'))
       await slow.exchange(encode('INCR 1000', 'INCR a'))
       const stopped = server.stop()
-      expect(await idle.exchange(encode('INCR late', 'INCR later'))).toMatch(/^-NOTDONE .* -NOTDONE /)
+      expect(await idle.exchange(encode('INCR late', 'INCR later'))).toBe('END')
       expect(await openConnection().exchange('')).toBe('ECONNREFUSED')
       await stopped
-      expect([await quick.exchange(''), await slow.exchange(''), begun]).toEqual([':1', ':1 :1', ['500', '1000', 'a']])
+      expect([await quick.exchange(''), await slow.exchange(''), begun]).toEqual([
+        ':1 END',
+        ':1 :1 END',
+        ['500', '1000', 'a'],
+      ])
     }))
 
   test('still replies to one client if another disconnects meanwhile', () =>
@@ -133,11 +137,24 @@ describe('a server that stops', () => {
       await staying.exchange(encode('INCR 1000'))
       leaving.socket.resetAndDestroy()
       await server.stop()
-      expect([sim.nowMs > 1_000, await staying.exchange('')]).toEqual([true, ':1'])
+      expect([sim.nowMs > 1_000, await staying.exchange('')]).toEqual([true, ':1 END'])
+    }))
+
+  test('waits for a client that keeps sending while it reads slowly, so that no reset destroys its replies', () =>
+    withServer(async (server, begun, sim) => {
+      const socket = connect({ host: 'a', port: 6379, allowHalfOpen: true }).pause()
+      socket.write(encode('INCR a'))
+      await setTimeout(50)
+      const stopped = server.stop().then(() => sim.nowMs)
+      for (let count = 0; count < 5; count++) await setTimeout(300, socket.write(encode('INCR late')))
+      const leftMs = sim.nowMs
+      expect(String(socket.read())).toBe(':1\r\n')
+      socket.end()
+      expect([Math.round(((await stopped) - leftMs) / 100), begun]).toEqual([0, ['a']])
     }))
 
   test.each([
-    ['an idle connection', 'PING', 0],
+    ['an idle connection', 'PING', 500],
     ['a command that does not end', 'INCR 60000', 5_000],
   ])('does not wait long for %s', (_, line, waitMs) =>
     withServer(async (server, _begun, sim) => {
@@ -204,6 +221,27 @@ describe('a peer', () => {
         await setTimeout(70)
       }
       expect(received).toEqual(messages)
+    }))
+
+  test('that cannot be reached is reported once for each outage', () =>
+    onceInClient(async () => {
+      const printed = vi
+        .spyOn(console, 'error')
+        .mockImplementation(() => {})
+        .mockClear()
+      onTestFinished(() => printed.mockRestore())
+      const link = new Link(address)
+      const keepSending = async () => {
+        for (let count = 0; count < 10; count++) await setTimeout(150, link.send(count))
+      }
+      await keepSending()
+      const listener = createServer((socket) => void socket.end('.').resume()).listen(address.port)
+      await keepSending()
+      listener.close()
+      await keepSending()
+      expect(printed.mock.calls).toEqual(
+        Array(2).fill([expect.stringMatching(/cannot reach ada:7000: .*ECONNREFUSED/)]),
+      )
     }))
 
   test('gets a keepalive every 400 ms, until it disconnects', () =>

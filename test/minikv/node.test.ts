@@ -40,6 +40,8 @@ test('a command is NOTDONE only if none of its attempts went to a leader', () =>
     link.send({ ...HEARTBEAT, term: 99, entries: [] })
     await setTimeout(50)
     const startMs = sim.nowMs
+    for (let beat = 1; beat < 10; beat++)
+      void setTimeout(200 * beat).then(() => link.send({ ...HEARTBEAT, term: 199, entries: [] }))
     expect(await ask('INCR', 'sold')).toMatch(/^-UNCERTAIN/)
     expect(sim.nowMs - startMs).toSatisfy((waitedMs) => waitedMs >= 3_000 && waitedMs < 5_000)
     const ids = received.flatMap((input) => (input.type === 'proposal' ? [input.request.id] : []))
@@ -98,7 +100,7 @@ test('a pipelined batch is one request, which is retried with backoff and answer
     const proposals = () => received.filter(({ type }) => type === 'proposal').length
     const counts: number[] = []
     for (let beat = 0; beat < 24; beat++) {
-      link.send({ ...HEARTBEAT, entries: [] })
+      link.send({ ...HEARTBEAT, term: 10 + beat, entries: [] }) // each new term may have lost the request
       await setTimeout(200)
       counts.push(proposals())
     }

@@ -10,7 +10,7 @@ const entriesOf = (...terms: number[]) => terms.map((term) => ({ term, request: 
 
 /** Node a, whose log has entries of these terms. Each method runs one turn, and returns the messages that it sent. */
 function nodeWith(terms: number[], members = 'abc') {
-  const state = new RaftState([])
+  const state = new RaftState([], [...members])
   state.setTerm(terms.at(-1) ?? 0, null)
   for (const [offset, entry] of entriesOf(...terms).entries()) state.setEntry(offset + 1, entry)
   const raft = new Raft('a', [...members], state)
@@ -54,12 +54,19 @@ function leaderWith(terms: number[], members = 'abc') {
   return node
 }
 
+/** Both followers have confirmed the leader's whole log, and know that it is committed. */
+function settledLeader() {
+  const node = leaderWith([])
+  for (const follower of 'bc') node.reply(follower, 1)
+  return node
+}
+
 describe('an election', () => {
   test('a candidate saves its own vote, and votes for no rival', () => {
     const node = nodeWith([1, 2, 2])
     expect(node.timeOut()).toMatchObject([...'bc'].map((to) => ({ to, term: 3, lastIndex: 3, lastTerm: 2 })))
     expect(node.grants('b', 3)).toBe(false)
-    const restarted = new RaftState(node.state.takeUnsaved())
+    const restarted = new RaftState(node.state.takeUnsaved(), [...'abc'])
     expect([restarted.term, restarted.votedFor, restarted.lastIndex]).toEqual([3, 'a', 3])
   })
 
@@ -68,7 +75,7 @@ describe('an election', () => {
     expect([node.grants('b', 1), node.grants('c', 1), node.grants('b', 1)]).toEqual([true, false, true])
     node.append(1, [], [])
     expect([node.grants('c', 1), node.grants('c', 2), node.grants('c', 1)]).toEqual([false, true, false])
-    expect(new RaftState(node.state.takeUnsaved()).votedFor).toBe('c')
+    expect(new RaftState(node.state.takeUnsaved(), [...'abc']).votedFor).toBe('c')
     expect([node.grants('stranger', 3), node.state.term]).toEqual([false, 2])
   })
 
@@ -88,7 +95,7 @@ describe('an election', () => {
     node.timeOut()
     node.receive({ type: 'vote', from: 'c', term: 1 })
     for (const from of ['b', 'b', 'stranger']) node.receive({ type: 'vote', from, term: 2 })
-    expect(node.raft.leader).toBeNull()
+    expect(node.raft.leader).toBeUndefined()
     node.receive({ type: 'vote', from: 'c', term: 2 })
     expect(node.raft.leader).toBe('a')
   })
@@ -138,7 +145,10 @@ describe('an election', () => {
     node.append(1, [1, 1], [])
     node.state.takeUnsaved()
     node.grants('c', 2, 0, 0)
-    expect([node.raft.leader, node.state.takeUnsaved()]).toEqual([null, [{ type: 'term', term: 2, votedFor: null }]])
+    expect([node.raft.leader, node.state.takeUnsaved()]).toEqual([
+      undefined,
+      [{ type: 'term', term: 2, votedFor: null, members: 'a,b,c' }],
+    ])
   })
 
   test('a vote or a heartbeat postpones the next election, and a refusal does not', () => {
@@ -163,6 +173,10 @@ describe('a follower', () => {
     expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2], 0])
   })
 
+  test('that only lacks entries asks for those, and for none that it has', () => {
+    expect(nodeWith(Array(250).fill(1)).append(1, [260, 1], [])).toMatchObject([{ accepted: false, index: 250 }])
+  })
+
   test.each([3, 250])('with %i entries sends its leader back before a conflict at the last one', (length) => {
     const [reply] = nodeWith(Array(length).fill(1)).append(2, [length, 2], [])
     expect(reply).toMatchObject({ accepted: false, index: Math.max(0, length - 100) })
@@ -182,7 +196,7 @@ describe('a follower', () => {
     node.append(2, [], [1])
     node.raft.propose(null)
     expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2, 2], 2])
-    expect(new RaftState(node.state.takeUnsaved()).lastIndex).toBe(3)
+    expect(new RaftState(node.state.takeUnsaved(), [...'abc']).lastIndex).toBe(3)
   })
 })
 
@@ -197,44 +211,56 @@ describe('a leader', () => {
     node.reply('e', 3, true, 1)
     node.reply('b', 1)
     expect(node.raft.commitIndex).toBe(0)
-    expect(node.reply('c', 3)).toMatchObject([...'bcde'].map((to) => ({ to, commitIndex: 3 })))
+    expect(node.reply('c', 3)).toMatchObject([...'bc'].map((to) => ({ to, commitIndex: 3 })))
+    expect(node.reply('e', 3), 'a slower follower gets the news too').toMatchObject([{ to: 'e', commitIndex: 3 }])
   })
 
   test('sends new entries at once and only once, and a steady load does not postpone its heartbeat', () => {
-    const node = leaderWith([1])
+    const node = settledLeader()
     node.raft.propose(null)
-    expect(node.wait(50)).toMatchObject([...'bc'].map((to) => ({ to, previousIndex: 2, entries: [{ term: 2 }] })))
+    expect(node.wait(50)).toMatchObject([...'bc'].map((to) => ({ to, previousIndex: 1, entries: [{ term: 1 }] })))
     expect([node.reply('b', 1), node.wait(49), node.wait(1).length]).toEqual([[], [], 2])
   })
 
-  test('sends only its empty entry at first, and forgets what followers confirmed in its earlier term', () => {
+  test('sends no entry before the logs are known to match, and forgets what followers confirmed in its earlier term', () => {
     const node = leaderWith([1, 1], 'abcde')
     node.reply('b', 3)
     node.append(3, [1, 1], [3])
     node.timeOut()
     const sent = [...'cd'].flatMap((from) => node.receive({ type: 'vote', from, term: 4 }))
-    expect(sent).toMatchObject(Array(4).fill({ previousIndex: 2, previousTerm: 3, entries: entriesOf(4) }))
+    expect(sent).toMatchObject(Array(4).fill({ previousIndex: 2, previousTerm: 3, entries: [] }))
+    expect(node.reply('c', 2)).toMatchObject([{ to: 'c', entries: entriesOf(4) }])
     node.reply('c', 3)
     expect(node.raft.commitIndex).toBe(0)
   })
 
-  test.each([
-    ['confirmation', true, 3],
-    ['rejection', false, 1],
-  ])(
-    'that has gone back to index 1, and then gets a late %s of index 3, skips ahead: %s',
-    (_, accepted, previousIndex) => {
-      const node = leaderWith([1, 1, 1])
-      node.raft.receive({ type: 'appendReply', from: 'b', term: 2, accepted: false, index: 1 })
-      expect(node.reply('b', 3, accepted)).toMatchObject([{ previousIndex }])
-    },
-  )
+  test('that has gone back skips ahead at a late confirmation, and ignores a late rejection', () => {
+    const node = leaderWith([1, 1, 1])
+    expect(node.reply('b', 1, false)).toMatchObject([{ previousIndex: 1, entries: [] }])
+    expect([node.reply('b', 1, false), node.reply('b', 3, false)]).toEqual([[], []])
+    expect(node.reply('b', 3)).toMatchObject([{ previousIndex: 3, entries: entriesOf(2) }])
+  })
+
+  test('sends each entry once to repair a conflict of 20,000 entries', () => {
+    const leader = leaderWith([1, ...Array(20_000).fill(3)])
+    const follower = nodeWith([1, ...Array(20_000).fill(2)], 'ab')
+    const appends = leader.wait(100)
+    let sent = 0
+    for (const append of appends) {
+      if (append.type !== 'append' || append.to !== 'b') continue
+      sent += append.entries.length
+      for (const reply of follower.receive({ ...append, from: 'b' }))
+        appends.push(...leader.receive({ ...reply, from: 'b' }))
+    }
+    expect(follower.log()).toEqual(leader.log())
+    expect(sent).toBe(20_001) // with the leader's empty entry
+  })
 
   test.each([
     [1, 3],
     [0, 2],
   ])('whose next two entries are %i bytes short of 256 KiB sends %i entries', (shortBytes, length) => {
-    const node = leaderWith([])
+    const node = settledLeader()
     const idLength = 2 ** 17 - JSON.stringify({ term: 1, request: { id: '', commands: [] } }).length
     for (const each of [idLength, idLength - shortBytes, 1]) node.raft.propose({ id: 'x'.repeat(each), commands: [] })
     expect(node.wait(0).map((sent) => 'entries' in sent && sent.entries.length)).toEqual([length, length])
@@ -248,16 +274,20 @@ describe('a leader', () => {
     expect(node.raft.commitIndex).toBe(10)
   })
 
-  test('sends heartbeats, and resends in bounded appends what a follower lacks', () => {
-    const node = leaderWith([1])
-    expect(node.wait(100)).toMatchObject([...'bc'].map((to) => ({ to, previousIndex: 2, entries: [] })))
+  test('has one append with entries in flight to a follower, and resends it if it was lost', () => {
+    const node = settledLeader()
     const command = { name: 'SET', key: 'k', value: 'x'.repeat(300_000) } as const
     for (const id of ['1', '2']) node.raft.propose({ id, commands: [command] })
-    const resent = node.reply('b', 1, false).find(({ to }) => to === 'b')
-    expect(resent).toMatchObject({
-      previousIndex: 1,
-      previousTerm: 1,
-      entries: [{ term: 2 }, { request: { id: '1' } }],
-    })
+    const appendOf = (id: string) => ({ to: 'b', entries: [{ request: { id } }] })
+    expect(node.wait(0)[0]).toMatchObject(appendOf('1'))
+    expect(node.wait(100)[0]).toMatchObject({ to: 'b', previousIndex: 2, entries: [] })
+    expect(node.reply('b', 1, false)).toMatchObject([appendOf('1')])
+    expect(node.reply('b', 2)).toMatchObject([appendOf('2')])
   })
+})
+
+test('a saved state belongs to its members, in whatever order they are listed', () => {
+  const saved = nodeWith([1]).state.takeUnsaved()
+  expect(new RaftState(saved, [...'cab']).lastIndex).toBe(1)
+  expect(() => new RaftState(saved, ['a'])).toThrow('a,b,c before, and now a')
 })

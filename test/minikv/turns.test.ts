@@ -51,6 +51,7 @@ describe('a replica', () => {
     vi.advanceTimersByTime(800)
     await replica.handle([])
     await replica.handle([{ type: 'vote', from: 'b', term: 1 }])
+    await replica.handle([...'bc'].map((from) => ({ type: 'appendReply', from, term: 1, accepted: true, index: 1 })))
     sent.length = 0
     await replica.handle([1, 2].map((id) => ({ type: 'proposal', request: requestOf(id) })))
     vi.advanceTimersByTime(99)
@@ -80,7 +81,7 @@ describe('a replica', () => {
     const { replica, sent, applied } = await start()
     expect(applied).toEqual([])
     expect(records.slice(4)).toEqual([
-      { type: 'term', term: 2, votedFor: null },
+      { type: 'term', term: 2, votedFor: null, members: 'a,b,c' },
       { type: 'entry', index: 2, entry },
     ])
     await replica.handle([{ ...APPEND, term: 2, previousIndex: 2, previousTerm: 2, entries: [], commitIndex: 2 }])
@@ -122,13 +123,17 @@ describe('a node', () => {
   }
 
   /** The test plays the replica. `attempts` has the times at which the node has forwarded a request. */
-  async function startFollower() {
+  async function startFollower(isLinkUp = true) {
     const startReplica = vi.spyOn(Replica, 'start').mockReturnValue(new Promise(() => {}))
     const started = await start('abc')
     const [attempts, startMs]: [number[], number] = [[], performance.now()]
-    vi.spyOn(Link.prototype, 'send').mockImplementation(() => attempts.push(performance.now() - startMs))
-    const follow = (leader: string) => startReplica.mock.lastCall?.[0].onStatus({ role: 'follower', term: 7, leader })
-    return { ...started, attempts, follow }
+    const send = vi.spyOn(Link.prototype, 'send').mockImplementation(() => {
+      attempts.push(performance.now() - startMs)
+      return isLinkUp
+    })
+    const follow = (leader: string, term = 7) =>
+      startReplica.mock.lastCall?.[0].onStatus({ role: 'follower', term, leader })
+    return { ...started, attempts, follow, send }
   }
 
   test('stops reading from a peer while its mailbox is full, and loses no message', async () => {
@@ -158,14 +163,38 @@ describe('a node', () => {
     [0, [0, 100, 300, 700, 1_100, 1_500, 1_900, 2_300, 2_700, 3_100, 3_500, 3_900]],
     [0.5, [0, 150, 450, 1_050, 1_650, 2_250, 2_850, 3_450]],
   ])('with a jitter of %d doubles its wait up to a limit, and gives up after 4 s', async (random, times) => {
-    const { submit, replies, attempts, follow } = await startFollower()
+    const { submit, replies, attempts, follow } = await startFollower(false)
     vi.spyOn(Math, 'random').mockReturnValue(random)
     follow('b')
     submit(1)
     await vi.advanceTimersByTimeAsync(3_999)
     expect(replies).toEqual([])
     await vi.advanceTimersByTimeAsync(1)
-    expect([attempts, replies]).toEqual([times, [errorOf('UNCERTAIN')]])
+    expect([attempts, replies]).toEqual([times, [errorOf('NOTDONE')]])
+  })
+
+  test('sends a slow request again only after a connection has closed, or in a new term', async () => {
+    const { submit, replies, follow, send } = await startFollower()
+    follow('b')
+    submit(1)
+    const counts: number[] = []
+    for (const change of [() => {}, () => Object(send.mock.contexts[0]).losses++, () => follow('b', 8), () => {}]) {
+      change()
+      await vi.advanceTimersByTimeAsync(1_000)
+      counts.push(send.mock.calls.length)
+    }
+    expect([counts, replies]).toEqual([[1, 2, 3, 3], [errorOf('UNCERTAIN')]])
+  })
+
+  test('as leader logs a request once, however long its disk takes', async () => {
+    const { append, records } = fakeLog()
+    const { submit, replies } = await start('a')
+    append.mockImplementation(
+      (added) => new Promise((resolve) => setTimeout(() => resolve(void records.push(...added)), 1_000)),
+    )
+    submit(1)
+    await vi.advanceTimersByTimeAsync(4_000)
+    expect([replies, JSON.stringify(records).match(/INCR/g)]).toEqual([[[{ type: 'integer', value: 1n }]], ['INCR']])
   })
 
   test('without a leader keeps trying, and forwards to one that appears after 3 s', async () => {
