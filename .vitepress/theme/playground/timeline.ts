@@ -38,7 +38,11 @@ export function timelineOf(run: Run): Timeline {
 }
 
 /** Returns the times after which nothing happens for a while, unless the latest action still awaits its outcome. */
-function lullsOf({ lines, readyMs }: Run, happenings: readonly Happening[], marksMs: readonly number[]): readonly number[] {
+function lullsOf(
+  { lines, readyMs }: Run,
+  happenings: readonly Happening[],
+  marksMs: readonly number[],
+): readonly number[] {
   const actions = lines.filter(({ kind }) => kind === 'command' || kind === 'fault')
   const outcomes = [happenings.filter(({ isOutcome }) => isOutcome), lines.filter(({ kind }) => kind === 'reply')]
   return marksMs.filter((ms, at) => {

@@ -3,19 +3,20 @@
  * and replaces all later actions. The run then plays until nothing new happens, or until a promise breaks.
  */
 import { computed, onBeforeUnmount, onMounted, type Ref, ref, shallowRef, watch } from 'vue'
-import { type Action, LIMITS, type RunRequest } from '#minikv-checks/playground/protocol'
+import { type Action, LIMITS, type RunRequest, type TimedAction } from '#minikv-checks/playground/protocol'
 import { usePlayback } from '../figures/playback.ts'
 import type { Screen } from '../figures/screen.ts'
 import { load, type Plan, save } from './address.ts'
-import { paceAt, timelineOf } from './timeline.ts'
+import { paceAt, type Timeline, timelineOf } from './timeline.ts'
 import { useResult } from './use-result.ts'
 
 /** Browsers limit how often a page may change its address. */
 const SAVE_AFTER_MS = 250
-/** A command that is sent while the previous action still plays follows that action by at least this time. */
-const TYPING_GAP_MS = 100
-
-export type Session = ReturnType<typeof usePlayground>
+/**
+ * Outside a cluster, an action leaves this much time for the previous one, unless the reader interrupts that. So they
+ * keep their order on a program that takes longer, such as one that has learned to sync.
+ */
+const GAP_MS = 200
 
 /** `opening` is the request that the page's tag describes. With `isInstant`, an action's effect shows at once. */
 export function usePlayground(opening: RunRequest, key: string, screen: Screen, isInstant: boolean) {
@@ -30,11 +31,20 @@ export function usePlayground(opening: RunRequest, key: string, screen: Screen, 
   const { playback } = position
   let playsNext = false
 
-  watch(answer, () => {
+  watch(timeline, (_, before) => {
+    // A reader who has seen a single server's last reply sees it again, even if it now comes later.
+    const wasAtEnd = before?.run.mode !== 'cluster' && playback.nowMs.value >= (before?.marksMs.at(-1) ?? Infinity)
     position.restore()
     if (playsNext) position.playOn(isInstant || screen.reducedMotion.value)
-    playsNext = false
+    else if (wasAtEnd && request.value.actions !== undefined) position.playOn(true)
   })
+  watch(
+    answer,
+    () => {
+      playsNext = false
+    },
+    { flush: 'post' },
+  )
 
   function change(plan: Plan): void {
     refusal.value = undefined
@@ -43,15 +53,10 @@ export function usePlayground(opening: RunRequest, key: string, screen: Screen, 
 
   /** Returns whether the action was accepted. */
   function act(action: Action): boolean {
-    const run = timeline.value?.run
-    if (run === undefined) return false
+    if (timeline.value === undefined) return false
     const { actions = [] } = request.value
-    // One millisecond later, so that the action follows everything that the picture shows.
-    let afterMs = Math.max(0, Math.floor(playback.nowMs.value - run.readyMs) + 1)
-    const lastMs = actions.at(-1)?.afterMs ?? 0
-    if (playsNext) afterMs = Math.max(afterMs, lastMs + (run.mode === 'cluster' ? 0 : TYPING_GAP_MS))
-    else if (action.kind === 'command' && run.mode !== 'cluster' && playback.playing.value)
-      afterMs = Math.max(afterMs, lastMs + TYPING_GAP_MS)
+    const isQueued = playsNext || (action.kind === 'command' && playback.playing.value)
+    const afterMs = timeOfAction(timeline.value, playback.nowMs.value, isQueued ? actions.at(-1) : undefined)
     const earlier = actions.filter((each) => each.afterMs <= afterMs)
     refusal.value = limitReached(earlier.length, afterMs)
     if (refusal.value !== undefined) return false
@@ -76,6 +81,15 @@ export function usePlayground(opening: RunRequest, key: string, screen: Screen, 
   return { request, answer, timeline, playback, isLoading, trouble, change, act, startOver, flush }
 }
 
+/** Returns the `afterMs` of a new action. `pending` is an action whose effect the reader hasn't seen yet. */
+function timeOfAction({ run, marksMs }: Timeline, nowMs: number, pending: TimedAction | undefined): number {
+  // One millisecond later, so that the action follows everything that the picture shows.
+  const shownMs = Math.max(0, Math.floor(nowMs - run.readyMs) + 1)
+  if (run.mode === 'cluster') return Math.max(shownMs, pending?.afterMs ?? 0)
+  if (pending !== undefined) return Math.max(shownMs, pending.afterMs + GAP_MS)
+  return nowMs >= (marksMs.at(-1) ?? 0) ? shownMs + GAP_MS : shownMs
+}
+
 function limitReached(actionCount: number, afterMs: number): string | undefined {
   const advice = 'Go back in time, or start over.'
   if (actionCount >= LIMITS.actions) return `A run can have at most ${LIMITS.actions} actions. ${advice}`
@@ -84,7 +98,7 @@ function limitReached(actionCount: number, afterMs: number): string | undefined 
 }
 
 /** The time shown. It is remembered apart from the playback, because a failing program's run may end before it. */
-function usePosition(timeline: Readonly<Ref<ReturnType<typeof timelineOf> | undefined>>, screen: Screen) {
+function usePosition(timeline: Readonly<Ref<Timeline | undefined>>, screen: Screen) {
   /** Counts from the run's `readyMs`. Until the reader moves, it is undefined, and the run shows its opening. */
   const positionMs = ref<number>()
   const endMs = () => timeline.value?.run.endMs ?? 0
