@@ -38,7 +38,7 @@ export class Console {
   /** Adds a command, and returns the function that adds its reply. */
   command(text: string, node: string | undefined): (reply: string) => void {
     const about = { command: ++this.#commands, ...(node !== undefined && { node }) }
-    this.#add({ kind: 'command', text, ...about })
+    this.#add({ kind: 'command', text: text.length > LIMITS.commandLength ? showBytes(text, 40) : text, ...about })
     return (reply) => {
       const bulk = bulkOf(reply)
       const shown = showBytes(bulk ?? reply, LIMITS.lineLength - 2)

@@ -11,9 +11,9 @@ import { Console } from '#minikv-checks/playground/console.node'
 import { Controls } from '#minikv-checks/playground/controls.node'
 import { type Breach, breachOf, flagsOf } from '#minikv-checks/playground/flags.node'
 import { Observer } from '#minikv-checks/playground/observer.node'
-import { LIMITS, modeOf, type Run } from '#minikv-checks/playground/protocol'
+import { LIMITS, modeOf, type Run, type RunRequest } from '#minikv-checks/playground/protocol'
 import { SCRIPTS, Unreached } from '#minikv-checks/playground/scripts.node'
-import { isSituation } from '#minikv-checks/playground/situations'
+import { isSituation, SITUATIONS } from '#minikv-checks/playground/situations'
 import { REPLY_MS_MAX } from '#minikv-checks/playground/terminal.node'
 import { chunksOf, cutsOf, messagesOf, rounded } from '#minikv-checks/playground/traffic'
 import type { Entry } from '#sim/recording'
@@ -52,7 +52,7 @@ async function playOnce(
       if (lab.world.violation === undefined) finished = live.result() // before the simulator heals all faults
     },
   }
-  const seed = repeat?.simulationSeed ?? request.seed ?? 1
+  const seed = repeat?.simulationSeed ?? seedOf(request)
   const outcome = await run(session, check, job.file, repeat?.plan, { seed, simulationSeed: seed }, request.step)
   const { violation, untaught } = outcome
   if (live === undefined) throw new Error(`the run did not begin: ${violation?.seen}`)
@@ -67,6 +67,10 @@ async function playOnce(
   const failure = flag && { text: wrap(`Broken promise: ${flag.promise}.\n${flag.seen}`).join('\n') }
   const hidesException = violation?.kind !== 'stuck' && flags.length > 0 && outcome.recording.some(lacksPlace)
   return { played: { run: { ...observed, flags, ...ofCheck }, ...(failure && { failure }) }, hidesException }
+}
+
+function seedOf({ seed = 1, situation = '' }: RunRequest): number {
+  return (seed + (isSituation(situation) ? (SITUATIONS[situation].seedOffset ?? 0) : 0)) % 2 ** 32
 }
 
 function lacksPlace(entry: Entry): boolean {

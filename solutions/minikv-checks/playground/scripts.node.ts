@@ -115,7 +115,7 @@ async function divergeLogs(controls: Controls): Promise<void> {
 /** The leader's heartbeats keep the up-to-date follower from campaigning, until the stale one has begun. */
 async function campaignWithStaleLog(controls: Controls): Promise<number> {
   const [{ lab }, { monitor }] = [controls, clusterOf(controls)]
-  const [leader, stale, voter] = await settle(controls, 'SET x old')
+  const [leader, voter, stale] = await settle(controls, 'SET x old')
   const [openMs, term] = [lab.world.nowMs, monitor.term(leader)]
   await lab.sleep(LATENCY_MS)
   controls.perform({ kind: 'cut', from: leader, to: stale })

@@ -8,6 +8,8 @@ export interface Situation {
   readonly instruction: string
   /** Actions that follow the instruction. A published site's recording has them. */
   readonly demo: readonly TimedAction[]
+  /** Added to the request's seed, so that our nodes take the roles that the page's text gives them. */
+  readonly seedOffset?: number
 }
 
 /** Spaces actions out evenly. A string is a command. */
@@ -90,10 +92,10 @@ const ALL = {
   'cut-off-leader': {
     mode: 'cluster',
     title: 'A leader is cut off',
-    instruction: 'Cut off the leader, and send it SET x 2. Wait for a new leader, and then reconnect the old one.',
+    instruction: 'Cut off the leader, and send it SET x 2. Wait for a new leader, and send GET x to that one.',
     demo: [
       ...every(10, { kind: 'partition', nodes: ['leader'] }, 'SET x 2'),
-      ...every(2_000, 'SET x 3', { kind: 'heal' }, 'GET x'),
+      ...every(2_000, 'GET x', { kind: 'heal' }),
     ],
   },
   'log-repair': {
@@ -106,12 +108,14 @@ const ALL = {
     mode: 'cluster',
     title: 'A candidate that missed a write',
     instruction: 'A follower missed SET x new, and campaigns first. Play the run, and watch whether it gets a vote.',
+    seedOffset: 8,
     demo: [],
   },
   'figure-8': {
     mode: 'cluster',
     title: 'An old entry on a majority',
     instruction: 'A leader copies entries of an earlier term to a majority. Play the run, and watch its commit index.',
+    seedOffset: 8,
     demo: [],
   },
   'restart-all': {

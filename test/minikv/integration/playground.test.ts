@@ -1,12 +1,14 @@
 /** The playground's runs, as a page gets them from the dev server's route. All tests share one warm worker. */
 import { readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
+import { Playground } from '#minikv-checks/playground/playground.node'
 import { LIMITS, type Run, type RunRequest, type TimedAction } from '#minikv-checks/playground/protocol'
 import { SITUATIONS, type SituationId } from '#minikv-checks/playground/situations'
 import { playgroundsOfPages } from '../../../.vitepress/minikv-recordings.ts'
 import { MINE, readSources } from '../../../chapters/commands/minikv/folder.ts'
+import { runRequest } from '../../../chapters/commands/minikv/playground.ts'
 import { formatEnding } from '../../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
@@ -124,6 +126,16 @@ describe('a program', () => {
   })
 })
 
+test('a run that takes too long is stopped, a withdrawn one is skipped, and a closed playground starts none', async () => {
+  const playground = new Playground(1)
+  onTestFinished(() => playground.close())
+  const play = { request: { step: '6c', program: 'ours', untilMs: LIMITS.durationMs } } as const
+  expect((await runRequest(root, playground, play)).failure?.text).toMatch(/^The run was stopped after 0\.001 s/)
+  await expect(runRequest(root, playground, play, AbortSignal.abort())).rejects.toThrow(/aborted/)
+  await playground.close()
+  await expect(runRequest(root, playground, play)).rejects.toThrow('the playground is closed')
+})
+
 describe('a single program', () => {
   test('shows its unsynced bytes, and is flagged for losing them only from the step that promises otherwise', async () => {
     const run = await demo('2b', 'power-failure', 'before')
@@ -216,6 +228,23 @@ describe('a cluster', () => {
   test('is flagged for forgetting at a restart only from step 5c on', async () => {
     expect((await demo('5b', 'restart-all')).flags).toEqual([])
     expect((await demo('5c', 'restart-all', 'before')).flags).not.toEqual([])
+  })
+
+  test.for([
+    ['5b.3', 'cut-off-leader', 'the cluster behaves like one store'],
+    ['5b.7', 'stale-candidate', 'a node votes only for a log that is as recent as its own'],
+    ['5b.8', 'figure-8', 'a leader commits by counting only entries of its own term'],
+  ] as const)('without the rule of %s is flagged in the situation %s', async ([step, situation, promise]) => {
+    const { flags, notices } = await demo(step, situation, 'before')
+    expect([flags[0]?.promise, flags.at(-1)?.seen, notices]).toEqual([promise, expect.stringMatching(/^GET x /), []])
+    expect((await demo(step, situation)).flags).toEqual([])
+  })
+
+  test('shows the published state that breaks a rule at the time of its flag', async () => {
+    const { flags, states } = await demo('5b.7', 'stale-candidate', 'before')
+    const vote = states.findLast(({ atMs }) => atMs <= (flags[0]?.atMs ?? 0))
+    expect(vote).toMatchObject({ role: 'follower', term: 2, votedFor: expect.any(String), terms: [1, 1] })
+    expect(flags[0]?.lesson).toMatch(/#rule-recent-log$/)
   })
 
   test('answers both commands of the situation "retry" only with retries', async () => {
