@@ -9,11 +9,13 @@
  * knows that the lease has ended. A holder of release 0.1.0 writes neither, and any holder can crash before it does. So
  * a client that fails to acquire writes them if they are missing.
  */
+
 import { type Clock, sleep } from '#message-passing/clock'
 import { within } from '#networking/deadline'
 import type { SetOptions } from '#production/client/api'
 import { throwIfAborted } from '#production/client/translate-error'
 import { parseDocument } from '#transactions/documents'
+import { lockKey, lockSightingKey, lockTimerKey } from '#transactions/key-formats'
 import { type LeaseClient, LeaseTimer, setWithHeadroom, ttlOf } from '#transactions/lease-timer'
 import { type Lease, type LockState, POLL_MS } from '#transactions/lock'
 
@@ -48,6 +50,7 @@ export class ExpiringLock {
   readonly #client: LockClient
   readonly #clock: Clock
   readonly #key: string
+  readonly #sightingKey: string
   readonly #graceMs: number
   #isTaking = false
 
@@ -57,7 +60,8 @@ export class ExpiringLock {
     this.name = name
     this.#client = client
     this.#clock = clock
-    this.#key = `lock:${name}`
+    this.#key = lockKey(name)
+    this.#sightingKey = lockSightingKey(name)
   }
 
   /** Whether `acquire` has sent a write that may have taken the lock. */
@@ -157,12 +161,8 @@ export class ExpiringLock {
       await this.#client.delete(key, { ifRevision: seen.revision, signal })
   }
 
-  get #sightingKey(): string {
-    return `${this.#key}\0seen`
-  }
-
   #timerOf(revision: number): LeaseTimer {
-    return new LeaseTimer(this.#client, `${this.#key}\0timer:${revision}`)
+    return new LeaseTimer(this.#client, lockTimerKey(this.name, revision))
   }
 
   async #read(signal: AbortSignal | undefined): Promise<{ readonly record: LockRecord; readonly revision: number }> {

@@ -1,8 +1,10 @@
 /** One run's access to the log of a saga. Only the run that holds the log's lease calls steps and advances the log. */
+
 import { sleep } from '#message-passing/clock'
 import { within } from '#networking/deadline'
 import { QuorumError } from '#production/client/quorum-error'
 import { hasCode, throwIfAborted } from '#production/client/translate-error'
+import { SAGA_PREFIX } from '#transactions/key-formats'
 import { isStoreFull } from '#transactions/lease-timer'
 import {
   DEFAULT_LEASE_MS,
@@ -13,14 +15,7 @@ import {
   renewalMsOf,
 } from '#transactions/lease-timing'
 import type { SagaContext } from '#transactions/saga'
-import {
-  decodeSaga,
-  encodeSaga,
-  SAGA_PREFIX,
-  type SagaLease,
-  type SagaRecord,
-  type SagaTimer,
-} from '#transactions/saga-records'
+import { decodeSaga, encodeSaga, type SagaLease, type SagaRecord, type SagaTimer } from '#transactions/saga-records'
 import type { SagaRunners } from '#transactions/saga-runners'
 import type { SagaTimers } from '#transactions/saga-timers'
 import type { Store } from '#transactions/store'

@@ -2,11 +2,10 @@
  * The stored form of a saga in `quorum/client`. A saga without a point of no return has format 1, like the log of
  * exercise 11.5. A saga with one has format 2, so that an orchestrator that would compensate it anyway can't read it.
  */
-import { parseDocument } from '#transactions/documents'
-import type { SagaState } from '#transactions/saga-log'
 
-/** The prefix of every saga's key. */
-export const SAGA_PREFIX = 'saga:'
+import { parseDocument } from '#transactions/documents'
+import { SAGA_PREFIX } from '#transactions/key-formats'
+import type { SagaState } from '#transactions/saga-log'
 
 /** Why a saga is being compensated. */
 export interface SagaCause {
@@ -19,7 +18,7 @@ export interface SagaCause {
 /** The key that times a lease. It was written before the log that names it, so its absence means that it has expired. */
 export interface SagaTimer {
   readonly id: string
-  /** Whether the key is under the prefix of the logs. See `saga-timers.ts`. */
+  /** Whether the key is under the prefix of the logs. See `key-formats.ts`. */
   readonly isBesideLog?: true | undefined
   /** Whether the lease has already expired, and this timer gives the runner a last chance to renew it. */
   readonly isGracePeriod?: true | undefined
@@ -71,3 +70,6 @@ export function decodeSaga(key: string, value: string): SagaRecord {
     throw new Error(`${JSON.stringify(key)} does not hold the log of a saga; write this key only through the library`)
   return record
 }
+
+/** @deprecated Import it from `#transactions/key-formats`. */
+export { SAGA_PREFIX }

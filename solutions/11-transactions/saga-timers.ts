@@ -1,18 +1,11 @@
-/**
- * The timers of one saga's leases.
- *
- * A timer's key starts with `saga-lease:`, because clients of release 0.2.0 take every key under `saga:` for a log. But a
- * user may have permission only on the prefix of their sagas. Such a user's timers are beside the log, and hold a
- * forgotten log, which later releases skip.
- */
+/** The timers of one saga's leases. A timer beside the log holds a forgotten log, which a listing skips. */
+
 import { hasCode } from '#production/client/translate-error'
+import { sagaTimerKey } from '#transactions/key-formats'
 import { type LeaseClient, LeaseTimer } from '#transactions/lease-timer'
-import { encodeSaga, SAGA_PREFIX, type SagaTimer } from '#transactions/saga-records'
+import { encodeSaga, type SagaTimer } from '#transactions/saga-records'
 
 const FORGOTTEN_LOG = encodeSaga({ steps: [], state: { phase: 'completed' }, isForgotten: true })
-
-/** A timer's key repeats the saga's ID only up to this length, so that the longest valid ID can have a timer too. */
-const ID_LENGTH_MAX = 1_000
 
 /** The errors after which repeating the request would not help. */
 const REFUSALS = ['PERMISSION_DENIED', 'QUOTA_EXCEEDED', 'INVALID_ARGUMENT'] as const
@@ -71,12 +64,8 @@ export class SagaTimers {
     return true
   }
 
-  /** The timer gets the hash slot of the log, so that a saga depends on only one shard. */
   #open({ id, isBesideLog }: SagaTimer): LeaseTimer {
-    const sagaId = isBesideLog || this.#sagaId.length <= ID_LENGTH_MAX ? this.#sagaId : ''
-    const tag = sagaId.length > ID_LENGTH_MAX || /[{}]/.test(sagaId) ? '' : `{${SAGA_PREFIX}${sagaId}}`
-    return isBesideLog
-      ? new LeaseTimer(this.#client, `${SAGA_PREFIX}${sagaId}\0lease:${id}${tag}`, FORGOTTEN_LOG)
-      : new LeaseTimer(this.#client, `saga-lease:${sagaId}:${id}${tag}`)
+    const key = sagaTimerKey(this.#sagaId, id, isBesideLog === true)
+    return new LeaseTimer(this.#client, key, isBesideLog ? FORGOTTEN_LOG : '')
   }
 }

@@ -1,4 +1,5 @@
 /** The sagas that `quorum/client` exports. These functions validate their arguments, and use the real clock. */
+
 import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { RealClock } from '#message-passing/clock.node'
@@ -16,11 +17,12 @@ import {
   requireClient,
   requireUnicode,
 } from '#transactions/client-keys'
+import { SAGA_PREFIX } from '#transactions/key-formats'
 import { isStoreFull, setWithHeadroom } from '#transactions/lease-timer'
 import { LAST_RELEASE_MS } from '#transactions/lease-timing'
 import type { SagaOutcome } from '#transactions/saga'
 import { findPointOfNoReturn, Orchestrator, type StepDefinition } from '#transactions/saga-orchestrator'
-import { decodeSaga, encodeSaga, SAGA_PREFIX, type SagaCause } from '#transactions/saga-records'
+import { decodeSaga, encodeSaga, type SagaCause } from '#transactions/saga-records'
 import { SagaRunners } from '#transactions/saga-runners'
 import { SagaTimers } from '#transactions/saga-timers'
 import type { Store } from '#transactions/store'

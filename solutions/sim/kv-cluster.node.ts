@@ -1,4 +1,5 @@
 /** The book's simulated service, with the Redis and HTTP servers of a real node in front of each replica. */
+
 import type { Server } from 'node:net'
 import { SimulatedService } from '#key-value-service/checker/simulated-service'
 import { ROUTES } from '#key-value-service/http/api'
@@ -23,7 +24,8 @@ import type { KernelSocket } from '#sim/network/socket'
 import { printable } from '#sim/report/message'
 import type { World } from '#sim/world.node'
 import { streams } from '#streams-and-shards/stream-commands/extension'
-import { decodeSaga, SAGA_PREFIX } from '#transactions/saga-records'
+import { SAGA_PREFIX } from '#transactions/key-formats'
+import { decodeSaga } from '#transactions/saga-records'
 
 const REDIS_PORT = 6_379
 const HTTP_PORT = 8_380

@@ -5,7 +5,8 @@
  * a conflict. The namespace's horizon is therefore raised first. A transaction from before the horizon fails with
  * `SnapshotTooOld` when it finds no version, instead of concluding that the key didn't exist.
  */
-import { hasCode, type LoadedRecord, type Namespace } from '#transactions/cluster/namespace'
+import { hasCode } from '#production/client/translate-error'
+import type { LoadedRecord, Namespace } from '#transactions/cluster/namespace'
 import { newestTimestampOf, type StoredRecord } from '#transactions/cluster/record-format'
 
 /** The maximum number of records that are removed at once. */

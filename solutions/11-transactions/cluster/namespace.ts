@@ -12,8 +12,10 @@
  * Clients of version 0.1.0 know only `timestamp`, and use its value as a counter. A namespace that they have used has no
  * epoch, and keeps its counter and format 1 until the application migrates it.
  */
+
 import type { BasicClient, CallOptions, Entry } from '#production/client/api'
-import { QuorumError, type QuorumErrorCode } from '#production/client/quorum-error'
+import { QuorumError } from '#production/client/quorum-error'
+import { hasCode } from '#production/client/translate-error'
 import { keepOpen, scan } from '#production/client/wrapped-client'
 import { decodeRecord, encodeRecord, NO_RECORD, type StoredRecord } from '#transactions/cluster/record-format'
 import { TransactionAborted } from '#transactions/errors'
@@ -49,11 +51,6 @@ export interface Snapshot {
 export interface LoadedRecord {
   readonly record: StoredRecord
   readonly revision: number
-}
-
-/** Returns whether the error is a `QuorumError` with one of the codes. */
-export function hasCode(error: unknown, ...codes: readonly QuorumErrorCode[]): error is QuorumError {
-  return error instanceof QuorumError && codes.includes(error.code)
 }
 
 /** Returns a copy of the error, with a sentence added to its message. */
@@ -234,3 +231,6 @@ function nameOf(key: string): string {
 function loadedFrom({ key, value, revision }: Entry): LoadedRecord {
   return { record: decodeRecord(key, value), revision }
 }
+
+/** @deprecated Import it from `#production/client/translate-error`. */
+export { hasCode }

@@ -1,14 +1,15 @@
 /** The options of the client library's transactions, with their defaults and validation. */
+
 import type { CallOptions } from '#production/client/api'
 import { invalid, requireCallOptions, requireInteger, requireString } from '#production/client/arguments'
 import { combineSignals } from '#production/client/signals'
+import { NAMESPACE, namespacePrefix } from '#transactions/key-formats'
 import { requireRetrySettings } from '#transactions/transaction'
 
 /** With a lock and decisions, a record of this size stays below the service's limit of 1 MiB per value. */
 const RETENTION_BYTES_MAX = 512 * 1_024
 
 /** A namespace has no colon, so that no namespace's keys can start with the prefix of another. */
-const NAMESPACE = /^[\w.{}-]{1,64}$/
 
 /** The options of `transactions`. `signal` and `headers` apply to every transaction. */
 export interface TransactionsOptions extends CallOptions {
@@ -45,7 +46,7 @@ export function settingsFrom(options: TransactionsOptions) {
   if (namespace !== undefined) requireString(namespace, 'namespace')
   if (namespace !== undefined && !NAMESPACE.test(namespace))
     throw invalid(`namespace must be 1 to 64 ASCII letters, digits or _ . - { }, got ${JSON.stringify(namespace)}`)
-  const prefix = namespace === undefined ? 'txn:' : `${namespace}:txn:`
+  const prefix = namespacePrefix(namespace)
   const call = { signal: options.signal, headers: options.headers }
   const migrate = options.migrate === true || namespace !== undefined // version 0.1.0 has no namespaces
   return { prefix, migrate, lockTimeoutMs, attemptsMax, retentionMs, retentionBytes, call }

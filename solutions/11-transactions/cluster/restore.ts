@@ -8,8 +8,10 @@
  * A restore gives the key `origin` a new revision. The key `checked` holds the revision for which the scan was done,
  * and no transaction begins while the two differ.
  */
+
 import { QuorumError } from '#production/client/quorum-error'
-import { explained, hasCode, type Namespace, UPDATE_ATTEMPTS_MAX } from '#transactions/cluster/namespace'
+import { hasCode } from '#production/client/translate-error'
+import { explained, type Namespace, UPDATE_ATTEMPTS_MAX } from '#transactions/cluster/namespace'
 import { newestTimestampOf, type StoredRecord, storedChange } from '#transactions/cluster/record-format'
 import type { RecordSettings } from '#transactions/cluster/snapshot-records'
 import { TransactionAborted } from '#transactions/errors'

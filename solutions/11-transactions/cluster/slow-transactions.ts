@@ -4,10 +4,12 @@
  *
  * This only avoids aborts. If an announcement is lost or a clock is wrong, the horizon still keeps snapshots correct.
  */
+
 import type { Clock } from '#message-passing/clock'
 import type { BasicClient, CallOptions } from '#production/client/api'
+import { hasCode } from '#production/client/translate-error'
 import { scan } from '#production/client/wrapped-client'
-import { hasCode } from '#transactions/cluster/namespace'
+import { announcementKey } from '#transactions/key-formats'
 
 /** The interval between checks for slow transactions, and the precision of their start times. */
 const TICK_MS = 1_000
@@ -67,7 +69,7 @@ export class SlowTransactions {
     this.#oldest.readAtMs = clock.now()
     try {
       let sinceMs = wallClockMs() + TICK_MS
-      for await (const { value } of scan(client, `${prefix}running:`, call))
+      for await (const { value } of scan(client, announcementKey(prefix, ''), call))
         sinceMs = Math.min(sinceMs, Number(value) || Infinity)
       this.#oldest.sinceMs = sinceMs
     } catch {
@@ -89,7 +91,7 @@ export class SlowTransactions {
 
   async #announce(): Promise<void> {
     const { client, prefix, id, clock, wallClockMs } = this.#options
-    const [key, nowMs] = [`${prefix}running:${id}`, clock.now()]
+    const [key, nowMs] = [announcementKey(prefix, id), clock.now()]
     for (const sinceMs of this.#running.keys()) if (nowMs - sinceMs > AGE_MS_MAX) this.#running.delete(sinceMs)
     const [sinceMs = nowMs] = this.#running.keys()
     // Without an epoch, no record is removed. And a store that was flushed for a restore must be empty, so an

@@ -1,7 +1,9 @@
 /** Gives each transaction its snapshot, and prepares the namespace whenever a new epoch has begun. */
+
 import type { Random } from '#message-passing/random'
 import type { QuorumError } from '#production/client/quorum-error'
-import { hasCode, type Namespace, type Snapshot } from '#transactions/cluster/namespace'
+import { hasCode } from '#production/client/translate-error'
+import type { Namespace, Snapshot } from '#transactions/cluster/namespace'
 import { markOrigin, repairAfterRestore } from '#transactions/cluster/restore'
 import type { RecordSettings } from '#transactions/cluster/snapshot-records'
 import { TransactionAborted } from '#transactions/errors'

@@ -1,11 +1,12 @@
 /** A transaction on a real cluster, where writes can fail for good: the store is full, or the user may only read. */
+
 import type { Clock } from '#message-passing/clock'
 import { invalid } from '#production/client/arguments'
 import { QuorumError } from '#production/client/quorum-error'
-import { throwIfAborted } from '#production/client/translate-error'
+import { hasCode, throwIfAborted } from '#production/client/translate-error'
 import { releaseLocks } from '#transactions/cleanup'
 import { removeIfDead } from '#transactions/cluster/garbage'
-import { explained, FIRST_WRITE_ADVICE, hasCode, type Namespace } from '#transactions/cluster/namespace'
+import { explained, FIRST_WRITE_ADVICE, type Namespace } from '#transactions/cluster/namespace'
 import type { StoredLock } from '#transactions/cluster/record-format'
 import { applyStatus, type SnapshotRecords } from '#transactions/cluster/snapshot-records'
 import { CommitUnknown, TransactionAborted, WriteConflict } from '#transactions/errors'

@@ -1,12 +1,13 @@
 /** The transactions that `quorum/client` exports: the chapter's protocol, with what a real cluster needs around it. */
+
 import { type Clock, sleep } from '#message-passing/clock'
 import type { Random } from '#message-passing/random'
 import type { BasicClient, CallOptions } from '#production/client/api'
 import { requireFunction } from '#production/client/arguments'
-import { afterEffects, throwIfAborted } from '#production/client/translate-error'
+import { afterEffects, hasCode, throwIfAborted } from '#production/client/translate-error'
 import { finishCommit } from '#transactions/cleanup'
 import { BATCH_MAX, isDead, removeRecords, Tombstones } from '#transactions/cluster/garbage'
-import { hasCode, type LoadedRecord, Namespace } from '#transactions/cluster/namespace'
+import { type LoadedRecord, Namespace } from '#transactions/cluster/namespace'
 import {
   type BeginOptions,
   combineOptions,

@@ -9,15 +9,10 @@ import { EXPIRY_OVERHEAD_BYTES, KEY_OVERHEAD_BYTES, TYPED_VALUE_OVERHEAD_BYTES }
 import { errorMessage } from '#message-passing/error-message'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import { KEY_PREFIX_BYTES } from '#production/etcd/key-layout'
+import { ANNOUNCEMENT_KEY } from '#transactions/key-formats'
 
 /** The marker key, which exists only while a restore is incomplete. */
 export const RESTORE_MARKER = 'quorum:restore'
-
-/**
- * Matches the key with which a client announces its slow transactions, in any namespace. See `slow-transactions.ts` in
- * chapter 11. A restore overwrites such a key, so this must not match an application's key such as `job:running:UUID`.
- */
-export const ANNOUNCEMENT_KEY = /^(?:[\w.{}-]+:)?txn:running:[\da-f-]{36}$/
 
 /** A key in a backup. */
 export interface BackupEntry {

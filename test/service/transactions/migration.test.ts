@@ -1,7 +1,8 @@
 /** The client library next to the chapter's transactions, which release 0.1.0 exported, in virtual time. */
+
 import { expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
-import { hasCode } from '#transactions/cluster/namespace'
+import { hasCode } from '#production/client/translate-error'
 import { CommitUnknown, TransactionAborted, WriteConflict } from '#transactions/errors'
 import { serviceStore } from '#transactions/service-store'
 import { type Transaction, Transactions } from '#transactions/transaction'

@@ -13,7 +13,7 @@ import { CALM } from '../support.ts'
 const libraries = new Map([['today', quorum]])
 
 beforeAll(async () => {
-  for (const [version, commit] of Object.entries({ '0.2.0': '79f1cb4d', '0.3.0': 'a739e4fe' })) {
+  for (const [version, commit] of Object.entries({ '0.2.0': '79f1cb4d', '0.3.0': 'a739e4fe', '0.4.0': '91947f0b' })) {
     const tree = extractRelease(commit)
     if (tree === undefined) continue
     const file = join(tree, 'client.mjs')
@@ -43,6 +43,8 @@ describe('during an upgrade', { timeout: 180_000 }, () => {
   test.for([
     ['0.3.0', 'today'],
     ['today', '0.3.0'],
+    ['0.4.0', 'today'],
+    ['today', '0.4.0'],
   ])('a runner of %s keeps its saga from a call of %s until it crashes', (versions, context) =>
     simulateWith(context, versions, (runner, resumer) => (sim) => {
       sim.server('runner', async () =>
@@ -83,6 +85,8 @@ describe('during an upgrade', { timeout: 180_000 }, () => {
     ['0.3.0', 'today'],
     ['today', '0.2.0'],
     ['today', '0.3.0'],
+    ['0.4.0', 'today'],
+    ['today', '0.4.0'],
   ])('a lock that a client of %s has abandoned is free for %s when its lease ends', (versions, context) =>
     simulateWith(context, versions, (holder, other) => (sim) => {
       sim.client('ada', async () => {

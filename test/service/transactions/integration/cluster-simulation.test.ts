@@ -1,7 +1,8 @@
 /** The client library's transactions under random faults, in virtual time. A failure names its seed. */
+
 import { expect, test } from 'vitest'
 import { sleep } from '#message-passing/clock'
-import { hasCode } from '#transactions/cluster/namespace'
+import { hasCode } from '#production/client/translate-error'
 import type { ClusterTransactions } from '#transactions/cluster/transactions'
 import { CommitUnknown, TransactionAborted } from '#transactions/errors'
 import type { Transaction } from '#transactions/transaction'
