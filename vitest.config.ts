@@ -39,7 +39,7 @@ export default defineConfig({
         test: {
           pool: 'threads',
           name: 'reference',
-          include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,sim,challenges,minikv,smoke}/**/*.test.ts'],
+          include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,client,sim,challenges,minikv,smoke}/**/*.test.ts'],
           isolate: false,
           testTimeout: 60_000, // for the slowest checks of exercises, which can't set their own
           hookTimeout: 60_000, // deleting a copy of the book is slow while other tests sync to the same disk

@@ -5,16 +5,10 @@
  * every name here, and `docs/handbook/client.md` documents them.
  */
 
-export type * from '#production/client/api'
-export { connect } from '#production/client/connect.node'
-export { QuorumError, type QuorumErrorCode } from '#production/client/quorum-error'
-export { transactions } from '#transactions/client.node'
-export type { AbortOptions } from '#transactions/client-keys'
-export type { BeginOptions, TransactionsOptions } from '#transactions/cluster/options'
-export type { ClusterTransactions as Transactions, GarbageReport } from '#transactions/cluster/transactions'
-export { CommitUnknown, SnapshotTooOld, TransactionAborted, WriteConflict } from '#transactions/errors'
-export { StaleToken } from '#transactions/fencing'
-export type { HeldLock } from '#transactions/held-lock'
+export type * from '#client/api'
+export type { AbortOptions } from '#client/client-keys'
+export { connect } from '#client/connection/connect.node'
+export type { HeldLock } from '#client/locks/held-lock'
 export {
   type DistributedLock,
   distributedLock,
@@ -23,10 +17,10 @@ export {
   type Lease,
   type LockOptions,
   withLock,
-} from '#transactions/locks.node'
-export type { SagaOutcome, SagaStep } from '#transactions/saga'
-export type { StepDefinition } from '#transactions/saga-orchestrator'
-export type { SagaCause } from '#transactions/saga-records'
+} from '#client/locks/locks.node'
+export { QuorumError, type QuorumErrorCode } from '#client/quorum-error'
+export type { StepDefinition } from '#client/sagas/saga-orchestrator'
+export type { SagaCause } from '#client/sagas/saga-records'
 export {
   forgetSaga,
   type ListSagasOptions,
@@ -34,5 +28,11 @@ export {
   type SagaStatus,
   saga,
   sagaStatus,
-} from '#transactions/sagas.node'
+} from '#client/sagas/sagas.node'
+export type { BeginOptions, TransactionsOptions } from '#client/transactions/options'
+export type { ClusterTransactions as Transactions, GarbageReport } from '#client/transactions/transactions'
+export { transactions } from '#client/transactions/transactions.node'
+export { CommitUnknown, SnapshotTooOld, TransactionAborted, WriteConflict } from '#transactions/errors'
+export { StaleToken } from '#transactions/fencing'
+export type { SagaOutcome, SagaStep } from '#transactions/saga'
 export type { Transaction as SnapshotTransaction } from '#transactions/transaction'

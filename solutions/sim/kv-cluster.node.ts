@@ -1,6 +1,8 @@
 /** The book's simulated service, with the Redis and HTTP servers of a real node in front of each replica. */
 
 import type { Server } from 'node:net'
+import { SAGA_PREFIX } from '#client/key-formats'
+import { decodeSaga } from '#client/sagas/saga-records'
 import { SimulatedService } from '#key-value-service/checker/simulated-service'
 import { ROUTES } from '#key-value-service/http/api'
 import { clusterRoutes } from '#key-value-service/http/cluster-routes'
@@ -24,8 +26,6 @@ import type { KernelSocket } from '#sim/network/socket'
 import { printable } from '#sim/report/message'
 import type { World } from '#sim/world.node'
 import { streams } from '#streams-and-shards/stream-commands/extension'
-import { SAGA_PREFIX } from '#transactions/key-formats'
-import { decodeSaga } from '#transactions/saga-records'
 
 const REDIS_PORT = 6_379
 const HTTP_PORT = 8_380

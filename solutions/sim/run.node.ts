@@ -3,6 +3,7 @@
  * checks. Each phase runs the simulator until a condition holds.
  */
 import { setImmediate, setTimeout } from 'node:timers/promises'
+import { DEFAULT_LEASE_MS, GRACE_PERIOD_MS } from '#client/leases/lease-timing'
 import { errorMessage } from '#message-passing/error-message'
 import { RunStuck } from '#message-passing/simulation/run-failures'
 import type { Setup } from '#sim/api'
@@ -24,7 +25,6 @@ import type { Decompress } from '#sim/report/http'
 import type { Scripts } from '#sim/report/redis-text'
 import type { Attempt } from '#sim/tcp'
 import { World } from '#sim/world.node'
-import { DEFAULT_LEASE_MS, GRACE_PERIOD_MS } from '#transactions/lease-timing'
 
 /** How long the clients wait for a server that neither listens nor finishes starting, such as a background worker. */
 const STARTUP_MS_MAX = 1_000

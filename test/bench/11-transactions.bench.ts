@@ -1,8 +1,9 @@
 /** Chapter 11's benchmark: what a transaction across two shards costs, compared with one conditional write. */
+
+import type { Client } from '#client/api'
+import { connect } from '#client/connection/connect.node'
+import { transactions } from '#client/transactions/transactions.node'
 import { formatAddress } from '#networking/transport'
-import type { Client } from '#production/client/api'
-import { connect } from '#production/client/connect.node'
-import { transactions } from '#transactions/client.node'
 import { transfer } from '#transactions/simulated/bank'
 import { NodeSet } from '../service/shards/node-set.ts'
 import type { Table } from './measure.ts'

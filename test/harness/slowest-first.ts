@@ -10,7 +10,7 @@ const SLOWEST = [
   'test/sim/integration/lesson',
   'test/minikv/integration/',
   'test/sim/integration/',
-  'test/service/transactions/integration/',
+  'test/client/integration/',
   'test/site/pages',
   'test/site/checks-in-page',
   'test/site/published',

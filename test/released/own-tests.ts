@@ -12,15 +12,16 @@ import { filesBelow } from '../../chapters/commands/files.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
+import aliases from './aliases.json' with { type: 'json' }
 import { extractRelease, RELEASES } from './checkout.ts'
 import excluded from './excluded-tests.json' with { type: 'json' }
 import { fingerprintsOf, skippingSeen } from './repeated-tests.ts'
 
 /** The folders of `test/` that come from the release, with their fixtures. The rest is part of what the tests run. */
-const FOLDERS = ['challenges', 'service', 'sim', 'tooling'].map((folder) => `test/${folder}`)
+const FOLDERS = ['challenges', 'client', 'service', 'sim', 'tooling'].map((folder) => `test/${folder}`)
 
 const PUBLIC_TESTS = [
-  /^test\/sim\//,
+  /^test\/(?:client|sim)\//,
   /^test\/service\/(?:cli|client|transactions|backup)\//,
   /^test\/(?:service|challenges)\/.*\/(?:user-)?command(?:-line|-failures)?\.test\.ts$/,
   /^test\/tooling\/integration\/(?:challenge-progress|check-command|command-line|launch|learn|reader-files|scripts|update)\./,
@@ -36,7 +37,12 @@ function bookWithTestsOf(release: string): string {
   const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: root })
   for (const file of String(listed).split('\0'))
     if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(book, file))
-  for (const folder of FOLDERS) cpSync(join(release, folder), join(book, folder), { recursive: true })
+  for (const folder of FOLDERS.filter((each) => existsSync(join(release, each))))
+    cpSync(join(release, folder), join(book, folder), { recursive: true })
+  const manifest = JSON.parse(readText(join(book, 'package.json')))
+  for (const [old, moved] of Object.entries(aliases.internal))
+    manifest.imports[old] = `./solutions/${moved.slice(1)}.ts`
+  writeFileSync(join(book, 'package.json'), JSON.stringify(manifest, undefined, 2))
   symlinkSync(join(root, 'node_modules'), join(book, 'node_modules'), 'junction')
   return book
 }
@@ -97,7 +103,7 @@ function runTests(commit: string, release: string, seen: Set<string>): Outcome {
 runMain(async () => {
   const seen = new Set(publicTestsOf(root).flatMap(([, text]) => fingerprintsOf(text)))
   const outcomes = RELEASES.slice(0, 2).map((commit) => {
-    const release = extractRelease(commit, FOLDERS)
+    const release = extractRelease(commit, ['test'])
     if (release === undefined) throw new Error(`the git history lacks the release ${commit}`)
     try {
       return runTests(commit, release, seen)

@@ -1,5 +1,6 @@
 /** Decodes and verifies a backup piece by piece, so that memory doesn't grow with its size. */
 
+import { ANNOUNCEMENT_KEY } from '#client/key-formats'
 import { UsageError } from '#key-value-service/address'
 import type { Revision } from '#key-value-service/operation'
 import { BackupRefused, readBackupChunks } from '#key-value-service/store/backup'
@@ -9,7 +10,6 @@ import { EXPIRY_OVERHEAD_BYTES, KEY_OVERHEAD_BYTES, TYPED_VALUE_OVERHEAD_BYTES }
 import { errorMessage } from '#message-passing/error-message'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import { KEY_PREFIX_BYTES } from '#production/etcd/key-layout'
-import { ANNOUNCEMENT_KEY } from '#transactions/key-formats'
 
 /** The marker key, which exists only while a restore is incomplete. */
 export const RESTORE_MARKER = 'quorum:restore'

@@ -5,13 +5,13 @@
  * lease. Such a write can race with the `FLUSHALL` that precedes a restore. Both keys expire, so a restore waits for that.
  */
 
+import { ANNOUNCEMENT_KEY, SAGA_TIMER_KEY } from '#client/key-formats'
 import type { Revision } from '#key-value-service/operation'
 import { type Clock, sleep } from '#message-passing/clock'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import type { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { showKey } from '#operations/backup/restore-writes.node'
 import { isUsersKey } from '#production/auth/users-keys'
-import { ANNOUNCEMENT_KEY, SAGA_TIMER_KEY } from '#transactions/key-formats'
 
 /** A little longer than the TTL of an announcement. A saga's timer is shorter, unless the saga has a longer lease. */
 const WAIT_MS_MAX = 35_000

@@ -1,14 +1,14 @@
 /** A restore after a `FLUSHALL` that raced with a client's background write. */
 import { randomUUID } from 'node:crypto'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import type { Client, SetOptions } from '#client/api'
+import { DEFAULT_LEASE_MS } from '#client/leases/lease-timing'
+import { SagaTimers } from '#client/sagas/saga-timers'
+import { SlowTransactions } from '#client/transactions/slow-transactions'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { AdminRequestError } from '#operations/admin/admin-client.node'
 import { ClusterRequests } from '#operations/admin/cluster-requests.node'
 import { beginRestore, findKeyAfterWaiting } from '#operations/backup/empty-cluster.node'
-import type { Client, SetOptions } from '#production/client/api'
-import { SlowTransactions } from '#transactions/cluster/slow-transactions'
-import { DEFAULT_LEASE_MS } from '#transactions/lease-timing'
-import { SagaTimers } from '#transactions/saga-timers'
 
 interface Entry {
   readonly key?: string

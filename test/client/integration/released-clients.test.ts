@@ -1,0 +1,161 @@
+/** The applications of each release behave the same with today's client, and its clients share a store with today's. */
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { Redis } from 'ioredis'
+import ts from 'typescript'
+import { afterAll, beforeAll, describe, expect, onTestFinished, type TestContext, test } from 'vitest'
+import { formatAddress } from '#networking/transport'
+import { balancesOf, openAccounts, transfer } from '#transactions/simulated/bank'
+import { Participant } from '#transactions/simulated/participant'
+import * as quorum from '../../../chapters/client.ts'
+import { bundle } from '../../../chapters/commands/build-client.ts'
+import { root } from '../../../chapters/commands/root.ts'
+import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { extractRelease } from '../../released/checkout.ts'
+import { NodeProcesses } from '../../service/node-processes.ts'
+
+const CLIENT_RELEASES = [
+  { version: '0.1.0', commit: '3b4708c6', application: 'theatre' },
+  { version: '0.2.0', commit: '79f1cb4d', application: 'billing' },
+  { version: '0.3.0', commit: 'a739e4fe', application: 'warehouse' },
+  { version: '0.4.0', commit: '91947f0b', application: 'library' },
+]
+const folder = temporaryFolder('released-clients')
+const libraries = new Map<string, typeof quorum>()
+let node: NodeProcesses
+
+const address = () => formatAddress(node.member('a').forHttp)
+
+/** Makes a package whose files get the client of `tree` when they import `quorum/client`. Returns the client's path. */
+function install(version: string, tree: string): string {
+  const manifest = { name: 'quorum', type: 'module', exports: { './client': './client.js' } }
+  mkdirSync(join(folder, version))
+  writeFileSync(join(folder, version, 'package.json'), JSON.stringify(manifest))
+  writeFileSync(join(folder, version, 'client.js'), bundle(tree, 'chapters/client.ts'))
+  return join(folder, version, 'client.js')
+}
+
+beforeAll(async () => {
+  node = await NodeProcesses.plan(['a'])
+  node.start('a', ['--shards', '2'])
+  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction')
+  install('today', root)
+  for (const { version, commit } of CLIENT_RELEASES) {
+    const tree = extractRelease(commit)
+    if (tree === undefined) continue
+    libraries.set(version, await import(pathToFileURL(install(version, tree)).href))
+    rmSync(tree, { recursive: true })
+  }
+  await node.untilOk('a', '/ready')
+}, 180_000)
+
+afterAll(async () => {
+  await node?.close()
+  rmSync(folder, { recursive: true })
+})
+
+async function flushAll(): Promise<void> {
+  const redis = new Redis(node.member('a').forClients)
+  await redis.flushall().finally(() => redis.disconnect())
+}
+
+/** Runs an application in an empty store until it exits by itself, and returns its output. */
+async function outputOf(application: string, version: string): Promise<string> {
+  await flushAll()
+  const source = readFileSync(join(root, 'test/released/applications', `${application}.ts`), 'utf8')
+  const file = join(folder, version, `${application}.js`)
+  writeFileSync(file, ts.transpile(source, { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2022 }))
+  const program = node.spawn(process.execPath, [file, address()], { NODE_OPTIONS: '' })
+  expect(await program.exitCode, `with the client of ${version}: ${program.output}`).toBe(0)
+  return program.output
+}
+
+async function open(library: typeof quorum): Promise<quorum.Client> {
+  const client = await library.connect({ nodes: [address()], timeoutMs: 60_000 })
+  onTestFinished(() => client.close())
+  return client
+}
+
+describe.each(CLIENT_RELEASES)('release $version', { timeout: 180_000 }, ({ version, application }) => {
+  const withRelease =
+    (body: (old: typeof quorum, oldKv: quorum.Client, kv: quorum.Client) => Promise<void>) =>
+    async (context: TestContext) => {
+      const old = libraries.get(version)
+      if (old === undefined) return void (await context.annotate(`the git history lacks release ${version}`))
+      await flushAll()
+      await body(old, await open(old), await open(quorum))
+    }
+
+  test(
+    "has an application that prints the same with today's client",
+    withRelease(async () => {
+      const expected = await outputOf(application, version)
+      expect(await outputOf(application, 'today')).toBe(expected)
+    }),
+  )
+
+  test(
+    "shares transactions with today's client, and reads what it wrote",
+    withRelease(async (old, oldKv, kv) => {
+      const [oldBank, bank] = [old.transactions(oldKv, { attemptsMax: 50 }), quorum.transactions(kv)]
+      await bank.run((each) => each.get('a'))
+      await openAccounts(oldBank, ['a', 'b', 'c'])
+      for (let round = 0; round < 10; round++)
+        await Promise.all([oldBank, bank].map((via) => via.run((each) => transfer(each, 'a', 'b', 1))))
+      await bank.run((each) => each.delete('c'))
+      await quorum.transactions(kv, { retentionMs: 0 }).collectGarbage()
+      expect(await oldBank.run((each) => balancesOf(each, ['a', 'b']))).toEqual([80, 120])
+      expect(await oldBank.run((each) => each.get('c'))).toBeUndefined()
+    }),
+  )
+
+  test(
+    "shares locks with today's client",
+    withRelease(async (old, oldKv, kv) => {
+      const [oldLock, lock] = [old.distributedLock(oldKv, 'job'), quorum.distributedLock(kv, 'job')]
+      for (const [holder, other] of [
+        [oldLock, lock],
+        [lock, oldLock],
+      ] as const) {
+        const dead = (await other.acquire(300, 0)) ?? expect.fail('the lock is free')
+        const lease = (await holder.acquire(60_000, Infinity)) ?? expect.fail('the wait has no limit')
+        expect([lease.token > dead.token, await other.acquire(1, 0)]).toEqual([true, undefined])
+        expect([await holder.release((await holder.renew(lease)) ?? dead), await other.renew(dead)]).toEqual([
+          true,
+          undefined,
+        ])
+      }
+      const dead = (await oldLock.acquire(300, 0)) ?? expect.fail('the lock was released')
+      const write = () =>
+        quorum.withLock(kv, 'job', { leaseMs: 60_000, waitMs: 0 }, async ({ token }) => {
+          await quorum.fencedValue(kv, 'job').write(token, 'new')
+          return [await oldLock.acquire(1, 0), await old.fencedValue(oldKv, 'job').read(token)]
+        })
+      await expect.poll(write, { timeout: 60_000 }).toEqual([undefined, 'new'])
+      await expect(old.fencedValue(oldKv, 'job').read(dead.token)).rejects.toThrow('stale')
+    }),
+  )
+
+  test(
+    "shares sagas with today's client, or fails clearly",
+    withRelease(async (old, oldKv, kv) => {
+      for (const [id, starter, finisher, finisherKv] of [
+        ['1', old, quorum, kv],
+        ['2', quorum, old, oldKv],
+      ] as const) {
+        const [seat, card, leaving] = [new Participant('seat'), new Participant('card'), await open(starter)]
+        const crash = {
+          name: 'card',
+          run: (key: string) => leaving.close().then(() => card.run(key)),
+          compensate: async () => {},
+        }
+        await expect(starter.saga(leaving, id, [seat, crash])).rejects.toMatchObject({ code: 'CLOSED' })
+        expect(await finisher.saga(finisherKv, id, [seat, card])).toBe('completed')
+        expect([seat.effects, card.effects]).toEqual([1, 1])
+      }
+      await quorum.saga(kv, '3', [{ name: 'mail', run: async () => 'done', pointOfNoReturn: true }])
+      await expect(old.saga(oldKv, '3', [new Participant('mail')])).rejects.toThrow(/upgrade older|point of no return/)
+    }),
+  )
+})
