@@ -7,12 +7,12 @@
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 
-// npm passes --global on to the install in its temporary clone. That installs no packages there, and replaces the global folder
-// with a link to the clone, which npm then deletes. npm would report a success, so this script has to fail.
+// With a git URL, --global is passed on to the install in npm's temporary clone. That installs no packages there, and
+// replaces the global folder with a link to the clone, which is then deleted. Unless this script fails, that counts as a success.
 const isGlobal = process.env.npm_config_global === 'true' || process.env.npm_config_location === 'global'
 if (isGlobal && process.env._PACOTE_NO_PREPARE_ !== undefined) {
   console.error(
-    "npm can't install this package globally from a git URL. Run npm pack with that URL, and pass the file that it writes to npm install --global.",
+    "A global install from a git URL can't build this package. Run npm pack with that URL, and pass the file that it writes to npm install --global.",
   )
   process.exit(1)
 }

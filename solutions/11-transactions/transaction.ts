@@ -1,8 +1,8 @@
 /** Transactions with snapshot isolation over any keys of a store: the interface that applications use. */
 
-import { describeType } from '#client/arguments'
 import { type Clock, sleep } from '#message-passing/clock'
 import type { Random } from '#message-passing/random'
+import { describeType } from '#transactions/describe-type'
 import { TransactionAborted, WriteConflict } from '#transactions/errors'
 import { readAt } from '#transactions/mvcc'
 import { type Lock, Records } from '#transactions/records'

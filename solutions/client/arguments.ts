@@ -5,6 +5,7 @@
 
 import type { CallOptions, Data } from '#client/api'
 import { QuorumError } from '#client/quorum-error'
+import { describeType } from '#transactions/describe-type'
 
 const encoder = new TextEncoder()
 
@@ -31,12 +32,6 @@ export function keyOf(key: Data): Uint8Array {
 export function requireInteger(value: number | undefined, name: string, min: number): void {
   if (value !== undefined && !(Number.isSafeInteger(value) && value >= min))
     throw invalid(`${name} must be an integer of at least ${min}, got ${typeof value} ${String(value)}`)
-}
-
-/** Names the type of a wrong argument. A promise usually means that the caller forgot `await`. */
-export function describeType(value: unknown): string {
-  if (value instanceof Promise) return 'a promise; is an await missing?'
-  return value === null ? 'null' : Array.isArray(value) ? 'an array' : typeof value
 }
 
 /** Throws unless the value is a string. */

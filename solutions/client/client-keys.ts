@@ -1,6 +1,8 @@
 /** What the locks and the sagas of `quorum/client` share: the validation of their names, and their view of a client. */
+
 import type { BasicClient } from '#client/api'
-import { describeType, invalid, requireKnown, requireSignal, requireString } from '#client/arguments'
+import { invalid, requireKnown, requireSignal, requireString } from '#client/arguments'
+import { describeType } from '#transactions/describe-type'
 import type { Store } from '#transactions/store'
 
 /** The options of a call that can be aborted. */

@@ -1,4 +1,5 @@
 /** Implements the client package's interface on top of chapter 7's client, which handles retries and the session. */
+
 import { setMaxListeners } from 'node:events'
 import type {
   CallOptions,
@@ -19,7 +20,6 @@ import type {
   WatchOptions,
 } from '#client/api'
 import {
-  describeType,
   invalid,
   keyOf,
   requireCallOptions,
@@ -49,6 +49,7 @@ import type { RequestHeaders } from '#key-value-service/service'
 import type { Change } from '#key-value-service/store/change-feed'
 import { errorMessage } from '#message-passing/error-message'
 import { RpcError } from '#networking/rpc/status'
+import { describeType } from '#transactions/describe-type'
 
 /** The largest page that `GET /keys` allows. */
 const PAGE_KEYS_MAX = 1_000

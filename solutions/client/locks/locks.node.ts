@@ -1,7 +1,8 @@
 /** The locks and fenced values that `quorum/client` exports. They validate their arguments, and use the real clock. */
+
 import { setMaxListeners } from 'node:events'
 import type { BasicClient } from '#client/api'
-import { describeType, invalid, requireFunction, requireString } from '#client/arguments'
+import { invalid, requireFunction, requireString } from '#client/arguments'
 import {
   type AbortOptions,
   abortableStore,
@@ -18,6 +19,7 @@ import { abortedBy, throwIfAborted } from '#client/translate-error'
 import { keepOpen } from '#client/wrapped-client'
 import { RealClock } from '#message-passing/clock.node'
 import { within } from '#networking/deadline'
+import { describeType } from '#transactions/describe-type'
 import { FencedValue as FencedKey } from '#transactions/fencing'
 import type { Lease as BareLease } from '#transactions/lock'
 

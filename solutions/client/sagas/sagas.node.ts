@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import type { BasicClient, Entry } from '#client/api'
-import { describeType, invalid, requireFunction, requireString } from '#client/arguments'
+import { invalid, requireFunction, requireString } from '#client/arguments'
 import {
   type AbortOptions,
   abortableStore,
@@ -24,6 +24,7 @@ import { abortedBy, throwIfAborted } from '#client/translate-error'
 import { keepConnected, scan, sharedState } from '#client/wrapped-client'
 import { RealClock } from '#message-passing/clock.node'
 import { within } from '#networking/deadline'
+import { describeType } from '#transactions/describe-type'
 import type { SagaOutcome } from '#transactions/saga'
 import type { Store } from '#transactions/store'
 
