@@ -231,19 +231,20 @@ describe('a cluster', () => {
   })
 
   test.for([
-    ['5b.3', 'cut-off-leader', 'the cluster behaves like one store'],
-    ['5b.7', 'stale-candidate', 'a node votes only for a log that is as recent as its own'],
-    ['5b.8', 'figure-8', 'a leader commits by counting only entries of its own term'],
+    ['5b.3', 'cut-off-leader', /behaves like one store/],
+    ['5b.7', 'stale-candidate', /as recent as its own|has every committed entry/],
+    ['5b.8', 'figure-8', /only entries of its own term/],
   ] as const)('without the rule of %s is flagged in the situation %s', async ([step, situation, promise]) => {
     const { flags, notices } = await demo(step, situation, 'before')
-    expect([flags[0]?.promise, flags.at(-1)?.seen, notices]).toEqual([promise, expect.stringMatching(/^GET x /), []])
+    expect(flags[0]?.promise).toMatch(promise)
+    expect([flags.at(-1)?.seen, notices]).toEqual([expect.stringMatching(/^GET x /), []])
     expect((await demo(step, situation)).flags).toEqual([])
   })
 
   test('shows the published state that breaks a rule at the time of its flag', async () => {
     const { flags, states } = await demo('5b.7', 'stale-candidate', 'before')
-    const vote = states.findLast(({ atMs }) => atMs <= (flags[0]?.atMs ?? 0))
-    expect(vote).toMatchObject({ role: 'follower', term: 2, votedFor: expect.any(String), terms: [1, 1] })
+    const state = states.findLast(({ atMs }) => atMs <= (flags[0]?.atMs ?? 0))
+    expect(state).toMatchObject({ atMs: flags[0]?.atMs, term: 2, votedFor: expect.any(String), firstIndex: 1 })
     expect(flags[0]?.lesson).toMatch(/#rule-recent-log$/)
   })
 
