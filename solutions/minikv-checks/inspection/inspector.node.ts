@@ -35,7 +35,7 @@ export class Inspector {
   /** Called for the first rule that broke. By default, it ends the run. */
   onBroken = (turn: BrokenRule): void => this.#lab.record(Broken.byTurn(turn))
   readonly #lab: Lab
-  /** Undefined once a node has forgotten something. It may never have sent that, or not yet have a step that saves it. */
+  /** Undefined once a rule has broken. */
   #checker: RuleChecker<Moment> | undefined
   readonly #latest = new Map<string, Publication & { readonly json: string }>()
   /** Only a node's last state in an event counts, because the earlier ones may be halfway through a change. */
@@ -80,7 +80,6 @@ export class Inspector {
     const isStart = previous?.host !== host || (hasLost && this.#hasDiskFailed(node))
     this.#latest.set(node, { node, atMs, position, host, state, json })
     if (!isSame) this.history.push({ node, atMs, position, state, isStart })
-    if (isStart && hasLost) this.#checker = undefined
     const turn = { node, before: isStart ? undefined : previous?.state, now: state }
     const found = this.#checker?.check(turn, { node, atMs, position })
     if (found !== undefined) this.#break(found.suspicion, found.moment)

@@ -1,6 +1,7 @@
 /** Applies Raft's rules to each turn, and decides when a suspicion is certain. */
 import { ELECTION_RULES, type Rule } from '#minikv-checks/inspection/election-rules'
 import { logRules, newCommit } from '#minikv-checks/inspection/log-rules'
+import { lossBetween } from '#minikv-checks/inspection/node-state'
 import { Observations, type Suspicion, type Turn } from '#minikv-checks/inspection/observations'
 
 /** A suspicion, and the nodes whose next state may still clear it. */
@@ -20,6 +21,8 @@ export class RuleChecker<Moment> {
   readonly #rules: readonly Rule[]
   readonly #hasSentSincePublishing: (node: string) => boolean
   #open: Open<Moment>[] = []
+  /** What a node forgot may never have been sent, or the program may not save yet. So no rule is certain afterwards. */
+  #hasForgotten = false
 
   constructor(nodes: readonly string[], hasSentSincePublishing: (node: string) => boolean) {
     this.#known = new Observations(nodes)
@@ -30,6 +33,9 @@ export class RuleChecker<Moment> {
   /** Returns a rule that is now known to be broken, with the `moment` of the turn that broke it. */
   check(turn: Turn, moment: Moment): { readonly suspicion: Suspicion; readonly moment: Moment } | undefined {
     const known = this.#known
+    const last = known.states.get(turn.node)
+    this.#hasForgotten ||= turn.before === undefined && last !== undefined && lossBetween(last, turn.now) !== undefined
+    if (this.#hasForgotten) return undefined
     const suspicions = turn.before === turn.now ? [] : this.#rules.flatMap((rule) => rule(turn, known) ?? [])
     const commit = newCommit(turn, known)
     if (commit !== undefined) known.addCommit(commit)

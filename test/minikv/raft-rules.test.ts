@@ -1,0 +1,95 @@
+/** Raft's rules, as the checks apply them to published state. */
+import { describe, expect, test } from 'vitest'
+import { Random } from '#message-passing/random'
+import { termsOf } from '#minikv-checks/inspection/log-terms'
+import { readState } from '#minikv-checks/inspection/node-state'
+import { type Design, ModelCluster } from './model-raft.ts'
+
+const SEEDS = Number(process.env.RULE_SEEDS ?? 40)
+const NODES = ['a', 'b', 'c']
+
+function run(design: Design, random: Random): ModelCluster {
+  const cluster = new ModelCluster(design, random)
+  for (let step = 0; step < 1_500 && cluster.broken === undefined; step++) cluster.step()
+  return cluster
+}
+
+test('no correct design breaks a rule', () => {
+  let commits = 0
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const random = new Random(seed)
+    const pick = <const T>(...choices: T[]) => choices[random.integer(0, choices.length)] as T
+    const design = {
+      size: pick(3, 3, 5),
+      publishes: pick('before saving', 'after sending', 'later'),
+      onlyOnChange: pick(true, false),
+      batchMax: pick(1, 3, 8),
+      hasPreVote: pick(true, false),
+      hasEmptyEntry: pick(true, false),
+      sendsWhileSyncing: pick(true, false),
+      isLiteral: pick(true, false),
+      crashes: pick('never', 'with a disk', 'with a disk', 'without a disk'),
+    }
+    const { broken, highestCommit } = run(design, random)
+    expect(broken, `seed ${seed}: ${JSON.stringify(design)}`).toBeUndefined()
+    commits += highestCommit
+  }
+  expect(commits, 'the runs commit entries').toBeGreaterThan(SEEDS)
+})
+
+test.for([
+  ['clears its vote', 'keeps its one vote', 3],
+  ['votes twice', 'keeps its one vote', 3],
+  ['keeps its vote', 'clears its vote', 3],
+  ['keeps its role', 'becomes a follower', 3],
+  ['counts an old voted', 'votes of a majority', 3],
+  ['ignores the log', 'as recent as its own', 3],
+  ['always truncates', 'only where they conflict', 3],
+  ['ignores a conflict', 'only where its log matches', 3],
+  ['appends duplicates', 'each at its index', 3],
+  ['keeps its match indexes', 'match index counts only', 3],
+  ['commits too far', 'a follower commits only', 3],
+  ['counts itself twice', 'is on a majority', 5],
+  ['counts old entries', 'entries of its own term', 3],
+] as const)('a node that %s breaks the rule "%s"', ([mistake, rule, size]) => {
+  const plain = { onlyOnChange: false, hasPreVote: false, sendsWhileSyncing: false, isLiteral: false }
+  const design = { ...plain, size, mistake, batchMax: 1, hasEmptyEntry: false } as const
+  let broken: string | undefined
+  for (let seed = 1; seed <= 500 && !broken?.includes(rule); seed++)
+    broken = run({ ...design, publishes: 'after sending', crashes: 'never' }, new Random(seed)).broken
+  expect(broken).toContain(rule)
+})
+
+describe('a published state', () => {
+  test('may have Maps, entries instead of terms, a placeholder at index 0, and further fields', () => {
+    const log = [{ term: 0 }, { term: 1 }, { term: 1 }, { term: 2 }]
+    const matchIndex = new Map([['b', 3]])
+    const state = readState({ role: 'Leader', votedFor: undefined, log, matchIndex, votes: new Set('ab') }, NODES)
+    log.pop()
+    matchIndex.clear()
+    expect(state).toMatchObject({ role: 'leader', votedFor: null, matchIndex: { b: 3 }, further: { votes: '[a b]' } })
+    expect(termsOf(state.log ?? [])).toEqual([1, 1, 2])
+    expect(readState({}, NODES).votedFor).toBeUndefined()
+  })
+
+  test('is shown without control characters, even if it is circular', () => {
+    const cycle: Record<string, unknown> = { text: '\u001b[2J' }
+    cycle.self = cycle
+    expect(readState({ cycle }, NODES).further.cycle).toMatch(/^\{text:\\x1b\[2J self:[^\p{Cc}]+…\}+$/u)
+  })
+
+  test.for([
+    [null, 'the state is null, but should be an object'],
+    [{ role: { name: 'leader' } }, 'role is {name:leader}, but should be "follower"'],
+    [{ term: '2' }, 'term is "2", but should be a whole number'],
+    [{ votedFor: 'z' }, `votedFor is "z", but should be null or a node's ID (a, b, c)`],
+    [{ log: 3 }, 'log is 3, but should be an array'],
+    [{ log: [1, undefined, 2] }, 'log[1] is undefined'],
+    [{ log: [1, Number.NaN] }, 'log[1] is NaN'],
+    [{ commitIndex: -1 }, 'The first entry has index 1'],
+    [{ matchIndex: [3, 2] }, 'matchIndex is [3 2], but should be a Map or an object'],
+    [{ matchIndex: { b: Number.NaN } }, 'matchIndex of b is NaN'],
+  ] as const)('%j is rejected with the name of the field', ([published, message]) => {
+    expect(() => readState(published, NODES)).toThrow(message)
+  })
+})
