@@ -82,7 +82,7 @@ class ModelNode {
     }
     if (type === 'voted' && this.role === 'candidate' && this.#votes.has(this.id)) this.#count(from)
     if (type === 'append') this.#append(message)
-    if (type === 'rejected') this.#nextIndex.set(from, Math.max(1, index))
+    if (type === 'rejected') this.#nextIndex.set(from, Math.max(1, index - 3))
     if (type === 'accepted' && this.role === 'leader') this.#confirm(from, index)
   }
 
@@ -106,7 +106,7 @@ class ModelNode {
     this.role = 'leader'
     for (const peer of this.#peers) {
       this.#nextIndex.set(peer, this.log.length + 1)
-      if (!this.#makes('keeps its match indexes')) this.matchIndex.set(peer, 0)
+      this.matchIndex.set(peer, 0)
     }
     this.tick(this.#design.hasEmptyEntry)
   }
@@ -127,7 +127,7 @@ class ModelNode {
     const verified = this.#makes('commits too far') ? this.log.length : index + entries.length
     const least = this.#design.isLiteral ? 0 : this.commitIndex
     if (commitIndex > this.commitIndex) this.commitIndex = Math.max(least, Math.min(commitIndex, verified))
-    this.#send(from, 'accepted', { index: index + entries.length })
+    this.#send(from, 'accepted', { index: this.#makes('confirms its whole log') ? this.log.length : index + entries.length })
   }
 
   #confirm(follower: string, index: number): void {
@@ -185,7 +185,7 @@ export class ModelCluster {
     const random = this.#random
     const id = this.#nodes[random.integer(0, this.#nodes.length)] ?? ''
     const process = this.#processes.get(id) as Process // every node has one
-    if (random.chance(0.02)) this.#isolated = id
+    if (random.chance(process.node.role === 'leader' ? 0.03 : 0.005)) this.#isolated = id
     if (this.#design.crashes !== 'never' && random.chance(0.003)) {
       const blank = { term: 0, votedFor: null, log: [] }
       this.#start(id, this.#design.crashes === 'with a disk' ? process.saved : blank, process.hasSent)
@@ -205,7 +205,7 @@ export class ModelCluster {
     for (let count = random.integer(1, batchMax + 1); count > 0; count--) {
       const inbox = this.#network.filter(({ from, to }) => to === node.id && ![from, to].includes(this.#isolated))
       const message = random.chance(0.7) ? inbox.at(-1) : inbox[random.integer(0, inbox.length + 1)]
-      if (random.chance(node.role === 'leader' ? 0.3 : 0.02)) node.tick(random.chance(0.4))
+      if (random.chance(node.role === 'leader' ? 0.3 : 0.04)) node.tick(random.chance(0.4))
       else if (message !== undefined) node.receive(message)
       if (random.chance(0.95)) this.#network = this.#network.filter((each) => each !== message).slice(-40)
     }

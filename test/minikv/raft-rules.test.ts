@@ -47,7 +47,7 @@ test.for([
   ['always truncates', 'only where they conflict', 3],
   ['ignores a conflict', 'only where its log matches', 3],
   ['appends duplicates', 'each at its index', 3],
-  ['keeps its match indexes', 'match index counts only', 3],
+  ['confirms its whole log', 'match index counts only', 3],
   ['commits too far', 'a follower commits only', 3],
   ['counts itself twice', 'is on a majority', 5],
   ['counts old entries', 'entries of its own term', 3],
@@ -55,7 +55,7 @@ test.for([
   const plain = { onlyOnChange: false, hasPreVote: false, sendsWhileSyncing: false, isLiteral: false }
   const design = { ...plain, size, mistake, batchMax: 1, hasEmptyEntry: false } as const
   let broken: string | undefined
-  for (let seed = 1; seed <= 500 && !broken?.includes(rule); seed++)
+  for (let seed = 1; seed <= 100 && !broken?.includes(rule); seed++)
     broken = run({ ...design, publishes: 'after sending', crashes: 'never' }, new Random(seed)).broken
   expect(broken).toContain(rule)
 })

@@ -6,15 +6,13 @@ import { replicationFinding } from '#minikv-checks/diagnosis/replication-finding
 import { replyFinding } from '#minikv-checks/diagnosis/reply-findings'
 import { restartFindings } from '#minikv-checks/diagnosis/restart-findings'
 import { lastOfEachType, messageRow, nodeTable } from '#minikv-checks/diagnosis/show-nodes'
+import { turnFinding } from '#minikv-checks/diagnosis/turn-findings'
 import type { Call } from '#minikv-checks/harness/call'
 import { isSuccess, showCommand } from '#minikv-checks/harness/reply'
 import type { Broken, Explanation } from '#minikv-checks/harness/story'
 import { LESSONS, type Lesson } from '#minikv-checks/inspection/lessons'
-import type { BrokenRule } from '#minikv-checks/inspection/observations'
 import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
 
-/** A turn that a message causes ends within this time of its arrival, unless the disk is slow. */
-const TURN_MS = 12
 const MESSAGES_MAX = 2
 const LESSON_OF_STEP: Readonly<Record<string, Lesson>> = {
   '5c': LESSONS.saveFirst,
@@ -33,8 +31,7 @@ export interface Diagnosis extends Explanation {
 /** Explains the failure of a check of `step`. */
 export function diagnose(broken: Broken, evidence: Evidence, step: string): Diagnosis {
   const { turn } = broken
-  if (turn !== undefined)
-    return explain(evidence, [{ text: '', lesson: turn.lesson, messages: causesOf(turn, evidence) }])
+  if (turn !== undefined) return explain(evidence, [turnFinding(turn, evidence)])
   const call = callOf(broken, evidence)
   if (broken.cause !== undefined || step < '5') return { ...explain(evidence, []), table: [], call }
   const findings = findingsOf(broken, evidence, call, step)
@@ -90,14 +87,4 @@ function callOf({ command, message }: Broken, { calls }: Evidence): Call | undef
     (one, other) => (one.reply?.atMs ?? 0) - (other.reply?.atMs ?? 0),
   )
   return byEnd.at(-1)
-}
-
-/** Returns the messages that a node had just read when it broke a rule. */
-function causesOf({ node, peer, atMs }: BrokenRule, { messages }: Evidence): readonly PeerMessage[] {
-  const read = messages
-    .filter(({ to, readMs = -Infinity }) => to === node && readMs >= atMs - TURN_MS)
-    .sort((one, other) => (one.readPosition ?? 0) - (other.readPosition ?? 0))
-  const fromPeer = read.filter(({ from }) => from === peer)
-  const causes = fromPeer.length > 0 ? fromPeer : read
-  return causes.filter(({ text }, at) => text !== causes[at + 1]?.text)
 }

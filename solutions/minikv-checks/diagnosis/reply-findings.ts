@@ -9,6 +9,7 @@ import { LESSONS } from '#minikv-checks/inspection/lessons'
 
 /** Each guess costs a check of the history. */
 const GUESSES_MAX = 12
+const APPLIED_FIELD = /^(?:appliedIndex|lastApplied)$/
 const REPLY_FORMS: Readonly<Record<string, RegExp>> = { GET: /^(?:"|\(nil\))/, SET: /^OK$/, DEL: /^\(integer\) [01]$/ }
 
 type Operations = readonly Operation<Command, string>[]
@@ -58,6 +59,16 @@ function foreignReply({ wrong }: Case): Finding | undefined {
   if (!isSuccess(reply) || (REPLY_FORMS[name] ?? /^\(integer\)/).test(reply)) return undefined
   const text = `No ${name} has such a reply, so ${wrong.host} gave its client the result of another command.`
   return { text, lesson: LESSONS.applyInOrder }
+}
+
+function appliedEarly({ evidence }: Case): Finding | undefined {
+  for (const { node, atMs, state } of evidence.snapshots.toReversed()) {
+    const [name, applied] = Object.entries(state.further).find(([field]) => APPLIED_FIELD.test(field)) ?? []
+    if (state.commitIndex === undefined || !(Number(applied) > state.commitIndex)) continue
+    const text = `At ${ms(atMs)}, ${node}'s ${name} was ${applied}, beyond its commit index ${state.commitIndex}.`
+    return { text, lesson: LESSONS.commitMajority }
+  }
+  return undefined
 }
 
 function localRead({ evidence, wrong }: Case): Finding | undefined {
@@ -138,7 +149,7 @@ export function replyFinding(evidence: Evidence, wrong: Call): Finding | undefin
       changed.toSorted((one, other) => one.calledAt - other.calledAt),
       moment,
     )
-  for (const find of [sharedId, foreignReply, localRead, falseNotDone, appliedTwice, lostWrite]) {
+  for (const find of [sharedId, foreignReply, appliedEarly, localRead, falseNotDone, appliedTwice, lostWrite]) {
     const finding = find({ evidence, wrong, operations, writes, fits })
     if (finding !== undefined) return finding
   }

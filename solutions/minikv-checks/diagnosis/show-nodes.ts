@@ -31,7 +31,7 @@ export function nodeTable(evidence: Evidence): string[] {
     const condition = evidence.conditionOf(node)
     const cells = [
       `  ${node}`,
-      state === undefined ? 'no state' : role,
+      state === undefined ? 'unknown' : role,
       term === undefined ? '' : `term ${term}`,
       votedFor === undefined ? '' : `vote ${votedFor ?? '-'}`,
       log === undefined ? '' : ` log: ${showLog(log, commitIndex)} `,
