@@ -127,7 +127,9 @@ class ModelNode {
     const verified = this.#makes('commits too far') ? this.log.length : index + entries.length
     const least = this.#design.isLiteral ? 0 : this.commitIndex
     if (commitIndex > this.commitIndex) this.commitIndex = Math.max(least, Math.min(commitIndex, verified))
-    this.#send(from, 'accepted', { index: this.#makes('confirms its whole log') ? this.log.length : index + entries.length })
+    this.#send(from, 'accepted', {
+      index: this.#makes('confirms its whole log') ? this.log.length : index + entries.length,
+    })
   }
 
   #confirm(follower: string, index: number): void {

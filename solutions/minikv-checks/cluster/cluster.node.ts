@@ -201,8 +201,7 @@ export class Cluster {
     await this.lab.until(() => this.leaderAmong(nodes) !== undefined, majority ? RECOVERY_MS : this.patienceMs)
     const leader = this.leaderAmong(nodes)
     if (leader !== undefined || majority === undefined) return leader ?? this.pick(this.nodes)
-    const states = majority.map((node) => `${node} is in term ${this.monitor.term(node)}`.replace('term -1', 'no term'))
-    const seen = `${list(majority)} could communicate for 5 s, and elected no leader. By INFO, ${states.join(', ')}.`
+    const seen = `${list(majority)} could communicate for 5 s, and elected no leader.`
     return this.lab.fail('a majority has a leader within 5 s', seen)
   }
 

@@ -170,4 +170,24 @@ export const ELECTION_CHECKS: readonly Check[] = [
       await requireStableLeader(cluster)
     },
   }),
+  scenario({
+    name: 'a follower that has a leader gives no second vote in that term',
+    checkpoint: 7,
+    seeds: 3,
+    async run(cluster) {
+      const { lab, monitor } = cluster
+      const [voter = '', winner = '', rival = ''] = cluster.others()
+      cluster.split()
+      await cluster.start(winner, rival)
+      await lab.sleep(cluster.patienceMs / 5) // so that the voter's own timeout comes last
+      await cluster.start(voter)
+      const areRivals = () => monitor.term(winner) > 0 && monitor.term(winner) === monitor.term(rival)
+      await lab.until(areRivals, cluster.patienceMs)
+      cluster.split([voter, winner])
+      await lab.until(() => monitor.lastTerm >= 0, ROUND_MS)
+      await lab.sleep(ROUND_MS / 2) // the first heartbeat arrives before the rival's request
+      cluster.split([voter, winner], [voter, rival])
+      await lab.sleep(ROUND_MS)
+    },
+  }),
 ]

@@ -5,6 +5,8 @@ import { audit, boot, bulk, favour, offer, ROUND_MS, read, serve, startLoad } fr
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 
+const HALF_MESSAGE_BYTES = 50_000
+
 /** Sends `count` writes to other keys, from many clients at once. */
 export async function writeMany(cluster: Cluster, node: string, count: number, timeoutMs: number): Promise<void> {
   if (!cluster.acts()) return
@@ -87,6 +89,22 @@ async function repairInParts(cluster: Cluster, seed: number): Promise<void> {
   cluster.isolate(leader)
   await read(cluster, 'x', 'n')
   await audit(cluster, old, 'x', 'n')
+}
+
+/** A follower reads half of a large append and then the end of the connection, as it does when the sender dies. */
+async function endInMessage(cluster: Cluster): Promise<void> {
+  const { lab } = cluster
+  const [leader, follower, other] = await boot(cluster)
+  const sockets = () => lab.world.tcp.socketsOf(leader).filter(({ peer }) => peer.host === follower)
+  const carrier = () => sockets().find(({ writtenBytes }) => writtenBytes > HALF_MESSAGE_BYTES)
+  const writing = serve(cluster, 'SET', 'x', 'half'.repeat(HALF_MESSAGE_BYTES / 2))
+  await lab.until(() => carrier() !== undefined, 4 * ROUND_MS)
+  if (cluster.acts() && carrier()?.cutAt(HALF_MESSAGE_BYTES, 'end'))
+    lab.noteFault(`${leader}'s connection to ${follower} ends in the middle of a message`)
+  await writing
+  await lab.sleep(ROUND_MS)
+  cluster.crash('kill', other)
+  await read(cluster, 'x')
 }
 
 /** The checks of checkpoints 5b.7 and 5b.8, the simplest first. */
@@ -234,6 +252,13 @@ export const REPLICATION_CHECKS: readonly Check[] = [
     size: 5,
     promise: KEEPS_WRITES,
     run: reelect,
+  }),
+  scenario({
+    name: 'a node survives a connection that ends in the middle of a message',
+    checkpoint: 8,
+    seeds: 1,
+    promise: KEEPS_WRITES,
+    run: endInMessage,
   }),
   scenario({
     name: 'commands are linearizable while one leader after another fails',

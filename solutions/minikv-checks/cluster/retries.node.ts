@@ -80,6 +80,21 @@ export const RETRY_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: 'a command gets no NOTDONE if an earlier attempt reached a leader',
+    seeds: 1,
+    promise: 'a command that got NOTDONE never takes effect',
+    async run(cluster) {
+      const [leader, follower, other] = await boot(cluster)
+      await warmUp(cluster, follower)
+      cluster.block([leader, other], [follower])
+      const writing = cluster.send(follower, 'INCR', 'n')
+      await cluster.lab.sleep(40)
+      cluster.isolate(follower)
+      await cluster.within(5_000, writing)
+      await read(cluster, 'n')
+    },
+  }),
+  scenario({
     name: 'a retry is answered although a later command has overtaken it',
     seeds: 2,
     promise: ONCE,

@@ -32,7 +32,10 @@ export function commandFinding(evidence: Evidence, call: Call): Finding | undefi
   const last = sent.at(-1)
   if (last === undefined) {
     const isTraceable = evidence.calls.some((other) => !other.isQuiet && sightingsOf(other, evidence).length > 0)
-    if (!hasLeader || !isTraceable) return undefined
+    if (!hasLeader) return undefined
+    const since = evidence.between(host, leader).filter((message) => message.sentPosition > call.sentPosition)
+    const types = [...new Set(since.map(({ type }) => type))].slice(0, TIMES_MAX).join(', ')
+    if (!isTraceable) return { text: `Since then, ${host} has sent the leader ${types ? `only ${types}` : 'nothing'}.` }
     return { text: `No message took the command from ${host} to ${leader}, the leader since ${ms(ledMs)}.` }
   }
   const times = sent.slice(-TIMES_MAX).map(({ to, sentMs }) => `${to} at ${Math.floor(sentMs)}`)

@@ -30,7 +30,9 @@ function search(value: unknown, words: Set<string>, depth: number): { found: str
   const parts = Object.values(value).map((part) => search(part, words, depth + 1))
   const found = parts.flatMap((part) => part.found)
   const ids = [...parts.flatMap((part) => part.ids), ...(new Set(found).size === words.size ? [undefined] : [])]
-  const fields = isRecord(value) ? Object.entries(value).filter(([name]) => ID_FIELD.test(name)) : []
+  const fields = isRecord(value)
+    ? Object.entries(value).filter(([name]) => ID_FIELD.test(name) && !/leader/i.test(name))
+    : []
   const own = fields.map(([name, id]) => `${showValue(name)}:${showValue(id)}`).join(' ') || undefined
   const isList = Array.isArray(value) && value.every((item) => typeof item === 'string')
   return { found: isList || depth === 0 || ids.length > 0 ? [] : found, ids: ids.map((id) => id ?? own) }

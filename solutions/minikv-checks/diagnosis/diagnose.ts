@@ -14,7 +14,21 @@ import { LESSONS, type Lesson } from '#minikv-checks/inspection/lessons'
 import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
 
 const MESSAGES_MAX = 2
-const LESSON_OF_STEP: Readonly<Record<string, Lesson>> = {
+/** The checkpoint in which nodes begin to start elections. */
+const FIRST_ELECTION = '5a.4'
+const LESSON_OF_ID: Readonly<Record<string, Lesson>> = {
+  '5a.2': LESSONS.links,
+  '5a.3': LESSONS.links,
+  '5a.4': LESSONS.timer,
+  '5a.5': LESSONS.newerTerm,
+  '5a.6': LESSONS.majority,
+  '5a.7': LESSONS.timer,
+  '5b.1': LESSONS.applyInOrder,
+  '5b.2': LESSONS.applyInOrder,
+  '5b.3': LESSONS.commitMajority,
+  '5b.4': LESSONS.logMatching,
+  '5b.5': LESSONS.logMatching,
+  '5b.6': LESSONS.followerCommit,
   '5c': LESSONS.saveFirst,
   '5d': LESSONS.forwarding,
   '6a': LESSONS.deadlines,
@@ -28,20 +42,29 @@ export interface Diagnosis extends Explanation {
   readonly call: Call | undefined
 }
 
-/** Explains the failure of a check of `step`. */
-export function diagnose(broken: Broken, evidence: Evidence, step: string): Diagnosis {
+/** Explains the failure of a check. `id` is its step or checkpoint. */
+export function diagnose(broken: Broken, evidence: Evidence, id: string): Diagnosis {
   const { turn } = broken
-  if (turn !== undefined) return explain(evidence, [turnFinding(turn, evidence)])
+  if (turn !== undefined)
+    return explain(evidence, [...(turn.isConsequence ? restartFindings(evidence) : []), turnFinding(turn, evidence)])
   const call = callOf(broken, evidence)
-  if (broken.cause !== undefined || step < '5') return { ...explain(evidence, []), table: [], call }
-  const findings = findingsOf(broken, evidence, call, step)
-  const lesson = findings.find((finding) => finding.lesson !== undefined)?.lesson ?? LESSON_OF_STEP[step]
-  const isAboutElection = call === undefined && step !== '6c' && findings.every(({ messages }) => !messages?.length)
+  if (broken.cause !== undefined || id < '5') return { ...explain(evidence, []), table: [], call }
+  const findings = id < FIRST_ELECTION ? [] : findingsOf(broken, evidence, call)
+  const lesson = findings.find((finding) => finding.lesson !== undefined)?.lesson ?? usualLesson(broken, evidence, id)
+  const isAboutElection = call === undefined && id < '5c' && findings.every(({ messages }) => !messages?.length)
   const recent = lastOfEachType(evidence.messages.filter(({ to }) => evidence.group.includes(to)))
-  const fallback = isAboutElection && lesson !== LESSONS.saveFirst ? [{ text: '', messages: recent }] : []
-  const diagnosis = explain(evidence, [...findings, ...fallback])
-  const isAboutRaft = step < '6' || (lesson?.startsWith('/05') === true && lesson !== LESSONS.notDone)
+  const diagnosis = explain(evidence, [...findings, ...(isAboutElection ? [{ text: '', messages: recent }] : [])])
+  const isAboutRaft = id < '6' || (lesson?.startsWith('/05') === true && lesson !== LESSONS.notDone)
   return { ...diagnosis, table: isAboutRaft ? diagnosis.table : [], lesson, call }
+}
+
+/** Returns the paragraph for a failure without a finding. */
+function usualLesson({ promise }: Broken, { keepsRules }: Evidence, id: string): Lesson | undefined {
+  if (id >= '5c') return LESSON_OF_ID[id.slice(0, 2)]
+  if (promise.includes('at most one leader')) return LESSONS.oneVote
+  if (promise.includes('needs a majority')) return LESSONS.majority
+  if (id < '5b') return LESSON_OF_ID[id]
+  return keepsRules === undefined ? LESSONS.publishState : (LESSON_OF_ID[id] ?? LESSONS.allRules)
 }
 
 function explain(evidence: Evidence, findings: readonly Finding[]): Diagnosis {
@@ -57,18 +80,25 @@ function explain(evidence: Evidence, findings: readonly Finding[]): Diagnosis {
   }
 }
 
-function findingsOf(broken: Broken, evidence: Evidence, call: Call | undefined, step: string): readonly Finding[] {
+function findingsOf(broken: Broken, evidence: Evidence, call: Call | undefined): readonly Finding[] {
   const restarts = restartFindings(evidence)
   const shutdown = shutdownFinding(evidence)
-  if (shutdown !== undefined || step === '6c') return shutdown ? [shutdown] : []
+  if (shutdown !== undefined) return [shutdown]
   if (call !== undefined && broken.command !== undefined) {
     const finding = replyFinding(evidence, call)
     if (finding?.lesson !== undefined) return [finding, ...(finding.lesson === LESSONS.applyInOrder ? restarts : [])]
     if (restarts.length > 0) return restarts
-    return [...(finding ? [finding] : []), ...(evidence.stateOf(call.host)?.log ? [LOGS_AGREE] : [])]
+    const { log, commitIndex } = evidence.stateOf(call.host) ?? {}
+    const isChecked = evidence.keepsRules && log !== undefined && commitIndex !== undefined
+    return [...(finding ? [finding] : []), ...(isChecked ? [LOGS_AGREE] : [])]
   }
   if (/term/.test(broken.promise)) return restarts
-  const progress = [...electionFindings(evidence), replicationFinding(evidence), call && commandFinding(evidence, call)]
+  const failed = call?.reply !== undefined && !isSuccess(call.reply.text) ? call : undefined
+  const progress = [
+    ...electionFindings(evidence),
+    replicationFinding(evidence),
+    failed && commandFinding(evidence, failed),
+  ]
   return progress.filter((finding) => finding !== undefined).slice(0, 1)
 }
 

@@ -39,7 +39,11 @@ function silentLink(evidence: Evidence): Finding | undefined {
       const finding = { lesson: LESSONS.links, messages: sent.slice(-1) }
       if (last === undefined) return { ...finding, text: `${from} has never got a message through to ${to}.` }
       if (last.sentMs >= sinceMs)
-        return { ...finding, text: `${from} keeps writing to a connection from which ${to} reads nothing.` }
+        return {
+          ...finding,
+          text: `${from} keeps writing to a connection from which ${to} reads nothing.`,
+          lesson: LESSONS.silentConnections,
+        }
       if (closed !== undefined)
         return {
           ...finding,

@@ -17,6 +17,8 @@ export interface Records {
   readonly nodes: readonly string[]
   /** What the nodes published, or else what `INFO` showed. */
   readonly snapshots: readonly Snapshot[]
+  /** Whether the published state broke no rule. Undefined if the nodes published none. */
+  readonly keepsRules: boolean | undefined
 }
 
 /** A fact about a failed run that a correct program rarely shows, and the paragraph that deals with it. */
@@ -35,6 +37,7 @@ export class Evidence {
   readonly operations: Records['operations']
   readonly nodes: readonly string[]
   readonly snapshots: readonly Snapshot[]
+  readonly keepsRules: boolean | undefined
   readonly messages: readonly PeerMessage[]
   /** When the last fault began or ended. */
   readonly calmMs: number
@@ -50,6 +53,7 @@ export class Evidence {
       .map((call) => ((call.reply?.position ?? 0) < length ? call : { ...call, reply: undefined }))
     this.operations = records.operations
     this.nodes = records.nodes
+    this.keepsRules = records.keepsRules
     this.snapshots = records.snapshots.filter(({ position, atMs }) => position <= length && atMs <= endMs)
     this.messages = peerMessages(this.recording, this.nodes)
     this.calmMs = this.recording.findLast((entry) => 'events' in entry)?.atMs ?? 0

@@ -46,7 +46,7 @@ export function replicationFinding(evidence: Evidence): Finding | undefined {
   }
   if (termAt(log, lastIndexOf(log)) !== term) {
     const text = `${leader}'s log has no entry of its own term, so it can't commit those of earlier terms.`
-    return { text, lesson: LESSONS.ownTerm }
+    return { text, lesson: LESSONS.emptyEntry }
   }
   const text = `Entry ${index} is on ${holders.length + 1} of the ${nodes.length} nodes, counting the leader ${leader}, which has not committed it.`
   return { text, lesson: LESSONS.commitMajority }

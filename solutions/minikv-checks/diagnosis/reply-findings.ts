@@ -41,16 +41,25 @@ function isUnconsulted({ messages }: Evidence, { host, sentPosition, reply }: Ca
   return reply !== undefined && isSuccess(reply.text) && !messages.some(isAnswer)
 }
 
-function sharedId({ evidence, wrong }: Case): Finding | undefined {
-  const ids = new Set(sightingsOf(wrong, evidence).flatMap(({ id }) => id ?? []))
-  for (const other of evidence.calls.filter(({ command }) => `${command}` !== `${wrong.command}`).slice(-GUESSES_MAX)) {
-    const isBatch = other.host === wrong.host && other.sentMs === wrong.sentMs
-    const shared = isBatch ? undefined : sightingsOf(other, evidence).find(({ id }) => id !== undefined && ids.has(id))
-    if (shared === undefined || /leader|from|sender/i.test(shared.id ?? '')) continue
-    const text = `${named(wrong)} and ${named(other)} both have ${shared.id} in the nodes' messages.`
-    return { text, lesson: LESSONS.forwarding }
+function sharedId({ evidence, wrong, writes }: Case): Finding | undefined {
+  const idsOf = (call: Call) => sightingsOf(call, evidence).flatMap(({ id }) => id ?? [])
+  const suspects = [wrong, ...writes.slice(0, 2)].map((call) => ({ call, ids: new Set(idsOf(call)) }))
+  for (const other of evidence.calls.slice(-GUESSES_MAX)) {
+    const ids = idsOf(other)
+    for (const { call, ids: own } of suspects) {
+      const shared = `${other.command}` === `${call.command}` ? undefined : ids.find((id) => own.has(id))
+      if (shared === undefined || isBatched(evidence, call) || isBatched(evidence, other)) continue
+      const text = `${named(call)} and ${named(other)} both have ${shared} in the nodes' messages.`
+      return { text, lesson: LESSONS.requestIds }
+    }
   }
   return undefined
+}
+
+/** Whether the call, or an equal one that can't be told from it, was sent together with another. */
+function isBatched({ calls }: Evidence, { command }: Call): boolean {
+  const equals = calls.filter((call) => `${call.command}` === `${command}`)
+  return equals.some((call) => calls.some((other) => other !== call && other.sentMs === call.sentMs))
 }
 
 function foreignReply({ wrong }: Case): Finding | undefined {
@@ -58,7 +67,7 @@ function foreignReply({ wrong }: Case): Finding | undefined {
   const reply = wrong.reply?.text ?? ''
   if (!isSuccess(reply) || (REPLY_FORMS[name] ?? /^\(integer\)/).test(reply)) return undefined
   const text = `No ${name} has such a reply, so ${wrong.host} gave its client the result of another command.`
-  return { text, lesson: LESSONS.applyInOrder }
+  return { text, lesson: LESSONS.requestIds }
 }
 
 function appliedEarly({ evidence }: Case): Finding | undefined {

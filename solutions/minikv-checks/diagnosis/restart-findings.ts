@@ -5,7 +5,7 @@ import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { lossBetween } from '#minikv-checks/inspection/node-state'
 import type { Entry } from '#sim/recording'
 
-const DISK_TROUBLE = /stalls its syncs|will fail|disk loses/
+const DISK_TROUBLE = /stalls its syncs|will fail|^the disk of \w+ loses/
 
 function forgotten({ snapshots, nodes }: Evidence): Finding | undefined {
   const losses = nodes.flatMap((node) => {

@@ -16,7 +16,10 @@ export function turnFinding(turn: BrokenRule, evidence: Evidence): Finding {
     .filter(({ to, readMs = -Infinity }) => to === node && readMs >= atMs - TURN_MS)
     .sort((one, other) => (one.readPosition ?? 0) - (other.readPosition ?? 0))
   const fromPeer = read.filter(({ from }) => from === peer)
-  const messages = (fromPeer.length > 0 ? fromPeer : read).filter(({ text }, at, all) => text !== all[at + 1]?.text)
+  const hasChangedLog = lesson === LESSONS.keepEntries || lesson === LESSONS.logMatching
+  const withEntries = read.filter((message) => message === read.at(-1) || /:\[[^\]]/.test(message.text))
+  const likely = hasChangedLog && withEntries.length > 1 ? withEntries : fromPeer.length > 0 ? fromPeer : read
+  const messages = likely.filter(({ text }, at) => text !== likely[at + 1]?.text)
   const isAboutLog = lesson === LESSONS.followerCommit || lesson === LESSONS.matchIndex
   const follower = lesson === LESSONS.matchIndex ? (peer ?? node) : node
   const append = evidence.messages.findLast(({ to, readMs }) => to === follower && readMs !== undefined)

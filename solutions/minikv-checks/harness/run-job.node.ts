@@ -91,7 +91,7 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
   const seen = withoutPaths(found.message, job) + at + limitNote(outcome.suspects)
   const broken = new Broken(found.promise, seen, found)
   const records = outcome.records()
-  const diagnosis = diagnose(broken, new Evidence(records, broken.storyLength, broken.turn?.atMs), step)
+  const diagnosis = diagnose(broken, new Evidence(records, broken.storyLength, broken.turn?.atMs), id)
   const hosts = [...outcome.topology.clients, ...outcome.topology.servers]
   const failedRun = { check: check.name, seed, hosts, records, broken, diagnosis }
   const replayFile = job.replayFolder && saveReplay(failedRun, job.replayFolder, id)
@@ -182,8 +182,9 @@ export async function run(
   const records = () => {
     const { nodes = [], inspector, monitor } = cluster ?? {}
     const snapshots = (inspector?.history.length ? inspector : monitor)?.history ?? []
+    const keepsRules = inspector?.history.length ? !inspector.broken && !inspector.untaught : undefined
     const { recording, endMs } = outcome
-    return { recording, endMs, calls, operations: history?.operations ?? [], nodes, snapshots }
+    return { recording, endMs, calls, operations: history?.operations ?? [], nodes, snapshots, keepsRules }
   }
   return { ...outcome, keysOfNotes, untaught: cluster?.inspector.untaught, records }
 }

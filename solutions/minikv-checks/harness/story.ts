@@ -13,6 +13,8 @@ const LINES_MAX = 16
 /** The events keep this many lines, however long the explanation is. */
 const EVENT_LINES_MIN = 3
 const UNANSWERED_MAX = 3
+/** Every node has started by then, and no election timer has expired. */
+const START_MS = 30
 const TIME_COLUMNS = 11
 const NOISE = /^cannot connect to |\(0 new bytes\)$/
 
@@ -107,7 +109,8 @@ export function tell(
   const seen = wrap(`Broken promise: ${broken.promise}.\n${[broken.message, ...findings].join(' ')}`)
   const head = seen.slice(0, LINES_MAX - 7)
   const link = lesson === undefined ? [] : [`Read ${lesson}`]
-  const output = table.length === 0 ? lastOutput(recording, clean) : briefOutput(recording, clean)
+  const output =
+    table.length === 0 && lesson === undefined ? lastOutput(recording, clean) : briefOutput(recording, clean)
   const waiting = unanswered
     .filter(({ command }) => broken.key === undefined || command[1] === broken.key)
     .slice(-UNANSWERED_MAX)
@@ -126,13 +129,12 @@ export function tell(
   return [...head, ...rows, ...link, ...events, ...output].join('\n')
 }
 
-/** Next to a table of the nodes, there is no room for what they print when they start. */
+/** Next to an explanation, there is no room for what the nodes print when they start. */
 function briefOutput(recording: readonly Entry[], clean: (text: string) => string): readonly string[] {
   if (outputPlace(recording) !== undefined) return lastOutput(recording, clean)
-  const start = recording.findIndex((entry) => entry.kind === 'write')
-  const greetings = new Set(recording.slice(0, start).map((entry) => entry.kind === 'log' && entry.text))
+  const greetings = new Set(recording.map((entry) => entry.kind === 'log' && entry.atMs < START_MS && entry.text))
   const later = recording.filter((entry) => entry.kind !== 'log' || !greetings.has(entry.text))
-  return lastOutput(start < 0 ? recording : later, clean, 2)
+  return lastOutput(later, clean, 1)
 }
 
 /** Gives up the earlier messages first, then the second rows of the table and of a message, and then the table. */
@@ -145,6 +147,7 @@ function fitRows(table: readonly string[], messages: readonly string[], room: nu
   const choices = [
     [...table, ...messages.flatMap(folded)],
     [...firstRows, ...messages.flatMap(folded)],
+    [...firstRows, ...messages],
     [...table, ...last.flatMap(folded)],
     [...firstRows, ...last.flatMap(folded)],
     [...firstRows, ...last],

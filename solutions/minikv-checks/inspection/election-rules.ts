@@ -65,7 +65,6 @@ const recentLog: Rule = ({ node, before, now: { term, votedFor, log } }, known) 
     seen: `In term ${term}, ${node} voted for ${votedFor}, whose log is older, and lacks the committed entry ${index}.`,
     lesson: LESSONS.recentLog,
     peer: votedFor,
-    index,
     unless,
   }
 }
@@ -97,7 +96,7 @@ const oneLeader: Rule = ({ node, now: { role, term } }, known) => {
   const rival = role === 'leader' && term !== undefined ? known.leaders.get(term) : undefined
   if (rival === undefined || rival === node) return undefined
   const seen = `Both ${rival} and ${node} have become the leader of term ${term}.`
-  return { rule: 'a term has at most one leader', seen, lesson: LESSONS.oneVote }
+  return { rule: 'a term has at most one leader', seen, lesson: LESSONS.oneVote, isConsequence: true }
 }
 
 /** Of two rules that break in one turn, the first is closer to the cause. */

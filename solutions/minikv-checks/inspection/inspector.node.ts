@@ -85,10 +85,10 @@ export class Inspector {
     if (found !== undefined) this.#break(found.suspicion, found.moment)
   }
 
-  #break({ rule, seen, lesson, peer, index }: Suspicion, moment: Moment): void {
+  #break({ rule, seen, lesson, peer, isConsequence }: Suspicion, moment: Moment): void {
     this.#checker = undefined
     if (this.broken !== undefined) return
-    const turn = { ...moment, rule, seen, lesson, peer, index }
+    const turn = { ...moment, rule, seen, lesson, peer, isConsequence }
     if (isTaught(lesson, this.#lab.checkpoint)) this.broken = turn
     else this.untaught = turn
     if (this.broken !== undefined) this.onBroken(turn)

@@ -10,6 +10,7 @@ const RESILIENCE = '/06-resilience/minikv'
 /** The path and anchor of each paragraph on the site. */
 export const LESSONS = {
   links: '/05-raft/minikv#links',
+  silentConnections: '/05-raft/minikv#silent-connections',
   oneVote: `${ELECTION}#rule-one-vote`,
   majority: `${ELECTION}#rule-majority`,
   newerTerm: `${ELECTION}#rule-newer-term`,
@@ -21,9 +22,12 @@ export const LESSONS = {
   logMatching: `${REPAIR}#rule-log-matching`,
   keepEntries: `${REPAIR}#rule-keep-entries`,
   applyInOrder: `${REPLICATION}#rule-apply-in-order`,
+  requestIds: `${REPLICATION}#request-ids`,
   reads: `${REPLICATION}#rule-reads`,
   recentLog: `${SAFETY}#rule-recent-log`,
   ownTerm: `${SAFETY}#rule-own-term`,
+  emptyEntry: `${SAFETY}#empty-entry`,
+  allRules: `${SAFETY}#rules`,
   saveFirst: `${RESTARTS}#rule-save-first`,
   notDone: `${RESTARTS}#rule-notdone`,
   forwarding: `${RESTARTS}#step-5d`,

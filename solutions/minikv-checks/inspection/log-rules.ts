@@ -29,7 +29,6 @@ const keepsEntries: Rule = ({ node, before, now }, known) => {
     rule: 'a node drops entries only where they conflict with the leader',
     seen: `${node} had ${last} entries, and has dropped them from entry ${index} on. That entry, of term ${term}, ${which}.`,
     lesson: LESSONS.keepEntries,
-    index,
   }
 }
 
@@ -38,7 +37,7 @@ const logsMatch: Rule = ({ node, now: { log = [] } }, known) => {
   for (const [at, { term }] of log.entries()) {
     const previous = log[at - 1] ?? { term: 0, lastIndex: 0 }
     const index = previous.lastIndex + 1
-    const suspicion = { rule: 'a follower appends only where its log matches', lesson: LESSONS.logMatching, index }
+    const suspicion = { rule: 'a follower appends only where its log matches', lesson: LESSONS.logMatching }
     if (term < previous.term) {
       const seen = `${node} has entry ${index} of term ${term} after one of term ${previous.term}. No leader has such a log.`
       return { ...suspicion, seen }
@@ -69,7 +68,6 @@ const entriesComeFromLeader: Rule = ({ node, now: { term, log = [] } }, known) =
     rule: "a follower's log has the leader's entries, each at its index",
     seen: `${node} has an entry ${index} of term ${term}, which ${leader}, the leader of that term, never created.`,
     lesson: LESSONS.logMatching,
-    index,
     unless: { nodes: [leader], needed: 1, test },
   }
 }
@@ -85,7 +83,12 @@ const leaderIsComplete: Rule = ({ node, now: { role, term, log } }, known) => {
     return premature(commit, index, `${node} now leads term ${term} without it`)
   const cause = voter === undefined ? '' : ` ${voter} voted for it, although its own log was more recent.`
   const seen = `${node} leads term ${term} without entry ${index}, which ${commit.node} committed in term ${commit.term}.${cause}`
-  return { rule: 'a leader has every committed entry', seen, lesson: LESSONS.recentLog, index }
+  return {
+    rule: 'a leader has every committed entry',
+    seen,
+    lesson: LESSONS.recentLog,
+    isConsequence: voter === undefined,
+  }
 }
 
 function matchIndexIsTrue(follower: string): Rule {
@@ -103,7 +106,6 @@ function matchIndexIsTrue(follower: string): Rule {
       seen: `${node} ${isNew ? 'begins its term with' : 'has set'} matchIndex ${index} for ${follower}, whose log matches its own only up to entry ${common}.`,
       lesson: LESSONS.matchIndex,
       peer: follower,
-      index,
       unless: { nodes: [follower], needed: 1, test },
     }
   }
@@ -125,7 +127,7 @@ const commitsAgree: Rule = ({ node, now: { role, log, commitIndex = 0 } }, known
   if (commit === undefined || commitIndex < index) return undefined
   if (commit.doubt !== undefined) return premature(commit, index, `${node} now commits another entry there`)
   const seen = `${node} commits its entry ${index} of term ${termAt(log, index)}, but ${commit.node} has committed one of term ${termAt(commit.log, index)} there.`
-  return { rule, seen, lesson, index }
+  return { rule, seen, lesson }
 }
 
 const commitIsOnMajority: Rule = (turn, known) => {
@@ -140,7 +142,6 @@ const commitIsOnMajority: Rule = (turn, known) => {
     rule: isLeader ? 'a committed entry is on a majority' : FOLLOWER_COMMIT,
     seen: `${node} commits entry ${index} of term ${termAt(log, index)}, which is only on ${holders.join(' and ')}${isLeader ? '' : ', and which no leader has committed'}.`,
     lesson: isLeader ? LESSONS.commitMajority : LESSONS.followerCommit,
-    index,
     unless: { nodes: known.nodes, needed: known.majority, test },
   }
 }
@@ -159,7 +160,6 @@ const countsOwnTerm: Rule = (turn, known) => {
     rule: OWN_TERM,
     seen: `${node} leads term ${term}, and commits entry ${index} of term ${termAt(log, index)}. ${rival}'s log ends in a later term, so ${rival} can still win, and replace that entry.`,
     lesson: LESSONS.ownTerm,
-    index,
     unless: { nodes: [rival], needed: 1, test },
   }
 }
@@ -179,10 +179,10 @@ function premature({ node, term, log, doubt }: Commit, index: number, consequenc
   const entry = `entry ${index} of term ${termAt(log, index)}`
   if (doubt === 'earlier term') {
     const seen = `As the leader of term ${term}, ${node} committed ${entry} without one of its own term. ${consequence}.`
-    return { rule: OWN_TERM, seen, lesson: LESSONS.ownTerm, index }
+    return { rule: OWN_TERM, seen, lesson: LESSONS.ownTerm }
   }
   const seen = `As a follower, ${node} committed ${entry} before any leader did. ${consequence}.`
-  return { rule: FOLLOWER_COMMIT, seen, lesson: LESSONS.followerCommit, index }
+  return { rule: FOLLOWER_COMMIT, seen, lesson: LESSONS.followerCommit }
 }
 
 /** Returns the rules for a cluster of these nodes. Of two that break in one turn, the first is closer to the cause. */

@@ -17,14 +17,14 @@ export interface Suspicion {
   readonly lesson: Lesson
   /** The node whose message probably caused the turn. */
   readonly peer?: string | undefined
-  /** The entry that the turn is about. */
-  readonly index?: number | undefined
+  /** Whether the turn may be right in itself, and only show that a node has forgotten something that it never published. */
+  readonly isConsequence?: boolean | undefined
   /** The turn is right if `test` holds for `needed` of these nodes. Those may publish their state a little later. */
   readonly unless?: { readonly nodes: readonly string[]; readonly needed: number; test(node: string): boolean }
 }
 
 /** A rule that a node broke. */
-export interface BrokenRule extends Moment, Pick<Suspicion, 'peer' | 'index'> {
+export interface BrokenRule extends Moment, Pick<Suspicion, 'peer' | 'isConsequence'> {
   /** A clause, such as "a term has at most one leader". */
   readonly rule: string
   /** What happened, in sentences. */
