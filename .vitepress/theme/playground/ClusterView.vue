@@ -20,6 +20,9 @@ const props = defineProps<{
   links: Cuts['links']
   name: string
   isWide: boolean
+  hasTerms: boolean
+  /** Whether to tell a reader whose nodes publish no log how to do that. */
+  shouldPublish: boolean
   live: boolean
   chosen: string | undefined
 }>()
@@ -33,7 +36,7 @@ const scene = computed<ClusterSnapshot>(() => ({
   cuts: props.links,
   broken: undefined,
 }))
-const hasTerms = computed(() => props.timeline.run.states.some(({ term }) => term !== undefined))
+const hasVotes = computed(() => props.timeline.run.states.some(({ votedFor }) => votedFor !== undefined))
 const hasLogs = computed(() => props.timeline.run.states.some(({ terms }) => terms !== undefined))
 
 function linksIn({ places }: Layout) {
@@ -75,7 +78,7 @@ function drop(flight: number): void {
 </script>
 
 <template>
-  <div class="playground-cluster" :class="{ 'is-wide': isWide, 'has-no-terms': !hasTerms, 'has-no-logs': !hasLogs, 'is-large': states.length > 3 }">
+  <div class="playground-cluster" :class="{ 'is-wide': isWide, 'has-no-terms': !hasTerms, 'has-no-votes': !hasVotes, 'has-no-logs': !hasLogs, 'is-large': states.length > 3 }">
     <ClusterPicture
       :scene="scene" :arrangement="isWide ? 'wide' : 'narrow'" :short="states.length <= 3" :name="name" :live="live" :chosen="chosen" press-label="Aim at it"
       @press="emit('choose', $event)" @part="emit('act', { kind: 'partition', nodes: $event })" @lose="drop"
@@ -94,8 +97,9 @@ function drop(flight: number): void {
     <details class="playground-aside" :open="isWide">
       <summary>How to read the picture</summary>
       <p v-if="hasLogs">Each row is a node’s log. A box is an entry, and shows its term.</p>
-      <p v-else>To see each node’s vote and log here, <a :href="withBase('/debugging.html#the-playground')">publish its state</a>.</p>
-      <ClusterLegend :servers="servers" without-timeouts noun="node" />
+      <p v-else-if="!hasTerms">Each arrow is a message on its way to another node.</p>
+      <p v-else-if="shouldPublish">To see each node’s log here, <a :href="withBase('/debugging.html#the-playground')">publish its state</a>.</p>
+      <ClusterLegend v-if="hasTerms" :servers="servers" without-timeouts noun="node" />
       <p v-if="live">Click a node to aim at it, a link to cut it, or a message to drop it.</p>
     </details>
   </div>

@@ -3,9 +3,8 @@
 import type { Action } from '#minikv-checks/playground/protocol'
 import type { Fault } from './faults.ts'
 
-defineProps<{ faults: readonly Fault[]; nodes: readonly string[] }>()
-const emit = defineEmits<{ act: [action: Action] }>()
-const choice = defineModel<string>()
+defineProps<{ faults: readonly Fault[]; aims: readonly string[]; chosen?: string | undefined }>()
+const emit = defineEmits<{ act: [action: Action]; choose: [aim: string] }>()
 </script>
 
 <template>
@@ -14,9 +13,9 @@ const choice = defineModel<string>()
       v-for="({ text, action, isCause }, at) in faults" :key="at" type="button" :class="{ 'is-cause': isCause }" :aria-disabled="action === undefined"
       @click="action && emit('act', action)"
     >{{ text }}</button>
-    <div v-if="nodes.length > 0" class="playground-choice playground-targets" role="group" aria-label="The node that gets your faults and commands">
+    <div v-if="aims.length > 0" class="playground-choice playground-targets" role="group" aria-label="The node that gets your faults and commands">
       <span>Aim at</span>
-      <button v-for="node in ['leader', ...nodes]" :key="node" type="button" :aria-pressed="node === choice" @click="choice = node">{{ node }}</button>
+      <button v-for="aim in aims" :key="aim" type="button" :aria-pressed="aim === chosen" @click="emit('choose', aim)">{{ aim }}</button>
     </div>
   </div>
 </template>

@@ -7,16 +7,17 @@ import { countUpTo } from './sorted.ts'
 import Transcript from './Transcript.vue'
 import type { Timeline } from './timeline.ts'
 
-const props = defineProps<{ timeline: Timeline | undefined; nowMs: number; states: readonly NodeState[] }>()
+const props = defineProps<{
+  timeline: Timeline | undefined
+  nowMs: number
+  states: readonly NodeState[]
+  hasTerms: boolean
+}>()
 const emit = defineEmits<{ go: [atMs: number] }>()
 
 const VIEWS = ['What happened', 'Messages', 'State', 'Output'] as const
 const choice = ref<(typeof VIEWS)[number]>()
-/** Nodes that have no terms yet have only their messages to show. */
-const view = computed(() => {
-  const hasTerms = props.timeline?.run.states.some(({ term }) => term) ?? true
-  return choice.value ?? (hasTerms ? 'What happened' : 'Messages')
-})
+const view = computed(() => choice.value ?? (props.hasTerms ? 'What happened' : 'Messages'))
 
 const output = computed(() => outputRowsOf(props.timeline?.run.lines ?? []))
 const outputCount = computed(() => countUpTo(output.value, props.nowMs))

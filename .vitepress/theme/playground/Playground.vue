@@ -12,7 +12,7 @@ import { useScreen } from '../figures/screen.ts'
 import Chunks from './Chunks.vue'
 import ClusterView from './ClusterView.vue'
 import Console from './Console.vue'
-import { captionOf, leadersOf, leaderTermsOf, statesAfter } from './cluster-scene.ts'
+import { captionOf, leaderTermsOf, statesAfter } from './cluster-scene.ts'
 import Disk from './Disk.vue'
 import Faults from './Faults.vue'
 import { faultsOf } from './faults.ts'
@@ -22,6 +22,7 @@ import Journal from './Journal.vue'
 import ProgramSwitch from './ProgramSwitch.vue'
 import { countUpTo, lastUpTo } from './sorted.ts'
 import { formatTime } from './timeline.ts'
+import { useAim } from './use-aim.ts'
 import { usePlayground } from './use-playground.ts'
 import { IS_LIVE } from './use-result.ts'
 import Verdict from './Verdict.vue'
@@ -59,7 +60,7 @@ const { nowMs, playing } = playback
 
 const run = computed(() => timeline.value?.run)
 const mode = computed(() => run.value?.mode ?? modeOf(step))
-const defaults = computed(() => defaultsOf(stage, prepared))
+const defaults = computed(() => defaultsOf(step, prepared))
 const shownMs = computed(() => (hasClock ? nowMs.value : Infinity))
 const stateCount = computed(() => countUpTo(run.value?.states ?? [], shownMs.value))
 const states = computed(() => (run.value === undefined ? [] : statesAfter(run.value, stateCount.value)))
@@ -73,25 +74,21 @@ const picture = computed(() => {
   return stage === 1 ? undefined : stage === 3 ? 'chunks' : 'disk'
 })
 
-/** The node that the buttons and the console address. Until the reader chooses one, it is whichever node leads. */
-const choice = ref('leader')
-const target = computed(() => {
-  const leader = leadersOf(states.value)[0]
-  if (choice.value === 'leader' && leader !== undefined) return { name: 'leader', state: leader }
-  const state = states.value.find(({ node }) => node === choice.value) ?? states.value[0]
-  return state && { name: state.node, state }
-})
+const { choice, aim, follow } = useAim(states, links)
+/** Before its nodes have terms, a cluster has only messages to show. */
+const hasTerms = computed(() => run.value?.states.some(({ term }) => term) ?? true)
+const aims = computed(() => [...(hasTerms.value ? ['leader'] : []), ...(run.value?.nodes ?? ['a', 'b', 'c'])])
 const message = computed(() => {
   const flights = timeline.value?.flights
   return flights?.legs[flightsAt(flights, nowMs.value).find(({ isLost }) => !isLost)?.id ?? -1]?.message
 })
 const faults = computed(() =>
-  faultsOf({ stage, target: target.value, states: states.value, links: links.value, message: message.value }),
+  faultsOf({ stage, aim: aim.value, states: states.value, links: links.value, message: message.value }),
 )
 
 const sentence = computed(() => {
   if (run.value === undefined) return isLoading.value ? (IS_LIVE ? 'Starting the program…' : 'Loading…') : ''
-  if (mode.value === 'cluster') return captionOf(states.value, links.value)
+  if (mode.value === 'cluster') return captionOf(states.value, links.value, hasTerms.value)
   return serverCaptionOf(states.value[0], picture.value === 'disk' ? files.value?.files : undefined)
 })
 const leaderTerms = computed(() => (run.value?.mode === 'cluster' ? leaderTermsOf(run.value) : []))
@@ -105,8 +102,15 @@ function goTo(atMs: number): void {
   playback.pause()
   playback.scrub(atMs)
 }
+function act(action: Action): void {
+  if (session.act(action)) follow(action)
+}
+function startOver(): void {
+  choice.value = 'leader'
+  session.startOver()
+}
 function send(command: Action & { readonly kind: 'command' }): boolean {
-  return session.act(mode.value === 'cluster' && target.value ? { ...command, node: target.value.name } : command)
+  return session.act(mode.value === 'cluster' && aim.value ? { ...command, node: aim.value.target } : command)
 }
 function runLonger(): void {
   if (run.value === undefined) return
@@ -143,7 +147,8 @@ const keys: readonly Key[] = [
         {{ defaults.instruction }}
         <span><template v-if="prepared?.demo.length">This recording does that for you{{ hasClock ? ': press Play' : '' }}. </template>In a clone of the book, <code>npm start</code> runs your own program here, with your commands and faults.</span>
       </p>
-      <Faults v-if="canAct && hasClock && faults.main.length > 0" v-model="choice" :faults="faults.main" :nodes="mode === 'cluster' ? (run?.nodes ?? ['a', 'b', 'c']) : []" @act="session.act" />
+      <Faults v-if="canAct && hasClock && faults.main.length > 0" :faults="faults.main" :aims="mode === 'cluster' ? aims : []"
+        :chosen="aim?.target === 'leader' || (choice === 'leader' && hasTerms) ? 'leader' : aim?.state.node" @choose="choice = $event" @act="act" />
     </template>
 
     <pre v-if="answer?.failure" class="playground-failure" role="alert" tabindex="0">{{ answer.failure.text }}
@@ -152,28 +157,29 @@ The playground runs again when you save.</pre>
     <div v-if="picture && (timeline || !answer?.failure)" class="playground-picture">
       <template v-if="timeline">
         <ClusterView
-          v-if="picture === 'cluster'" :timeline="timeline" :now-ms="nowMs" :states="states" :links="links" :name="sentence"
-          :is-wide="(screen.width.value ?? Infinity) >= WIDE_FROM_PX" :live="canAct" :chosen="target?.state.node" @choose="choice = $event" @act="session.act"
+          v-if="picture === 'cluster'" :timeline="timeline" :now-ms="nowMs" :states="states" :links="links" :name="sentence" :has-terms="hasTerms"
+          :should-publish="answer?.program === 'mine' && step >= '5b'"
+          :is-wide="(screen.width.value ?? Infinity) >= WIDE_FROM_PX" :live="canAct" :chosen="aim?.state.node" @choose="choice = $event" @act="act"
         />
-        <Disk v-else-if="picture === 'disk'" :files="files?.files ?? []" :live="canAct" @act="session.act" />
+        <Disk v-else-if="picture === 'disk'" :files="files?.files ?? []" :live="canAct" @act="act" />
         <Chunks v-else :run="timeline.run" :now-ms="nowMs" />
       </template>
     </div>
 
     <template #controls>
-      <Clock v-if="hasClock" :playback="playback" in-ms :position="formatTime(nowMs)" @restart="session.startOver">
+      <Clock v-if="hasClock" :playback="playback" in-ms :position="formatTime(nowMs)" @restart="startOver">
         <ClusterTrack :leader-terms="leaderTerms" :inputs="ticks" :writes="undefined" :now-ms="nowMs" :broken-ms="run?.flags[0]?.atMs" :end-ms="run?.endMs || 1" />
       </Clock>
       <Verdict v-if="answer" :answer="answer" :flag="flag" @go="goTo" />
       <div class="playground-panes">
         <Console
           :lines="run?.lines ?? []" :now-ms="shownMs" :mode="mode" :live="canAct" :suggestions="defaults.commands" :can-split="picture === 'chunks'"
-          :receiver="mode === 'cluster' ? target?.state.node : undefined" :has-clock="hasClock" :send="send" @go="goTo" @clear="session.startOver"
+          :receiver="mode === 'cluster' ? aim?.state.node : undefined" :has-clock="hasClock" :send="send" @go="goTo" @clear="startOver"
         />
-        <Journal v-if="mode === 'cluster'" :timeline="timeline" :now-ms="nowMs" :states="states" @go="goTo" />
+        <Journal v-if="mode === 'cluster'" :has-terms="hasTerms" :timeline="timeline" :now-ms="nowMs" :states="states" @go="goTo" />
       </div>
       <Fold v-if="canAct && hasClock" always more="More faults and settings" less="Fewer faults and settings">
-        <Faults v-if="faults.more.length > 0" :faults="faults.more" :nodes="[]" @act="session.act" />
+        <Faults v-if="faults.more.length > 0" :faults="faults.more" :aims="[]" @act="act" />
         <div class="figure-actions playground-settings">
           <Count title="seed" name="Seed" :value="request.seed ?? 1" :min="1" :max="SEED_MAX" less="Previous seed" more="Next seed" @change="session.change({ seed: $event })" />
           <button type="button" @click="runLonger">Run {{ LONGER_MS / 1_000 }} s longer</button>

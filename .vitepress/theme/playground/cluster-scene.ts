@@ -52,14 +52,14 @@ export function isCutOff(node: string, nodeCount: number, links: Cuts['links']):
 }
 
 /** Says who leads, how the logs compare, and which nodes are missing. */
-export function captionOf(states: readonly NodeState[], links: Cuts['links']): string {
+export function captionOf(states: readonly NodeState[], links: Cuts['links'], hasTerms = true): string {
   const that = (test: (state: NodeState) => boolean, what: string) => {
     const nodes = states.filter(test).map(({ node }) => node)
     return nodes.length === 0 ? [] : [`${list.format(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${what}.`]
   }
   if (states.every(({ condition }) => condition === 'down')) return 'All nodes are down.'
   return [
-    ...leadership(states, links),
+    ...(hasTerms ? leadership(states, links) : that(({ condition }) => condition === 'up', 'running')),
     ...that(({ condition }) => condition === 'down', 'down'),
     ...that(({ condition }) => condition === 'paused', 'paused'),
     ...that(({ node, condition }) => condition !== 'down' && isCutOff(node, states.length, links), 'cut off'),

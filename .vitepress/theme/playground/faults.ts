@@ -1,6 +1,7 @@
 /** The buttons that cause and repair each stage's faults. They keep their places, so that the focus stays on them. */
 import type { Action, Cuts, Message, NodeState } from '#minikv-checks/playground/protocol'
 import { isCutOff } from './cluster-scene.ts'
+import type { Aim } from './use-aim.ts'
 
 /** A button. It is disabled if it has no action. */
 export interface Fault {
@@ -12,8 +13,7 @@ export interface Fault {
 /** What the buttons depend on. */
 export interface Moment {
   readonly stage: number
-  /** The node that the buttons address. `name` is `leader`, or the node's own name. */
-  readonly target: { readonly name: string; readonly state: NodeState } | undefined
+  readonly aim: Aim | undefined
   readonly states: readonly NodeState[]
   readonly links: Cuts['links']
   /** The oldest message in flight. */
@@ -40,10 +40,10 @@ export function faultsOf(moment: Moment): Faults {
   return moment.stage >= 5 ? clusterFaults(moment) : serverFaults(moment)
 }
 
-function serverFaults({ stage, target }: Moment): Faults {
-  const isThere = target !== undefined
-  const disk = target?.state.disk ?? 'working'
-  const kill = cause('Kill the process', target?.state.condition === 'up', { kind: 'kill' })
+function serverFaults({ stage, aim }: Moment): Faults {
+  const isThere = aim !== undefined
+  const disk = aim?.state.disk ?? 'working'
+  const kill = cause('Kill the process', aim?.state.condition === 'up', { kind: 'kill' })
   const power = cause('Cut the power', isThere, { kind: 'power-failure' })
   const restart = repair('Restart', isThere, { kind: 'restart' })
   const fill =
@@ -54,17 +54,17 @@ function serverFaults({ stage, target }: Moment): Faults {
     disk === 'stalled'
       ? repair('Let syncs finish', true, { kind: 'disk', state: 'working' })
       : cause('Stall the disk', isThere, { kind: 'disk', state: 'stalled' })
-  if (stage === 3) return { main: target?.state.condition === 'down' ? [restart] : [], more: [kill, power] }
+  if (stage === 3) return { main: aim?.state.condition === 'down' ? [restart] : [], more: [kill, power] }
   if (stage === 4) return { main: [fill, kill, power, restart], more: [stall] }
   return { main: [kill, power, restart], more: [fill, stall] }
 }
 
-function clusterFaults({ stage, target, states, links, message }: Moment): Faults {
-  const node = target?.name ?? 'leader'
-  const who = node === 'leader' ? 'the leader' : `node ${node}`
-  const condition = target?.state.condition
+function clusterFaults({ stage, aim, states, links, message }: Moment): Faults {
+  const node = aim?.target ?? 'leader'
+  const who = aim?.label ?? 'the leader'
+  const condition = aim?.state.condition
   const isRunning = condition === 'up' || condition === 'paused'
-  const isConnected = target !== undefined && !isCutOff(target.state.node, states.length, links)
+  const isConnected = aim !== undefined && !isCutOff(aim.state.node, states.length, links)
   const down = states.filter((state) => state.condition === 'down').map((state) => state.node)
   const paused = states.find((state) => state.condition === 'paused')?.node
   const pairs = states.flatMap(({ node: from }, at) => states.slice(at + 1).map(({ node: to }) => ({ from, to })))
@@ -78,8 +78,8 @@ function clusterFaults({ stage, target, states, links, message }: Moment): Fault
     more: [
       cause(`Pause ${who}`, condition === 'up', { kind: 'pause', node }),
       repair(`Resume ${paused ?? ''}`.trim(), paused !== undefined, { kind: 'resume', node: paused ?? node }),
-      cause(`Cut the power of ${who}`, target !== undefined, { kind: 'power-failure', node }),
-      repair(`Restart only ${who}`, target !== undefined, { kind: 'restart', node }),
+      cause(`Cut the power of ${who}`, aim !== undefined, { kind: 'power-failure', node }),
+      repair(`Restart only ${who}`, aim !== undefined, { kind: 'restart', node }),
       ...(stage >= 6 ? [cause(`Send SIGTERM to ${who}`, condition === 'up', { kind: 'stop', node })] : []),
       ...pairs.map(({ from, to }) => linkFault(from, to, links)),
       {

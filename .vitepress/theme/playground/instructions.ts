@@ -16,10 +16,11 @@ const CLUSTER_COMMANDS = ['SET x 1', 'GET x', 'INCR n']
 const SUGGESTIONS_MAX = 3
 
 /** Returns the first instruction, and the commands that the console offers as buttons. */
-export function defaultsOf(stage: number, situation: Situation | undefined) {
+export function defaultsOf(step: string, situation: Situation | undefined) {
+  const stage = Number.parseInt(step, 10)
   const instruction = situation?.instruction ?? INSTRUCTIONS[stage - 1] ?? INSTRUCTIONS[4]
   const shown = (situation?.demo ?? []).flatMap((action) => (action.kind === 'command' ? [action.text] : []))
-  const usual = stage >= 5 ? CLUSTER_COMMANDS : COMMANDS
+  const usual = step.startsWith('5a') ? ['PING', 'INFO'] : stage >= 5 ? CLUSTER_COMMANDS : COMMANDS
   const joined = stage === 3 ? ['INCR visits\nINCR visits'] : []
   const commands = [...new Set([...[...new Set([...shown, ...usual])].slice(0, SUGGESTIONS_MAX), ...joined])]
   return { instruction, commands }

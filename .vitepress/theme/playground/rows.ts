@@ -12,12 +12,16 @@ export interface Row {
   readonly answeredMs?: number | undefined
 }
 
+const COMMAND_LENGTH_MAX = 60
+
 /** A cluster's console has only commands and replies, because the journal has the rest. */
 export function consoleRowsOf(lines: readonly Line[], mode: Mode): readonly Row[] {
   const answeredMs = new Map(lines.filter(({ kind }) => kind === 'reply').map(({ command, atMs }) => [command, atMs]))
   const commands = new Map<number | undefined, string>()
   let latest: number | undefined
-  return lines.flatMap(({ atMs, kind, node = '', text, command }): readonly Row[] => {
+  return lines.flatMap(({ atMs, kind, node = '', command, ...line }): readonly Row[] => {
+    const isLong = kind === 'command' && line.text.length > COMMAND_LENGTH_MAX
+    const text = isLong ? `${line.text.slice(0, COMMAND_LENGTH_MAX)}…` : line.text
     if (kind === 'command') {
       commands.set(command, text)
       latest = command

@@ -16,8 +16,8 @@ export interface Timeline {
 }
 
 /** The real time for which a message is in flight on the screen, if it is news and if it is routine. */
-const NEWS_SHOWN_MS = 480
-const ROUTINE_SHOWN_MS = 110
+const NEWS_SHOWN_MS = 440
+const ROUTINE_SHOWN_MS = 80
 const QUIET_PACE = 0.7
 /** A longer wait for the next event is a lull, which plays fast. It is longer than a usual election timeout. */
 const LULL_MS = 1_200
@@ -60,7 +60,7 @@ export function paceAt({ run, flights, marksMs }: Timeline, nowMs: number): numb
   const { legs, latencyMs } = flights
   // A frame at the quiet pace could skip most of a flight, so look a little ahead.
   const soon = legs.slice(countUpTo(legs, nowMs - flights.longestMs), countUpTo(legs, nowMs + latencyMs / 2))
-  const shown = soon.filter(({ endMs }) => endMs > nowMs)
+  const shown = soon.filter(({ atMs, endMs, isLost }) => (isLost ? (atMs + endMs) / 2 : endMs) > nowMs)
   if (shown.length === 0) return QUIET_PACE
   return latencyMs / (shown.some(({ isNews }) => isNews) ? NEWS_SHOWN_MS : ROUTINE_SHOWN_MS)
 }

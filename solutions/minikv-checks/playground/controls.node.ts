@@ -59,6 +59,8 @@ export class Controls {
     const running = nodes.filter((node) => lab.program(node).isRunning)
     const [first = ''] = [...running, ...nodes]
     if (target === 'down') return nodes.find((node) => !running.includes(node)) ?? first
+    const isIsolated = (node: string) => nodes.every((other) => other === node || !cluster.network.isOpen(node, other))
+    if (target === 'isolated') return nodes.find(isIsolated) ?? first
     const latest = [cluster.leaderAmong(nodes), cluster.monitor.leaders.get(cluster.monitor.lastTerm)]
     const leader = latest.find((node) => node !== undefined && running.includes(node)) ?? first
     return target === 'leader' ? leader : (running.find((node) => node !== leader) ?? first)

@@ -34,7 +34,11 @@ export function modeOf(step: string): Mode {
 /** The reader's program, ours after the step, or ours before it. */
 export type Whose = 'mine' | 'ours' | 'before'
 
-/** In a cluster: `a`, `b`, `c`, or the `leader` or a `follower` at that time. `restart` also takes `down`, for all nodes that are down. Default: `leader`, but `down` for `restart`. `resume` without a name resumes all. */
+/**
+ * In a cluster: `a`, `b`, `c`, or the node that is the `leader`, a `follower` or `isolated` at that time. `restart` also
+ * takes `down`, for all nodes that are down. Default: `leader`, but `down` for `restart`. `resume` without a name
+ * resumes all.
+ */
 export type Target = string
 
 /** Something that the reader does. Outside a cluster, `node` is left out. */

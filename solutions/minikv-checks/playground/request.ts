@@ -3,7 +3,7 @@ import { type Action, LIMITS, modeOf, type RunRequest } from '#minikv-checks/pla
 import { isSituation, SITUATIONS } from '#minikv-checks/playground/situations'
 
 const SEED_MAX = 2 ** 32 - 1
-const TARGETS = ['a', 'b', 'c', 'leader', 'follower', 'down']
+const TARGETS = ['a', 'b', 'c', 'leader', 'follower', 'isolated', 'down']
 
 /** Throws a `RangeError` if the value is not valid. */
 type Rule = (value: unknown, name: string) => void

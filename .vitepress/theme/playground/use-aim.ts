@@ -1,0 +1,36 @@
+/**
+ * The node that the buttons and the console address. An action names it by its role where it has one, because another
+ * program, or the same one after a save, may elect another leader.
+ */
+import { computed, type Ref, ref } from 'vue'
+import type { Action, Cuts, NodeState } from '#minikv-checks/playground/protocol'
+import { isCutOff, leadersOf } from './cluster-scene.ts'
+
+/** A node, as an action names it, and as a button does. */
+export interface Aim {
+  readonly target: string
+  readonly label: string
+  readonly state: NodeState
+}
+
+export function useAim(states: Readonly<Ref<readonly NodeState[]>>, links: Readonly<Ref<Cuts['links']>>) {
+  /** `leader`, `isolated` or a node's name. */
+  const choice = ref('leader')
+
+  const aim = computed((): Aim | undefined => {
+    const [leader] = leadersOf(states.value)
+    const cutOff = states.value.filter(({ node }) => isCutOff(node, states.value.length, links.value))
+    const isolated = cutOff.length === 1 ? cutOff[0] : undefined
+    const chosen = choice.value === 'isolated' ? isolated : states.value.find(({ node }) => node === choice.value)
+    if (chosen === undefined && leader !== undefined) return { target: 'leader', label: 'the leader', state: leader }
+    const state = chosen ?? states.value[0]
+    return state && { target: state === isolated ? 'isolated' : state.node, label: `node ${state.node}`, state }
+  })
+
+  /** A leader that the reader cuts off stays their aim, even when the others replace it, until it is reconnected. */
+  function follow(action: Action): void {
+    if (action.kind === 'partition' && choice.value === 'leader') choice.value = 'isolated'
+    if (action.kind === 'heal' && choice.value === 'isolated') choice.value = 'leader'
+  }
+  return { choice, aim, follow }
+}
