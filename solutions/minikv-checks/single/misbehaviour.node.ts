@@ -115,8 +115,10 @@ async function shareSyncs(lab: Lab, clients: number, rounds: number, pipelined: 
     const [client, expected] = [lab.connect(undefined, { isQuiet: true, isUnrecorded: true }), new Expectations()]
     const list = Array.from({ length: pipelined }, () => ['INCR', key])
     for (let round = 0; round < rounds; round++) {
-      for (const reply of await client.pipeline(list)) {
-        lab.expect('each of many writes gets its own reply', ['INCR', key], reply, expected.next(['INCR', key]))
+      const replies = list.map((command) => client.expectReply(command))
+      client.write(list.map(encode).join(''))
+      for (const reply of replies) {
+        lab.expect('each of many writes gets its own reply', ['INCR', key], await reply, expected.next(['INCR', key]))
         done++
       }
     }
