@@ -62,6 +62,15 @@ test('the connections of clients and to peers send small writes without delay', 
   expect([listen.mock.contexts[0], dial.mock.calls.flat(2)[0]]).toMatchObject([{ noDelay: true }, { noDelay: true }])
 })
 
+test('the server does not hide an exception in its own code', async () => {
+  const broken = memoryService(() => Promise.reject(new TypeError('a typo')))
+  const run = onceInClient(
+    async () => void (await openConnection().exchange(encode('GET a'))),
+    (sim) => sim.server('a', () => new Server(broken).listen('0.0.0.0', 6379)),
+  )
+  await expect(run).rejects.toThrow('a typo')
+})
+
 describe('a client', () => {
   test('gets its replies in order, even after it has closed its sending side', () =>
     withServer(async () => {
@@ -70,6 +79,17 @@ describe('a client', () => {
       socket.end(encode('DEL other', 'GET 500'))
       expect(await exchange('', 600)).toBe('+OK :0 $2 \xff\xc3 END')
     }))
+
+  test('gets RESP3 from its HELLO 3 on, and no other client does', () =>
+    withServer(async () => {
+      const { exchange } = openConnection()
+      expect(await exchange(encode('HELLO 4', 'GET a'))).toBe('-ERR usage: HELLO 3 $-1')
+      expect(await exchange(encode('GET a', 'HELLO 3', 'GET a'))).toBe('$-1 %1 +proto :3 _')
+      expect(await openConnection().exchange(encode('GET a'))).toBe('$-1')
+    }))
+
+  test('is disconnected after the reply to its QUIT', () =>
+    withServer(async () => expect(await openConnection().exchange(encode('INCR a', 'quit'))).toBe(':1 +OK END')))
 
   test('gets the replies before its malformed input, and nothing after that is executed', () =>
     withServer(async (_, begun) => {

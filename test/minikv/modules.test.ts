@@ -1,15 +1,19 @@
 /** The limits and edge cases of our minikv's modules, of which one seed of its checks reaches only some. */
 import { setTimeout } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
+import fc from 'fast-check'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { supervise } from '#minikv/actor'
 import { Channel } from '#minikv/channel'
 import { ClusterNode } from '#minikv/cluster'
+import { parseCommand } from '#minikv/command'
 import { Log } from '#minikv/log'
 import { decodeRecords, encodeRecord } from '#minikv/record'
 import { CommandParser } from '#minikv/resp'
 import { Standalone } from '#minikv/standalone'
+import { heapBytes } from '../harness/gc.ts'
 import { onceInClient } from '../harness/simulate-once.ts'
+import { encode } from './redis-connection.ts'
 
 const PING = '*1\r\n$4\r\nPING\r\n'
 const INCR = { name: 'INCR', key: 'sold' } as const
@@ -42,6 +46,21 @@ describe('the command parser', () => {
     expect(results.flatMap(({ commands }) => commands)).toEqual([['xxxxxxxxxx', '', '\r\n'], ['PING']])
   })
 
+  test('gives the same result for any input, whole or in pieces', () => {
+    const part = fc.constantFrom(PING, word(3), word(0), '*2\r\n', '*0\r\n', '*', '$', '1', '\r', '\n', '\xff')
+    const parse = (chunks: string[]) => {
+      const [parser, found]: [CommandParser, unknown[]] = [new CommandParser(), []]
+      for (const chunk of chunks) {
+        const { commands, error } = parser.push(chunk)
+        found.push(...commands)
+        if (error !== undefined) return [...found, 'error']
+      }
+      return found
+    }
+    const isSame = (parts: string[]) => void expect(parse([...parts.join('')])).toEqual(parse([parts.join('')]))
+    fc.assert(fc.property(fc.array(part, { maxLength: 12 }), isSame), { seed: 1, numRuns: 300 })
+  })
+
   test.each([
     [0, 1],
     [1, 0],
@@ -54,6 +73,16 @@ describe('the command parser', () => {
     const { commands, error } = new CommandParser().push(`*1\r\n${word(1_000_000)}`.repeat(2))
     expect([commands.length, error]).toEqual([2, undefined])
   })
+})
+
+test('a key and a value do not keep their chunk in memory', async () => {
+  const before = await heapBytes()
+  const kept = Array.from({ length: 200 }, (_, index) => {
+    const chunk = `${encode(`SET a-long-enough-key-${index} a-long-enough-value`)}*1\r\n${word(100_000)}`
+    return parseCommand(new CommandParser().push(chunk).commands[0] ?? [], '')
+  })
+  expect((await heapBytes()) - before, 'the chunks have 20 MB').toBeLessThan(2_000_000)
+  expect(kept.at(-1)).toEqual({ name: 'SET', key: 'a-long-enough-key-199', value: 'a-long-enough-value' })
 })
 
 test('a record that is cut anywhere is incomplete, and one with any changed byte is damaged', () => {
