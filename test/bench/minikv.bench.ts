@@ -3,13 +3,14 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { pollRole } from '../../chapters/commands/minikv/role.ts'
-import { STEPS } from '../../chapters/commands/minikv/steps.ts'
+import { CHECKPOINTS, STEPS } from '../../chapters/commands/minikv/steps.ts'
 import { flagsOf, folderOnDisk, freeAddresses, keep } from './key-value/child-processes.ts'
 import type { Cluster } from './key-value/cluster.ts'
 import { Contender } from './key-value/contender.ts'
 import { ETCD_PACKAGES, etcdLoad, etcdVersion, startEtcd } from './key-value/etcd.ts'
 import { type LoadGenerator, respLoad } from './key-value/load-generators.ts'
 import type { Case, Table } from './measure.ts'
+import { checkOut, secondsAfterSave, secondsToCheck } from './minikv-checks.ts'
 import { playgroundTable } from './minikv-playground.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -20,6 +21,8 @@ const WORKLOAD = { operation: 'put', connections: 64, inFlight: 1 } as const
 /** A fill writes each of 10,000 keys once. */
 const FILLS = 10
 const LEADER_MS_MAX = 20_000
+/** The last step of each stage. */
+const LAST_STEPS = [...new Map(STEPS.map(({ stage, id }) => [stage, id])).values()]
 
 interface System {
   readonly name: string
@@ -35,7 +38,6 @@ export function tables(): readonly Table[] {
   const missing = version === undefined ? ` Install ${ETCD_PACKAGES} to compare with etcd.` : ''
   const casesOf = (measure: (system: System) => ReturnType<Case['measure']>): readonly Case[] =>
     systems.map((system) => ({ name: system.name, hasOwnProcesses: true, measure: () => measure(system) }))
-  const lastSteps = new Map(STEPS.map(({ stage, id }) => [stage, id]))
   return [
     {
       title: 'Writes on 64 connections',
@@ -52,18 +54,44 @@ export function tables(): readonly Table[] {
       cases: casesOf(measureMemory),
     },
     {
+      title: 'Time from a save to a result',
+      note: "In npm run minikv, until the checkpoint's own checks have passed, on our code for that checkpoint.",
+      unit: 's',
+      digits: 1,
+      cases: CHECKPOINTS.map((checkpoint) => ({
+        name: `checkpoint ${checkpoint.id}`,
+        hasOwnProcesses: true,
+        measure: () => secondsAfterSave(root, checkpoint),
+      })),
+    },
+    {
       title: 'Time to a verdict',
       note: 'The whole command, for the last step of each stage and all earlier steps, on our program.',
       unit: 's',
       digits: 1,
-      cases: [...lastSteps.values()].map((step) => ({
+      cases: LAST_STEPS.map((step) => ({
         name: `step ${step}`,
         hasOwnProcesses: true,
-        measure: () => secondsToCheck(step),
+        measure: () => secondsToCheck(root, step),
       })),
     },
     playgroundTable(root),
   ]
+}
+
+/** Returns a table that compares the time to a verdict with that of a commit. */
+export function against(book: string, commit: string): readonly Table[] {
+  const versions = Object.entries({ [commit]: checkOut(book, commit), 'this version': book })
+  const cases = LAST_STEPS.flatMap((step) =>
+    versions.map(([version, folder]) => ({
+      name: `step ${step}, ${version}`,
+      comparedWith: `step ${step}, ${commit}`,
+      hasOwnProcesses: true,
+      measure: () => secondsToCheck(folder, step),
+    })),
+  )
+  const note = 'The whole command. Each version runs its own checks on its own finished program.'
+  return [{ title: 'Time to a verdict', note, unit: 's', digits: 1, cases }]
 }
 
 async function measureWrites({ start, load }: System): ReturnType<Case['measure']> {
@@ -86,13 +114,6 @@ async function measureMemory({ start, load }: System): Promise<number> {
   } finally {
     await cluster.end()
   }
-}
-
-async function secondsToCheck(step: string): Promise<number> {
-  const startMs = performance.now()
-  const command = ['chapters/commands/launch.mjs', 'chapters/commands/minikv.ts', 'check', step, 'ours']
-  await run(process.execPath, command, { cwd: root })
-  return (performance.now() - startMs) / 1_000
 }
 
 async function startMinikv(): Promise<Cluster> {

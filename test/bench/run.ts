@@ -116,7 +116,7 @@ function tablesAgainst(
   against: Bench['against'],
   { against: commit = '', save }: { readonly against?: string | undefined; readonly save: boolean },
 ): readonly Table[] {
-  if (against === undefined) throw new Error(`--against supports only chapter 7, not chapter ${number}`)
+  if (against === undefined) throw new Error(`--against supports only chapter 7 and minikv, not ${number}`)
   if (save) throw new Error('--save cannot be combined with --against')
   return against(join(import.meta.dirname, '../..'), commit)
 }

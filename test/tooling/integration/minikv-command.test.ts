@@ -69,9 +69,19 @@ test('a failed check exits with 1, fits a screen, and ends with the command that
   expect([status, lines.length < 24, lines.at(-1)]).toEqual([
     1,
     true,
-    expect.stringMatching(/^rerun: +npm run minikv check 1a/),
+    expect.stringMatching(/^rerun: +npm run minikv check 1a\S* -- -t ".+" --seed 1$/),
   ])
   expect(lines.filter((line) => line.length > 80)).toEqual([])
+})
+
+test('-t runs one check, shows type errors without failing, and records no pass', () => {
+  const program = programAfter(book, '1a')
+  writeMine(program.set('main.ts', `export const count: number = 'one'\n${program.get('main.ts')}`))
+  const { status, stdout } = minikv('check', '1a', '-t', 'LAST set')
+  expect(stdout).toMatch(
+    /Type error at chapters\/minikv\/main\.ts:1:14\n.*not assignable[\s\S]*\n✓ .*\n\n.*partial run: 1 check/,
+  )
+  expect([status, existsSync(join(clone.root, '.progress.json'))]).toEqual([0, false])
 })
 
 test('the watcher checks a save, recognises the solved steps, and names the next page', async () => {
@@ -97,7 +107,8 @@ test('npm run learn begins with minikv, and changes to an exercise that the read
 })
 
 test('run passes flags, input and the exit code through, and prints nothing of its own', () => {
-  const code = 'console.log(process.argv.slice(2).join("|"))\nprocess.stdin.pipe(process.stdout)\nprocess.exitCode = 3'
+  const code =
+    'if (import.meta.main !== false) console.log(process.argv.slice(2).join("|"))\nprocess.stdin.pipe(process.stdout)\nprocess.exitCode = 3'
   writeMine(new Map([['main.ts', code]]))
   const { status, stdout } = node([...COMMAND, 'run', '--dir', 'a b', '--help'], clone.root, 'typed')
   expect([status, stdout]).toEqual([3, '--dir|a b|--help\ntyped'])
@@ -161,6 +172,7 @@ test('an exported project runs its checks and a cluster with only the packages t
   child.stdin.write(`stop ${id}\n`)
   await next(new RegExp(`${id} exited with code 0`))
   child.kill('SIGINT')
+  await next(/exited with code 0[\s\S]*exited with code 0/)
   expect(await closed).toEqual([0, null])
   for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow('ESRCH')
 })
