@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { isBuiltin, SourceMap } from 'node:module'
 import { dirname, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { compileFunction } from 'node:vm'
+import { compileFunction, runInThisContext } from 'node:vm'
 import { errorMessage } from '#message-passing/error-message'
 import { outsideHosts } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
@@ -147,7 +147,11 @@ export class Compiler {
         ? `\n//# sourceMappingURL=${inlineMap(file, map)}`
         : `\n//# sourceURL=${mappedName(file)}`
     // The wrapper takes the first line. V8 applies no offset to a `sourceURL`, so `patchStackTraces` does.
-    const instantiate = compileFunction(body, PARAMETERS, { filename: file, lineOffset: map === undefined ? -1 : 0 })
+    const origin = { filename: file, lineOffset: map === undefined ? -1 : 0 }
+    // V8 lets a debugger read a source map before a script runs, but not before a compiled function does.
+    const instantiate = this.#isDebugged
+      ? runInThisContext(`(function (${PARAMETERS}) {${body}\n})`, origin)
+      : compileFunction(body, PARAMETERS, origin)
     const compiled = {
       instantiate: instantiate as Compiled['instantiate'], // `body` returns such a function
       links: esm?.links,
