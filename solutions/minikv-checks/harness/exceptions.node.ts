@@ -2,7 +2,7 @@
  * Finds out where a program's exceptions are thrown. A program that catches one often prints only its message, so the
  * harness watches a run with V8's debugger. That is slow, and is done only for a run that somebody will read.
  */
-import { Session, url } from 'node:inspector'
+import { Session } from 'node:inspector'
 import { sep } from 'node:path'
 import type { Place } from '#minikv-checks/report'
 
@@ -16,9 +16,11 @@ type Listener = (stack: string) => void
 
 let watch: { listener?: Listener } | undefined
 
-/** Calls `run`. In its recording, the output that quotes an exception has that exception's place. */
+/**
+ * Calls `run`. In its recording, the output that quotes an exception has that exception's place. Don't use it in a process
+ * that a debugger will attach to: Node would still count this session's last pause, and never continue.
+ */
 export async function watchingExceptions<T>(run: () => Promise<T>): Promise<T> {
-  if (url() !== undefined) return run() // this session would resume at the breakpoints of the user's debugger
   const [session, { stackTraceLimit }] = [new Session(), Error]
   let pauses = 0
   session.connect()

@@ -38,8 +38,8 @@ export interface Session {
   readonly shared: SharedState
   /** Tells the watchdog that the run of this seed is advancing. */
   beat(seed: number): void
-  /** Is given a function that repeats the run that a failure describes. */
-  readonly onFailure?: ((repeat: () => Promise<unknown>) => Promise<void>) | undefined
+  /** Performs the run that a failure describes. Default: `watchingExceptions`. */
+  readonly watch?: typeof watchingExceptions | undefined
 }
 
 interface Result extends Outcome {
@@ -77,9 +77,8 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
     failed.found,
   )
   const repeat = () => run(session, check, job.file, smallest.plan, { seed, simulationSeed }, id)
-  const watched = await watchingExceptions(repeat)
+  const watched = await (session.watch ?? watchingExceptions)(repeat)
   const outcome = ruleOf(watched) === ruleOf(smallest.outcome) ? watched : smallest.outcome
-  await session.onFailure?.(repeat)
   const { violation, recording, keysOfNotes, untaught } = outcome
   if (violation === undefined) return undefined
   const symptom = brokenOf(violation)

@@ -65,10 +65,8 @@ await interception.during(
       if (listed === undefined) throw new RangeError(`there is no check number ${job.index}`)
       const { inspect } = job
       if (inspect?.runs === 'all') await awaitDebugger(inspect.port)
-      const onFailure = async (repeat: () => Promise<unknown>) => {
-        if (inspect?.runs === 'failure') await awaitDebugger(inspect.port).then(repeat)
-      }
-      post({ kind: 'done', failure: await runJob({ shared, beat, onFailure }, listed.check, job, listed.step) })
+      const watch = inspect && (<T>(repeat: () => Promise<T>) => awaitDebugger(inspect.port).then(repeat))
+      post({ kind: 'done', failure: await runJob({ shared, beat, watch }, listed.check, job, listed.step) })
     }
   },
 )
