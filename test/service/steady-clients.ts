@@ -1,4 +1,5 @@
 /** Clients that read and write continuously through chapter 7's client library, and record their history. */
+import { setTimeout } from 'node:timers/promises'
 import { Agent } from 'undici'
 import { expect } from 'vitest'
 import { checkLinearizability, explainVerdict } from '#key-value-service/checker/check-history'
@@ -12,6 +13,9 @@ import { RealClock } from '#message-passing/clock.node'
 import { Random } from '#message-passing/random'
 
 const CLIENTS = 4
+
+/** A client's pause after each operation. Without it, the load would take all CPU time from the commands under test. */
+const PAUSE_MS = 30
 
 /** The number of operations on one key before the clients move on. Each key's history is checked separately. */
 const OPERATIONS_OF_KEY = 60
@@ -68,6 +72,7 @@ export class SteadyClients {
       const end = this.#history.begin(name, input)
       end(await this.#ask(client, input))
       this.#count += 1
+      await setTimeout(PAUSE_MS)
     }
   }
 

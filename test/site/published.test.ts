@@ -154,7 +154,8 @@ test('both files of exercise 5.1 can be solved with only the keyboard', async ()
   await writeParts(page, finished('05-raft/core/terms.ts'))
   await page.getByRole('tab', { name: 'terms.ts' }).press('ArrowRight')
   await tabToEditor(page)
-  await writeParts(page, finished('05-raft/core/election.ts'))
+  await page.keyboard.press('Control+a')
+  await page.keyboard.insertText(finished('05-raft/core/election.ts')) // each pause in typing would start the checks
   const done = page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ })
   await done.waitFor({ timeout: 120_000 }) // these checks simulate whole clusters
 }, 240_000)

@@ -53,7 +53,8 @@ export async function writeParts(page: Page, solution: string): Promise<void> {
 async function selectThrow(page: Page): Promise<void> {
   await page.keyboard.press('Control+f')
   await page.locator('.cm-search input[name=search]').waitFor()
-  await page.keyboard.type('throw unimplemented(')
+  await page.keyboard.insertText('throw unimplemented')
+  await page.keyboard.type('(')
   await page.keyboard.press('Enter')
   await page.keyboard.press('Escape')
   await page.keyboard.press('ArrowLeft')
