@@ -14,9 +14,6 @@ import { Random } from '#message-passing/random'
 
 const CLIENTS = 4
 
-/** A client's pause after each operation. Without it, the load would take all CPU time from the commands under test. */
-const PAUSE_MS = 30
-
 /** The number of operations on one key before the clients move on. Each key's history is checked separately. */
 const OPERATIONS_OF_KEY = 60
 
@@ -30,11 +27,16 @@ export class SteadyClients {
   readonly #agents: Agent[] = []
   #pass: Partial<Credentials> = {}
   readonly #ended: Promise<unknown>
+  readonly #pauseMs: number
   #count = 0
   #isOver = false
 
-  /** `nodes` are addresses such as `http://127.0.0.1:8380`. */
-  constructor(nodes: readonly string[], pass: Partial<Credentials> = {}) {
+  /**
+   * `nodes` are addresses such as `http://127.0.0.1:8380`. Unless the clients pause after each operation, they take all
+   * the CPU time that they can get, which slows a long test down.
+   */
+  constructor(nodes: readonly string[], pass: Partial<Credentials> = {}, { pauseMs = 0 } = {}) {
+    this.#pauseMs = pauseMs
     this.useCredentials(pass)
     const clients = Array.from({ length: CLIENTS }, (_, place) => {
       const client = new KeyValueClient({
@@ -72,7 +74,7 @@ export class SteadyClients {
       const end = this.#history.begin(name, input)
       end(await this.#ask(client, input))
       this.#count += 1
-      await setTimeout(PAUSE_MS)
+      if (this.#pauseMs > 0) await setTimeout(this.#pauseMs)
     }
   }
 

@@ -51,7 +51,7 @@ test('an upgrade and a CA rotation reach all nodes, and no client gets an error 
   const { pass } = await readCredentials(operator)
   const servers = (await cluster.all()).map(({ forHttp }) => `https://${forHttp.host}:${forHttp.port}`)
 
-  const clients = new SteadyClients(servers, pass)
+  const clients = new SteadyClients(servers, pass, { pauseMs: 30 })
   vi.stubEnv('QUORUM_RELEASE', 'two')
   await restartAll(cluster, '', { release: 'two' })
   expect(

@@ -99,7 +99,7 @@ test.for(UPGRADES)(
 
     const { pass } = await readCredentials(operator)
     const servers = HOSTS.map((host) => `https://${host}:${port + 2_000}`)
-    const clients = new SteadyClients(servers, pass)
+    const clients = new SteadyClients(servers, pass, { pauseMs: 30 })
     await expect.poll(() => clients.answers, POLLING).toBeGreaterThan(100)
     await nodes[0]?.stop()
     nodes[0] = await supervise(programs[0] ?? '')
