@@ -30,7 +30,7 @@ export function useOpenedCheck(panel: Readonly<Ref<HTMLElement | null>>) {
       panels.findLast(({ dataset }) => file.startsWith(`minikv-${dataset.step?.split('.')[0]}`)) ??
       panels[0]
     if (owner !== panel.value) return
-    opened.value = file
+    opened.value = file.replace(/(?:\.jsonl)?$/, '.jsonl') // a report leaves it out, to fit its link on a line
     if (!location.hash.startsWith('#run=')) void reveal() // otherwise the playground that it names scrolls
   })
   return { opened, open }

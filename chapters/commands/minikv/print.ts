@@ -51,13 +51,14 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
   }
   const { place, replayFile, canPlay } = failed.failure ?? {}
   const id = failed.checkpoint ?? failed.step
-  const replay = `/replay?run=${basename(replayFile ?? '', '.jsonl')}`
+  const run = basename(replayFile ?? '', '.jsonl')
+  const replay = `/replay?run=${run}`
   const lines = [
     ...types,
     `${summarize(report, failed)} See ${subject.help}`,
     ...(place === undefined ? [] : [`place:  ${subject.folder}/${place.file}:${place.line}`]),
     ...(replayFile === undefined ? [] : [firstThatFits(`replay: npm start, then ${replay}`, `replay: ${replay}`)]),
-    ...(canPlay ? [`  /${findStep(id).page}?check=${basename(replayFile ?? '')}`] : []),
+    ...(canPlay ? [`  /${findStep(id).page}?check=${run}`] : []),
     `rerun:  ${forShell(subject.command(id, rerunFlags(failed.failure)))}`,
   ]
   const footer = [...(lines.length < FOOTER_LINES ? [''] : []), ...lines].join('\n')

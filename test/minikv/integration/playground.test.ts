@@ -278,7 +278,7 @@ test.for(['2b', '5c'])(
     const { name, failure } = report.checks.find(({ state }) => state === 'failed') ?? {}
     const check = basename(failure?.replayFile ?? '')
     expect(formatEnding(report, { folder: MINE, help: '', command: () => '' })).toMatch(
-      new RegExp(`/minikv[\\w-]*\\?check=${check}\n`),
+      new RegExp(`/minikv[\\w-]*\\?check=${basename(check, '.jsonl')}\n`),
     )
     const failed = await runOf({ step, check, program: 'mine' })
     expect(failed).toMatchObject({ check: name, openMs: failed.flags[0]?.atMs })

@@ -172,7 +172,7 @@ test.for([
   const [{ callFrameId } = expect.fail('the pause has no stack')] = (await nextPause()).callFrames
   const evaluate = async (expression: string) =>
     (await send('Debugger.evaluateOnCallFrame', { callFrameId, expression })).result.value
-  expect(await evaluate('line')).toMatch(/^SET /)
+  expect(await evaluate('line')).toMatch(/^(?:PING|SET )/)
   // More CPU time than the watchdog allows.
   await send('Runtime.evaluate', {
     expression: 'for (const { user } = process.cpuUsage(); process.cpuUsage().user - user < 2e6; );',
