@@ -6,42 +6,53 @@ import { expect, onTestFinished, test } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
 import { root } from '../../../chapters/commands/root.ts'
 
+/** The copy doesn't publish its state, so the checks have to find the mistake from outside. */
 function copyWith(file: string, text: string, replacement: string) {
   const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   cpSync(join(root, 'solutions/minikv'), folder, { recursive: true })
-  const source = readFileSync(join(folder, file), 'utf8')
-  expect(source.split(text), `${file} contains ${text} once`).toHaveLength(2)
-  writeFileSync(join(folder, file), source.replace(text, replacement))
+  const replace = (name: string, before: string, after: string) => {
+    const source = readFileSync(join(folder, name), 'utf8')
+    expect(source.split(before), `${name} contains ${before} once`).toHaveLength(2)
+    writeFileSync(join(folder, name), source.replace(before, after))
+  }
+  replace(file, text, replacement)
+  replace('replica.ts', 'inspection.hasSubscribers', 'false')
   return folder
 }
 
-const STALE = 'message.term < this.#state.term'
+const STALE = 'term < this.#state.term'
 const SAVE = 'await this.#log.append(this.#state.takeUnsaved())'
+const COMPARE_LOGS = 'if (lastTerm < ourLastTerm) return\n    if (lastTerm === ourLastTerm &&'
 
-test.for([
-  ['5a', 'counts a vote of an earlier term', /arrives late/, 'raft.ts', STALE, `${STALE} && message.type !== 'vote'`],
+/** Each has a seed of its check that exposes it. If a change moves that seed, `ANY_SEED=1` names the new one. */
+const MISTAKES = [
   [
-    '5b',
-    'compares only the lengths of logs',
-    /missed a write/,
+    '5a',
+    'counts a vote of an earlier term',
+    /arrives late/,
+    1,
     'raft.ts',
-    'lastTerm < ourLastTerm || (lastTerm === ourLastTerm &&',
-    '(',
+    STALE,
+    `${STALE} && message.type !== 'vote'`,
   ],
-  ['5b', 'truncates on every append', /erases no/, 'raft.ts', 'this.#state.termAt(index) !== entry.term', 'true'],
+  ['5b', 'compares only the lengths of logs', /missed a write/, 1, 'raft.ts', COMPARE_LOGS, 'if ('],
+  ['5b', 'truncates on every append', /erases no/, 1, 'raft.ts', 'this.#state.termAt(index) !== entry.term', 'true'],
+  ['5b', "commits an earlier term's entry", /by counting/, 1, 'raft.ts', 'termAt(onMajority) !==', 'term !=='],
   [
     '5b',
-    "commits an earlier term's entry",
-    /by counting/,
+    'commits beyond the verified part',
+    /trusts only/,
+    1,
     'raft.ts',
-    'this.#state.termAt(onMajority) === this.#state.term',
-    'onMajority > this.commitIndex',
+    'commitIndex, index)',
+    'commitIndex, this.#state.lastIndex)',
   ],
   [
     '5b',
     'counts an answer of an earlier term',
     /elected again/,
+    1,
     'raft.ts',
     STALE,
     `${STALE} && message.type !== 'appendReply'`,
@@ -50,29 +61,38 @@ test.for([
     '5c',
     'votes before it syncs',
     /vote twice/,
+    1,
     'replica.ts',
     SAVE,
-    `for (const { to, message } of this.#raft.outbox) if (message.type === 'vote') this.#context.send(to, message)\n${SAVE}`,
+    `for (const { to, message } of raft.outbox) if (message.type === 'vote') this.#context.send(to, message)\n${SAVE}`,
   ],
-  ['5c', 'acknowledges after a failed write', /has synced it/, 'replica.ts', SAVE, `${SAVE}.catch(() => {})`],
+  ['5c', 'acknowledges after a failed write', /has synced it/, 1, 'replica.ts', SAVE, `${SAVE}.catch(() => {})`],
   [
     '5d',
     'numbers its requests from zero',
     /has restarted/,
+    1,
     'cluster.ts',
     'randomUUID()',
     'this.#options.id + (this.count = (this.count ?? 0) + 1)',
   ],
-  ['6a', 'reports a timeout as NOTDONE', /true reply/, 'cluster.ts', '(!wasProposed)', '(true)'],
-  ['6b', 'applies every retry', /same leader/, 'replica.ts', 'this.#appliedIds.has(request.id)', 'false'],
-  ['6c', 'exits without draining', /rolling restart/, 'server.ts', 'Promise.allSettled(this.#inProgress)', 'null'],
-] as const)('step %s fails a node that %s', async ([step, , names, file, text, replacement]) => {
-  const { checks } = await checkStep({ folder: copyWith(file, text, replacement), step, only: true, names })
-  const lines = checks.find(({ state }) => state === 'failed')?.failure?.text.split('\n') ?? ['every check passed']
-  expect(lines[0]).toMatch(
-    /^Broken promise: (a term has|an acknowledged|the cluster behaves|a command applies|a node that stops)/,
+  ['6a', 'reports a timeout as NOTDONE', /true reply/, 1, 'cluster.ts', 'usedRoute === undefined', 'true'],
+  ['6b', 'applies every retry', /same leader/, 1, 'replica.ts', 'this.#appliedIds.has(request.id)', 'false'],
+  ['6b', 'ignores a lost connection', /has overtaken/, 1, 'peers.ts', 'this.losses++', ''],
+  ['6c', 'exits without draining', /rolling restart/, 1, 'server.ts', '[closed,', '[null,'],
+] as const
+
+test.for(MISTAKES)('step %s fails a node that %s', async ([step, , names, seed, file, text, replacement]) => {
+  const folder = copyWith(file, text, replacement)
+  const { checks } = await checkStep({ folder, step, only: true, names, ...(!process.env.ANY_SEED && { seed }) })
+  const failure = checks.find(({ state }) => state === 'failed')?.failure
+  expect.soft(failure?.seed).toBe(seed)
+  if (process.env.SHOW)
+    console.log('SEED', names, failure?.seed, failure?.text.split('\n').length, failure?.text.split('\n')[0]) // TEMP
+  expect(failure?.text).toMatch(
+    /^Broken promise: (a term has|an acknowledged|the cluster behaves|a command applies|a follower retries|a node that stops)/,
   )
-  expect(lines.length).toBeLessThanOrEqual(16)
+  expect(failure?.text.split('\n').length).toBeLessThanOrEqual(16)
 })
 
 test('a node with a much longer election timeout passes step 5a', async () => {
@@ -82,7 +102,7 @@ test('a node with a much longer election timeout passes step 5a', async () => {
 })
 
 test('the search of step 5c fails a node that compares only the lengths of logs, and its seed repeats that', async () => {
-  const folder = copyWith('raft.ts', 'lastTerm < ourLastTerm || (lastTerm === ourLastTerm &&', '(')
+  const folder = copyWith('raft.ts', COMPARE_LOGS, 'if (')
   const options = { folder, step: '5c', only: true, names: /hits the last recovery/ } as const
   const failureOf = async (seed?: number) =>
     (await checkStep({ ...options, ...(seed && { seed }) })).checks.find(({ state }) => state === 'failed')?.failure
