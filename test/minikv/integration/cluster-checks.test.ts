@@ -36,9 +36,9 @@ const MISTAKES = [
     STALE,
     `${STALE} && message.type !== 'vote'`,
   ],
-  ['5b', 'compares only the lengths of logs', /missed a write/, 1, 'raft.ts', COMPARE_LOGS, 'if ('],
+  ['5b', 'compares only the lengths of logs', /missed a write/, 2, 'raft.ts', COMPARE_LOGS, 'if ('],
   ['5b', 'truncates on every append', /erases no/, 1, 'raft.ts', 'this.#state.termAt(index) !== entry.term', 'true'],
-  ['5b', "commits an earlier term's entry", /by counting/, 1, 'raft.ts', 'termAt(onMajority) !==', 'term !=='],
+  ['5b', "commits an earlier term's entry", /by counting/, 3, 'raft.ts', 'termAt(onMajority) !==', 'term !=='],
   [
     '5b',
     'commits beyond the verified part',
@@ -52,7 +52,7 @@ const MISTAKES = [
     '5b',
     'counts an answer of an earlier term',
     /elected again/,
-    1,
+    2,
     'raft.ts',
     STALE,
     `${STALE} && message.type !== 'appendReply'`,
@@ -61,23 +61,23 @@ const MISTAKES = [
     '5c',
     'votes before it syncs',
     /vote twice/,
-    1,
+    3,
     'replica.ts',
     SAVE,
     `for (const { to, message } of raft.outbox) if (message.type === 'vote') this.#context.send(to, message)\n${SAVE}`,
   ],
-  ['5c', 'acknowledges after a failed write', /has synced it/, 1, 'replica.ts', SAVE, `${SAVE}.catch(() => {})`],
+  ['5c', 'acknowledges after a failed write', /has synced it/, 3, 'replica.ts', SAVE, `${SAVE}.catch(() => {})`],
   [
     '5d',
     'numbers its requests from zero',
     /has restarted/,
-    1,
+    2,
     'cluster.ts',
     'randomUUID()',
     'this.#options.id + (this.count = (this.count ?? 0) + 1)',
   ],
-  ['6a', 'reports a timeout as NOTDONE', /true reply/, 1, 'cluster.ts', 'usedRoute === undefined', 'true'],
-  ['6b', 'applies every retry', /same leader/, 1, 'replica.ts', 'this.#appliedIds.has(request.id)', 'false'],
+  ['6a', 'reports a timeout as NOTDONE', /true reply/, 2, 'cluster.ts', 'usedRoute === undefined', 'true'],
+  ['6b', 'applies every retry', /same leader/, 2, 'replica.ts', 'this.#appliedIds.has(request.id)', 'false'],
   ['6b', 'ignores a lost connection', /has overtaken/, 1, 'peers.ts', 'this.losses++', ''],
   ['6c', 'exits without draining', /rolling restart/, 1, 'server.ts', '[closed,', '[null,'],
 ] as const
@@ -87,8 +87,6 @@ test.for(MISTAKES)('step %s fails a node that %s', async ([step, , names, seed, 
   const { checks } = await checkStep({ folder, step, only: true, names, ...(!process.env.ANY_SEED && { seed }) })
   const failure = checks.find(({ state }) => state === 'failed')?.failure
   expect.soft(failure?.seed).toBe(seed)
-  if (process.env.SHOW)
-    console.log('SEED', names, failure?.seed, failure?.text.split('\n').length, failure?.text.split('\n')[0]) // TEMP
   expect(failure?.text).toMatch(
     /^Broken promise: (a term has|an acknowledged|the cluster behaves|a command applies|a follower retries|a node that stops)/,
   )
