@@ -53,6 +53,7 @@ export const testsDoNotSleep: Rule = {
   check: (tree) =>
     forEachNode(tree, testFile, (node, path) => {
       if (/^test\/(?:sim|minikv)\//.test(path)) return undefined // `quorum/sim` makes Node's own timers virtual
+      if (path.startsWith('test/client/') && /'quorum\/sim'|simulate-once/.test(tree.text(path))) return undefined
       if (ts.isImportDeclaration(node) && /^(?:node:)?timers/.test(node.moduleSpecifier.getText().slice(1))) {
         return ['the file imports timers', 'advance a `VirtualClock`, or wait for the event itself']
       }

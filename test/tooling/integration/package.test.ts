@@ -93,7 +93,7 @@ describe('the installed package', { timeout: 120_000 }, () => {
     rmSync(join(home, 'package-lock.json'))
   })
 
-  test('names the route that works when npm installs it globally from a git URL', () => {
+  test('rejects a global install from a git URL, and says what to do instead', () => {
     const env = { ...environment, npm_config_global: 'true', _PACOTE_NO_PREPARE_: 'git+file:///quorum' }
     const { status, stderr } = spawnSync(process.execPath, ['chapters/commands/prepare.mjs'], { cwd: root, env })
     expect([status, String(stderr)]).toEqual([1, expect.stringContaining('Run npm pack with that URL')])
