@@ -1,11 +1,12 @@
 /** The parts of minikv's playground that draw nothing: its sentences, its messages in flight, and its address. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Message, NodeState } from '#minikv-checks/playground/protocol'
+import type { Line, Message, NodeState, Run } from '#minikv-checks/playground/protocol'
 import { decodeSaved, encodeSaved } from '../../.vitepress/theme/playground/address.ts'
 import { captionOf } from '../../.vitepress/theme/playground/cluster-scene.ts'
 import { flightsAt, indexFlights } from '../../.vitepress/theme/playground/flights.ts'
 import { narrate } from '../../.vitepress/theme/playground/narration.ts'
+import { timelineOf } from '../../.vitepress/theme/playground/timeline.ts'
 
 const state = (node: string, fields: Partial<NodeState>): NodeState => ({
   atMs: 0,
@@ -21,6 +22,7 @@ const story = (...states: NodeState[]) => narrate({ lines: [], flags: [], states
 test('the repair of a log is told as the entries that a node removes, appends and commits', () => {
   const before = state('a', { role: 'leader', terms: [1, 1, 1], commitIndex: 1 })
   expect(story(before, state('a', { term: 2, terms: [1, 2], commitIndex: 2 }))).toEqual([
+    'a becomes the leader in term 1',
     'a learns of term 2, and stops leading',
     'a removes its entries 2 and 3 of term 1',
     'a appends entry 2 of term 2',
@@ -40,6 +42,18 @@ test('the caption names a leader that has been replaced, and a node that is cut 
     { from: other, to: 'a' },
   ])
   expect(captionOf(states, links)).toBe('b leads term 2. a still believes that it leads term 1. a is cut off.')
+})
+
+test('playback waits for a slow election, and stops before the console gives up on a reply', () => {
+  const lines: Line[] = [
+    { atMs: 100, kind: 'fault', text: 'a is cut off' },
+    { atMs: 4_000, kind: 'command', text: 'SET x 2' },
+    { atMs: 14_000, kind: 'reply', text: '(no reply: waited 10 s)' },
+  ]
+  const states = [state('b', {}), state('b', { atMs: 2_500, role: 'leader', term: 2 })]
+  const empty = { messages: [], cuts: [], files: [], chunks: [], flags: [], notices: [] }
+  const run: Run = { mode: 'cluster', nodes: ['a', 'b'], openMs: 0, readyMs: 0, endMs: 14_000, lines, states, ...empty }
+  expect(timelineOf(run).stopsMs).toEqual([2_500, 4_000, 14_000])
 })
 
 const heartbeat = (sentMs: number, fields: Partial<Message> = {}): Message => ({
@@ -66,7 +80,8 @@ test('a message on a cut link fades when it is sent, and crosses when the link i
 })
 
 test('an address keeps any command, and needs no escaping', () => {
-  const property = fc.property(fc.string({ unit: 'binary' }), fc.nat(), (text, afterMs) => {
+  const property = fc.property(fc.array(fc.nat(0xffff)), fc.nat(), (codes, afterMs) => {
+    const text = String.fromCharCode(...codes)
     const saved = { plan: { actions: [{ kind: 'command', text, afterMs } as const] }, positionMs: afterMs }
     expect(encodeSaved(saved)).toMatch(/^[\w-]+$/)
     expect(decodeSaved(encodeSaved(saved))).toEqual(saved)

@@ -61,7 +61,7 @@ function classify(messages: readonly Message[]): readonly Sent[] {
     const { from, to, sentMs, text, term, isVote, entries = 0, isYes } = message
     const name = NAME.exec(text)?.[1] ?? ''
     const hasContent = isVote === true || entries > 0 || isYes === false
-    const likeness = `${from} ${to} ${hasContent ? text : `${name} ${term}`}`
+    const likeness = `${from} ${to} ${message.isLost} ${hasContent ? text : `${name} ${term}`}`
     const isNew = sentMs - (lastSeenMs.get(likeness) ?? -Infinity) > RECENT_MS
     lastSeenMs.set(likeness, sentMs)
     const isResponse = isYes !== undefined && awaitsResponse.delete(`${from} ${to}`)

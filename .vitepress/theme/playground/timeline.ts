@@ -22,6 +22,8 @@ const QUIET_PACE = 0.7
 /** A longer wait for the next event is a lull, which plays fast. It is longer than a usual election timeout. */
 const LULL_MS = 1_200
 const LULL_PACE = 1.5
+/** The steps promise a leader or a reply within 5 s. After a longer lull, the console only gives up on a reply. */
+const OUTCOME_MS_MAX = 5_500
 /** Outside a cluster, playback slows down towards each event, so that a write and its sync can be told apart. */
 const APPROACH_MS = 90
 const CLOSE_PACE = 0.02
@@ -46,7 +48,9 @@ function lullsOf(
   const actions = lines.filter(({ kind }) => kind === 'command' || kind === 'fault')
   const outcomes = [happenings.filter(({ isOutcome }) => isOutcome), lines.filter(({ kind }) => kind === 'reply')]
   return marksMs.filter((ms, at) => {
-    if (ms < readyMs || (marksMs[at + 1] ?? ms) - ms < LULL_MS) return false
+    const gapMs = (marksMs[at + 1] ?? ms) - ms
+    if (ms < readyMs || gapMs < LULL_MS) return false
+    if (gapMs > OUTCOME_MS_MAX) return true
     const actionMs = lastUpTo(actions, ms)?.atMs ?? 0
     return outcomes.some((list) => (lastUpTo(list, ms)?.atMs ?? 0) > actionMs)
   })

@@ -1,0 +1,148 @@
+/** minikv's playground under `npm start`, with programs of other designs than the book's. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { BrowserContextOptions } from 'playwright-core'
+import { expect, test } from 'vitest'
+import { violations } from './axe.ts'
+import { inBrowser } from './in-browser.ts'
+import { adoptProgram, PlaygroundReader } from './playground-reader.ts'
+import { serveSite } from './served-site.ts'
+
+const PAGES = {
+  disk: '<MinikvChecks step="2b" />\n\n<MinikvPlayground step="2b" situation="power-failure" />',
+  chunks: '<MinikvPlayground step="3a" situation="split-command" />',
+  cluster: [
+    '<MinikvPlayground step="5b" situation="cut-off-leader" />',
+    '<div style="height: 2000px" />',
+    '<MinikvPlayground step="5b" situation="log-repair" />',
+  ].join('\n\n'),
+}
+const MAIN = 'chapters/minikv/main.ts'
+const RUN = { timeout: 45_000 }
+
+const local = inBrowser(() =>
+  serveSite({
+    prepare(root) {
+      for (const [name, text] of Object.entries(PAGES))
+        writeFileSync(join(root, `docs/${name}.md`), `# Test\n\n${text}\n`)
+    },
+  }),
+)
+
+async function open(name: keyof typeof PAGES, title: string, options: BrowserContextOptions = {}) {
+  const watched = await local.open({ viewport: { width: 1280, height: 800 }, reducedMotion: 'reduce', ...options })
+  await watched.page.goto(`${local.site.address}/${name}.html`)
+  return { ...watched, playground: await new PlaygroundReader(watched.page, title).reach() }
+}
+
+/** Plants a mistake in one of the reader's files, and returns the function that saves the fix. */
+function plant(file: string, right: string, wrong: string): () => void {
+  const text = local.site.read(file)
+  expect(text).toContain(right)
+  local.site.write(file, text.replace(right, wrong))
+  return () => local.site.write(file, text)
+}
+
+test('an unsynced write is lost at a power failure, and survives the same failure after the fix is saved', async () => {
+  adoptProgram(local.site.root, 'other-design')
+  const fix = plant(MAIN, 'fs.fsyncSync(descriptor)', '')
+  const { page, playground } = await open('disk', 'A power failure')
+  expect(await playground.console()).toEqual(expect.arrayContaining(['> SET name Ada', 'OK']))
+  expect((await playground.frame.locator('.playground-bytes .is-unsynced').allTextContents()).join('')).toContain('Ada')
+  expect(await violations(page, { within: '.playground' })).toEqual([])
+
+  await playground.press('Cut the power')
+  await playground.press('Restart')
+  await playground.type('GET name')
+  expect((await playground.console()).at(-1)).toBe('(nil)')
+  expect(await playground.text('.playground-flag')).toContain('GET name returned (nil)')
+
+  fix()
+  await playground.frame.getByText('no broken promise was found').waitFor(RUN)
+  expect(await playground.console()).toContain('"Ada"')
+}, 180_000)
+
+test('a failed check opens in the playground, also after a reload, and ends well after the fix', async () => {
+  adoptProgram(local.site.root, 'other-design')
+  const fix = plant(MAIN, 'fs.fsyncSync(descriptor)', '')
+  const { page } = await open('disk', 'A power failure')
+  await page.getByRole('button', { name: 'Run the checks' }).click()
+  await page.getByRole('button', { name: 'Watch it in the playground' }).click({ timeout: 120_000 })
+  await page.locator('.playground-flag').waitFor(RUN)
+  await page.reload()
+  await page.locator('.playground-flag').waitFor(RUN)
+  fix()
+  await new PlaygroundReader(page, 'a check’s run').frame.getByText('no broken promise was found').waitFor(RUN)
+}, 180_000)
+
+test('a command is split by keyboard, text stays text, and a syntax error lasts until the next save', async () => {
+  adoptProgram(local.site.root, 'other-design')
+  const phone = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' } as const
+  const { page, playground } = await open('chunks', 'A command in pieces', phone)
+  await playground.type('SET k <b>bold</b>')
+  await playground.frame.getByRole('textbox').fill('GET k')
+  const bytes = playground.frame.getByRole('slider', { name: 'The command’s bytes' })
+  for (const key of ['ArrowRight', 'Enter']) await bytes.press(key)
+  await playground.press('Send')
+  const chunks = await playground.frame.locator('.playground-chunks .playground-bytes').allTextContents()
+  expect(chunks.slice(-2)).toEqual(['*2', String.raw`\r\n$3\r\nGET\r\n$1\r\nk\r\n`])
+  expect((await playground.console()).at(-1)).toBe('"<b>bold</b>"')
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
+  expect(await violations(page, { within: '.playground' })).toEqual([])
+
+  const fix = plant(MAIN, 'const LIMIT =', 'const =')
+  await playground.frame.locator('.playground-failure', { hasText: 'main.ts:9' }).waitFor(RUN)
+  fix()
+  await expect.poll(async () => (await playground.console()).at(-1), RUN).toBe('"<b>bold</b>"')
+}, 180_000)
+
+test('the reader cuts off their leader, and watches its log being repaired', async () => {
+  adoptProgram(local.site.root, 'other-raft')
+  const { page, playground, requests } = await open('cluster', 'A leader is cut off')
+  expect(
+    requests.filter((url) => url.endsWith('/@minikv-playground')),
+    'only the visible one runs',
+  ).toHaveLength(1)
+  const clock = await playground.frame.locator('.clock').boundingBox()
+  expect(clock && clock.y + clock.height, 'the instruction, buttons and picture fit on the screen').toBeLessThan(800)
+
+  await playground.press('Cut off the leader')
+  expect(await playground.text('.figure-sentence')).toMatch(/still believes that it leads/)
+  const old = /(\w) is cut off/.exec((await playground.text('.figure-sentence')) ?? '')?.[1] ?? ''
+  await playground.type('SET x 2')
+  expect(await playground.console()).toContain(`${old}> SET x 2 no reply yet`)
+  await playground.press('leader')
+  await playground.type('SET x 3')
+  expect(new Set(await playground.logs()).size).toBe(2)
+
+  await playground.press('Reconnect')
+  expect(await playground.journal()).toContainEqual(expect.stringMatching(`^${old} removes its entry`))
+  expect(new Set(await playground.logs()).size).toBe(1)
+  expect(await violations(page, { within: '.playground' })).toEqual([])
+
+  const [time, journal] = [await playground.text('.clock-time'), await playground.journal()]
+  await page.reload()
+  await expect.poll(() => playground.journal(), RUN).toEqual(journal)
+  expect(await playground.text('.clock-time')).toBe(time)
+}, 180_000)
+
+test('a planted bug breaks a rule at its moment, and after the fix is saved, the same run ends well', async () => {
+  adoptProgram(local.site.root, 'other-raft')
+  const fix = plant(MAIN, 'termAt(at + 1) !== entry.term', 'at >= state.log.length')
+  const { playground } = await open('cluster', 'A log that needs repair')
+  await playground.press('Reconnect')
+  expect(await playground.text('.playground-flag')).toMatch(/^Broken promise: a follower /)
+  expect(new Set(await playground.logs()).size).toBe(2)
+  const time = await playground.text('.clock-time')
+
+  await playground.press('Our program')
+  expect(await playground.frame.locator('.playground-flag').count()).toBe(0)
+  await playground.press('Your program')
+  expect(await playground.frame.locator('.playground-flag').count()).toBe(1)
+
+  fix()
+  await playground.frame.getByText('no broken promise was found').waitFor(RUN)
+  expect(await playground.text('.clock-time')).toBe(time)
+  await playground.frame.getByRole('slider', { name: 'Time' }).press('End')
+  expect(new Set(await playground.logs()).size).toBe(1)
+}, 180_000)
