@@ -36,6 +36,8 @@ export class Monitor {
   readonly history: Snapshot[] = []
   /** When the latest leader was first seen. */
   electedMs = 0
+  /** Whether the regular poll can skip a node, because its last answer is known to hold. */
+  isKnown = (_node: string): boolean => false
   readonly #lab: Lab
   readonly #views = new Map<string, View>()
   /** The last term that each node has reported, in any of its processes. */
@@ -44,7 +46,10 @@ export class Monitor {
   constructor(lab: Lab, nodes: Nodes) {
     this.#lab = lab
     const pollAll = () => {
-      for (const node of nodes) this.refresh(node)
+      for (const node of nodes) {
+        if (this.isKnown(node)) this.#view(node).unchanged = 0
+        else this.refresh(node)
+      }
       lab.world.at(lab.world.nowMs + POLL_MS, pollAll)
     }
     pollAll()

@@ -1,4 +1,4 @@
-/** Follows the nodes' states and a single server's files, without affecting the run. */
+/** Follows the nodes' states and a single server's files. */
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import type { Life } from '#minikv-checks/harness/program.node'
 import { lastIndexOf, termsOf } from '#minikv-checks/inspection/log-terms'
@@ -32,7 +32,8 @@ export class Observer {
   #snapshots = 0
   #filesText = '[]'
 
-  constructor(lab: Lab, nodes: readonly string[]) {
+  /** A run that repeats a check is not `isFree`: it must send exactly the requests that the check sent. */
+  constructor(lab: Lab, nodes: readonly string[], isFree: boolean) {
     this.#lab = lab
     const observe = () => {
       this.#readPublished()
@@ -43,8 +44,15 @@ export class Observer {
     const stop = lab.afterEachEvent(() => {
       if (nodes.length > 1 && lab.cluster === undefined) return
       stop()
+      if (isFree && lab.cluster !== undefined) lab.cluster.monitor.isKnown = (node) => this.#agreesWithInfo(node)
       lab.afterEachEvent(observe)
     })
+  }
+
+  /** Asking for `INFO` is a large part of a quiet run's work, and tells nothing new about a node that publishes. */
+  #agreesWithInfo(node: string): boolean {
+    const [, , role, term, published] = this.#latest.get(node)?.sources ?? []
+    return role !== undefined && published?.role === role && published.term === term
   }
 
   #readPublished(): void {

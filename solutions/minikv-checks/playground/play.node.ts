@@ -97,7 +97,7 @@ class LiveRun {
     this.#job = job
     this.#nodes = nodes
     this.#console = new Console(lab, nodes)
-    this.#observer = new Observer(lab, nodes)
+    this.#observer = new Observer(lab, nodes, job.repeat === undefined)
     if (modeOf(job.request.step) === 'prompt') this.#console.followPrompt()
   }
 

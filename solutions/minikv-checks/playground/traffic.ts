@@ -36,9 +36,12 @@ export function messagesOf(recording: readonly Entry[], nodes: readonly string[]
   const closedMs = new Map<Flow, number>()
   for (const entry of recording)
     if (entry.kind === 'close' && !closedMs.has(entry.flow)) closedMs.set(entry.flow, entry.atMs)
+  const shapes = new Map<string, Partial<Message>>() // most messages are repeated heartbeats
   const messages = peerMessages(recording, nodes).flatMap((message): Message[] => {
     const { from, to, sentMs, readMs, text } = message
-    const shown = { from, to, sentMs: rounded(sentMs), text, ...shapeOf(message) }
+    const shape = (text.includes('…') ? undefined : shapes.get(text)) ?? shapeOf(message)
+    shapes.set(text, shape)
+    const shown = { from, to, sentMs: rounded(sentMs), text, ...shape }
     const cut = cuts[changes.findLastIndex((position) => position < message.sentPosition)]
     if (cut?.links.some((link) => link.from === from && link.to === to)) {
       const lost = { ...shown, endMs: rounded(sentMs + LATENCY_MS), isLost: true }
