@@ -158,8 +158,7 @@ export class Controls {
     const file = root && new Map(walk(root)).get(path)
     if (!(file instanceof DiskFile) || offset >= file.bytes.length)
       return this.lab.note(`no bit flips: ${node} has no file ${path} with a byte at offset ${offset}`)
-    this.judge.beforeDiskFault()
-    this.judge.stopJudgingReplies() // a damaged last record looks like a torn write, so it may be dropped
+    this.judge.beforeFlip()
     file.flipBit(offset)
     this.lab.noteFault(`one bit flips in ${path}, at offset ${offset} of ${file.bytes.length} bytes`)
   }

@@ -5,6 +5,8 @@
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
+import { isDataCommand } from '#minikv-checks/harness/model'
+import { bulkOf, type Command, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
 import { Broken } from '#minikv-checks/harness/story'
 import { type Breach, breachOf } from '#minikv-checks/playground/flags.node'
 import { modeOf } from '#minikv-checks/playground/protocol'
@@ -21,6 +23,8 @@ export class Judge {
   #isJudging = true
   #judgesReplies = true
   #hasFaultyDisk = false
+  /** After a flipped bit, this is all that is demanded of replies. */
+  #judgesValues = false
 
   constructor(lab: Lab, step: string, nodes: readonly string[]) {
     this.#lab = lab
@@ -59,8 +63,29 @@ export class Judge {
     this.#hasFaultyDisk = true
   }
 
+  /** A damaged last record looks like a torn write, so a program may drop it. But it must not serve the damage. */
+  beforeFlip(): void {
+    const wasJudging = this.#judgesReplies || this.#judgesValues
+    this.beforeDiskFault()
+    this.stopJudgingReplies()
+    this.#judgesValues = wasJudging && this.hasReached('2a.2')
+  }
+
+  afterReply(command: Command, reply: string): void {
+    const [name = '', key] = command
+    // A command that the reader has added to their program may change the data in any way.
+    if (isSuccess(reply) && !isDataCommand(command) && !/^(?:PING|INFO)$/i.test(name)) this.stopJudgingReplies()
+    const value = this.#judgesValues && /^GET$/i.test(name) ? bulkOf(reply) : undefined
+    const explains = ({ input }: { readonly input: Command }) =>
+      input[1] === key && (input[2] === value || /^INCR$/i.test(input[0] ?? ''))
+    if (value === undefined || this.#lab.history.operations.some(explains)) return
+    const seen = `${showCommand(command)} returned ${showReply(reply)}, which no command has written to that key.`
+    this.#flag(new Broken('the program never serves damaged data', seen))
+  }
+
   /** Judges the replies so far, because something happens that the model of the store doesn't cover. */
   stopJudgingReplies(): void {
+    this.#judgesValues = false
     if (!this.#judgesReplies) return
     this.#judgesReplies = false
     try {

@@ -2,9 +2,8 @@
 import { errorMessage } from '#message-passing/error-message'
 import type { Client } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
-import { isDataCommand } from '#minikv-checks/harness/model'
 import type { Life } from '#minikv-checks/harness/program.node'
-import { type Command, encode, isSuccess, utf8 } from '#minikv-checks/harness/reply'
+import { type Command, encode, utf8 } from '#minikv-checks/harness/reply'
 import { Broken } from '#minikv-checks/harness/story'
 import { linesOf, parseCommand } from '#minikv-checks/playground/command-line'
 import type { Console } from '#minikv-checks/playground/console.node'
@@ -106,10 +105,8 @@ export class Terminal {
     }
   }
 
-  /** A command that the reader has added to their program may change the data in any way. */
   #afterReply(command: Command, reply: string): string {
-    if (isSuccess(reply) && !isDataCommand(command) && !/^(?:PING|INFO)$/i.test(command[0] ?? ''))
-      this.#judge.stopJudgingReplies()
+    this.#judge.afterReply(command, reply)
     return reply
   }
 }

@@ -168,6 +168,11 @@ describe('a single program', () => {
     expect([run.states.at(-1)?.condition, run.flags]).toEqual(['down', []])
   })
 
+  test('without checksums is flagged for serving a flipped bit', async () => {
+    const { flags } = await demo('2a.2', 'flipped-bit', 'before')
+    expect(flags).toMatchObject([{ seen: expect.stringMatching(/^GET balance returned "101"/) }])
+  })
+
   test('gets the chunks that the reader has split and joined, and nothing for unmatched quotes', async () => {
     const split = { ...typed('SET a "1 2"', 0), cuts: [9, 3] }
     const run = await runOf({ step: '3a', actions: [split, typed('GET a\nPING', 100), typed('GET "a', 200)] })
