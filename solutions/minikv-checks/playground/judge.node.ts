@@ -80,7 +80,7 @@ export class Judge {
       input[1] === key && (input[2] === value || /^INCR$/i.test(input[0] ?? ''))
     if (value === undefined || this.#lab.history.operations.some(explains)) return
     const seen = `${showCommand(command)} returned ${showReply(reply)}, which no command has written to that key.`
-    this.#flag(new Broken('the program never serves damaged data', seen))
+    this.#flag(new Broken('after damage, the program has all its data or refuses to start', seen))
   }
 
   /** Judges the replies so far, because something happens that the model of the store doesn't cover. */
