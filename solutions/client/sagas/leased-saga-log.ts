@@ -15,7 +15,7 @@ import { decodeSaga, encodeSaga, type SagaLease, type SagaRecord, type SagaTimer
 import type { SagaRunners } from '#client/sagas/saga-runners'
 import type { SagaTimers } from '#client/sagas/saga-timers'
 import { hasCode, throwIfAborted } from '#client/translate-error'
-import { sleep } from '#message-passing/clock'
+import { type Clock, sleep } from '#message-passing/clock'
 import { within } from '#networking/deadline'
 import type { SagaContext } from '#transactions/saga'
 import type { Store } from '#transactions/store'
@@ -35,6 +35,8 @@ export interface RunContext extends SagaContext {
     readonly store: Store
     /** Without them, only a call that waits can time a lease. */
     readonly timers?: SagaTimers
+    /** Schedules the renewals. The default is the run's clock. */
+    readonly clock?: Clock
   }
 }
 
@@ -212,7 +214,7 @@ export class LeasedSagaLog {
         throw error
       })
     const sentMs = () => this.#lease?.atMs ?? 0
-    void keepRenewing(clock, { leaseMs: DEFAULT_LEASE_MS, sentMs, renew }, renewing.signal)
+    void keepRenewing(leases.clock ?? clock, { leaseMs: DEFAULT_LEASE_MS, sentMs, renew }, renewing.signal)
   }
 
   #stopRenewing(): void {

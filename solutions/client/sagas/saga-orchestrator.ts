@@ -7,7 +7,7 @@
 import { QuorumError } from '#client/quorum-error'
 import { LeasedSagaLog, type RunContext } from '#client/sagas/leased-saga-log'
 import type { SagaRecord } from '#client/sagas/saga-records'
-import { abortedBy, afterEffects, throwIfAborted } from '#client/translate-error'
+import { abortedBy, afterEffects, hasCode, throwIfAborted } from '#client/translate-error'
 import type { CancelTimer } from '#message-passing/clock'
 import { within } from '#networking/deadline'
 import { type SagaOutcome, withRetries } from '#transactions/saga'
@@ -46,6 +46,11 @@ export function afterFailure(index: number, isRejected: boolean, pointOfNoReturn
   if (index < pointOfNoReturn) return index
   if (index === pointOfNoReturn && isRejected) return index - 1
   return 'retry'
+}
+
+/** Returns whether a run has failed because its step outlasted a `close` for too long. */
+export function isAbandonedAfterClose(error: unknown): boolean {
+  return hasCode(error, 'CLOSED') && hasCode(error.cause, 'CLOSED')
 }
 
 /** Runs one saga. If another orchestrator holds the saga's lease, waits for the outcome or for the lease to end. */
@@ -94,7 +99,9 @@ export class Orchestrator {
   #limitAfterStop(): () => void {
     const { clock, signal, closing } = this.#context
     let cancelTimer: CancelTimer | undefined
-    const abandon = () => this.#abandoned.abort(signal?.aborted ? abortedBy(signal, true) : closing?.reason)
+    const problem = `the client was closed, and a step of saga ${JSON.stringify(this.#id)} has not ended; resume the saga`
+    const closed = () => new QuorumError('CLOSED', problem, { cause: closing?.reason })
+    const abandon = () => this.#abandoned.abort(signal?.aborted ? abortedBy(signal, true) : closed())
     const startTimer = () => {
       cancelTimer ??= clock.schedule(ABANDON_AFTER_MS, abandon)
     }

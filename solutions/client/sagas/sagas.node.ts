@@ -16,7 +16,12 @@ import { SAGA_PREFIX } from '#client/key-formats'
 import { isStoreFull, setWithHeadroom } from '#client/leases/lease-timer'
 import { LAST_RELEASE_MS } from '#client/leases/lease-timing'
 import { QuorumError } from '#client/quorum-error'
-import { findPointOfNoReturn, Orchestrator, type StepDefinition } from '#client/sagas/saga-orchestrator'
+import {
+  findPointOfNoReturn,
+  isAbandonedAfterClose,
+  Orchestrator,
+  type StepDefinition,
+} from '#client/sagas/saga-orchestrator'
 import { decodeSaga, encodeSaga, type SagaCause } from '#client/sagas/saga-records'
 import { SagaRunners } from '#client/sagas/saga-runners'
 import { SagaTimers } from '#client/sagas/saga-timers'
@@ -59,11 +64,25 @@ export interface ListSagasOptions extends AbortOptions {
  * Starts or resumes the saga with this ID. While another call runs the saga, this one waits for its outcome. If this
  * function rejects, a later call continues from the saga's log.
  */
-export async function saga(
+export function saga(
   client: BasicClient,
   id: string,
   steps: readonly StepDefinition[],
   options: AbortOptions = {},
+): Promise<SagaOutcome> {
+  const outcome: Promise<SagaOutcome> = orchestrate(client, id, steps, options).catch((error: unknown) => {
+    // Before release 0.5.0, such a call never settled. A program that has stopped waiting for it must not crash.
+    if (isAbandonedAfterClose(error)) outcome.catch(() => {})
+    throw error
+  })
+  return outcome
+}
+
+async function orchestrate(
+  client: BasicClient,
+  id: string,
+  steps: readonly StepDefinition[],
+  options: AbortOptions,
 ): Promise<SagaOutcome> {
   const sagaId = idOf(client, id)
   requireSteps(steps)
