@@ -29,6 +29,9 @@ const MINIKV_PAGES = /^docs\/.*minikv/
 const GUIDES = /^(?:AGENTS|CONTRIBUTING|DEPENDENCIES|(?:test|test\/bench|\.vitepress)\/README)\.md$/
 const README = /^README\.md$/
 const SITE = /^(?:\.vitepress|test\/site)\//
+const CLIENT = /^(?:solutions|test)\/client\//
+const SIMULATOR = /^(?:solutions|test)\/sim\//
+const CHALLENGES = /^(?:solutions|chapters|test)\/challenges\//
 const MINIKV = /^(?:solutions|chapters|chapters\/commands|test)\/minikv/
 
 /** Test files, except the checks of exercises, which many commands run. */
@@ -38,41 +41,44 @@ const TESTS = /\/(?!\d+\.\d+-)[^/]+\.test\.ts$/
 const SELECTION = /^test\/(?:ci|lint)\//
 
 const UNUSED = [TESTS, SELECTION, GUIDES, MINIKV_PAGES]
-const UNUSED_BY_LIBRARIES = [...UNUSED, PAGES, README, SITE, MINIKV]
+const UNUSED_BY_PACKAGES = [...UNUSED, PAGES, README, SITE, MINIKV, CHALLENGES]
+const UNUSED_BY_CHAPTERS = [...UNUSED_BY_PACKAGES, CLIENT, SIMULATOR]
 
 /** A new file in these two folders belongs to the whole project, unless its name matches. */
 const COMMAND_TESTS =
-  /^test\/tooling\/integration\/(?:browser-repeat|challenge-.*|check-command|checks|command-line|debugger|encodings|exercise-.*|language-server|launch|learn|live|mutants|page-checks|reader-files|reading-path|released-exercises|replay.*|scripts|show|test-command|update|watcher)\.test/
+  /^test\/tooling\/integration\/(?:browser-repeat|challenge-.*|check-command|checks|command-line|debugger|encodings|exercise-.*|language-server|launch|learn|line-ends|live|minikv-command|mutants|page-checks|reader-files|reading-path|released-(?:declarations|exercises)|replay.*|scripts|show|test-command|update|watcher)\.test/
 const FIGURE_TESTS =
-  /^test\/site\/(?:.*-figures?|figures.*|formats-.*|checks-in-page|cluster|own-code|space-time|dashboard.*|.*outage.*)\.test/
+  /^test\/site\/(?:.*-figures?|figures.*|formats-.*|checks-in-page|cluster|own-code|same-run|space-time|dashboard.*|.*outage.*)\.test/
 const EDITOR_TESTS = /^test\/site\/(?:editor.*|published|challenges|mine|replay)\.test/
 
 const WHOLE_PROJECT: Component = { name: 'whole project', jobs: /^/, ignores: [] }
 
 /** A job belongs to the first component that matches it. */
 export const COMPONENTS: readonly Component[] = [
-  { name: 'chapters', jobs: /^test\/\d\d-/, ignores: UNUSED_BY_LIBRARIES },
-  {
-    name: 'checks',
-    jobs: /^(?:planted mistakes|alternatives)$/,
-    ignores: UNUSED_BY_LIBRARIES,
-    reads: /^test\/\d\d-/,
-  },
+  { name: 'chapters', jobs: /^test\/\d\d-/, ignores: UNUSED_BY_CHAPTERS },
+  { name: 'checks', jobs: /^(?:planted mistakes|alternatives)$/, ignores: UNUSED_BY_CHAPTERS, reads: /^test\/\d\d-/ },
   {
     name: 'service',
     jobs: /^test\/service\/|^torture$/,
-    ignores: UNUSED_BY_LIBRARIES,
+    ignores: UNUSED_BY_CHAPTERS,
     reads: /^docs\/handbook\/|^test\/service\/(?:http|redis)\/[^/]+$/, // those tests also run on etcd
   },
-  { name: 'simulator', jobs: /^test\/sim\//, ignores: UNUSED_BY_LIBRARIES, reads: /^docs\/sim/ },
-  { name: 'challenges', jobs: /^test\/challenges\//, ignores: UNUSED_BY_LIBRARIES, reads: /^docs\/challenges\// },
-  { name: 'minikv', jobs: /^test\/minikv\//, ignores: [...UNUSED, PAGES, README] },
+  { name: 'client', jobs: /^test\/client\//, ignores: UNUSED_BY_PACKAGES, reads: /^docs\/handbook\// },
+  { name: 'simulator', jobs: /^test\/sim\//, ignores: UNUSED_BY_PACKAGES, reads: /^docs\/sim/ },
+  {
+    name: 'challenges',
+    jobs: /^test\/challenges\//,
+    ignores: UNUSED_BY_CHAPTERS,
+    reads: /challenges\/(?!.*\.test\.ts)/,
+  },
+  { name: 'minikv', jobs: /^test\/minikv\//, ignores: [...UNUSED, PAGES, README, CHALLENGES] },
   { name: 'figure models', jobs: /^test\/figures\//, ignores: [...UNUSED, README] },
   { name: 'commands', jobs: COMMAND_TESTS, ignores: [...UNUSED, README] },
+  { name: 'test selection', jobs: /\/(?:changed|ci-run)\.test/, ignores: [GUIDES, MINIKV_PAGES, README] },
   { name: 'earlier releases', jobs: /^released tests$/, ignores: [SELECTION, GUIDES, MINIKV_PAGES, README] },
   { ...WHOLE_PROJECT, jobs: /minikv|playground/ },
-  { name: 'figures', jobs: FIGURE_TESTS, ignores: [...UNUSED, MINIKV] },
-  { name: 'editor', jobs: EDITOR_TESTS, ignores: [...UNUSED, README] },
+  { name: 'figures', jobs: FIGURE_TESTS, ignores: [...UNUSED, MINIKV, CLIENT, SIMULATOR] },
+  { name: 'editor', jobs: EDITOR_TESTS, ignores: [...UNUSED, README, CLIENT, SIMULATOR] },
 ]
 
 export function componentOf(job: string): Component {

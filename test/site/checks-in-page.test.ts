@@ -11,7 +11,6 @@ import { inBrowser } from './in-browser.ts'
 
 const root = join(import.meta.dirname, '../..')
 const book = readBook(root)
-const numbered = book.flatMap((chapter) => chapter.exercises.map((exercise) => [exercise.number, exercise] as const))
 const channel = 'chapters/01-message-passing/channel.ts'
 const site = inBrowser(builtFigures)
 
@@ -21,25 +20,28 @@ beforeAll(() => {
   solution = readFileSync(join(root, 'solutions/01-message-passing/channel.ts'), 'utf8')
 })
 
-describe('the checks of an exercise', () => {
-  test.each(numbered)(
-    '%s: report the unwritten parts of the stub, and pass on the solution',
-    async (_number, exercise) => {
-      const { page } = await site.open()
+describe('the checks of each exercise', () => {
+  test.each(book.filter(({ exercises }) => exercises.length > 0))(
+    'in $title report the unwritten parts of the stub, and pass on the solution',
+    async ({ exercises }) => {
+      const { page } = await site.open() // the exercises share its downloads, as when a reader follows the links
       await page.goto(site.site.address)
-      const stub = await check(page, exercise.number, textsOf(exercise.number, 'mine'))
-      expect(stub.state).toBe('failed')
-      const unwritten = stub.checks.filter(({ state }) => state === 'failed').map(({ failure }) => failure)
-      expect(unwritten.join('\n')).toMatch(
-        new RegExp(`^${exercise.number}[a-z] is not written yet: .*\n  at chapters/`, 'm'),
-      )
-      expect(unwritten.filter((failure) => !/ is (?:not written yet|yours to write): /.test(failure ?? ''))).toEqual([])
+      for (const { number, modules } of exercises) {
+        const stub = await check(page, number, textsOf(number, 'mine'))
+        expect.soft(stub.state, number).toBe('failed')
+        const unwritten = failedIn(stub).map(({ failure = '' }) => failure)
+        expect
+          .soft(unwritten.join('\n'))
+          .toMatch(new RegExp(`^${number}[a-z] is not written yet: .*\n  at chapters/`, 'm'))
+        const others = unwritten.filter((failure) => !/ is (?:not written yet|yours to write): /.test(failure))
+        expect.soft(others, number).toEqual([])
 
-      const finished = await check(page, exercise.number, textsOf(exercise.number, 'reference'))
-      expect(finished.checks.filter(({ state }) => state === 'failed')).toEqual([])
-      expect(finished).toMatchObject({ state: 'passed', tested: exercise.modules.map(({ mine }) => mine) })
+        const finished = await check(page, number, textsOf(number, 'reference'))
+        expect.soft(failedIn(finished), number).toEqual([])
+        expect.soft(finished, number).toMatchObject({ state: 'passed', tested: modules.map(({ mine }) => mine) })
+      }
     },
-    240_000,
+    900_000,
   )
 })
 
@@ -143,6 +145,10 @@ test('an aborted run rejects with the reason instead of returning a report', asy
   )
   expect(reason).toBe('typed on')
 })
+
+function failedIn({ checks }: CheckReport): CheckReport['checks'] {
+  return checks.filter(({ state }) => state === 'failed')
+}
 
 /** Returns the committed stubs or the reference solutions, keyed by the paths of the reader's files. */
 function textsOf(number: string, side: 'mine' | 'reference'): Readonly<Record<string, string>> {

@@ -19,6 +19,7 @@ describe('the components', () => {
     ['solutions/operations/cli/kv.node.ts', /^test\/service\/|^torture|^released tests|dashboard/],
     ['docs/handbook/tls.md', /^test\/service\/|site\/pages|tooling.*search/],
     ['solutions/sim/run.node.ts', /^test\/(?:sim|minikv)\/|^released tests/],
+    ['solutions/client/api.ts', /^test\/(?:client|sim)\/|^released tests|integration\/package/],
     ['solutions/challenges/catalog.ts', /challenge/],
     ['solutions/minikv/main.ts', /minikv|site\/(?:pages|panel)/],
     ['solutions/minikv-checks/steps.ts', /minikv|site\/panel/],

@@ -31,8 +31,14 @@ function readersWork(release: string, step: 1 | 2): readonly EditedFile[] {
   })
 }
 
+/** Earlier results of `typeErrors`. Often no stub has changed between two releases. */
+const compiled = new Map<string, string>()
+
 /** The compiler's errors for the whole book, or for `include` in `chapters/`, with these texts as the reader's files. */
 function typeErrors(files: ReadonlyMap<string, string>, include?: readonly string[]): string {
+  const texts = [...files].sort().join()
+  const known = compiled.get(`${undefined} ${texts}`) ?? compiled.get(`${include} ${texts}`)
+  if (known !== undefined) return known
   using copy = new TemporaryClone()
   for (const folder of ['.vitepress/theme', 'test/bench'])
     cpSync(join(root, folder), join(copy.root, folder), { recursive: true })
@@ -43,7 +49,9 @@ function typeErrors(files: ReadonlyMap<string, string>, include?: readonly strin
     cwd: copy.root,
     encoding: 'utf8',
   })
-  return status === 0 ? '' : `exit code ${status}\n${stdout}`
+  const errors = status === 0 ? '' : `exit code ${status}\n${stdout}`
+  compiled.set(`${include} ${texts}`, errors)
+  return errors
 }
 
 const worker = new MutantWorker()
