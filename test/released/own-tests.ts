@@ -27,6 +27,9 @@ const PUBLIC_TESTS = [
   /^test\/tooling\/integration\/(?:challenge-progress|check-command|command-line|launch|learn|reader-files|scripts|update)\./,
 ]
 
+/** These tests run earlier releases themselves, and their current versions cover more of those. */
+const TESTS_OF_RELEASES = /\/released-[^/]+$/
+
 /** For each commit and reason, the excluded files, and the excluded tests as `file > name`. */
 const EXCLUDED: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = excluded
 
@@ -51,7 +54,7 @@ function bookWithTestsOf(release: string): string {
 function publicTestsOf(book: string): readonly (readonly [file: string, text: string])[] {
   return filesBelow(join(book, 'test'), '.test.ts')
     .map((file) => `test/${file}`)
-    .filter((file) => PUBLIC_TESTS.some((pattern) => pattern.test(file)))
+    .filter((file) => PUBLIC_TESTS.some((pattern) => pattern.test(file)) && !TESTS_OF_RELEASES.test(file))
     .map((file) => [file, readText(join(book, file))])
 }
 

@@ -10,14 +10,17 @@ interface Test {
 
 /** Returns the fingerprints of a file's tests. They don't cover the modules that the file imports. */
 export function fingerprintsOf(text: string): readonly string[] {
-  return testsIn(parse(text).statements, [], '').map(({ fingerprint }) => fingerprint)
+  const { statements } = parse(text)
+  const tests = testsIn(statements, [], '')
+  if (tests.length > 0) return tests.map(({ fingerprint }) => fingerprint)
+  const code = statements.filter((statement) => !ts.isImportDeclaration(statement)) // a helper declares the tests
+  return [withSetUp(code.map((statement) => statement.getText()).join('\n'), [])]
 }
 
 /** Turns each test whose fingerprint is in `seen` into a skipped one. Returns `undefined` if no other test is left. */
 export function skippingSeen(text: string, seen: ReadonlySet<string>): string | undefined {
-  const tests = testsIn(parse(text).statements, [], '')
-  const repeated = tests.filter(({ fingerprint }) => seen.has(fingerprint))
-  if (tests.length > 0 && repeated.length === tests.length) return undefined
+  if (fingerprintsOf(text).every((fingerprint) => seen.has(fingerprint))) return undefined
+  const repeated = testsIn(parse(text).statements, [], '').filter(({ fingerprint }) => seen.has(fingerprint))
   const starts = repeated.map(({ statement }) => statement.getStart() + statement.getText().search(/[.(]/))
   return [0, ...starts].map((start, index) => text.slice(start, starts[index])).join('.skip')
 }
@@ -44,7 +47,7 @@ function testsIn(statements: readonly ts.Statement[], outer: readonly ts.Stateme
 function withSetUp(text: string, setUp: readonly ts.Statement[]): string {
   const words = new Set(wordsOf(text))
   const used = setUp.filter((statement) => namesOf(statement)?.some((name) => words.has(name)) ?? true)
-  if (used.length === 0) return text
+  if (used.length === 0) return text.replaceAll(/(?:\.\.\/)+/g, '') // the file may have moved to another depth
   const rest = setUp.filter((statement) => !used.includes(statement))
   return withSetUp([text, ...used.map((statement) => statement.getText())].join('\n'), rest)
 }

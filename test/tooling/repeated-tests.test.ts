@@ -26,3 +26,14 @@ test('all tests of a suite run again if its hook or its heading has changed', ()
   expect(toRun(OLD.replace('beforeEach(open)', ''))).toBe(OLD)
   expect(toRun(OLD.replace('describe(', 'describe.each([1])('))).toBe(OLD)
 })
+
+test('a file does not run again if it has moved to another folder', () => {
+  const at = (root: string) => `const root = join(folder, '${root}')\ntest('reads', () => read(root))`
+  expect(skippingSeen(at('../..'), new Set(fingerprintsOf(at('../../..'))))).toBeUndefined()
+})
+
+test('a file whose tests are declared by a helper runs again only if it has changed', () => {
+  const seen = new Set(fingerprintsOf("import 'new'\nscenario('reads', read)"))
+  expect(skippingSeen("scenario('reads', read)", seen)).toBeUndefined()
+  expect(skippingSeen("scenario('writes', write)", seen)).toBe("scenario('writes', write)")
+})
