@@ -1,8 +1,12 @@
 /** Raft's rules, as the checks apply them to published state. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { Random } from '#message-passing/random'
+import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { termsOf } from '#minikv-checks/inspection/log-terms'
 import { readState } from '#minikv-checks/inspection/node-state'
+import { root } from '../../chapters/commands/root.ts'
 import { type Design, ModelCluster } from './model-raft.ts'
 
 const SEEDS = Number(process.env.RULE_SEEDS ?? 40)
@@ -92,4 +96,10 @@ describe('a published state', () => {
   ] as const)('%j is rejected with the name of the field', ([published, message]) => {
     expect(() => readState(published, NODES)).toThrow(message)
   })
+})
+
+test.for(Object.values(LESSONS))('the paragraph %s exists', (lesson) => {
+  const [path, anchor] = lesson.split('#')
+  const page = readFileSync(join(root, `docs${path}.md`), 'utf8')
+  expect(page).toMatch(new RegExp(`\\{#${anchor}\\}|id="${anchor}"`))
 })

@@ -58,7 +58,7 @@ const hosts = computed(() =>
     </div>
     <p v-if="!run.hosts.hasState" class="replay-hint">
       To see variables here, add <code>node.inspect = () => ({ seen })</code> to a challenge, or
-      <code>sim.inspect(() => ({ seen }))</code> to a simulated server.
+      <code>sim.inspect(() => ({ seen }))</code> to a simulated server. A node of minikv can publish its state.
     </p>
     <p v-else-if="hosts.length === 0" class="replay-hint">No host has reported its state yet.</p>
   </section>

@@ -11,15 +11,18 @@ const SILENCE_MS = 1_500
 const ROUND_MS = 80
 /** Something that happens this often is no coincidence. */
 const REPEATS = 3
+/** A program whose timer is broken may start thousands of elections. */
+const CANDIDACIES_MAX = 50
 
-/** Returns the first state of each candidacy since the last fault. */
+/** Returns the first state of the latest candidacies since the last fault. */
 function candidacies({ snapshots, group, calmMs }: Evidence): readonly Snapshot[] {
   const terms = new Map<string, number | undefined>()
-  return snapshots.filter(({ node, atMs, state: { role, term } }) => {
+  const all = snapshots.filter(({ node, atMs, state: { role, term } }) => {
     const isNew = role === 'candidate' && terms.get(node) !== term
     if (role === 'candidate') terms.set(node, term)
     return isNew && atMs >= calmMs && group.includes(node)
   })
+  return all.slice(-CANDIDACIES_MAX)
 }
 
 function silentLink(evidence: Evidence): Finding | undefined {
@@ -71,7 +74,8 @@ function ignoredTerm(evidence: Evidence): Finding | undefined {
 function deposedLeader(evidence: Evidence): Finding | undefined {
   const { group, snapshots, calmMs } = evidence
   const led = snapshots.filter(({ node, state }) => state.role === 'leader' && group.includes(node))
-  for (const { node: leader, state } of led.toReversed()) {
+  const terms = [...new Map(led.map((each) => [each.state.term, each])).values()].slice(-CANDIDACIES_MAX)
+  for (const { node: leader, state } of terms.toReversed()) {
     const end = snapshots.find((each) => (each.state.term ?? 0) > (state.term ?? 0))
     if (end === undefined || end.atMs < calmMs + SILENCE_MS || !group.includes(end.node)) continue
     const start = `${end.node} started an election at ${ms(end.atMs)}`
@@ -135,7 +139,7 @@ function uncountedVotes(evidence: Evidence): Finding | undefined {
 }
 
 function splitVotes(evidence: Evidence): Finding | undefined {
-  const all = candidacies(evidence).slice(-50)
+  const all = candidacies(evidence)
   const terms = [...new Set(all.map(({ state }) => state.term))].map((term) =>
     all.filter(({ state }) => state.term === term),
   )

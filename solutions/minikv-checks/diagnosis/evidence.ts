@@ -39,6 +39,8 @@ export class Evidence {
   readonly snapshots: readonly Snapshot[]
   readonly keepsRules: boolean | undefined
   readonly messages: readonly PeerMessage[]
+  /** The largest set of working nodes that can all reach each other. */
+  readonly group: readonly string[]
   /** When the last fault began or ended. */
   readonly calmMs: number
   readonly #conditions = new Map<string, 'down' | 'paused'>()
@@ -65,14 +67,10 @@ export class Evidence {
       if (event.kind === 'restart' || (event.kind === 'resume' && this.#conditions.get(event.host) === 'paused'))
         this.#conditions.delete(event.host)
     }
-  }
-
-  /** The largest set of working nodes that can all reach each other. */
-  get group(): readonly string[] {
     const working = this.nodes.filter((node) => !this.#conditions.has(node) && this.stateOf(node) !== undefined)
     const sides = working.map((node) => working.filter((other) => this.#isLinked(node, other)))
     const whole = sides.filter((side) => side.every((one) => side.every((other) => this.#isLinked(one, other))))
-    return whole.sort((one, other) => other.length - one.length)[0] ?? []
+    this.group = whole.sort((one, other) => other.length - one.length)[0] ?? []
   }
 
   /** The node of `group` that leads the latest term. */

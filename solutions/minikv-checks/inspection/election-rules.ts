@@ -82,6 +82,10 @@ const majorityOfVotes: Rule = ({ node, before, now: { role, term, votedFor } }, 
     const seen = `${node} led term ${before.term}. It has adopted term ${term} and still leads, without having won that term.`
     return { rule: 'a node that sees a newer term becomes a follower', seen, lesson: LESSONS.newerTerm, unless }
   }
+  if (votedFor && votedFor !== node) {
+    const seen = `${node} became the leader of term ${term} by counting its own vote, which it has also given to ${votedFor}.`
+    return { rule: 'a candidate votes for itself, and for no rival', seen, lesson: LESSONS.oneVote, unless }
+  }
   const votes = known.nodes.filter(mayHaveVoted).length
   const was = before?.role === undefined || before.role === 'candidate' ? '' : `, a ${before.role},`
   return {

@@ -33,10 +33,12 @@ const keepsEntries: Rule = ({ node, before, now }, known) => {
 }
 
 /** One leader creates all entries of a term, so they start after the same entries in every log. */
-const logsMatch: Rule = ({ node, now: { log = [] } }, known) => {
+const logsMatch: Rule = ({ node, before, now: { log = [] } }, known) => {
+  const checked = commonLength(log, before?.log ?? [])
   for (const [at, { term }] of log.entries()) {
     const previous = log[at - 1] ?? { term: 0, lastIndex: 0 }
     const index = previous.lastIndex + 1
+    if (index <= checked) continue
     const suspicion = { rule: 'a follower appends only where its log matches', lesson: LESSONS.logMatching }
     if (term < previous.term) {
       const seen = `${node} has entry ${index} of term ${term} after one of term ${previous.term}. No leader has such a log.`

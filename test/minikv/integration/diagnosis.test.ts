@@ -1,0 +1,114 @@
+/** A failed check of a cluster leads to its cause: each test plants a mistake in our program, and reads the report. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { checkStep } from '#minikv-checks/check.node'
+import { LESSONS } from '#minikv-checks/inspection/lessons'
+import { openShortRun } from '../../../.vitepress/theme/replay/run.ts'
+import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { root } from '../../../chapters/commands/root.ts'
+
+type Edit = readonly [file: string, text: string, replacement: string]
+
+const PUBLISHES_NOTHING: Edit = ['replica.ts', "channel('minikv')", "channel('elsewhere')"]
+const COMMITS_TOO_FAR: Edit = ['raft.ts', 'append.commitIndex, index)', 'append.commitIndex, this.#state.lastIndex)']
+
+async function failureOf(step: string, names: RegExp, ...edits: readonly Edit[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const files = new Map(programAfter(root, step))
+  for (const [file, text, replacement] of edits) {
+    expect(files.get(file)?.split(text), `${file} contains ${text} once`).toHaveLength(2)
+    files.set(file, files.get(file)?.replace(text, replacement) ?? '')
+  }
+  writeFiles(join(folder, 'program'), files)
+  const { checks } = await checkStep({ folder: join(folder, 'program'), step, only: true, names, replayFolder: folder })
+  const failure = checks.find(({ state }) => state === 'failed')?.failure ?? expect.unreachable('every check passed')
+  const lines = failure.text.split('\n')
+  expect(lines.length).toBeLessThanOrEqual(16)
+  expect(lines.filter((line) => line.length > 76)).toEqual([])
+  const replay = openShortRun('run', readFileSync(failure.replayFile ?? '', 'utf8'))
+  return { text: failure.text, prose: failure.text.replace(/\s+/g, ' '), replay, opening: replay.events[replay.start] }
+}
+
+test('a broken rule is reported in its turn, and the replay opens there', async () => {
+  const { text, replay, opening } = await failureOf('5b', /trusts only/, COMMITS_TOO_FAR)
+  await expect(`${text}\n`).toMatchFileSnapshot('../golden/follower-commit.txt')
+  expect(opening).toMatchObject({ kind: 'state', cited: expect.stringContaining('commits its entry') })
+  const types = new Set(replay.rows.filter(({ role }) => role === 'message').map(({ type }) => type))
+  expect([...types]).toEqual(expect.arrayContaining(['voteRequest', 'vote', 'append', 'appendReply']))
+  expect(
+    replay.rows.filter(({ label }) => label === '.'),
+    'keepalives',
+  ).toEqual([])
+})
+
+test('without published state, a false NOTDONE is named, and the replay opens at the wrong reply', async () => {
+  const alwaysNotDone: Edit = ['cluster.ts', "'UNCERTAIN'", "'NOTDONE'"]
+  const { prose, opening } = await failureOf('6b', /no NOTDONE/, alwaysNotDone, PUBLISHES_NOTHING)
+  expect(prose).toMatch(/It fits if INCR n at \w took effect, which got NOTDONE/)
+  expect(opening).toMatchObject({ cited: expect.stringContaining('GET n → "1"') })
+})
+
+test('a command that hangs is listed and cited with the others that are unanswered', async () => {
+  const { prose, replay } = await failureOf('6a', /true reply/, [
+    'cluster.ts',
+    'DEADLINE_MS = 4_000',
+    'DEADLINE_MS = 9e4',
+  ])
+  expect(prose).toContain('GET n → (still unanswered)')
+  expect(replay.landmarks.map(({ event }) => event.cited).join()).toContain('GET n → (still unanswered)')
+})
+
+const CLEARS_VOTE = "this.#state.setTerm(this.#state.term, null)\nthis.role = { name: 'follower', leader }"
+const HALF_PARSED =
+  "if (input.length > 0) setImmediate(() => JSON.parse(input.toString('latin1', 13)))\n} catch (error) {"
+
+test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
+  [
+    'a malformed state',
+    '5a',
+    /one leader, and keep/,
+    [['replica.ts', 'role: role.name,', 'role,']],
+    /role is \{name:follower\}, but should be/,
+    LESSONS.publishState,
+  ],
+  [
+    'a timeout that is not random',
+    '5a',
+    /one leader, and keep/,
+    [['raft.ts', '(1 + Math.random())', '1']],
+    /all of them became candidates within/,
+    LESSONS.timer,
+  ],
+  [
+    'a heartbeat that clears the vote, without published state',
+    '5a',
+    /second vote/,
+    [['raft.ts', "this.role = { name: 'follower', leader }", CLEARS_VOTE], PUBLISHES_NOTHING],
+    /a term has at most one leader/,
+    LESSONS.oneVote,
+  ],
+  [
+    'a crash on half a message',
+    '5b',
+    /middle of a message/,
+    [['peers.ts', '} catch (error) {', HALF_PARSED]],
+    /crashed: SyntaxError.* ends in the middle of a message/,
+    'peers.ts:',
+  ],
+  [
+    'a vote that is not saved',
+    '5c',
+    /vote twice/,
+    [['raft-state.ts', 'this.#unsaved.push(change)', 'this.#unsaved.push({ ...change, votedFor: null })']],
+    /restarted at \d+ ms without its vote for/,
+    LESSONS.saveFirst,
+  ],
+])('the report explains %s', async ([, step, names, edits, explanation, pointer]) => {
+  const { prose } = await failureOf(step, names, ...edits)
+  expect(prose).toMatch(explanation)
+  expect(prose).toContain(pointer)
+})
