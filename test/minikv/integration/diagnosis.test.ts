@@ -62,7 +62,7 @@ test('a command that hangs is listed and cited with the others that are unanswer
   expect(replay.landmarks.map(({ event }) => event.cited).join()).toContain('GET n → (still unanswered)')
 })
 
-const CLEARS_VOTE = "this.#state.setTerm(this.#state.term, null)\nthis.role = { name: 'follower', leader }"
+const CLEARS_VOTE = "this.#state.setTerm(term, null)\nif (message.type === 'append') this.#onAppend("
 const HALF_PARSED =
   "if (input.length > 0) setImmediate(() => JSON.parse(input.toString('latin1', 13)))\n} catch (error) {"
 
@@ -87,7 +87,7 @@ test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
     'a heartbeat that clears the vote, without published state',
     '5a',
     /second vote/,
-    [['raft.ts', "this.role = { name: 'follower', leader }", CLEARS_VOTE], PUBLISHES_NOTHING],
+    [['raft.ts', 'this.#onAppend(', CLEARS_VOTE], PUBLISHES_NOTHING],
     /a term has at most one leader/,
     LESSONS.oneVote,
   ],
