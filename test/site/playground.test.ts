@@ -111,7 +111,6 @@ test('the reader cuts off their leader, and watches its log being repaired', asy
   const old = /(\w) is cut off/.exec((await playground.text('.figure-sentence')) ?? '')?.[1] ?? ''
   await playground.type('SET x 2')
   expect(await playground.console()).toContain(`${old}> SET x 2 no reply yet`)
-  await playground.press('leader')
   await playground.type('SET x 3')
   expect(new Set(await playground.logs()).size).toBe(2)
 

@@ -92,7 +92,7 @@ function onKey(event: KeyboardEvent): void {
 </script>
 
 <template>
-  <section class="playground-pane playground-console" aria-label="Console">
+  <div class="playground-pane playground-console" role="group" aria-label="Console">
     <header>
       <b>Console</b>
       <template v-if="live">
@@ -114,5 +114,5 @@ function onKey(event: KeyboardEvent): void {
       <Bytes v-if="bytes" :bytes="bytes" :tone-at="(at) => (cuts.includes(at + 1) ? 'is-last' : '')" name="The command’s bytes" does="End a chunk after it" @pick="toggleCut" />
     </div>
     <p v-if="problem" class="figure-trouble" role="alert">{{ problem }}</p>
-  </section>
+  </div>
 </template>

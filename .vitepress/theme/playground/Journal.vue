@@ -31,10 +31,10 @@ const rows = computed(() => {
 </script>
 
 <template>
-  <section class="playground-pane playground-journal" aria-label="The cluster’s history">
+  <div class="playground-pane playground-journal" role="group" aria-label="The cluster’s history">
     <header>
       <button v-for="each in VIEWS" :key="each" type="button" :aria-pressed="each === view" @click="choice = each">{{ each }}{{ each === 'Output' && outputCount > 0 ? ` (${outputCount})` : '' }}</button>
     </header>
     <Transcript :key="view" :rows="rows" :now-ms="nowMs" :name="view" empty="Nothing yet." :has-clock="view !== 'State'" aria-live="off" @go="emit('go', $event)" />
-  </section>
+  </div>
 </template>

@@ -14,13 +14,13 @@ const props = defineProps<{
   readonly check?: string | undefined
 }>()
 
-/** The heights of stages 1 to 5, on a wide screen and on a phone. Stage 6 is like 5. */
+/** The approximate heights of stages 1 to 5, on a wide screen and on a phone. Stage 6 is like 5. */
 const HEIGHTS = [
-  [400, 460],
-  [640, 800],
-  [640, 800],
-  [640, 800],
-  [730, 1_100],
+  [360, 370],
+  [660, 790],
+  [680, 810],
+  [660, 790],
+  [737, 1_240],
 ] as const
 const Playground = defineFigure(
   () => import('./Playground.vue'),

@@ -102,15 +102,17 @@ function goTo(atMs: number): void {
   playback.pause()
   playback.scrub(atMs)
 }
-function act(action: Action): void {
-  if (session.act(action)) follow(action)
+function act(action: Action): boolean {
+  const isAccepted = session.act(action)
+  if (isAccepted) follow(action)
+  return isAccepted
 }
 function startOver(): void {
   choice.value = 'leader'
   session.startOver()
 }
 function send(command: Action & { readonly kind: 'command' }): boolean {
-  return session.act(mode.value === 'cluster' && aim.value ? { ...command, node: aim.value.target } : command)
+  return act(mode.value === 'cluster' && aim.value ? { ...command, node: aim.value.target } : command)
 }
 function runLonger(): void {
   if (run.value === undefined) return

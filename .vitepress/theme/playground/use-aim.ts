@@ -27,10 +27,10 @@ export function useAim(states: Readonly<Ref<readonly NodeState[]>>, links: Reado
     return state && { target: state === isolated ? 'isolated' : state.node, label: `node ${state.node}`, state }
   })
 
-  /** A leader that the reader cuts off stays their aim, even when the others replace it, until it is reconnected. */
+  /** A leader that the reader cuts off stays their aim for one command, even if the others replace it first. */
   function follow(action: Action): void {
     if (action.kind === 'partition' && choice.value === 'leader') choice.value = 'isolated'
-    if (action.kind === 'heal' && choice.value === 'isolated') choice.value = 'leader'
+    if ((action.kind === 'heal' || action.kind === 'command') && choice.value === 'isolated') choice.value = 'leader'
   }
   return { choice, aim, follow }
 }
