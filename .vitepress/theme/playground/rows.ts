@@ -6,7 +6,7 @@ export interface Row {
   readonly atMs: number
   readonly text: string
   readonly tone: string
-  /** Stands before the text, such as the node's name. */
+  /** Appears before the text, such as the node's name. */
   readonly lead?: string | undefined
   /** For a command, when its reply arrives. */
   readonly answeredMs?: number | undefined

@@ -24,7 +24,7 @@ const LULL_MS = 1_200
 const LULL_PACE = 1.5
 /** The steps promise a leader or a reply within 5 s. After a longer lull, the console only gives up on a reply. */
 const OUTCOME_MS_MAX = 5_500
-/** Outside a cluster, playback slows down towards each event, so that a write and its sync can be told apart. */
+/** Outside a cluster, playback slows down towards each event, so that the reader sees a write before its sync. */
 const APPROACH_MS = 90
 const CLOSE_PACE = 0.02
 
