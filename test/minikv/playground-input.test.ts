@@ -1,7 +1,7 @@
 /** What the playground accepts from a page: typed commands, and requests for runs. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { bytesOf, parseCommand } from '#minikv-checks/playground/command-line'
+import { encodeLines, parseCommand } from '#minikv-checks/playground/command-line'
 import { LIMITS } from '#minikv-checks/playground/protocol'
 import { parseRequest } from '#minikv-checks/playground/request'
 import { SITUATIONS } from '#minikv-checks/playground/situations'
@@ -48,7 +48,7 @@ describe('a typed command', () => {
   })
 
   test('of several lines is sent as several commands', () => {
-    expect(bytesOf('PING\r\n\nGET a\n')).toBe('*1\r\n$4\r\nPING\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\n')
+    expect(encodeLines('PING\r\n\nGET a\n')).toBe('*1\r\n$4\r\nPING\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\n')
   })
 })
 

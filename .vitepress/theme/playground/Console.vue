@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The program's replies and output, and a field for commands. In stage 3, the reader also splits a command's bytes. */
 import { computed, ref, watch } from 'vue'
-import { bytesOf, linesOf } from '#minikv-checks/playground/command-line'
+import { encodeLines, linesOf } from '#minikv-checks/playground/command-line'
 import { type Action, LIMITS, type Line, type Mode } from '#minikv-checks/playground/protocol'
 import Bytes from './Bytes.vue'
 import { consoleRowsOf } from './rows.ts'
@@ -40,7 +40,7 @@ const rows = computed(() => consoleRowsOf(shownLines.value, props.mode))
 
 const bytes = computed(() => {
   try {
-    return props.canSplit ? bytesOf(text.value) : ''
+    return props.canSplit ? encodeLines(text.value) : ''
   } catch {
     return '' // a quote is still open
   }
@@ -57,7 +57,7 @@ function problemOf(command: string): string {
   if (command.length > LIMITS.commandLength)
     return `A command can have at most ${LIMITS.commandLength} characters, and this one has ${command.length}.`
   try {
-    if (props.mode !== 'prompt') bytesOf(command)
+    if (props.mode !== 'prompt') encodeLines(command)
     return ''
   } catch (error) {
     return `This command can’t be sent: ${error instanceof Error ? error.message : error}.`

@@ -29,6 +29,6 @@ function unescaped(_: string, code: string): string {
 }
 
 /** Returns the bytes that a client sends for these lines, one in each character. */
-export function bytesOf(text: string): string {
+export function encodeLines(text: string): string {
   return linesOf(text).map(parseCommand).map(encode).join('')
 }

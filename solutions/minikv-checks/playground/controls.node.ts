@@ -5,7 +5,7 @@ import { list, type Nodes } from '#minikv-checks/cluster/network.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { DIR, SERVER_ARGS } from '#minikv-checks/harness/program.node'
 import type { Console } from '#minikv-checks/playground/console.node'
-import { Judge } from '#minikv-checks/playground/judge.node'
+import { PromiseChecker } from '#minikv-checks/playground/promise-checker.node'
 import { type Action, type DiskState, type Mode, modeOf, type Target } from '#minikv-checks/playground/protocol'
 import { ignoreBroken, Terminal } from '#minikv-checks/playground/terminal.node'
 import { LATENCY_MS } from '#minikv-checks/playground/traffic'
@@ -18,7 +18,7 @@ const SYNC_DELAY_MS = 10
 export class Controls {
   readonly lab: Lab
   readonly nodes: Nodes
-  readonly judge: Judge
+  readonly checker: PromiseChecker
   readonly terminal: Terminal
   /** Undefined for a single program. */
   readonly cluster: Cluster | undefined
@@ -30,8 +30,8 @@ export class Controls {
     this.nodes = nodes
     this.#step = step
     this.#mode = modeOf(step)
-    this.judge = new Judge(lab, step, nodes)
-    this.terminal = new Terminal(lab, this.#mode, console, this.judge)
+    this.checker = new PromiseChecker(lab, step, nodes)
+    this.terminal = new Terminal(lab, this.#mode, console, this.checker)
     for (const node of nodes) this.#setDisk(node, 'working')
     if (this.#mode !== 'cluster') return
     this.cluster = new Cluster(lab, nodes, new Random(lab.sim.seed), () => true)
@@ -40,7 +40,7 @@ export class Controls {
       for (const to of nodes)
         lab.world.network.link(from, to).change({ latencyMs: (random) => LATENCY_MS * (0.8 + 0.4 * random.uniform()) })
     }
-    if (this.judge.hasReached('5a.6')) this.judge.watchElections(this.cluster)
+    if (this.checker.hasReached('5a.6')) this.checker.watchElections(this.cluster)
   }
 
   /** Starts nodes that are down. Resolves when they listen, or have failed to. */
@@ -137,7 +137,7 @@ export class Controls {
 
   #end(node: string, how: 'kill' | 'power-failure' | 'stop'): void {
     const program = this.lab.program(node)
-    if (this.cluster === undefined && how === 'power-failure') this.judge.beforeFault('2b', 'a power failure')
+    if (this.cluster === undefined && how === 'power-failure') this.checker.beforeFault('2b', 'a power failure')
     if (how === 'power-failure') program.powerFailure({ loseAll: true })
     else if (!program.isRunning) this.lab.note(`${node} is not running`)
     else if (how === 'kill') program.kill()
@@ -148,7 +148,7 @@ export class Controls {
     const down = this.nodes.filter((node) => !this.lab.program(node).isRunning)
     const nodes = target === 'down' && this.cluster !== undefined ? down : [this.find(target)]
     if (nodes.length === 0) return this.lab.note('no node is down')
-    this.judge.beforeFault(this.cluster === undefined ? '2a' : '5c', 'a restart')
+    this.checker.beforeFault(this.cluster === undefined ? '2a' : '5c', 'a restart')
     for (const node of nodes) this.lab.program(node).kill()
     void this.start(...nodes)
   }
@@ -158,14 +158,14 @@ export class Controls {
     const file = root && new Map(walk(root)).get(path)
     if (!(file instanceof DiskFile) || offset >= file.bytes.length)
       return this.lab.note(`no bit flips: ${node} has no file ${path} with a byte at offset ${offset}`)
-    this.judge.beforeFlip()
+    this.checker.beforeFlip()
     file.flipBit(offset)
     this.lab.noteFault(`one bit flips in ${path}, at offset ${offset} of ${file.bytes.length} bytes`)
   }
 
   #breakDisk(node: string, state: DiskState): void {
-    if (state !== 'working') this.judge.beforeDiskFault()
-    if (state === 'full') this.judge.beforeFault('4a', 'a full disk')
+    if (state !== 'working') this.checker.beforeDiskFault()
+    if (state === 'full') this.checker.beforeFault('4a', 'a full disk')
     if (state === 'working') this.lab.note(`the disk of ${node} works again`)
     else this.lab.noteFault(`the disk of ${node} ${state === 'full' ? 'is full' : 'stalls its syncs'}`)
     this.#setDisk(node, state)

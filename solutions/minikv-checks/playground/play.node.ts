@@ -19,7 +19,7 @@ import { chunksOf, cutsOf, messagesOf, rounded } from '#minikv-checks/playground
 import type { Entry } from '#sim/recording'
 
 const EVENTS_MAX = 400_000
-/** How long a run goes on after its last action. A cluster may take 5 s to recover. */
+/** How long a run continues after its last action. A cluster may take 5 s to recover. */
 const TAIL_MS = { prompt: 1_000, server: 1_000, cluster: 6_000 } as const
 /** How long the first process may take to read its files. */
 const START_MS = 100
@@ -127,7 +127,7 @@ class LiveRun {
   result(): Observed {
     const { recording, nowMs, suspects } = this.lab.world
     const [mode, nodes] = [modeOf(this.#job.request.step), this.#nodes]
-    const breaches = this.#controls?.judge.finish() ?? []
+    const breaches = this.#controls?.checker.finish() ?? []
     const notices = [...this.#notices, limitNote([...suspects]).trim()].filter((notice) => notice !== '')
     const lines = this.#console.lines().map((line) => ({ ...line, text: withoutPaths(line.text, this.#job) }))
     if (this.#console.isFlooded)

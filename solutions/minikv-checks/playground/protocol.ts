@@ -43,7 +43,7 @@ export type Target = string
 
 /** Something that the reader does. Outside a cluster, `node` is left out. */
 export type Action =
-  /** Several lines are sent in one piece. `cuts` are the offsets in `bytesOf(text)` at which a server's chunks end. */
+  /** Several lines are sent in one piece. `cuts` are the offsets in `encodeLines(text)` at which a server's chunks end. */
   | { readonly kind: 'command'; readonly text: string; readonly node?: Target; readonly cuts?: readonly number[] }
   /** A power failure loses all that is unsynced. `stop` sends SIGTERM. `restart` also kills a process that still runs. */
   | { readonly kind: 'kill' | 'power-failure' | 'stop' | 'restart' | 'pause' | 'resume'; readonly node?: Target }
@@ -58,6 +58,7 @@ export type Action =
   /** Repairs all links. */
   | { readonly kind: 'heal' }
 
+/** A `full` disk fails every write, and a `stalled` one finishes no sync. */
 export type DiskState = 'working' | 'full' | 'stalled'
 
 /** `afterMs` counts from the run's `readyMs`, because a situation takes each program a different time to reach. */
@@ -77,7 +78,7 @@ export interface RunRequest {
   readonly check?: string
   /** Those with the same time happen in this order. */
   readonly actions?: readonly TimedAction[]
-  /** The run goes on for a few seconds after its last action, and at least until this time after `readyMs`. */
+  /** The run continues for a few seconds after its last action, and at least until this time after `readyMs`. */
   readonly untilMs?: number
 }
 
@@ -133,6 +134,7 @@ export interface Cuts {
   readonly links: readonly { readonly from: string; readonly to: string }[]
 }
 
+/** A file as the program would read it, and what a power failure may do to it. */
 export interface DiskFile {
   readonly path: string
   readonly size: number
@@ -159,7 +161,7 @@ export interface Chunk {
   readonly size: number
 }
 
-/** A promise or rule that the program broke. Each is flagged once, and the run goes on. */
+/** A promise or rule that the program broke. Each is flagged once, and the run continues. */
 export interface Flag {
   readonly atMs: number
   /** A clause, such as `a term has at most one leader`. */

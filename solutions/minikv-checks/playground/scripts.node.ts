@@ -7,7 +7,7 @@ import type { Controls } from '#minikv-checks/playground/controls.node'
 import type { SituationId } from '#minikv-checks/playground/situations'
 import { LATENCY_MS } from '#minikv-checks/playground/traffic'
 
-/** Long enough for the followers to hear what the leader has done. */
+/** Long enough for the followers to learn what the leader has done. */
 const SETTLE_MS = 250
 const ATTEMPTS_MAX = 5
 
@@ -35,7 +35,7 @@ async function awaitLeader(controls: Controls, nodes: Nodes = controls.nodes): P
 async function settle(controls: Controls, ...commands: readonly string[]): Promise<[string, string, string]> {
   await awaitLeader(controls)
   await controls.lab.sleep(SETTLE_MS)
-  if (commands.length > 0 && controls.judge.expectsReplies) {
+  if (commands.length > 0 && controls.checker.expectsReplies) {
     await execute(controls, ...commands)
     await controls.lab.sleep(SETTLE_MS)
   }

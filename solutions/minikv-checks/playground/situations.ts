@@ -150,6 +150,7 @@ const ALL = {
   },
 } as const satisfies Record<string, Situation>
 
+/** What a page's `situation` attribute can name. */
 export type SituationId = keyof typeof ALL
 
 export const SITUATIONS: Readonly<Record<SituationId, Situation>> = ALL

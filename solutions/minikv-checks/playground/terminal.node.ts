@@ -7,7 +7,7 @@ import { type Command, encode, utf8 } from '#minikv-checks/harness/reply'
 import { Broken } from '#minikv-checks/harness/story'
 import { linesOf, parseCommand } from '#minikv-checks/playground/command-line'
 import type { Console } from '#minikv-checks/playground/console.node'
-import type { Judge } from '#minikv-checks/playground/judge.node'
+import type { PromiseChecker } from '#minikv-checks/playground/promise-checker.node'
 import type { Mode } from '#minikv-checks/playground/protocol'
 import { Prompt } from '#minikv-checks/single/prompt.node'
 
@@ -16,7 +16,7 @@ const CHUNK_GAP_MS = 20
 /** How long a client waits for a reply. */
 export const REPLY_MS_MAX = 10_000
 
-/** Catches the exception with which `lab.fail` ends a check. The judge has flagged it. */
+/** Catches the exception with which `lab.fail` ends a check. The checker has flagged it. */
 export function ignoreBroken(error: unknown): undefined {
   if (!(error instanceof Broken)) throw error
   return undefined
@@ -28,17 +28,17 @@ export class Terminal {
   readonly #lab: Lab
   readonly #mode: Mode
   readonly #console: Console
-  readonly #judge: Judge
+  readonly #checker: PromiseChecker
   #prompt: { readonly life: Life; readonly reader: Prompt } | undefined
   #client: Client | undefined
   /** Resolves when the previous commands have been answered at the prompt, or written to the one server. */
   #previous: Promise<unknown> = Promise.resolve()
 
-  constructor(lab: Lab, mode: Mode, console: Console, judge: Judge) {
+  constructor(lab: Lab, mode: Mode, console: Console, checker: PromiseChecker) {
     this.#lab = lab
     this.#mode = mode
     this.#console = console
-    this.#judge = judge
+    this.#checker = checker
   }
 
   /** Resolves with the last line's reply. */
@@ -59,7 +59,7 @@ export class Terminal {
     }
     if (this.#prompt?.life !== life) this.#prompt = { life, reader: new Prompt(this.#lab, life) }
     const { reader } = this.#prompt
-    if (lines.some((line) => /["']/.test(line))) this.#judge.stopJudgingReplies() // a prompt may or may not know quotes
+    if (lines.some((line) => /["']/.test(line))) this.#checker.stopCheckingReplies() // a prompt may or may not know quotes
     reader.write(utf8(lines.map((line) => `${line}\n`).join('')))
     const replies = lines.map((line) => {
       const command = utf8(line).match(/[^ \t]+/g) ?? []
@@ -106,7 +106,7 @@ export class Terminal {
   }
 
   #afterReply(command: Command, reply: string): string {
-    this.#judge.afterReply(command, reply)
+    this.#checker.afterReply(command, reply)
     return reply
   }
 }

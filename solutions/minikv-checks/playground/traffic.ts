@@ -15,6 +15,7 @@ function changesLinks(entry: Entry): boolean {
   return 'events' in entry && entry.events.some(({ kind }) => kind === 'cut' || kind === 'repair')
 }
 
+/** Returns the cut links after each change of the network. */
 export function cutsOf(recording: readonly Entry[]): Cuts[] {
   const cuts: Cuts[] = []
   const links = new Map<string, Cuts['links'][number]>()

@@ -114,7 +114,7 @@ describe('a program', () => {
     expect(lines[0]?.text).toBe(`${'<b> '.padEnd(LIMITS.lineLength - 1, 'x')}…`)
   })
 
-  test('that elects no leader is told that the situation was not reached', async () => {
+  test('that elects no leader gets a notice that the situation was not reached', async () => {
     saveMain(
       "import { createServer } from 'node:net'\ncreateServer((socket) => socket.on('error', () => {})).listen(6401)",
     )

@@ -1,5 +1,5 @@
 /**
- * Flags the promises that a program breaks, and lets the run go on. The reader may cause faults that the step doesn't yet
+ * Flags the promises that a program breaks, and lets the run continue. The reader may cause faults that the step doesn't yet
  * promise to survive, and what follows from those is not flagged.
  */
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
@@ -15,22 +15,22 @@ const POLL_MS = 100
 /** The checkpoint from which a program executes all data commands. */
 const COMMANDS_WORK_AT = { prompt: '1a.3', server: '3a.2', cluster: '5b.3' } as const
 
-export class Judge {
+export class PromiseChecker {
   readonly #lab: Lab
   readonly #step: string
   readonly #nodes: readonly string[]
   readonly #flags = new Map<string, Breach>()
-  #isJudging = true
-  #judgesReplies = true
+  #isChecking = true
+  #checksReplies = true
   #hasFaultyDisk = false
   /** After a flipped bit, this is all that is demanded of replies. */
-  #judgesValues = false
+  #checksValues = false
 
   constructor(lab: Lab, step: string, nodes: readonly string[]) {
     this.#lab = lab
     this.#step = step
     this.#nodes = nodes
-    this.#judgesReplies = this.expectsReplies
+    this.#checksReplies = this.expectsReplies
     lab.record = (broken) => this.#flag(broken)
   }
 
@@ -44,17 +44,17 @@ export class Judge {
     return this.hasReached(COMMANDS_WORK_AT[modeOf(this.#step)])
   }
 
-  /** Judges the replies, and returns all that is flagged. */
+  /** Checks the replies, and returns all that is flagged. */
   finish(): Breach[] {
-    this.stopJudgingReplies()
+    this.stopCheckingReplies()
     return [...this.#flags.values()]
   }
 
   /** Announces a fault that a program survives only from `step` on. */
   beforeFault(step: string, fault: string): void {
-    if (this.hasReached(step) || !this.#isJudging) return
-    this.stopJudgingReplies()
-    this.#isJudging = false
+    if (this.hasReached(step) || !this.#isChecking) return
+    this.stopCheckingReplies()
+    this.#isChecking = false
     this.#lab.note(`only step ${step} promises to survive ${fault}, so nothing is flagged from here on`)
   }
 
@@ -65,17 +65,17 @@ export class Judge {
 
   /** A damaged last record looks like a torn write, so a program may drop it. But it must not serve the damage. */
   beforeFlip(): void {
-    const wasJudging = this.#judgesReplies || this.#judgesValues
+    const wasChecking = this.#checksReplies || this.#checksValues
     this.beforeDiskFault()
-    this.stopJudgingReplies()
-    this.#judgesValues = wasJudging && this.hasReached('2a.2')
+    this.stopCheckingReplies()
+    this.#checksValues = wasChecking && this.hasReached('2a.2')
   }
 
   afterReply(command: Command, reply: string): void {
     const [name = '', key] = command
     // A command that the reader has added to their program may change the data in any way.
-    if (isSuccess(reply) && !isDataCommand(command) && !/^(?:PING|INFO)$/i.test(name)) this.stopJudgingReplies()
-    const value = this.#judgesValues && /^GET$/i.test(name) ? bulkOf(reply) : undefined
+    if (isSuccess(reply) && !isDataCommand(command) && !/^(?:PING|INFO)$/i.test(name)) this.stopCheckingReplies()
+    const value = this.#checksValues && /^GET$/i.test(name) ? bulkOf(reply) : undefined
     const explains = ({ input }: { readonly input: Command }) =>
       input[1] === key && (input[2] === value || /^INCR$/i.test(input[0] ?? ''))
     if (value === undefined || this.#lab.history.operations.some(explains)) return
@@ -83,11 +83,11 @@ export class Judge {
     this.#flag(new Broken('after damage, the program has all its data or refuses to start', seen))
   }
 
-  /** Judges the replies so far, because something happens that the model of the store doesn't cover. */
-  stopJudgingReplies(): void {
-    this.#judgesValues = false
-    if (!this.#judgesReplies) return
-    this.#judgesReplies = false
+  /** Checks the replies so far, because something happens that the model of the store doesn't cover. */
+  stopCheckingReplies(): void {
+    this.#checksValues = false
+    if (!this.#checksReplies) return
+    this.#checksReplies = false
     try {
       this.#lab.requireLinearizable(`the ${this.#nodes.length > 1 ? 'cluster' : 'program'} behaves like one store`)
     } catch (error) {
@@ -122,6 +122,6 @@ export class Judge {
     // A program that has ended or is paused can't listen or reply, and its end has its own flag or line.
     const isStopped = programs.some(({ name, isRunning }) => !isRunning || this.#lab.world.isPaused(name))
     if (/accepts connections|one line for each/.test(promise)) return isStopped || this.#hasFaultyDisk
-    return !this.#isJudging
+    return !this.#isChecking
   }
 }
