@@ -22,6 +22,13 @@ export const SKIPPED = '(no reply: not sent)'
 /** The ways in which a node can go down. */
 export type Crash = 'kill' | 'power failure' | 'torn write'
 
+const clusters = new WeakMap<Lab, Cluster>()
+
+/** Returns the cluster that a run has created, if any. */
+export function clusterIn(lab: Lab): Cluster | undefined {
+  return clusters.get(lab)
+}
+
 export class Cluster {
   readonly lab: Lab
   readonly nodes: Nodes
@@ -43,7 +50,7 @@ export class Cluster {
     this.network = new PeerNetwork(lab, nodes)
     this.monitor = new Monitor(lab, nodes)
     this.inspector = new Inspector(lab, nodes)
-    lab.cluster = this
+    clusters.set(lab, this)
     this.network.onNews = (node) => this.monitor.poll(node)
   }
 

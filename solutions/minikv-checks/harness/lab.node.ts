@@ -1,7 +1,6 @@
 /** What a check works with during one run: the hosts, the clients, the faults and the verdict. */
 
 import { History } from '#key-value-service/checker/history'
-import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import type { Call } from '#minikv-checks/harness/call'
 import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
 import { firstViolation } from '#minikv-checks/harness/first-violation'
@@ -32,8 +31,6 @@ export class Lab {
   /** The step or checkpoint of the check. Raft's rules of later checkpoints don't end the run. */
   checkpoint: string | undefined
   readonly keysOfNotes = new Map<Entry, string>()
-  /** The cluster that the run has created, if any. */
-  cluster: Cluster | undefined
   readonly #programs: ReadonlyMap<string, Program>
   /** For each result in the history, the length of the recording with its note. */
   readonly #resultPositions: number[] = []

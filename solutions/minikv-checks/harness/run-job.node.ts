@@ -3,6 +3,7 @@ import { dirname, sep } from 'node:path'
 import { Random } from '#message-passing/random'
 import { explore, minimize, type Trial } from '#message-passing/simulation/explore'
 import { guidedSearch } from '#message-passing/simulation/guided-search'
+import { clusterIn } from '#minikv-checks/cluster/cluster.node'
 import { diagnose } from '#minikv-checks/diagnosis/diagnose'
 import { Evidence, type Records } from '#minikv-checks/diagnosis/evidence'
 import type { Check, Reaction } from '#minikv-checks/harness/check'
@@ -177,7 +178,8 @@ export async function run(
   }
   session.beat(seed)
   const outcome = await runOnce(experiment, simulationSeed, [], false)
-  const { keysOfNotes = new Map(), calls = [], history, cluster } = used ?? {}
+  const { keysOfNotes = new Map(), calls = [], history } = used ?? {}
+  const cluster = used && clusterIn(used)
   const records = () => {
     const { nodes = [], inspector, monitor } = cluster ?? {}
     const snapshots = (inspector?.history.length ? inspector : monitor)?.history ?? []

@@ -1,4 +1,5 @@
 /** Follows the nodes' states and a single server's files. */
+import { clusterIn } from '#minikv-checks/cluster/cluster.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import type { Life } from '#minikv-checks/harness/program.node'
 import { lastIndexOf, termsOf } from '#minikv-checks/inspection/log-terms'
@@ -42,9 +43,10 @@ export class Observer {
     }
     // The cluster's inspector must see each event first, so this observer registers after it.
     const stop = lab.afterEachEvent(() => {
-      if (nodes.length > 1 && lab.cluster === undefined) return
+      const cluster = clusterIn(lab)
+      if (nodes.length > 1 && cluster === undefined) return
       stop()
-      if (isFree && lab.cluster !== undefined) lab.cluster.monitor.isKnown = (node) => this.#agreesWithInfo(node)
+      if (isFree && cluster !== undefined) cluster.monitor.isKnown = (node) => this.#agreesWithInfo(node)
       lab.afterEachEvent(observe)
     })
   }
@@ -56,7 +58,7 @@ export class Observer {
   }
 
   #readPublished(): void {
-    const history = this.#lab.cluster?.inspector.history ?? []
+    const history = clusterIn(this.#lab)?.inspector.history ?? []
     if (history.length === this.#snapshots) return
     for (const { node, state } of history.slice(this.#snapshots))
       this.#published.set(node, { life: this.#lab.program(node).life, state })
@@ -67,7 +69,7 @@ export class Observer {
     const { world } = this.#lab
     const [{ life, isRunning }, published] = [this.#lab.program(node), this.#published.get(node)]
     if (life === undefined || this.states.length > LIMITS.states) return
-    const [disk, monitor] = [world.disks.get(node), this.#lab.cluster?.monitor]
+    const [disk, monitor] = [world.disks.get(node), clusterIn(this.#lab)?.monitor]
     const sources: Sources = [
       isRunning ? (world.isPaused(node) ? 'paused' : 'up') : 'down',
       disk?.failing.writes === Infinity ? 'full' : disk?.syncDelayMs === Infinity ? 'stalled' : 'working',
