@@ -6,8 +6,8 @@ import { expect, onTestFinished, test } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
 import { root } from '../../../chapters/commands/root.ts'
 
-/** The copy doesn't publish its state, so the checks have to find the mistake from outside. */
-function copyWith(file: string, text: string, replacement: string) {
+/** By default the copy doesn't publish its state, so the checks have to find the mistake from outside. */
+function copyWith(file: string, text: string, replacement: string, { publishes = false } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   cpSync(join(root, 'solutions/minikv'), folder, { recursive: true })
@@ -17,7 +17,7 @@ function copyWith(file: string, text: string, replacement: string) {
     writeFileSync(join(folder, name), source.replace(before, after))
   }
   replace(file, text, replacement)
-  replace('replica.ts', 'inspection.hasSubscribers', 'false')
+  if (!publishes) replace('replica.ts', 'inspection.hasSubscribers', 'false')
   return folder
 }
 
@@ -47,15 +47,6 @@ const MISTAKES = [
     'raft.ts',
     'commitIndex, index)',
     'commitIndex, this.#state.lastIndex)',
-  ],
-  [
-    '5b',
-    'counts an answer of an earlier term',
-    /elected again/,
-    2,
-    'raft.ts',
-    STALE,
-    `${STALE} && message.type !== 'appendReply'`,
   ],
   [
     '5c',
@@ -91,6 +82,13 @@ test.for(MISTAKES)('step %s fails a node that %s', async ([step, , names, seed, 
     /^Broken promise: (a term has|an acknowledged|the cluster behaves|a command applies|a follower retries|a node that stops)/,
   )
   expect(failure?.text.split('\n').length).toBeLessThanOrEqual(16)
+})
+
+// Our leader has one append in flight, so too few late answers exist in this check for a client to see the damage.
+test('step 5b fails a node that counts an answer of an earlier term, by its published state', async () => {
+  const folder = copyWith('raft.ts', STALE, `${STALE} && message.type !== 'appendReply'`, { publishes: true })
+  const { checks } = await checkStep({ folder, step: '5b', only: true, names: /elected again/, seed: 2 })
+  expect(checks[0]?.failure?.text).toMatch(/^Broken promise: a leader's match index/)
 })
 
 test('a node with a much longer election timeout passes step 5a', async () => {
