@@ -22,7 +22,7 @@ test('no correct design breaks a rule', () => {
   let commits = 0
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = new Random(seed)
-    const pick = <const T>(...choices: T[]) => choices[random.integer(0, choices.length)] as T
+    const pick = <const T>(...choices: T[]) => choices[random.integer(0, choices.length)] as T // the index is in range
     const design = {
       size: pick(3, 3, 5),
       publishes: pick('before saving', 'after sending', 'later'),

@@ -29,6 +29,7 @@ const page = (
   title: link,
   link,
   part: 5,
+  followingMinutes: 0,
   readingMinutes,
   writingMinutes,
   ...more,

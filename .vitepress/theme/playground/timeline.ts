@@ -46,7 +46,10 @@ function lullsOf(
   marksMs: readonly number[],
 ): readonly number[] {
   const actions = lines.filter(({ kind }) => kind === 'command' || kind === 'fault')
-  const outcomes = [happenings.filter(({ isOutcome }) => isOutcome), lines.filter(({ kind }) => kind === 'reply')]
+  const outcomes: readonly (readonly { readonly atMs: number }[])[] = [
+    happenings.filter(({ isOutcome }) => isOutcome),
+    lines.filter(({ kind }) => kind === 'reply'),
+  ]
   return marksMs.filter((ms, at) => {
     const gapMs = (marksMs[at + 1] ?? ms) - ms
     if (ms < readyMs || gapMs < LULL_MS) return false

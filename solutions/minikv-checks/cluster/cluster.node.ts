@@ -22,11 +22,9 @@ export const SKIPPED = '(no reply: not sent)'
 /** The ways in which a node can go down. */
 export type Crash = 'kill' | 'power failure' | 'torn write'
 
-const clusters = new WeakMap<Lab, Cluster>()
-
 /** Returns the cluster that a run has created, if any. */
 export function clusterIn(lab: Lab): Cluster | undefined {
-  return clusters.get(lab)
+  return lab.parts.find((part) => part instanceof Cluster)
 }
 
 export class Cluster {
@@ -50,7 +48,7 @@ export class Cluster {
     this.network = new PeerNetwork(lab, nodes)
     this.monitor = new Monitor(lab, nodes)
     this.inspector = new Inspector(lab, nodes)
-    clusters.set(lab, this)
+    lab.parts.push(this)
     this.network.onNews = (node) => this.monitor.poll(node)
   }
 

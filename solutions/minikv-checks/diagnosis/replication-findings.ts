@@ -2,7 +2,7 @@
 import { type Evidence, type Finding, ms } from '#minikv-checks/diagnosis/evidence'
 import { lastOfEachType } from '#minikv-checks/diagnosis/show-nodes'
 import { LESSONS } from '#minikv-checks/inspection/lessons'
-import { commonLength, lastIndexOf, termAt } from '#minikv-checks/inspection/log-terms'
+import { lastIndexOf, matchingLength, termAt } from '#minikv-checks/inspection/log-terms'
 
 /** A step of replication that takes longer than this has stopped. */
 const STUCK_MS = 700
@@ -15,7 +15,7 @@ export function replicationFinding(evidence: Evidence): Finding | undefined {
   const { term, log, commitIndex, matchIndex } = evidence.stateOf(leader) ?? {}
   if (earlier?.role !== 'leader' || earlier.term !== term || !log || commitIndex === undefined) return undefined
   const followers = group.filter((node) => node !== leader)
-  const matched = (node: string) => commonLength(log, evidence.stateOf(node)?.log ?? log)
+  const matched = (node: string) => matchingLength(log, evidence.stateOf(node)?.log ?? log)
   const dialogue = (node: string) =>
     [...lastOfEachType(evidence.between(leader, node)), ...lastOfEachType(evidence.between(node, leader))]
       .sort((one, other) => one.sentPosition - other.sentPosition)

@@ -14,7 +14,22 @@ const FRAMES_MAX = 40
 /** Receives the stack of an exception, which starts with its name and message. */
 type Listener = (stack: string) => void
 
-let watch: { listener?: Listener } | undefined
+/** Passes exceptions on to the listener of the current run. */
+class ExceptionWatch {
+  #listener: Listener | undefined
+
+  /** Replaces the listener. It is never called outside `watchingExceptions`. */
+  listen(listener: Listener | undefined): void {
+    this.#listener = listener
+  }
+
+  report(stack: string): void {
+    this.#listener?.(stack)
+  }
+}
+
+/** V8's debugger watches the whole thread, which performs one run at a time. */
+export const exceptionWatch: ExceptionWatch = new ExceptionWatch()
 
 /**
  * Calls `run`. In its recording, the output that quotes an exception has that exception's place. Don't use it in a process
@@ -26,26 +41,20 @@ export async function watchingExceptions<T>(run: () => Promise<T>): Promise<T> {
   session.connect()
   session.on('Debugger.paused', ({ params }) => {
     const { subtype, description } = Object(params.data)
-    if (subtype === 'error') watch?.listener?.(description)
+    if (subtype === 'error') exceptionWatch.report(description)
     if (++pauses === PAUSES_MAX) session.post('Debugger.setPauseOnExceptions', { state: 'none' })
     session.post('Debugger.resume')
   })
   session.post('Debugger.enable')
   session.post('Debugger.setPauseOnExceptions', { state: 'all' })
-  watch = {}
+  exceptionWatch.listen(undefined) // it belongs to an earlier run
   Error.stackTraceLimit = FRAMES_MAX
   try {
     return await run()
   } finally {
     Error.stackTraceLimit = stackTraceLimit
-    watch = undefined
     session.disconnect()
   }
-}
-
-/** Sets the listener for the current run. It is never called outside `watchingExceptions`. */
-export function onException(listener: Listener): void {
-  if (watch !== undefined) watch.listener = listener
 }
 
 /** Returns the frames of a stack that are in the program's folder, the innermost first. */

@@ -5,12 +5,8 @@
 import { outsideHosts } from '#sim/host-process.node'
 import { interception } from '#sim/intercept/interception.node'
 
-let isEnabled = false
-
-/** Loads Node's `fetch`. Call it outside the simulated hosts, before a program uses it. */
+/** Loads Node's `fetch`. Call it once, outside the simulated hosts, before a program uses it. */
 export function enableFetch(): void {
-  if (isEnabled) return
-  isEnabled = true
   // Node 20 compiles its HTTP parser in the background. The first run would not wait for that, and differ from a rerun.
   Object.assign(WebAssembly, {
     compile: async (bytes: BufferSource) => new WebAssembly.Module(bytes),

@@ -4,7 +4,9 @@ import { History } from '#key-value-service/checker/history'
 import type { Call } from '#minikv-checks/harness/call'
 import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
 import { firstViolation } from '#minikv-checks/harness/first-violation'
+import { programLoader } from '#minikv-checks/harness/load.node'
 import { isDataCommand, matches } from '#minikv-checks/harness/model'
+import { OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
 import { PORT, Program } from '#minikv-checks/harness/program.node'
 import { type Command, errorCode, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
 import { Broken } from '#minikv-checks/harness/story'
@@ -30,17 +32,22 @@ export class Lab {
   readonly calls: Call[] = []
   /** The step or checkpoint of the check. Raft's rules of later checkpoints don't end the run. */
   checkpoint: string | undefined
+  /** What the check has built on this lab, such as a cluster. The report describes them. */
+  readonly parts: object[] = []
   readonly keysOfNotes = new Map<Entry, string>()
   readonly #programs: ReadonlyMap<string, Program>
   /** For each result in the history, the length of the recording with its note. */
   readonly #resultPositions: number[] = []
   readonly #observers = new Set<() => void>()
 
+  /** `file` is a result of `compileProgram`. */
   constructor(sim: Sim, world: World, injector: FaultInjector, hosts: readonly string[], file: string) {
     this.sim = sim
     this.world = world
     this.injector = injector
-    this.#programs = new Map(hosts.map((name) => [name, new Program(this, name, file)]))
+    const { entry, folder } = programLoader.load(file)
+    const output = new OutputRecorder(world, folder)
+    this.#programs = new Map(hosts.map((name) => [name, new Program(this, name, entry, output)]))
     world.startProgram = (host, start) => this.program(host.name).onBoot(host, start)
     sim.always('the observers run', () => {
       for (const observe of this.#observers) observe()

@@ -5,16 +5,24 @@ import type { Manifest } from '#minikv-checks/harness/messages'
 import { outsideHosts } from '#sim/host-process.node'
 import { interception } from '#sim/intercept/interception.node'
 
-let loaded: { readonly file: string; readonly manifest: Manifest } | undefined
+class ProgramLoader {
+  #loaded: { readonly file: string; readonly manifest: Manifest } | undefined
+  #hasFetch = false
 
-/** Makes `file`, a result of `compileProgram`, the program that the following runs start. */
-export function loadProgram(file: string): Manifest {
-  if (loaded?.file === file) return loaded.manifest
-  return outsideHosts(() => {
-    const manifest: Manifest = JSON.parse(readFileSync(file, 'utf8'))
-    interception.programs.compiler.provide(new Map(Object.entries(manifest.modules)))
-    if (Object.values(manifest.modules).some(({ code }) => /\bfetch\b|WebSocket/.test(code))) enableFetch()
-    loaded = { file, manifest }
-    return manifest
-  })
+  /** Makes `file`, a result of `compileProgram`, the program that the following runs start. */
+  load(file: string): Manifest {
+    if (this.#loaded?.file === file) return this.#loaded.manifest
+    return outsideHosts(() => {
+      const manifest: Manifest = JSON.parse(readFileSync(file, 'utf8'))
+      interception.programs.compiler.provide(new Map(Object.entries(manifest.modules)))
+      const needsFetch = Object.values(manifest.modules).some(({ code }) => /\bfetch\b|WebSocket/.test(code))
+      if (needsFetch && !this.#hasFetch) enableFetch()
+      this.#hasFetch ||= needsFetch
+      this.#loaded = { file, manifest }
+      return manifest
+    })
+  }
 }
+
+/** The simulator has one compiler for each thread, and so has one program at a time. */
+export const programLoader: ProgramLoader = new ProgramLoader()

@@ -1,7 +1,7 @@
 /** Adds what the programs of one run print and throw to its recording. */
 import { sep } from 'node:path'
 import { inspect, stripVTControlCharacters } from 'node:util'
-import { onException, placesIn } from '#minikv-checks/harness/exceptions.node'
+import { exceptionWatch, placesIn } from '#minikv-checks/harness/exceptions.node'
 import { type Output, withPlaces } from '#minikv-checks/harness/output'
 import type { Place } from '#minikv-checks/report'
 import type { World } from '#sim/world.node'
@@ -23,24 +23,16 @@ interface Thrown {
   readonly places: readonly Place[]
 }
 
-const recorders = new WeakMap<World, OutputRecorder>()
-
 export class OutputRecorder {
   readonly #world: World
   readonly #folder: string
   readonly #thrown: Thrown[] = []
 
-  /** Returns the run's recorder. `folder` has the program's sources. */
-  static of(world: World, folder: string): OutputRecorder {
-    const recorder = recorders.get(world) ?? new OutputRecorder(world, folder)
-    recorders.set(world, recorder)
-    return recorder
-  }
-
-  private constructor(world: World, folder: string) {
+  /** `folder` has the program's sources. */
+  constructor(world: World, folder: string) {
     this.#world = world
     this.#folder = folder
-    onException((stack) => this.#onThrow(stack))
+    exceptionWatch.listen((stack) => this.#onThrow(stack))
   }
 
   /** Records one write to standard output or standard error. */

@@ -2,8 +2,7 @@
 import { Readable, Writable } from 'node:stream'
 import { emitterOf } from '#minikv-checks/harness/exceptions.node'
 import { ONLY_SIMULATED, READS_DESCRIPTOR } from '#minikv-checks/harness/limits'
-import { loadProgram } from '#minikv-checks/harness/load.node'
-import { describeThrown, OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
+import { describeThrown, type OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
 import type { RunContext } from '#minikv-checks/harness/run-context'
 import { withStandardFiles } from '#minikv-checks/harness/standard-files.node'
 import { Broken } from '#minikv-checks/harness/story'
@@ -54,13 +53,11 @@ export class Program {
   #args: readonly string[] | undefined
   #startFirst: (() => void) | undefined
 
-  /** `file` is a result of `compileProgram`. */
-  constructor(context: RunContext, name: string, file: string) {
+  constructor(context: RunContext, name: string, entry: string, output: OutputRecorder) {
     this.name = name
     this.#context = context
-    const { entry, folder } = loadProgram(file)
     this.#entry = entry
-    this.#output = OutputRecorder.of(context.world, folder)
+    this.#output = output
     context.sim.process(name, entry, { disk: DIR, env: { TMPDIR: DIR, TEMP: DIR, HOME: DIR, USERPROFILE: DIR } })
   }
 

@@ -5,7 +5,7 @@
  * without publishing it, and a candidate in a PreVote round has not voted for itself.
  */
 import { LESSONS } from '#minikv-checks/inspection/lessons'
-import { commonLength, type LogTerms, lastIndexOf } from '#minikv-checks/inspection/log-terms'
+import { type LogTerms, lastIndexOf, matchingLength } from '#minikv-checks/inspection/log-terms'
 import type { Observations, Suspicion, Turn } from '#minikv-checks/inspection/observations'
 
 /** Returns what is suspicious about a turn. */
@@ -57,9 +57,9 @@ const recentLog: Rule = ({ node, before, now: { term, votedFor, log } }, known) 
   if (!isMoreRecent(before.log, candidate.log) || !isMoreRecent(log, candidate.log)) return undefined
   const unless = { nodes: [votedFor], needed: 1, test: () => known.leaders.get(term) === votedFor }
   known.carelessVoters.set(`${term} ${votedFor}`, node)
-  const index = commonLength(before.log, candidate.log) + 1
+  const index = matchingLength(before.log, candidate.log) + 1
   const commit = known.commitOf(index)
-  if (commit === undefined || commit.term >= term || commonLength(before.log, commit.log) < index) return undefined
+  if (commit === undefined || commit.term >= term || matchingLength(before.log, commit.log) < index) return undefined
   return {
     rule: 'a node votes only for a log that is as recent as its own',
     seen: `In term ${term}, ${node} voted for ${votedFor}, whose log is older, and lacks the committed entry ${index}.`,

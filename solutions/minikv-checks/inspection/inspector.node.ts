@@ -21,8 +21,19 @@ interface Publication extends Moment {
   readonly state: NodeState
 }
 
-/** A thread runs one simulation at a time. */
-let onPublish: ((published: unknown) => void) | undefined
+/** A subscription to the programs' diagnostics channel. */
+class Subscription {
+  #listener: ((published: unknown) => void) | undefined
+
+  /** Replaces the listener of the previous run. */
+  listen(listener: (published: unknown) => void): void {
+    if (this.#listener === undefined) subscribe('minikv', (published) => this.#listener?.(published))
+    this.#listener = listener
+  }
+}
+
+/** Channels belong to the whole thread, which runs one simulation at a time. */
+const subscription = new Subscription()
 
 export class Inspector {
   readonly nodes: readonly string[]
@@ -46,8 +57,7 @@ export class Inspector {
     this.nodes = nodes
     this.#checker = new RuleChecker(nodes, (node) => this.#hasSentSincePublishing(node))
     lab.afterEachEvent(() => this.#checkAll())
-    if (onPublish === undefined) subscribe('minikv', (published) => onPublish?.(published))
-    onPublish = (published) => this.#receive(published)
+    subscription.listen((published) => this.#receive(published))
   }
 
   #receive(published: unknown): void {

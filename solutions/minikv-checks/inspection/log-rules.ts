@@ -6,7 +6,7 @@
  */
 import { isMoreRecent, type Rule } from '#minikv-checks/inspection/election-rules'
 import { LESSONS } from '#minikv-checks/inspection/lessons'
-import { commonLength, lastIndexOf, termAt } from '#minikv-checks/inspection/log-terms'
+import { lastIndexOf, matchingLength, termAt } from '#minikv-checks/inspection/log-terms'
 import type { Commit, Observations, Suspicion, Turn } from '#minikv-checks/inspection/observations'
 
 const OWN_TERM = 'a leader commits by counting only entries of its own term'
@@ -15,12 +15,12 @@ const FOLLOWER_COMMIT = 'a follower commits only what the leader has verified'
 /** A node may lose an entry to the leader of a term before the one in which the entry was committed. */
 const keepsEntries: Rule = ({ node, before, now }, known) => {
   if (before?.log === undefined || now.log === undefined || before.term === undefined) return undefined
-  const index = commonLength(before.log, now.log) + 1
+  const index = matchingLength(before.log, now.log) + 1
   const term = termAt(before.log, index)
   if (term === undefined) return undefined
   const commit = known.commitOf(index)
   const isCommitted =
-    commit !== undefined && commit.term <= before.term && commonLength(commit.log, before.log) >= index
+    commit !== undefined && commit.term <= before.term && matchingLength(commit.log, before.log) >= index
   if (!isCommitted && term !== now.term) return undefined
   if (isCommitted && commit.doubt !== undefined) return premature(commit, index, `${node} has now replaced it`)
   const last = lastIndexOf(before.log)
@@ -34,7 +34,7 @@ const keepsEntries: Rule = ({ node, before, now }, known) => {
 
 /** One leader creates all entries of a term, so they start after the same entries in every log. */
 const logsMatch: Rule = ({ node, before, now: { log = [] } }, known) => {
-  const checked = commonLength(log, before?.log ?? [])
+  const checked = matchingLength(log, before?.log ?? [])
   for (const [at, { term }] of log.entries()) {
     const previous = log[at - 1] ?? { term: 0, lastIndex: 0 }
     const index = previous.lastIndex + 1
@@ -47,7 +47,7 @@ const logsMatch: Rule = ({ node, before, now: { log = [] } }, known) => {
     const origin = known.origins.get(term)
     if (origin === undefined) continue
     const start = (origin.log[origin.log.findIndex((run) => run.term === term) - 1]?.lastIndex ?? 0) + 1
-    const common = commonLength(log, origin.log)
+    const common = matchingLength(log, origin.log)
     if (start === index && common >= index) continue
     const seen =
       start === index
@@ -77,7 +77,7 @@ const entriesComeFromLeader: Rule = ({ node, now: { term, log = [] } }, known) =
 const leaderIsComplete: Rule = ({ node, now: { role, term, log } }, known) => {
   const committed = known.commits.at(-1)
   if (role !== 'leader' || term === undefined || log === undefined || committed === undefined) return undefined
-  const index = commonLength(log, committed.log) + 1
+  const index = matchingLength(log, committed.log) + 1
   const commit = known.commitOf(index)
   if (commit === undefined || commit.term >= term) return undefined
   const voter = known.carelessVoters.get(`${term} ${node}`)
@@ -102,7 +102,7 @@ function matchIndexIsTrue(follower: string): Rule {
     if (!isNew && before.matchIndex?.[follower] === index) return undefined
     const test = () => known.mayHold(follower, log, index, term)
     if (test()) return undefined
-    const common = commonLength(log, known.states.get(follower)?.log ?? [])
+    const common = matchingLength(log, known.states.get(follower)?.log ?? [])
     return {
       rule: "a leader's match index counts only what the follower has",
       seen: `${node} ${isNew ? 'begins its term with' : 'has set'} matchIndex ${index} for ${follower}, whose log matches its own only up to entry ${common}.`,
@@ -115,7 +115,7 @@ function matchIndexIsTrue(follower: string): Rule {
 
 const commitsAgree: Rule = ({ node, now: { role, log, commitIndex = 0 } }, known) => {
   if (log === undefined) return undefined
-  const common = commonLength(log, known.commits.at(-1)?.log ?? log)
+  const common = matchingLength(log, known.commits.at(-1)?.log ?? log)
   const index = common + 1
   const commit = known.commitOf(index)
   const [rule, lesson] =

@@ -20,7 +20,7 @@ export function termAt(log: LogTerms, index: number): number | undefined {
 }
 
 /** Returns the number of entries at the start of two logs that have the same terms. */
-export function commonLength(one: LogTerms, other: LogTerms): number {
+export function matchingLength(one: LogTerms, other: LogTerms): number {
   let length = 0
   for (const [at, run] of one.entries()) {
     const counterpart = other[at]

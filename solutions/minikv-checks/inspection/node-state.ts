@@ -1,5 +1,5 @@
 /** Reads the state that a node publishes on the diagnostics channel `minikv`, and copies it. */
-import { commonLength, type LogTerms, lastIndexOf, type Run } from '#minikv-checks/inspection/log-terms'
+import { type LogTerms, lastIndexOf, matchingLength, type Run } from '#minikv-checks/inspection/log-terms'
 import { showValue } from '#minikv-checks/inspection/show-value'
 
 const FIELDS = new Set(['role', 'term', 'votedFor', 'log', 'commitIndex', 'matchIndex'])
@@ -73,7 +73,7 @@ export function lossBetween(before: NodeState, now: NodeState): string | undefin
   )
     losses.push(`its vote for ${before.votedFor} in term ${before.term}`)
   if (before.log !== undefined && now.log !== undefined) {
-    const [first, last] = [commonLength(before.log, now.log) + 1, lastIndexOf(before.log)]
+    const [first, last] = [matchingLength(before.log, now.log) + 1, lastIndexOf(before.log)]
     if (first <= last) losses.push(first === last ? `entry ${last}` : `entries ${first} to ${last}`)
   }
   return losses.length === 0 ? undefined : losses.join(' and ')

@@ -1,6 +1,6 @@
 /** What the rules know about a cluster: each node's latest state, and the leaders, votes and commits so far. */
 import type { Lesson } from '#minikv-checks/inspection/lessons'
-import { commonLength, type LogTerms } from '#minikv-checks/inspection/log-terms'
+import { type LogTerms, matchingLength } from '#minikv-checks/inspection/log-terms'
 import type { Moment, NodeState } from '#minikv-checks/inspection/node-state'
 
 /** A node's step from one published state to the next. `before` is undefined after a start. */
@@ -76,7 +76,7 @@ export class Observations {
   mayHold(node: string, log: LogTerms, index: number, term: number): boolean {
     const state = this.states.get(node)
     if (state === undefined) return false
-    if (state.log === undefined || commonLength(state.log, log) >= index) return true
+    if (state.log === undefined || matchingLength(state.log, log) >= index) return true
     return (this.#logChangeTerms.get(node) ?? 0) > term
   }
 

@@ -47,7 +47,7 @@ test('CommonJS, JSON, files beside main.ts, import.meta and much logging work as
   expect(await check(code, files)).toBeUndefined()
 })
 
-test('fetch works in every run, with a new pool for each process', async () => {
+test('fetch reaches its server in every run, with a new pool for each process', async () => {
   const code = `
     import { createServer as createHttpServer } from 'node:http'
     const web = createHttpServer((_, response) => response.end('hello')).listen(80)

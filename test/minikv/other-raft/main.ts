@@ -21,12 +21,18 @@ const flags = parseArgs({ options: { dir: text, port: text, host: text, id: text
 const addresses = new Map(flags.peers.split(',').map((peer) => [peer.split('=')[0] ?? '', peer.split(/[=:]/).slice(1)]))
 const peers = [...addresses.keys()].filter((id) => id !== flags.id)
 const state = { role: 'follower', term: 0, votedFor: '', log: [] as Entry[], commitIndex: 0, applied: 0, dueAt: 0 }
-const votes = new Set<string>()
-const nextIndex = new Map<string, number>()
-const matchIndex = new Map<string, number>()
-const sockets = new Map<string, Socket>()
-const clients = new Map<Entry, Socket>()
-const data = new Map<string, string>()
+const { votes, nextIndex, matchIndex, sockets, clients, data } = createTables()
+
+function createTables() {
+  return {
+    votes: new Set<string>(),
+    nextIndex: new Map<string, number>(),
+    matchIndex: new Map<string, number>(),
+    sockets: new Map<string, Socket>(),
+    clients: new Map<Entry, Socket>(),
+    data: new Map<string, string>(),
+  }
+}
 
 const termAt = (index: number) => state.log[index - 1]?.term ?? 0
 const bulk = (value?: string) => (value === undefined ? '$-1\r\n' : `$${value.length}\r\n${value}\r\n`)
