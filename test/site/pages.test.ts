@@ -50,8 +50,13 @@ describe('every page, narrow and wide,', () => {
     expect(problems(({ axe }) => axe)).toEqual({})
   })
 
-  test('has no broken links or anchors', () => {
+  test('has no broken links or anchors', async () => {
     const targets = new Map(visits.map(({ path, ids }) => [path, ids]))
+    for (const link of new Set(visits.flatMap(({ links }) => links))) {
+      const path = book.site.pathOf(link)
+      // The captions of minikv's listings link to text files.
+      if (path?.endsWith('.txt') && (await fetch(link, { method: 'HEAD' })).ok) targets.set(path, new Set())
+    }
     const isDead = (link: string) => {
       const { origin, hash } = new URL(link)
       if (origin !== new URL(book.site.address).origin) return false
@@ -99,7 +104,7 @@ test('following Next along the route and through the exercises visits or offers 
     }
   }
   await follow()
-  expect(seen.slice(1, 9)).toEqual(ROUTE.map((link) => link.replace(/\w$/, '$&.html')))
+  expect(seen.slice(1, 1 + ROUTE.length)).toEqual(ROUTE.map((link) => link.replace(/\w$/, '$&.html')))
   await page.getByRole('link', { name: 'Foundations' }).click()
   await follow() // until the exercises join the route in chapter 7
   const forReaders = book.site.pages.filter((path) => path !== '/coverage.html')
