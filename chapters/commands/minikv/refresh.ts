@@ -1,5 +1,5 @@
 /** Updates a project that `npm run minikv export` wrote earlier, without losing what its owner has changed. */
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { backupFor } from '../backup.ts'
 import { readText } from '../text-file.ts'
@@ -54,9 +54,12 @@ function mergeManifests(ownFile: string, freshFile: string): object {
   }
 }
 
-function isSame(one: string, other: string): boolean {
+/** `clearProgram` leaves hidden entries only at the top of the folder, so those further down count. */
+function isSame(one: string, other: string, list: (folder: string) => readonly string[] = entriesOf): boolean {
   const [first, second] = [one, other].map((path) => statSync(path, { throwIfNoEntry: false }))
   if (first?.isFile() && second?.isFile()) return readFileSync(one).equals(readFileSync(other))
   if (!first?.isDirectory() || !second?.isDirectory()) return false
-  return [...entriesOf(one), ...entriesOf(other)].every((name) => isSame(join(one, name), join(other, name)))
+  return [...list(one), ...list(other)].every((name) =>
+    isSame(join(one, name), join(other, name), (folder) => readdirSync(folder)),
+  )
 }
