@@ -69,7 +69,7 @@ export function quoteStep(root: string, words: readonly string[]): Quoted {
       .map(({ text }) => text)
       .join('\n'),
     kind: 'step',
-    caption: `<code>${file}</code>, ${placeOf(lines)} <MinikvFile step="${id}" file="${file}" />`,
+    caption: `<code>${file}</code>, ${placeOf(lines)} · <MinikvFile step="${id}" file="${file}" />`,
     info: `ts rows=${rows}`,
   }
 }
