@@ -37,8 +37,8 @@ const MINIKV = /^(?:solutions|chapters|chapters\/commands|test)\/minikv/
 /** Test files, except the checks of exercises, which many commands run. */
 const TESTS = /\/(?!\d+\.\d+-)[^/]+\.test\.ts$/
 
-/** Code that only decides which jobs run, or that only the stages that are never skipped load. */
-const SELECTION = /^test\/(?:ci|lint)\//
+/** Files that only decide which tests run, or that only the stages that are never skipped load. */
+const SELECTION = /^test\/(?:ci\/|lint\/|released\/excluded-tests\.json$)/
 
 const UNUSED = [TESTS, SELECTION, GUIDES, MINIKV_PAGES]
 const UNUSED_BY_PACKAGES = [...UNUSED, PAGES, README, SITE, MINIKV, CHALLENGES]

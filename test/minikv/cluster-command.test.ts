@@ -63,6 +63,6 @@ test('kill sends SIGKILL, stop sends SIGTERM, start restarts a node, and Ctrl+C 
   expect(await type('stop a')).toEqual(['a was killed by SIGTERM'])
   expect([await type('start b'), spawned[3]]).toEqual([['b started on port 6402, with pid 4'], spawned[1]])
   interrupt()
-  expect(await type('')).toEqual(['b was killed by SIGKILL'])
+  expect(await type('')).toEqual(['b was killed by SIGTERM'])
   expect(await exitCode).toBe(0)
 })

@@ -1,11 +1,11 @@
 /** How the checks read the messages between nodes, whatever their framing. */
 import { expect, test } from 'vitest'
 import { Random } from '#message-passing/random'
+import { encodeRecord } from '#minikv/record'
 import { showLog, showMessage } from '#minikv-checks/diagnosis/show-nodes'
 import { findFrames } from '#minikv-checks/inspection/framing'
 import { peerMessages } from '#minikv-checks/inspection/peer-messages'
 import type { Entry, Flow } from '#sim/recording'
-import { encodeRecord } from '../../solutions/minikv/record.ts'
 
 const VOTE = '{"type":"vote","term":2}'
 const textsOf = (bytes: string | Uint8Array) => findFrames(Buffer.from(bytes)).map(({ text }) => text)

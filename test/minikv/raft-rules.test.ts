@@ -85,7 +85,7 @@ describe('a published state', () => {
   test.for([
     [null, 'the state is null, but should be an object'],
     [{ role: { name: 'leader' } }, 'role is {name:leader}, but should be "follower"'],
-    [{ term: '2' }, 'term is "2", but should be a whole number'],
+    [{ term: '2' }, 'term is "2", but should be an integer'],
     [{ votedFor: 'z' }, `votedFor is "z", but should be null or a node's ID (a, b, c)`],
     [{ log: 3 }, 'log is 3, but should be an array'],
     [{ log: [1, undefined, 2] }, 'log[1] is undefined'],

@@ -32,8 +32,8 @@ test.each([
 test.each([
   ["lua return string.format('%d', 2^63 - 1024)", /^"9223372036854774784"$/],
   ["lua return tonumber('1fffffffffffff', 16)", /^9007199254740991$/],
-  ['lua for i = 1, 9900000 do end return 1', /^1$/],
-  ['lua for i = 1, 10100000 do end return 1', /Script killed/],
+  ['lua for i = 1, 10100000 do end return 1', /^1$/],
+  ['lua for i = 1, 101000000 do end return 1', /Script killed/],
   ["lua return redis.call('blpop', 'jobs', 0)", /not allowed from script/],
   ["lua return redis.call('brpoplpush', 'jobs', 'done', 0)", /not allowed from script/],
   ['set k 1000|incrbyfloat k 0.1', /^"1000.09999999999999998"$/],

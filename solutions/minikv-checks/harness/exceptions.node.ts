@@ -1,6 +1,6 @@
 /**
  * Finds out where a program's exceptions are thrown. A program that catches one often prints only its message, so the
- * harness watches a run with V8's debugger. That is slow, and is done only for a run that somebody will read.
+ * harness watches a run with V8's debugger. That is slow, and is done only for a run that is reported.
  */
 import { Session } from 'node:inspector'
 import { sep } from 'node:path'

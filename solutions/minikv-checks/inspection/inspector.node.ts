@@ -41,7 +41,7 @@ export class Inspector {
   readonly history: Snapshot[] = []
   /** The first rule that broke. */
   broken: BrokenRule | undefined
-  /** Set instead, if that rule belongs to a later checkpoint than the lab's. The run then goes on. */
+  /** Set instead, if that rule belongs to a later checkpoint than the lab's. The run then continues. */
   untaught: BrokenRule | undefined
   /** Called for the first rule that broke. By default, it ends the run. */
   onBroken = (turn: BrokenRule): void => this.#lab.record(Broken.byTurn(turn))

@@ -46,7 +46,7 @@ export class MalformedState extends Error {
 export function readState(published: unknown, nodes: readonly string[]): NodeState {
   if (typeof published !== 'object' || published === null || Symbol.iterator in published)
     throw new MalformedState('the state', published, 'an object such as { role, term }')
-  const fields: Partial<Record<string, unknown>> = published as Record<string, unknown>
+  const fields: Partial<Record<string, unknown>> = published as Record<string, unknown> // any object has such fields
   const further = Object.keys(fields)
     .filter((name) => !FIELDS.has(name) && fields[name] !== undefined)
     .slice(0, FURTHER_FIELDS_MAX)
@@ -92,7 +92,7 @@ function readCount(field: string, value: unknown): number {
   const count = typeof value === 'bigint' ? Number(value) : value
   if (typeof count === 'number' && Number.isSafeInteger(count) && count >= 0) return count
   const advice = count === -1 && field.includes('Index') ? '. The first entry has index 1, and 0 stands for none' : ''
-  throw new MalformedState(field, value, `a whole number from 0 up${advice}`)
+  throw new MalformedState(field, value, `an integer from 0 up${advice}`)
 }
 
 function readVote(vote: unknown, nodes: readonly string[]): string | null {
@@ -120,6 +120,7 @@ function readLog(log: unknown): LogTerms {
 function readMatchIndex(indexes: unknown, nodes: readonly string[]): Record<string, number> {
   const wanted = `a Map or an object with a number for each follower's ID (${nodes.join(', ')})`
   if (typeof indexes !== 'object' || indexes === null) throw new MalformedState('matchIndex', indexes, wanted)
+  // The cast follows from the test for an iterator.
   const pairs: unknown[] = Symbol.iterator in indexes ? [...(indexes as Iterable<unknown>)] : Object.entries(indexes)
   const read: Record<string, number> = {}
   for (const pair of pairs) {

@@ -20,6 +20,7 @@ const text = { type: 'string', default: '' } as const
 const flags = parseArgs({ options: { dir: text, port: text, host: text, id: text, peers: text } }).values
 const addresses = new Map(flags.peers.split(',').map((peer) => [peer.split('=')[0] ?? '', peer.split(/[=:]/).slice(1)]))
 const peers = [...addresses.keys()].filter((id) => id !== flags.id)
+// The cast gives the empty log its type.
 const state = { role: 'follower', term: 0, votedFor: '', log: [] as Entry[], commitIndex: 0, applied: 0, dueAt: 0 }
 const { votes, nextIndex, matchIndex, sockets, clients, data } = createTables()
 
