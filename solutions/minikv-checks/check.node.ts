@@ -192,7 +192,7 @@ async function runTasks(
         const job = { index, seeds, folder, target, replayFolder: replayFolder && resolve(replayFolder) }
         task.outcome = 'failure' in program ? program.failure : ((await worker.run({ ...job, ...program })) ?? 'passed')
         signal?.throwIfAborted()
-        if (task.check.isOptional && task.outcome !== 'passed') {
+        if (task.check.isOptional && task.outcome !== 'passed' && !('failure' in program)) {
           task.warning = task.outcome.text.split('\n\n')[0]?.replace(/^Broken promise/, 'Optional') ?? ''
           task.outcome = 'passed'
         }

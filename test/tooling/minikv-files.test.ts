@@ -97,6 +97,11 @@ describe('a comparison', () => {
     expectWork(join(root, '.data/minikv-compare/1b.mine-backup'))
   })
 
+  test('shows a control character in the reader’s code as text', () => {
+    const main = `${programAfter(book, '1b').get('main.ts')}clear('\u001b[2J')\n`
+    expect(compareWithOurs(copyWith({ 'main.ts': main }), findStep('1b'))).toContain("clear('\\x1b[2J')")
+  })
+
   test('only names the files of a program with another design', () => {
     const own = Array.from({ length: 200 }, (_, line) => `mine(${line})\n`).join('')
     const lines = compareWithOurs(copyWith({ 'main.ts': own, 'node.ts': own }), findStep('6c')).split('\n')
@@ -146,6 +151,22 @@ describe('the current step', () => {
     expect(currentStep(root).id).toBe('1b.1')
     store('minikv-3a', 'failed')
     expect([currentStep(root).id, passedSteps(root).map(({ id }) => id)]).toEqual(['3a.1', ['1a']])
+  })
+
+  test('keeps the rest of a pass from version 0.4.0 after a failure, but does not take it as verified', () => {
+    const root = copyWith(WORK)
+    const files = fingerprintOfMine(root)
+    storeOutcome(root, 'minikv-1a', { state: 'passed', passed: 1, failed: 0, files }, expect.unreachable)
+    expect(isVerified(root, findStep('1a'))).toBe(false)
+    expect(record(root, { '1a.2': 'failed', '1a.1': 'skipped' }, true)).toBe('1b.1')
+  })
+
+  test('stays if a whole step fails before the earlier steps have run', () => {
+    const root = copyWith(WORK)
+    record(root, { '1a': 'passed' })
+    const { checks } = reportOf({ '1b.1': 'passed', '1b.2': 'failed', '1a': 'skipped' })
+    recordReport(root, { step: '1b', passed: false, checks }, fingerprintOfMine(root))
+    expect(currentStep(root).id).toBe('1b.1')
   })
 
   test('learns no pass from a run with one seed', () => {

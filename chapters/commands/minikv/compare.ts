@@ -3,6 +3,7 @@
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import pc from 'picocolors'
+import { oneLine } from '#sim/report/message'
 import { backupFor } from '../backup.ts'
 import { wrap } from '../wrap.ts'
 import { type DiffLine, diffLines, hunksOf } from './diff.ts'
@@ -33,7 +34,7 @@ export function compareWithOurs(root: string, step: Step): string {
     'Too different to compare line by line': diffs.filter((diff) => !alike.includes(diff)).map(({ name }) => name),
     'Only in yours': [...mine.keys()].filter((name) => !ours.has(name)),
     'Only in ours': [...ours.keys()].filter((name) => !mine.has(name)),
-  }).flatMap(([label, names]) => (names.length === 0 ? [] : wrap(`${label}: ${names.join(', ')}`, COLUMNS)))
+  }).flatMap(([label, names]) => (names.length === 0 ? [] : wrap(`${label}: ${oneLine(names.join(', '))}`, COLUMNS)))
   if (alike.length > 0) notes.push('Lines with - are only in yours, and lines with + only in ours.')
   const changed = [...ours.keys()].filter((name) => ours.get(name) !== before.get(name))
   const verdict =
@@ -50,7 +51,8 @@ function isAlike(lines: readonly DiffLine[]): boolean {
 }
 
 function formatHunk(hunk: readonly DiffLine[]): readonly string[] {
-  const lines = hunk.map(({ kind, text }) => {
+  const lines = hunk.map(({ kind, text: raw }) => {
+    const text = raw.split('\t').map(oneLine).join('\t')
     if (kind === 'same') return `  ${text}`
     return kind === 'added' ? pc.green(`+ ${text}`) : pc.red(`- ${text}`)
   })

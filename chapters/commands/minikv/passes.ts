@@ -37,10 +37,11 @@ export function passedSteps(root: string): readonly Step[] {
   return isUnstarted(root) ? [] : STEPS.filter((step) => progress[progressKeyOf(step)]?.state === 'passed')
 }
 
-/** Whether the program has passed this step, and has not changed since. */
+/** Whether the program has passed every checkpoint up to the end of this step, and has not changed since. */
 export function isVerified(root: string, step: Step): boolean {
-  const record = readProgress(root)[progressKeyOf(step)]
-  return record?.state === 'passed' && record.files === fingerprintOfMine(root)
+  const [progress, files] = [readProgress(root), fingerprintOfMine(root)]
+  const records = CHECKPOINTS.slice(0, spanOf(step).last + 1).map((checkpoint) => progress[progressKeyOf(checkpoint)])
+  return records.every((record) => record?.state === 'passed' && record.files === files)
 }
 
 /** Returns the checkpoint that the reader is working on. That remains the last one once it has passed. */
@@ -63,18 +64,30 @@ export function recordReport(root: string, report: StepReport, files: string, is
     storeOutcome(root, progressKeyOf(step), outcome, console.warn)
   }
   let hasFailed = false
+  let hasSkipped = false
   for (const [index, checkpoint] of CHECKPOINTS.slice(0, last + 1).entries()) {
     const states = report.checks.filter((check) => isCheckOf(check, checkpoint.id)).map(({ state }) => state)
     hasFailed ||= states.includes('failed')
     const isOwnPass = states.length > 0 && states.every((state) => state === 'passed')
     const isPassed = isOwnPass && !(hasFailed && (index >= current || index === last)) // moving on needs the earlier ones too
+    if (isPassed && hasSkipped && index >= current) return
+    hasSkipped ||= states.includes('skipped')
     if (isPartial ? states.includes('failed') : states.some((state) => state !== 'skipped')) {
       const step = findStep(checkpoint.stepId)
+      if (step !== checkpoint && !isPassed) copyPassToCheckpoints(root, step)
       if (step !== checkpoint && (!isPassed || index === spanOf(step).last)) store(step, isPassed)
       store(checkpoint, isPassed)
     }
     if ((!isPassed || isPartial) && index >= current) return
   }
+}
+
+/** A pass that version 0.4.0 recorded for a whole step must outlive a failure of one of its checkpoints. */
+function copyPassToCheckpoints(root: string, step: Step): void {
+  const progress = readProgress(root)
+  if (progress[progressKeyOf(step)]?.state !== 'passed') return
+  for (const key of checkpointsOf(step).map(progressKeyOf))
+    if (!(key in progress)) storeOutcome(root, key, { state: 'passed', passed: 0, failed: 0 }, console.warn)
 }
 
 /** Forgets all passes, because the code was replaced, and puts the reader at the beginning of this step or checkpoint. */

@@ -1,5 +1,16 @@
 /** Updates a project that `npm run minikv export` wrote earlier, without losing what its owner has changed. */
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { backupFor } from '../backup.ts'
 import { readText } from '../text-file.ts'
@@ -28,9 +39,15 @@ export function refreshProject(fresh: string, target: string): string | undefine
     mkdirSync(join(target, backup), { recursive: true })
     cpSync(join(target, name), join(target, backup, name), { recursive: true, dereference: true })
   }
-  clearProgram(join(target, 'src'))
+  const source = join(target, 'src')
+  if (!isSame(source, join(fresh, 'src'))) {
+    // A link may lead to the reader's own program, so it is replaced, and never cleared.
+    if (lstatSync(source, { throwIfNoEntry: false })?.isSymbolicLink()) unlinkSync(source)
+    clearProgram(source)
+    cpSync(join(fresh, 'src'), source, { recursive: true })
+  }
   rmSync(join(target, 'README.md'), { force: true })
-  for (const name of ['src', 'tools', 'README.md']) cpSync(join(fresh, name), join(target, name), { recursive: true })
+  for (const name of ['tools', 'README.md']) cpSync(join(fresh, name), join(target, name), { recursive: true })
   for (const name of ['tsconfig.json', '.gitignore', '.vscode/launch.json'])
     cpSync(join(fresh, name), join(target, name), { force: false })
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`)

@@ -5,6 +5,7 @@ import type { Command } from '#minikv-checks/harness/reply'
 import type { Lesson } from '#minikv-checks/inspection/lessons'
 import type { BrokenRule } from '#minikv-checks/inspection/observations'
 import type { Entry } from '#sim/recording'
+import { oneLine } from '#sim/report/message'
 
 /** The width of a failure's text, which leaves room to indent it in a terminal of 80 columns. */
 export const COLUMNS = 76
@@ -72,19 +73,22 @@ const NO_EXPLANATION: Explanation = { findings: [], table: [], messages: [], les
 /** The key of each note that is about one key. */
 export type KeysOfNotes = ReadonlyMap<Entry, string>
 
-/** Breaks a text into lines that fit. A line that starts with a space is cut off instead. */
+/** Breaks a text into lines that fit, and escapes control characters. A line that starts with a space is cut off instead. */
 export function wrap(text: string): string[] {
-  return text.split('\n').flatMap((paragraph) => {
-    if (paragraph.startsWith(' ')) return [cut(paragraph, COLUMNS)]
-    const lines = ['']
-    for (const word of paragraph.split(' ')) {
-      const last = lines.pop() ?? ''
-      if (last === '') lines.push(word)
-      else if (last.length + 1 + word.length <= COLUMNS) lines.push(`${last} ${word}`)
-      else lines.push(last, word)
-    }
-    return lines.map((line) => cut(line, COLUMNS))
-  })
+  return text
+    .split('\n')
+    .map(oneLine)
+    .flatMap((paragraph) => {
+      if (paragraph.startsWith(' ')) return [cut(paragraph, COLUMNS)]
+      const lines = ['']
+      for (const word of paragraph.split(' ')) {
+        const last = lines.pop() ?? ''
+        if (last === '') lines.push(word)
+        else if (last.length + 1 + word.length <= COLUMNS) lines.push(`${last} ${word}`)
+        else lines.push(last, word)
+      }
+      return lines.map((line) => cut(line, COLUMNS))
+    })
 }
 
 function cut(text: string, lengthMax: number): string {

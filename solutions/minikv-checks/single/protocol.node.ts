@@ -173,6 +173,22 @@ export const PROTOCOL_CHECKS: readonly Check[] = inCheckpoints(
     }),
   ],
   [
+    simulated({
+      name: 'keys and values may be empty or hold any bytes, also after a restart',
+      isExhaustive: true,
+      plan: () => ODD_WRITES,
+      run: async (lab, writes) => {
+        const [promise, expected] = ['keys and values are bytes', new Expectations()]
+        const reads = writes.flatMap(([, key = '']) => [
+          ['GET', key],
+          ['INCR', key],
+        ])
+        await expectEach(lab, await startServer(lab), promise, [...writes, ...reads], expected)
+        const deletions = writes.map(([, key = '']) => ['DEL', key])
+        await expectEach(lab, await startServer(lab), promise, [...reads, ...deletions], expected)
+      },
+      smaller: sublists,
+    }),
     simulated<readonly Command[]>({
       name: 'a command may arrive one byte at a time',
       isExhaustive: true,
@@ -194,22 +210,6 @@ export const PROTOCOL_CHECKS: readonly Check[] = inCheckpoints(
           pick<Command>(random, [['PING'], ['NOPE'], ['GET', 'n']]),
         ]).flat(),
       run: (lab, list) => sendInPieces(lab, list, [2_000, 40, 150][(lab.sim.seed - 1) % 3] ?? 1, 3),
-      smaller: sublists,
-    }),
-    simulated({
-      name: 'keys and values may be empty or hold any bytes, also after a restart',
-      isExhaustive: true,
-      plan: () => ODD_WRITES,
-      run: async (lab, writes) => {
-        const [promise, expected] = ['keys and values are bytes', new Expectations()]
-        const reads = writes.flatMap(([, key = '']) => [
-          ['GET', key],
-          ['INCR', key],
-        ])
-        await expectEach(lab, await startServer(lab), promise, [...writes, ...reads], expected)
-        const deletions = writes.map(([, key = '']) => ['DEL', key])
-        await expectEach(lab, await startServer(lab), promise, [...reads, ...deletions], expected)
-      },
       smaller: sublists,
     }),
     simulated({

@@ -1,5 +1,5 @@
 /** A second `npm run minikv export` into the same folder. */
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
@@ -27,6 +27,14 @@ test('a refresh replaces the program and the tools, backs up the earlier program
   const scripts = { start: 'my own', test: 'node tools/minikv.mjs check 2b' }
   expect(JSON.parse(read('package.json'))).toMatchObject({ name: '1a', scripts })
   expect(refreshProject(fresh, target), 'nothing changes the second time').toBeUndefined()
+})
+
+test.each(['1a', '2b'])('a refresh to step %s leaves alone the program to which src is a link', (step) => {
+  const [own, target] = [project('1a'), project('1a')]
+  rmSync(join(target, 'src'), { recursive: true })
+  symlinkSync(join(own, 'src'), join(target, 'src'), 'junction')
+  refreshProject(project(step), target)
+  expect([own, target].map((folder) => readFileSync(join(folder, 'src/main.ts'), 'utf8'))).toEqual(['1a', step])
 })
 
 test('a damaged package.json stops a refresh before it changes anything', () => {
