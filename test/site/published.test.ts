@@ -39,7 +39,7 @@ test('a solution to 1.1 passes, survives a reload, and can be exported and impor
   await tabToEditor(page)
   await writeParts(page, solution)
   const done = page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ })
-  await done.waitFor()
+  await done.waitFor({ timeout: 120_000 }) // this file starts together with the slowest ones
   const figure = page.getByRole('figure', { name: 'Figure: A channel between producers and consumers' })
   await figure.scrollIntoViewIfNeeded()
   await figure.getByText('runs your code from 1.1').waitFor()
