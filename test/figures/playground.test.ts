@@ -19,7 +19,7 @@ const state = (node: string, fields: Partial<NodeState>): NodeState => ({
 })
 const story = (...states: NodeState[]) => narrate({ lines: [], flags: [], states }).map(({ text }) => text)
 
-test('the repair of a log is told as the entries that a node removes, appends and commits', () => {
+test('the journal lists the entries that a node removes, appends and commits in a repair', () => {
   const before = state('a', { role: 'leader', terms: [1, 1, 1], commitIndex: 1 })
   expect(story(before, state('a', { term: 2, terms: [1, 2], commitIndex: 2 }))).toEqual([
     'a becomes the leader in term 1',

@@ -51,7 +51,7 @@ export function progressKeyOf(step: Step): string {
 export const PROGRESS_KEYS: readonly string[] = [...new Set([...STEPS, ...CHECKPOINTS].map(progressKeyOf))]
 
 /**
- * Returns a checkpoint's record. Version 0.4.0 recorded only whole steps, so a step's record stands in for a missing
+ * Returns a checkpoint's record. Version 0.4.0 recorded only whole steps, so a step's record replaces a missing
  * one: a pass for all of its checkpoints, and a failure for the first.
  */
 export function recordOf(progress: Progress, checkpoint: Step): ExerciseProgress | undefined {

@@ -56,7 +56,7 @@ function sharedId({ evidence, wrong, writes }: Case): Finding | undefined {
   return undefined
 }
 
-/** Whether the call, or an equal one that can't be told from it, was sent together with another. */
+/** Whether the call, or an identical one, was sent together with another. */
 function isBatched({ calls }: Evidence, { command }: Call): boolean {
   const equals = calls.filter((call) => `${call.command}` === `${command}`)
   return equals.some((call) => calls.some((other) => other !== call && other.sentMs === call.sentMs))

@@ -1,6 +1,6 @@
 /** What works in Node, but not in the simulator. `docs/debugging.md` lists the same. */
 
-/** The promise that a program breaks if a run cannot go on without such a feature. */
+/** The promise that a program breaks if a run cannot continue without such a feature. */
 export const ONLY_SIMULATED = 'the program uses only what the checks can simulate'
 
 /** The message for a program that reads descriptor 0. */

@@ -20,7 +20,7 @@ export class Workers {
 
   constructor(count: number = Math.min(WORKERS_MAX, availableParallelism())) {
     this.listed = this.#start(count)
-    this.listed.catch(() => {}) // whoever uses the workers gets the error
+    this.listed.catch(() => {}) // the caller that awaits this promise gets the error
   }
 
   /** Kills the processes, and deletes the folder. It may be called more than once. */
