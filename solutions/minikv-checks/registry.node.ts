@@ -22,4 +22,9 @@ export const CHECKS: Readonly<Record<StepId, readonly Check[]>> = {
   '4a': SUPERVISOR_CHECKS,
   '4b': SLOW_CLIENT_CHECKS,
   ...CLUSTER_CHECKS,
+  '7a': [],
+  '7b': [],
+
+  '7c': [],
+  '7d': [],
 }

@@ -17,6 +17,10 @@ export const STEP_IDS = [
   '6a',
   '6b',
   '6c',
+  '7a',
+  '7b',
+  '7c',
+  '7d',
 ] as const
 
 /** A step, such as `2b`. */

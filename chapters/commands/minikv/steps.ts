@@ -53,6 +53,42 @@ const ROWS: readonly Row[] = [
   ['6a', 'Deadlines and load shedding', 'Every wait has a deadline', 'A full node sheds load'],
   ['6b', 'Retries that apply once'],
   ['6c', 'A graceful stop'],
+  // Stage 7
+  [
+    '7a',
+    'Snapshots',
+    'A snapshot replaces the log',
+    'A crash during a snapshot loses nothing',
+    "Raft's log begins later",
+    'A snapshot remembers requests',
+    'Request IDs expire',
+    "A snapshot doesn't stop the node",
+  ],
+  [
+    '7b',
+    'Catching up from a snapshot',
+    'The leader sends its snapshot',
+    'A snapshot travels in pieces',
+    'Catching up under load',
+  ],
+  [
+    '7c',
+    'Reads without the log',
+    'The leader confirms that it leads',
+    'A follower reads too',
+    "A leader that can't hear steps down",
+    'A node asks before it campaigns',
+  ],
+  [
+    '7d',
+    'Replacing a node',
+    'The MEMBER command',
+    'The members live in the log',
+    'One change at a time',
+    'A node joins',
+    'No change may cost the majority',
+    'The leader removes itself',
+  ],
 ]
 
 /** The pages below `docs/`, in order, each with its first checkpoint or step. */
@@ -68,6 +104,10 @@ const PAGES: readonly (readonly [first: string, page: string])[] = [
   ['5b.7', '05-raft/minikv-safety'],
   ['5c', '05-raft/minikv-restarts'],
   ['6a', '06-resilience/minikv'],
+  ['7a', '07-key-value-service/minikv'],
+  ['7b', '07-key-value-service/minikv-catch-up'],
+  ['7c', '07-key-value-service/minikv-reads'],
+  ['7d', '07-key-value-service/minikv-members'],
 ]
 
 /** A step, or a checkpoint within one. */
