@@ -36,6 +36,8 @@ export class Cluster {
   readonly inspector: Inspector
   /** How long to wait for an election that need not happen. It grows with the time that the first one took. */
   patienceMs = 1_500
+  /** Additional flags for every node that starts from now on. */
+  flags: readonly string[] = []
   /** Numbers the next action, and returns false if it is skipped. */
   readonly acts: () => boolean
   readonly #faultyDisks = new Set<string>()
@@ -72,7 +74,7 @@ export class Cluster {
   async start(...nodes: Nodes): Promise<void> {
     const peers = this.nodes.map((node) => `${node}=${node}:${PEER_PORT}`).join()
     const start = async (node: string) => {
-      await this.lab.program(node).start([...SERVER_ARGS, '--id', node, '--peers', peers])
+      await this.lab.program(node).start([...SERVER_ARGS, '--id', node, '--peers', peers, ...this.flags])
       await this.lab.listening(node)
       this.monitor.refresh(node)
     }
