@@ -5,6 +5,7 @@
  * a leader is demanded only of a majority that can communicate. So a correct program passes whatever is skipped.
  */
 import type { Random } from '#message-passing/random'
+import { Membership } from '#minikv-checks/cluster/membership'
 import { Monitor } from '#minikv-checks/cluster/monitor.node'
 import { list, type Nodes, PeerNetwork } from '#minikv-checks/cluster/network.node'
 import type { ClientOptions } from '#minikv-checks/harness/client.node'
@@ -27,9 +28,16 @@ export function clusterIn(lab: Lab): Cluster | undefined {
   return lab.parts.find((part) => part instanceof Cluster)
 }
 
+/** Returns a node's ID and address, as `--peers` and `MEMBER ADD` take them. */
+export function peerOf(node: string): string {
+  return `${node}=${node}:${PEER_PORT}`
+}
+
 export class Cluster {
   readonly lab: Lab
+  /** All hosts, including the spare ones, which can join later. */
   readonly nodes: Nodes
+  readonly membership: Membership
   readonly random: Random
   readonly network: PeerNetwork
   readonly monitor: Monitor
@@ -41,10 +49,14 @@ export class Cluster {
   /** Numbers the next action, and returns false if it is skipped. */
   readonly acts: () => boolean
   readonly #faultyDisks = new Set<string>()
+  /** The flags with which each founder, and each spare host that has been started, finds its peers. */
+  readonly #peerFlags: Map<string, readonly string[]>
 
-  constructor(lab: Lab, nodes: Nodes, random: Random, acts: () => boolean) {
+  constructor(lab: Lab, nodes: Nodes, random: Random, acts: () => boolean, founders: Nodes = nodes) {
     this.lab = lab
     this.nodes = nodes
+    this.membership = new Membership(nodes, founders)
+    this.#peerFlags = new Map(founders.map((node) => [node, ['--peers', founders.map(peerOf).join()]]))
     this.random = random
     this.acts = acts
     this.network = new PeerNetwork(lab, nodes)
@@ -58,23 +70,34 @@ export class Cluster {
     return this.lab.sim.nowMs
   }
 
+  /** The members after the changes that are known to be committed. */
+  get members(): Nodes {
+    return this.membership.members
+  }
+
+  /** All nodes except the spare hosts that have never been started. */
+  get inUse(): Nodes {
+    return this.nodes.filter((node) => this.#peerFlags.has(node))
+  }
+
   pick<const T>(choices: readonly T[]): T {
     return choices[this.random.integer(0, choices.length)] as T // the index is in range
   }
 
-  /** Returns the nodes other than `excluded`, in random order. */
+  /** Returns the members other than `excluded`, in random order. */
   others(...excluded: Nodes): string[] {
     const order: string[] = []
-    for (const node of this.nodes)
+    for (const node of this.members)
       if (!excluded.includes(node)) order.splice(this.random.integer(0, order.length + 1), 0, node)
     return order
   }
 
-  /** Starts those of the nodes that are down. */
+  /** Starts those of the nodes that are down. A spare host gets `--join`, and keeps the `--peers` of its first start. */
   async start(...nodes: Nodes): Promise<void> {
-    const peers = this.nodes.map((node) => `${node}=${node}:${PEER_PORT}`).join()
     const start = async (node: string) => {
-      await this.lab.program(node).start([...SERVER_ARGS, '--id', node, '--peers', peers, ...this.flags])
+      const peers = this.#peerFlags.get(node) ?? ['--join', '--peers', [...this.members, node].map(peerOf).join()]
+      this.#peerFlags.set(node, peers)
+      await this.lab.program(node).start([...SERVER_ARGS, '--id', node, ...peers, ...this.flags])
       await this.lab.listening(node)
       this.monitor.refresh(node)
     }
@@ -136,7 +159,7 @@ export class Cluster {
   /** From now on, only nodes of the same group can communicate. A node that is in no group is alone. */
   split(...groups: readonly Nodes[]): void {
     if (!this.acts()) return this.heal()
-    const alone = this.nodes.filter((node) => !groups.some((group) => group.includes(node)))
+    const alone = this.inUse.filter((node) => !groups.some((group) => group.includes(node)))
     const sides = [...groups, ...alone.map((node) => [node])].map(list)
     const isOneAlone = groups.length === 1 && alone.length === 1
     const text = isOneAlone ? `only ${alone} is cut off` : `the network splits: ${sides.toSorted().join(' | ')}`
@@ -171,7 +194,7 @@ export class Cluster {
     this.heal()
     this.resume(...this.nodes)
     this.repairDisks(...this.nodes)
-    await this.start(...this.nodes)
+    await this.start(...this.inUse)
   }
 
   /** Returns the node among these that leads the latest term that has had a leader. */
@@ -198,7 +221,7 @@ export class Cluster {
     }
     return working
       .map(sideOf)
-      .find((side) => side.length > this.nodes.length / 2 && side.every((node) => fits(node, side)))
+      .find((side) => this.membership.isMajority(side) && side.every((node) => fits(node, side)))
   }
 
   /** Waits for a leader. Fails if a majority can communicate and elects none. Without such a majority, returns any node. */
@@ -207,7 +230,7 @@ export class Cluster {
     const nodes = majority ?? this.working
     await this.lab.until(() => this.leaderAmong(nodes) !== undefined, majority ? RECOVERY_MS : this.patienceMs)
     const leader = this.leaderAmong(nodes)
-    if (leader !== undefined || majority === undefined) return leader ?? this.pick(this.nodes)
+    if (leader !== undefined || majority === undefined) return leader ?? this.pick(this.members)
     const seen = `${list(majority)} could communicate for 5 s, and elected no leader.`
     return this.lab.fail('a majority has a leader within 5 s', seen)
   }

@@ -25,6 +25,7 @@ interface View {
   request: 'none' | 'sent' | 'outdated'
   unchanged: number
   role: string | undefined
+  members: string | undefined
   isLeader: boolean
   term: number
 }
@@ -70,6 +71,11 @@ export class Monitor {
     return this.#view(node).role
   }
 
+  /** What followed `members:` in the last answer of the node's current process. */
+  members(node: string): string | undefined {
+    return this.#view(node).members
+  }
+
   isLeader(node: string): boolean {
     return this.#view(node).isLeader && this.#lab.program(node).isRunning
   }
@@ -99,6 +105,7 @@ export class Monitor {
         request: 'none',
         unchanged: 0,
         role: undefined,
+        members: undefined,
         isLeader: false,
         term: -1,
       }
@@ -126,6 +133,7 @@ export class Monitor {
     const { input, request } = view
     Object.assign(view, { input: '', request: 'none' })
     view.role = /^role:([\w-]{1,20})\r$/m.exec(input)?.[1]
+    view.members = /^members:(.*)\r$/m.exec(input)?.[1]
     const term = /^term:(\d+)\r$/m.exec(input)?.[1]
     if (term !== undefined) this.#update(node, view, Number(term), /^role:leader\r$/m.test(input))
     if (request === 'outdated') this.poll(node)

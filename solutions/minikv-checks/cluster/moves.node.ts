@@ -18,9 +18,9 @@ export async function roles(cluster: Cluster): Promise<Roles> {
   return [leader, first, second, third, fourth]
 }
 
-/** Starts all nodes, and waits until the followers know the leader. */
+/** Starts all members, and waits until the followers know the leader. */
 export async function boot(cluster: Cluster): Promise<Roles> {
-  await cluster.start(...cluster.nodes)
+  await cluster.start(...cluster.members)
   await cluster.leader()
   cluster.patienceMs = Math.min(RECOVERY_MS, Math.max(cluster.patienceMs, 4 * cluster.nowMs))
   await cluster.lab.sleep(ROUND_MS)
@@ -88,7 +88,7 @@ export async function audit(cluster: Cluster, node: string, ...keys: readonly st
   await read(cluster, ...keys)
   await cluster.lab.sleep(2 * ROUND_MS)
   for (const key of keys)
-    await cluster.within(ROUND_MS, Promise.all(cluster.nodes.map((each) => cluster.send(each, 'GET', key))))
+    await cluster.within(ROUND_MS, Promise.all(cluster.inUse.map((each) => cluster.send(each, 'GET', key))))
   cluster.lab.requireLinearizable('the cluster behaves like one store')
   await favour(cluster, node, cluster.others(node))
   await read(cluster, ...keys)

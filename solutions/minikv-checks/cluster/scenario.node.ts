@@ -18,8 +18,10 @@ export interface Scenario {
   readonly name: string
   readonly checkpoint?: number
   readonly seeds: number
-  /** Default: 3. */
-  readonly size?: 3 | 5
+  /** The number of members at the start. Default: 3. */
+  readonly size?: 2 | 3 | 4 | 5
+  /** The number of further hosts, which can join. Default: 0. */
+  readonly spares?: 1 | 2 | 3
   /** The promise that a wrong reply breaks. Default: that the replies are linearizable. */
   readonly promise?: string
   /** No node has been started. The seeds count from 1, so a script can take turns at its variants. */
@@ -41,10 +43,10 @@ export function scenario({ run, ...settings }: Scenario): Check {
 
 /** Like `scenario`, for a check that makes its own plans. */
 export function scenarioWith<Own extends Plan>(
-  { name, checkpoint, seeds, size = 3, promise = 'the cluster behaves like one store' }: Omit<Scenario, 'run'>,
+  { name, checkpoint, seeds, size = 3, spares, promise = 'the cluster behaves like one store' }: Omit<Scenario, 'run'>,
   { run, ...planning }: Pick<Check<Own>, 'plan' | 'guide'> & { run(cluster: Cluster, plan: Own): Promise<void> },
 ): Check {
-  const hosts = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
+  const hosts = [...'abcdefgh'].slice(0, size + (spares ?? 0))
   /** How many actions the run of each plan has reached. */
   const reached = new WeakMap<Plan, number>()
   return simulated<Own>({
@@ -61,7 +63,7 @@ export function scenarioWith<Own extends Plan>(
         reached.set(plan, ++count)
         return !plan.skipped.includes(count)
       }
-      await run(new Cluster(lab, hosts, new Random(plan.seed).fork(name), acts), plan)
+      await run(new Cluster(lab, hosts, new Random(plan.seed).fork(name), acts, hosts.slice(0, size)), plan)
       lab.requireLinearizable(promise)
     },
     *smaller(plan) {
