@@ -94,7 +94,7 @@ export function estimateFor(costs: readonly PageCost[], file: string): string | 
   if (page === undefined || UNTIMED.includes(page.link)) return undefined
   const reading = formatMinutes(page.readingMinutes)
   if (page.part === 'before') return `Estimated: ${formatMinutes(inFull(page))}`
-  if (isStage(page))
+  if (stepsOn(page).length > 0)
     return `Estimated: ${formatMinutes(following(page))} if you follow our code, ${formatMinutes(inFull(page))} if you write your own`
   if (page.writingMinutes > 0) return `Estimated: ${reading} to read, ${formatMinutes(page.writingMinutes)} to code`
   if (typeof page.part !== 'number' || !page.link.endsWith('/')) return `Estimated: ${reading}`
@@ -109,7 +109,7 @@ export interface MinutesOnRoute {
   readonly writing: number
 }
 
-/** Returns the minutes of the first page, of each stage, and of the route's last page, in order. */
+/** Returns the minutes of the first page and of each stage, in order. */
 export function minutesOnRoute(costs: readonly PageCost[]): readonly MinutesOnRoute[] {
   const pages = ROUTE.flatMap((link) => costs.filter((page) => page.link === link))
   return [...new Set(pages.map(({ part }) => part))].map((part) => {

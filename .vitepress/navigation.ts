@@ -2,10 +2,10 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { type Chapter, readBook } from '../chapters/commands/exercises.ts'
-import { CHECKPOINTS } from '../chapters/commands/minikv/steps.ts'
 import { type ReadingPathRole, readingPathRoleOf } from '../chapters/commands/reading-path.ts'
 import { readText } from '../chapters/commands/text-file.ts'
 import { summarizeChallenges } from './challenges.ts'
+import { ROUTE } from './theme/page-links.ts'
 
 /** A page in the navigation. */
 export interface PageEntry {
@@ -146,8 +146,8 @@ function pagesOf(root: string, chapter: Chapter): readonly PageEntry[] {
 /** The sort key of a page in its chapter. A lesson with `follows: 7.3` in its front matter comes right after 7.3. */
 function positionOf(folder: string, name: string): number {
   if (name === 'index.md') return 0
-  const checkpoint = CHECKPOINTS.findIndex(({ page }) => `${page}.md` === `${basename(folder)}/${name}`)
-  if (checkpoint >= 0) return 0.25 + checkpoint / 1_000 // a stage's pages come right after the chapter's opening
+  const onRoute = ROUTE.indexOf(`/${basename(folder)}/${basename(name, '.md')}`)
+  if (onRoute >= 0) return 0.25 + onRoute / 1_000 // a stage's pages come right after the chapter's opening
   const exercise = /^\d+\.(\d+)/.exec(name)?.[1]
   if (exercise !== undefined) return Number(exercise)
   const previous = /^follows: \d+\.(\d+)\s*$/m.exec(readText(join(folder, name)))?.[1]

@@ -40,6 +40,15 @@ export const movedSections: Readonly<Record<string, string>> = {
   '/05-raft/minikv#kill-the-leader': '/05-raft/minikv-restarts#kill-the-leader',
   '/05-raft/minikv#go-deeper': '/05-raft/minikv-restarts#go-deeper',
   '/06-resilience/in-production#coming-from-rust': '/rust#_6-resilience',
+  '/07-key-value-service/#start-it': '/handbook/local-cluster#start-it',
+  '/07-key-value-service/#kill-the-leader': '/handbook/local-cluster#kill-the-leader',
+  '/07-key-value-service/#stop-everything-and-start-again': '/handbook/local-cluster#stop-and-start',
+  '/07-key-value-service/#while-it-runs': '/handbook/local-cluster#while-it-runs',
+  '/07-key-value-service/#what-it-can-t-do-yet': '/handbook/local-cluster#features',
+  '/07-key-value-service/#how-fast-it-is': '/handbook/performance#one-client-and-many',
+  '/07-key-value-service/#which-folder-does-what': '/architecture#the-folders-bottom-up',
+  '/07-key-value-service/#what-you-wrote-and-where-it-runs': '/architecture#where-the-exercises-run',
+  '/07-key-value-service/#from-minikv': '/07-key-value-service/minikv-end#compared',
   '/07-key-value-service/in-production#coming-from-rust': '/rust#_7-key-value-service',
   '/07-key-value-service/machines#when-a-directory-is-lost': '/handbook/replacing-a-node#in-a-manual-setup',
   '/07-key-value-service/members#replace-a-broken-node': '/handbook/replacing-a-node',
@@ -88,7 +97,7 @@ export const movedSections: Readonly<Record<string, string>> = {
  * `path` may end in `.html`. `hash` is empty or starts with `#`.
  */
 export function redirectFor(path: string, hash: string): string | undefined {
-  const page = path.replace(/\.html$/, '')
+  const page = path.replace(/(?:(?<=\/)index)?\.html$/, '')
   const moved = movedPages[page]
   const target = movedSections[page + hash] ?? (moved && moved + hash)
   return target?.replace(/#|$/, '.html$&')

@@ -65,7 +65,7 @@ export function tallyOf(order: readonly PageEntry[], progress: Progress): Tally 
 function continuationOfRoute(order: readonly PageEntry[], progress: Progress): Continuation | undefined {
   const step = unfinishedStep(progress)
   const page = order.find(({ link }) => link === (step === undefined ? ROUTE_END : `/${pageOf(step)}`))
-  if (step === undefined) return page && { page, hash: '', name: 'chapter 7', title: 'The full service' }
+  if (step === undefined) return page && { page, hash: '', name: 'the last page', title: page.title }
   return page && { page, hash: `#${anchorOf(step)}`, name: `step ${step.id}`, title: step.title }
 }
 

@@ -12,8 +12,8 @@ export interface PageLinks {
   readonly aside: readonly PageEntry[]
 }
 
-/** The last page of the route, which compares minikv with the full service. */
-export const ROUTE_END = '/07-key-value-service/'
+/** The last page of the route. It has no checkpoints: the reader runs their finished minikv, and compares it. */
+export const ROUTE_END = '/07-key-value-service/minikv-end'
 
 /** The pages of the recommended route, in order. A stage explains all that it needs, so no chapter's opening precedes it. */
 export const ROUTE: readonly string[] = ['/start', ...new Set(CHECKPOINTS.map((step) => `/${pageOf(step)}`)), ROUTE_END]
@@ -23,26 +23,28 @@ export function stepsOn(page: PageEntry | undefined): readonly Step[] {
   return CHECKPOINTS.filter((step) => `/${pageOf(step)}` === page?.link)
 }
 
-/** Whether the page is a stage of minikv. */
+/** Whether the page belongs to a stage of minikv. The route's last page belongs to the last stage. */
 export function isStage(page: PageEntry | undefined): boolean {
-  return stepsOn(page).length > 0
+  return page?.link === ROUTE_END || stepsOn(page).length > 0
 }
 
 /**
  * Returns the links of the page at `index`. A page of the route links to its neighbours there. Any other page skips the
- * stages, so that a reader who does the exercises stays with them. For -1, a page outside the reading order, the next
- * page is the first.
+ * stages, so that a reader who does the exercises stays with them. The route's last page leads to its chapter's opening,
+ * which introduces the full service. For -1, a page outside the reading order, the next page is the first.
  */
 export function pageLinksAt(order: readonly PageEntry[], index: number): PageLinks {
   if (index < 0) return { previous: undefined, next: order[0], aside: [] }
   const place = ROUTE.indexOf(order[index]?.link ?? '')
   const onRoute = (offset: number) => (place < 0 ? undefined : order.find(({ link }) => link === ROUTE[place + offset]))
   const isOnMainPath = (entry: PageEntry) => entry.way !== 'side' && !isStage(entry)
+  const preceding = order.slice(0, index).findLast(isOnMainPath)
+  if (order[index]?.link === ROUTE_END) return { previous: onRoute(-1), next: preceding, aside: [] }
   const following = order.slice(index + 1)
   const next = onRoute(1) ?? following.find(isOnMainPath)
   const skipped = next === undefined ? following : following.slice(0, following.indexOf(next))
   return {
-    previous: onRoute(-1) ?? order.slice(0, index).findLast(isOnMainPath),
+    previous: onRoute(-1) ?? preceding,
     next: next ?? order[0],
     aside: onRoute(1) === undefined ? skipped.filter(({ way }) => way === 'side') : [],
   }
@@ -58,6 +60,7 @@ export const SHORT_PATH: readonly string[] = [
   '/05-raft/5.3-commit',
   '/05-raft/5.4-persistence',
   '/07-key-value-service/',
+  '/handbook/local-cluster',
   '/07-key-value-service/7.1-store',
   '/07-key-value-service/7.2-session',
   '/short-path-end',

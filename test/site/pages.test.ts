@@ -106,7 +106,7 @@ test('following Next along the route and through the exercises visits or offers 
   await follow()
   expect(seen.slice(1, 1 + ROUTE.length)).toEqual(ROUTE.map((link) => link.replace(/\w$/, '$&.html')))
   await page.getByRole('link', { name: 'Foundations' }).click()
-  await follow() // until the exercises join the route in chapter 7
+  await follow() // until chapter 7's opening, to which the route's last page has led
   const forReaders = book.site.pages.filter((path) => path !== '/coverage.html')
   expect(seen.toSorted()).toEqual(forReaders.toSorted())
 }, 120_000)

@@ -16,6 +16,7 @@ export const examples = [
     '/handbook/disaster-recovery.html#clients-of-a-lost-cluster',
     'What clients see after a restore',
   ],
+  ['/07-key-value-service/#kill-the-leader', '/handbook/local-cluster.html#kill-the-leader', 'Kill the leader'],
 ] as const
 
 /** Opens each example, with or without `.html`, and waits until its heading is in the viewport. */

@@ -28,7 +28,7 @@ describe('on a static host', () => {
     const { page } = await book.open()
     await followExamples(page, book.site.address)
     await page.goBack()
-    expect(page.url()).toBe(book.site.address + examples[2][1])
+    expect(page.url()).toBe(book.site.address + examples.at(-2)?.[1])
   })
 
   test('a URL without .html redirects from the 404 page', async () => {

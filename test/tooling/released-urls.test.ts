@@ -38,9 +38,19 @@ test('every released URL and anchor exists, or redirects to one that exists', ()
 
 test('every redirect is for a released URL, and hides no current page or section', () => {
   const urls = new Set(released.map(({ path, hash }) => path + hash))
-  const sources = Object.keys({ ...movedPages, ...movedSections }).map((old) => old.replace(/#|$/, '.html$&'))
+  const sources = Object.keys({ ...movedPages, ...movedSections }).map((old) =>
+    old.includes('/#') ? old : old.replace(/#|$/, '.html$&'),
+  )
   expect(sources.filter((url) => !urls.has(url) || exists(url))).toEqual([])
 })
+
+test.each(['/07-key-value-service/', '/07-key-value-service/index.html'])(
+  'a section that has left %s redirects',
+  (path) => {
+    expect(redirectFor(path, '#start-it')).toBe('/handbook/local-cluster.html#start-it')
+    expect(redirectFor(path, '#the-demo')).toBeUndefined()
+  },
+)
 
 test.each(['/', '/shelf/quorum/'])(
   'the file of a moved page redirects each of its anchors under the base %s',

@@ -39,7 +39,7 @@ function progressOf(keys: string, filesOf = (_key: string) => ({})): Progress {
 }
 
 test('Next and Previous follow the route, which continues with the full service', () => {
-  expect(ROUTE.map((link) => linksOf(link).next?.link)).toEqual([...ROUTE.slice(1), '/07-key-value-service/7.1-store'])
+  expect(ROUTE.map((link) => linksOf(link).next?.link)).toEqual([...ROUTE.slice(1), '/07-key-value-service/'])
   expect(ROUTE.slice(1).map((link) => linksOf(link).previous?.link)).toEqual(ROUTE.slice(0, -1))
 })
 
@@ -60,21 +60,27 @@ test('a stage takes the book’s rate for each line of our code, and less time f
       .join('\n'),
   )
   expect(route.filter(isStage).reduce((sum, page) => sum + page.writingMinutes, 0)).toBe(lines * RATES.minutesPerLine)
-  const stages = minutesOnRoute(costs).slice(1, -1)
-  expect(stages.map(({ following, writing }) => following < writing)).toEqual(Array(6).fill(true))
+  const stages = minutesOnRoute(costs).slice(1)
+  expect(stages.map(({ following, writing }) => following < writing)).toEqual(Array(7).fill(true))
 })
 
-test('the home page lists the route, each stage offers all of its exercises, and the last page names all of minikv', () => {
+test('the home page lists the route, and stages 1 to 6 offer all of their chapter’s exercises', () => {
   const table = /<div class="route">.*?<\/div>/s.exec(page('index.md'))?.[0] ?? ''
   const firstPages = route.filter((each, index) => each.part !== route[index - 1]?.part).map(({ link }) => link)
   expect(Array.from(table.matchAll(/\]\((.*?)\)/g), ([, link]) => link)).toEqual(firstPages)
-  for (const stage of route.filter((each, index) => isStage(each) && each.part !== route[index + 1]?.part)) {
+  for (const stage of route
+    .slice(0, -1)
+    .filter((each, index) => isStage(each) && each.part !== route[index + 1]?.part)) {
     const offer = page(`${stage.link}.md`).split('## Go deeper')[1]
     const exercises = order.filter(({ part, exercise }) => part === stage.part && exercise)
     expect(exercises.map(({ link }) => link).filter((link) => !offer?.includes(`(${link})`))).toEqual([])
   }
-  const opening = page('07-key-value-service/index.md')
-  expect(readdirSync(join(root, OURS)).filter((name) => !opening.includes(`\`${name}\``))).toEqual([])
+})
+
+test('the architecture guide’s reading map names every file of minikv, and no other', () => {
+  const map = /\{#from-minikv\}(.*?)^## /ms.exec(page('architecture.md'))?.[1] ?? ''
+  const named = map.replace(/^(\|.*?\|).*/gm, '$1').match(/(?<=`)[\w-]+\.ts(?=`)/g)
+  expect(named?.sort()).toEqual(readdirSync(join(root, OURS)).sort())
 })
 
 const tallyOfSteps = (...steps: string[]) =>
@@ -84,7 +90,8 @@ test.each([
   // Version 0.4.0 recorded only whole steps.
   ['minikv-1a minikv-1b', tallyOfSteps('1a', '1b'), 'step 2a.1'],
   ['5.1! minikv-1a minikv-1b!', tallyOfSteps('1a'), 'step 1b.1'],
-  ['minikv-6c', tallyOfSteps('6c'), 'chapter 7'],
+  ['minikv-6c', tallyOfSteps('6c'), 'step 7a.1'],
+  ['minikv-7d', tallyOfSteps('7d'), 'the last page'],
   ['minikv-1a.1 minikv-1a! minikv-1a.2!', `1 of ${CHECKPOINTS.length} checkpoints`, 'step 1a.2'],
   ['minikv-1a 1.1 5.1', '1 of 9 in chapter 5', '5.2'],
   ['1.1 echo', '1 of 9 challenges', 'unique-ids'],
@@ -104,8 +111,9 @@ test.each([
   ['1.1! minikv-1a', 'the exercise', 'exercises'],
   ['minikv-1a 1.1', 'nothing', 'exercises'],
   ['minikv-1a 1.1', 'minikv', 'minikv'],
-  ['minikv-6c', 'nothing', 'chapter 7'],
-  ['minikv-6c', 'minikv', 'minikv'],
+  ['minikv-6c', 'nothing', 'minikv'],
+  ['minikv-7d', 'nothing', 'chapter 7'],
+  ['minikv-7d', 'minikv', 'minikv'],
 ])('after checks of "%s" and an edit of %s, npm run learn continues with %s', (keys, edited, expected) => {
   const book = temporaryFolder('route')
   onTestFinished(() => rmSync(book, { recursive: true }))

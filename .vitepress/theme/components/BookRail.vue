@@ -4,7 +4,7 @@ import { useData } from 'vitepress'
 import { computed, onMounted, useTemplateRef, watch } from 'vue'
 import type { BookTheme, PageEntry } from '../../navigation.ts'
 import { usePageContext } from '../book.ts'
-import { isStage, ROUTE, ROUTE_END, SHORT_PATH } from '../page-links.ts'
+import { isStage, ROUTE, SHORT_PATH } from '../page-links.ts'
 import RailChapter from './RailChapter.vue'
 import RailEntry from './RailEntry.vue'
 
@@ -24,12 +24,12 @@ const groups = computed(() => {
   const isOnShortPath = ({ link }: PageEntry) => SHORT_PATH.includes(link)
   const all = [
     {
-      title: 'Exercises, chapters 1 to 6',
+      title: 'Exercises, chapters 1 to 7',
       before: before.filter(({ link }) => !ROUTE.includes(link)),
       chapters: chapters.filter(({ pages }) => pages.some(isStage)),
       after: appendix.filter(isOnShortPath),
     },
-    { title: 'Chapters 7 to 12, and outages', chapters: chapters.filter(({ pages }) => !pages.some(isStage)), after },
+    { title: 'Chapters 8 to 12, and outages', chapters: chapters.filter(({ pages }) => !pages.some(isStage)), after },
     { title: 'Challenges', after: challenges },
     { title: 'Handbook', after: handbook },
     { title: 'Reference', after: appendix.filter((entry) => !isOnShortPath(entry)) },
@@ -42,7 +42,7 @@ const groups = computed(() => {
 
 /** Shortens a title of the route: `Stage 2: A log on disk` loses its first part, and `Start here: …` its second. */
 function titleOnRoute(entry: PageEntry): string | undefined {
-  return entry.link === ROUTE_END ? 'The full service' : entry.title.split(': ')[isStage(entry) ? 1 : 0]
+  return entry.title.split(': ').at(isStage(entry) ? -1 : 0)
 }
 
 /** Only the first page of a stage has a number, which is that of its chapter. */
@@ -72,15 +72,7 @@ function closeAfterLink({ target }: MouseEvent): void {
   <nav id="rail" ref="rail" class="rail" :class="{ open }" aria-label="Contents" @click="closeAfterLink" @keydown.esc="emit('close')">
     <p id="rail-route" class="rail-heading">Build a key-value service</p>
     <ol class="rail-route" aria-labelledby="rail-route">
-      <!-- The route's last page is marked in its chapter instead, which is open then. -->
-      <RailEntry
-        v-for="entry in route"
-        :key="entry.link"
-        :entry
-        :current="entry.link === ROUTE_END ? undefined : current"
-        :number="numberOnRoute(entry)"
-        :title="titleOnRoute(entry)"
-      />
+      <RailEntry v-for="entry in route" :key="entry.link" :entry :current :number="numberOnRoute(entry)" :title="titleOnRoute(entry)" />
     </ol>
     <details v-for="group in groups" :key="group.title" class="rail-group fold" :open="group.isOpen">
       <summary>{{ group.title }}</summary>

@@ -25,7 +25,7 @@ const opening = computed(() => (isStage(place.page) ? place.chapter?.pages[0] : 
         <span class="label">Next on the short path</span>
         <span>{{ short.exercise }} {{ short.title }}</span>
       </a>
-      <a v-if="opening" class="deeper" :href="withBase(pageUrl(opening.link))">
+      <a v-if="opening && opening !== place.next" class="deeper" :href="withBase(pageUrl(opening.link))">
         <span class="label">Optional</span>
         <span>The exercises of chapter {{ place.chapter?.number }}</span>
       </a>

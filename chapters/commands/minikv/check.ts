@@ -50,7 +50,7 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
 
 const FINISHED = `\nYour minikv passes every step. To keep it as a project of its own, run
 npm run minikv export ../minikv
-Next, read docs/07-key-value-service/index.md`
+Next, read docs/07-key-value-service/minikv-end.md`
 
 /**
  * Checks the steps after one that has passed, and returns the first that fails. Usually that is the very next one, but a

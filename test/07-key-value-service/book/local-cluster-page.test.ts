@@ -1,4 +1,4 @@
-/** Generates the `npm run kv` output that the chapter's opening page shows, with example pids. */
+/** Generates the `npm run kv` output that the handbook's page on a local cluster shows, with example pids. */
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
 import { DIRECTORY, membersAt } from '#operations/local-cluster/options'
