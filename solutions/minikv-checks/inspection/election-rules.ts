@@ -33,7 +33,7 @@ const oneVote: Rule = ({ node, before, now: { role, term, votedFor } }, known) =
   const start = `In term ${term}, ${node} voted for ${first === node ? 'itself' : first}`
   if (votedFor === null)
     return { rule, seen: `${start}, and has now cleared that vote in the same term.`, lesson: LESSONS.oneVote }
-  const unless = { nodes: [votedFor], needed: 1, test: () => known.leaders.get(term) === votedFor }
+  const unless = { groups: [[votedFor]], test: () => known.leaders.get(term) === votedFor }
   return { rule, seen: `${start}, and now for ${votedFor}.`, lesson: LESSONS.oneVote, peer: votedFor, unless }
 }
 
@@ -44,7 +44,7 @@ const voteOfThisTerm: Rule = ({ node, before, now: { term, votedFor } }, known) 
     rule: 'a node that enters a newer term clears its vote',
     seen: `${node} went from term ${before.term} to ${term}, and kept its vote for ${votedFor}, which is no candidate in term ${term}.`,
     lesson: LESSONS.newerTerm,
-    unless: { nodes: [votedFor], needed: 1, test: () => (known.states.get(votedFor)?.term ?? term) >= term },
+    unless: { groups: [[votedFor]], test: () => (known.states.get(votedFor)?.term ?? term) >= term },
   }
 }
 
@@ -55,7 +55,7 @@ const recentLog: Rule = ({ node, before, now: { term, votedFor, log } }, known) 
   if (candidate?.term !== term || candidate.role !== 'candidate' || !candidate.log || !before?.log || !log)
     return undefined
   if (!isMoreRecent(before.log, candidate.log) || !isMoreRecent(log, candidate.log)) return undefined
-  const unless = { nodes: [votedFor], needed: 1, test: () => known.leaders.get(term) === votedFor }
+  const unless = { groups: [[votedFor]], test: () => known.leaders.get(term) === votedFor }
   known.carelessVoters.set(`${term} ${votedFor}`, node)
   const index = matchingLength(before.log, candidate.log) + 1
   const commit = known.commitOf(index)
@@ -69,7 +69,9 @@ const recentLog: Rule = ({ node, before, now: { term, votedFor, log } }, known) 
   }
 }
 
-const majorityOfVotes: Rule = ({ node, before, now: { role, term, votedFor } }, known) => {
+const majorityOfVotes: Rule = (turn, known) => {
+  const { node, before } = turn
+  const { role, term, votedFor } = turn.now
   if (role !== 'leader' || term === undefined || known.leaders.get(term) === node) return undefined
   const mayHaveVoted = (voter: string) => {
     if (voter === node) return !votedFor || votedFor === node
@@ -77,7 +79,8 @@ const majorityOfVotes: Rule = ({ node, before, now: { role, term, votedFor } }, 
     if (state === undefined || vote !== undefined) return vote === node
     return state.term === undefined || state.term > term || (state.term === term && state.votedFor === undefined)
   }
-  const unless = { nodes: known.nodes, needed: known.majority, test: mayHaveVoted }
+  const groups = known.membersDuring(turn)
+  const unless = { groups, test: mayHaveVoted }
   if (before?.role === 'leader') {
     const seen = `${node} led term ${before.term}. It has adopted term ${term} and still leads, without having won that term.`
     return { rule: 'a node that sees a newer term becomes a follower', seen, lesson: LESSONS.newerTerm, unless }
@@ -86,12 +89,14 @@ const majorityOfVotes: Rule = ({ node, before, now: { role, term, votedFor } }, 
     const seen = `${node} became the leader of term ${term} by counting its own vote, which it has also given to ${votedFor}.`
     return { rule: 'a candidate votes for itself, and for no rival', seen, lesson: LESSONS.oneVote, unless }
   }
-  const votes = known.nodes.filter(mayHaveVoted).length
+  const [members] = groups
+  const votes = members.filter(mayHaveVoted).length
+  const voters = known.haveMembersChanged ? `its members ${members.join(', ')}` : `the ${members.length} nodes`
   const was = before?.role === undefined || before.role === 'candidate' ? '' : `, a ${before.role},`
   return {
     rule: 'a leader has the votes of a majority in its own term',
-    seen: `${node}${was} became the leader of term ${term}, but only ${votes} of the ${known.nodes.length} nodes voted for it in that term.`,
-    lesson: LESSONS.majority,
+    seen: `${node}${was} became the leader of term ${term}, but only ${votes} of ${voters} voted for it in that term.`,
+    lesson: known.haveMembersChanged ? LESSONS.membersInLog : LESSONS.majority,
     unless,
   }
 }

@@ -3,16 +3,19 @@ import { subscribe } from 'node:diagnostics_channel'
 import { errorMessage } from '#message-passing/error-message'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { Broken } from '#minikv-checks/harness/story'
+import { CompactedLogs } from '#minikv-checks/inspection/compacted-logs'
 import { KEEPALIVE_BYTES_MAX } from '#minikv-checks/inspection/framing'
 import { isTaught, LESSONS } from '#minikv-checks/inspection/lessons'
 import {
   lossBetween,
+  MalformedState,
   type Moment,
   type NodeState,
   readState,
   type Snapshot,
 } from '#minikv-checks/inspection/node-state'
 import type { BrokenRule, Suspicion } from '#minikv-checks/inspection/observations'
+import { omission } from '#minikv-checks/inspection/omissions.node'
 import { RuleChecker } from '#minikv-checks/inspection/rule-checker'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
 
@@ -35,6 +38,10 @@ class Subscription {
 /** Channels belong to the whole thread, which runs one simulation at a time. */
 const subscription = new Subscription()
 
+function hasGoneBack(before: NodeState, now: NodeState): boolean {
+  return lossBetween(before, now) !== undefined || (now.logStart?.index ?? 0) < (before.logStart?.index ?? 0)
+}
+
 export class Inspector {
   readonly nodes: readonly string[]
   /** Every change of a node's state, in order. It stays empty if the program publishes nothing. */
@@ -48,14 +55,16 @@ export class Inspector {
   readonly #lab: Lab
   /** Undefined once a rule has broken. */
   #checker: RuleChecker<Moment> | undefined
+  readonly #compactedLogs = new CompactedLogs()
   readonly #latest = new Map<string, Publication & { readonly json: string }>()
   /** Only a node's last state in an event counts, because the earlier ones may be halfway through a change. */
   readonly #unchecked = new Map<string, Publication>()
 
-  constructor(lab: Lab, nodes: readonly string[]) {
+  /** `firstMembers` leaves out the nodes that may join later. */
+  constructor(lab: Lab, nodes: readonly string[], firstMembers = nodes) {
     this.#lab = lab
     this.nodes = nodes
-    this.#checker = new RuleChecker(nodes, (node) => this.#hasSentSincePublishing(node))
+    this.#checker = new RuleChecker(nodes, (node) => this.#hasSentSincePublishing(node), firstMembers)
     lab.afterEachEvent(() => this.#checkAll())
     subscription.listen((published) => this.#receive(published))
   }
@@ -66,11 +75,13 @@ export class Inspector {
     if (host === undefined || world.process(host.name) !== host || !this.nodes.includes(host.name)) return
     const [node, atMs, position] = [host.name, world.nowMs, world.recording.length]
     try {
-      this.#unchecked.set(node, { node, atMs, position, host, state: readState(published, this.nodes) })
+      const state = readState(published, this.nodes, (this.#lab.checkpoint ?? '7d') >= '7d')
+      this.#unchecked.set(node, { node, atMs, position, host, state })
     } catch (error) {
       const seen = `In the state that ${node} published, ${errorMessage(error)}`
       const rule = 'the published state is well-formed'
-      this.#break({ rule, seen, lesson: LESSONS.publishState }, { node, atMs, position })
+      const lesson = error instanceof MalformedState ? error.lesson : LESSONS.publishState
+      this.#break({ rule, seen, lesson }, { node, atMs, position })
     }
   }
 
@@ -85,14 +96,15 @@ export class Inspector {
     const previous = this.#latest.get(node)
     const json = JSON.stringify(publication.state)
     const isSame = previous?.host === host && previous.json === json
-    const state = isSame ? previous.state : publication.state
-    const hasLost = previous !== undefined && !isSame && lossBetween(previous.state, state) !== undefined
+    const state = isSame ? previous.state : this.#compactedLogs.restore(publication.state)
+    const hasLost = previous !== undefined && !isSame && hasGoneBack(previous.state, state)
     const isStart = previous?.host !== host || (hasLost && this.#hasDiskFailed(node))
     this.#latest.set(node, { node, atMs, position, host, state, json })
     if (!isSame) this.history.push({ node, atMs, position, state, isStart })
     const turn = { node, before: isStart ? undefined : previous?.state, now: state }
     const found = this.#checker?.check(turn, { node, atMs, position })
-    if (found !== undefined) this.#break(found.suspicion, found.moment)
+    if (found === undefined) return
+    this.#break(omission(found.suspicion, found.moment, this.history, this.#lab) ?? found.suspicion, found.moment)
   }
 
   #break({ rule, seen, lesson, peer, isConsequence }: Suspicion, moment: Moment): void {

@@ -6,6 +6,10 @@ const REPAIR = '/05-raft/minikv-repair'
 const SAFETY = '/05-raft/minikv-safety'
 const RESTARTS = '/05-raft/minikv-restarts'
 const RESILIENCE = '/06-resilience/minikv'
+const SNAPSHOTS = '/07-key-value-service/minikv'
+const CATCH_UP = '/07-key-value-service/minikv-catch-up'
+const READS = '/07-key-value-service/minikv-reads'
+const MEMBERS = '/07-key-value-service/minikv-members'
 
 /** The path and anchor of each paragraph on the site. */
 export const LESSONS = {
@@ -34,6 +38,27 @@ export const LESSONS = {
   deadlines: `${RESILIENCE}#step-6a`,
   retries: `${RESILIENCE}#step-6b`,
   shutdown: `${RESILIENCE}#step-6c`,
+  atomicReplace: `${SNAPSHOTS}#rule-atomic-replace`,
+  logStart: `${SNAPSHOTS}#rule-log-start`,
+  snapshotApplied: `${SNAPSHOTS}#rule-snapshot-applied`,
+  publishLogStart: `${SNAPSHOTS}#publish-log-start`,
+  snapshotIds: `${SNAPSHOTS}#rule-snapshot-ids`,
+  expireIds: `${SNAPSHOTS}#rule-expire-ids`,
+  background: `${SNAPSHOTS}#background`,
+  installSnapshot: `${CATCH_UP}#rule-install-snapshot`,
+  pieces: `${CATCH_UP}#rule-pieces`,
+  catchUpUnderLoad: `${CATCH_UP}#catch-up-under-load`,
+  readIndex: `${READS}#rule-read-index`,
+  followerReads: `${READS}#follower-reads`,
+  checkQuorum: `${READS}#rule-check-quorum`,
+  preVote: `${READS}#rule-pre-vote`,
+  membersInLog: `${MEMBERS}#rule-members-in-log`,
+  publishMembers: `${MEMBERS}#publish-members`,
+  oneChange: `${MEMBERS}#rule-one-change`,
+  ownTermFirst: `${MEMBERS}#rule-own-term-first`,
+  join: `${MEMBERS}#rule-join`,
+  catchUpFirst: `${MEMBERS}#rule-catch-up-first`,
+  leaderLeaves: `${MEMBERS}#rule-leader-leaves`,
 } as const
 
 /** The path and anchor of a paragraph. */
@@ -51,6 +76,11 @@ const TAUGHT_AT: Partial<Record<Lesson, string>> = {
   [LESSONS.followerCommit]: '5b.6',
   [LESSONS.recentLog]: '5b.7',
   [LESSONS.ownTerm]: '5b.8',
+  [LESSONS.snapshotApplied]: '7a.3',
+  [LESSONS.installSnapshot]: '7b.1',
+  [LESSONS.oneChange]: '7d.3',
+  [LESSONS.ownTermFirst]: '7d.3',
+  [LESSONS.join]: '7d.4',
 }
 
 /** Whether a reader who has finished a step or checkpoint knows a rule. Without an `id`, the reader knows all. */

@@ -7,7 +7,14 @@
 import { isMoreRecent, type Rule } from '#minikv-checks/inspection/election-rules'
 import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { lastIndexOf, matchingLength, termAt } from '#minikv-checks/inspection/log-terms'
-import type { Commit, Observations, Suspicion, Turn } from '#minikv-checks/inspection/observations'
+import {
+  type Commit,
+  hasMajority,
+  type Members,
+  type Observations,
+  type Suspicion,
+  type Turn,
+} from '#minikv-checks/inspection/observations'
 
 const OWN_TERM = 'a leader commits by counting only entries of its own term'
 const FOLLOWER_COMMIT = 'a follower commits only what the leader has verified'
@@ -25,6 +32,13 @@ const keepsEntries: Rule = ({ node, before, now }, known) => {
   if (isCommitted && commit.doubt !== undefined) return premature(commit, index, `${node} has now replaced it`)
   const last = lastIndexOf(before.log)
   const which = isCommitted ? 'is committed' : "came from this term's leader"
+  const start = now.logStart?.index ?? 0
+  if (start > (before.logStart?.index ?? 0)) {
+    const seen = `${node} had ${last} entries. With its snapshot up to entry ${start}, it has also dropped entry ${index}, which ${which}.`
+    const isOwn = now.role === 'leader' || start <= (before.commitIndex ?? 0)
+    const lesson = isOwn ? LESSONS.snapshotApplied : LESSONS.installSnapshot
+    return { rule: 'a node keeps the entries that follow its snapshot', seen, lesson }
+  }
   return {
     rule: 'a node drops entries only where they conflict with the leader',
     seen: `${node} had ${last} entries, and has dropped them from entry ${index} on. That entry, of term ${term}, ${which}.`,
@@ -70,7 +84,7 @@ const entriesComeFromLeader: Rule = ({ node, now: { term, log = [] } }, known) =
     rule: "a follower's log has the leader's entries, each at its index",
     seen: `${node} has an entry ${index} of term ${term}, which ${leader}, the leader of that term, never created.`,
     lesson: LESSONS.logMatching,
-    unless: { nodes: [leader], needed: 1, test },
+    unless: { groups: [[leader]], test },
   }
 }
 
@@ -94,12 +108,12 @@ const leaderIsComplete: Rule = ({ node, now: { role, term, log } }, known) => {
 }
 
 function matchIndexIsTrue(follower: string): Rule {
-  return ({ node, before, now: { role, term, log, matchIndex } }, known) => {
+  return ({ node, before, now: { role, term, log, matchIndex, members } }, known) => {
     const index = matchIndex?.[follower] ?? 0
     if (role !== 'leader' || term === undefined || log === undefined || index === 0 || follower === node)
       return undefined
     const isNew = before?.role !== 'leader' || before.term !== term
-    if (!isNew && before.matchIndex?.[follower] === index) return undefined
+    if (isNew ? members?.includes(follower) === false : before.matchIndex?.[follower] === index) return undefined
     const test = () => known.mayHold(follower, log, index, term)
     if (test()) return undefined
     const common = matchingLength(log, known.states.get(follower)?.log ?? [])
@@ -108,7 +122,7 @@ function matchIndexIsTrue(follower: string): Rule {
       seen: `${node} ${isNew ? 'begins its term with' : 'has set'} matchIndex ${index} for ${follower}, whose log matches its own only up to entry ${common}.`,
       lesson: LESSONS.matchIndex,
       peer: follower,
-      unless: { nodes: [follower], needed: 1, test },
+      unless: { groups: [[follower]], test },
     }
   }
 }
@@ -137,15 +151,27 @@ const commitIsOnMajority: Rule = (turn, known) => {
   if (commit === undefined) return undefined
   const { node, index, log, term } = commit
   const test = (other: string) => other === node || known.mayHold(other, log, index, term)
+  const groups = possibleMembers(turn, known)
+  if (hasMajority(groups, test)) return undefined
   const holders = known.nodes.filter(test)
-  if (holders.length >= known.majority) return undefined
+  const members = known.haveMembersChanged ? ` Its members are ${groups[0]?.join(', ')}.` : ''
   const isLeader = turn.now.role !== 'follower' || turn.before?.role === 'leader'
   return {
     rule: isLeader ? 'a committed entry is on a majority' : FOLLOWER_COMMIT,
-    seen: `${node} commits entry ${index} of term ${termAt(log, index)}, which is only on ${holders.join(' and ')}${isLeader ? '' : ', and which no leader has committed'}.`,
-    lesson: isLeader ? LESSONS.commitMajority : LESSONS.followerCommit,
-    unless: { nodes: known.nodes, needed: known.majority, test },
+    seen: `${node} commits entry ${index} of term ${termAt(log, index)}, which is only on ${holders.join(' and ')}${isLeader ? '' : ', and which no leader has committed'}.${members}`,
+    lesson: isLeader ? (members ? LESSONS.membersInLog : LESSONS.commitMajority) : LESSONS.followerCommit,
+    unless: { groups, test },
   }
+}
+
+/** A follower may show a commit first. Its leader may have counted other members, which it has not even published yet. */
+function possibleMembers(turn: Turn, known: Observations): readonly Members[] {
+  const { before, now } = turn
+  const own = known.membersDuring(turn)
+  const hasCounted = now.role === 'leader' || (before?.role === 'leader' && before.term === now.term)
+  if (hasCounted || now.members === undefined) return own
+  const sets = [...own, ...known.memberSets]
+  return [...sets, ...sets.flatMap((set) => set.map((removed) => set.filter((member) => member !== removed)))]
 }
 
 /** Only a commit that a rival could undo fails the run, because the rule comes last in step 5b. */
@@ -156,13 +182,13 @@ const countsOwnTerm: Rule = (turn, known) => {
   const entry = [{ term: termAt(log, index) ?? 0, lastIndex: index }]
   const test = (other: string) => known.mayHold(other, log, index, term)
   const isRival = (other: string) => !test(other) && isMoreRecent(known.states.get(other)?.log ?? [], entry)
-  const rival = known.nodes.find((other) => other !== node && isRival(other))
+  const rival = known.membersDuring(turn)[0].find((other) => other !== node && isRival(other))
   if (rival === undefined) return undefined
   return {
     rule: OWN_TERM,
     seen: `${node} leads term ${term}, and commits entry ${index} of term ${termAt(log, index)}. ${rival}'s log ends in a later term, so ${rival} can still win, and replace that entry.`,
     lesson: LESSONS.ownTerm,
-    unless: { nodes: [rival], needed: 1, test },
+    unless: { groups: [[rival]], test },
   }
 }
 

@@ -1,9 +1,11 @@
 /** Reads the state that a node publishes on the diagnostics channel `minikv`, and copies it. */
+import { LESSONS, type Lesson } from '#minikv-checks/inspection/lessons'
 import { type LogTerms, lastIndexOf, matchingLength, type Run } from '#minikv-checks/inspection/log-terms'
 import { showValue } from '#minikv-checks/inspection/show-value'
 
-const FIELDS = new Set(['role', 'term', 'votedFor', 'log', 'commitIndex', 'matchIndex'])
+const FIELDS = new Set(['role', 'term', 'votedFor', 'log', 'logStart', 'commitIndex', 'matchIndex', 'members'])
 const FURTHER_FIELDS_MAX = 12
+const MEMBERS_MAX = 100
 
 /** What a node has published, as JSON data. A field that the node left out is undefined. */
 export interface NodeState {
@@ -12,7 +14,14 @@ export interface NodeState {
   readonly term: number | undefined
   /** Null if the node has not voted in this term. */
   readonly votedFor: string | null | undefined
+  /** From entry 1 on. The entries up to `logStart` have its term, until `CompactedLogs` has restored their own. */
   readonly log: LogTerms | undefined
+  /** The last entry that a snapshot has replaced. */
+  readonly logStart?: { readonly index: number; readonly term: number } | undefined
+  /** Whether the terms of the entries before `logStart` could not be restored. */
+  readonly hasUnknownPrefix?: true
+  /** Sorted. */
+  readonly members?: readonly string[] | undefined
   readonly commitIndex: number | undefined
   readonly matchIndex: Readonly<Record<string, number>> | undefined
   /** The other fields, each as one short line of text. */
@@ -35,28 +44,40 @@ export interface Snapshot extends Moment {
 
 /** A published field has a value that it can't have. */
 export class MalformedState extends Error {
+  /** The paragraph that describes the field. */
+  readonly lesson: Lesson = LESSONS.publishState
+
   constructor(field: string, value: unknown, wanted: string) {
     super(
       `${field} is ${typeof value === 'string' ? `"${showValue(value)}"` : showValue(value)}, but should be ${wanted}.`,
     )
+    if (field.startsWith('logStart')) this.lesson = LESSONS.publishLogStart
+    if (field === 'members') this.lesson = LESSONS.publishMembers
   }
 }
 
-/** Throws a `MalformedState` that names the first wrong field. `nodes` are the IDs of the cluster's members. */
-export function readState(published: unknown, nodes: readonly string[]): NodeState {
+/**
+ * Throws a `MalformedState` that names the first wrong field. `nodes` are the IDs of the cluster's nodes. Unless
+ * `canChangeMembers`, the field `members` is ignored: a program may have used that name for something else.
+ */
+export function readState(published: unknown, nodes: readonly string[], canChangeMembers = true): NodeState {
   if (typeof published !== 'object' || published === null || Symbol.iterator in published)
     throw new MalformedState('the state', published, 'an object such as { role, term }')
   const fields: Partial<Record<string, unknown>> = published as Record<string, unknown> // any object has such fields
   const further = Object.keys(fields)
     .filter((name) => !FIELDS.has(name) && fields[name] !== undefined)
     .slice(0, FURTHER_FIELDS_MAX)
+  const logStart = optional(fields.logStart, readLogStart)
+  const members = canChangeMembers ? optional(fields.members, readMembers) : undefined
   return {
     role: optional(fields.role, readRole),
     term: optional(fields.term, (term) => readCount('term', term)),
     votedFor: 'votedFor' in fields ? readVote(fields.votedFor, nodes) : undefined,
-    log: optional(fields.log, readLog),
+    log: optional(fields.log, (log) => readLog(log, logStart)),
+    logStart,
+    members,
     commitIndex: optional(fields.commitIndex, (index) => readCount('commitIndex', index)),
-    matchIndex: optional(fields.matchIndex, (indexes) => readMatchIndex(indexes, nodes)),
+    matchIndex: optional(fields.matchIndex, (indexes) => readMatchIndex(indexes, nodes, canChangeMembers)),
     further: Object.fromEntries(further.map((name) => [showValue(name), showValue(fields[name])])),
   }
 }
@@ -101,31 +122,51 @@ function readVote(vote: unknown, nodes: readonly string[]): string | null {
   throw new MalformedState('votedFor', vote, `null or a node's ID (${nodes.join(', ')})`)
 }
 
-/** An element is a term, or an entry with a `term`. A placeholder for index 0 is left out. */
-function readLog(log: unknown): LogTerms {
+function readLogStart(start: unknown): NodeState['logStart'] {
+  if (typeof start !== 'object' || start === null || !('index' in start) || !('term' in start))
+    throw new MalformedState('logStart', start, 'the { index, term } of the last entry that the log no longer has')
+  const index = readCount('logStart.index', start.index)
+  return { index, term: index === 0 ? 0 : readCount('logStart.term', start.term) }
+}
+
+function readMembers(members: unknown): string[] {
+  const ids: unknown[] | undefined = Array.isArray(members) || members instanceof Set ? [...members] : undefined
+  if (ids === undefined || ids.length > MEMBERS_MAX || !ids.every((id) => typeof id === 'string'))
+    throw new MalformedState('members', members, "an array or a Set with each member's ID")
+  if (new Set(ids).size < ids.length) throw new MalformedState('members', members, 'a list that has each ID once')
+  return ids.map((id) => showValue(id)).sort()
+}
+
+/** An element is a term, or an entry with a `term`. A placeholder for index 0 or for `logStart` is left out. */
+function readLog(log: unknown, logStart: NodeState['logStart']): LogTerms {
   if (!Array.isArray(log)) throw new MalformedState('log', log, 'an array with the term of each entry')
   const termOf = (entry: unknown) =>
     typeof entry === 'object' && entry !== null && 'term' in entry ? entry.term : entry
-  const start = [0, -1, null, undefined].some((placeholder) => placeholder === termOf(log[0])) ? 1 : 0
-  const runs: Run[] = []
+  const isPlaceholder = [0, -1, null, undefined].some((placeholder) => placeholder === termOf(log[0]))
+  const compacted = logStart?.index ?? 0
+  const start = isPlaceholder || (compacted > 0 && log[0].index === compacted) ? 1 : 0
+  const runs: Run[] = logStart?.index ? [{ term: logStart.term, lastIndex: compacted }] : []
   for (let at = start; at < log.length; ) {
     const term = termOf(log[at])
     const checked = readCount(`log[${at}]`, term)
     while (at < log.length && (log[at] === term || termOf(log[at]) === term)) at++
-    runs.push({ term: checked, lastIndex: at - start })
+    if (runs.at(-1)?.term === checked) runs.pop()
+    runs.push({ term: checked, lastIndex: compacted + at - start })
   }
   return runs
 }
 
-function readMatchIndex(indexes: unknown, nodes: readonly string[]): Record<string, number> {
+/** `MEMBER ADD` may name a node that runs nowhere, so with `allowsOthers` any ID is accepted. */
+function readMatchIndex(indexes: unknown, nodes: readonly string[], allowsOthers: boolean): Record<string, number> {
   const wanted = `a Map or an object with a number for each follower's ID (${nodes.join(', ')})`
   if (typeof indexes !== 'object' || indexes === null) throw new MalformedState('matchIndex', indexes, wanted)
   // The cast follows from the test for an iterator.
   const pairs: unknown[] = Symbol.iterator in indexes ? [...(indexes as Iterable<unknown>)] : Object.entries(indexes)
   const read: Record<string, number> = {}
   for (const pair of pairs) {
-    if (!Array.isArray(pair) || !nodes.includes(pair[0])) throw new MalformedState('matchIndex', indexes, wanted)
-    const [node, index] = pair
+    if (!Array.isArray(pair) || !(allowsOthers ? typeof pair[0] === 'string' : nodes.includes(pair[0])))
+      throw new MalformedState('matchIndex', indexes, wanted)
+    const [node, index] = [showValue(pair[0]), pair[1]]
     if (index !== undefined) read[node] = readCount(`matchIndex of ${node}`, index?.matchIndex ?? index)
   }
   return read

@@ -1,6 +1,6 @@
 /** What the rules know about a cluster: each node's latest state, and the leaders, votes and commits so far. */
 import type { Lesson } from '#minikv-checks/inspection/lessons'
-import { type LogTerms, matchingLength } from '#minikv-checks/inspection/log-terms'
+import { type LogTerms, lastIndexOf, matchingLength } from '#minikv-checks/inspection/log-terms'
 import type { Moment, NodeState } from '#minikv-checks/inspection/node-state'
 
 /** A node's step from one published state to the next. `before` is undefined after a start. */
@@ -19,8 +19,24 @@ export interface Suspicion {
   readonly peer?: string | undefined
   /** Whether the turn may be right in itself, and only show that a node has forgotten something that it never published. */
   readonly isConsequence?: boolean | undefined
-  /** The turn is right if `test` holds for `needed` of these nodes. Those may publish their state a little later. */
-  readonly unless?: { readonly nodes: readonly string[]; readonly needed: number; test(node: string): boolean }
+  /** The turn is right if `test` holds for a majority of one of these groups. A node may publish its state a little later. */
+  readonly unless?: { readonly groups: readonly Members[]; test(node: string): boolean }
+}
+
+/** The IDs of the nodes of which a majority is needed. */
+export type Members = readonly string[]
+
+/** Whether `test` holds for a majority of one of the groups. */
+export function hasMajority(groups: readonly Members[], test: (node: string) => boolean): boolean {
+  return groups.some((group) => group.filter(test).length > group.length / 2)
+}
+
+/** Returns the change of members that a leader has started in a turn, with a clause that describes it. */
+export function memberChange({ node, before, now }: Turn): { from: Members; to: Members; text: string } | undefined {
+  const [from, to] = [before?.members, now.members]
+  if (from === undefined || to === undefined || `${from}` === `${to}`) return undefined
+  if (now.role !== 'leader' || now.term === undefined || before?.term !== now.term) return undefined
+  return { from, to, text: `The leader ${node} has changed the members from ${from.join(', ')} to ${to.join(', ')}` }
 }
 
 /** A rule that a node broke. */
@@ -44,7 +60,10 @@ export interface Commit {
 
 export class Observations {
   readonly nodes: readonly string[]
-  readonly majority: number
+  /** The first members, and every other set that a node has published. */
+  readonly memberSets: Members[]
+  /** For each term, the lowest index that the leader's latest change of members can have. */
+  readonly changeIndexes = new Map<number, number>()
   readonly states = new Map<string, NodeState>()
   readonly leaders = new Map<number, string>()
   /** In the order of their indexes. */
@@ -57,9 +76,20 @@ export class Observations {
   /** The term that each node was in when its log last changed. */
   readonly #logChangeTerms = new Map<string, number>()
 
-  constructor(nodes: readonly string[]) {
+  constructor(nodes: readonly string[], firstMembers: Members) {
     this.nodes = nodes
-    this.majority = Math.floor(nodes.length / 2) + 1
+    this.memberSets = [firstMembers]
+  }
+
+  get haveMembersChanged(): boolean {
+    return this.memberSets.length > 1
+  }
+
+  /** Returns the members that a node may have counted at some point of a turn. Those at its end come first. */
+  membersDuring({ before, now }: Turn): readonly [Members, ...Members[]] {
+    const last = now.members ?? this.memberSets[0] ?? []
+    const first = before?.members ?? last
+    return [last, first, first.filter((member) => last.includes(member))]
   }
 
   /** Returns the first vote that a node has published for a term. */
@@ -81,12 +111,15 @@ export class Observations {
   }
 
   /** Call it after the rules have seen the turn. */
-  add({ node, before, now }: Turn): void {
-    const { role, term, votedFor, log = [] } = now
+  add(turn: Turn): void {
+    const { node, before, now } = turn
+    const { role, term, votedFor, log = [], members } = now
+    if (members && !this.memberSets.some((set) => `${set}` === `${members}`)) this.memberSets.push(members)
     this.states.set(node, now)
     if (JSON.stringify(before?.log) !== JSON.stringify(now.log)) this.#logChangeTerms.set(node, term ?? Infinity)
     for (const run of log) if (!this.origins.has(run.term)) this.origins.set(run.term, { node, log })
     if (term === undefined) return
+    if (memberChange(turn)) this.changeIndexes.set(term, lastIndexOf(before?.log ?? []) + 1)
     if (role === 'leader' && !this.leaders.has(term)) this.leaders.set(term, node)
     if (votedFor && this.voteOf(node, term) === undefined) this.#votes.set(`${node} ${term}`, votedFor)
   }

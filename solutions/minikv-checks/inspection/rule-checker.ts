@@ -1,15 +1,24 @@
 /** Applies Raft's rules to each turn, and decides when a suspicion is certain. */
 import { ELECTION_RULES, type Rule } from '#minikv-checks/inspection/election-rules'
 import { logRules, newCommit } from '#minikv-checks/inspection/log-rules'
+import { MEMBER_RULES } from '#minikv-checks/inspection/member-rules'
 import { lossBetween } from '#minikv-checks/inspection/node-state'
-import { Observations, type Suspicion, type Turn } from '#minikv-checks/inspection/observations'
+import {
+  hasMajority,
+  type Members,
+  Observations,
+  type Suspicion,
+  type Turn,
+} from '#minikv-checks/inspection/observations'
+import { SNAPSHOT_RULES } from '#minikv-checks/inspection/snapshot-rules'
 
 /** A suspicion, and the nodes whose next state may still clear it. */
 interface Open<Moment> {
   readonly suspicion: Suspicion
   readonly moment: Moment
   readonly awaited: Set<string>
-  missing: number
+  /** The nodes whose state speaks for the turn. */
+  readonly supporters: Set<string>
 }
 
 /**
@@ -24,9 +33,10 @@ export class RuleChecker<Moment> {
   /** What a node forgot may never have been sent, or the program may not save yet. So no rule is certain afterwards. */
   #hasForgotten = false
 
-  constructor(nodes: readonly string[], hasSentSincePublishing: (node: string) => boolean) {
-    this.#known = new Observations(nodes)
-    this.#rules = [...ELECTION_RULES, ...logRules(nodes)]
+  /** `firstMembers` leaves out the nodes that may join later. */
+  constructor(nodes: readonly string[], hasSentSincePublishing: (node: string) => boolean, firstMembers = nodes) {
+    this.#known = new Observations(nodes, firstMembers)
+    this.#rules = [...SNAPSHOT_RULES, ...MEMBER_RULES, ...ELECTION_RULES, ...logRules(nodes)]
     this.#hasSentSincePublishing = hasSentSincePublishing
   }
 
@@ -36,24 +46,32 @@ export class RuleChecker<Moment> {
     const last = known.states.get(turn.node)
     this.#hasForgotten ||= turn.before === undefined && last !== undefined && lossBetween(last, turn.now) !== undefined
     if (this.#hasForgotten) return undefined
-    const suspicions = turn.before === turn.now ? [] : this.#rules.flatMap((rule) => rule(turn, known) ?? [])
+    // A log whose first terms are unknown can't be compared, so this turn is the last one that is checked.
+    this.#hasForgotten = turn.now.hasUnknownPrefix === true
+    const rules = this.#hasForgotten ? SNAPSHOT_RULES : this.#rules
+    const suspicions = turn.before === turn.now ? [] : rules.flatMap((rule) => rule(turn, known) ?? [])
     const commit = newCommit(turn, known)
     if (commit !== undefined) known.addCommit(commit)
     if (turn.before !== turn.now) known.add(turn)
+    if (this.#hasForgotten) this.#open = []
     for (const open of this.#open) {
       // What a process sent just before its end may never have been published.
       if (open.awaited.delete(turn.node) && (turn.before === undefined || open.suspicion.unless?.test(turn.node)))
-        open.missing--
+        open.supporters.add(turn.node)
     }
     for (const suspicion of suspicions) {
-      const { nodes = [], needed = 1, test } = suspicion.unless ?? {}
-      const against = nodes.filter((node) => !test?.(node))
-      const missing = needed - (nodes.length - against.length)
-      if (missing <= 0) continue
-      const awaited = against.filter((node) => node !== turn.node && this.#hasSentSincePublishing(node))
-      this.#open.push({ suspicion, moment, missing, awaited: new Set(awaited) })
+      const { groups = [], test } = suspicion.unless ?? {}
+      const nodes = [...new Set(groups.flat())]
+      const supporters = new Set(nodes.filter((node) => test?.(node)))
+      if (hasMajority(groups, (node) => supporters.has(node))) continue
+      const isAwaited = (node: string) =>
+        !supporters.has(node) && node !== turn.node && this.#hasSentSincePublishing(node)
+      this.#open.push({ suspicion, moment, supporters, awaited: new Set(nodes.filter(isAwaited)) })
     }
-    this.#open = this.#open.filter(({ missing }) => missing > 0)
-    return this.#open.find(({ missing, awaited }) => missing > awaited.size)
+    const groupsOf = ({ suspicion }: Open<Moment>): readonly Members[] => suspicion.unless?.groups ?? []
+    this.#open = this.#open.filter((open) => !hasMajority(groupsOf(open), (node) => open.supporters.has(node)))
+    return this.#open.find(
+      (open) => !hasMajority(groupsOf(open), (node) => open.supporters.has(node) || open.awaited.has(node)),
+    )
   }
 }
