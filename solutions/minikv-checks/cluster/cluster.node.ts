@@ -61,7 +61,7 @@ export class Cluster {
     this.acts = acts
     this.network = new PeerNetwork(lab, nodes)
     this.monitor = new Monitor(lab, nodes)
-    this.inspector = new Inspector(lab, nodes)
+    this.inspector = new Inspector(lab, nodes, founders)
     lab.parts.push(this)
     this.network.onNews = (node) => this.monitor.poll(node)
   }
