@@ -1,5 +1,5 @@
 /** Checks a minikv program from outside. The checks run in worker processes, so that any program can be stopped. */
-import { existsSync, realpathSync } from 'node:fs'
+import { existsSync, mkdtempSync, realpathSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Compiled, compileProgram, writeWorkers } from '#minikv-checks/harness/compile.node'
 import { type Entry, type Listed, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
@@ -91,9 +91,10 @@ async function withProgram<T>(
   try {
     validate(options)
     const folder = existsSync(options.folder) ? realpathSync(options.folder) : resolve(options.folder)
+    const output = mkdtempSync(join(workers.scratch, 'program-')) // a worker caches a program by its path
     const [main, channel] = await Promise.all([
-      compileProgram(folder, 'main.ts', join(workers.scratch, 'main')),
-      compileProgram(folder, 'channel.ts', join(workers.scratch, 'channel')),
+      compileProgram(folder, 'main.ts', join(output, 'main')),
+      compileProgram(folder, 'channel.ts', join(output, 'channel')),
     ])
     signal?.throwIfAborted()
     return await use({ folder, listed: await workers.listed, programs: { 'main.ts': main, 'channel.ts': channel } })
@@ -101,7 +102,7 @@ async function withProgram<T>(
     throw signal?.aborted ? signal.reason : error
   } finally {
     signal?.removeEventListener('abort', kill)
-    await workers.end()
+    if (!options.keepsWorkers) await workers.end()
   }
 }
 
@@ -161,7 +162,7 @@ async function runTasks(
   tasks: readonly Task[],
   workers: Workers,
   { folder, listed, programs }: Prepared,
-  { step: target, replayFolder, signal, onResult, onEarlier }: CheckOptions,
+  { step: target, replayFolder, skipsShrinking, signal, onResult, onEarlier }: CheckOptions,
 ): Promise<readonly CheckReport[]> {
   const reports: CheckReport[] = []
   const report = ({ step, checkpoint, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>) => {
@@ -189,7 +190,14 @@ async function runTasks(
     const work = async (worker: WorkerProcess) => {
       for (let task = waiting.next().value; task !== undefined && !hasFailed; task = waiting.next().value) {
         const [{ index, seeds }, program] = [task, programs[task.check.entry]]
-        const job = { index, seeds, folder, target, replayFolder: replayFolder && resolve(replayFolder) }
+        const job = {
+          index,
+          seeds,
+          folder,
+          target,
+          skipsShrinking,
+          replayFolder: replayFolder && resolve(replayFolder),
+        }
         task.outcome = 'failure' in program ? program.failure : ((await worker.run({ ...job, ...program })) ?? 'passed')
         signal?.throwIfAborted()
         if (task.check.isOptional && task.outcome !== 'passed' && !('failure' in program)) {

@@ -95,6 +95,10 @@ export interface CheckOptions {
   readonly filter?: string | undefined
   /** Where a failure's replay file is written. Without it, there is none. */
   readonly replayFolder?: string | undefined
+  /** Describes a failure's run as it was found. That is quicker, but the description may be longer. */
+  readonly skipsShrinking?: boolean | undefined
+  /** Leaves the workers running for another call. Use it with a single worker, which no failure leaves busy. */
+  readonly keepsWorkers?: boolean | undefined
   /** Ends the checks. `checkStep` then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined
   /** Called for each check, in the order of the report. */

@@ -42,6 +42,7 @@ export interface Job {
   readonly replayFolder: string | undefined
   /** The step or checkpoint that the reader is checking, which may be later than the check's own. */
   readonly target?: string
+  readonly skipsShrinking?: boolean | undefined
   /** Waits for a debugger on this port: before the first run, or before it repeats the run that a failure describes. */
   readonly inspect?: { readonly port: number; readonly runs: 'all' | 'failure' }
 }

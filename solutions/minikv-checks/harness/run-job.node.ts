@@ -71,7 +71,7 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
       run: (plan) => run(session, check, job.file, plan, { seed, simulationSeed }, id),
       violation: ruleOf,
       smaller: [({ plan }) => check.smaller?.(plan) ?? []],
-      shrinkRunsMax: check.shrinkRunsMax ?? SHRINK_RUNS_MAX,
+      shrinkRunsMax: job.skipsShrinking ? 0 : (check.shrinkRunsMax ?? SHRINK_RUNS_MAX),
       shrinkCost: ({ recording }) => recording.length / SHRINK_EVENTS_MAX,
     },
     seed,

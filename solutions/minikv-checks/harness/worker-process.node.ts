@@ -50,6 +50,7 @@ export class WorkerProcess {
       onWaiting?.(message.url)
       message = await this.#next()
     }
+    if (message?.kind === 'loop') await this.end()
     return message?.kind === 'done' ? message.failure : this.#describeEnd(message, job)
   }
 

@@ -2,8 +2,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
-import { checkStep } from '#minikv-checks/check.node'
+import { afterAll, describe, expect, test } from 'vitest'
 import { type CheckOptions, isCheckOf } from '#minikv-checks/report'
 import { findStep, spanOf } from '../../../chapters/commands/minikv/find-step.ts'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
@@ -11,6 +10,7 @@ import { formatFailure } from '../../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
 import { CHECKPOINTS, type Step } from '../../../chapters/commands/minikv/steps.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
 
 /**
  * The finished program runs every seed of every check. Another checkpoint runs every seed of its own checks. At the end
@@ -24,25 +24,29 @@ function runsFor(checkpoint: Step): readonly Omit<CheckOptions, 'folder'>[] {
   return [{ step, only: true }, ...(endsStep && previous ? [{ step: previous.id, seed: 1 }] : [])]
 }
 
-function folderWith(files: ReadonlyMap<string, string>) {
-  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  writeFiles(folder, files)
-  return folder
-}
-
 /** Declares the tests of the checkpoints in these stages. A failure that a page quotes has a golden file. */
 export function testCheckpoints(...stages: readonly number[]): void {
   const checkpoints = CHECKPOINTS.filter(({ stage }) => stages.includes(stage))
+  const checkStep = checkStepInWarmWorker()
+  const shared = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  afterAll(() => rmSync(shared, { recursive: true }))
+
+  /** All versions have the same folder, so the worker keeps its optimized code for the files that don't change. */
+  const folderWith = (files: ReadonlyMap<string, string>) => {
+    const folder = join(shared, 'program')
+    rmSync(folder, { recursive: true, force: true })
+    writeFiles(folder, files)
+    return folder
+  }
 
   test('the checks name exactly the checkpoints of the book', async () => {
-    const { checks } = await checkStep({ folder: folderWith(new Map()), step: '6c' }) // names every check, and runs none
+    const { checks } = await checkStep({ folder: folderWith(new Map()), step: CHECKPOINTS.at(-1)?.id ?? '' }) // names every check, and runs none
     const own = checks.filter(({ step }) => stages.includes(findStep(step).stage))
     const ids = new Set(own.map(({ step, checkpoint }) => checkpoint ?? step))
     expect([...ids].sort()).toEqual(checkpoints.map(({ id }) => id))
   })
 
-  describe.for(checkpoints.map(({ id }) => id))('checkpoint %s', { timeout: 300_000 }, (id) => {
+  describe.for(checkpoints.map(({ id }) => id))('checkpoint %s', { timeout: 900_000 }, (id) => {
     test('our code passes its checks and all earlier ones', async () => {
       const folder = folderWith(programAfter(root, id))
       for (const options of runsFor(findStep(id))) {
@@ -53,9 +57,10 @@ export function testCheckpoints(...stages: readonly number[]): void {
     })
 
     test('the code before it fails one of its checks', async () => {
-      const { checks } = await checkStep({ folder: folderWith(programBefore(root, id)), step: id, only: true })
-      const failed = checks.find(({ state }) => state === 'failed') ?? expect.unreachable('every check passed')
       const golden = join(root, `test/minikv/golden/before-${id}.txt`)
+      const folder = folderWith(programBefore(root, id))
+      const { checks } = await checkStep({ folder, step: id, only: true, skipsShrinking: !existsSync(golden) })
+      const failed = checks.find(({ state }) => state === 'failed') ?? expect.unreachable('every check passed')
       if (existsSync(golden)) await expect(`${formatFailure(failed)}\n`).toMatchFileSnapshot(golden)
     })
   })

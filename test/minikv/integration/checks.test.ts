@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
 
+const checkInWarmWorker = checkStepInWarmWorker()
 const original = join(import.meta.dirname, '../other-design')
 
 function copyWith(text: string, replacement: string) {
@@ -18,7 +20,7 @@ function copyWith(text: string, replacement: string) {
 }
 
 async function failureOf(options: Parameters<typeof checkStep>[0]) {
-  const { checks } = await checkStep(options)
+  const { checks } = await checkInWarmWorker(options)
   const failure = checks.find(({ state }) => state === 'failed')?.failure
   if (failure === undefined) return expect.fail('every check passed')
   const lines = failure.text.split('\n')

@@ -3,8 +3,10 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { checkStep } from '#minikv-checks/check.node'
 import { root } from '../../../chapters/commands/root.ts'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
+
+const checkStep = checkStepInWarmWorker()
 
 /** By default the copy doesn't publish its state, so the checks have to find the mistake from outside. */
 function copyWith(file: string, text: string, replacement: string, { publishes = false } = {}) {
@@ -75,7 +77,8 @@ const MISTAKES = [
 
 test.for(MISTAKES)('step %s fails a node that %s', async ([step, , names, seed, file, text, replacement]) => {
   const folder = copyWith(file, text, replacement)
-  const { checks } = await checkStep({ folder, step, only: true, names, ...(!process.env.ANY_SEED && { seed }) })
+  const pinned = process.env.ANY_SEED ? undefined : seed
+  const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
   const failure = checks.find(({ state }) => state === 'failed')?.failure
   expect.soft(failure?.seed).toBe(seed)
   expect(failure?.text).toMatch(
@@ -87,7 +90,14 @@ test.for(MISTAKES)('step %s fails a node that %s', async ([step, , names, seed, 
 // Our leader has one append in flight, so too few late answers exist in this check for a client to see the damage.
 test('step 5b fails a node that counts an answer of an earlier term, by its published state', async () => {
   const folder = copyWith('raft.ts', STALE, `${STALE} && message.type !== 'appendReply'`, { publishes: true })
-  const { checks } = await checkStep({ folder, step: '5b', only: true, names: /elected again/, seed: 2 })
+  const { checks } = await checkStep({
+    folder,
+    step: '5b',
+    only: true,
+    names: /elected again/,
+    seed: 2,
+    skipsShrinking: true,
+  })
   expect(checks[0]?.failure?.text).toMatch(/^Broken promise: a leader's match index/)
 })
 

@@ -3,14 +3,16 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { checkStep } from '#minikv-checks/check.node'
 import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { openShortRun } from '../../../.vitepress/theme/replay/run.ts'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
 
 type Edit = readonly [file: string, text: string, replacement: string]
+
+const checkStep = checkStepInWarmWorker()
 
 const PUBLISHES_NOTHING: Edit = ['replica.ts', "channel('minikv')", "channel('elsewhere')"]
 const COMMITS_TOO_FAR: Edit = ['raft.ts', 'append.commitIndex, index)', 'append.commitIndex, this.#state.lastIndex)']
