@@ -24,9 +24,10 @@ function runsFor(checkpoint: Step): readonly Omit<CheckOptions, 'folder'>[] {
   return [{ step, only: true }, ...(endsStep && previous ? [{ step: previous.id, seed: 1 }] : [])]
 }
 
-/** Declares the tests of the checkpoints in these stages. A failure that a page quotes has a golden file. */
-export function testCheckpoints(...stages: readonly number[]): void {
-  const checkpoints = CHECKPOINTS.filter(({ stage }) => stages.includes(stage))
+/** Declares the tests of the checkpoints in these stages or steps. A failure that a page quotes has a golden file. */
+export function testCheckpoints(...parts: readonly (number | string)[]): void {
+  const isSelected = ({ stage, stepId }: Step) => parts.includes(stage) || parts.includes(stepId)
+  const checkpoints = CHECKPOINTS.filter(isSelected)
   const checkStep = checkStepInWarmWorker()
   const shared = mkdtempSync(join(tmpdir(), 'minikv-test-'))
   afterAll(() => rmSync(shared, { recursive: true }))
@@ -41,7 +42,7 @@ export function testCheckpoints(...stages: readonly number[]): void {
 
   test('the checks name exactly the checkpoints of the book', async () => {
     const { checks } = await checkStep({ folder: folderWith(new Map()), step: CHECKPOINTS.at(-1)?.id ?? '' }) // names every check, and runs none
-    const own = checks.filter(({ step }) => stages.includes(findStep(step).stage))
+    const own = checks.filter(({ step }) => isSelected(findStep(step)))
     const ids = new Set(own.map(({ step, checkpoint }) => checkpoint ?? step))
     expect([...ids].sort()).toEqual(checkpoints.map(({ id }) => id))
   })
