@@ -3,14 +3,17 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { Random } from '#message-passing/random'
+import { CompactedLogs } from '#minikv-checks/inspection/compacted-logs'
 import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { termsOf } from '#minikv-checks/inspection/log-terms'
 import { readState } from '#minikv-checks/inspection/node-state'
 import { root } from '../../chapters/commands/root.ts'
-import { type Design, ModelCluster } from './model-raft.ts'
+import type { Design } from './model-node.ts'
+import { ModelCluster } from './model-raft.ts'
 
 const SEEDS = Number(process.env.RULE_SEEDS ?? 40)
 const NODES = ['a', 'b', 'c']
+const [COMPACTS, CHANGES] = [{ compacts: true }, { spares: 1 }]
 
 function run(design: Design, random: Random): ModelCluster {
   const cluster = new ModelCluster(design, random)
@@ -19,7 +22,7 @@ function run(design: Design, random: Random): ModelCluster {
 }
 
 test('no correct design breaks a rule', () => {
-  let commits = 0
+  let [commits, compactions, changes] = [0, 0, 0]
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = new Random(seed)
     const pick = <const T>(...choices: T[]) => choices[random.integer(0, choices.length)] as T // the index is in range
@@ -33,12 +36,19 @@ test('no correct design breaks a rule', () => {
       sendsWhileSyncing: pick(true, false),
       isLiteral: pick(true, false),
       crashes: pick('never', 'with a disk', 'with a disk', 'without a disk'),
+      compacts: pick(true, false),
+      resigns: pick(true, false),
+      spares: pick(undefined, undefined, 0, 1, 2),
     }
-    const { broken, highestCommit } = run(design, random)
+    const { broken, highestCommit, counts } = run(design, random)
     expect(broken, `seed ${seed}: ${JSON.stringify(design)}`).toBeUndefined()
     commits += highestCommit
+    compactions += counts.compactions
+    changes += counts.changes
   }
   expect(commits, 'the runs commit entries').toBeGreaterThan(SEEDS)
+  expect(compactions, 'the runs take snapshots').toBeGreaterThan(SEEDS)
+  expect(changes, 'the runs change members').toBeGreaterThan(SEEDS)
 })
 
 test.for([
@@ -55,9 +65,19 @@ test.for([
   ['commits too far', 'a follower commits only', 3],
   ['counts itself twice', 'is on a majority', 5],
   ['counts old entries', 'entries of its own term', 3],
-] as const)('a node that %s breaks the rule "%s"', ([mistake, rule, size]) => {
+  ['compacts its whole log', 'covers only committed entries', 3, COMPACTS],
+  ['saves its own term', 'the term of its last entry', 3, COMPACTS],
+  ['empties its log', 'keeps the entries that follow its snapshot', 3, COMPACTS],
+  ['installs over its log', 'keeps the entries that follow its snapshot', 3, COMPACTS],
+  ['installs an old snapshot', 'never goes back to an older snapshot', 3, COMPACTS],
+  ['changes two members', 'one node at a time', 3, CHANGES],
+  ['changes again at once', 'after the previous one is committed', 3, CHANGES],
+  ['changes before its own term', 'before it changes the members', 3, CHANGES],
+  ['campaigns while joining', 'once its log makes it a member', 3, CHANGES],
+  ['counts non-members', 'majority', 3, CHANGES],
+] as const)('a node that %s breaks the rule "%s"', ([mistake, rule, size, features]) => {
   const plain = { onlyOnChange: false, hasPreVote: false, sendsWhileSyncing: false, isLiteral: false }
-  const design = { ...plain, size, mistake, batchMax: 1, hasEmptyEntry: false } as const
+  const design = { ...plain, ...features, size, mistake, batchMax: 1, hasEmptyEntry: false } as const
   let broken: string | undefined
   for (let seed = 1; seed <= 100 && !broken?.includes(rule); seed++)
     broken = run({ ...design, publishes: 'after sending', crashes: 'never' }, new Random(seed)).broken
@@ -74,6 +94,23 @@ describe('a published state', () => {
     expect(state).toMatchObject({ role: 'leader', votedFor: null, matchIndex: { b: 3 }, further: { votes: '[a b]' } })
     expect(termsOf(state.log ?? [])).toEqual([1, 1, 2])
     expect(readState({}, NODES).votedFor).toBeUndefined()
+  })
+
+  test('has the terms of its compacted entries restored, if an earlier state had their last term', () => {
+    const logs = new CompactedLogs()
+    const restored = (state: object) => logs.restore(readState(state, NODES))
+    restored({ log: [1, 1, 3] })
+    const logStart = { index: 4, term: 3 }
+    expect(termsOf(restored({ log: [3, 4], logStart }).log ?? [])).toEqual([1, 1, 3, 3, 3, 4])
+    expect(termsOf(restored({ log: [logStart], logStart }).log ?? [])).toEqual([1, 1, 3, 3])
+    expect(restored({ log: [], logStart: { index: 9, term: 7 } }).hasUnknownPrefix).toBe(true)
+  })
+
+  test('may name nodes that run nowhere, once members can change', () => {
+    const state = { members: new Set('xa'), matchIndex: { x: 0 } }
+    expect(readState(state, NODES)).toMatchObject({ members: ['a', 'x'], matchIndex: { x: 0 } })
+    expect(() => readState(state, NODES, false)).toThrow('matchIndex is {x:0}')
+    expect(readState({ members: 3 }, NODES, false).members).toBeUndefined()
   })
 
   test('is shown without control characters, even if it is circular', () => {
@@ -93,6 +130,10 @@ describe('a published state', () => {
     [{ commitIndex: -1 }, 'The first entry has index 1'],
     [{ matchIndex: [3, 2] }, 'matchIndex is [3 2], but should be a Map or an object'],
     [{ matchIndex: { b: Number.NaN } }, 'matchIndex of b is NaN'],
+    [{ logStart: 7 }, 'logStart is 7, but should be the { index, term }'],
+    [{ logStart: { index: 7, term: undefined } }, 'logStart.term is undefined'],
+    [{ members: 'a,b' }, 'members is "a,b", but should be an array or a Set'],
+    [{ members: ['a', 'a'] }, 'members is [a a], but should be a list that has each ID once'],
   ] as const)('%j is rejected with the name of the field', ([published, message]) => {
     expect(() => readState(published, NODES)).toThrow(message)
   })
