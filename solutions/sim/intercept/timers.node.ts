@@ -5,7 +5,7 @@
  * earlier. So Node creates each timer as usual, an async hook reports it, and this module takes it off Node's timer list.
  */
 import { AsyncResource } from 'node:async_hooks'
-import { clearImmediate, clearTimeout } from 'node:timers'
+import { clearImmediate, clearTimeout, setTimeout } from 'node:timers'
 import type { HostProcess } from '#sim/host-process.node'
 
 /** The fields of Node's `Timeout`. `clearTimeout` removes `_onTimeout`. */
@@ -15,7 +15,7 @@ export interface Timeout {
   hasRef(): boolean
   _onTimeout: ((...args: unknown[]) => void) | null | undefined
   _idleTimeout: number
-  readonly _timerArgs: readonly unknown[] | undefined
+  _timerArgs: readonly unknown[] | undefined
   readonly _repeat: number | null
 }
 
@@ -29,6 +29,15 @@ const SHARED_CALLBACK = 'resetCache'
 
 /** Compares the age of HTTP requests with the real clock, so it must never run. */
 const REAL_TIME_CALLBACK = 'bound checkConnections'
+
+/** The key of Node's mark on a timer that was converted to a number. */
+const HAS_NUMBER = symbolOfTimers('kHasPrimitive')
+
+function symbolOfTimers(name: string): symbol | undefined {
+  const sample = setTimeout(() => {}, 0)
+  clearTimeout(sample)
+  return Object.getOwnPropertySymbols(sample).find(({ description }) => description === name)
+}
 
 /** Takes over a timer that Node is creating. */
 export function adoptTimeout(process: HostProcess, timeout: Timeout): void {
@@ -67,9 +76,8 @@ export function unlistNewTimers({ listedTimers }: HostProcess): void {
 
 /** A timer that was converted to a number can be cleared by that number, but `unlist` makes Node forget the number. */
 function keepNumber(process: HostProcess, timeout: Timeout): void {
-  const hasNumber = Object.getOwnPropertySymbols(timeout).find(({ description }) => description === 'kHasPrimitive')
-  if (hasNumber === undefined || Reflect.get(timeout, hasNumber) !== true) return
-  Reflect.set(timeout, hasNumber, false)
+  if (HAS_NUMBER === undefined || Reflect.get(timeout, HAS_NUMBER) !== true) return
+  Reflect.set(timeout, HAS_NUMBER, false)
   const number = Number(timeout)
   process.cleanups.add(() => clearTimeout(number))
 }
@@ -80,7 +88,7 @@ function keepNumber(process: HostProcess, timeout: Timeout): void {
  */
 function keepAbortable(timeout: Timeout): void {
   const { _onTimeout, _timerArgs } = timeout
-  if (_onTimeout?.name !== '' || _timerArgs?.length !== 1 || !String(_onTimeout).includes('[native code]')) return
+  if (_timerArgs?.length !== 1 || _onTimeout?.name !== '' || !String(_onTimeout).includes('[native code]')) return
   // Node must not count the timer among those that keep the real process alive, so `ref` and `unref` see it as destroyed.
   let isChangingRef = false
   Object.defineProperty(timeout, '_destroyed', { get: () => isChangingRef || !timeout._onTimeout })
@@ -99,7 +107,9 @@ function keepAbortable(timeout: Timeout): void {
 export function unlist(timeout: Timeout): void {
   const { _onTimeout, _idleTimeout, _timerArgs } = timeout
   clearTimeout(timeout as unknown as NodeJS.Timeout) // the same object, with its documented members
-  Object.assign(timeout, { _onTimeout, _idleTimeout, _timerArgs })
+  timeout._onTimeout = _onTimeout
+  timeout._idleTimeout = _idleTimeout
+  timeout._timerArgs = _timerArgs
 }
 
 /** Node runs immediates in a fixed order, so they stay real. Simulated time stands still until they have run. */

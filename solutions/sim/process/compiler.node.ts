@@ -31,6 +31,8 @@ export interface Compiled {
   readonly links: Links | undefined
   /** Whether the function needs a value for `IMPORT`. */
   readonly usesImport: boolean
+  /** Whether it needs one for `META`. */
+  readonly usesMeta: boolean
   /** Whether an imported name must exist. In TypeScript, it may be a type. */
   readonly checksImports: boolean
 }
@@ -156,6 +158,7 @@ export class Compiler {
       instantiate: instantiate as Compiled['instantiate'], // `body` returns such a function
       links: esm?.links,
       usesImport: body.includes(IMPORT),
+      usesMeta: isEsm && body.includes(META),
       checksImports: this.#provided.has(file) || !TYPESCRIPT_FILE.test(file),
     }
     if (this.#provided.has(file)) this.#reusable.set(file, { code, compiled })

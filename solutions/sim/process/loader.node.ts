@@ -192,11 +192,8 @@ export class Loader {
 
   #find(specifier: string, parent: string): ModuleRecord {
     try {
-      const path = /^\.{1,2}\//.test(specifier) ? new URL(specifier, pathToFileURL(parent)).href : specifier
-      return this.#recordOf(
-        this.#compiler.resolve(/[%?#]/.test(specifier) ? path : specifier, parent, 'import'),
-        specifier,
-      )
+      const path = /^\.{1,2}\/.*[%?#]/s.test(specifier) ? new URL(specifier, pathToFileURL(parent)).href : specifier
+      return this.#recordOf(this.#compiler.resolve(path, parent, 'import'), specifier)
     } catch (error) {
       if (Object(error).code === 'MODULE_NOT_FOUND') Object(error).code = 'ERR_MODULE_NOT_FOUND'
       throw error
@@ -229,9 +226,9 @@ export class Loader {
       return record.namespace
     }
     const { process, global } = this.#context.globals
-    const { instantiate, usesImport } = this.#compiler.compile(file)
+    const { instantiate, usesImport, usesMeta } = this.#compiler.compile(file)
     const ownImport = usesImport ? withEvaluators(dynamicImport) : undefined
-    return instantiate(process, global, global, ownImport, imports && this.#metaOf(file), imports)
+    return instantiate(process, global, global, ownImport, usesMeta ? this.#metaOf(file) : undefined, imports)
   }
 
   #metaOf(filename: string): object {

@@ -31,6 +31,7 @@ export function printable(bytes: Uint8Array, isForced = false): string {
 
 /** Escapes line breaks and other control characters, so that an application's text can't garble a terminal. */
 export function oneLine(text: string): string {
+  if (!/\p{Cc}/u.test(text)) return text // much faster than a replacement that finds nothing
   return text.replace(/\p{Cc}/gu, (character) =>
     character === '\n' ? '\\n' : `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`,
   )
