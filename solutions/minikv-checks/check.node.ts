@@ -1,5 +1,5 @@
 /** Checks a minikv program from outside. The checks run in worker processes, so that any program can be stopped. */
-import { existsSync, mkdtempSync, realpathSync } from 'node:fs'
+import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Compiled, compileProgram, writeWorkers } from '#minikv-checks/harness/compile.node'
 import { type Entry, type Listed, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
@@ -39,7 +39,7 @@ interface Prepared {
 
 /**
  * Runs a step's own checks, and then those of all earlier steps, until one fails. Invalid options cause a `RangeError`.
- * It ends the workers, which the caller may have started in advance.
+ * It ends the workers, unless `keepsWorkers` is set.
  */
 export function checkStep(options: CheckOptions, workers: Workers = new Workers()): Promise<StepReport> {
   return withProgram(options, workers, async (prepared) => {
@@ -85,24 +85,27 @@ async function withProgram<T>(
   workers: Workers,
   use: (prepared: Prepared) => Promise<T>,
 ): Promise<T> {
-  const { signal } = options
-  const kill = () => void workers.kill()
-  signal?.addEventListener('abort', kill)
+  const { signal, keepsWorkers } = options
+  const stop = () => void (keepsWorkers ? workers.cancel() : workers.kill())
+  signal?.addEventListener('abort', stop)
+  const output = mkdtempSync(join(workers.scratch, 'program-')) // a worker caches a program by its path
   try {
     validate(options)
     const folder = existsSync(options.folder) ? realpathSync(options.folder) : resolve(options.folder)
-    const output = mkdtempSync(join(workers.scratch, 'program-')) // a worker caches a program by its path
     const [main, channel] = await Promise.all([
       compileProgram(folder, 'main.ts', join(output, 'main')),
       compileProgram(folder, 'channel.ts', join(output, 'channel')),
     ])
     signal?.throwIfAborted()
-    return await use({ folder, listed: await workers.listed, programs: { 'main.ts': main, 'channel.ts': channel } })
+    const listed = await workers.ready()
+    signal?.throwIfAborted()
+    return await use({ folder, listed, programs: { 'main.ts': main, 'channel.ts': channel } })
   } catch (error) {
     throw signal?.aborted ? signal.reason : error
   } finally {
-    signal?.removeEventListener('abort', kill)
-    if (!options.keepsWorkers) await workers.end()
+    signal?.removeEventListener('abort', stop)
+    await (keepsWorkers ? workers.cancel() : workers.end())
+    rmSync(output, { recursive: true, force: true })
   }
 }
 

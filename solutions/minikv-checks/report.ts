@@ -97,7 +97,7 @@ export interface CheckOptions {
   readonly replayFolder?: string | undefined
   /** Describes a failure's run as it was found. That is quicker, but the description may be longer. */
   readonly skipsShrinking?: boolean | undefined
-  /** Leaves the workers running for another call. Use it with a single worker, which no failure leaves busy. */
+  /** Leaves the workers running for another call, also after `signal` has aborted. The caller must end them. */
   readonly keepsWorkers?: boolean | undefined
   /** Ends the checks. `checkStep` then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined

@@ -8,7 +8,7 @@ export function checkStepInWarmWorker(): (options: CheckOptions) => Promise<Step
   let isReusable = false
   afterAll(() => workers?.end())
   return async (options) => {
-    // An endless loop kills the worker, and a test that timed out leaves it busy.
+    // A test that timed out leaves the worker busy.
     if (workers === undefined || !isReusable) {
       await workers?.end()
       workers = new Workers(1)
@@ -16,7 +16,7 @@ export function checkStepInWarmWorker(): (options: CheckOptions) => Promise<Step
     const used = workers
     isReusable = false
     const report = await checkStep({ ...options, keepsWorkers: true }, used)
-    if (used === workers) isReusable = used.processes.every(({ isRunning }) => isRunning)
+    if (used === workers) isReusable = true
     return report
   }
 }

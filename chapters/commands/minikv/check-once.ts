@@ -38,6 +38,7 @@ export interface PrintOptions extends Selection, Pick<CheckOptions, 'replayFolde
   /** The folder of the book, or of the exported project. */
   readonly root: string
   readonly compiler?: 'typescript'
+  /** They keep running afterwards. */
   readonly workers?: Workers | undefined
   /** Called when the step's own checks have passed, and those of earlier steps follow. */
   readonly onOwnPassed?: (verdict: Verdict) => void
@@ -92,7 +93,8 @@ export async function checkAndPrint(step: Step, subject: Subject, given: PrintOp
       console.log(`${pc.green(`The checks of step ${step.id} pass.`)} ${pc.dim('Checking the earlier steps…')}`)
       onOwnPassed?.({ step: step.id, passed: true, checks: own, typeErrors })
     })
-  const report = await checkStep({ ...options, onResult, onEarlier }, workers).finally(() => types)
+  const keepsWorkers = workers !== undefined
+  const report = await checkStep({ ...options, keepsWorkers, onResult, onEarlier }, workers).finally(() => types)
   const verdict = { ...report, typeErrors: (await queue) ?? [] }
   rest.signal?.throwIfAborted()
   const { columns, rows } = terminalScreen()

@@ -6,7 +6,7 @@ import { type CheckReport, checkStep, Workers } from '#minikv-checks/check.node'
 import { checkAndPrint, isPartial, type Selection, type Verdict } from './check-once.ts'
 import { anchorOf, findStep, pageOf, type Step, stepAfter } from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
-import { currentStep, fingerprintOfMine, isUnstarted, recordReport } from './passes.ts'
+import { currentStep, fingerprintOfMine, isAtStartOf, isUnstarted, recordReport } from './passes.ts'
 import type { Subject } from './print.ts'
 import { saveResults } from './results.ts'
 import { CHECKPOINTS } from './steps.ts'
@@ -43,7 +43,7 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
   if (isOurs || (!isUsual && report.passed)) return report.passed
   record(root, report, files, isPartial(options))
   if (!report.passed) return false
-  const next = isAdvancing ? await advance(root, step, files, options.signal) : stepAfter(step)
+  const next = isAdvancing ? await advance(root, step, files, options.signal, options.workers) : stepAfter(step)
   console.log(next === undefined ? FINISHED : `\n${announce(next)}`)
   return true
 }
@@ -61,9 +61,11 @@ export async function advance(
   passed: Step | undefined,
   files: string,
   signal: AbortSignal,
+  workers?: Workers,
 ): Promise<Step | undefined> {
+  const options = { folder: join(root, MINE), only: true, signal, keepsWorkers: workers !== undefined }
   for (let step = passed ? stepAfter(passed) : CHECKPOINTS[0]; step !== undefined; step = stepAfter(step)) {
-    const report = await checkStep({ folder: join(root, MINE), step: step.id, only: true, signal })
+    const report = await checkStep({ ...options, step: step.id }, workers)
     if (!report.passed || !record(root, report, files)) return step
     console.log(pc.green(`Step ${step.id} passes${passed ? ' too' : ''}.`))
   }
@@ -76,7 +78,7 @@ export async function advance(
  */
 export async function watch(root: string, signal: AbortSignal, firstAdvice?: string): Promise<void> {
   let hasSaved = false
-  let workers: Workers | undefined
+  const workers = new Workers()
   /** A reader who saves while the earlier steps are being checked has moved on, although no pass is recorded yet. */
   let ahead: { readonly recorded: Step; readonly step: Step } | undefined
   while (!signal.aborted) {
@@ -85,7 +87,7 @@ export async function watch(root: string, signal: AbortSignal, firstAdvice?: str
     if (process.stdout.isTTY) process.stdout.write(CLEAR_SCREEN)
     try {
       const recorded = currentStep(root)
-      const step = ahead?.recorded === recorded ? ahead.step : recorded
+      const step = ahead?.recorded === recorded && !isAtStartOf(root, recorded) ? ahead.step : recorded
       const onOwnPassed = () => {
         const next = stepAfter(step)
         ahead = next && { recorded, step: next }
@@ -98,14 +100,12 @@ export async function watch(root: string, signal: AbortSignal, firstAdvice?: str
     } catch (error) {
       if (!run.signal.aborted) console.error(error instanceof Error ? error.message : error)
     }
-    await workers?.end()
-    workers = signal.aborted ? undefined : new Workers() // they start while the reader types
     if (!run.signal.aborted) console.log(pc.dim(`Save a file in ${MINE}/ to run the checks. Ctrl+C quits.`))
     if (firstAdvice !== undefined && !hasSaved && isUnstarted(root)) console.log(pc.dim(firstAdvice))
     await saved
     hasSaved = true
   }
-  await workers?.end()
+  await workers.end()
 }
 
 /** Resolves when the program has changed and is stable again, or when the signal aborts. */

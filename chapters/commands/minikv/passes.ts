@@ -28,6 +28,11 @@ export function isUnstarted(root: string): boolean {
   return [programBefore(root, '1a'), new Map()].map(fingerprintOfFiles).includes(fingerprintOfMine(root))
 }
 
+/** Whether the reader's folder has the code that `npm run minikv start` gives them for this step. */
+export function isAtStartOf(root: string, step: Step): boolean {
+  return fingerprintOfFiles(programBefore(root, step.id)) === fingerprintOfMine(root)
+}
+
 /**
  * Returns the whole steps that passed when they were last checked. The reader may have edited the program since, as they
  * do all through the next step.

@@ -76,10 +76,13 @@ export interface Position {
   readonly column: number
 }
 
+/** A line that makes a worker abandon its latest job. The worker still answers that job, with a failure. */
+export const CANCEL = 'cancel'
+
 /** What a worker writes, as one line of JSON. After `loop`, the worker is of no more use. */
 export type WorkerMessage =
   | { readonly kind: 'ready'; readonly checks: readonly Listed[] }
-  | { readonly kind: 'done'; readonly failure?: Failure | undefined }
+  | { readonly kind: 'done'; readonly failure?: Failure | undefined; readonly heapBytes: number }
   | { readonly kind: 'played'; readonly played: Played }
   /** The worker waits for a debugger. Without a `url`, it could not open the port. */
   | { readonly kind: 'waiting'; readonly url: string | undefined }

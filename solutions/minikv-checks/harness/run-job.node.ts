@@ -39,6 +39,8 @@ export interface Session {
   readonly shared: SharedState
   /** Tells the watchdog that the run of this seed is advancing. */
   beat(seed: number): void
+  /** Ends the current run, which then rejects. */
+  readonly signal?: AbortSignal
   /** Performs the run that a failure describes. Default: `watchingExceptions`. */
   readonly watch?: typeof watchingExceptions | undefined
 }
@@ -158,7 +160,10 @@ export async function run(
     const lab = new Lab(sim, ...inside, hosts, file)
     used = lab
     lab.checkpoint = id
-    lab.afterEachEvent(() => session.beat(seed))
+    lab.afterEachEvent(() => {
+      session.beat(seed)
+      if (session.signal?.aborted) lab.record(new Broken('the run is not cancelled', ''))
+    })
     sim.client(CLIENT_HOST, async () => {
       await check.run(lab, plan)
       for (const host of hosts) lab.program(host).mayExit = true
@@ -178,6 +183,7 @@ export async function run(
   }
   session.beat(seed)
   const outcome = await runOnce(experiment, simulationSeed, [], false)
+  session.signal?.throwIfAborted()
   const { keysOfNotes = new Map(), calls = [], history } = used ?? {}
   const cluster = used && clusterIn(used)
   const records = () => {

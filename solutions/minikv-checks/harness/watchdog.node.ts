@@ -17,7 +17,7 @@ const ROUNDS_MAX = 20
 /** How the simulator names a file that has a source map. */
 const MAPPED = 'sim-mapped-'
 
-/** The number of beats, and the current seed. */
+/** The number of beats, the current seed, and 1 during a job. */
 const pulse: Uint32Array = workerData
 const measure = () => ({
   beats: Atomics.load(pulse, 0),
@@ -30,7 +30,7 @@ function watch(): void {
   let rounds = 0
   setInterval(() => {
     const now = measure()
-    if (now.beats !== last.beats) [last, rounds] = [now, 0]
+    if (now.beats !== last.beats || Atomics.load(pulse, 2) === 0) [last, rounds] = [now, 0]
     if (now.workMs - last.workMs <= WORK_MS_MAX && now.bytes - last.bytes <= GROWTH_BYTES_MAX) return
     last = now
     sample(now.beats, ++rounds >= ROUNDS_MAX)

@@ -4,7 +4,16 @@ import { readFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import { relative, sep } from 'node:path'
 import { createInterface } from 'node:readline'
-import type { Job, Listed, Manifest, Played, PlayJob, Position, WorkerMessage } from '#minikv-checks/harness/messages'
+import {
+  CANCEL,
+  type Job,
+  type Listed,
+  type Manifest,
+  type Played,
+  type PlayJob,
+  type Position,
+  type WorkerMessage,
+} from '#minikv-checks/harness/messages'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure, Place } from '#minikv-checks/report'
 
@@ -12,12 +21,19 @@ const FRAMES_MAX = 3
 const STDERR_LENGTH_MAX = 4_000
 /** A larger young generation halves the time of the checks that move megabytes. */
 const NODE_FLAGS = ['--max-semi-space-size=32', '--max-old-space-size=2048']
+/** A program in an endless loop keeps its worker from reading `CANCEL`. */
+const CANCEL_MS_MAX = 500
+/** A worker that a program has left with a larger heap is not used for another program. */
+const KEPT_HEAP_BYTES_MAX = 2 ** 29
 
 export class WorkerProcess {
   readonly #child: ChildProcessWithoutNullStreams
   readonly #lines: AsyncIterator<string>
   readonly #closed: Promise<unknown>
   #stderr = ''
+  #ready: Promise<WorkerMessage | undefined> | undefined
+  #job: Promise<unknown> | undefined
+  #heapBytes = 0
 
   /** `cwd` is an empty folder. The simulated disks take its place. */
   constructor(file: string, cwd: string) {
@@ -33,13 +49,34 @@ export class WorkerProcess {
 
   /** Resolves with all checks of all steps, once the worker has started. */
   async list(): Promise<readonly Listed[]> {
-    const message = await this.#next()
+    this.#ready ??= this.#next()
+    const message = await this.#ready
     if (message?.kind !== 'ready') throw new Error(`the process that runs the checks did not start: ${this.#stderr}`)
     return message.checks
   }
 
   /** Resolves with the job's failure, if it has one. `onWaiting` gets the URL at which a debugger can attach. */
-  async run(job: Job, onWaiting?: (url: string) => void): Promise<Failure | undefined> {
+  run(job: Job, onWaiting?: (url: string) => void): Promise<Failure | undefined> {
+    const result = this.#run(job, onWaiting).finally(() => {
+      this.#job = undefined
+    })
+    this.#job = result.catch(() => {})
+    return result
+  }
+
+  /** Cancels the job in progress, if there is one. Ends the worker if it can't take another. */
+  async cancel(): Promise<void> {
+    if (this.#job !== undefined) {
+      this.#child.stdin.write(`${CANCEL}\n`)
+      const timer = setTimeout(() => this.#child.kill('SIGKILL'), CANCEL_MS_MAX)
+      await this.#job
+      clearTimeout(timer)
+    }
+    if (this.#heapBytes > KEPT_HEAP_BYTES_MAX) await this.end()
+  }
+
+  async #run(job: Job, onWaiting?: (url: string) => void): Promise<Failure | undefined> {
+    this.#stderr = ''
     this.#child.stdin.write(`${JSON.stringify(job)}\n`)
     let message = await this.#next()
     if (message?.kind === 'waiting') {
@@ -51,6 +88,7 @@ export class WorkerProcess {
       message = await this.#next()
     }
     if (message?.kind === 'loop') await this.end()
+    if (message?.kind === 'done') this.#heapBytes = message.heapBytes
     return message?.kind === 'done' ? message.failure : this.#describeEnd(message, job)
   }
 
@@ -62,7 +100,7 @@ export class WorkerProcess {
   }
 
   get isRunning(): boolean {
-    return this.#child.exitCode === null && this.#child.signalCode === null
+    return !this.#child.killed && this.#child.exitCode === null && this.#child.signalCode === null
   }
 
   #describeEnd(message: WorkerMessage | undefined, job: Job | PlayJob): Failure {

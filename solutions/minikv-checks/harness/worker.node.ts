@@ -1,17 +1,19 @@
 /** A process that runs checks. It reads jobs from standard input, one line of JSON each, and ends with that input. */
+import { once } from 'node:events'
 import { writeSync } from 'node:fs'
 import inspector from 'node:inspector'
 import { createInterface } from 'node:readline'
+import { getHeapStatistics } from 'node:v8'
 import { Worker } from 'node:worker_threads'
-import { type Job, MESSAGE_DESCRIPTOR, type PlayJob, type WorkerMessage } from '#minikv-checks/harness/messages'
-import { runJob } from '#minikv-checks/harness/run-job.node'
+import { CANCEL, type Job, MESSAGE_DESCRIPTOR, type PlayJob, type WorkerMessage } from '#minikv-checks/harness/messages'
+import { runJob, type Session } from '#minikv-checks/harness/run-job.node'
 import { play } from '#minikv-checks/playground/play.node'
 import { CHECKS } from '#minikv-checks/registry.node'
 import { STEP_IDS } from '#minikv-checks/report'
 import { interception } from '#sim/intercept/interception.node'
 
 const all = STEP_IDS.flatMap((step) => CHECKS[step].map((check) => ({ step, check })))
-const pulse = new Uint32Array(new SharedArrayBuffer(8))
+const pulse = new Uint32Array(new SharedArrayBuffer(12))
 
 /** A long message doesn't fit into the pipe at once. */
 function post(message: WorkerMessage): void {
@@ -40,6 +42,23 @@ async function awaitDebugger(port: number): Promise<void> {
   inspector.waitForDebugger()
 }
 
+async function perform(session: Session, job: Job | PlayJob): Promise<WorkerMessage> {
+  if ('request' in job) {
+    const repeated = all.find(({ step, check }) => check.name === job.repeat?.name && job.repeat.step.startsWith(step))
+    return { kind: 'played', played: await play(session, job, repeated?.check) }
+  }
+  const listed = all[job.index]
+  if (listed === undefined) throw new RangeError(`there is no check number ${job.index}`)
+  const { inspect } = job
+  if (inspect?.runs === 'all') await awaitDebugger(inspect.port)
+  const watch = inspect && (<T>(repeat: () => Promise<T>) => awaitDebugger(inspect.port).then(repeat))
+  const failure = await runJob({ ...session, watch }, listed.check, job, listed.step).catch((error) => {
+    if (!session.signal?.aborted) throw error
+    return { text: 'The check was cancelled.' }
+  })
+  return { kind: 'done', failure, heapBytes: getHeapStatistics().used_heap_size }
+}
+
 const checks = all.map(({ step, check }) => {
   const { name, entry = 'main.ts', seeds = 1, isExhaustive = false, isOptional = false } = check
   const checkpoint = check.checkpoint === undefined ? {} : { checkpoint: `${step}.${check.checkpoint}` }
@@ -52,22 +71,22 @@ watchdog.unref()
 await interception.during(
   () => {},
   async (shared) => {
-    for await (const line of createInterface({ input: process.stdin })) {
-      const job: Job | PlayJob = JSON.parse(line)
-      if ('request' in job) {
-        const repeated = all.find(
-          ({ step, check }) => check.name === job.repeat?.name && job.repeat.step.startsWith(step),
-        )
-        post({ kind: 'played', played: await play({ shared, beat }, job, repeated?.check) })
-        continue
-      }
-      const listed = all[job.index]
-      if (listed === undefined) throw new RangeError(`there is no check number ${job.index}`)
-      const { inspect } = job
-      if (inspect?.runs === 'all') await awaitDebugger(inspect.port)
-      const watch = inspect && (<T>(repeat: () => Promise<T>) => awaitDebugger(inspect.port).then(repeat))
-      post({ kind: 'done', failure: await runJob({ shared, beat, watch }, listed.check, job, listed.step) })
-    }
+    const lines = createInterface({ input: process.stdin })
+    let latest = new AbortController()
+    let jobs = Promise.resolve()
+    lines.on('line', (line) => {
+      if (line === CANCEL) return latest.abort()
+      latest = new AbortController()
+      const session = { shared, beat, signal: latest.signal }
+      jobs = jobs.then(async () => {
+        Atomics.store(pulse, 2, 1)
+        post(await perform(session, JSON.parse(line)))
+        Atomics.store(pulse, 2, 0)
+      })
+    })
+    await once(lines, 'close')
+    latest.abort()
+    await jobs
   },
 )
 process.exit()

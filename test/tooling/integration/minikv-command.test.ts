@@ -4,14 +4,17 @@ import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { Redis } from 'ioredis'
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { watch } from '../../../chapters/commands/minikv/check.ts'
 import { writeProject } from '../../../chapters/commands/minikv/export.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { clearProgram, MINE, OURS, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
 import { readResult } from '../../../chapters/commands/minikv/results.ts'
 import { stageDemo } from '../../../chapters/commands/minikv/stage-demo.ts'
+import { startAt } from '../../../chapters/commands/minikv/start.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
@@ -94,6 +97,21 @@ test('the watcher checks a save, recognises the solved steps, and names the next
     /Step 1a\.1 passes.*\n(?:Step .* passes too\.\n)+\nNext is step 2a\.1.*\nRead docs\/02-serialization\/minikv\.md#step-2a-1/,
   )
   expect(readResult(clone.root, '1b.2')?.checks[0]?.state).toBe('passed')
+})
+
+test('the watcher goes back to a checkpoint that is started again while the earlier steps are checked', async () => {
+  startAt(clone.root, findStep('3a.1'))
+  writeMine(programAfter(book, '3a.1'))
+  const quit = new AbortController()
+  const headings: string[] = []
+  const log = vi.spyOn(console, 'log').mockImplementation((line: string) => {
+    const text = stripVTControlCharacters(line)
+    if (text.endsWith('You can begin it now.')) startAt(clone.root, findStep('3a.1'))
+    if (/^Step \S+:/.test(text) && headings.push(text.split(':', 1).join()) === 2) quit.abort()
+  })
+  onTestFinished(() => log.mockRestore())
+  await watch(clone.root, quit.signal)
+  expect(headings).toEqual(['Step 3a.1', 'Step 3a.1'])
 })
 
 test('npm run learn begins with minikv, and changes to an exercise that the reader saves', async () => {
