@@ -6,6 +6,7 @@ import { replicationFinding } from '#minikv-checks/diagnosis/replication-finding
 import { replyFinding } from '#minikv-checks/diagnosis/reply-findings'
 import { restartFindings } from '#minikv-checks/diagnosis/restart-findings'
 import { lastOfEachType, messageRow, nodeTable } from '#minikv-checks/diagnosis/show-nodes'
+import { snapshotFinding } from '#minikv-checks/diagnosis/snapshot-findings'
 import { turnFinding } from '#minikv-checks/diagnosis/turn-findings'
 import type { Call } from '#minikv-checks/harness/call'
 import { isSuccess, showCommand } from '#minikv-checks/harness/reply'
@@ -34,6 +35,23 @@ const LESSON_OF_ID: Readonly<Record<string, Lesson>> = {
   '6a': LESSONS.deadlines,
   '6b': LESSONS.retries,
   '6c': LESSONS.shutdown,
+  '7a.2': LESSONS.atomicReplace,
+  '7a.3': LESSONS.logStart,
+  '7a.4': LESSONS.snapshotIds,
+  '7a.5': LESSONS.expireIds,
+  '7a.6': LESSONS.background,
+  '7b.1': LESSONS.installSnapshot,
+  '7b.2': LESSONS.pieces,
+  '7b.3': LESSONS.catchUpUnderLoad,
+  '7c.1': LESSONS.readIndex,
+  '7c.2': LESSONS.followerReads,
+  '7c.3': LESSONS.checkQuorum,
+  '7c.4': LESSONS.preVote,
+  '7d.2': LESSONS.membersInLog,
+  '7d.3': LESSONS.oneChange,
+  '7d.4': LESSONS.join,
+  '7d.5': LESSONS.catchUpFirst,
+  '7d.6': LESSONS.leaderLeaves,
 }
 
 /** An explanation, and what the replay should cite. */
@@ -49,7 +67,12 @@ export function diagnose(broken: Broken, evidence: Evidence, id: string): Diagno
     return explain(evidence, [...(turn.isConsequence ? restartFindings(evidence) : []), turnFinding(turn, evidence)])
   const call = callOf(broken, evidence)
   if (broken.cause !== undefined || id < '5') return { ...explain(evidence, []), table: [], call }
-  const findings = id < FIRST_ELECTION ? [] : findingsOf(broken, evidence, call)
+  if (id >= '7') {
+    // The program has passed the earlier stages, so the cause is most likely in what this checkpoint adds.
+    const findings = evidence.nodes.length === 0 ? [] : findingsOf(broken, evidence, call, id)
+    return { ...explain(evidence, findings), lesson: LESSON_OF_ID[id], call }
+  }
+  const findings = id < FIRST_ELECTION ? [] : findingsOf(broken, evidence, call, id)
   const lesson = findings.find((finding) => finding.lesson !== undefined)?.lesson ?? usualLesson(broken, evidence, id)
   const isAboutElection = call === undefined && id < '5c' && findings.every(({ messages }) => !messages?.length)
   const recent = lastOfEachType(evidence.messages.filter(({ to }) => evidence.group.includes(to)))
@@ -80,24 +103,27 @@ function explain(evidence: Evidence, findings: readonly Finding[]): Diagnosis {
   }
 }
 
-function findingsOf(broken: Broken, evidence: Evidence, call: Call | undefined): readonly Finding[] {
+function findingsOf(broken: Broken, evidence: Evidence, call: Call | undefined, id: string): readonly Finding[] {
   const restarts = restartFindings(evidence)
   const shutdown = shutdownFinding(evidence)
   if (shutdown !== undefined) return [shutdown]
   if (call !== undefined && broken.command !== undefined) {
-    const finding = replyFinding(evidence, call)
+    const finding = replyFinding(evidence, call, id >= '7')
     if (finding?.lesson !== undefined) return [finding, ...(finding.lesson === LESSONS.applyInOrder ? restarts : [])]
     if (restarts.length > 0) return restarts
     const { log, commitIndex } = evidence.stateOf(call.host) ?? {}
     const isChecked = evidence.keepsRules && log !== undefined && commitIndex !== undefined
-    return [...(finding ? [finding] : []), ...(isChecked ? [LOGS_AGREE] : [])]
+    return [...(finding ? [finding] : []), ...(isChecked ? [id >= '7' ? LOGS_AGREE_BESIDE_SNAPSHOTS : LOGS_AGREE] : [])]
   }
   if (/term/.test(broken.promise)) return restarts
   const failed = call?.reply !== undefined && !isSuccess(call.reply.text) ? call : undefined
+  const name = call?.command[0]?.toUpperCase()
+  const takesUsualWay = name !== 'MEMBER' && (name !== 'GET' || id < '7c')
   const progress = [
-    ...electionFindings(evidence),
+    id >= '7b' ? snapshotFinding(evidence) : undefined,
+    ...electionFindings(evidence, id >= '7'),
     replicationFinding(evidence),
-    failed && commandFinding(evidence, failed),
+    failed && takesUsualWay ? commandFinding(evidence, failed) : undefined,
   ]
   return progress.filter((finding) => finding !== undefined).slice(0, 1)
 }
@@ -105,6 +131,10 @@ function findingsOf(broken: Broken, evidence: Evidence, call: Call | undefined):
 const LOGS_AGREE: Finding = {
   text: 'The published logs and commit indexes broke no rule, so look at how entries are applied and answered.',
   lesson: LESSONS.applyInOrder,
+}
+
+const LOGS_AGREE_BESIDE_SNAPSHOTS: Finding = {
+  text: 'The published logs broke no rule, so look at what a snapshot contains, and at when a read is answered.',
 }
 
 /** Returns the call that a failure is about: the one that it names, and of several, the last one without a result. */

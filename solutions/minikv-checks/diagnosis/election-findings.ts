@@ -4,6 +4,7 @@ import { isRecord, lastOfEachType } from '#minikv-checks/diagnosis/show-nodes'
 import { isMoreRecent } from '#minikv-checks/inspection/election-rules'
 import { LESSONS } from '#minikv-checks/inspection/lessons'
 import type { Snapshot } from '#minikv-checks/inspection/node-state'
+import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
 
 /** Longer than a heartbeat interval, a reconnect or a retransmission of most designs. */
 const SILENCE_MS = 1_500
@@ -35,6 +36,7 @@ function silentLink(evidence: Evidence): Finding | undefined {
     for (const to of group.filter((node) => node !== from)) {
       const sent = evidence.between(from, to)
       if (sent.some(({ readMs = -1 }) => readMs >= sinceMs)) continue
+      if (isInTransit(evidence, sent, sinceMs)) continue
       const last = sent.at(-1)
       const closed = evidence.recording.findLast(
         (entry) => entry.kind === 'close' && (entry.flow === last?.flow || entry.flow.requests === last?.flow),
@@ -59,11 +61,20 @@ function silentLink(evidence: Evidence): Finding | undefined {
   return undefined
 }
 
-function ignoredTerm(evidence: Evidence): Finding | undefined {
+/** Whether the receiver has been reading a long message, which it doesn't have completely yet. */
+function isInTransit({ recording }: Evidence, sent: readonly PeerMessage[], sinceMs: number): boolean {
+  const unread = sent.find(({ readMs, flow }) => readMs === undefined && flow === sent.at(-1)?.flow)
+  const read = recording.findLast((entry) => entry.kind === 'read' && entry.flow === unread?.flow)
+  return unread !== undefined && read !== undefined && read.atMs >= Math.max(sinceMs, unread.sentMs)
+}
+
+/** With PreVote, a node that has a leader rightly ignores the term of a request for its vote. */
+function ignoredTerm(evidence: Evidence, mayHavePreVote: boolean): Finding | undefined {
+  const harmless = mayHavePreVote ? /pre|vot|poll|elect/i : /pre/i
   const termOf = (json: unknown) => (isRecord(json) && typeof json.term === 'number' ? json.term : 0)
   const message = evidence.messages.findLast(({ to, json, type, readMs = Infinity }) => {
     const isOld = readMs < evidence.endMs - SILENCE_MS && readMs >= evidence.calmMs
-    return isOld && !/pre/i.test(type) && termOf(json) > (evidence.stateOf(to)?.term ?? Infinity)
+    return isOld && !harmless.test(type) && termOf(json) > (evidence.stateOf(to)?.term ?? Infinity)
   })
   if (message === undefined) return undefined
   const text = `${message.to} has read a message of term ${termOf(message.json)}, but is still in term ${evidence.stateOf(message.to)?.term}.`
@@ -105,6 +116,12 @@ function idleTimers(evidence: Evidence): Finding | undefined {
   const { group, endMs } = evidence
   const sinceMs = Math.max(...group.map((node) => evidence.unchangedSinceMs(node, ({ term }) => term)))
   if (endMs - Math.max(sinceMs, evidence.calmMs) < SILENCE_MS) return undefined
+  const asking = group.find((node) => /^pre/.test(evidence.stateOf(node)?.role ?? ''))
+  if (asking !== undefined) {
+    const text = `${asking} asks for pre-votes, but no node has entered a new term since ${ms(sinceMs)}.`
+    const messages = evidence.messages.filter(({ from, to }) => from === asking || to === asking)
+    return { text, lesson: LESSONS.preVote, messages: lastOfEachType(messages) }
+  }
   const candidate = group.find((node) => evidence.stateOf(node)?.role === 'candidate')
   const detail = candidate === undefined ? '' : ` ${candidate} is still waiting for the votes of its last one.`
   return { text: `No node has started an election since ${ms(sinceMs)}.${detail}`, lesson: LESSONS.timer }
@@ -120,17 +137,18 @@ function hastyElections(evidence: Evidence): Finding | undefined {
 }
 
 function uncountedVotes(evidence: Evidence): Finding | undefined {
-  const { snapshots, nodes, endMs } = evidence
+  const { snapshots, members, endMs } = evidence
   for (const { node, atMs, state } of candidacies(evidence).toReversed()) {
     const inTerm = snapshots.filter((each) => each.state.term === state.term)
-    const voters = new Set([node, ...inTerm.filter((each) => each.state.votedFor === node).map((each) => each.node)])
+    const counted = state.members ?? members
+    const voters = counted.filter((id) => id === node || inTerm.some((each) => each.node === id && each.state.votedFor === node))
     const endedMs = snapshots.find((each) => each.node === node && (each.state.term ?? 0) > (state.term ?? 0))?.atMs
-    if (voters.size <= nodes.length / 2 || (endedMs ?? endMs) - atMs < ROUND_MS) continue
+    if (voters.length <= counted.length / 2 || (endedMs ?? endMs) - atMs < ROUND_MS) continue
     if (inTerm.some((each) => each.state.role === 'leader')) return undefined
     const answers = evidence.messages.filter(
       ({ to, sentMs, readMs }) => to === node && sentMs >= atMs && sentMs < atMs + ROUND_MS && readMs !== undefined,
     )
-    const start = `In term ${state.term}, ${voters.size} of the ${nodes.length} nodes voted for ${node}`
+    const start = `In term ${state.term}, ${voters.length} of the ${counted.length} nodes voted for ${node}`
     if (answers.length === 0) return { text: `${start}, but no vote reached it.`, lesson: LESSONS.links }
     const text = `${start}, itself included. It read their answers, and did not become the leader.`
     return { text, lesson: LESSONS.majority, messages: answers.slice(-2) }
@@ -184,9 +202,10 @@ function silentFavourite(evidence: Evidence): Finding | undefined {
 }
 
 /** Returns what is wrong with the links and the elections of the nodes that can communicate, the likeliest cause first. */
-export function electionFindings(evidence: Evidence): readonly Finding[] {
-  if (evidence.group.length <= evidence.nodes.length / 2) return []
+export function electionFindings(evidence: Evidence, mayHavePreVote: boolean): readonly Finding[] {
+  if (!evidence.isMajority(evidence.group)) return []
   const always = [silentLink, ignoredTerm, hastyElections, abdication, deposedLeader]
   const leaderless = [uncountedVotes, refusedVote, idleTimers, splitVotes, silentFavourite]
-  return [...always, ...(evidence.leader === undefined ? leaderless : [])].flatMap((find) => find(evidence) ?? [])
+  const finders = [...always, ...(evidence.leader === undefined ? leaderless : [])]
+  return finders.flatMap((find) => find(evidence, mayHavePreVote) ?? [])
 }

@@ -13,8 +13,10 @@ export interface Records {
   readonly endMs: number
   readonly calls: readonly Call[]
   readonly operations: readonly Operation<Command, string>[]
-  /** Empty for a single server. */
+  /** Empty for a single server. A spare host that was never started is left out. */
   readonly nodes: readonly string[]
+  /** The members after the changes that were answered with OK. */
+  readonly members: readonly string[]
   /** What the nodes published, or else what `INFO` showed. */
   readonly snapshots: readonly Snapshot[]
   /** Whether the published state broke no rule. Undefined if the nodes published none. */
@@ -39,7 +41,9 @@ export class Evidence {
   readonly snapshots: readonly Snapshot[]
   readonly keepsRules: boolean | undefined
   readonly messages: readonly PeerMessage[]
-  /** The largest set of working nodes that can all reach each other. */
+  /** Those that the latest leader counts, if it publishes them. */
+  readonly members: readonly string[]
+  /** The largest set of working members that can all reach each other. A leader is included until it has left. */
   readonly group: readonly string[]
   /** When the last fault began or ended. */
   readonly calmMs: number
@@ -67,7 +71,12 @@ export class Evidence {
       if (event.kind === 'restart' || (event.kind === 'resume' && this.#conditions.get(event.host) === 'paused'))
         this.#conditions.delete(event.host)
     }
-    const working = this.nodes.filter((node) => !this.#conditions.has(node) && this.stateOf(node) !== undefined)
+    const led = this.snapshots.filter(({ state }) => state.role === 'leader')
+    const latest = led.toSorted((one, other) => (one.state.term ?? 0) - (other.state.term ?? 0)).at(-1)
+    this.members = latest?.state.members ?? records.members
+    const takesPart = (node: string) =>
+      this.members.includes(node) || (node === latest?.node && this.stateOf(node)?.role === 'leader')
+    const working = this.nodes.filter((node) => !this.#conditions.has(node) && this.stateOf(node) && takesPart(node))
     const sides = working.map((node) => working.filter((other) => this.#isLinked(node, other)))
     const whole = sides.filter((side) => side.every((one) => side.every((other) => this.#isLinked(one, other))))
     this.group = whole.sort((one, other) => other.length - one.length)[0] ?? []
@@ -79,6 +88,11 @@ export class Evidence {
     return this.group
       .filter((node) => this.stateOf(node)?.role === 'leader')
       .sort((one, other) => termOf(other) - termOf(one))[0]
+  }
+
+  /** Whether some nodes include more than half of the members. */
+  isMajority(nodes: readonly string[]): boolean {
+    return this.members.filter((member) => nodes.includes(member)).length > this.members.length / 2
   }
 
   /** Returns the last state of a node, up to a time. */
@@ -94,7 +108,7 @@ export class Evidence {
   }
 
   conditionOf(node: string): 'down' | 'paused' | 'cut off' | undefined {
-    const isAlone = this.nodes.every((other) => other === node || !this.#isLinked(node, other))
+    const isAlone = this.nodes.length > 1 && this.nodes.every((other) => other === node || !this.#isLinked(node, other))
     return this.#conditions.get(node) ?? (isAlone ? 'cut off' : undefined)
   }
 

@@ -9,8 +9,8 @@ const STUCK_MS = 700
 
 /** Returns the first step that an old entry of the leader has not taken. */
 export function replicationFinding(evidence: Evidence): Finding | undefined {
-  const { leader, group, nodes, endMs } = evidence
-  if (leader === undefined || group.length <= nodes.length / 2 || endMs - evidence.calmMs < STUCK_MS) return undefined
+  const { leader, group, members, endMs } = evidence
+  if (leader === undefined || !evidence.isMajority(group) || endMs - evidence.calmMs < STUCK_MS) return undefined
   const earlier = evidence.stateOf(leader, endMs - STUCK_MS)
   const { term, log, commitIndex, matchIndex } = evidence.stateOf(leader) ?? {}
   if (earlier?.role !== 'leader' || earlier.term !== term || !log || commitIndex === undefined) return undefined
@@ -32,7 +32,7 @@ export function replicationFinding(evidence: Evidence): Finding | undefined {
   }
   const holders = followers.filter((node) => matched(node) >= index)
   const behind = followers.find((node) => !holders.includes(node))
-  if (behind !== undefined && holders.length + 1 <= nodes.length / 2) {
+  if (behind !== undefined && !evidence.isMajority([leader, ...holders])) {
     const sinceMs = evidence.unchangedSinceMs(behind, (state) => state.log)
     const pace = sinceMs < endMs - STUCK_MS ? `has not changed since ${ms(sinceMs)}` : 'grows too slowly'
     const text = `${behind}'s log matches the leader's only up to entry ${matched(behind)}, and ${pace}.`
@@ -40,7 +40,7 @@ export function replicationFinding(evidence: Evidence): Finding | undefined {
   }
   const confirmed = holders.filter((node) => (matchIndex?.[node] ?? 0) >= index)
   const unconfirmed = holders.find((node) => !confirmed.includes(node))
-  if (matchIndex !== undefined && unconfirmed !== undefined && confirmed.length + 1 <= nodes.length / 2) {
+  if (matchIndex !== undefined && unconfirmed !== undefined && !evidence.isMajority([leader, ...confirmed])) {
     const text = `${unconfirmed} has ${leader}'s entries up to ${matched(unconfirmed)}, but ${leader}'s matchIndex for it is ${matchIndex[unconfirmed] ?? 'missing'}.`
     return { text, lesson: LESSONS.matchIndex, messages: dialogue(unconfirmed) }
   }
@@ -48,6 +48,8 @@ export function replicationFinding(evidence: Evidence): Finding | undefined {
     const text = `${leader}'s log has no entry of its own term, so it can't commit those of earlier terms.`
     return { text, lesson: LESSONS.emptyEntry }
   }
-  const text = `Entry ${index} is on ${holders.length + 1} of the ${nodes.length} nodes, counting the leader ${leader}, which has not committed it.`
+  const text = members.includes(leader)
+    ? `Entry ${index} is on ${holders.length + 1} of the ${members.length} nodes, counting the leader ${leader}, which has not committed it.`
+    : `Entry ${index} is on ${holders.length} of the ${members.length} members, but the departing leader ${leader} has not committed it.`
   return { text, lesson: LESSONS.commitMajority }
 }

@@ -35,10 +35,10 @@ function extraRun({ evidence, operations }: Case, call: Call): Operations[number
   return { client: call.host, input: call.command, calledAt: calledAt + 0.5, answeredAt: Infinity, output: undefined }
 }
 
-function isUnconsulted({ messages }: Evidence, { host, sentPosition, reply }: Call): boolean {
+function isUnconsulted({ messages, members }: Evidence, { host, sentPosition, reply }: Call): boolean {
   const isAnswer = ({ to, sentPosition: sent, readPosition = Infinity }: (typeof messages)[number]) =>
     to === host && sent > sentPosition && readPosition < (reply?.position ?? 0)
-  return reply !== undefined && isSuccess(reply.text) && !messages.some(isAnswer)
+  return members.length > 1 && reply !== undefined && isSuccess(reply.text) && !messages.some(isAnswer)
 }
 
 function sharedId({ evidence, wrong, writes }: Case): Finding | undefined {
@@ -74,6 +74,7 @@ function appliedEarly({ evidence }: Case): Finding | undefined {
   for (const { node, atMs, state } of evidence.snapshots.toReversed()) {
     const [name, applied] = Object.entries(state.further).find(([field]) => APPLIED_FIELD.test(field)) ?? []
     if (state.commitIndex === undefined || !(Number(applied) > state.commitIndex)) continue
+    if (state.logStart?.index && state.commitIndex <= state.logStart.index) continue // it has loaded a snapshot
     const text = `At ${ms(atMs)}, ${node}'s ${name} was ${applied}, beyond its commit index ${state.commitIndex}.`
     return { text, lesson: LESSONS.commitMajority }
   }
@@ -145,8 +146,8 @@ function lostWrite({ evidence, wrong, operations, writes, fits }: Case): Finding
   return { text: `${start} without waiting for any other node.`, lesson: LESSONS.commitMajority }
 }
 
-/** Returns the likeliest explanation of a wrong reply. */
-export function replyFinding(evidence: Evidence, wrong: Call): Finding | undefined {
+/** Returns the likeliest explanation of a wrong reply. IDs that expire have several parts, and commands may share some. */
+export function replyFinding(evidence: Evidence, wrong: Call, mayExpireIds: boolean): Finding | undefined {
   const operations = evidence.operations.filter(({ input }) => input[1] === wrong.command[1])
   const moment = operations.find(({ input }) => input === wrong.command)?.answeredAt ?? 0
   const writes = evidence.calls
@@ -158,7 +159,7 @@ export function replyFinding(evidence: Evidence, wrong: Call): Finding | undefin
       changed.toSorted((one, other) => one.calledAt - other.calledAt),
       moment,
     )
-  for (const find of [sharedId, foreignReply, appliedEarly, localRead, falseNotDone, appliedTwice, lostWrite]) {
+  for (const find of [...(mayExpireIds ? [] : [sharedId]), foreignReply, appliedEarly, localRead, falseNotDone, appliedTwice, lostWrite]) {
     const finding = find({ evidence, wrong, operations, writes, fits })
     if (finding !== undefined) return finding
   }

@@ -12,14 +12,16 @@ function forgotten({ snapshots, nodes }: Evidence): Finding | undefined {
     const own = snapshots.filter((snapshot) => snapshot.node === node)
     return own.flatMap(({ isStart, state, atMs }, at) => {
       const before = own[at - 1]?.state
-      const loss = isStart && before !== undefined ? lossBetween(before, state) : undefined
-      return loss === undefined ? [] : [{ node, atMs, loss, before: before?.log ?? [], now: state.log ?? [] }]
+      const isComparable = before !== undefined && !before.hasUnknownPrefix && !state.hasUnknownPrefix
+      const loss = isStart && isComparable ? lossBetween(before, state) : undefined
+      return loss === undefined ? [] : [{ node, atMs, loss, before, now: state }]
     })
   })
   const last = losses.sort((one, other) => one.atMs - other.atMs).at(-1)
   if (last === undefined) return undefined
   const { node, atMs, loss, before, now } = last
-  const logs = loss.includes('entr') ? ` Its log was ${showLog(before)}, and came back as ${showLog(now)}.` : ''
+  const [was, is] = [before, now].map((state) => showLog(state?.log ?? [], undefined, state?.logStart?.index))
+  const logs = loss.includes('entr') ? ` Its log was ${was}, and came back as ${is}.` : ''
   return { text: `${node} restarted at ${ms(atMs)} without ${loss}.${logs}`, lesson: LESSONS.saveFirst }
 }
 

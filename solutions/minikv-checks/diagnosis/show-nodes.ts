@@ -8,9 +8,14 @@ import { showValue } from '#minikv-checks/inspection/show-value'
 /** A longer run of one term is shown as a count. */
 const RUN_LENGTH_MAX = 4
 const LOG_WORDS_MAX = 12
+/** A snapshot takes about the room of this many terms. */
+const SNAPSHOT_WORDS = 4
 
-/** Returns the terms of the entries, with a bar after the committed ones: `1×300 2 | 2`. */
-export function showLog(log: LogTerms, commitIndex?: number): string {
+/**
+ * Returns the terms of the entries, with a bar after the committed ones: `1×300 2 | 2`. The entries that a snapshot has
+ * replaced are shown by their indexes: `[1-300] 2 | 2`.
+ */
+export function showLog(log: LogTerms, commitIndex?: number, compacted = 0): string {
   const wordsOf = (first: number, last: number) =>
     log.flatMap(({ term, lastIndex }, at) => {
       const count = Math.min(last, lastIndex) - Math.max(first - 1, log[at - 1]?.lastIndex ?? 0)
@@ -18,15 +23,20 @@ export function showLog(log: LogTerms, commitIndex?: number): string {
     })
   if (log.length === 0) return 'empty'
   const bar = commitIndex === undefined ? [] : ['|']
-  const words = [...wordsOf(1, commitIndex ?? 0), ...bar, ...wordsOf((commitIndex ?? 0) + 1, lastIndexOf(log))]
-  return (words.length > LOG_WORDS_MAX ? ['…', ...words.slice(-LOG_WORDS_MAX)] : words).join(' ')
+  const committed = Math.max(commitIndex ?? 0, compacted)
+  const words = [...wordsOf(compacted + 1, committed), ...bar, ...wordsOf(committed + 1, lastIndexOf(log))]
+  const snapshot = compacted === 0 ? [] : [`[1-${compacted}]`]
+  const wordsMax = compacted === 0 ? LOG_WORDS_MAX : LOG_WORDS_MAX - SNAPSHOT_WORDS
+  return [...snapshot, ...(words.length > wordsMax ? ['…', ...words.slice(-wordsMax)] : words)].join(' ')
 }
 
-/** Returns a row for each node, and a second one for what a leader knows about each follower. */
+/** Returns a row for each node, and a second one for what a leader knows about each follower. The members come last. */
 export function nodeTable(evidence: Evidence): string[] {
-  const rows = evidence.nodes.map((node) => {
+  const isGone = (node: string) => evidence.conditionOf(node) === 'down' && !evidence.members.includes(node)
+  const nodes = evidence.nodes.filter((node) => !isGone(node))
+  const rows = nodes.map((node) => {
     const state = evidence.stateOf(node)
-    const { role = '', term, votedFor, log, commitIndex } = state ?? {}
+    const { role = '', term, votedFor, log, logStart, commitIndex } = state ?? {}
     const [short, long] = state === undefined ? [[], []] : furtherFields(state)
     const condition = evidence.conditionOf(node)
     const cells = [
@@ -34,21 +44,31 @@ export function nodeTable(evidence: Evidence): string[] {
       state === undefined ? 'unknown' : role,
       term === undefined ? '' : `term ${term}`,
       votedFor === undefined ? '' : `vote ${votedFor ?? '-'}`,
-      log === undefined ? '' : ` log: ${showLog(log, commitIndex)} `,
+      log === undefined ? '' : ` log: ${showLog(log, commitIndex, logStart?.index)} `,
       [...(condition === undefined ? [] : [`(${condition})`]), ...short].join(' '),
     ]
     return { cells, long: condition === 'down' ? [] : long }
   })
-  return rows.flatMap(({ cells, long }) => {
+  const lines = rows.flatMap(({ cells, long }) => {
     const padded = cells.map((cell, at) => cell.padEnd(Math.max(...rows.map((row) => row.cells[at]?.length ?? 0))))
     const row = padded.filter((cell) => cell !== '').join(' ')
     return [row.trimEnd(), ...(long.length === 0 ? [] : [`    ${long.join('  ')}`])]
   })
+  return [...lines, ...membersRow(evidence, nodes)]
 }
 
-function furtherFields({ log, commitIndex, matchIndex, further }: NodeState): [short: string[], long: string[]] {
+/** Says which members each node counts: `members: a b d (at a, b); a b c (at c)`. */
+function membersRow(evidence: Evidence, nodes: readonly string[]): string[] {
+  const publishing = nodes.filter((node) => evidence.stateOf(node)?.members !== undefined)
+  const views = Map.groupBy(publishing, (node) => evidence.stateOf(node)?.members?.join(' ') || 'none')
+  const texts = [...views].map(([members, at]) => (views.size === 1 ? members : `${members} (at ${at.join(', ')})`))
+  return texts.length === 0 ? [] : [`  members: ${texts.join('; ')}`]
+}
+
+function furtherFields({ log, logStart, commitIndex, matchIndex, further }: NodeState): [short: string[], long: string[]] {
+  const hasBar = log !== undefined && (commitIndex ?? 0) <= lastIndexOf(log) && (commitIndex ?? 0) >= (logStart?.index ?? 0)
   const fields = Object.entries({
-    ...(commitIndex !== undefined && (!log || commitIndex > lastIndexOf(log)) && { commitIndex: `${commitIndex}` }),
+    ...(commitIndex !== undefined && !hasBar && { commitIndex: `${commitIndex}` }),
     ...(matchIndex && { matchIndex: showValue(matchIndex) }),
     ...further,
   }).filter(([, text]) => text !== '{}' && text !== '[]')

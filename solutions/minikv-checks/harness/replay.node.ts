@@ -100,6 +100,8 @@ function peerEvents({ records: { recording, nodes }, diagnosis, broken }: Failed
 }
 
 function shownState({ further, log, ...state }: NodeState): object {
-  const { role, term, votedFor, commitIndex, matchIndex } = state
-  return { role, term, votedFor, log: log && showLog(log, commitIndex), commitIndex, matchIndex, ...further }
+  const { role, term, votedFor, logStart, commitIndex, matchIndex, members } = state
+  const terms = log && showLog(log, commitIndex, logStart?.index)
+  const start = logStart?.index ? { logStart } : {}
+  return { role, term, votedFor, log: terms, ...start, commitIndex, matchIndex, members, ...further }
 }

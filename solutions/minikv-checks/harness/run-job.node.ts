@@ -187,11 +187,11 @@ export async function run(
   const { keysOfNotes = new Map(), calls = [], history } = used ?? {}
   const cluster = used && clusterIn(used)
   const records = () => {
-    const { nodes = [], inspector, monitor } = cluster ?? {}
+    const { inUse: nodes = [], members = [], inspector, monitor } = cluster ?? {}
     const snapshots = (inspector?.history.length ? inspector : monitor)?.history ?? []
     const keepsRules = inspector?.history.length ? !inspector.broken && !inspector.untaught : undefined
     const { recording, endMs } = outcome
-    return { recording, endMs, calls, operations: history?.operations ?? [], nodes, snapshots, keepsRules }
+    return { recording, endMs, calls, operations: history?.operations ?? [], nodes, members, snapshots, keepsRules }
   }
   return { ...outcome, keysOfNotes, untaught: cluster?.inspector.untaught, records }
 }

@@ -28,7 +28,7 @@ export function flagsOf(breaches: readonly Breach[], records: () => Records, job
   return breaches
     .toSorted((one, other) => one.atMs - other.atMs)
     .map(({ broken, atMs, position }, index) => {
-      const step = job.request.step.slice(0, 2)
+      const step = job.request.step >= '7' ? job.request.step : job.request.step.slice(0, 2)
       const diagnosis = index === 0 ? diagnose(broken, new Evidence(records(), position, atMs), step) : undefined
       const [place] = placesIn(String(Object(broken.cause).stack), job.folder)
       const at = place === undefined ? [] : [`    at ${place.file}:${place.line}`]
