@@ -8,7 +8,7 @@ import ClusterPicture from '../figures/cluster/ClusterPicture.vue'
 import type { Layout } from '../figures/cluster/layout.ts'
 import type { ClusterSnapshot } from '../figures/cluster/scene.ts'
 import type { DrawnFlight } from '../figures/cluster/view-model.ts'
-import { snapshotOf } from './cluster-scene.ts'
+import { membersOf, snapshotOf } from './cluster-scene.ts'
 import { linkFault } from './faults.ts'
 import { flightsAt } from './flights.ts'
 import type { Timeline } from './timeline.ts'
@@ -28,7 +28,7 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ choose: [node: string]; act: [action: Action] }>()
 
-const servers = computed(() => props.states.map(snapshotOf))
+const servers = computed(() => props.states.map((state) => snapshotOf(state, membersOf(props.states))))
 const scene = computed<ClusterSnapshot>(() => ({
   atMs: props.nowMs,
   servers: servers.value,
@@ -38,6 +38,7 @@ const scene = computed<ClusterSnapshot>(() => ({
 }))
 const hasVotes = computed(() => props.timeline.run.states.some(({ votedFor }) => votedFor !== undefined))
 const hasLogs = computed(() => props.timeline.run.states.some(({ terms }) => terms !== undefined))
+const hasSnapshots = computed(() => props.timeline.run.states.some(({ snapshotIndex }) => snapshotIndex))
 
 function linksIn({ places }: Layout) {
   const nodes = places.map((place, at) => ({ ...place, node: props.states[at]?.node ?? '' }))
@@ -96,7 +97,7 @@ function drop(flight: number): void {
     </ClusterPicture>
     <details class="playground-aside" :open="isWide">
       <summary>How to read the picture</summary>
-      <p v-if="hasLogs">Each row is a node’s log. A box is an entry, and shows its term.</p>
+      <p v-if="hasLogs">Each row is a node’s log. A box is an entry, and shows its term.{{ hasSnapshots ? ' A grey bar is a snapshot.' : '' }}</p>
       <p v-else-if="!hasTerms">Each arrow is a message on its way to another node.</p>
       <p v-else-if="shouldPublish">To see each node’s log here, <a :href="withBase('/debugging.html#the-playground')">publish its state</a>.</p>
       <ClusterLegend v-if="hasTerms" :servers="servers" without-timeouts noun="node" />

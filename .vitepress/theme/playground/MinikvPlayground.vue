@@ -14,7 +14,7 @@ const props = defineProps<{
   readonly check?: string | undefined
 }>()
 
-/** The approximate heights of stages 1 to 5, on a wide screen and on a phone. Stage 6 is like 5. */
+/** The approximate heights of stages 1 to 5, on a wide screen and on a phone. Later stages are like 5. */
 const HEIGHTS = [
   [360, 370],
   [660, 790],

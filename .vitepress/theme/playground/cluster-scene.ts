@@ -2,7 +2,7 @@
 import type { Cuts, NodeState, Run } from '#minikv-checks/playground/protocol'
 import { type LeaderTerm, LeaderTerms } from '../figures/cluster/leader-terms.ts'
 import type { ServerSnapshot } from '../figures/cluster/scene.ts'
-import { lastIndexOf, sharedLength } from './narration.ts'
+import { isPreCandidate, lastIndexOf, sharedLength } from './narration.ts'
 
 const list = new Intl.ListFormat('en-GB')
 
@@ -14,8 +14,17 @@ export function statesAfter({ nodes, states }: Run, count: number): readonly Nod
   )
 }
 
-export function snapshotOf(state: NodeState): ServerSnapshot {
-  const { node, condition, role, term, votedFor, terms, firstIndex = 1, commitIndex = 0 } = state
+/** Returns the members that the latest leader counts, or else the node with the most recent log. */
+export function membersOf(states: readonly NodeState[]): readonly string[] | undefined {
+  const recency = (one: NodeState, other: NodeState) =>
+    (other.terms?.at(-1) ?? other.term ?? 0) - (one.terms?.at(-1) ?? one.term ?? 0) ||
+    lastIndexOf(other) - lastIndexOf(one)
+  return [...leadersOf(states), ...states.toSorted(recency)].find(({ members }) => members?.length)?.members
+}
+
+export function snapshotOf(state: NodeState, members?: readonly string[]): ServerSnapshot {
+  const { node, condition, role, term, votedFor, terms, firstIndex = 1, snapshotIndex, commitIndex = 0 } = state
+  const isOutside = members?.includes(node) === false && role !== 'leader'
   const known = role === 'leader' || role === 'candidate' ? role : 'follower'
   return {
     id: node,
@@ -26,6 +35,9 @@ export function snapshotOf(state: NodeState): ServerSnapshot {
     terms: terms ?? [],
     firstIndex,
     commitIndex,
+    snapshotIndex,
+    isOutside,
+    roleText: isOutside ? 'no member' : isPreCandidate(state) ? 'pre-vote' : undefined,
     waitLeft: 0,
     ...(terms === undefined && { description: `${condition}, ${role ?? 'role unknown'}, term ${term ?? 'unknown'}` }),
   }
@@ -58,11 +70,16 @@ export function captionOf(states: readonly NodeState[], links: Cuts['links'], ha
     return nodes.length === 0 ? [] : [`${list.format(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${what}.`]
   }
   if (states.every(({ condition }) => condition === 'down')) return 'All nodes are down.'
+  const members = membersOf(states)
+  const isDeaf = (node: string) => links.filter(({ to }) => to === node).length === states.length - 1
+  const deaf = states.filter(({ node }) => isDeaf(node) && !isCutOff(node, states.length, links))
   return [
     ...(hasTerms ? leadership(states, links) : that(({ condition }) => condition === 'up', 'running')),
     ...that(({ condition }) => condition === 'down', 'down'),
     ...that(({ condition }) => condition === 'paused', 'paused'),
     ...that(({ node, condition }) => condition !== 'down' && isCutOff(node, states.length, links), 'cut off'),
+    ...deaf.map(({ node }) => `No message reaches ${node}.`),
+    ...(members ? [`The ${members.length === 1 ? 'only member is' : 'members are'} ${list.format(members)}.`] : []),
   ].join(' ')
 }
 
@@ -81,7 +98,12 @@ function leadership(states: readonly NodeState[], links: Cuts['links']): readonl
     `${leader.node} leads${termOf(leader)}.`,
     ...others.map((other) => `${other.node} still believes that it leads${termOf(other)}.`),
     ...campaign,
-    ...(others.length + campaign.length === 0 ? logs(leader, up) : []),
+    ...(others.length + campaign.length === 0
+      ? logs(
+          leader,
+          up.filter(({ node }) => leader.members?.includes(node) !== false),
+        )
+      : []),
   ]
 }
 

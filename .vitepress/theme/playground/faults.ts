@@ -93,7 +93,7 @@ function clusterFaults({ stage, aim, states, links, message }: Moment): Faults {
 
 /** Returns the button that cuts a link, or repairs it. */
 export function linkFault(from: string, to: string, links: Cuts['links']): Fault {
-  return links.some((link) => link.from === from && link.to === to)
+  return links.some((link) => [from, to].includes(link.from) && [from, to].includes(link.to))
     ? repair(`Repair link ${from}–${to}`, true, { kind: 'repair', from, to })
     : cause(`Cut link ${from}–${to}`, true, { kind: 'cut', from, to })
 }

@@ -3,7 +3,7 @@ import type { DiskFile, NodeState } from '#minikv-checks/playground/protocol'
 import type { Situation } from '#minikv-checks/playground/situations'
 import { plural } from '../plural.ts'
 
-/** For stages 1 to 5, if the page names no situation. Stage 6 is like 5. */
+/** For stages 1 to 5, if the page names no situation. Later stages are like 5. */
 const INSTRUCTIONS = [
   'Type a command, such as SET name Ada.',
   'Send SET name Ada, and watch the file. Then kill the process or cut the power, restart it, and send GET name.',

@@ -5,7 +5,7 @@ import type { NodeState, Run } from '#minikv-checks/playground/protocol'
 export interface Happening {
   readonly atMs: number
   readonly text: string
-  /** `notable` marks a new leader, and entries that a node removes. */
+  /** `notable` marks a new leader, a snapshot, new members, and entries that a node removes. */
   readonly tone: 'plain' | 'notable' | 'fault' | 'broken'
   /** Whether it is what an action leads to: a change of leader, or a commit. */
   readonly isOutcome?: boolean
@@ -31,14 +31,20 @@ export function narrate({ lines, states, flags }: Pick<Run, 'lines' | 'states' |
     latest.set(state.node, state)
     if (before === undefined && state.role !== 'leader') continue
     const earlier = before ?? { ...state, role: 'follower' }
-    const sentences = [...roleChanges(earlier, state), ...logChanges(earlier, state)]
+    const sentences = [...roleChanges(earlier, state), ...logChanges(earlier, state), ...memberChanges(earlier, state)]
     happenings.push(...sentences.map((sentence) => ({ ...sentence, atMs: state.atMs })))
   }
   for (const { atMs, promise } of flags) happenings.push({ atMs, text: `Broken promise: ${promise}`, tone: 'broken' })
   return happenings.sort((a, b) => a.atMs - b.atMs)
 }
 
-function roleChanges(before: NodeState, { node, role, term, votedFor }: NodeState): readonly Sentence[] {
+/** Whether a node asks for pre-votes. */
+export function isPreCandidate({ role = '' }: NodeState): boolean {
+  return /^pre.?(?:candidate|vot)/.test(role)
+}
+
+function roleChanges(before: NodeState, after: NodeState): readonly Sentence[] {
+  const { node, role, term, votedFor } = after
   const isNewTerm = term !== undefined && term !== before.term
   const inTerm = term === undefined ? '' : ` in term ${term}`
   if (role === 'leader' && (before.role !== role || isNewTerm))
@@ -49,6 +55,7 @@ function roleChanges(before: NodeState, { node, role, term, votedFor }: NodeStat
   const hasVoted = votedFor !== undefined && votedFor !== node && (isNewTerm || votedFor !== before.votedFor)
   if (before.role === 'leader' && role !== 'leader')
     sentences.push(outcome(`${node} ${isNewTerm ? `learns of term ${term}, and ` : ''}stops leading`))
+  else if (isPreCandidate(after) && role !== before.role) sentences.push(plain(`${node} asks for pre-votes${inTerm}`))
   else if (role !== undefined && role !== before.role) sentences.push(plain(`${node} is now a ${role}${inTerm}`))
   else if (isNewTerm && !hasVoted) sentences.push(plain(`${node} moves to term ${term}`))
   if (hasVoted) sentences.push(plain(`${node} votes for ${votedFor}${inTerm}`))
@@ -56,17 +63,36 @@ function roleChanges(before: NodeState, { node, role, term, votedFor }: NodeStat
 }
 
 function logChanges(before: NodeState, after: NodeState): readonly Sentence[] {
-  const { node, commitIndex = 0 } = after
+  const { node, commitIndex = 0, snapshotIndex = 0 } = after
   const sentences: Sentence[] = []
+  const compacted = before.snapshotIndex ?? 0
+  const hasJumped = snapshotIndex > Math.max(compacted, lastIndexOf(before))
+  if (hasJumped)
+    sentences.push({
+      text: `${node} jumps ahead to a snapshot up to entry ${snapshotIndex}`,
+      tone: 'notable',
+      isOutcome: true,
+    })
   if (before.terms !== undefined && after.terms !== undefined) {
     const shared = sharedLength(before, after)
     if (lastIndexOf(before) > shared)
       sentences.push({ text: `${node} removes its ${entriesOf(before, shared)}`, tone: 'notable' })
-    if (lastIndexOf(after) > shared) sentences.push(plain(`${node} appends ${entriesOf(after, shared)}`))
+    const held = Math.max(shared, snapshotIndex)
+    if (lastIndexOf(after) > held) sentences.push(plain(`${node} appends ${entriesOf(after, held)}`))
   }
-  const committed = before.commitIndex ?? 0
+  const committed = Math.max(before.commitIndex ?? 0, hasJumped ? snapshotIndex : compacted)
   if (commitIndex > committed) sentences.push(outcome(`${node} commits ${rangeOf(committed + 1, commitIndex)}`))
+  if (!hasJumped && snapshotIndex > compacted)
+    sentences.push({
+      text: `${node} replaces ${rangeOf(compacted + 1, snapshotIndex)} with a snapshot`,
+      tone: 'notable',
+    })
   return sentences
+}
+
+function memberChanges(before: NodeState, { node, members }: NodeState): readonly Sentence[] {
+  if (before.members === undefined || !members?.length || `${before.members}` === `${members}`) return []
+  return [{ text: `${node} now counts ${members.join(', ')} as the members`, tone: 'notable' }]
 }
 
 /** Returns the index of the last entry in a node's log. */

@@ -46,8 +46,18 @@ export function messageRowOf({ atMs, isNews, message: { from, to, text, isLost, 
   return { atMs, text, lead: `${from}→${to}${fate}`, tone: isNews ? 'message' : 'routine' }
 }
 
-export function stateRowOf({ node, atMs: _atMs, disk: _disk, firstIndex = 1, terms, rest, ...fields }: NodeState): Row {
-  const log = terms && `log:${firstIndex > 1 ? '… ' : ''}[${terms.join(' ')}]`
-  const words = [...Object.entries(fields).map(([name, value]) => `${name}:${value}`), log, rest]
+export function stateRowOf({
+  node,
+  atMs: _atMs,
+  disk: _disk,
+  firstIndex = 1,
+  terms,
+  rest,
+  snapshotIndex,
+  ...fields
+}: NodeState): Row {
+  const start = snapshotIndex === undefined ? '' : `logStart:${snapshotIndex}`
+  const log = terms && `log:${firstIndex > (snapshotIndex ?? 0) + 1 ? '… ' : ''}[${terms.join(' ')}]`
+  const words = [...Object.entries(fields).map(([name, value]) => `${name}:${value}`), start, log, rest]
   return { atMs: 0, lead: node, text: words.filter(Boolean).join(' '), tone: 'message' }
 }

@@ -141,7 +141,9 @@ function uncountedVotes(evidence: Evidence): Finding | undefined {
   for (const { node, atMs, state } of candidacies(evidence).toReversed()) {
     const inTerm = snapshots.filter((each) => each.state.term === state.term)
     const counted = state.members ?? members
-    const voters = counted.filter((id) => id === node || inTerm.some((each) => each.node === id && each.state.votedFor === node))
+    const voters = counted.filter(
+      (id) => id === node || inTerm.some((each) => each.node === id && each.state.votedFor === node),
+    )
     const endedMs = snapshots.find((each) => each.node === node && (each.state.term ?? 0) > (state.term ?? 0))?.atMs
     if (voters.length <= counted.length / 2 || (endedMs ?? endMs) - atMs < ROUND_MS) continue
     if (inTerm.some((each) => each.state.role === 'leader')) return undefined

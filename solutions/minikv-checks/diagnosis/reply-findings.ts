@@ -159,7 +159,15 @@ export function replyFinding(evidence: Evidence, wrong: Call, mayExpireIds: bool
       changed.toSorted((one, other) => one.calledAt - other.calledAt),
       moment,
     )
-  for (const find of [...(mayExpireIds ? [] : [sharedId]), foreignReply, appliedEarly, localRead, falseNotDone, appliedTwice, lostWrite]) {
+  for (const find of [
+    ...(mayExpireIds ? [] : [sharedId]),
+    foreignReply,
+    appliedEarly,
+    localRead,
+    falseNotDone,
+    appliedTwice,
+    lostWrite,
+  ]) {
     const finding = find({ evidence, wrong, operations, writes, fits })
     if (finding !== undefined) return finding
   }

@@ -59,14 +59,24 @@ export function nodeTable(evidence: Evidence): string[] {
 
 /** Says which members each node counts: `members: a b d (at a, b); a b c (at c)`. */
 function membersRow(evidence: Evidence, nodes: readonly string[]): string[] {
-  const publishing = nodes.filter((node) => evidence.stateOf(node)?.members !== undefined)
-  const views = Map.groupBy(publishing, (node) => evidence.stateOf(node)?.members?.join(' ') || 'none')
+  const views = new Map<string, string[]>()
+  for (const node of nodes) {
+    const members = evidence.stateOf(node)?.members?.join(' ')
+    if (members !== undefined) views.set(members || 'none', [...(views.get(members || 'none') ?? []), node])
+  }
   const texts = [...views].map(([members, at]) => (views.size === 1 ? members : `${members} (at ${at.join(', ')})`))
   return texts.length === 0 ? [] : [`  members: ${texts.join('; ')}`]
 }
 
-function furtherFields({ log, logStart, commitIndex, matchIndex, further }: NodeState): [short: string[], long: string[]] {
-  const hasBar = log !== undefined && (commitIndex ?? 0) <= lastIndexOf(log) && (commitIndex ?? 0) >= (logStart?.index ?? 0)
+function furtherFields({
+  log,
+  logStart,
+  commitIndex,
+  matchIndex,
+  further,
+}: NodeState): [short: string[], long: string[]] {
+  const hasBar =
+    log !== undefined && (commitIndex ?? 0) <= lastIndexOf(log) && (commitIndex ?? 0) >= (logStart?.index ?? 0)
   const fields = Object.entries({
     ...(commitIndex !== undefined && !hasBar && { commitIndex: `${commitIndex}` }),
     ...(matchIndex && { matchIndex: showValue(matchIndex) }),

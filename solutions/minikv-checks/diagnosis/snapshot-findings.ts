@@ -22,14 +22,18 @@ export function snapshotFinding(evidence: Evidence): Finding | undefined {
     if (gap === undefined || gapOf(node, endMs - BEHIND_MS) === undefined) continue
     const own = evidence.snapshots.filter((snapshot) => snapshot.node === node)
     const installs = own.filter(
-      ({ atMs, state }, at) => atMs >= calmMs && (state.logStart?.index ?? 0) > (own[at - 1]?.state.commitIndex ?? Infinity),
+      ({ atMs, state }, at) =>
+        atMs >= calmMs && (state.logStart?.index ?? 0) > (own[at - 1]?.state.commitIndex ?? Infinity),
     ).length
     const progress =
       installs >= REPEATS
         ? `It has installed ${installs} snapshots, and is still behind.`
         : `Its log has not changed since ${ms(evidence.unchangedSinceMs(node, ({ log }) => log))}.`
     const text = `${node} has the leader's entries up to ${gap.matched}, but ${leader}'s log starts after entry ${gap.start}. ${progress}`
-    const dialogue = [...lastOfEachType(evidence.between(leader, node)), ...lastOfEachType(evidence.between(node, leader))]
+    const dialogue = [
+      ...lastOfEachType(evidence.between(leader, node)),
+      ...lastOfEachType(evidence.between(node, leader)),
+    ]
     return { text, messages: dialogue.sort((one, other) => one.sentPosition - other.sentPosition) }
   }
   return undefined

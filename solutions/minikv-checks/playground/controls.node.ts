@@ -7,6 +7,7 @@ import { DIR, SERVER_ARGS } from '#minikv-checks/harness/program.node'
 import type { Console } from '#minikv-checks/playground/console.node'
 import { PromiseChecker } from '#minikv-checks/playground/promise-checker.node'
 import { type Action, type DiskState, type Mode, modeOf, type Target } from '#minikv-checks/playground/protocol'
+import { FOUNDERS } from '#minikv-checks/playground/situations'
 import { ignoreBroken, Terminal } from '#minikv-checks/playground/terminal.node'
 import { LATENCY_MS } from '#minikv-checks/playground/traffic'
 import { DiskFile } from '#sim/disk/file'
@@ -34,7 +35,7 @@ export class Controls {
     this.terminal = new Terminal(lab, this.#mode, console, this.checker)
     for (const node of nodes) this.#setDisk(node, 'working')
     if (this.#mode !== 'cluster') return
-    this.cluster = new Cluster(lab, nodes, new Random(lab.sim.seed), () => true)
+    this.cluster = new Cluster(lab, nodes, new Random(lab.sim.seed), () => true, FOUNDERS)
     this.cluster.network.dropsPackets = true
     for (const from of nodes) {
       for (const to of nodes)
@@ -63,7 +64,9 @@ export class Controls {
     if (target === 'isolated') return nodes.find(isIsolated) ?? first
     const latest = [cluster.leaderAmong(nodes), cluster.monitor.leaders.get(cluster.monitor.lastTerm)]
     const leader = latest.find((node) => node !== undefined && running.includes(node)) ?? first
-    return target === 'leader' ? leader : (running.find((node) => node !== leader) ?? first)
+    return target === 'leader'
+      ? leader
+      : (running.find((node) => node !== leader && cluster.members.includes(node)) ?? first)
   }
 
   /** Begins an action, and doesn't wait for its consequences. */

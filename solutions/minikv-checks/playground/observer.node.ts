@@ -20,6 +20,7 @@ type Sources = readonly [
   role: string | undefined,
   term: number,
   published: Published | undefined,
+  members: string | undefined,
 ]
 
 export class Observer {
@@ -76,6 +77,7 @@ export class Observer {
       monitor?.role(node),
       monitor?.term(node) ?? -1,
       published?.life === life ? published.state : undefined,
+      published === undefined && (this.#lab.checkpoint ?? '') >= '7d' ? monitor?.members(node) : undefined,
     ]
     const latest = this.#latest.get(node)
     if (latest?.sources.every((source, index) => source === sources[index])) return
@@ -96,9 +98,12 @@ export class Observer {
   }
 }
 
-function stateOf([condition, disk, reportedRole, reportedTerm, published]: Sources): Omit<NodeState, 'atMs' | 'node'> {
+function stateOf(sources: Sources): Omit<NodeState, 'atMs' | 'node'> {
+  const [condition, disk, reportedRole, reportedTerm, published, reportedMembers] = sources
+  const members = published?.members ?? reportedMembers?.split(',').filter((member) => member !== '')
+  const snapshotIndex = published?.logStart?.index ?? 0
   const { role = reportedRole, term = reportedTerm, votedFor, log, commitIndex, matchIndex, further } = published ?? {}
-  const firstIndex = Math.max(1, lastIndexOf(log ?? []) - TERMS_MAX + 1)
+  const firstIndex = Math.max(snapshotIndex + 1, lastIndexOf(log ?? []) - TERMS_MAX + 1)
   const matches = Object.entries(matchIndex ?? {}).map((pair) => pair.join(':'))
   const fields = [...(matches.length > 0 ? [['matchIndex', matches.join(' ')]] : []), ...Object.entries(further ?? {})]
   return {
@@ -108,6 +113,8 @@ function stateOf([condition, disk, reportedRole, reportedTerm, published]: Sourc
     ...(term >= 0 && { term }),
     ...(typeof votedFor === 'string' && { votedFor }),
     ...(log !== undefined && { terms: termsOf(log, firstIndex), firstIndex }),
+    ...(snapshotIndex > 0 && { snapshotIndex }),
+    ...(members !== undefined && { members }),
     ...(commitIndex !== undefined && { commitIndex }),
     ...(fields.length > 0 && { rest: fields.map((field) => field.join(' ')).join(', ') }),
   }

@@ -12,8 +12,9 @@ import { Controls } from '#minikv-checks/playground/controls.node'
 import { type Breach, breachOf, flagsOf } from '#minikv-checks/playground/flags.node'
 import { Observer } from '#minikv-checks/playground/observer.node'
 import { LIMITS, modeOf, type Run, type RunRequest } from '#minikv-checks/playground/protocol'
-import { SCRIPTS, Unreached } from '#minikv-checks/playground/scripts.node'
-import { isSituation, SITUATIONS } from '#minikv-checks/playground/situations'
+import { Unreached } from '#minikv-checks/playground/script-steps.node'
+import { SCRIPTS } from '#minikv-checks/playground/scripts.node'
+import { isSituation, nodesOf, SITUATIONS } from '#minikv-checks/playground/situations'
 import { REPLY_MS_MAX } from '#minikv-checks/playground/terminal.node'
 import { chunksOf, cutsOf, messagesOf, rounded } from '#minikv-checks/playground/traffic'
 import type { Entry } from '#sim/recording'
@@ -41,7 +42,7 @@ async function playOnce(
 ): Promise<{ readonly played: Played; readonly hidesException: boolean }> {
   const { request, repeat } = job
   const isCluster = repeated === undefined && modeOf(request.step) === 'cluster'
-  const nodes = repeated?.hosts ?? (isCluster ? ['a', 'b', 'c'] : ['minikv'])
+  const nodes = repeated?.hosts ?? (isCluster ? nodesOf(request.situation) : ['minikv'])
   let live: LiveRun | undefined
   let finished: Observed | undefined
   const check: Check = {
@@ -156,6 +157,8 @@ class LiveRun {
 
   async #prepare(controls: Controls): Promise<void> {
     const { situation = '' } = this.#job.request
+    const logBytes = isSituation(situation) ? SITUATIONS[situation].logBytes : undefined
+    if (controls.cluster && logBytes) controls.cluster.flags = ['--log-bytes', `${logBytes}`]
     await controls.start(...this.#nodes)
     if (controls.cluster === undefined) await this.lab.sleep(START_MS)
     if (!isSituation(situation)) return

@@ -2,11 +2,11 @@
  * Flags the promises that a program breaks, and lets the run continue. The reader may cause faults that the step doesn't yet
  * promise to survive, and what follows from those is not flagged.
  */
-import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { type Cluster, clusterIn, peerOf, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { isDataCommand } from '#minikv-checks/harness/model'
-import { bulkOf, type Command, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
+import { bulkOf, type Command, errorCode, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
 import { Broken } from '#minikv-checks/harness/story'
 import { type Breach, breachOf } from '#minikv-checks/playground/flags.node'
 import { modeOf } from '#minikv-checks/playground/protocol'
@@ -25,6 +25,10 @@ export class PromiseChecker {
   #hasFaultyDisk = false
   /** After a flipped bit, this is all that is demanded of replies. */
   #checksValues = false
+  /** How many `MEMBER ADD` commands may have added a node that runs nowhere. The majority is then unknown. */
+  #strangers = 0
+  /** A node may exit once it has been removed. */
+  #hasRemoval = false
 
   constructor(lab: Lab, step: string, nodes: readonly string[]) {
     this.#lab = lab
@@ -71,10 +75,26 @@ export class PromiseChecker {
     this.#checksValues = wasChecking && this.hasReached('2a.2')
   }
 
+  /** Follows the cluster's members. Call the result with the command's reply. */
+  beforeCommand([name = '', verb = '', argument = '']: Command): (reply: string) => void {
+    const cluster = clusterIn(this.#lab)
+    if (cluster === undefined || !/^MEMBER$/i.test(name)) return () => {}
+    if (/^REMOVE$/i.test(verb)) {
+      this.#hasRemoval = true
+      return cluster.membership.begin(['REMOVE', argument])
+    }
+    const added = cluster.nodes.find((node) => peerOf(node) === argument)
+    if (added !== undefined) return cluster.membership.begin(['ADD', added])
+    this.#strangers++
+    return (reply) => {
+      if (errorCode(reply) === 'ERR' || errorCode(reply) === 'NOTDONE') this.#strangers--
+    }
+  }
+
   afterReply(command: Command, reply: string): void {
     const [name = '', key] = command
     // A command that the reader has added to their program may change the data in any way.
-    if (isSuccess(reply) && !isDataCommand(command) && !/^(?:PING|INFO)$/i.test(name)) this.stopCheckingReplies()
+    if (isSuccess(reply) && !isDataCommand(command) && !/^(?:PING|INFO|MEMBER)$/i.test(name)) this.stopCheckingReplies()
     const value = this.#checksValues && /^GET$/i.test(name) ? bulkOf(reply) : undefined
     const explains = ({ input }: { readonly input: Command }) =>
       input[1] === key && (input[2] === value || /^INCR$/i.test(input[0] ?? ''))
@@ -100,7 +120,7 @@ export class PromiseChecker {
     const { world } = this.#lab
     let [previous, sinceMs] = ['', 0]
     const poll = () => {
-      const { majority = [] } = cluster
+      const majority = (this.#strangers === 0 ? cluster.majority : undefined) ?? []
       const leaderless = cluster.leaderAmong(majority) === undefined ? list(majority) : ''
       if (leaderless !== previous) [previous, sinceMs] = [leaderless, world.nowMs]
       const seen = `${leaderless} could communicate for 5 s, and elected no leader.`
@@ -118,7 +138,7 @@ export class PromiseChecker {
 
   #isExcused({ promise, cause }: Broken): boolean {
     const programs = this.#nodes.map((node) => this.#lab.program(node))
-    if (promise === programs[0]?.promiseToRun) return this.#hasFaultyDisk && cause === undefined
+    if (promise === programs[0]?.promiseToRun) return (this.#hasFaultyDisk || this.#hasRemoval) && cause === undefined
     // A program that has ended or is paused can't listen or reply, and its end has its own flag or line.
     const isStopped = programs.some(({ name, isRunning }) => !isRunning || this.#lab.world.isPaused(name))
     if (/accepts connections|one line for each/.test(promise)) return isStopped || this.#hasFaultyDisk

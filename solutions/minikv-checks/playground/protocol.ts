@@ -22,7 +22,7 @@ export const LIMITS = {
   shownBytes: 1_024,
 } as const
 
-/** How the program runs: at its prompt (stages 1 and 2), as one server (3 and 4), or as three nodes. */
+/** How the program runs: at its prompt (stages 1 and 2), as one server (3 and 4), or as a cluster. */
 export type Mode = 'prompt' | 'server' | 'cluster'
 
 /** Returns the mode of a step or checkpoint, such as `5b` or `5b.2`. */
@@ -35,7 +35,7 @@ export function modeOf(step: string): Mode {
 export type Whose = 'mine' | 'ours' | 'before'
 
 /**
- * In a cluster: `a`, `b`, `c`, or the node that is the `leader`, a `follower` or `isolated` at that time. `restart` also
+ * In a cluster: a node's name, or the node that is the `leader`, a `follower` or `isolated` at that time. `restart` also
  * takes `down`, for all nodes that are down. Default: `leader`, but `down` for `restart`. `resume` without a name
  * resumes all.
  */
@@ -106,6 +106,10 @@ export interface NodeState {
   /** The terms of the log's last entries, from index `firstIndex` on. */
   readonly terms?: readonly number[]
   readonly firstIndex?: number
+  /** The last entry that a snapshot has replaced. */
+  readonly snapshotIndex?: number
+  /** The members that the node counts. Only runs from step 7d on have them. */
+  readonly members?: readonly string[]
   readonly commitIndex?: number
   /** The other published fields, such as `matchIndex`, as text. */
   readonly rest?: string
@@ -175,7 +179,7 @@ export interface Flag {
 /** Times are simulated, and count from the start of the run. Every list is in the order of time. */
 export interface Run {
   readonly mode: Mode
-  /** `minikv`, or `a`, `b` and `c`. Some checks have five nodes. */
+  /** `minikv`, or `a`, `b` and `c`. Some situations and checks have more nodes. */
   readonly nodes: readonly string[]
   /** The time that a page shows first. */
   readonly openMs: number

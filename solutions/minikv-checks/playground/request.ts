@@ -1,9 +1,9 @@
 /** Validates a request for a run, which may come from a page's address. */
 import { type Action, LIMITS, modeOf, type RunRequest } from '#minikv-checks/playground/protocol'
-import { isSituation, SITUATIONS } from '#minikv-checks/playground/situations'
+import { isSituation, nodesOf, SITUATIONS } from '#minikv-checks/playground/situations'
 
 const SEED_MAX = 2 ** 32 - 1
-const TARGETS = ['a', 'b', 'c', 'leader', 'follower', 'isolated', 'down']
+const ROLES = ['leader', 'follower', 'isolated', 'down']
 
 /** Throws a `RangeError` if the value is not valid. */
 type Rule = (value: unknown, name: string) => void
@@ -49,37 +49,44 @@ function requireFields(value: unknown, name: string, fields: Fields): void {
 }
 
 const TIME = integer(0, LIMITS.durationMs)
-const ON_NODE: Fields = { node: optional(oneOf([...TARGETS, 'minikv'])) }
-const ON_LINK: Fields = { from: oneOf(TARGETS), to: oneOf(TARGETS) }
-const ON_PROGRAM = {
-  command: { ...ON_NODE, text: text(LIMITS.commandLength), cuts: optional(listOf(integer(0, 2 ** 16), LIMITS.cuts)) },
-  kill: ON_NODE,
-  'power-failure': ON_NODE,
-  stop: ON_NODE,
-  restart: ON_NODE,
-  pause: ON_NODE,
-  resume: ON_NODE,
-  flip: { ...ON_NODE, path: text(LIMITS.lineLength), offset: integer(0, 2 ** 32) },
-  disk: { ...ON_NODE, state: oneOf(['working', 'full', 'stalled']) },
-}
-const ACTIONS: Readonly<Record<Action['kind'], Fields>> = {
-  ...ON_PROGRAM,
-  partition: { nodes: listOf(oneOf(TARGETS), TARGETS.length) },
-  cut: ON_LINK,
-  repair: ON_LINK,
-  drop: ON_LINK,
-  heal: {},
+
+/** Returns the fields of each kind of action that a run allows. */
+function actionsOf(isCluster: boolean, nodes: readonly string[]): Partial<Record<Action['kind'], Fields>> {
+  const targets = [...nodes, ...ROLES]
+  const onNode: Fields = { node: optional(oneOf([...targets, 'minikv'])) }
+  const onLink: Fields = { from: oneOf(targets), to: oneOf(targets) }
+  const onProgram = {
+    command: { ...onNode, text: text(LIMITS.commandLength), cuts: optional(listOf(integer(0, 2 ** 16), LIMITS.cuts)) },
+    kill: onNode,
+    'power-failure': onNode,
+    stop: onNode,
+    restart: onNode,
+    pause: onNode,
+    resume: onNode,
+    flip: { ...onNode, path: text(LIMITS.lineLength), offset: integer(0, 2 ** 32) },
+    disk: { ...onNode, state: oneOf(['working', 'full', 'stalled']) },
+  }
+  if (!isCluster) return onProgram
+  return {
+    ...onProgram,
+    partition: { nodes: listOf(oneOf(targets), targets.length) },
+    cut: onLink,
+    repair: onLink,
+    drop: onLink,
+    heal: {},
+  }
 }
 
 /** Returns the request, or throws a `RangeError` that names what is wrong. `steps` are the IDs that it may name. */
 export function parseRequest(value: unknown, steps: readonly string[]): RunRequest {
   const request: RunRequest = Object(value)
   const mode = typeof request.step === 'string' ? modeOf(request.step) : undefined
-  const kind = oneOf(Object.keys(mode === 'cluster' ? ACTIONS : ON_PROGRAM))
+  const actions = actionsOf(mode === 'cluster', nodesOf(typeof request.situation === 'string' ? request.situation : ''))
+  const kind = oneOf(Object.keys(actions))
   const action: Rule = (each, name) => {
     const given: Action = Object(each)
     kind(given.kind, `${name}.kind`)
-    requireFields(each, name, { kind, afterMs: TIME, ...ACTIONS[given.kind] })
+    requireFields(each, name, { kind, afterMs: TIME, ...actions[given.kind] })
   }
   requireFields(value, 'request', {
     step: oneOf(steps),

@@ -10,7 +10,14 @@ export interface Situation {
   readonly demo: readonly TimedAction[]
   /** Added to the request's seed, so that our nodes take the roles that the page's text gives them. */
   readonly seedOffset?: number
+  /** The nodes' `--log-bytes`. Without it, they don't get that flag. */
+  readonly logBytes?: number
+  /** Whether a fourth node, d, starts with `--join`. */
+  readonly hasSpare?: boolean
 }
+
+/** The members with which a cluster starts. */
+export const FOUNDERS: readonly string[] = ['a', 'b', 'c']
 
 /** Spaces actions out evenly. A string is a command. */
 function every(gapMs: number, ...actions: readonly (Action | string)[]): readonly TimedAction[] {
@@ -21,6 +28,8 @@ function every(gapMs: number, ...actions: readonly (Action | string)[]): readonl
 }
 
 const RESTART = { kind: 'restart' } as const
+/** A few entries fill such a log, so that the picture has room for all of them. */
+const LOG_BYTES = 600
 
 const ALL = {
   prompt: {
@@ -148,12 +157,67 @@ const ALL = {
     instruction: 'The leader gets SIGTERM while INCR n is in progress. Play the run, and watch for the reply.',
     demo: [],
   },
+  snapshot: {
+    mode: 'cluster',
+    title: 'A snapshot replaces the log',
+    instruction: `The nodes run with --log-bytes ${LOG_BYTES}. Send INCR n until the logs get shorter. Then kill a node, and restart it.`,
+    logBytes: LOG_BYTES,
+    demo: every(300, ...Array<string>(5).fill('INCR n'), { kind: 'kill', node: 'follower' }, RESTART, 'GET n'),
+  },
+  'snapshot-retry': {
+    mode: 'cluster',
+    title: 'A retry after a snapshot',
+    instruction:
+      'A follower retries INCR n after the others have put it into a snapshot and restarted. Play the run, and see whether n ends at 1.',
+    logBytes: LOG_BYTES,
+    demo: [],
+  },
+  'far-behind': {
+    mode: 'cluster',
+    title: 'A follower is far behind',
+    instruction: 'A follower is down, and the leader has deleted entries that it lacks. Restart it, and watch its log.',
+    logBytes: LOG_BYTES,
+    demo: every(300, RESTART),
+  },
+  'read-index': {
+    mode: 'cluster',
+    title: 'A read without the log',
+    instruction:
+      'Send GET x to the leader. Watch which messages it sends before it replies, and whether any log grows.',
+    demo: every(300, 'GET x', 'SET x 2', 'GET x'),
+  },
+  'deaf-leader': {
+    mode: 'cluster',
+    title: 'A leader that can’t hear',
+    instruction:
+      'No message reaches the leader, but its own still arrive. Play the run, and watch the roles and the terms.',
+    demo: [],
+  },
+  'remove-member': {
+    mode: 'cluster',
+    title: 'A member is removed',
+    instruction: 'Send MEMBER REMOVE c to the leader. Then send SET x 2, and watch which logs grow.',
+    demo: every(500, 'MEMBER REMOVE c', 'SET x 2'),
+  },
+  'replace-node': {
+    mode: 'cluster',
+    title: 'A node is replaced',
+    instruction:
+      'Node c is lost, and d waits with --join. Send MEMBER ADD d=d:7401 until it returns OK, and then MEMBER REMOVE c.',
+    hasSpare: true,
+    demo: every(700, 'MEMBER ADD d=d:7401', 'MEMBER REMOVE c', 'SET x 2'),
+  },
 } as const satisfies Record<string, Situation>
 
 /** What a page's `situation` attribute can name. */
 export type SituationId = keyof typeof ALL
 
 export const SITUATIONS: Readonly<Record<SituationId, Situation>> = ALL
+
+/** Returns the nodes of a cluster in a situation, or without one. */
+export function nodesOf(id = ''): readonly string[] {
+  return isSituation(id) && SITUATIONS[id].hasSpare ? [...FOUNDERS, 'd'] : FOUNDERS
+}
 
 /** Whether a text is the ID of a situation. */
 export function isSituation(id: string): id is SituationId {

@@ -85,7 +85,9 @@ export class Terminal {
     const client = kept ?? this.#lab.connect(node, { timeoutMs: REPLY_MS_MAX })
     this.#client = client
     const replies = commands.map(async (command, index) => {
+      const noteOutcome = this.#checker.beforeCommand(command)
       const reply = await client.expectReply(command)
+      noteOutcome(reply)
       addReplies[index]?.(reply)
       return this.#afterReply(command, reply)
     })

@@ -263,7 +263,9 @@ describe('our program', () => {
   test.for(Object.entries(SITUATIONS))(
     'reaches the situation %s, and breaks no promise',
     async ([situation, { mode, demo }]) => {
-      const step = { prompt: '2b', server: '4b', cluster: '6c' }[mode]
+      const ids = Object.keys(SITUATIONS)
+      const isOfStage7 = ids.indexOf(situation) >= ids.indexOf('snapshot')
+      const step = { prompt: '2b', server: '4b', cluster: isOfStage7 ? '7d' : '6c' }[mode]
       const { flags, notices } = await runOf({ step, situation, actions: demo })
       expect([flags, notices]).toEqual([[], []])
     },

@@ -131,6 +131,10 @@ function press(id: string): void {
         </template>
         <g :transform="row.x === 0 ? undefined : `translate(${row.x} 0)`">
           <line class="cluster-base" :x1="layout.rows.boxX(0)" :y1="row.y + BOX.height / 2 + 3" :x2="layout.rows.boxX(layout.rows.slots - 1) + BOX.width" :y2="row.y + BOX.height / 2 + 3" />
+          <g v-if="row.snapshot" class="cluster-snapshot">
+            <rect :x="layout.rows.boxX(0) + 0.75" :y="boxTop(row.y) + 0.75" :width="layout.rows.boxX(row.snapshot.lastSlot) - layout.rows.boxX(0) + BOX.width - 1.5" :height="BOX.height - 1.5" rx="3" />
+            <text :x="(layout.rows.boxX(0) + layout.rows.boxX(row.snapshot.lastSlot) + BOX.width) / 2" :y="row.y + 4.5" text-anchor="middle">{{ row.snapshot.text }}</text>
+          </g>
           <g v-for="box in row.boxes" :key="box.slot" class="cluster-box" :class="box.tone">
             <rect :x="layout.rows.boxX(box.slot) + 0.75" :y="boxTop(row.y) + 0.75" :width="BOX.width - 1.5" :height="BOX.height - 1.5" rx="3" />
             <text :x="layout.rows.boxX(box.slot) + BOX.width / 2" :y="row.y + 4.5" text-anchor="middle">{{ table ? box.term : box.index }}</text>

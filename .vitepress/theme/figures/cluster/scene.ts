@@ -24,6 +24,12 @@ export interface ServerSnapshot {
   /** The indexes of configuration entries, if there are any. */
   readonly lists?: readonly number[]
   readonly commitIndex: number
+  /** The last entry that a snapshot has replaced, if the picture should show that. */
+  readonly snapshotIndex?: number | undefined
+  /** Whether the server is not one of the cluster's members. */
+  readonly isOutside?: boolean
+  /** Replaces the role's name in the table. */
+  readonly roleText?: string | undefined
   /** The remaining fraction of its election timeout, or of a leader's heartbeat interval, from 1 to 0. */
   readonly waitLeft: number
   /** Replaces the description for screen readers, if some of the fields above aren't known. */

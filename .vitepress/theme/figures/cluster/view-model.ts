@@ -34,6 +34,8 @@ export interface DrawnRow {
   readonly vote: string
   readonly tone: string
   readonly boxes: readonly DrawnBox[]
+  /** The bar that stands for the visible entries which a snapshot has replaced. It starts at the first slot. */
+  readonly snapshot: { readonly lastSlot: number; readonly text: string } | undefined
   /** A note on where the log ends, if it ends before the first visible entry. */
   readonly remark: string | undefined
   /** A memoization key that changes whenever the row's appearance does. */
@@ -82,7 +84,7 @@ export function serversOf(scene: ClusterSnapshot, layout: Layout): readonly Draw
     const place = placeOf.get(server.id)
     if (place === undefined) return []
     const { id, condition, role, term, votedFor, waitLeft } = server
-    const tone = `is-${condition} is-${role} ${hueOf(term)}`
+    const tone = `is-${condition} is-${role} ${hueOf(term)}${server.isOutside ? ' is-outside' : ''}`
     const voteAt = votedFor === undefined ? undefined : votedFor === id ? 'self' : placeOf.get(votedFor)
     return [
       {
@@ -107,18 +109,18 @@ function voteMark(place: Point, to: Point | 'self', { center, discRadius }: Layo
 
 const conditions = { down: 'down', paused: 'paused' } as const
 
-function roleWord({ condition, role }: ServerSnapshot): string {
-  return condition === 'up' ? role : conditions[condition]
+function roleWord({ condition, role, roleText }: ServerSnapshot): string {
+  return condition === 'up' ? (roleText ?? role) : conditions[condition]
 }
 
 /** Describes a server's state for screen readers. */
 function describeServer(server: ServerSnapshot): string {
   const { condition, role, term, votedFor, terms, firstIndex, commitIndex } = server
-  const what = condition === 'up' ? `${role} in term ${term}` : `${condition}, in term ${term}`
+  const what = condition === 'up' ? `${server.roleText ?? role} in term ${term}` : `${condition}, in term ${term}`
   const vote = votedFor === undefined ? 'has not voted' : `has voted for ${votedFor}`
   const length = firstIndex - 1 + terms.length
   const log = length === 0 ? 'its log is empty' : `${length} entries in its log, ${commitIndex} committed`
-  return `${what}, ${vote}, ${log}`
+  return `${what}, ${vote}, ${log}${server.snapshotIndex ? `, ${server.snapshotIndex} in a snapshot` : ''}`
 }
 
 /** Returns the first visible log index. All logs show the same range, so that they can be compared. */
@@ -130,7 +132,7 @@ export function firstShown(servers: readonly ServerSnapshot[], slots = SLOTS): n
 export function rowsOf(servers: readonly ServerSnapshot[], { rows }: Layout): readonly DrawnRow[] {
   const first = firstShown(servers, rows.slots)
   return servers.map((server, index) => {
-    const { id, term, votedFor, firstIndex, terms, commitIndex } = server
+    const { id, term, votedFor, firstIndex, terms, commitIndex, snapshotIndex = 0 } = server
     const length = firstIndex - 1 + terms.length
     const boxes = terms.flatMap((entryTerm, at): readonly DrawnBox[] => {
       const slot = firstIndex + at - first
@@ -138,6 +140,8 @@ export function rowsOf(servers: readonly ServerSnapshot[], { rows }: Layout): re
       return slot < 0 ? [] : [{ slot, index: firstIndex + at, term: entryTerm, tone }]
     })
     const role = roleWord(server)
+    const lastSlot = snapshotIndex - first
+    const snapshot = lastSlot < 0 ? undefined : { lastSlot, text: ['S', 'snap'][lastSlot] ?? 'snapshot' }
     return {
       id,
       ...rows.logAt(index),
@@ -146,8 +150,9 @@ export function rowsOf(servers: readonly ServerSnapshot[], { rows }: Layout): re
       vote: votedFor ?? '–',
       tone: `is-${server.condition}`,
       boxes,
-      remark: boxes.length === 0 && length > 0 ? `ends at ${length}` : undefined,
-      looks: `${role} ${term} ${votedFor} ${first} ${firstIndex} ${commitIndex} ${terms.join(' ')}`,
+      snapshot,
+      remark: boxes.length === 0 && snapshot === undefined && length > 0 ? `ends at ${length}` : undefined,
+      looks: `${role} ${term} ${votedFor} ${first} ${firstIndex} ${snapshotIndex} ${commitIndex} ${terms.join(' ')}`,
     }
   })
 }
