@@ -194,7 +194,7 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
   const chosen = subject === 'minikv' ? await watchMinikv(root, exercises, { poll, say }) : named
   if (subject === 'minikv' && chosen === undefined) return 0
   const runner = new CheckRunner(root)
-  const way = exercises.filter((each) => (all || each.way === 'do') && (subject !== 'chapter 7' || each.chapter >= 7))
+  const way = exercises.filter((each) => all || each.way === 'do')
   const first = chosen ?? (await continuation(root, runner, exercises, way))?.number
   await new Promise<void>((quit) => new Terminal(root, runner, { all, poll, first }, quit))
   return 0

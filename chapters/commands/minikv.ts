@@ -1,4 +1,4 @@
-/** `npm run minikv` checks, runs and exports the key-value service that the reader writes in chapters 1 to 6. */
+/** `npm run minikv` checks, runs and exports the key-value service that the reader writes in chapters 1 to 7. */
 import { existsSync } from 'node:fs'
 import Module from 'node:module'
 import { join } from 'node:path'

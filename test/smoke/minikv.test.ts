@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
 import { STEP_IDS } from '#minikv-checks/report'
+import { LAST_STEP } from '../../chapters/commands/minikv/find-step.ts'
 import { root } from '../../chapters/commands/root.ts'
 
 /** Words from the names of the checks that take the most CPU time. */
@@ -26,7 +27,7 @@ const SLOW = [
 
 test('minikv passes the checks of every step', { timeout: 300_000 }, async () => {
   const names = new RegExp(`^(?!.*(?:${SLOW.join('|')}))`)
-  const { checks } = await checkStep({ folder: join(root, 'solutions/minikv'), step: '6c', seed: 1, names })
+  const { checks } = await checkStep({ folder: join(root, 'solutions/minikv'), step: LAST_STEP.id, seed: 1, names })
   expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
   expect(new Set(checks.map(({ step }) => step))).toEqual(new Set(STEP_IDS))
 })

@@ -112,7 +112,7 @@ test.each([
   ['minikv-1a 1.1', 'nothing', 'exercises'],
   ['minikv-1a 1.1', 'minikv', 'minikv'],
   ['minikv-6c', 'nothing', 'minikv'],
-  ['minikv-7d', 'nothing', 'chapter 7'],
+  ['minikv-7d', 'nothing', 'minikv'],
   ['minikv-7d', 'minikv', 'minikv'],
 ])('after checks of "%s" and an edit of %s, npm run learn continues with %s', (keys, edited, expected) => {
   const book = temporaryFolder('route')

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Exercise } from '../exercises.ts'
-import { PROGRESS_KEYS, unfinishedStep } from '../minikv/find-step.ts'
+import { PROGRESS_KEYS } from '../minikv/find-step.ts'
 import { MINE, readSources } from '../minikv/folder.ts'
 import { fingerprintOfMine, isUnstarted } from '../minikv/passes.ts'
 import { type Progress, progressFile } from '../progress.ts'
@@ -13,13 +13,13 @@ const QUIT_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /**
  * Returns what the reader continues with: minikv or the exercises, whichever they edited or checked last. A new reader
- * begins with minikv, and one who has finished it continues with chapter 7.
+ * begins with minikv, and one who has finished it is told how to go on.
  */
 export function subjectOf(
   root: string,
   exercises: readonly Exercise[],
   progress: Progress,
-): 'minikv' | 'exercises' | 'chapter 7' {
+): 'minikv' | 'exercises' {
   const exercise = lastWorkedOn(root, exercises, progress)
   if (isUnstarted(root)) return exercise === undefined ? 'minikv' : 'exercises'
   const keys = Object.keys(progress)
@@ -33,7 +33,7 @@ export function subjectOf(
     const exerciseMs = Math.max(checkedMs, isUnchecked(root, exercise, progress) ? modifiedMs(root, files) : 0)
     if ((exerciseMs - minikvMs || keys.indexOf(exercise.number) - keys.indexOf(stepKey)) > 0) return 'exercises'
   }
-  return isEdited || unfinishedStep(progress) !== undefined ? 'minikv' : 'chapter 7'
+  return 'minikv'
 }
 
 /** Checks minikv on every save. Resolves to the number of an exercise that the reader saves, or to `undefined` if they quit. */
@@ -53,7 +53,8 @@ export async function watchMinikv(
   for (const signal of QUIT_SIGNALS) process.on(signal, quit)
   try {
     const { watch } = await import('../minikv/check.ts') // loads the simulator, which the exercises don't need
-    await watch(root, end.signal, 'To do an exercise instead, save its file, or run npm run learn 1.1')
+    const first = isUnstarted(root) ? '1.1' : '7.1'
+    await watch(root, end.signal, `To do an exercise instead, save its file, or run npm run learn ${first}`)
     return saved
   } finally {
     watcher.close()

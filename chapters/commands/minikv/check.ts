@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import pc from 'picocolors'
 import { type CheckReport, checkStep, Workers } from '#minikv-checks/check.node'
 import { checkAndPrint, isPartial, type Selection, type Verdict } from './check-once.ts'
-import { anchorOf, findStep, pageOf, type Step, stepAfter } from './find-step.ts'
+import { anchorOf, COMPLETING_STEP, LAST_STEP, pageOf, type Step, stepAfter } from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
-import { currentStep, fingerprintOfMine, isAtStartOf, isUnstarted, recordReport } from './passes.ts'
+import { currentStep, fingerprintOfMine, isAtRest, isAtStartOf, isUnstarted, recordReport, stepToCheck } from './passes.ts'
 import type { Subject } from './print.ts'
 import { saveResults } from './results.ts'
 import { CHECKPOINTS } from './steps.ts'
@@ -31,7 +31,7 @@ export interface CheckRequest extends Selection {
 /** Checks a step once, prints the results, and returns whether it passed. */
 export async function check(root: string, request: CheckRequest): Promise<boolean> {
   const { step: named, isOurs, isAdvancing = named === undefined, ...options } = request
-  const step = named ?? (isOurs ? findStep('6c') : currentStep(root))
+  const step = named ?? (isOurs ? LAST_STEP : stepToCheck(root))
   const files = fingerprintOfMine(root)
   const isUsual = !isOurs && !isPartial(options) && options.seeds === undefined
   const onOwnPassed = (own: Verdict) => {
@@ -44,13 +44,20 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
   record(root, report, files, isPartial(options))
   if (!report.passed) return false
   const next = isAdvancing ? await advance(root, step, files, options.signal, options.workers) : stepAfter(step)
-  console.log(next === undefined ? FINISHED : `\n${announce(next)}`)
+  console.log(`\n${whatFollows(next)}`)
   return true
 }
 
-const FINISHED = `\nYour minikv passes every step. To keep it as a project of its own, run
-npm run minikv export ../minikv
-Next, read docs/07-key-value-service/minikv-end.md`
+const EXPORT = 'To keep it as a project of its own, run\nnpm run minikv export ../minikv'
+
+/** Tells a reader who has passed everything before `next` how to go on. */
+function whatFollows(next: Step | undefined): string {
+  if (next === undefined)
+    return `Your minikv passes every step. ${EXPORT}\nNext, read docs/07-key-value-service/minikv-end.md`
+  if (next !== stepAfter(COMPLETING_STEP)) return announce(next)
+  const offer = 'You can stop here. Stage 7 adds snapshots, faster reads, and replacing a node.'
+  return `Your service is complete. ${EXPORT}\n\n${offer}\n${announce(next)}`
+}
 
 /**
  * Checks the steps after one that has passed, and returns the first that fails. Usually that is the very next one, but a
@@ -74,7 +81,7 @@ export async function advance(
 
 /**
  * Checks the current step now and after every save, until the signal aborts. A save cancels a run in progress.
- * `firstAdvice` is shown to a reader who has not started.
+ * `firstAdvice` is shown to a reader who has not started, or whose service is complete.
  */
 export async function watch(root: string, signal: AbortSignal, firstAdvice?: string): Promise<void> {
   let hasSaved = false
@@ -95,13 +102,14 @@ export async function watch(root: string, signal: AbortSignal, firstAdvice?: str
       }
       if (!hasSaved && isUnstarted(root))
         console.log(`${pc.bold(`Step ${step.id}: ${step.title}`)}\n${readingOf(step)}`)
+      else if (!hasSaved && isAtRest(root)) console.log(whatFollows(step.stepId === LAST_STEP.id ? undefined : step))
       else await check(root, { step, isAdvancing: true, isOurs: false, signal: run.signal, workers, onOwnPassed })
       ahead = { recorded, step }
     } catch (error) {
       if (!run.signal.aborted) console.error(error instanceof Error ? error.message : error)
     }
     if (!run.signal.aborted) console.log(pc.dim(`Save a file in ${MINE}/ to run the checks. Ctrl+C quits.`))
-    if (firstAdvice !== undefined && !hasSaved && isUnstarted(root)) console.log(pc.dim(firstAdvice))
+    if (firstAdvice !== undefined && !hasSaved && (isUnstarted(root) || isAtRest(root))) console.log(pc.dim(firstAdvice))
     await saved
     hasSaved = true
   }

@@ -7,7 +7,7 @@ import { writeWorkers } from '#minikv-checks/check.node'
 import { bundle, readManifest } from '../build-client.ts'
 import { readText } from '../text-file.ts'
 import { advance } from './check.ts'
-import type { Step } from './find-step.ts'
+import { COMPLETING_STEP, type Step } from './find-step.ts'
 import { entriesOf, MINE, writeFiles } from './folder.ts'
 import { fingerprintOfMine, isVerified, passedSteps } from './passes.ts'
 import { isExported, refreshProject } from './refresh.ts'
@@ -31,7 +31,7 @@ const STARTS = [
     use: 'Connect with any Redis client, such as `redis-cli -p 6401`. The data is in `.data/minikv/`.',
   },
   {
-    stage: 6,
+    stage: 7,
     script: 'node tools/minikv.mjs cluster',
     what: 'starts three nodes, on ports 6401 to 6403',
     use: "Connect to the leader's port with any Redis client, such as `redis-cli -p 6401`. In the terminal of `npm start`, type `kill a`, `stop a` or `start a`. `npm start -- --port 7401` moves the ports. The data is in `.data/minikv-cluster/`.",
@@ -108,6 +108,7 @@ export async function writeProject(root: string, source: string, step: Step, tar
     ['README.md', readmeOf(root, step)],
     ['.vscode/launch.json', json({ version: '0.2.0', configurations: [DEBUG_CONFIGURATION] })],
     ['tools/minikv.mjs', bundle(root, 'chapters/commands/minikv/exported.ts', 'esm', ['picocolors'])],
+    ['tools/step.txt', `${step.id}\n`],
     ['tools/license.txt', readFileSync(join(root, 'LICENSE'))],
     ['tools/babel-parser-license.txt', parserLicense],
   ])
@@ -137,7 +138,8 @@ function manifestOf(root: string, step: Step): object {
 }
 
 function readmeOf(root: string, step: Step): string {
-  const rows = STEPS.map((each) => `| ${each.id} | ${each.title} | ${each.id <= step.id ? 'passed' : 'to do'} |`)
+  const stateOf = ({ id }: Step) => (id <= step.id ? 'passed' : id <= COMPLETING_STEP.id ? 'to do' : 'optional')
+  const rows = STEPS.map((each) => `| ${each.id} | ${each.title} | ${stateOf(each)} |`)
   const { what, use } = startOf(step)
   const values: Readonly<Record<string, string>> = { what, use, step: step.id, steps: rows.join('\n') }
   const template = readText(join(root, 'chapters/commands/minikv/exported-readme.md'))

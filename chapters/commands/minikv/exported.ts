@@ -1,4 +1,5 @@
 /** The entry point of `tools/minikv.mjs` in an exported project, which `npm start` and `npm test` run there. */
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CommandLineError, readCommand, runMain } from '../command-line.ts'
 import { CHECK_FLAGS, checkAndPrint, parseSelection, untilInterrupted } from './check-once.ts'
@@ -21,7 +22,8 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
       options: CHECK_FLAGS,
       positionals: [2, 'one step'],
     })
-    const step = findStep(positionals.at(-1) ?? '6c') // a step that the user adds follows the one in package.json
+    const exportedStep = () => readFileSync(join(import.meta.dirname, 'step.txt'), 'utf8').trim()
+    const step = findStep(positionals.at(-1) ?? exportedStep()) // a step that the user adds follows the one in package.json
     const options = {
       ...parseSelection(values),
       root: project,

@@ -15,6 +15,12 @@ export function findStep(id: string): Step {
   throw new Error(`minikv has no step "${id}"; its steps are ${ids(STEPS)}`)
 }
 
+/** The last step, which our finished program passes. */
+export const LAST_STEP = STEPS.at(-1) as Step // there are steps
+
+/** The step after which the service is complete. Stage 7 extends it, and a reader may stop before that. */
+export const COMPLETING_STEP: Step = findStep('6c')
+
 /** Returns the checkpoints of a step, or a checkpoint by itself. */
 export function checkpointsOf(step: Step): readonly Step[] {
   return CHECKPOINTS.filter(({ id, stepId }) => id === step.id || stepId === step.id)

@@ -6,8 +6,12 @@ import { join } from 'node:path'
 import { isCheckOf, type StepReport } from '#minikv-checks/report'
 import { forgetProgress, readProgress, storeOutcome } from '../progress.ts'
 import {
+  COMPLETING_STEP,
   checkpointsOf,
   findStep,
+  LAST_STEP,
+  recordOf,
+  stepAfter,
   PROGRESS_KEYS,
   progressKeyOf,
   type Step,
@@ -52,6 +56,21 @@ export function isVerified(root: string, step: Step): boolean {
 /** Returns the checkpoint that the reader is working on. That remains the last one once it has passed. */
 export function currentStep(root: string): Step {
   return (unfinishedStep(isUnstarted(root) ? {} : readProgress(root)) ?? CHECKPOINTS.at(-1)) as Step // there are checkpoints
+}
+
+/** Returns the current checkpoint. If the service is complete and stage 7 has no record, returns the step that completed it. */
+export function stepToCheck(root: string): Step {
+  const step = currentStep(root)
+  const hasStopped = step === stepAfter(COMPLETING_STEP) && recordOf(readProgress(root), step) === undefined
+  return hasStopped ? COMPLETING_STEP : step
+}
+
+/** Whether the reader has just finished stage 6 or stage 7, and has not changed the program since. */
+export function isAtRest(root: string): boolean {
+  const step = stepToCheck(root)
+  if (step !== COMPLETING_STEP && step !== checkpointsOf(LAST_STEP).at(-1)) return false
+  const record = recordOf(readProgress(root), step)
+  return record?.state === 'passed' && record.files === fingerprintOfMine(root)
 }
 
 /**
