@@ -6,8 +6,10 @@ import { CommandLineError, flagsConsumedByNpm, readCommand, runMain } from './co
 import { forShell } from './for-shell.ts'
 import { findStep } from './minikv/find-step.ts'
 import { MINE, OURS } from './minikv/folder.ts'
+import { parseInteger } from './minikv/node-flags.ts'
 import { currentStep } from './minikv/passes.ts'
 import { STEPS } from './minikv/steps.ts'
+import type { Program } from './minikv/temporary-cluster.ts'
 import { isLinked, root } from './root.ts'
 
 const USAGE = `npm run minikv                 checks your current step, again on every save
@@ -20,16 +22,23 @@ npm run minikv check [STEP]    checks a step once
 npm run minikv run [-- FLAGS]  runs your main.ts with these flags
 npm run minikv cluster         starts three nodes that you can kill
     -- --port N                moves their ports (default: 6401 to 6403)
+    -- --log-bytes N           passes this flag to the nodes (after step 7a)
+npm run minikv replace         replaces all three nodes under load, and looks
+                               for every write (after step 7d)
+    -- --kills N               also kills and restarts N random nodes
+npm run minikv bench           measures your service, ours and etcd (after 6c)
 npm run minikv start STEP      backs up your code, and gives you ours from
                                before that step
 npm run minikv compare [STEP]  compares your code with ours after that step
 npm run minikv export FOLDER   writes your service as a project of its own,
                                or updates that project
 
-Add the word ours to check, run or cluster to use our finished program.
+Add the word ours to check, run, cluster, replace or bench to use our program.
 A STEP is a step such as 5b, or one of its checkpoints, such as 5b.2.
 Your program is in ${MINE}/. Its steps are:
 ${STEPS.map(({ id, title }) => `  ${id}  ${title}`).join('\n')}`
+
+const ONLY_OURS = [0, 'only the word ours'] as const
 
 /** npm runs a script in the book's folder, but paths are relative to where the user typed them. */
 const cwd = isLinked ? root : (process.env.INIT_CWD ?? process.cwd())
@@ -51,6 +60,10 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
       return checkOnce(args)
     case 'cluster':
       return startCluster(args)
+    case 'replace':
+      return replaceNodes(args)
+    case 'bench':
+      return compareSpeed(args)
     case 'start': {
       const id = word('one step')
       if (id === undefined) throw new CommandLineError(`${name} needs a step, such as 2a`)
@@ -93,18 +106,42 @@ async function checkOnce(args: readonly string[]): Promise<number> {
 async function startCluster(args: readonly string[]): Promise<number> {
   const { isOurs, rest } = takeOurs(args)
   const command = `npm run minikv cluster${isOurs ? ' ours' : ''}`
-  const options = { port: { type: 'string' } } as const
-  const { values } = readCommand(rest, { name: command, options, positionals: [0, 'only the word ours'] })
-  const { runCluster } = await import('./minikv/cluster.ts')
+  const { CLUSTER_FLAGS, runCluster } = await import('./minikv/cluster.ts')
+  const { values } = readCommand(rest, { name: command, options: CLUSTER_FLAGS, positionals: ONLY_OURS })
   const advice = 'A cluster needs step 5a. To try our program, run npm run minikv cluster ours'
   return runCluster({
-    program: [...process.execArgv, mainFileOf(isOurs)], // these flags load TypeScript
+    program: programOf(isOurs).args,
     cwd: root,
     data: `.data/minikv-cluster${isOurs ? '/ours' : ''}`, // the reader's log may have another format
     port: values.port,
+    logBytes: values['log-bytes'],
     command,
     advice: `All nodes have exited.${isOurs ? '' : ` ${advice}`}`,
   })
+}
+
+async function replaceNodes(args: readonly string[]): Promise<number> {
+  const { isOurs, rest } = takeOurs(args)
+  const name = `npm run minikv replace${isOurs ? ' ours' : ''}`
+  const { values } = readCommand(rest, { name, options: { kills: { type: 'string' } }, positionals: ONLY_OURS })
+  const { KILLS_MAX, replaceAllNodes } = await import('./minikv/replace.ts')
+  const kills = parseInteger('kills', values.kills, 0, KILLS_MAX) ?? 0
+  return replaceAllNodes(programOf(isOurs), `${isOurs ? 'Our' : 'Your'} minikv`, kills).catch((cause: Error) => {
+    throw isOurs ? cause : new Error(`${cause.message}\n${adviceFor('replace', '7d')}`, { cause })
+  })
+}
+
+async function compareSpeed(args: readonly string[]): Promise<number> {
+  const { isOurs, rest } = takeOurs(args)
+  readCommand(rest, { name: 'npm run minikv bench', options: {}, positionals: ONLY_OURS })
+  const { bench, minikvSystem } = await import('./minikv/bench/bench.ts')
+  const mine = isOurs ? [] : [{ ...minikvSystem('your minikv', programOf(false)), advice: adviceFor('bench', '6c') }]
+  await bench([...mine, minikvSystem('our minikv', programOf(true))])
+  return 0
+}
+
+function adviceFor(command: string, step: string): string {
+  return `This command needs a program that passes npm run minikv check ${step}\nTo try our program, run npm run minikv ${command} ours`
 }
 
 /** Runs the program in this process, so that it gets the terminal, the signals and the exit code without a go-between. */
@@ -127,6 +164,10 @@ async function runProgram(args: readonly string[]): Promise<void> {
 /** Removes the word `ours`. `mine`, which other commands take, is the default here. */
 function takeOurs(args: readonly string[]): { readonly isOurs: boolean; readonly rest: readonly string[] } {
   return { isOurs: args.includes('ours'), rest: args.filter((arg) => arg !== 'ours' && arg !== 'mine') }
+}
+
+function programOf(isOurs: boolean): Program {
+  return { args: [...process.execArgv, mainFileOf(isOurs)], cwd: root } // these flags load TypeScript
 }
 
 function mainFileOf(isOurs: boolean): string {

@@ -15,11 +15,7 @@ const QUIT_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
  * Returns what the reader continues with: minikv or the exercises, whichever they edited or checked last. A new reader
  * begins with minikv, and one who has finished it is told how to go on.
  */
-export function subjectOf(
-  root: string,
-  exercises: readonly Exercise[],
-  progress: Progress,
-): 'minikv' | 'exercises' {
+export function subjectOf(root: string, exercises: readonly Exercise[], progress: Progress): 'minikv' | 'exercises' {
   const exercise = lastWorkedOn(root, exercises, progress)
   if (isUnstarted(root)) return exercise === undefined ? 'minikv' : 'exercises'
   const keys = Object.keys(progress)

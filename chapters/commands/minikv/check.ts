@@ -109,7 +109,8 @@ export async function watch(root: string, signal: AbortSignal, firstAdvice?: str
       if (!run.signal.aborted) console.error(error instanceof Error ? error.message : error)
     }
     if (!run.signal.aborted) console.log(pc.dim(`Save a file in ${MINE}/ to run the checks. Ctrl+C quits.`))
-    if (firstAdvice !== undefined && !hasSaved && (isUnstarted(root) || isAtRest(root))) console.log(pc.dim(firstAdvice))
+    if (firstAdvice !== undefined && !hasSaved && (isUnstarted(root) || isAtRest(root)))
+      console.log(pc.dim(firstAdvice))
     await saved
     hasSaved = true
   }

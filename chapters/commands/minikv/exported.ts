@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CommandLineError, readCommand, runMain } from '../command-line.ts'
 import { CHECK_FLAGS, checkAndPrint, parseSelection, untilInterrupted } from './check-once.ts'
-import { runCluster } from './cluster.ts'
+import { CLUSTER_FLAGS, runCluster } from './cluster.ts'
 import { findStep } from './find-step.ts'
 import type { Subject } from './print.ts'
 
@@ -33,13 +33,13 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
     return (await checkAndPrint(step, SUBJECT, options)).passed ? 0 : 1
   }
   if (command !== 'cluster') throw new CommandLineError('usage: minikv.mjs check [STEP], or minikv.mjs cluster')
-  const options = { port: { type: 'string' } } as const
-  const { values } = readCommand(args, { name: 'npm start', options, positionals: [0, 'no arguments'] })
+  const { values } = readCommand(args, { name: 'npm start', options: CLUSTER_FLAGS, positionals: [0, 'no arguments'] })
   return runCluster({
     program: ['--import', 'tsx', 'src/main.ts'],
     cwd: project,
     data: '.data/minikv-cluster',
     port: values.port,
+    logBytes: values['log-bytes'],
     command: 'npm start',
     advice: 'All nodes have exited. A cluster needs step 5a; npm test -- 5a checks it.',
   })

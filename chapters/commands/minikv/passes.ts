@@ -10,12 +10,12 @@ import {
   checkpointsOf,
   findStep,
   LAST_STEP,
-  recordOf,
-  stepAfter,
   PROGRESS_KEYS,
   progressKeyOf,
+  recordOf,
   type Step,
   spanOf,
+  stepAfter,
   unfinishedStep,
 } from './find-step.ts'
 import { fingerprintOfFiles, MINE, readSources } from './folder.ts'

@@ -2,8 +2,8 @@
 import type { Socket } from 'node:net'
 import type { Reply } from '#networking/resp/reply'
 import { ReplyReader } from '#networking/resp/reply-reader'
+import type { Tally } from '../../../chapters/commands/tally.ts'
 import { dial } from './dial.ts'
-import type { Tally } from './tally.ts'
 
 export interface CallerOptions {
   /** The number of commands in flight. */

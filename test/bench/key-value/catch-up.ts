@@ -9,12 +9,12 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { Tally } from '../../../chapters/commands/tally.ts'
 import { Caller } from './caller.ts'
 import { flagsOf, folderOnDisk, freeAddresses, keep, type ManagedProcess } from './child-processes.ts'
 import { fill, setCommand } from './fill.ts'
 import { leaderAmong } from './leader.ts'
 import { programIn } from './program.ts'
-import { Tally } from './tally.ts'
 
 const IDS = ['a', 'b', 'c'] as const
 const VALUE_BYTES = 1_000

@@ -1,8 +1,9 @@
 /** A cluster and its load generator. Our service and etcd are measured by this same procedure. */
+
+import type { Load } from '../../../chapters/commands/tally.ts'
 import type { Measured } from '../measure.ts'
 import type { Cluster } from './cluster.ts'
 import type { Duration, LoadGenerator, Workload } from './load-generators.ts'
-import type { Load } from './tally.ts'
 
 /** The length of a measurement, and of the warm-up before the first one. */
 export interface Timing extends Duration {

@@ -4,11 +4,11 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import type { Load } from '../../../chapters/commands/tally.ts'
 import { flagsOf, folderOnDisk, freeAddresses, keep } from './child-processes.ts'
 import type { Cluster } from './cluster.ts'
 import { LEADER_CHANGED } from './leader.ts'
 import type { LoadGenerator } from './load-generators.ts'
-import type { Load } from './tally.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
 /** Where Debian's packages install the sources of Go libraries. */

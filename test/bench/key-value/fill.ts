@@ -1,7 +1,7 @@
 /** Fills a store with keys before a measurement. */
 import { randomBytes } from 'node:crypto'
+import { Tally } from '../../../chapters/commands/tally.ts'
 import { Caller } from './caller.ts'
-import { Tally } from './tally.ts'
 
 const CONNECTIONS = 4
 const IN_FLIGHT = 512

@@ -4,10 +4,10 @@
  * for etcd's gRPC API.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type Load, Tally } from '../../../chapters/commands/tally.ts'
 import { Caller } from './caller.ts'
 import { callByHttp } from './http-caller.ts'
 import { leaderAmong } from './leader.ts'
-import { type Load, Tally } from './tally.ts'
 
 const VALUE = 'x'.repeat(256)
 const KEYS = 10_000

@@ -12,11 +12,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { nodeProgram } from '#operations/deployment/bundle.node'
+import { Tally } from '../../../chapters/commands/tally.ts'
 import { Caller } from './caller.ts'
 import { flagsOf, folderOnDisk, freeAddresses } from './child-processes.ts'
 import { leaderAmong } from './leader.ts'
 import { programIn } from './program.ts'
-import { Tally } from './tally.ts'
 
 const IDS = ['a', 'b', 'c']
 const CONNECTIONS = 64
