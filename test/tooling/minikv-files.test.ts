@@ -10,9 +10,11 @@ import { MINE, readSources, writeFiles } from '../../chapters/commands/minikv/fo
 import {
   currentStep,
   fingerprintOfMine,
+  isAtRest,
   isVerified,
   passedSteps,
   recordReport,
+  stepToCheck,
 } from '../../chapters/commands/minikv/passes.ts'
 import { formatEnding } from '../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
@@ -159,6 +161,20 @@ describe('the current step', () => {
     storeOutcome(root, 'minikv-1a', { state: 'passed', passed: 1, failed: 0, files }, expect.unreachable)
     expect(isVerified(root, findStep('1a'))).toBe(false)
     expect(record(root, { '1a.2': 'failed', '1a.1': 'skipped' }, true)).toBe('1b.1')
+  })
+
+  test('is the first of stage 7 after a pass of 6c from version 0.4.0, but a check stays at 6c until the reader goes on', () => {
+    const root = copyWith(WORK)
+    const files = fingerprintOfMine(root)
+    const state = () => [currentStep(root).id, stepToCheck(root).id, isAtRest(root)]
+    storeOutcome(root, 'minikv-6c', { state: 'passed', passed: 1, failed: 0, files }, expect.unreachable)
+    expect(state()).toEqual(['7a.1', '6c', true])
+    writeFiles(join(root, MINE), new Map([['snapshot.ts', '']]))
+    expect(state()).toEqual(['7a.1', '6c', false])
+    record(root, { '7a.1': 'failed' })
+    expect(state()).toEqual(['7a.1', '7a.1', false])
+    record(root, { '7d': 'passed', '7a': 'passed', '7b': 'passed', '7c': 'passed' })
+    expect(state()).toEqual(['7d.6', '7d.6', true])
   })
 
   test('stays if a whole step fails before the earlier steps have run', () => {

@@ -49,12 +49,16 @@ export async function findLeader(nodes: readonly Endpoint[]): Promise<Leader | u
 }
 
 /** Calls `attempt` until it returns a result. Returns `undefined` if it has none after `PATIENCE_MS`. */
-export async function retry<T>(signal: AbortSignal, attempt: () => Promise<T | undefined>): Promise<T | undefined> {
+export async function retry<T>(
+  signal: AbortSignal,
+  attempt: () => Promise<T | undefined>,
+  pauseMs = RETRY_MS,
+): Promise<T | undefined> {
   for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; ) {
     signal.throwIfAborted()
     const result = await attempt()
     if (result !== undefined) return result
-    await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
+    await new Promise((resolve) => setTimeout(resolve, pauseMs))
   }
   return undefined
 }

@@ -2,18 +2,22 @@
 import type { Client } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { DIR, SERVER_ARGS } from '#minikv-checks/harness/program.node'
+import { errorCode } from '#minikv-checks/harness/reply'
 
 /** A scene prints what it does, and the program's replies. */
 export type Scene = (lab: Lab, print: (line: string) => void) => Promise<void>
 
+/** The first members of a cluster. */
+const MEMBERS: readonly string[] = ['a', 'b', 'c']
 /** The hosts of every scene. A scene with one node uses the first. */
-export const HOSTS: readonly string[] = ['a', 'b', 'c']
+export const HOSTS: readonly string[] = [...MEMBERS, 'd']
 
 const COMMAND_WIDTH = 24
 const WAIT_MS_MAX = 5_000
 const POLL_MS = 50
+const SMALL_LOG = ['--log-bytes', '2000']
 
-/** The scenes of stages 1 to 6. */
+/** The scenes of stages 1 to 7. */
 export const SCENES: readonly Scene[] = [
   async (lab, print) => {
     await typeAtPrompt(lab, print, [], ['SET seat:12 ada', 'GET seat:12', 'INCR sold', 'INCR seat:12'])
@@ -57,7 +61,7 @@ export const SCENES: readonly Scene[] = [
   },
   async (lab, print) => {
     const leader = await startCluster(lab, print)
-    const follower = HOSTS.find((host) => host !== leader)
+    const follower = MEMBERS.find((host) => host !== leader)
     const client = lab.connect(follower)
     print(`A client connects to the follower ${follower}.`)
     await send(client, print, 'INCR sold')
@@ -68,7 +72,33 @@ export const SCENES: readonly Scene[] = [
     print(row('INCR sold', await reply))
     await send(client, print, 'GET sold')
   },
+  async (lab, print) => {
+    await startCluster(lab, () => {}, SMALL_LOG)
+    const client = lab.connect('a')
+    for (let count = 0; count < 100; count++) await client.send('INCR', 'sold')
+    print(`a, b and c run with ${SMALL_LOG.join(' ')}, and have applied 100 INCRs.`)
+    lab.program('c').kill()
+    print('c is lost, with its disk.')
+    await changeMembers(lab, print, 'MEMBER REMOVE c')
+    await startNode(lab, 'd', ['a', 'b', 'd'], [...SMALL_LOG, '--join'])
+    print('d starts with an empty directory, and needs a snapshot to catch up.')
+    await changeMembers(lab, print, 'MEMBER ADD d=d:6501')
+    lab.program('a').kill()
+    print('a is killed too. b and d are a majority, and a client asks d.')
+    await lab.sleep(WAIT_MS_MAX)
+    await send(lab.connect('d'), print, 'INCR sold')
+  },
 ]
+
+/** Repeats the command at the leader while it returns `NOTDONE`, as an operator would. */
+async function changeMembers(lab: Lab, print: (line: string) => void, command: string): Promise<void> {
+  let reply = ''
+  for (let attempt = 0; attempt < 10 && (reply === '' || errorCode(reply) === 'NOTDONE'); attempt++) {
+    await lab.sleep(1_000)
+    reply = await lab.connect(await findLeader(lab, () => {})).send(...command.split(' '))
+  }
+  print(row(command, reply))
+}
 
 function row(command: string, reply: string): string {
   return `  ${command.padEnd(COMMAND_WIDTH)}${reply}`
@@ -99,9 +129,13 @@ async function startServer(lab: Lab): Promise<Client> {
   return lab.connect()
 }
 
-async function startCluster(lab: Lab, print: (line: string) => void): Promise<string> {
-  const peers = HOSTS.map((host) => `${host}=${host}:6501`).join(',')
-  for (const host of HOSTS) await lab.program(host).start([...SERVER_ARGS, '--id', host, '--peers', peers])
+async function startNode(lab: Lab, host: string, members: readonly string[], flags: readonly string[]): Promise<void> {
+  const peers = members.map((member) => `${member}=${member}:6501`).join(',')
+  await lab.program(host).start([...SERVER_ARGS, '--id', host, '--peers', peers, ...flags])
+}
+
+async function startCluster(lab: Lab, print: (line: string) => void, flags: readonly string[] = []): Promise<string> {
+  for (const host of MEMBERS) await startNode(lab, host, MEMBERS, flags)
   await lab.sleep(WAIT_MS_MAX)
   return findLeader(lab, print)
 }

@@ -1,4 +1,4 @@
-/** Ends the demo of chapters 1 to 6 with a few lines of that stage of minikv at work. */
+/** Ends the demo of chapters 1 to 7 with a few lines of that stage of minikv at work. */
 import { execFile } from 'node:child_process'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'

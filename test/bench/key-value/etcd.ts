@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { etcdCommand, installedEtcd } from '../../../chapters/commands/minikv/bench/etcd-servers.ts'
 import type { Load } from '../../../chapters/commands/tally.ts'
 import { flagsOf, folderOnDisk, freeAddresses, keep } from './child-processes.ts'
 import type { Cluster } from './cluster.ts'
@@ -24,8 +25,7 @@ export const ETCD_PACKAGES = 'etcd-server, golang-go and golang-etcd-server-dev'
 export function etcdVersion(): string | undefined {
   try {
     execFileSync('go', ['version'], { stdio: 'ignore' })
-    const text = execFileSync('etcd', ['--version'], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
-    return existsSync(join(GO_PATH, 'src/go.etcd.io/etcd/clientv3')) ? /\d+\.\d+\.\d+/.exec(text)?.[0] : undefined
+    return existsSync(join(GO_PATH, 'src/go.etcd.io/etcd/clientv3')) ? installedEtcd() : undefined
   } catch {
     return undefined
   }
@@ -34,23 +34,11 @@ export function etcdVersion(): string | undefined {
 /** Starts the servers with default settings, which sync every write to disk. */
 export async function startEtcd(): Promise<Cluster> {
   const addresses = await freeAddresses(2 * NAMES.length)
-  const [peers, servers] = [addresses.slice(0, NAMES.length), addresses.slice(NAMES.length)]
-  const members = NAMES.map((name, index) => `${name}=http://${peers[index]}`).join(',')
-  const kept = NAMES.map((name, index) => {
+  const servers = addresses.slice(NAMES.length)
+  const members = NAMES.map((name, index) => ({ name, peer: `${addresses[index]}`, client: `${servers[index]}` }))
+  const kept = members.map((member) => {
     const folder = folderOnDisk()
-    const [peer, client] = [`http://${peers[index]}`, `http://${servers[index]}`]
-    const flags = flagsOf({
-      name,
-      'data-dir': join(folder, 'data'),
-      'initial-cluster': members,
-      'listen-peer-urls': peer,
-      'initial-advertise-peer-urls': peer,
-      'listen-client-urls': client,
-      'advertise-client-urls': client,
-      logger: 'zap',
-      'log-level': 'error',
-    })
-    return keep(folder, ['etcd', ...flags])
+    return keep(folder, etcdCommand(member, members, join(folder, 'data')))
   })
   return {
     servers,

@@ -71,9 +71,9 @@ function generatorFor({ findLeader, encode, send }: Protocol): LoadGenerator {
 }
 
 /** Returns a load generator for the Redis protocol. */
-export function respLoad(findLeader: Protocol['findLeader'] = leaderAmong): LoadGenerator {
+export function respLoad(): LoadGenerator {
   return generatorFor({
-    findLeader,
+    findLeader: leaderAmong,
     encode(operation, key) {
       const words = operation === 'get' ? ['GET', key] : ['SET', key, VALUE]
       return Buffer.from(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`)

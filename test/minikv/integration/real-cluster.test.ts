@@ -1,86 +1,56 @@
-/** Our minikv as three real processes, with a real Redis client. `KILLS=100` makes the run longer. */
+/** Our minikv as real processes, under `npm run minikv replace` and `npm run minikv bench`. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { Redis } from 'ioredis'
+import { readdirSync, rmSync } from 'node:fs'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { Random } from '#message-passing/random'
+import { bench, minikvSystem } from '../../../chapters/commands/minikv/bench/bench.ts'
+import { installedEtcd } from '../../../chapters/commands/minikv/bench/etcd-servers.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { notOnWindows } from '../../harness/windows.ts'
 
-const KILLS = Number(process.env.KILLS ?? 5)
-const IDS = ['a', 'b', 'c']
-
-async function freePorts(count: number) {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'))
-  await Promise.all(servers.map((server) => once(server, 'listening')))
-  const ports = servers.map((server) => (server.address() as { port: number }).port) // they listen on TCP
-  await Promise.all(servers.map((server) => once(server.close(), 'close')))
-  return ports
-}
-
-test('three nodes lose no acknowledged write when they are killed under load', {
-  timeout: KILLS * 30_000,
-}, async () => {
-  const [folder, ports] = [mkdtempSync(join(tmpdir(), 'minikv-')), await freePorts(6)]
-  const peers = IDS.map((id, node) => `${id}=127.0.0.1:${ports[3 + node]}`).join(',')
-  const start = (node: number) => {
-    const flags = [
-      '--port',
-      `${ports[node]}`,
-      '--dir',
-      join(folder, `${node}`),
-      '--id',
-      `${IDS[node]}`,
-      '--peers',
-      peers,
-    ]
-    return spawn(process.execPath, ['--import', 'tsx', 'solutions/minikv/main.ts', ...flags], {
-      cwd: root,
-      stdio: 'ignore',
-    })
-  }
-  const nodes = IDS.map((_, node) => start(node))
-  const kill = async (node: number) => {
-    const child = nodes[node]
-    if (child?.kill('SIGKILL')) await once(child, 'exit')
-  }
-  const options = { host: '127.0.0.1', retryStrategy: () => 50, maxRetriesPerRequest: 0 }
-  const clients = IDS.map((_, node) => new Redis({ ...options, port: ports[node] ?? 0 }).on('error', () => {}))
-  let isRunning = true
+function replace(...args: readonly string[]) {
+  const folder = temporaryFolder('nodes')
+  const command = ['chapters/commands/launch.mjs', 'chapters/commands/minikv.ts', 'replace', 'ours', ...args]
+  const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', FORCE_COLOR: undefined, TMPDIR: folder }
+  const child = spawn(process.execPath, command, { cwd: root, env })
+  const closed = once(child, 'close')
   onTestFinished(async () => {
-    isRunning = false
-    await Promise.all(IDS.map((_, node) => kill(node)))
-    for (const client of clients) client.disconnect()
+    child.kill()
+    await closed
     rmSync(folder, { recursive: true })
   })
+  const chunks: string[] = []
+  for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (text) => chunks.push(text))
+  const leftOver = () => readdirSync(folder).filter((name) => name.startsWith('minikv'))
+  return { child, closed, output: () => chunks.join(''), leftOver }
+}
 
-  const acknowledged: string[][] = IDS.map(() => [])
-  const load = clients.map(async (client, node) => {
-    for (let serial = 0; isRunning; serial++) {
-      const key = `${node}:${serial}`
-      if (await client.set(key, key).catch(() => false)) acknowledged[node]?.push(key)
-    }
-  })
-  const everyNodeWrites = () => {
-    const before = acknowledged.map((keys) => keys.length)
-    return vi.waitUntil(() => acknowledged.every((keys, node) => keys.length > (before[node] ?? 0) + 5), 25_000)
-  }
-  const random = new Random(1)
-  for (let kills = 0; kills < KILLS; kills++) {
-    await everyNodeWrites()
-    const node = random.integer(0, IDS.length)
-    await kill(node)
-    nodes[node] = start(node)
-  }
-  await everyNodeWrites()
-  isRunning = false
-  await Promise.all(load)
+test('no acknowledged write is lost while all nodes are replaced, and some are killed', {
+  timeout: 300_000,
+}, async () => {
+  const { closed, output, leftOver } = replace('--kills', '3')
+  expect([await closed, leftOver()], output()).toEqual([[0, null], []])
+  expect(output()).toMatch(/the leader, is removed.*back from [d-g], [d-g] and [d-g].*Nothing was lost in 3 random/s)
+})
 
-  const keys = acknowledged.flat()
-  for (const client of clients) {
-    await expect.poll(() => Promise.all(keys.map((key) => client.get(key))), { timeout: 25_000 }).toEqual(keys)
-  }
+test('Ctrl+C ends a replacement without an error, and deletes its folder', async (context) => {
+  notOnWindows(context, 'has no signals')
+  const { child, closed, output, leftOver } = replace()
+  await vi.waitUntil(() => output().endsWith('is the leader.\n'), 60_000)
+  const before = output()
+  child.kill('SIGINT')
+  expect([await closed, leftOver(), output()]).toEqual([[130, null], [], before])
+})
+
+test('the benchmark writes to and reads from our minikv and etcd', { timeout: 120_000 }, async () => {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {})
+  onTestFinished(() => log.mockRestore())
+  const phase = { warmUpMs: 0, measuredMs: 1_000 }
+  const ours = minikvSystem('our minikv', { args: ['--import', 'tsx', 'solutions/minikv/main.ts'], cwd: root })
+  await bench([ours], { writes: phase, reads: phase })
+  const rows = log.mock.calls.flatMap(
+    ([line]) => /^(our|etcd) \S+(?: +[\d,]+ +[\d.]+ ms){2} +\d+ MB$/.exec(line)?.[1] ?? [],
+  )
+  expect(rows).toEqual(installedEtcd() === undefined ? ['our'] : ['our', 'etcd'])
 })

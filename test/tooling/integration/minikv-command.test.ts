@@ -9,7 +9,7 @@ import { Redis } from 'ioredis'
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { watch } from '../../../chapters/commands/minikv/check.ts'
 import { writeProject } from '../../../chapters/commands/minikv/export.ts'
-import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
+import { LAST_STEP } from '../../../chapters/commands/minikv/find-step.ts'
 import { clearProgram, MINE, OURS, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
 import { readResult } from '../../../chapters/commands/minikv/results.ts'
@@ -150,6 +150,19 @@ test('a cluster reports a taken port, and a program that cannot form one', async
   expect([early.status, early.stderr]).toEqual([1, expect.stringContaining('A cluster needs step 5a')])
 })
 
+test('replace and bench name the step that an earlier program lacks, and leave nothing behind', () => {
+  const temporary = temporaryFolder('nodes')
+  onTestFinished(() => rmSync(temporary, { recursive: true }))
+  writeMine(new Map([['main.ts', 'console.error("unknown flag \\x1b[2J")\nprocess.exit(2)']]))
+  for (const [command, step] of Object.entries({ replace: '7d', bench: '6c' })) {
+    const options = { cwd: clone.root, env: { ...env, TMPDIR: temporary }, encoding: 'utf8' } as const
+    const { status, stderr } = spawnSync(process.execPath, [...COMMAND, command], options)
+    expect(stderr).toMatch(/exited with code 2\.\n +\w \| unknown flag \\x1b\[2J\n/)
+    expect([status, stderr]).toEqual([1, expect.stringContaining(`npm run minikv check ${step}`)])
+  }
+  expect(readdirSync(temporary).filter((name) => name.startsWith('minikv'))).toEqual([])
+})
+
 test('export refuses a folder that is not empty', () => {
   const { status, stderr } = minikv('export', 'solutions')
   expect([status, stderr]).toEqual([1, 'solutions is not empty: choose another folder\n'])
@@ -160,7 +173,7 @@ test('an exported project runs its checks and a cluster with only the packages t
   notOnWindows(context, 'has no signals')
   const project = temporaryFolder('exported')
   onTestFinished(() => rmSync(project, { recursive: true }))
-  await writeProject(book, join(book, OURS), findStep('6c'), project)
+  await writeProject(book, join(book, OURS), LAST_STEP, project)
   const { dependencies, devDependencies, scripts } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))
   for (const name of Object.keys({ ...dependencies, ...devDependencies })) {
     mkdirSync(dirname(join(project, 'node_modules', name)), { recursive: true })
@@ -204,6 +217,12 @@ test.each([
   [6, /retries it\.\n +INCR sold +\(integer\) 2\n +GET sold +"2"/],
 ])('the demo of chapter %i ends with that stage of our minikv', async (stage, pattern) => {
   expect(await stageDemo(book, stage, false)).toMatch(pattern)
+})
+
+test('the demo of chapter 7 ends with a node that has replaced a lost one', async () => {
+  const demo = await stageDemo(book, 7, false)
+  expect(demo).toMatch(/MEMBER ADD \S+ +OK\n.*\n +INCR sold +\(integer\) 101/)
+  await expect(`${demo}\n`).toMatchFileSnapshot('../../minikv/golden/stage-7.txt')
 })
 
 test('with mine, a demo runs the reader’s minikv only if it passes the stage', async () => {
