@@ -6,7 +6,15 @@ import { type CheckReport, checkStep, Workers } from '#minikv-checks/check.node'
 import { checkAndPrint, isPartial, type Selection, type Verdict } from './check-once.ts'
 import { anchorOf, COMPLETING_STEP, LAST_STEP, pageOf, type Step, stepAfter } from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
-import { currentStep, fingerprintOfMine, isAtRest, isAtStartOf, isUnstarted, recordReport, stepToCheck } from './passes.ts'
+import {
+  currentStep,
+  fingerprintOfMine,
+  isAtRest,
+  isAtStartOf,
+  isUnstarted,
+  recordReport,
+  stepToCheck,
+} from './passes.ts'
 import type { Subject } from './print.ts'
 import { saveResults } from './results.ts'
 import { CHECKPOINTS } from './steps.ts'
