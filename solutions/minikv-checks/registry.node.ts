@@ -1,6 +1,8 @@
 /** The checks of every step. */
 import { CLUSTER_CHECKS } from '#minikv-checks/cluster/checks.node'
 import type { Check } from '#minikv-checks/harness/check'
+import { MEMBER_CHECKS } from '#minikv-checks/members/checks.node'
+import { READ_CHECKS } from '#minikv-checks/reads/checks.node'
 import type { StepId } from '#minikv-checks/report'
 import { CHANNEL_CHECKS } from '#minikv-checks/single/channel.node'
 import { LOG_CHECKS } from '#minikv-checks/single/log.node'
@@ -25,6 +27,6 @@ export const CHECKS: Readonly<Record<StepId, readonly Check[]>> = {
   '7a': [],
   '7b': [],
 
-  '7c': [],
-  '7d': [],
+  '7c': READ_CHECKS,
+  '7d': MEMBER_CHECKS,
 }

@@ -31,12 +31,19 @@ export class Membership {
     return this.#nodes.filter((node) => isOpen(`ADD ${node}`) || (members.includes(node) && isOpen(`REMOVE ${node}`)))
   }
 
-  /** Whether these nodes are a majority, whatever becomes of the doubtful ones. */
-  isMajority(nodes: readonly string[]): boolean {
-    const { members, doubtful } = this
+  /** Whether these nodes are a majority, whatever becomes of the doubtful ones, and of those in `changing`. */
+  isMajority(nodes: readonly string[], ...changing: readonly string[]): boolean {
+    const [members, doubtful] = [this.members, [...this.doubtful, ...changing]]
     const present = members.filter((node) => nodes.includes(node) && !doubtful.includes(node))
     const absent = new Set([...members, ...doubtful].filter((node) => !nodes.includes(node)))
     return present.length > absent.size
+  }
+
+  /** Whether these nodes are a majority for some outcome of the doubtful changes. */
+  mayBeMajority(nodes: readonly string[]): boolean {
+    const { members, doubtful } = this
+    const present = nodes.filter((node) => members.includes(node) || doubtful.includes(node))
+    return present.length > members.filter((node) => !nodes.includes(node) && !doubtful.includes(node)).length
   }
 
   /** Records that a command is sent. Call the result with its reply. */

@@ -12,15 +12,15 @@ const RETRY_MS = 3_000
 /** An error is excused if the election ended later than this before it. A node may be waiting to retry for so long. */
 const BACKOFF_MS_MAX = 1_500
 
-/** Sends `INCR`, and requires its result unless the node retried for long enough while the election dragged on. */
-async function requireResult(cluster: Cluster, node: string, key: string): Promise<void> {
+/** Sends a command, and requires its result unless the node retried for long enough while the election dragged on. */
+export async function requireResult(cluster: Cluster, node: string, key: string, name = 'INCR'): Promise<void> {
   const sentMs = cluster.nowMs
-  const reply = await cluster.send(node, 'INCR', key)
+  const reply = await cluster.send(node, name, key)
   if (reply === SKIPPED || isSuccess(reply)) return
   const waitedMs = Math.round(cluster.nowMs - sentMs)
   const hasLeader = cluster.leaderAmong(cluster.working) !== undefined
   if (waitedMs >= RETRY_MS && (!hasLeader || cluster.nowMs - cluster.monitor.electedMs < BACKOFF_MS_MAX)) return
-  const seen = `At ${node}, INCR ${key} returned ${showReply(reply)} after ${waitedMs} ms.`
+  const seen = `At ${node}, ${name} ${key} returned ${showReply(reply)} after ${waitedMs} ms.`
   cluster.lab.fail('a follower retries a command until it has the real result', seen)
 }
 

@@ -1,0 +1,123 @@
+/** Checkpoint 7d.5: no change may leave the cluster without a working majority. */
+import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { bootWithData, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
+import type { Change } from '#minikv-checks/cluster/membership'
+import { bulk, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
+import { writeMany } from '#minikv-checks/cluster/replication.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import type { Check } from '#minikv-checks/harness/check'
+import { errorCode, showCommand, showReply } from '#minikv-checks/harness/reply'
+import {
+  add,
+  ask,
+  commandFor,
+  commit,
+  removeFollower,
+  requireAgreement,
+  startSpare,
+} from '#minikv-checks/members/operator.node'
+
+const CATCH_UP_FIRST = 'the leader adds a node only once it has nearly caught up'
+const NO_CHANGE = 'a command that got NOTDONE or ERR changes nothing'
+/** The 2 s after which a node counts as down, and some tolerance. */
+const DOWN_MS = 2_300
+
+/** Sends a change to the leader a few times, and fails unless it is refused each time. `why` is a clause. */
+async function requireRefused(cluster: Cluster, promise: string, change: Change, why: string): Promise<void> {
+  for (let tries = 0; tries < 3; tries++) {
+    const reply = await ask(cluster, await cluster.leader(), change)
+    if (!['NOTDONE', 'ERR'].includes(errorCode(reply) ?? '')) {
+      const result = `${showCommand(commandFor(change))} returned ${showReply(reply)}`
+      cluster.lab.fail(promise, `${why}, so the reply should be NOTDONE. But ${result}.`)
+    }
+    await cluster.lab.sleep(ROUND_MS)
+  }
+}
+
+function bytesOn(cluster: Cluster, node: string): number {
+  const { disk } = cluster.lab.program(node)
+  return disk.files().reduce((sum, file) => sum + disk.read(file).length, 0)
+}
+
+/** The new node answers the leader's first messages, and then receives nothing more. */
+async function interruptCatchUp(cluster: Cluster, seed: number): Promise<void> {
+  const { lab, network } = cluster
+  const [leader] = await bootWithData(cluster)
+  await writeMany(cluster, leader, 150, 2_000)
+  for (const key of 'pqrs') await serve(cluster, 'SET', key, bulk(key))
+  await writeMany(cluster, leader, 150, 2_000)
+  await startSpare(cluster, 'd')
+  const first = ask(cluster, leader, ['ADD', 'd'])
+  await lab.until(() => network.sent('d', leader) >= variant(seed, [2, 1]), 1_000)
+  cluster.block(cluster.members, ['d'])
+  const reply = await first
+  if (!network.isOpen(leader, 'd') && 2 * bytesOn(cluster, 'd') < bytesOn(cluster, leader)) {
+    const why = 'd had received less than half of the data'
+    if (reply === 'OK') lab.fail(CATCH_UP_FIRST, `${why}, and yet MEMBER ADD returned OK.`)
+    await requireRefused(cluster, CATCH_UP_FIRST, ['ADD', 'd'], why)
+  }
+  cluster.heal()
+  await commit(cluster, ['ADD', 'd'])
+}
+
+/** The checks of checkpoint 7d.5, the simplest first. */
+export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
+  scenario({
+    name: 'adding an address at which nothing runs changes nothing',
+    seeds: 2,
+    spares: 2,
+    async run(cluster, seed) {
+      const [, follower] = await bootWithData(cluster)
+      await requireRefused(cluster, CATCH_UP_FIRST, ['ADD', 'd'], 'No node was running on the host d')
+      if (seed % 2 === 0) {
+        await startSpare(cluster, 'd') // too late, because the operator has been told that nothing was done
+        await cluster.lab.sleep(1_500)
+      }
+      await requireAgreement(cluster, NO_CHANGE)
+      cluster.crash('kill', follower)
+      await serve(cluster, 'INCR', 'x')
+      if (seed % 2 === 1) await add(cluster, 'e')
+      await requireAgreement(cluster, NO_CHANGE)
+    },
+  }),
+  scenario({ name: 'a node that is still far behind is not added', seeds: 2, spares: 1, run: interruptCatchUp }),
+  scenario({
+    name: 'a node that is catching up counts toward no majority',
+    seeds: 2,
+    spares: 1,
+    async run(cluster, seed) {
+      const [leader] = await bootWithData(cluster)
+      await startSpare(cluster, 'd')
+      if (seed % 2 === 0) cluster.split([leader, 'd'])
+      await ask(cluster, leader, ['ADD', 'd'], { timeoutMs: ROUND_MS })
+      await cluster.lab.sleep(2 * ROUND_MS)
+      cluster.split([leader, 'd'])
+      const promise = 'only members count toward a majority'
+      await Promise.all([
+        requireNoResult(cluster, promise, leader, ['GET', 'x']),
+        requireNoResult(cluster, promise, leader, ['SET', 'x', '2']),
+        requireStepDown(cluster, promise, leader),
+      ])
+    },
+  }),
+  scenario({
+    name: 'while one follower is down, the other cannot be removed',
+    seeds: 3,
+    async run(cluster, seed) {
+      const [leader, down] = await bootWithData(cluster)
+      if (seed % 3 === 2) cluster.isolate(down)
+      else cluster.crash('kill', down)
+      await cluster.lab.sleep(DOWN_MS)
+      if (seed % 3 === 0) await cluster.reboot('kill', leader) // the next leader has never heard from that follower
+      await serve(cluster, 'SET', 'x', '2')
+      if (cluster.majority?.includes(down) !== false) return
+      const [follower = ''] = cluster.others(down, await cluster.leader())
+      const promise = 'the leader refuses a removal after which no majority would be up'
+      await requireRefused(cluster, promise, ['REMOVE', follower], `${down} had been down for more than 2 s`)
+      await serve(cluster, 'SET', 'x', '3')
+      await removeFollower(cluster, down)
+      await requireAgreement(cluster, NO_CHANGE)
+      await read(cluster, 'x')
+    },
+  }),
+]

@@ -1,0 +1,179 @@
+/** Checkpoint 7d.6: the leader removes itself, so that every node can be replaced. */
+import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { bootWithData, requireResults } from '#minikv-checks/cluster/demands.node'
+import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
+import type { Change } from '#minikv-checks/cluster/membership'
+import { offer, ROUND_MS, read, serve, startLoad } from '#minikv-checks/cluster/moves.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import type { Check } from '#minikv-checks/harness/check'
+import { errorCode } from '#minikv-checks/harness/reply'
+import {
+  add,
+  ask,
+  commit,
+  filler,
+  requireAgreement,
+  requireUncommitted,
+  snapshotOften,
+  startSpare,
+} from '#minikv-checks/members/operator.node'
+import { SAME_MEMBERS } from '#minikv-checks/members/removal.node'
+
+/** Each founder, and the spare host that replaces it. */
+function pairsOf(cluster: Cluster): readonly (readonly [old: string, spare: string])[] {
+  const spares = cluster.nodes.filter((node) => !cluster.members.includes(node))
+  return cluster.others().map((old, index) => [old, spares[index] ?? ''])
+}
+
+async function leave(cluster: Cluster, seed: number): Promise<void> {
+  const { lab, monitor } = cluster
+  const [leader] = await bootWithData(cluster)
+  const reply = await ask(cluster, leader, ['REMOVE', leader], { isQuiet: true })
+  if (errorCode(reply) === 'NOTDONE') await commit(cluster, ['REMOVE', leader])
+  else {
+    lab.expect('a leader that removes itself answers OK', ['MEMBER', 'REMOVE', leader], reply, 'OK')
+    lab.note(`at ${leader}: MEMBER REMOVE ${leader} → OK`)
+  }
+  if (seed % 2 === 0) await cluster.reboot('kill', leader)
+  const hasSuccessor = () => !monitor.isLeader(leader) && cluster.leaderAmong(cluster.members) !== undefined
+  if (!(await lab.until(hasSuccessor, RECOVERY_MS))) {
+    const seen = monitor.isLeader(leader) ? `${leader} still showed role:leader` : 'no member led'
+    lab.fail('a removed leader steps down, and the rest elect another', `5 s after the removal, ${seen}.`)
+  }
+  await serve(cluster, 'INCR', 'x')
+  await offer(cluster, leader, ['GET', 'x'])
+  await requireAgreement(cluster, SAME_MEMBERS)
+  cluster.crash('kill', leader)
+  await requireResults(cluster, 'every member executes commands', cluster.members, ['SET', 'y', '1'])
+}
+
+/** The leader's removal doesn't reach the other member, which then needs its vote and can't get it. Or the reply is lost. */
+async function interruptLeaving(cluster: Cluster, seed: number): Promise<void> {
+  const { lab, monitor } = cluster
+  const [leader, other] = await bootWithData(cluster)
+  const fault = variant(seed, ['restart', 'silence', 'lost reply', 'none'])
+  if (fault === 'lost reply') cluster.block([other], [leader])
+  else if (fault !== 'none') cluster.block([leader], [other])
+  await ask(cluster, leader, ['REMOVE', leader], { timeoutMs: ROUND_MS })
+  if (fault === 'silence') await lab.until(() => !monitor.isLeader(leader), cluster.patienceMs)
+  else if (fault !== 'none') await cluster.reboot('power failure', leader)
+  if (fault !== 'none') cluster.reset(leader)
+  cluster.heal()
+  await read(cluster, 'x')
+  if (!(await commit(cluster, ['REMOVE', leader]))) return
+  cluster.crash('kill', leader)
+  await serve(cluster, 'INCR', 'x')
+}
+
+/** Injects a random fault, mostly at the leader or at the node that is being added or removed. */
+async function strike(cluster: Cluster, leader: string, changed: string): Promise<void> {
+  const node = cluster.pick([leader, leader, changed, cluster.pick(cluster.members)])
+  const fault = cluster.pick(['cut', 'cut', 'pair', 'deaf', 'crash', 'crash of all', 'full disk', 'failed sync'])
+  const rest = cluster.inUse.filter((each) => each !== node)
+  const how = cluster.pick(['kill', 'power failure', 'torn write'])
+  if (fault === 'cut') cluster.isolate(node)
+  else if (fault === 'pair') cluster.split([leader, changed], cluster.others(leader, changed))
+  else if (fault === 'deaf') cluster.block(rest, [node])
+  else if (fault === 'crash') cluster.crash(how, node)
+  else if (fault === 'crash of all') await cluster.reboot(how, ...cluster.working)
+  else cluster.breakDisk(node, fault === 'full disk' ? 'is full' : 'fails a sync')
+}
+
+/** Starts a change, and interrupts it. While the fault lasts, every node that claims to lead gets writes and a rival change. */
+async function interrupt(cluster: Cluster, change: Change, rival: Change | undefined): Promise<void> {
+  const { lab, monitor, random } = cluster
+  const leader = await cluster.leader()
+  const options = { timeoutMs: 500 }
+  // A design may refuse the first MEMBER ADD, and only begin to send its data.
+  if (change[0] === 'ADD' && random.chance(0.7)) {
+    if ((await ask(cluster, leader, change, options)) === 'OK') return strike(cluster, leader, change[1])
+    await lab.sleep(random.integer(1, 200))
+  }
+  const asking = ask(cluster, random.chance(0.8) ? leader : cluster.pick(cluster.members), change, options)
+  await lab.sleep(random.uniform() * cluster.pick([1, 8, 25]))
+  await strike(cluster, leader, change[1])
+  await asking
+  await lab.sleep(cluster.pick([0, cluster.patienceMs / 2]))
+  for (const node of cluster.working.filter((each) => monitor.isLeader(each))) {
+    if (rival !== undefined && random.chance(0.5)) await ask(cluster, node, rival, { timeoutMs: ROUND_MS })
+    await offer(cluster, node, ['INCR', 'n'], filler(), ['GET', 'n'])
+  }
+}
+
+async function replaceUnderFaults(cluster: Cluster): Promise<void> {
+  const { random } = cluster
+  snapshotOften(cluster)
+  await bootWithData(cluster)
+  const stop = startLoad(cluster, 900)
+  for (const [old, spare] of pairsOf(cluster)) {
+    await startSpare(cluster, spare)
+    const changes: Change[] = [
+      ['ADD', spare],
+      ['REMOVE', old],
+    ]
+    if (random.chance(0.3)) changes.reverse()
+    for (const [index, change] of changes.entries()) {
+      if (random.chance(0.75)) await interrupt(cluster, change, changes[index + 1])
+      if (random.chance(0.5)) cluster.reset(cluster.pick(cluster.members))
+      cluster.heal()
+      cluster.repairDisks(...cluster.nodes)
+      await cluster.start(...new Set([...cluster.members, spare]))
+      await commit(cluster, change)
+    }
+    if (random.chance(0.7)) cluster.crash('kill', old)
+  }
+  await stop()
+  await requireAgreement(cluster, SAME_MEMBERS)
+  await cluster.reboot('power failure', ...cluster.members)
+  await read(cluster, 'x', 'n')
+}
+
+/** The checks of checkpoint 7d.6, the simplest first. */
+export const REPLACEMENT_CHECKS: readonly Check[] = [
+  scenario({ name: 'the leader removes itself, and the others elect a new one', seeds: 2, run: leave }),
+  scenario({
+    name: "a leader that is leaving doesn't count its own copy",
+    seeds: 1,
+    async run(cluster) {
+      const [leader, needed] = await bootWithData(cluster)
+      cluster.isolate(needed)
+      const promise = 'a change is committed by a majority of the new members'
+      await requireUncommitted(cluster, promise, { leader, removed: leader, needed })
+      cluster.heal()
+      await serve(cluster, 'INCR', 'x')
+      await requireAgreement(cluster, SAME_MEMBERS)
+    },
+  }),
+  scenario({
+    name: 'the leader of two members can leave, even if it is interrupted',
+    seeds: 4,
+    size: 2,
+    promise: KEEPS_WRITES,
+    run: interruptLeaving,
+  }),
+  scenario({
+    name: 'all three nodes are replaced under load, and nothing is lost',
+    seeds: 1,
+    spares: 3,
+    promise: KEEPS_WRITES,
+    async run(cluster) {
+      snapshotOften(cluster)
+      await bootWithData(cluster)
+      await serve(cluster, 'SET', 'y', 'first')
+      const stop = startLoad(cluster, 250)
+      for (const [old, spare] of pairsOf(cluster)) {
+        if (!(await add(cluster, spare)) || !(await commit(cluster, ['REMOVE', old]))) break
+        cluster.crash('power failure', old)
+      }
+      await stop()
+      await read(cluster, 'y', 'x', 'n')
+      await requireAgreement(cluster, SAME_MEMBERS)
+    },
+  }),
+  scenario({
+    name: 'commands are linearizable while members change under random faults',
+    seeds: 3,
+    spares: 3,
+    run: replaceUnderFaults,
+  }),
+]

@@ -1,0 +1,130 @@
+/** Checkpoint 7c.4: a node that can't win an election doesn't start one. */
+import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { bootWithData, requireLeaderStays, requireResults } from '#minikv-checks/cluster/demands.node'
+import { ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import type { Check } from '#minikv-checks/harness/check'
+
+const UNDISTURBED = "a node that can't win an election doesn't depose the leader"
+/** Long enough for TCP to retransmit, and for a node to connect again. */
+const RETURN_MS = 1_500
+
+/** Lets a fault last for several election timeouts, and ends it. */
+async function outlast(cluster: Cluster, hasWrite: boolean): Promise<void> {
+  if (hasWrite) await serve(cluster, 'SET', 'x', '2')
+  await cluster.lab.sleep(Math.max(2_500, cluster.patienceMs))
+  await cluster.recover()
+  await cluster.lab.sleep(RETURN_MS)
+}
+
+/**
+ * Tries to leave a follower alone in a newer term: it gets the other follower's consent while neither hears the leader,
+ * and its requests for votes are lost. Returns that follower and the other one.
+ */
+async function raiseOneTerm(cluster: Cluster, seed: number): Promise<readonly [ahead: string, other: string]> {
+  const { lab, monitor } = cluster
+  const [leader, first, second] = await bootWithData(cluster)
+  const term = monitor.term(leader)
+  const findAhead = () => [first, second].find((node) => monitor.term(node) > term)
+  cluster.split([leader, second], [first, second])
+  // A node that has just started knows no leader, so it consents before the leader has missed it for long.
+  for (let tries = 0; tries < 6 && seed % 4 !== 0; tries++) {
+    await lab.sleep(cluster.random.integer(150, 400))
+    cluster.block([leader], [second])
+    await cluster.reboot('kill', second)
+    if (await lab.until(() => findAhead() !== undefined, 300)) break
+    cluster.unblock([leader], [second])
+  }
+  cluster.block([leader], [second])
+  await lab.until(() => findAhead() !== undefined, cluster.patienceMs)
+  const ahead = findAhead() ?? first
+  cluster.reset(ahead)
+  cluster.isolate(ahead)
+  await serve(cluster, 'SET', 'x', '2')
+  return [ahead, ahead === first ? second : first]
+}
+
+/** The checks of checkpoint 7c.4, the simplest first. */
+export const PRE_VOTE_CHECKS: readonly Check[] = [
+  scenario({
+    name: 'a follower that was cut off returns without an election',
+    seeds: 3,
+    async run(cluster, seed) {
+      const [leader, follower] = await bootWithData(cluster)
+      cluster.network.dropsPackets = seed % 3 === 2
+      await requireLeaderStays(cluster, UNDISTURBED, leader, async () => {
+        if (seed % 3 === 0) cluster.pause(follower)
+        else cluster.isolate(follower)
+        await outlast(cluster, seed % 3 === 2)
+      })
+    },
+  }),
+  scenario({
+    name: "a follower that doesn't hear the leader can't depose it",
+    seeds: 2,
+    async run(cluster, seed) {
+      const [leader, follower, other] = await bootWithData(cluster)
+      await requireLeaderStays(cluster, UNDISTURBED, leader, async () => {
+        if (seed % 2 === 1) cluster.block([leader, other], [follower])
+        else cluster.split([leader, other], [follower, other])
+        await outlast(cluster, false)
+      })
+    },
+  }),
+  scenario({
+    name: 'two of five nodes that were cut off together return quietly',
+    seeds: 1,
+    size: 5,
+    async run(cluster) {
+      const [leader, first, second] = await bootWithData(cluster)
+      await requireLeaderStays(cluster, UNDISTURBED, leader, async () => {
+        cluster.split([first, second], cluster.others(first, second))
+        await outlast(cluster, false)
+      })
+    },
+  }),
+  scenario({
+    name: "a node whose term is ahead of the leader's rejoins",
+    seeds: 3,
+    async run(cluster, seed) {
+      const { lab, monitor } = cluster
+      const [ahead] = await raiseOneTerm(cluster, seed)
+      cluster.reset(ahead)
+      cluster.heal()
+      const promise = 'a node with a newer term rejoins within 5 s'
+      const hasRejoined = () => monitor.term(ahead) === monitor.lastTerm
+      if (!(await lab.until(hasRejoined, RECOVERY_MS))) {
+        const seen = `${ahead} was in term ${monitor.term(ahead)}, and the latest leader in term ${monitor.lastTerm}.`
+        lab.fail(promise, seen)
+      }
+      await requireResults(cluster, promise, [ahead], ['SET', 'y', '1'])
+    },
+  }),
+  scenario({
+    name: 'one node with the newer term and one with the newer log elect a leader',
+    seeds: 3,
+    async run(cluster, seed) {
+      const [ahead, other] = await raiseOneTerm(cluster, seed)
+      cluster.crash('kill', ...cluster.others(ahead, other))
+      cluster.reset(ahead)
+      cluster.heal()
+      await read(cluster, 'x')
+    },
+  }),
+  scenario({
+    name: 'consent to a campaign does not count as a vote',
+    seeds: 3,
+    async run(cluster) {
+      const { lab, monitor, nodes } = cluster
+      await cluster.start(...nodes)
+      const findCandidate = () => nodes.find((node) => monitor.term(node) > 0)
+      await lab.until(() => findCandidate() !== undefined, RECOVERY_MS)
+      // The second consent may still be on its way. The others then elect a leader for the same term.
+      const candidate = findCandidate() ?? cluster.pick(nodes)
+      cluster.block([candidate], cluster.others(candidate))
+      await lab.sleep(ROUND_MS)
+      cluster.isolate(candidate)
+      await cluster.leader()
+    },
+  }),
+]
