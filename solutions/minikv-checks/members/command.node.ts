@@ -16,9 +16,19 @@ const MALFORMED: readonly Command[] = [
   ['FORGET', 'a'],
   ['REMOVE', 'a', 'b'],
   ['ADD', 'd=d:7401', 'e=e:7401'],
-  ...['', 'd', 'd:7401', 'd=d', '=d:7401', 'd=:7401', 'd=d:', 'd=d:port', 'd=d:70000', 'd=d:7401,e=e:7401', 'd\r\n+OK'].map(
-    (peer) => ['ADD', peer],
-  ),
+  ...[
+    '',
+    'd',
+    'd:7401',
+    'd=d',
+    '=d:7401',
+    'd=:7401',
+    'd=d:',
+    'd=d:port',
+    'd=d:70000',
+    'd=d:7401,e=e:7401',
+    'd\r\n+OK',
+  ].map((peer) => ['ADD', peer]),
 ].map((words) => ['MEMBER', ...words])
 
 function requireReason(lab: Lab, promise: string, command: Command, reply: string): void {
@@ -68,7 +78,8 @@ export const COMMAND_CHECKS: readonly Check[] = [
       const node = variant(seed, (await boot(cluster)).slice(0, 2))
       const client = lab.connect(node, { name: `at ${node}` })
       const promise = 'a malformed MEMBER command gets ERR with the reason'
-      for (const command of MALFORMED) if (cluster.acts()) requireReason(lab, promise, command, await client.send(...command))
+      for (const command of MALFORMED)
+        if (cluster.acts()) requireReason(lab, promise, command, await client.send(...command))
       await serve(cluster, 'SET', 'x', '1')
       await requireAgreement(cluster, 'a command that got ERR changes nothing')
     },

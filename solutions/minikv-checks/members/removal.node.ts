@@ -1,11 +1,6 @@
 /** Checkpoint 7d.2: the members live in the log, and a follower can be removed. */
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
-import {
-  bootWithData,
-  requireLeaderStays,
-  requireNoResult,
-  requireStepDown,
-} from '#minikv-checks/cluster/demands.node'
+import { bootWithData, requireLeaderStays, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
 import { offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { list } from '#minikv-checks/cluster/network.node'
@@ -51,7 +46,8 @@ async function pairWithRemoved(cluster: Cluster, seed: number): Promise<void> {
     requireNoResult(cluster, ONLY_MEMBERS, member, ['SET', 'x', '2']),
     requireStepDown(cluster, ONLY_MEMBERS, member),
   ])
-  if (cluster.majority !== undefined || !(await lab.until(() => monitor.lastTerm > lastTerm, cluster.patienceMs))) return
+  if (cluster.majority !== undefined || !(await lab.until(() => monitor.lastTerm > lastTerm, cluster.patienceMs)))
+    return
   const winner = `${monitor.leaders.get(monitor.lastTerm)} became the leader of term ${monitor.lastTerm}`
   lab.fail(ONLY_MEMBERS, `The members ${list(cluster.members)} could not reach each other, and yet ${winner}.`)
 }
@@ -151,14 +147,19 @@ export const REMOVAL_CHECKS: readonly Check[] = [
     async run(cluster, seed) {
       const [, removed] = await bootWithData(cluster)
       if (!(await removeRunning(cluster, removed, variant(seed, [true, false])))) return
-      await requireLeaderStays(cluster, "a removed node doesn't depose the leader", await cluster.leader(), async () => {
-        await cluster.lab.sleep(cluster.patienceMs)
-        await serve(cluster, 'SET', 'x', '2')
-        await offer(cluster, removed, ['GET', 'x'], ['INCR', 'n'])
-        await cluster.lab.sleep(ROUND_MS)
-        await cluster.reboot('kill', removed)
-        await cluster.within(cluster.patienceMs, cluster.send(removed, 'GET', 'x'))
-      })
+      await requireLeaderStays(
+        cluster,
+        "a removed node doesn't depose the leader",
+        await cluster.leader(),
+        async () => {
+          await cluster.lab.sleep(cluster.patienceMs)
+          await serve(cluster, 'SET', 'x', '2')
+          await offer(cluster, removed, ['GET', 'x'], ['INCR', 'n'])
+          await cluster.lab.sleep(ROUND_MS)
+          await cluster.reboot('kill', removed)
+          await cluster.within(cluster.patienceMs, cluster.send(removed, 'GET', 'x'))
+        },
+      )
       await cluster.reboot('kill', await cluster.leader())
       await read(cluster, 'x', 'n')
     },

@@ -1,11 +1,6 @@
 /** Checkpoint 7c.3: a leader that hears from no majority steps down. */
 import { RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
-import {
-  bootWithData,
-  requireLeaderStays,
-  requireResults,
-  requireStepDown,
-} from '#minikv-checks/cluster/demands.node'
+import { bootWithData, requireLeaderStays, requireResults, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import { offer, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'

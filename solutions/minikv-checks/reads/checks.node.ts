@@ -6,7 +6,9 @@ import { RANDOM_READS_CHECK } from '#minikv-checks/reads/random.node'
 import { FOLLOWER_READ_CHECKS, LEADER_READ_CHECKS } from '#minikv-checks/reads/read-index.node'
 
 /** In the order in which they run. */
-export const READ_CHECKS: readonly Check[] = inCheckpoints(LEADER_READ_CHECKS, FOLLOWER_READ_CHECKS, CHECK_QUORUM_CHECKS, [
-  ...PRE_VOTE_CHECKS,
-  RANDOM_READS_CHECK,
-])
+export const READ_CHECKS: readonly Check[] = inCheckpoints(
+  LEADER_READ_CHECKS,
+  FOLLOWER_READ_CHECKS,
+  CHECK_QUORUM_CHECKS,
+  [...PRE_VOTE_CHECKS, RANDOM_READS_CHECK],
+)

@@ -2,7 +2,7 @@
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireResults } from '#minikv-checks/cluster/demands.node'
 import { ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
-import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import { scenario } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 
 const UNDISTURBED = "a node that can't win an election doesn't depose the leader"

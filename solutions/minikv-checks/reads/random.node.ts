@@ -32,7 +32,8 @@ export const RANDOM_READS_CHECK: Check = scenario({
   seeds: 4,
   async run(cluster, seed) {
     const { lab, random, nodes } = cluster
-    const readEverywhere = () => cluster.within(ROUND_MS / 2, Promise.all(nodes.map((node) => cluster.send(node, 'GET', 'y'))))
+    const readEverywhere = () =>
+      cluster.within(ROUND_MS / 2, Promise.all(nodes.map((node) => cluster.send(node, 'GET', 'y'))))
     cluster.network.dropsPackets = seed % 4 === 0
     if (seed % 3 === 0) cluster.network.slowDown(19)
     await bootWithData(cluster)

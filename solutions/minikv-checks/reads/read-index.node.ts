@@ -140,7 +140,9 @@ export const LEADER_READ_CHECKS: readonly Check[] = [
     async run(cluster) {
       const [leader, follower] = await bootWithData(cluster)
       cluster.split([leader, follower], cluster.others(leader, follower))
-      await Promise.all([leader, leader, follower].map((node) => requireNoResult(cluster, CONFIRMED, node, ['GET', 'x'])))
+      await Promise.all(
+        [leader, leader, follower].map((node) => requireNoResult(cluster, CONFIRMED, node, ['GET', 'x'])),
+      )
     },
   }),
   scenario({
