@@ -35,6 +35,23 @@ test('entries that a long log’s state leaves out are not told as removed', () 
   expect(story(before, state('a', { terms: [1, 2], firstIndex: 8 }))).toEqual(['a appends entry 9 of term 2'])
 })
 
+test('the journal tells a node’s own snapshot from one that takes it ahead', () => {
+  const before = state('a', { terms: [1, 1, 1], commitIndex: 2 })
+  const compacted = state('a', { terms: [1], firstIndex: 3, snapshotIndex: 2, commitIndex: 2 })
+  const installed = state('a', { terms: [], firstIndex: 10, snapshotIndex: 9, commitIndex: 9 })
+  expect(story(before, compacted, installed)).toEqual([
+    'a replaces entries 1 and 2 with a snapshot',
+    'a jumps ahead to a snapshot up to entry 9',
+  ])
+})
+
+test('the caption names the leader’s members, and doesn’t compare the log of a removed node', () => {
+  const log = { terms: [1, 1], commitIndex: 2, members: ['a', 'b'] }
+  const removed = state('c', { terms: [1], members: ['a', 'b', 'c'] })
+  const states = [state('a', { role: 'leader', ...log }), state('b', log), removed]
+  expect(captionOf(states, [])).toBe('a leads term 1. The logs match. The members are a and b.')
+})
+
 test('the caption names a leader that has been replaced, and a node that is cut off', () => {
   const states = [state('a', { role: 'leader' }), state('b', { role: 'leader', term: 2 }), state('c', { term: 2 })]
   const links = ['b', 'c'].flatMap((other) => [

@@ -5,6 +5,8 @@ import type { Entry, Flow } from '#sim/recording'
 
 /** The mean latency between two nodes. It is long enough for a reader to follow a message. */
 export const LATENCY_MS = 10
+/** A piece of a snapshot is drawn like a message with this many entries. */
+const SNAPSHOT_ENTRIES = 3
 
 /** Rounds a time up, so that nothing appears before the action that caused it. */
 export function rounded(timeMs: number): number {
@@ -67,10 +69,12 @@ function shapeOf({ json, type }: PeerMessage): Partial<Message> {
   const [term, entries] = [find(/^(?:current_?)?term$/i), find(/^entries$/i)]
   const answer = find(/^(?:is_?)?(?:ok|success|accept(?:ed)?|(?:vote_?)?granted)$/i)
   const isVote = /vote|ballot|elect/i.test(type)
+  const isSnapshot = /snapshot|install/i.test(type) && answer === undefined && !/reply|resp|result|ack|ed$/i.test(type)
   const isBareVote = /^voted?$/i.test(type) && find(/last|index|candidate/i) === undefined
   return {
     ...(typeof term === 'number' && Number.isSafeInteger(term) && term >= 0 && { term }),
     ...(isVote && { isVote }),
+    ...(isSnapshot && { entries: SNAPSHOT_ENTRIES }),
     ...(Array.isArray(entries) && { entries: entries.length }),
     ...(typeof answer === 'boolean' ? { isYes: answer } : isBareVote && { isYes: true }),
   }

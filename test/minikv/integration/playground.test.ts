@@ -259,6 +259,52 @@ describe('a cluster', () => {
   })
 })
 
+describe('in stage 7, a cluster', () => {
+  function saveWithout(step: string, field: string): void {
+    const files = new Map(programAfter(root, step))
+    files.set('replica.ts', files.get('replica.ts')?.replace(new RegExp(`^ +${field}: this.+\\n`, 'm'), '') ?? '')
+    site.save(files)
+  }
+
+  test('applies a retry twice, until its snapshots have the IDs', async () => {
+    const before = await demo('7a.4', 'snapshot-retry', 'before')
+    expect(before.flags).toMatchObject([{ seen: expect.stringMatching(/^GET n returned "2"/) }])
+    expect((await demo('7a.4', 'snapshot-retry')).flags).toEqual([])
+  })
+
+  test('shows the snapshot with which a follower catches up', async () => {
+    const { states, readyMs } = await demo('7b.1', 'far-behind')
+    const down = states.findLast(({ condition }) => condition === 'down')
+    const last = states.findLast(({ node }) => node === down?.node)
+    expect(last?.atMs).toBeGreaterThan(readyMs)
+    expect(last?.snapshotIndex).toBeGreaterThan(down?.commitIndex ?? Infinity)
+  })
+
+  test('replaces a lost node', async () => {
+    const { states } = await demo('7d.4', 'replace-node')
+    const members = states.filter(({ node }) => node === 'd').map((state) => state.members?.join(''))
+    expect([members.find((each) => each !== undefined), members.at(-1)]).toEqual(['', 'abd'])
+  })
+
+  test('is told to publish logStart, and not accused of dropping entries', async () => {
+    saveWithout('7a.3', 'logStart')
+    const { flags } = await demo('7a.3', 'snapshot', 'mine')
+    expect(flags).toMatchObject([{ promise: 'the published state says where the log starts' }])
+  })
+
+  test('is told to publish members, and not accused of committing too early', async () => {
+    saveWithout('7d.4', 'members')
+    const actions = [...SITUATIONS['replace-node'].demo, { kind: 'kill', node: 'follower', afterMs: 3_000 } as const]
+    const run = await runOf({
+      step: '7d.4',
+      situation: 'replace-node',
+      program: 'mine',
+      actions: [...actions, typed('SET x 3', 3_100)],
+    })
+    expect(run.flags).toMatchObject([{ promise: 'the published state says who the members are' }])
+  })
+})
+
 describe('our program', () => {
   test.for(Object.entries(SITUATIONS))(
     'reaches the situation %s, and breaks no promise',
