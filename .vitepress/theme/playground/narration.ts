@@ -65,7 +65,8 @@ function roleChanges(before: NodeState, after: NodeState): readonly Sentence[] {
 function logChanges(before: NodeState, after: NodeState): readonly Sentence[] {
   const { node, commitIndex = 0, snapshotIndex = 0 } = after
   const sentences: Sentence[] = []
-  const compacted = before.snapshotIndex ?? 0
+  // A node that has just restarted shows its log a moment after its role.
+  const compacted = before.terms === undefined ? snapshotIndex : (before.snapshotIndex ?? 0)
   const hasJumped = snapshotIndex > Math.max(compacted, lastIndexOf(before))
   if (hasJumped)
     sentences.push({

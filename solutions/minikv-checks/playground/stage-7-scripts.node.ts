@@ -15,8 +15,8 @@ import {
 } from '#minikv-checks/playground/script-steps.node'
 import { LATENCY_MS } from '#minikv-checks/playground/traffic'
 
-/** The lengths of the values that fill a log. A design may keep some kilobytes of entries beside its snapshot. */
-const PADDING_LENGTHS = [300, 300, 300, 1_200, 5_000, 20_000, 80_000, 80_000]
+/** The lengths of the values that fill a log. A design may keep entries beside its snapshot, or wait until they outweigh it. */
+const PADDING_LENGTHS = [300, 300, 300, 1_200, 5_000, 20_000, 80_000, 300_000, 300_000, 300_000]
 /** Long enough for a follower to find the new leader, and to send it a command again. */
 const RETRY_MS = 1_500
 
@@ -24,9 +24,9 @@ function publishedBy(controls: Controls, node: string): NodeState | undefined {
   return clusterOf(controls).inspector.history.findLast((snapshot) => snapshot.node === node)?.state
 }
 
-/** Writes until the nodes have deleted all entries that they have now. If they don't publish that, it writes the most. */
-async function fillLogs(controls: Controls, ...nodes: readonly string[]): Promise<void> {
-  const last = Math.max(...nodes.map((node) => lastIndexOf(publishedBy(controls, node)?.log ?? [])))
+/** Writes until the nodes have deleted the entry after `holder`'s last one. If they don't publish that, it writes the most. */
+async function fillLogs(controls: Controls, nodes: readonly string[], holder: string): Promise<void> {
+  const last = lastIndexOf(publishedBy(controls, holder)?.log ?? [])
   const startOf = (node: string) => publishedBy(controls, node)?.logStart?.index
   for (const length of PADDING_LENGTHS) {
     await execute(controls, `SET padding ${'.'.repeat(length)}`)
@@ -51,7 +51,7 @@ export async function retryAfterSnapshot(controls: Controls): Promise<number> {
   controls.perform({ kind: 'pause', node: follower })
   controls.setLinks(`no message reaches ${follower}`, (_, to) => (to === follower ? 'cut' : undefined))
   await lab.sleep(5 * LATENCY_MS)
-  await fillLogs(controls, leader, other)
+  await fillLogs(controls, [leader, other], follower)
   await lab.sleep(5 * LATENCY_MS)
   for (const node of [leader, other]) controls.perform({ kind: 'restart', node })
   await awaitLeader(controls, [leader, other])
@@ -65,11 +65,11 @@ export async function retryAfterSnapshot(controls: Controls): Promise<number> {
 
 /** From the checkpoint that sends a snapshot in pieces, the data is larger than most designs' pieces. */
 export async function leaveBehind(controls: Controls): Promise<void> {
-  const [leader, follower, other] = await settle(controls, 'SET x 1')
+  const [leader, follower] = await settle(controls, 'SET x 1')
   controls.perform({ kind: 'kill', node: follower })
   if (controls.checker.hasReached('7b.2')) await execute(controls, `SET large ${bulk('.')}`)
   await execute(controls, 'SET x 2')
-  await fillLogs(controls, leader, other)
+  await fillLogs(controls, [leader], follower)
   await controls.lab.sleep(SETTLE_MS)
 }
 
