@@ -116,6 +116,14 @@ function idleTimers(evidence: Evidence): Finding | undefined {
   const { group, endMs } = evidence
   const sinceMs = Math.max(...group.map((node) => evidence.unchangedSinceMs(node, ({ term }) => term)))
   if (endMs - Math.max(sinceMs, evidence.calmMs) < SILENCE_MS) return undefined
+  const isDeafLeader = (node: string) =>
+    evidence.stateOf(node)?.role === 'leader' && evidence.conditionOf(node) === 'hears nothing'
+  const deaf = evidence.nodes.find(isDeafLeader)
+  if (deaf !== undefined)
+    return {
+      text: `${deaf}'s heartbeats still arrive, so no other node starts an election.`,
+      lesson: LESSONS.checkQuorum,
+    }
   const asking = group.find((node) => /^pre/.test(evidence.stateOf(node)?.role ?? ''))
   if (asking !== undefined) {
     const text = `${asking} asks for pre-votes, but no node has entered a new term since ${ms(sinceMs)}.`

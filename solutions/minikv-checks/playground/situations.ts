@@ -197,6 +197,7 @@ const ALL = {
     mode: 'cluster',
     title: 'A member is removed',
     instruction: 'Send MEMBER REMOVE c to the leader. Then send SET x 2, and watch which logs grow.',
+    seedOffset: 1,
     demo: every(500, 'MEMBER REMOVE c', 'SET x 2'),
   },
   'replace-node': {
@@ -205,6 +206,7 @@ const ALL = {
     instruction:
       'Node c is lost, and d waits with --join. Send MEMBER ADD d=d:7401 until it returns OK, and then MEMBER REMOVE c.',
     hasSpare: true,
+    seedOffset: 1,
     demo: every(700, 'MEMBER ADD d=d:7401', 'MEMBER REMOVE c', 'SET x 2'),
   },
 } as const satisfies Record<string, Situation>
