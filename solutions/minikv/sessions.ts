@@ -7,15 +7,13 @@ export class Sessions {
   readonly #byName = new Map<string, { oldest: number; applied: Set<number> }>()
 
   constructor(saved: Snapshot['sessions'] = []) {
-    for (const { name, oldest, applied } of saved) {
+    for (const [name, oldest, applied] of saved) {
       this.#byName.set(name, { oldest, applied: new Set(applied) })
     }
   }
 
   snapshot(): NonNullable<Snapshot['sessions']> {
-    return [...this.#byName].map(([name, { oldest, applied }]) => {
-      return { name, oldest, applied: [...applied] }
-    })
+    return [...this.#byName].map(([name, its]) => [name, its.oldest, [...its.applied]])
   }
 
   /** Records the request, or returns false if it is a copy, or was given up. */
