@@ -5,6 +5,7 @@
  * a leader is demanded only of a majority that can communicate. So a correct program passes whatever is skipped.
  */
 import type { Random } from '#message-passing/random'
+import { forbidFloods } from '#minikv-checks/cluster/flood.node'
 import { Membership } from '#minikv-checks/cluster/membership'
 import { Monitor } from '#minikv-checks/cluster/monitor.node'
 import { list, type Nodes, PeerNetwork } from '#minikv-checks/cluster/network.node'
@@ -63,6 +64,7 @@ export class Cluster {
     this.monitor = new Monitor(lab, nodes)
     this.inspector = new Inspector(lab, nodes, founders)
     lab.parts.push(this)
+    forbidFloods(lab, nodes)
     this.network.onNews = (node) => this.monitor.poll(node)
   }
 

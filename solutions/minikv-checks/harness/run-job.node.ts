@@ -4,6 +4,7 @@ import { Random } from '#message-passing/random'
 import { explore, minimize, type Trial } from '#message-passing/simulation/explore'
 import { guidedSearch } from '#message-passing/simulation/guided-search'
 import { clusterIn } from '#minikv-checks/cluster/cluster.node'
+import { NO_FLOOD } from '#minikv-checks/cluster/flood.node'
 import { diagnose } from '#minikv-checks/diagnosis/diagnose'
 import { Evidence, type Records } from '#minikv-checks/diagnosis/evidence'
 import type { Check, Reaction } from '#minikv-checks/harness/check'
@@ -29,8 +30,12 @@ import type { World } from '#sim/world.node'
 
 const EVENTS_MAX = 100_000
 const SHRINK_RUNS_MAX = 60
-/** Shrinking also stops when its runs have recorded this many events. */
-const SHRINK_EVENTS_MAX = 150_000
+/** Shrinking also stops when its runs have done this much work. So the report doesn't depend on the machine's speed. */
+const SHRINK_WORK_MAX = 80_000
+/** A run with more work ends the shrinking, and is repeated only for a debugger. */
+const REPEATED_WORK_MAX = 16_000
+/** Writing this many bytes takes about as long as one event. */
+const BYTES_PER_WORK = 10_000
 /** The share of a search's runs that begin like an earlier run. */
 const PREFIX_SHARE = 0.4
 
@@ -46,6 +51,8 @@ export interface Session {
 }
 
 interface Result extends Outcome {
+  /** What the run has cost, in events. */
+  readonly work: number
   readonly keysOfNotes: KeysOfNotes
   /** A rule of a later checkpoint than the check's, which broke before the run ended. */
   readonly untaught: BrokenRule | undefined
@@ -68,19 +75,22 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
   const failed = await (check.guide === undefined ? trySeeds : trySearch)(session, check, job, id)
   if (failed === undefined) return undefined
   const { seed, simulationSeed } = failed
+  const limited = { ...check, eventsMax: Math.min(check.eventsMax ?? EVENTS_MAX, REPEATED_WORK_MAX + 1) }
   const { smallest } = await minimize<unknown, Result>(
     {
-      run: (plan) => run(session, check, job.file, plan, { seed, simulationSeed }, id),
+      run: (plan) => run(session, limited, job.file, plan, { seed, simulationSeed }, id),
       violation: ruleOf,
       smaller: [({ plan }) => check.smaller?.(plan) ?? []],
-      shrinkRunsMax: job.skipsShrinking ? 0 : (check.shrinkRunsMax ?? SHRINK_RUNS_MAX),
-      shrinkCost: ({ recording }) => recording.length / SHRINK_EVENTS_MAX,
+      shrinkRunsMax:
+        job.skipsShrinking || isCostly(failed.found.outcome) ? 0 : (check.shrinkRunsMax ?? SHRINK_RUNS_MAX),
+      shrinkCost: (outcome) => (isCostly(outcome) ? 1 : outcome.work / SHRINK_WORK_MAX),
     },
     seed,
     failed.found,
   )
   const repeat = () => run(session, check, job.file, smallest.plan, { seed, simulationSeed }, id)
-  const watched = await (session.watch ?? watchingExceptions)(repeat)
+  const watch = session.watch ?? (isCostly(smallest.outcome) ? undefined : watchingExceptions)
+  const watched = (await watch?.(repeat)) ?? smallest.outcome
   const outcome = ruleOf(watched) === ruleOf(smallest.outcome) ? watched : smallest.outcome
   const { violation, recording, keysOfNotes, untaught } = outcome
   if (violation === undefined) return undefined
@@ -106,6 +116,10 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
     ...(canPlay && { canPlay }),
     ...(place && { place }),
   }
+}
+
+function isCostly(result: Result): boolean {
+  return result.work > REPEATED_WORK_MAX || ruleOf(result) === NO_FLOOD
 }
 
 function ruleOf({ violation }: Result): string | undefined {
@@ -193,7 +207,14 @@ export async function run(
     const { recording, endMs } = outcome
     return { recording, endMs, calls, operations: history?.operations ?? [], nodes, members, snapshots, keepsRules }
   }
-  return { ...outcome, keysOfNotes, untaught: cluster?.inspector.untaught, records }
+  const work = workOf(outcome.recording, used?.world.happened ?? 0)
+  return { ...outcome, work, keysOfNotes, untaught: cluster?.inspector.untaught, records }
+}
+
+/** A timer is an event that is not recorded, and one event can record many writes. */
+function workOf(recording: Outcome['recording'], events: number): number {
+  const bytes = recording.reduce((sum, entry) => sum + (entry.kind === 'write' ? entry.bytes.length : 0), 0)
+  return Math.max(events, recording.length) + bytes / BYTES_PER_WORK
 }
 
 /** Returns the promise that a violation breaks. */
