@@ -81,7 +81,7 @@ function drop(flight: number): void {
 <template>
   <div class="playground-cluster" :class="{ 'is-wide': isWide, 'has-no-terms': !hasTerms, 'has-no-votes': !hasVotes, 'has-no-logs': !hasLogs, 'is-large': states.length > 3 }">
     <ClusterPicture
-      :scene="scene" :arrangement="isWide ? 'wide' : 'narrow'" :short="states.length <= 3" :name="name" :live="live" :chosen="chosen" press-label="Aim at it"
+      :scene="scene" :arrangement="isWide ? 'wide' : 'narrow'" :short="states.length <= 4" :name="name" :live="live" :chosen="chosen" press-label="Aim at it"
       @press="emit('choose', $event)" @part="emit('act', { kind: 'partition', nodes: $event })" @lose="drop"
     >
       <template #links="{ layout }">

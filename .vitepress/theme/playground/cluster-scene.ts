@@ -37,7 +37,7 @@ export function snapshotOf(state: NodeState, members?: readonly string[]): Serve
     commitIndex,
     snapshotIndex,
     isOutside,
-    roleText: isOutside ? 'no member' : isPreCandidate(state) ? 'pre-vote' : undefined,
+    roleText: isOutside ? 'outside' : isPreCandidate(state) ? 'pre-vote' : undefined,
     waitLeft: 0,
     ...(terms === undefined && { description: `${condition}, ${role ?? 'role unknown'}, term ${term ?? 'unknown'}` }),
   }

@@ -53,7 +53,7 @@ const hosts = computed(() =>
           <dt><b>disk</b> {{ key }} =</dt>
           <dd>{{ host.fit(value) }} <span v-if="unsynced" class="replay-unsynced">unsynced; durable: {{ host.fit(unsynced.durable) }}</span></dd>
         </div>
-        <div v-for="{ index, atMs, text } in host.log" :key="index"><dt><b>log</b> {{ formatTime(atMs) }}</dt><dd>{{ host.fit(text) }}</dd></div>
+        <div v-for="{ index, atMs, text } in host.log" :key="index"><dt><b>at</b> {{ formatTime(atMs) }}</dt><dd>{{ host.fit(text) }}</dd></div>
       </dl>
     </div>
     <p v-if="!run.hosts.hasState" class="replay-hint">

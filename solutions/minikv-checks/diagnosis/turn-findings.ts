@@ -1,17 +1,27 @@
 /** Finds the messages that made a node break a rule. */
 import type { Evidence, Finding } from '#minikv-checks/diagnosis/evidence'
 import { isRecord } from '#minikv-checks/diagnosis/show-nodes'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
+import { LESSONS, type Lesson } from '#minikv-checks/inspection/lessons'
 import { termAt } from '#minikv-checks/inspection/log-terms'
 import type { BrokenRule } from '#minikv-checks/inspection/observations'
 import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
 
 /** A turn that a message causes ends within this time of its arrival, unless the disk is slow. */
 const TURN_MS = 12
+/** A client's command, a timer or a full log causes such a turn, so the messages before it would only mislead. */
+const WITHOUT_MESSAGES: readonly Lesson[] = [
+  LESSONS.snapshotApplied,
+  LESSONS.publishLogStart,
+  LESSONS.publishMembers,
+  LESSONS.oneChange,
+  LESSONS.ownTermFirst,
+  LESSONS.join,
+]
 
 /** Returns the messages that the node had just read, and what they add to the rule's own text. */
 export function turnFinding(turn: BrokenRule, evidence: Evidence): Finding {
   const { node, peer, atMs, lesson } = turn
+  if (WITHOUT_MESSAGES.includes(lesson)) return { text: '', lesson }
   const read = evidence.messages
     .filter(({ to, readMs = -Infinity }) => to === node && readMs >= atMs - TURN_MS)
     .sort((one, other) => (one.readPosition ?? 0) - (other.readPosition ?? 0))

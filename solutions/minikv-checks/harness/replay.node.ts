@@ -103,5 +103,6 @@ function shownState({ further, log, ...state }: NodeState): object {
   const { role, term, votedFor, logStart, commitIndex, matchIndex, members } = state
   const terms = log && showLog(log, commitIndex, logStart?.index)
   const start = logStart?.index ? { logStart } : {}
-  return { role, term, votedFor, log: terms, ...start, commitIndex, matchIndex, members, ...further }
+  const own = Object.entries(further).map(([name, text]) => [name, /^\d{1,15}$/.test(text) ? Number(text) : text])
+  return { role, term, votedFor, log: terms, ...start, commitIndex, matchIndex, members, ...Object.fromEntries(own) }
 }

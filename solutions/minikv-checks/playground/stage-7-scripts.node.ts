@@ -16,7 +16,7 @@ import {
 import { LATENCY_MS } from '#minikv-checks/playground/traffic'
 
 /** The lengths of the values that fill a log. A design may keep entries beside its snapshot, or wait until they outweigh it. */
-const PADDING_LENGTHS = [300, 300, 300, 1_200, 5_000, 20_000, 80_000, 300_000, 300_000, 300_000]
+const PADDING_LENGTHS = [1_200, 1_200, 5_000, 20_000, 80_000, 300_000, 300_000, 300_000]
 /** Long enough for a follower to find the new leader, and to send it a command again. */
 const RETRY_MS = 1_500
 

@@ -18,7 +18,7 @@ const props = defineProps<{
   live?: boolean
   /** The selected server, to which keys and buttons apply. */
   chosen?: string | undefined
-  /** Uses the shorter layout for three servers. */
+  /** Uses the shorter layout for three or four servers. */
   short?: boolean
   /** What a click on a server does, for screen readers. */
   pressLabel?: string

@@ -65,7 +65,7 @@ const shapes = {
   wide: { width: 764, center: { x: 188, y: 186 }, radius: 122, discRadius: 24, rowHeight: 32, height: 366, top: 30 },
   narrow: { width: 354, center: { x: 177, y: 152 }, radius: 104, discRadius: 21, rowHeight: 29, height: 0, top: 313 },
 } as const
-/** For three servers, in a figure that needs room for more than the picture. */
+/** For three or four servers, in a figure that needs room for more than the picture. */
 const shortShapes = {
   wide: { ...shapes.wide, center: { x: 188, y: 136 }, radius: 112, height: 258, top: 20, rowHeight: 30 },
   narrow: { ...shapes.narrow, center: { x: 177, y: 141 }, radius: 92, top: 288 },
@@ -89,7 +89,7 @@ export function layoutOf(arrangement: Arrangement, servers: number, isShort = fa
     radius,
     discRadius,
     ground: isWide ? `M0 0h${2 * center.x}v${height}H0z` : disc(center, radius + discRadius + 10),
-    places: placesOf(servers, { center, radius, discRadius }),
+    places: placesOf(servers, { center, radius, discRadius }, isShort && servers === 4 ? -1 / 8 : 0),
     rows: { table: { ...columns, headY }, slots: SLOTS, logAt, boxX },
   }
 }
@@ -150,9 +150,13 @@ function disc({ x, y }: Point, radius: number): string {
   return `M${x - radius} ${y}a${radius} ${radius} 0 1 0 ${2 * radius} 0a${radius} ${radius} 0 1 0 ${-2 * radius} 0z`
 }
 
-/** Places the first server at the top, and the others clockwise. */
-function placesOf(servers: number, circle: Pick<Layout, 'center' | 'radius' | 'discRadius'>): readonly Place[] {
-  return Array.from({ length: servers }, (_, index) => placeOf(index / servers, circle))
+/** Places the first server at the top, or a share of the circle further on, and the others clockwise. */
+function placesOf(
+  servers: number,
+  circle: Pick<Layout, 'center' | 'radius' | 'discRadius'>,
+  turn = 0,
+): readonly Place[] {
+  return Array.from({ length: servers }, (_, index) => placeOf(index / servers + turn, circle))
 }
 
 function placeOf(
