@@ -27,6 +27,7 @@ export default defineConfig({
   test: {
     pool: 'threads',
     maxWorkers: '100%', // the book's tests often wait for other processes
+    globalSetup: 'test/harness/shared-builds.ts',
     sequence: { sequencer: SlowestFirst },
     update: 'none',
     watch: false,

@@ -49,7 +49,7 @@ const COMMAND_TESTS =
   /^test\/tooling\/integration\/(?:browser-repeat|challenge-.*|check-command|checks|command-line|debugger|encodings|exercise-.*|language-server|launch|learn|line-ends|live|minikv-command|mutants|page-checks|reader-files|reading-path|released-(?:declarations|exercises)|replay.*|scripts|show|test-command|update|watcher)\.test/
 const FIGURE_TESTS =
   /^test\/site\/(?:.*-figures?|figures.*|formats-.*|checks-in-page|cluster|own-code|same-run|space-time|dashboard.*|.*outage.*)\.test/
-const EDITOR_TESTS = /^test\/site\/(?:editor.*|published|challenges|mine|replay)\.test/
+const EDITOR_TESTS = /^test\/site\/(?:editor.*|dev-server|published|challenges|mine|replay)\.test/
 
 const WHOLE_PROJECT: Component = { name: 'whole project', jobs: /^/, ignores: [] }
 
@@ -75,6 +75,7 @@ export const COMPONENTS: readonly Component[] = [
   { name: 'figure models', jobs: /^test\/figures\//, ignores: [...UNUSED, README] },
   { name: 'commands', jobs: COMMAND_TESTS, ignores: [...UNUSED, README] },
   { name: 'test selection', jobs: /\/(?:changed|ci-run)\.test/, ignores: [GUIDES, MINIKV_PAGES, README] },
+  { name: 'package', jobs: /\/package\.test/, ignores: [MINIKV_PAGES] },
   { name: 'earlier releases', jobs: /^released tests$/, ignores: [SELECTION, GUIDES, MINIKV_PAGES, README] },
   { ...WHOLE_PROJECT, jobs: /minikv|playground/ },
   { name: 'figures', jobs: FIGURE_TESTS, ignores: [...UNUSED, MINIKV, CLIENT, SIMULATOR] },

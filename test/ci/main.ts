@@ -4,7 +4,7 @@
  * - `plan [--release]` writes the plan, lists the jobs to run in `$CI_PLAN.jobs`, and prints what runs and what is
  *   skipped. `CI_TOOLS` has the versions of the external programs.
  * - `passed STAGE` and `failed STAGE` record a stage's result.
- * - `slowest REPORT...` prints the slowest test files in Vitest's JSON reports.
+ * - `slowest REPORT...` prints the slowest test files in Vitest's JSON reports and in `$CI_PLAN.times`.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
@@ -13,19 +13,23 @@ import { describePlan, readPlan, recordFailure, recordPass } from './plan.ts'
 
 const SLOWEST_COUNT = 10
 
-function slowest(reports: readonly string[]): readonly string[] {
-  return reports
+type Duration = readonly [name: string, ms: number]
+
+function slowest(times: string, reports: readonly string[]): readonly string[] {
+  const reported = reports
     .filter((report) => existsSync(report))
     .flatMap((report) => (JSON.parse(readFileSync(report, 'utf8')) as JsonTestResults).testResults) // Vitest wrote it
-    .map(({ name, startTime, endTime }) => ({ name: relative('.', name), seconds: (endTime - startTime) / 1000 }))
-    .sort((left, right) => right.seconds - left.seconds)
+    .map(({ name, startTime, endTime }): Duration => [relative('.', name), endTime - startTime])
+  const lines = existsSync(times) ? readFileSync(times, 'utf8').trim().split('\n') : []
+  return [...new Map([...reported, ...lines.map((line): Duration => JSON.parse(line))])]
+    .sort(([, left], [, right]) => right - left)
     .slice(0, SLOWEST_COUNT)
-    .map(({ name, seconds }) => `  ${seconds.toFixed(0).padStart(5)} s  ${name}`)
+    .map(([name, ms]) => `  ${(ms / 1000).toFixed(0).padStart(5)} s  ${name}`)
 }
 
 async function run(file: string, [command, ...args]: readonly string[]): Promise<readonly string[]> {
   const [first = ''] = args
-  if (command === 'slowest') return slowest(args)
+  if (command === 'slowest') return slowest(`${file}.times`, args)
   if (command === 'passed') recordPass(readPlan(file), first)
   else if (command === 'failed') recordFailure(readPlan(file), first)
   else if (command === 'plan') {

@@ -1,4 +1,8 @@
-/** A Vitest reporter that records each test file as soon as it has passed. `CI_PLAN` names the file with the plan. */
+/**
+ * A Vitest reporter that records each test file as soon as it has passed. `CI_PLAN` names the file with the plan. It also
+ * appends each file's duration to `$CI_PLAN.times`, because Vitest's JSON report leaves out the hooks.
+ */
+import { appendFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import type { Reporter, SerializedError, TestModule, Vitest } from 'vitest/node'
 import { readPlan, recordFailure, recordPass } from './plan.ts'
@@ -16,6 +20,7 @@ export default class PassReporter implements Reporter {
   onTestModuleEnd(module: TestModule): void {
     const name = relative(this.#plan.root, module.moduleId).replaceAll('\\', '/')
     this.#ended.push(name)
+    appendFileSync(`${process.env.CI_PLAN}.times`, `${JSON.stringify([name, module.diagnostic().duration])}\n`)
     if (this.#vitest?.state.getUnhandledErrors().length !== 0) this.#forgetAll()
     else if (hasPassed(module)) recordPass(this.#plan, name)
     else recordFailure(this.#plan, name)

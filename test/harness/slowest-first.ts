@@ -4,21 +4,23 @@ import { PageOrder } from '../../chapters/commands/exercise-runner/sequencer.ts'
 
 /** The start of the paths of slow tests, roughly from the slowest. The summary of `.ci/run` lists the ten slowest files. */
 const SLOWEST = [
-  'test/minikv/integration/cluster-steps',
-  'test/minikv/integration/server-steps',
-  'test/service/upgrades/integration/rolling-',
-  'test/sim/integration/lesson',
   'test/minikv/integration/',
+  'test/service/upgrades/integration/rolling-',
   'test/sim/integration/',
   'test/client/integration/',
+  'test/service/transactions/integration/', // in the tests of earlier releases
+  'test/service/tls/integration/',
   'test/site/pages',
   'test/site/checks-in-page',
   'test/site/published',
+  'test/site/challenges',
+  'test/site/dev-server',
   'test/site/editor',
   'test/site/replay',
   'test/site/panel',
   'test/site/reading',
   'test/site/start',
+  'test/site/playground',
 ]
 
 export class SlowestFirst extends PageOrder {

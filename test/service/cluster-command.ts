@@ -9,6 +9,7 @@ import { setImmediate } from 'node:timers/promises'
 import { threadId } from 'node:worker_threads'
 import { isRunning, processIdentity } from '#key-value-service/process/data-directory-process.node'
 import { membersAt, NODE_NAMES } from '#operations/local-cluster/options'
+import { argumentsToRun } from '../harness/bundled-script.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -27,32 +28,23 @@ export class ClusterCommand {
 
   /**
    * Starts the command. If `directory` is empty, `--data` is omitted. `subcommand` precedes the flags, for example
-   * `['remove-node', 'c']`. `book` selects another copy of the book, and `conditions` sets import conditions such as
-   * `mine-1.1`.
+   * `['remove-node', 'c']`. `book` runs the sources in that copy of the book instead of a bundle, with
+   * import `conditions` such as `mine-1.1`.
    */
   constructor(
     directory: string,
     port: number,
     flags: readonly string[] = [],
     subcommand: readonly string[] = [],
-    { book = root, conditions = [] }: { readonly book?: string; readonly conditions?: readonly string[] } = {},
+    { book, conditions = [] }: { readonly book?: string; readonly conditions?: readonly string[] } = {},
   ) {
-    const script = join(book, 'solutions/operations/local-cluster/up.node.ts')
+    const script = join(book ?? root, 'solutions/operations/local-cluster/up.node.ts')
     const conditionFlags = conditions.map((condition) => `--conditions=${condition}`)
     const data = directory === '' ? [] : ['--data', directory]
-    const args = [
-      ...conditionFlags,
-      '--import',
-      'tsx',
-      script,
-      ...subcommand,
-      ...data,
-      '--port',
-      String(port),
-      ...flags,
-    ]
+    const program = book === undefined ? argumentsToRun(script) : [...conditionFlags, '--import', 'tsx', script]
+    const args = [...program, ...subcommand, ...data, '--port', String(port), ...flags]
     const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '' }
-    this.#child = spawn(process.execPath, args, { cwd: book, env, stdio: ['ignore', 'pipe', 'pipe'] })
+    this.#child = spawn(process.execPath, args, { cwd: book ?? root, env, stdio: ['ignore', 'pipe', 'pipe'] })
     this.#ended = once(this.#child, 'close')
     this.#child.stderr.setEncoding('utf8').on('data', (text: string) => this.said.push(text))
     this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]()

@@ -8,6 +8,7 @@ import { vi } from 'vitest'
 import { formatAddress } from '#networking/transport'
 import { nodeProgram } from '#operations/deployment/bundle.node'
 import { type Member, membersAt } from '#operations/local-cluster/options'
+import { argumentsToRun } from '../harness/bundled-script.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 import { freePort } from './cluster-command.ts'
 
@@ -76,7 +77,7 @@ export class NodeProcesses {
 
   /** Runs `npm run kv` with these arguments against one node. */
   kv(id: string, ...args: readonly string[]): Program {
-    const command = ['--import', 'tsx', join(root, 'chapters/commands/kv.ts')]
+    const command = argumentsToRun(join(root, 'chapters/commands/kv.ts'))
     return this.spawn(process.execPath, [...command, ...args, '--host', formatAddress(this.member(id).forHttp)])
   }
 

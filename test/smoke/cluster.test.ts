@@ -2,12 +2,13 @@
 import { rmSync } from 'node:fs'
 import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
+import { root } from '../../chapters/commands/root.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 import { ClusterCommand, freePort } from '../service/cluster-command.ts'
 
 test('a value survives the leader being killed, and every node returns it', async () => {
   const [directory, port] = [temporaryFolder('smoke'), await freePort()]
-  const cluster = new ClusterCommand(directory, port)
+  const cluster = new ClusterCommand(directory, port, [], [], { book: root })
   onTestFinished(async () => {
     await cluster.kill()
     rmSync(directory, { recursive: true, force: true })

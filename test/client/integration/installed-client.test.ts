@@ -4,6 +4,7 @@ import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, wri
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { formatAddress } from '#networking/transport'
+import { packedClient } from '../../harness/client-package.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { askUntil, NodeProcesses, type Program, untilPrinted } from '../../service/node-processes.ts'
 
@@ -33,11 +34,7 @@ function start(example: string): Program {
 }
 
 beforeAll(async () => {
-  const packed = run(
-    process.execPath,
-    join(root, 'chapters/commands/launch.mjs'),
-    'chapters/commands/pack-client.ts',
-  ).trim()
+  const packed = packedClient()
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
   // Copies of the two dependencies replace the registry. If the package needed any other, the install would fail.
   const copies = ['undici', 'ws'].map((name) => {

@@ -12,7 +12,7 @@ import * as quorum from '../../../chapters/client.ts'
 import { bundle } from '../../../chapters/commands/build-client.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
-import { extractRelease } from '../../released/checkout.ts'
+import { sharedRelease } from '../../released/checkout.ts'
 import { NodeProcesses } from '../../service/node-processes.ts'
 
 const CLIENT_RELEASES = [
@@ -42,10 +42,9 @@ beforeAll(async () => {
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction')
   install('today', root)
   for (const { version, commit } of CLIENT_RELEASES) {
-    const tree = extractRelease(commit)
+    const tree = sharedRelease(commit)
     if (tree === undefined) continue
     libraries.set(version, await import(pathToFileURL(install(version, tree)).href))
-    rmSync(tree, { recursive: true })
   }
   await node.untilOk('a', '/ready')
 }, 180_000)

@@ -1,5 +1,5 @@
 /** Clients of earlier releases share locks and sagas with today's client, on a simulated cluster. */
-import { rmSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as work } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
@@ -7,19 +7,18 @@ import * as quorum from 'quorum/client'
 import { type Setup, simulate } from 'quorum/sim'
 import { beforeAll, describe, expect, type TestContext, test } from 'vitest'
 import { bundle } from '../../../chapters/commands/build-client.ts'
-import { extractRelease } from '../../released/checkout.ts'
+import { sharedRelease } from '../../released/checkout.ts'
 import { CALM } from '../../sim/support.ts'
 
 const libraries = new Map([['today', quorum]])
 
 beforeAll(async () => {
   for (const [version, commit] of Object.entries({ '0.2.0': '79f1cb4d', '0.3.0': 'a739e4fe', '0.4.0': '91947f0b' })) {
-    const tree = extractRelease(commit)
+    const tree = sharedRelease(commit)
     if (tree === undefined) continue
     const file = join(tree, 'client.mjs')
     writeFileSync(file, bundle(tree, 'chapters/client.ts'))
     libraries.set(version, await import(pathToFileURL(file).href))
-    rmSync(tree, { recursive: true })
   }
 }, 180_000)
 

@@ -11,7 +11,7 @@ import { digestOf, newToken } from '#production/auth/token.node'
 import { balancesOf, OPENING_BALANCE, openAccounts, totalOf, transfer } from '#transactions/simulated/bank'
 import * as quorum from '../../../chapters/client.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
-import { extractRelease } from '../../released/checkout.ts'
+import { sharedRelease } from '../../released/checkout.ts'
 import { EtcdServers, NO_ETCD } from '../../service/etcd/etcd-server.ts'
 import { askUntil, NodeProcesses, untilPrinted } from '../../service/node-processes.ts'
 import { beforeEachSet } from '../intercepted-client.ts'
@@ -220,9 +220,8 @@ describe('transactions', { timeout: 180_000 }, () => {
   })
 
   test('share the records of release 0.1.0, whose client fails only after a migration', async (context) => {
-    const release = extractRelease('3b4708c6')
+    const release = sharedRelease('3b4708c6')
     if (release === undefined) return void (await context.annotate('the git history lacks release 0.1.0'))
-    onTestFinished(() => rmSync(release, { recursive: true }))
     const { kv, nodes, cluster } = await startNode(SHARDED)
     writeFileSync(join(release, 'old-client.ts'), OLD_CLIENT)
     const runOld = (mode: string) =>

@@ -1,8 +1,9 @@
 /** Installs the small package outside the checkout, and uses `quorum/sim` there with plain Node and with `node:test`. */
-import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { installClient } from '../../harness/client-package.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -66,14 +67,7 @@ function node(args: readonly string[], variables: Readonly<Record<string, string
 }
 
 beforeAll(() => {
-  const pack = [join(root, 'chapters/commands/launch.mjs'), 'chapters/commands/pack-client.ts']
-  const packed = execFileSync(process.execPath, pack, { encoding: 'utf8', env: { ...process.env, INIT_CWD: folder } })
-  mkdirSync(join(folder, 'node_modules/quorum'), { recursive: true })
-  execFileSync('tar', ['-xzf', packed.trim(), '-C', join(folder, 'node_modules/quorum'), '--strip-components=1'])
-  for (const name of ['undici', 'ws', 'ioredis', 'pg', 'express', '@types/node']) {
-    mkdirSync(dirname(join(folder, 'node_modules', name)), { recursive: true })
-    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
-  }
+  installClient(folder, ['undici', 'ws', 'ioredis', 'pg', 'express', '@types/node'])
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
   writeFileSync(join(folder, 'example.ts'), EXAMPLE)
   writeFileSync(join(folder, 'fixed.ts'), FIXED)

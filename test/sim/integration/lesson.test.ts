@@ -5,12 +5,16 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { root } from '../../../chapters/commands/root.ts'
 import { readText } from '../../../chapters/commands/text-file.ts'
+import { installClient } from '../../harness/client-package.ts'
 import { type BuggyService, formatEdits, POSTGRES_SERVICES, SERVICES } from '../lesson-fixes.ts'
 
 const FOLDER = 'chapters/examples/services'
 /** `LESSON_SEEDS=100` tests the fixes with as many seeds as a reader's command. */
 const FIXED_SEEDS = process.env.LESSON_SEEDS
 const timeout = 400_000
+
+/** This service runs on the simulator's sources, as in a reader's book. The others use the package, which is quicker. */
+const ON_SOURCES = 'seats'
 
 /** Runs a service's simulation in a copy of its folder. The copy is inside the checkout, so that its imports resolve. */
 function run(name: string, { fix = [], migration }: Partial<BuggyService>, ...args: string[]) {
@@ -25,7 +29,13 @@ function run(name: string, { fix = [], migration }: Partial<BuggyService>, ...ar
     writeFileSync(file, parts.join(after))
   }
   if (migration !== undefined) appendFileSync(join(cwd, FOLDER, `${name}.sql`), migration)
-  const env = { ...process.env, SIM_SEED: undefined, TSX_TSCONFIG_PATH: join(root, 'tsconfig.json') }
+  if (name !== ON_SOURCES) {
+    installClient(cwd)
+    writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }')
+    writeFileSync(join(cwd, 'tsconfig.json'), '{}') // without the `paths` that lead to the sources
+  }
+  const TSX_TSCONFIG_PATH = join(name === ON_SOURCES ? root : cwd, 'tsconfig.json')
+  const env = { ...process.env, SIM_SEED: undefined, TSX_TSCONFIG_PATH }
   const command = ['--import', 'tsx', `${FOLDER}/${name}.sim.ts`, ...args]
   return { cwd, ...spawnSync(process.execPath, command, { cwd, env, encoding: 'utf8', timeout }) }
 }

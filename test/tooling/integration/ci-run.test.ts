@@ -49,6 +49,9 @@ test('a', async ({ skip }) => {
   expect(text).not.toBe('bug')
 })`
 
+const SLOW_HOOK = `import { beforeAll } from 'vitest'
+beforeAll(() => new Promise((done) => setTimeout(done, 1000)))`
+
 const FILES = {
   'package.json': '{ "type": "module", "imports": {} }',
   '.gitignore': 'node_modules',
@@ -63,7 +66,7 @@ const FILES = {
   'test/service/integration/a.test.ts': testOf('service', 'docs/handbook/a.md'),
   'test/sim/integration/a.test.ts': testOf('sim', 'docs/sim.md'),
   'test/challenges/integration/a.test.ts': testOf('challenges', 'docs/challenges/a.md'),
-  'test/site/pages.test.ts': testOf('pages', 'docs/05-raft/minikv.md'),
+  'test/site/pages.test.ts': `${testOf('pages', 'docs/05-raft/minikv.md')}\n${SLOW_HOOK}`,
   'test/site/build.ts': '',
   'test/released/own-tests.ts': `import fs from 'node:fs'\nfs.writeFileSync(process.env.REPORT, '{"testResults":[]}')`,
 }
@@ -92,7 +95,7 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
 
   const first = run()
   expect(first, first.output).toMatchObject({ status: 1, ran: 'challenges mutants pages service sim torture' })
-  expect(first.stdout).toMatch(/Slowest files\n +\d+ s {2}test\//)
+  expect(first.stdout).toMatch(/Slowest files\n(?:.*\n)* +[1-9]\d* s {2}test\/site\/pages/)
   expect(first.stdout).toMatch(/\n10 passed, 4 failed\n$/)
 
   const plan = run('--plan')

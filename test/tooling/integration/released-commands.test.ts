@@ -1,6 +1,6 @@
 /** The scripts, subcommands, flags and files that the commands on the last release's pages name are all still there. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { nodeSpecs } from '#key-value-service/config/node-config'
@@ -10,7 +10,7 @@ import { EXTENSION_SETTINGS } from '#production/settings.node'
 import { findChapter, readBook } from '../../../chapters/commands/exercises.ts'
 import { loadDemo } from '../../../chapters/commands/play.ts'
 import { root } from '../../../chapters/commands/root.ts'
-import { extractRelease, LAST_RELEASE } from '../../released/checkout.ts'
+import { LAST_RELEASE, sharedRelease } from '../../released/checkout.ts'
 import { printedCommands } from '../../released/commands.ts'
 
 type Words = readonly string[]
@@ -86,10 +86,9 @@ async function problemsOf(words: Words): Promise<Words> {
 }
 
 test('every command on the pages of the last release is still accepted', { timeout: 120_000 }, async (context) => {
-  const release = extractRelease(LAST_RELEASE, ['docs', 'README.md'])
+  const release = sharedRelease(LAST_RELEASE)
   if (release === undefined) return void (await context.annotate(`the git history lacks ${LAST_RELEASE}`))
   const commands = printedCommands(release)
-  rmSync(release, { recursive: true })
   const problems = []
   for (const words of commands) problems.push(...(await problemsOf(words)).map((each) => `${words.join(' ')}: ${each}`))
   expect(commands.length).toBeGreaterThan(300)

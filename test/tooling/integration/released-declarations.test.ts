@@ -1,17 +1,15 @@
 /** A released name stays usable: it keeps its kind, its parameters, its results and its members. */
-import { rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { root } from '../../../chapters/commands/root.ts'
-import { extractRelease, RELEASES } from '../../released/checkout.ts'
+import { RELEASES, sharedRelease } from '../../released/checkout.ts'
 import { breakingChanges } from '../../released/declarations.ts'
 import exceptions from '../../released/incompatible.json' with { type: 'json' }
 import { publishedNames } from '../../released/names.ts'
 
 test('code that uses a released name still compiles', { timeout: 600_000 }, async (context) => {
-  const releases = RELEASES.flatMap((commit) => extractRelease(commit, ['docs', 'test/*/programs/*']) ?? [])
+  const releases = RELEASES.flatMap((commit) => sharedRelease(commit) ?? [])
   if (releases.length < RELEASES.length) return void (await context.annotate('the git history lacks a release'))
   const changes = breakingChanges(releases, root, publishedNames())
-  for (const folder of releases) rmSync(folder, { recursive: true })
   const known = Object.values(exceptions).flat()
   const advice = 'keep the old form beside the new one, or adapt it in solutions/compat/'
   expect(

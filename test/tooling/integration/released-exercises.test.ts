@@ -10,7 +10,7 @@ import { functionsOf } from '../../../chapters/update/functions.ts'
 import { type EditedFile, migrateBodies, type Stubs } from '../../../chapters/update/migrate-bodies.ts'
 import { MutantWorker } from '../../harness/mutant-worker.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
-import { extractRelease, RELEASES } from '../../released/checkout.ts'
+import { RELEASES, sharedRelease } from '../../released/checkout.ts'
 
 const modulesOf = (book: string) => readBook(book).flatMap(({ exercises }) => exercises.flatMap((each) => each.modules))
 const read = (book: string, file: string) => readFileSync(join(book, file), 'utf8')
@@ -82,7 +82,7 @@ async function expectToPass(files: ReadonlyMap<string, string>): Promise<void> {
 }
 
 describe.each(RELEASES.slice(0, 2))('exercises of the release %s', { timeout: 900_000 }, (commit) => {
-  const release = extractRelease(commit)
+  const release = sharedRelease(commit)
 
   test('compile and pass the current checks as they are, if they are finished', async (context) => {
     if (release === undefined) return void (await context.annotate(`the git history lacks ${commit}`))

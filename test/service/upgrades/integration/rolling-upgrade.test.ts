@@ -1,19 +1,20 @@
 /** A cluster that the last release deployed and filled is upgraded under load, with real processes, TLS and users. */
 import { execFile } from 'node:child_process'
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Redis } from 'ioredis'
-import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { readCredentials } from '#key-value-service/client/credentials.node'
 import { RealClock } from '#message-passing/clock.node'
 import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { root } from '../../../../chapters/commands/root.ts'
 import manifest from '../../../../package.json' with { type: 'json' }
+import { argumentsToRun } from '../../../harness/bundled-script.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
-import { extractRelease, LAST_RELEASE } from '../../../released/checkout.ts'
+import { LAST_RELEASE, sharedRelease } from '../../../released/checkout.ts'
 import { readBackup } from '../../backup/read-backup.ts'
 import { freePort } from '../../cluster-command.ts'
 import { SteadyClients } from '../../steady-clients.ts'
@@ -23,8 +24,9 @@ const POLLING = { timeout: 60_000, interval: 100 }
 
 /** Runs a `kv` command of the book in this folder, and returns its output. */
 async function kv(book: string, ...args: readonly string[]): Promise<string> {
-  const command = ['chapters/commands/launch.mjs', 'chapters/commands/kv.ts', ...args]
-  return (await promisify(execFile)(process.execPath, command, { cwd: book })).stdout
+  const script = 'chapters/commands/kv.ts'
+  const command = book === root ? argumentsToRun(join(root, script)) : ['chapters/commands/launch.mjs', script]
+  return (await promisify(execFile)(process.execPath, [...command, ...args], { cwd: book })).stdout
 }
 
 /** Starts a node and restarts it whenever it exits, as systemd does. Resolves when it serves clients. */
@@ -65,20 +67,12 @@ const UPGRADES = [
   { from: '0.2.0', commit: '79f1cb4d', shards: 4, consistent: null, mixed: 'false' },
 ]
 
-/** Tests of the same release share its folder, because tsx caches compiled files by their path. */
-const EXTRACTED = new Map(
-  [...new Set(UPGRADES.map(({ commit }) => commit))].map((each) => [each, extractRelease(each)]),
-)
-afterAll(() => {
-  for (const folder of EXTRACTED.values()) if (folder !== undefined) rmSync(folder, { recursive: true })
-})
-
 test.for(UPGRADES)(
   'a rolling upgrade from $from with $shards shards loses no write, and its backup restores',
   { timeout: 300_000 },
   async ({ commit, shards, consistent, mixed }, context) => {
     notOnWindows(context, 'has only one loopback address')
-    const release = EXTRACTED.get(commit)
+    const release = sharedRelease(commit)
     if (release === undefined) return void (await context.annotate(`the git history lacks ${commit}`))
     const workspace = temporaryFolder('upgrade')
     // The capital letter checks that certificates of the release, which spell the name this way, stay valid.
