@@ -101,6 +101,9 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
   const plan = run('--plan')
   expect(plan, plan.output).toMatchObject({ status: 0, ran: '' })
   expect(plan.stdout).toMatch(/challenges +1 to run\n.*service +2 to run\n.*whole project +1 to run\n/s)
+  expect(plan.stdout).toMatch(
+    /Jobs to run\n {2}test\/challenges\/.*\n {2}test\/service\/.*\n {2}test\/site\/.*\n {2}torture\n$/,
+  )
 
   write({ 'docs/handbook/a.md': '', 'docs/challenges/a.md': '', 'docs/05-raft/minikv.md': '' })
   const second = run()
