@@ -12,6 +12,7 @@ import { PROTOCOL_CHECKS } from '#minikv-checks/single/protocol.node'
 import { SLOW_CLIENT_CHECKS } from '#minikv-checks/single/slow-client.node'
 import { STORE_CHECKS } from '#minikv-checks/single/store.node'
 import { SUPERVISOR_CHECKS } from '#minikv-checks/single/supervisor.node'
+import { CATCH_UP_CHECKS, SNAPSHOT_CHECKS } from '#minikv-checks/snapshots/checks.node'
 
 /** A step's checks run in this order, so the one with the simplest failure comes first. */
 export const CHECKS: Readonly<Record<StepId, readonly Check[]>> = {
@@ -24,8 +25,8 @@ export const CHECKS: Readonly<Record<StepId, readonly Check[]>> = {
   '4a': SUPERVISOR_CHECKS,
   '4b': SLOW_CLIENT_CHECKS,
   ...CLUSTER_CHECKS,
-  '7a': [],
-  '7b': [],
+  '7a': SNAPSHOT_CHECKS,
+  '7b': CATCH_UP_CHECKS,
 
   '7c': READ_CHECKS,
   '7d': MEMBER_CHECKS,

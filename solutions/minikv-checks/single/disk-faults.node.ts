@@ -15,8 +15,9 @@ export function crash(lab: Lab, how: Crash): void {
   else lab.program().powerFailure({ loseAll: how === 'total loss' })
 }
 
-function diskOf(lab: Lab): Disk {
-  const disk = lab.world.disks.get(lab.program().name)
+/** Returns the inside of a host's disk. By default, that is the first host. */
+export function diskOf(lab: Lab, host?: string): Disk {
+  const disk = lab.world.disks.get(lab.program(host).name)
   if (disk === undefined) throw new Error('the program has no disk')
   return disk
 }
@@ -25,15 +26,19 @@ function diskOf(lab: Lab): Disk {
  * Calls `before` ahead of each write and each sync, until the returned function is called. If `before` ends the process, the call
  * has no effect. Unlike a timer, this can strike between two synchronous calls.
  */
-export function beforeDiskCalls(lab: Lab, before: (call: 'write' | 'sync') => void): () => void {
-  const [disk, program] = [diskOf(lab), lab.program()]
+export function beforeDiskCalls(
+  lab: Lab,
+  before: (call: 'write' | 'sync', path: string) => void,
+  host?: string,
+): () => void {
+  const [disk, program] = [diskOf(lab, host), lab.program(host)]
   const { admitWrite, beginSync } = disk
-  const survives = (call: 'write' | 'sync') => {
-    before(call)
+  const survives = (call: 'write' | 'sync', path: string) => {
+    before(call, path)
     return program.isRunning
   }
-  disk.admitWrite = (...args) => (survives('write') ? admitWrite.apply(disk, args) : undefined)
-  disk.beginSync = (...args) => (survives('sync') ? beginSync.apply(disk, args) : () => false)
+  disk.admitWrite = (...args) => (survives('write', args[0]) ? admitWrite.apply(disk, args) : undefined)
+  disk.beginSync = (...args) => (survives('sync', args[1]) ? beginSync.apply(disk, args) : () => false)
   return () => void Object.assign(disk, { admitWrite, beginSync })
 }
 

@@ -73,6 +73,26 @@ async function startDamaged(lab: Lab, files: Files, expected: Expectations): Pro
   }
 }
 
+/** Flips the bits of `mask` in one byte of the earlier data at a time, starts the program, and reads `a`, `n` and `b`. */
+export async function damageBytes(
+  lab: Lab,
+  earlier: Files,
+  expected: Expectations,
+  mask: number,
+  stride = 1,
+): Promise<void> {
+  const [files, { length }] = [readFiles(lab), lab.world.recording]
+  for (const [path, offset] of positionsOf(earlier, files).filter((_, index) => index % stride === 0)) {
+    const bytes = Buffer.from(files.get(path) ?? [])
+    bytes.writeUInt8(bytes.readUInt8(offset) ^ mask, offset)
+    const damaged = new Map([...files, [path, bytes]])
+    for (const [each, content] of damaged) replaceFile(lab, each, content)
+    lab.world.recording.length = length // the story needs only the last attempt
+    lab.noteFault(`one bit flips in ${path}, at offset ${offset} of ${bytes.length} bytes`)
+    await startDamaged(lab, damaged, expected)
+  }
+}
+
 /** The checks of step 2a. */
 export const LOG_CHECKS: readonly Check[] = inCheckpoints(
   [
@@ -131,16 +151,7 @@ export const LOG_CHECKS: readonly Check[] = inCheckpoints(
         const earlier = readFiles(lab)
         await prompt.expect(SURVIVES, commands('SET c 3'), expected)
         await prompt.end()
-        const [files, { length }] = [readFiles(lab), lab.world.recording]
-        for (const [path, offset] of positionsOf(earlier, files)) {
-          const bytes = Buffer.from(files.get(path) ?? [])
-          bytes.writeUInt8(bytes.readUInt8(offset) ^ mask, offset)
-          const damaged = new Map([...files, [path, bytes]])
-          for (const [each, content] of damaged) replaceFile(lab, each, content)
-          lab.world.recording.length = length // the story needs only the last attempt
-          lab.noteFault(`one bit flips in ${path}, at offset ${offset} of ${bytes.length} bytes`)
-          await startDamaged(lab, damaged, expected)
-        }
+        await damageBytes(lab, earlier, expected, mask)
       },
     }),
   ],

@@ -1,0 +1,105 @@
+/** Checkpoint 7a.6: a node keeps working while it writes a snapshot to a slow disk. */
+import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { audit, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import type { Check } from '#minikv-checks/harness/check'
+import { isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
+import { aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
+import { restartApart } from '#minikv-checks/snapshots/log-start.node'
+import {
+  attempt,
+  bootWith,
+  crashInSnapshot,
+  DURABLE,
+  fill,
+  LOG_BYTES,
+  UNSEEN,
+  writeUntilCrash,
+} from '#minikv-checks/snapshots/moves.node'
+import { randomFaults } from '#minikv-checks/snapshots/random.node'
+import { noise, showSize } from '#minikv-checks/snapshots/sizes.node'
+
+const KEEPS_WORKING = 'a node keeps working while it writes a snapshot'
+const VALUES = 6
+
+/**
+ * Stores `dataBytes`, and then slows all disks down, so that a snapshot takes `snapshotMs`. The key `n` comes before the
+ * large values and `m` after them, so one of the two changes while a snapshot goes through the store.
+ */
+async function slowDownDisks(cluster: Cluster, dataBytes: number, snapshotMs: number): Promise<() => void> {
+  const { lab, nodes } = cluster
+  const leader = await cluster.leader()
+  const values = Array.from({ length: VALUES }, (_, index) => ['SET', `m${index}`, noise(index, dataBytes / VALUES)])
+  await cluster.request(leader, ['INCR', 'n'], { isQuiet: true })
+  for (const command of values) {
+    await cluster.request(leader, command, UNSEEN)
+    await lab.sleep(ROUND_MS / 2)
+  }
+  await lab.sleep(3 * ROUND_MS)
+  lab.noteFault(
+    `the store has ${showSize(dataBytes)}, and the disks sync ${showSize((dataBytes / snapshotMs) * 1_000)}/s`,
+  )
+  const speedUps = nodes.map((node) => slowDownSyncs(lab, node, dataBytes / snapshotMs))
+  return () => {
+    for (const speedUp of speedUps) speedUp()
+  }
+}
+
+async function keepWorking(cluster: Cluster): Promise<void> {
+  const { lab, monitor, nodes } = cluster
+  await bootWith(cluster)
+  await slowDownDisks(cluster, 600_000, 3_000)
+  const leader = await cluster.leader()
+  const [term, client] = [monitor.term(leader), lab.connect(leader, UNSEEN)]
+  lab.note(`a client sends SET x to ${leader}, ten times a second`)
+  for (let count = 0; count < 50; count++) {
+    const reply = await client.send('SET', 'x', noise(count, 200))
+    const rival = nodes.find((node) => monitor.term(node) > term)
+    if (!isSuccess(reply))
+      lab.fail(KEEPS_WORKING, `At ${leader}, ${showCommand(['SET', 'x'])} returned ${showReply(reply)}.`)
+    if (rival !== undefined) lab.fail(KEEPS_WORKING, `${leader} led term ${term}, but ${rival} started an election.`)
+    await lab.sleep(100)
+  }
+}
+
+/** A node votes, or replaces entries, between the start of its snapshot and the end. */
+async function changeTerm(cluster: Cluster, seed: number): Promise<void> {
+  const { lab } = cluster
+  const [leader] = await bootWith(cluster)
+  const speedUp = await slowDownDisks(cluster, 240_000, 2_400)
+  const aim = aimAtSnapshot(lab, leader, 1, () => {})
+  for (let count = 0; count < 4 && !aim.hasStruck; count++) await fill(cluster, 1, LOG_BYTES / 2)
+  aim.stop()
+  await lab.sleep(3 * ROUND_MS)
+  speedUp() // the syncs that have begun stay slow
+  cluster.isolate(leader)
+  if (seed % 2 === 0) void cluster.send(leader, 'INCR', 'm')
+  await attempt(cluster, 'INCR', 'n')
+  cluster.heal()
+  await serve(cluster, 'INCR', 'm')
+  await lab.sleep(3_000)
+  await restartApart(cluster)
+  if (seed % 2 === 0) await audit(cluster, leader, 'n', 'm')
+  else await read(cluster, 'n', 'm')
+}
+
+/** The checks of checkpoint 7a.6, the simplest first. */
+export const BACKGROUND_CHECKS: readonly Check[] = [
+  scenario({ name: 'a slow snapshot delays no command, and causes no election', seeds: 1, run: keepWorking }),
+  scenario({
+    name: 'writes during a snapshot survive a crash at any point',
+    seeds: 8,
+    promise: DURABLE,
+    async run(cluster, seed) {
+      const [leader, follower] = await bootWith(cluster)
+      const speedUp = await slowDownDisks(cluster, 60_000, 150)
+      const victim = seed % 3 === 0 ? leader : follower
+      const how = variant(seed, ['power failure', 'torn write', 'kill', 'power failure', 'power failure'])
+      await writeUntilCrash(cluster, crashInSnapshot(cluster, victim, how, 3 + (seed % 12)), how, 80)
+      speedUp()
+      await audit(cluster, victim, 'n', 'm', 'page')
+    },
+  }),
+  scenario({ name: 'an election during a snapshot is not forgotten', seeds: 2, promise: DURABLE, run: changeTerm }),
+  randomFaults('commands are linearizable while faults hit slow snapshots', { seeds: 2, hasSlowDisks: true }),
+]

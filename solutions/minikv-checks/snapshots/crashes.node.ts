@@ -1,0 +1,162 @@
+/** Checkpoint 7a.2: crashes and disk errors at each disk call of a single server's snapshot. */
+import { sublists } from '#message-passing/simulation/explore'
+import { type Check, simulated } from '#minikv-checks/harness/check'
+import type { Lab } from '#minikv-checks/harness/lab.node'
+import { isSuccess, showReply } from '#minikv-checks/harness/reply'
+import { type Crash, crash, failSyncKeepingCache, readFiles } from '#minikv-checks/single/disk-faults.node'
+import { damageBytes } from '#minikv-checks/single/log.node'
+import { commands, Expectations, Prompt } from '#minikv-checks/single/prompt.node'
+import { expectEach, verifyAfter } from '#minikv-checks/single/server.node'
+import { overwrite, QUIET_MS, startWith } from '#minikv-checks/snapshots/compaction.node'
+import { type Aim, aimAtSnapshot } from '#minikv-checks/snapshots/disk.node'
+import { noise, requireSmall } from '#minikv-checks/snapshots/sizes.node'
+
+const DURABLE = 'a crash during a snapshot loses no write, and applies none twice'
+const TRUTHFUL = 'a failed snapshot loses no write, and applies none twice'
+const LOG_BYTES = 1_000
+/** A design with a snapshot file and a new log makes about ten calls for each snapshot. */
+const CALLS = 12
+/** The check stops waiting for a disk call after this many writes that fill the log. */
+const FILLS_MAX = 16
+const REPAIR_MS_MAX = 5_000
+const KEYS: readonly string[] = ['seat', 'n', 'page']
+
+/** A crash before a disk call of a snapshot. */
+interface Round {
+  readonly how: Crash
+  readonly atCall: number
+}
+
+const FAILURES = ['one write', 'all writes', 'one sync', 'one sync, with its bytes in the cache'] as const
+
+/** Sends writes until the fault strikes. Each pair fills the log. */
+async function writeUntil(lab: Lab, aim: Aim, length = LOG_BYTES): Promise<void> {
+  const client = lab.connect()
+  for (let count = 0; count < FILLS_MAX && !aim.hasStruck; count++) {
+    await client.send('INCR', 'n')
+    if (!aim.hasStruck) await client.send('SET', 'page', noise(lab.calls.length, length))
+    await lab.until(() => aim.hasStruck, QUIET_MS)
+  }
+  client.close()
+}
+
+async function start(lab: Lab, promiseToRun: string): Promise<void> {
+  const client = await startWith(lab, LOG_BYTES)
+  lab.program().promiseToRun = promiseToRun
+  await client.send('SET', 'seat', 'Ada')
+}
+
+async function crashAt(lab: Lab, { how, atCall }: Round, length?: number): Promise<void> {
+  const aim = aimAtSnapshot(lab, lab.program().name, atCall, () => crash(lab, how))
+  await writeUntil(lab, aim, length)
+  aim.stop()
+}
+
+async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
+  await start(lab, 'the program starts after a crash during a snapshot')
+  for (const round of rounds) {
+    await crashAt(lab, round)
+    await verifyAfter(lab, round.how, KEYS, DURABLE)
+    if (round.how === 'kill') {
+      // What the killed process left behind may not be on the disk yet.
+      await lab.connect().send('INCR', 'n')
+      await verifyAfter(lab, 'total loss', KEYS, DURABLE)
+    }
+    await overwrite(lab, 2, LOG_BYTES) // the next snapshot meets what this one left behind
+    await lab.sleep(QUIET_MS)
+  }
+}
+
+/** Each seed crashes at one call, in the first snapshot and again in a later one. */
+function crashes(name: string, how: Crash): Check {
+  return simulated<readonly Round[]>({
+    name,
+    seeds: CALLS,
+    isExhaustive: how !== 'power failure',
+    plan: (_, seed) => Array(2).fill({ how, atCall: 1 + ((seed - 1) % CALLS) }),
+    run: runRounds,
+    smaller: sublists,
+  })
+}
+
+async function requireWrite(lab: Lab): Promise<void> {
+  const [client, untilMs] = [lab.connect(), lab.sim.nowMs + REPAIR_MS_MAX]
+  for (let reply = await client.send('INCR', 'n'); !isSuccess(reply); reply = await client.send('INCR', 'n')) {
+    if (lab.sim.nowMs >= untilMs)
+      lab.fail('writes succeed again within 5 s after the disk works', `INCR n returned ${showReply(reply)}.`)
+    await lab.sleep(500)
+  }
+}
+
+async function failAt(lab: Lab, seed: number): Promise<void> {
+  const { disk, name } = lab.program()
+  const failure = FAILURES[(seed - 1) % FAILURES.length]
+  const atCall = 1 + (Math.floor((seed - 1) / FAILURES.length) % 4)
+  await start(lab, 'the process outlives a failed snapshot')
+  for (const isLast of [false, true]) {
+    const strike = () => {
+      if (failure === 'one write' || failure === 'all writes') disk.failWrites(failure === 'one write' ? 1 : Infinity)
+      else if (failure === 'one sync') disk.failSyncs(1)
+      else failSyncKeepingCache(lab)
+    }
+    const aim = aimAtSnapshot(lab, name, atCall, strike, failure?.includes('write') ? 'write' : 'sync')
+    await writeUntil(lab, aim)
+    await lab.connect().send('INCR', 'n')
+    await lab.sleep(QUIET_MS)
+    aim.stop()
+    disk.failWrites(0)
+    disk.failSyncs(0)
+    await requireWrite(lab)
+    if (isLast) {
+      await lab.sleep(REPAIR_MS_MAX)
+      await overwrite(lab, 12, 20_000)
+      await requireSmall(lab, 'After a failed snapshot', { keys: 4, dataBytes: 21_030, logBytes: LOG_BYTES })
+    }
+    await verifyAfter(lab, 'total loss', KEYS, TRUTHFUL)
+  }
+}
+
+/** The checks of checkpoint 7a.2, the simplest first. */
+export const SNAPSHOT_CRASH_CHECKS: readonly Check[] = [
+  crashes('a kill at any point of a snapshot loses nothing', 'kill'),
+  crashes('a power failure at any point of a snapshot loses nothing', 'total loss'),
+  crashes('a torn write at any point of a snapshot loses nothing', 'power failure'),
+  simulated({
+    name: 'a failed write or sync in a snapshot loses nothing',
+    seeds: 4 * FAILURES.length,
+    plan: (_, seed) => seed,
+    run: failAt,
+  }),
+  simulated({
+    name: 'the files of interrupted snapshots do not accumulate',
+    isExhaustive: true,
+    async run(lab) {
+      const length = 40_000
+      await start(lab, 'the program starts after a crash during a snapshot')
+      for (let round = 0; round < 8; round++) {
+        const aim = aimAtSnapshot(lab, lab.program().name, 1, () => crash(lab, 'kill'), 'sync')
+        await writeUntil(lab, aim, length)
+        aim.stop()
+        await verifyAfter(lab, 'kill', KEYS, DURABLE)
+      }
+      await overwrite(lab, 4, LOG_BYTES)
+      const contents = { keys: 4, dataBytes: length + LOG_BYTES + 30, logBytes: LOG_BYTES }
+      await requireSmall(lab, 'After 8 interrupted snapshots', contents)
+    },
+  }),
+  simulated({
+    name: 'a damaged snapshot is detected, and nothing is erased',
+    plan: (_, seed) => 1 << ((seed + 1) % 8),
+    async run(lab, mask) {
+      const expected = new Expectations()
+      const pages = [1, 2, 3, 4].map((page) => `SET b ${noise(page, 150)}`)
+      await expectEach(lab, await startWith(lab, 100), DURABLE, commands('SET a 1', 'INCR n', ...pages), expected)
+      await lab.sleep(QUIET_MS)
+      const earlier = readFiles(lab)
+      const prompt = await Prompt.start(lab) // with the default limit, so that the last write is not a snapshot
+      await prompt.expect(DURABLE, commands('SET c 3'), expected)
+      await prompt.end()
+      await damageBytes(lab, earlier, expected, mask, 3)
+    },
+  }),
+]

@@ -1,0 +1,210 @@
+/** Checkpoint 7b.1: a follower installs the leader's snapshot. */
+import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { audit, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import type { Check } from '#minikv-checks/harness/check'
+import { isSuccess, showReply } from '#minikv-checks/harness/reply'
+import { aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
+import {
+  bootWith,
+  CATCHES_UP,
+  crashInSnapshot,
+  DURABLE,
+  fill,
+  LOG_BYTES,
+  requireCaughtUp,
+} from '#minikv-checks/snapshots/moves.node'
+import { randomFaults } from '#minikv-checks/snapshots/random.node'
+import { hideResult, ONCE } from '#minikv-checks/snapshots/request-ids.node'
+
+/** Kills a follower, and has the others delete entries that it lacks. */
+async function leaveBehind(cluster: Cluster, follower: string): Promise<void> {
+  cluster.crash('kill', follower)
+  await serve(cluster, 'SET', 'seat', 'Ada')
+  await fill(cluster)
+}
+
+/** Cuts the leader off, so that the follower is the only witness of the writes that the third node has missed. */
+async function relyOn(cluster: Cluster, follower: string, leader: string, ...keys: readonly string[]): Promise<void> {
+  cluster.reset(...cluster.others(follower, leader))
+  cluster.isolate(leader)
+  await read(cluster, ...keys)
+  await audit(cluster, follower, ...keys)
+}
+
+/** Holds back the first large message to a node, and breaks its connection. It arrives when the result is called. */
+async function strandSnapshot(cluster: Cluster, from: string, to: string): Promise<() => void> {
+  const { lab, network } = cluster
+  const sockets = () => lab.world.tcp.socketsOf(from).filter(({ peer }) => peer.host === to)
+  const written = new Map(sockets().map((socket) => [socket, socket.writtenBytes]))
+  const releases: (() => void)[] = []
+  // An observer runs at the end of the event that wrote the message, so the message is complete, and still on its way.
+  const holds = () => {
+    for (const socket of releases.length === 0 ? sockets() : []) {
+      const bytes = socket.writtenBytes - (written.get(socket) ?? 0)
+      written.set(socket, socket.writtenBytes)
+      if (bytes < LOG_BYTES / 2 || network.sent(to, from) === answers) continue
+      releases.push(socket.pipe.hold(), socket.peer.pipe.hold())
+      socket.lose('timed out')
+      lab.noteFault(`${from}'s connection to ${to} breaks, with a large message still on its way`)
+    }
+    return releases.length > 0
+  }
+  const answers = network.sent(to, from)
+  await Promise.all([cluster.start(to), lab.until(holds, cluster.patienceMs)])
+  return () => {
+    if (releases.length > 0) lab.noteFault(`that old message reaches ${to}`)
+    for (const release of releases) release()
+  }
+}
+
+async function deliverLate(cluster: Cluster, seed: number): Promise<void> {
+  const { lab } = cluster
+  const [first, follower] = await bootWith(cluster)
+  await leaveBehind(cluster, follower)
+  const release = await strandSnapshot(cluster, first, follower)
+  const leader = await requireCaughtUp(cluster, follower)
+  if (seed % 3 === 0) await fill(cluster, 2)
+  await serve(cluster, 'INCR', 'n')
+  await lab.sleep(seed % 3 === 1 ? 0 : 2 * ROUND_MS)
+  // The leader's next append would repair the damage.
+  const holds = lab.world.tcp
+    .socketsOf(leader)
+    .flatMap(({ peer, pipe }) => (peer.host === follower ? [pipe.hold()] : []))
+  release()
+  await lab.sleep(ROUND_MS / 2)
+  cluster.reset(leader)
+  for (const end of holds) end()
+  await relyOn(cluster, follower, leader, 'n', 'seat')
+}
+
+async function interrupt(cluster: Cluster, seed: number): Promise<void> {
+  const { lab } = cluster
+  const [, follower] = await bootWith(cluster)
+  await serve(cluster, 'INCR', 'n')
+  if (seed % 2 === 0) await fill(cluster, 2)
+  await leaveBehind(cluster, follower)
+  cluster.isolate(follower)
+  await cluster.start(follower)
+  await lab.sleep(ROUND_MS / 2) // its recovery is over
+  const fault = variant(seed, ['power failure', 'kill', 'is full', 'torn write', 'fails a sync'])
+  const atCall = 1 + ((seed - 1) % 11)
+  const isCrash = fault !== 'is full' && fault !== 'fails a sync'
+  const aim = isCrash
+    ? crashInSnapshot(cluster, follower, fault, atCall)
+    : aimAtSnapshot(
+        lab,
+        follower,
+        1 + (seed % 2),
+        () => cluster.breakDisk(follower, fault),
+        fault === 'is full' ? 'write' : 'sync',
+      )
+  cluster.heal()
+  await lab.until(() => aim.hasStruck, 8 * ROUND_MS)
+  aim.stop()
+  if (!isCrash) await lab.sleep(3 * ROUND_MS)
+  await cluster.recover()
+  const leader = await requireCaughtUp(cluster, follower)
+  cluster.split()
+  await cluster.reboot('power failure', follower)
+  await relyOn(cluster, follower, leader, 'n', 'seat')
+}
+
+/** The follower's own, older snapshot is still on its way to the disk when the leader's arrives. */
+async function overtake(cluster: Cluster): Promise<void> {
+  const { lab } = cluster
+  const [, follower] = await bootWith(cluster)
+  await serve(cluster, 'SET', 'seat', 'Bob')
+  await fill(cluster, 1, 50_000)
+  await lab.sleep(3 * ROUND_MS)
+  const speedUp = slowDownSyncs(lab, follower, 50)
+  await serve(cluster, 'SET', 'page', 'p'.repeat(LOG_BYTES))
+  await lab.sleep(3 * ROUND_MS)
+  speedUp() // a sync that has begun stays slow
+  cluster.isolate(follower)
+  await serve(cluster, 'SET', 'seat', 'Ada')
+  await fill(cluster)
+  cluster.reset(follower)
+  cluster.heal()
+  await requireCaughtUp(cluster, follower)
+  await lab.sleep(1_500)
+  const leader = await requireCaughtUp(cluster, follower)
+  cluster.split()
+  await cluster.reboot('power failure', follower)
+  await relyOn(cluster, follower, leader, 'n', 'seat')
+}
+
+/** The checks of checkpoint 7b.1, the simplest first. */
+export const INSTALL_CHECKS: readonly Check[] = [
+  scenario({
+    name: 'a follower catches up after the leader has deleted its entries',
+    seeds: 1,
+    promise: DURABLE,
+    async run(cluster) {
+      const { lab } = cluster
+      const [, follower] = await bootWith(cluster)
+      await leaveBehind(cluster, follower)
+      await cluster.start(follower)
+      await requireCaughtUp(cluster, follower)
+      await cluster.recover()
+      await lab.sleep(cluster.patienceMs / 2) // the third node may have raised its term
+      await read(cluster, 'seat')
+      await lab.sleep(2 * ROUND_MS)
+      const reply = await cluster.request(follower, ['GET', 'seat'])
+      if (!isSuccess(reply)) lab.fail(CATCHES_UP, `At ${follower}, GET seat returned ${showReply(reply)}.`)
+      await audit(cluster, follower, 'seat', 'n')
+    },
+  }),
+  scenario({
+    name: "a snapshot replaces the follower's keys and its conflicting entries",
+    seeds: 3,
+    async run(cluster, seed) {
+      const [leader, follower] = await bootWith(cluster)
+      const victim = seed % 3 === 1 ? follower : leader
+      await serve(cluster, 'SET', 'gone', '1')
+      await cluster.lab.sleep(2 * ROUND_MS)
+      cluster.isolate(victim)
+      if (victim === leader) {
+        // Its log becomes longer than the snapshot that it will get.
+        for (let count = 0; count < 10; count++) await offer(cluster, leader, ['INCR', 'y'])
+        await cluster.reboot('kill', leader) // or it would submit those commands again
+      }
+      await serve(cluster, 'DEL', 'gone')
+      await fill(cluster, 3)
+      await read(cluster, 'y')
+      cluster.reset(victim)
+      cluster.heal()
+      await requireCaughtUp(cluster, victim)
+      if (seed % 3 === 0) await cluster.reboot('power failure', victim)
+      await audit(cluster, victim, 'gone', 'y', 'n')
+    },
+  }),
+  scenario({
+    name: 'a crash or a disk error while installing a snapshot loses nothing',
+    seeds: 7,
+    promise: DURABLE,
+    run: interrupt,
+  }),
+  scenario({ name: 'a snapshot that arrives late takes no node back', seeds: 3, promise: DURABLE, run: deliverLate }),
+  scenario({
+    name: "an installed snapshot has the leader's request IDs",
+    seeds: 2,
+    promise: ONCE,
+    async run(cluster, seed) {
+      const [, follower] = await bootWith(cluster)
+      const { replied } = await hideResult(cluster, follower)
+      cluster.reset(follower)
+      if (seed % 2 === 0) cluster.crash('kill', await cluster.leader())
+      cluster.heal()
+      await cluster.within(5_000, replied)
+      await audit(cluster, follower, 'n')
+    },
+  }),
+  scenario({
+    name: "a node's own slow snapshot does not replace a newer one",
+    seeds: 1,
+    promise: DURABLE,
+    run: overtake,
+  }),
+  randomFaults('commands are linearizable while nodes fall behind and catch up', { seeds: 3, catchesUp: true }),
+]

@@ -1,0 +1,143 @@
+/** Checkpoints 7a.4 and 7a.5: request IDs survive a snapshot, and expire. */
+import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { audit, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import type { Check } from '#minikv-checks/harness/check'
+import { bootWith, DURABLE, fill, LOG_BYTES, UNSEEN } from '#minikv-checks/snapshots/moves.node'
+import { randomFaults } from '#minikv-checks/snapshots/random.node'
+import { directoryBytes, limitOf, requireSmall } from '#minikv-checks/snapshots/sizes.node'
+
+/** The promise that a repeated command breaks. */
+export const ONCE = 'a command applies at most once'
+const EXPIRY_MS = 30_000
+const CLIENTS = 100
+
+/** Lets a follower's connection to the leader open, which it may do only for its first command. */
+async function warmUp(cluster: Cluster, follower: string): Promise<void> {
+  await cluster.request(follower, ['GET', 'n'], UNSEEN)
+}
+
+/**
+ * Has a follower send `INCR n`, and hides the result from it. When this returns, the command is in the other nodes'
+ * snapshots, and the follower still waits. `replied` resolves when its client has a reply.
+ */
+export async function hideResult(cluster: Cluster, follower: string): Promise<{ readonly replied: Promise<string> }> {
+  await warmUp(cluster, follower)
+  cluster.block(cluster.others(follower), [follower])
+  const replied = cluster.send(follower, 'INCR', 'n')
+  await cluster.lab.sleep(40)
+  await fill(cluster, 3)
+  return { replied }
+}
+
+/** Sends `count` writes to one key, each as a request of its own. */
+async function sendMany(cluster: Cluster, count: number): Promise<void> {
+  const { lab } = cluster
+  const leader = await cluster.leader()
+  lab.note(`at ${leader}: ${count} × SET x 1`)
+  const work = async () => {
+    const client = lab.connect(leader, UNSEEN)
+    for (let sent = 0; sent < count / CLIENTS; sent++) await client.send('SET', 'x', '1')
+    client.close()
+  }
+  await Promise.all(Array.from({ length: CLIENTS }, work))
+}
+
+async function wait(cluster: Cluster, durationMs: number): Promise<void> {
+  await cluster.lab.sleep(durationMs)
+  cluster.lab.note(`${durationMs / 1_000} s have passed`)
+}
+
+/** The checks of checkpoint 7a.4, the simplest first. */
+export const SAVED_ID_CHECKS: readonly Check[] = [
+  scenario({
+    name: 'a retry applies once although its first copy is in a snapshot',
+    seeds: 4,
+    promise: ONCE,
+    async run(cluster, seed) {
+      const [leader, follower, other] = await bootWith(cluster)
+      const { replied } = await hideResult(cluster, follower)
+      const restarted = variant(seed, [[leader, other], [leader, other], [other], [leader]])
+      await cluster.reboot('kill', ...restarted)
+      if (seed % 4 === 2) {
+        // The next snapshot must also have the IDs that came from the last one.
+        cluster.isolate(follower)
+        await fill(cluster, 2)
+        await cluster.reboot('kill', ...restarted)
+      }
+      cluster.reset(follower)
+      cluster.heal()
+      await cluster.within(5_000, replied)
+      if (restarted.length === 1) await audit(cluster, restarted[0], 'n')
+      else await read(cluster, 'n')
+    },
+  }),
+  randomFaults('commands are linearizable while nodes take snapshots and fail', { seeds: 4 }),
+]
+
+/** The checks of checkpoint 7a.5, the simplest first. */
+export const EXPIRY_CHECKS: readonly Check[] = [
+  scenario({
+    name: 'the directory stays small after thousands of commands',
+    seeds: 1,
+    async run(cluster) {
+      const { lab, nodes } = cluster
+      const contents = { keys: 2, dataBytes: 2_008, logBytes: LOG_BYTES }
+      await bootWith(cluster)
+      await sendMany(cluster, 3_000)
+      await wait(cluster, EXPIRY_MS)
+      // One follower may have stayed behind, and then sees none of the later writes.
+      const large = () => nodes.filter((node) => directoryBytes(lab, node) > limitOf(contents))
+      const isSmall = () => large().length <= 1 && !large().some((node) => cluster.monitor.isLeader(node))
+      for (let round = 0; round < 2 && !isSmall(); round++) {
+        const leader = await cluster.leader()
+        for (let count = 0; count < 30; count++) await cluster.request(leader, ['SET', 'y', 'y'.repeat(2_000)], UNSEEN)
+        lab.note(`at ${leader}: 30 × SET y (2 KB)`)
+        await lab.until(isSmall, 1_000)
+      }
+      if (!isSmall()) await requireSmall(lab, 'Long after 3000 writes to one key', contents, large()[0])
+    },
+  }),
+  scenario({
+    name: 'a copy of a request that arrives a minute late is not applied',
+    seeds: 2,
+    promise: ONCE,
+    async run(cluster, seed) {
+      const { lab, network } = cluster
+      const [leader, follower] = await bootWith(cluster, 20_000)
+      await warmUp(cluster, follower)
+      cluster.block([follower], [leader])
+      const replied = cluster.send(follower, 'INCR', 'n')
+      await lab.sleep(30)
+      const release = network.strand(follower, leader)
+      lab.noteFault(`${follower}'s connection to ${leader} breaks, with its messages still on their way`)
+      cluster.heal()
+      await cluster.within(5_000, replied)
+      await read(cluster, 'n')
+      if (seed % 2 === 0) await cluster.reboot('kill', follower)
+      else await sendMany(cluster, 2_000)
+      await wait(cluster, seed % 2 === 0 ? EXPIRY_MS / 2 : 2 * EXPIRY_MS)
+      await cluster.within(4 * ROUND_MS, cluster.send(follower, 'INCR', 'm'))
+      await fill(cluster, 4, 20_000)
+      lab.noteFault(`those old messages reach ${leader}`)
+      release()
+      await lab.sleep(3 * ROUND_MS)
+      await read(cluster, 'n')
+    },
+  }),
+  scenario({
+    name: 'a command still applies when a node replays it minutes later',
+    seeds: 1,
+    promise: DURABLE,
+    async run(cluster) {
+      await bootWith(cluster)
+      await serve(cluster, 'INCR', 'n')
+      await fill(cluster, 2)
+      await serve(cluster, 'INCR', 'n')
+      cluster.crash('kill', ...cluster.nodes)
+      await wait(cluster, cluster.working.length === 0 ? 4 * EXPIRY_MS : 0)
+      await cluster.start(...cluster.nodes)
+      await serve(cluster, 'INCR', 'n')
+    },
+  }),
+]

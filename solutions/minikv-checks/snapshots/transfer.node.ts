@@ -1,0 +1,228 @@
+/** Checkpoints 7b.2 and 7b.3: a large snapshot on a slow link. */
+import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { favour, ROUND_MS, read } from '#minikv-checks/cluster/moves.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import type { Check } from '#minikv-checks/harness/check'
+import { isSuccess, showReply } from '#minikv-checks/harness/reply'
+import { bootWith, CATCHES_UP, fill, UNSEEN } from '#minikv-checks/snapshots/moves.node'
+import { randomFaults } from '#minikv-checks/snapshots/random.node'
+import { noise, requireSmall, showSize } from '#minikv-checks/snapshots/sizes.node'
+import { SlowLinks } from '#minikv-checks/snapshots/slow-links.node'
+
+const BYTES_PER_MS = 500
+const TRANSFER_MS_MAX = 30_000
+/** How long a probe waits for its write. */
+const PROBE_MS = 600
+/** The data has this many large values. A small one follows each, in the order of the writes and of the keys. */
+const PARTS = 10
+
+/** A follower that lacks the data, and is about to get it over a slow link. */
+class Transfer {
+  readonly follower: string
+  readonly links: SlowLinks
+  readonly #cluster: Cluster
+  readonly #values = new Map<string, string>()
+  /** The keys with a write whose outcome is unknown. */
+  readonly #uncertain = new Set<string>()
+
+  /** Writes the data while a follower is down, and starts that follower. */
+  static async begin(cluster: Cluster, dataBytes: number, logBytes: number): Promise<Transfer> {
+    const { lab } = cluster
+    const [leader, follower] = await bootWith(cluster, logBytes)
+    lab.program(follower).kill()
+    const transfer = new Transfer(cluster, follower)
+    for (let part = 0; part < PARTS; part++)
+      await transfer.#write([`part-${part}`, noise(part, dataBytes / PARTS)], [`part-${part}-version`, '1'])
+    lab.note(`at ${leader}: ${showSize(dataBytes)} of data are written`)
+    await lab.sleep(ROUND_MS)
+    lab.noteFault(`the links to ${follower} carry ${BYTES_PER_MS} KB/s`)
+    await cluster.start(follower)
+    return transfer
+  }
+
+  constructor(cluster: Cluster, follower: string) {
+    this.#cluster = cluster
+    this.follower = follower
+    this.links = new SlowLinks(cluster, follower, BYTES_PER_MS)
+  }
+
+  /** Waits until about this much has crossed the link. */
+  async reach(bytes: number): Promise<void> {
+    await this.#cluster.lab.until(() => this.links.sentBytes > 4_000, RECOVERY_MS)
+    await this.#cluster.lab.sleep(bytes / BYTES_PER_MS)
+  }
+
+  /** Changes a value in every part of the data, but no length. A mix of the two snapshots may then look intact. */
+  async changeEveryPart(): Promise<void> {
+    await this.#write(...Array.from({ length: PARTS }, (_, part) => [`part-${part}-version`, '2'] as const))
+    this.#cluster.lab.note('every key part-N-version changes from 1 to 2')
+  }
+
+  /** Fails unless the follower has the leader's whole log in time. */
+  async requireDone(withinMs: number): Promise<void> {
+    const cluster = this.#cluster
+    const untilMs = cluster.nowMs + withinMs
+    for (let isLast = false; !isLast; ) {
+      await cluster.lab.sleep(500)
+      isLast = cluster.nowMs >= untilMs
+      if (!this.links.isBusy && (await this.#confirmsWrite())) return
+    }
+    const sent = `It has been sent ${showSize(this.links.sentBytes)}.`
+    cluster.lab.fail(CATCHES_UP, `After ${withinMs / 1_000} s, ${this.follower} is still behind. ${sent}`)
+  }
+
+  /** Reads the data at the follower, and again after trying to make it the leader. */
+  async verify(): Promise<void> {
+    const cluster = this.#cluster
+    await cluster.recover()
+    await this.#compare(this.follower)
+    await favour(cluster, this.follower, cluster.others(this.follower))
+    await read(cluster, 'n')
+    await this.#compare(await cluster.leader())
+  }
+
+  async #write(...pairs: readonly (readonly [key: string, value: string])[]): Promise<void> {
+    const client = this.#cluster.lab.connect(await this.#cluster.leader(), UNSEEN)
+    const replies = await client.pipeline(pairs.map((pair) => ['SET', ...pair]))
+    client.close()
+    for (const [index, [key, value]] of pairs.entries()) {
+      if (replies[index] === 'OK') this.#values.set(key, value)
+      else this.#uncertain.add(key)
+    }
+  }
+
+  async #compare(node: string): Promise<void> {
+    const { lab } = this.#cluster
+    const values = [...this.#values].filter(([key]) => !this.#uncertain.has(key))
+    const client = lab.connect(node, UNSEEN)
+    const replies = await client.pipeline(values.map(([key]) => ['GET', key]))
+    client.close()
+    for (const [index, [key, value]] of values.entries()) {
+      const reply = replies[index] ?? ''
+      if (!isSuccess(reply) || reply === `"${value}"`) continue
+      const seen = `At ${node}, GET ${key} returned ${showReply(reply)}, but should return ${showReply(`"${value}"`)}.`
+      lab.fail("after a transfer, the follower has exactly the leader's data", seen)
+    }
+  }
+
+  /** Holds back the third node's messages for a moment. If a write commits meanwhile, the follower has confirmed it. */
+  async #confirmsWrite(): Promise<boolean> {
+    const cluster = this.#cluster
+    const leader = await cluster.leader()
+    if (leader === this.follower) return true
+    const [third] = cluster.nodes.filter((node) => node !== leader && node !== this.follower)
+    const sockets = cluster.lab.world.tcp.socketsOf(third ?? '').filter(({ peer }) => peer.host === leader)
+    const releases = sockets.map(({ pipe }) => pipe.hold())
+    const reply = await cluster.request(leader, ['SET', 'probe', '1'], { ...UNSEEN, timeoutMs: PROBE_MS })
+    for (const release of releases) release()
+    return isSuccess(reply)
+  }
+}
+
+async function crossSlowLink(cluster: Cluster): Promise<void> {
+  const { lab, monitor, nodes } = cluster
+  const dataBytes = 2_000_000
+  const transfer = await Transfer.begin(cluster, dataBytes, 500_000)
+  const { follower, links } = transfer
+  // The follower may campaign before the leader has connected again. The transfer is not to blame for that.
+  await transfer.reach(64_000)
+  const agree = () => nodes.every((node) => monitor.term(node) === monitor.lastTerm)
+  await lab.until(agree, RECOVERY_MS)
+  const [leader, term] = [await cluster.leader(), monitor.lastTerm]
+  const isOver = { now: false }
+  const rival = () => nodes.find((node) => monitor.term(node) > term)
+  const isWasteful = () => links.sentBytes > 3 * dataBytes
+  const watch = async () => {
+    await lab.until(() => isOver.now || rival() !== undefined || isWasteful(), 2 * TRANSFER_MS_MAX)
+    if (isOver.now) return
+    if (rival() !== undefined) {
+      const seen = `${leader} was sending ${follower} ${showSize(dataBytes)} of data, and ${rival()} started an election.`
+      lab.fail('sending a snapshot causes no election', seen)
+    }
+    const seen = `${follower} has been sent ${showSize(links.sentBytes)}, for ${showSize(dataBytes)} of data.`
+    lab.fail('the leader sends at most three times the data', seen)
+  }
+  await Promise.race([transfer.requireDone(TRANSFER_MS_MAX), watch()])
+  isOver.now = true
+  await transfer.verify()
+}
+
+async function interrupt(cluster: Cluster, seed: number): Promise<void> {
+  const [dataBytes, logBytes] = [500_000, 60_000]
+  const transfer = await Transfer.begin(cluster, dataBytes, logBytes)
+  const { follower } = transfer
+  const fault = variant(seed, ['reset', 'newer snapshot', 'new leader', 'restart', 'both', 'stall'])
+  await transfer.reach(dataBytes * (0.25 + 0.25 * cluster.random.uniform()))
+  const leader = await cluster.leader()
+  if (fault !== 'reset') {
+    await transfer.changeEveryPart()
+    await fill(cluster, 2, logBytes)
+  }
+  if (fault === 'reset' || fault === 'both') cluster.reset(follower)
+  if (fault === 'restart') await cluster.reboot('torn write', follower)
+  if (fault === 'new leader') await cluster.reboot('kill', leader)
+  if (fault === 'stall') {
+    // The held pieces arrive late, next to those that the leader has sent again.
+    cluster.block([leader], [follower])
+    await cluster.lab.sleep(2 * ROUND_MS)
+    const release = cluster.network.strand(leader, follower)
+    cluster.heal()
+    await cluster.lab.sleep(6 * ROUND_MS)
+    release()
+  }
+  await transfer.requireDone(TRANSFER_MS_MAX)
+  await transfer.verify()
+}
+
+/** The checks of checkpoint 7b.2, the simplest first. */
+export const PIECE_CHECKS: readonly Check[] = [
+  scenario({ name: 'a large snapshot crosses a slow link without an election', seeds: 1, run: crossSlowLink }),
+  scenario({ name: 'an interrupted transfer leaves no mix of two snapshots', seeds: 6, run: interrupt }),
+]
+
+/** The checks of checkpoint 7b.3, the simplest first. */
+export const LOAD_CHECKS: readonly Check[] = [
+  scenario({
+    name: 'a follower catches up while clients keep writing',
+    seeds: 2,
+    async run(cluster, seed) {
+      const { lab } = cluster
+      const [length, pauseMs] = [12_000, 300] // with the messages' overhead, a tenth of the link's rate
+      const transfer = await Transfer.begin(cluster, 500_000, variant(seed, [10_000, 1]))
+      lab.note(`from now on, a client writes ${Math.round(length / pauseMs)} KB/s`)
+      let isWriting = true
+      const write = async () => {
+        for (let count = 0; isWriting; count++) {
+          const leader = cluster.leaderAmong(cluster.nodes)
+          if (leader !== undefined) void cluster.request(leader, ['SET', 'filler', noise(count, length)], UNSEEN)
+          await lab.sleep(pauseMs)
+        }
+      }
+      void write()
+      await transfer.requireDone(2 * TRANSFER_MS_MAX)
+      isWriting = false
+      await transfer.verify()
+    },
+  }),
+  scenario({
+    name: "a follower that dies in a transfer doesn't make the leader's log grow",
+    seeds: 1,
+    async run(cluster) {
+      const contents = { keys: 2 * PARTS + 1, dataBytes: 240_300, logBytes: 100_000 }
+      const transfer = await Transfer.begin(cluster, 200_000, contents.logBytes)
+      await transfer.reach(50_000)
+      cluster.lab.program(transfer.follower).kill()
+      await cluster.lab.sleep(RECOVERY_MS)
+      await fill(cluster, 45, 40_000)
+      await requireSmall(cluster.lab, 'After 45 more writes', contents, await cluster.leader())
+      await cluster.start(transfer.follower)
+      await transfer.requireDone(2 * TRANSFER_MS_MAX)
+      await transfer.verify()
+    },
+  }),
+  randomFaults('commands are linearizable while faults hit slow installs', {
+    seeds: 3,
+    hasSlowDisks: true,
+    catchesUp: true,
+  }),
+]
