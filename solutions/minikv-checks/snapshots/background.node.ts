@@ -3,7 +3,7 @@ import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
-import { isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
+import { isSuccess, showReply } from '#minikv-checks/harness/reply'
 import { aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import { restartApart } from '#minikv-checks/snapshots/log-start.node'
 import {
@@ -11,8 +11,6 @@ import {
   bootWith,
   crashInSnapshot,
   DURABLE,
-  fill,
-  LOG_BYTES,
   UNSEEN,
   writeUntilCrash,
 } from '#minikv-checks/snapshots/moves.node'
@@ -51,14 +49,21 @@ async function keepWorking(cluster: Cluster): Promise<void> {
   await slowDownDisks(cluster, 600_000, 3_000)
   const leader = await cluster.leader()
   const [term, client] = [monitor.term(leader), lab.connect(leader, UNSEEN)]
-  lab.note(`a client sends SET x to ${leader}, ten times a second`)
-  for (let count = 0; count < 50; count++) {
-    const reply = await client.send('SET', 'x', noise(count, 200))
+  const write = async (key: string, length: number, pauseMs: number) => {
+    const reply = await client.send('SET', key, noise(lab.calls.length, length))
     const rival = nodes.find((node) => monitor.term(node) > term)
-    if (!isSuccess(reply))
-      lab.fail(KEEPS_WORKING, `At ${leader}, ${showCommand(['SET', 'x'])} returned ${showReply(reply)}.`)
+    if (!isSuccess(reply)) lab.fail(KEEPS_WORKING, `At ${leader}, a small SET returned ${showReply(reply)}.`)
     if (rival !== undefined) lab.fail(KEEPS_WORKING, `${leader} led term ${term}, but ${rival} started an election.`)
-    await lab.sleep(100)
+    await lab.sleep(pauseMs)
+  }
+  lab.note(`a client keeps sending SET to ${leader}`)
+  const started = new Set<string>()
+  for (let round = 0; round < nodes.length && !started.has(leader); round++) {
+    const aims = nodes.map((node) => aimAtSnapshot(lab, node, 1, () => started.add(node), { isQuiet: true }))
+    // A design may wait until its log is as large as its data. During a snapshot, the writes are smaller.
+    for (let count = 0; count < 100 && !aims.some((aim) => aim.hasStruck); count++) await write('x', 8_000, 60)
+    for (let count = 0; count < 40; count++) await write('y', 20, 100)
+    for (const aim of aims) aim.stop()
   }
 }
 
@@ -66,9 +71,9 @@ async function keepWorking(cluster: Cluster): Promise<void> {
 async function changeTerm(cluster: Cluster, seed: number): Promise<void> {
   const { lab } = cluster
   const [leader] = await bootWith(cluster)
-  const speedUp = await slowDownDisks(cluster, 240_000, 2_400)
+  const speedUp = await slowDownDisks(cluster, 120_000, 2_400)
   const aim = aimAtSnapshot(lab, leader, 1, () => {})
-  for (let count = 0; count < 4 && !aim.hasStruck; count++) await fill(cluster, 1, LOG_BYTES / 2)
+  for (let count = 0; count < 40 && !aim.hasStruck; count++) await cluster.request(leader, ['SET', 'x', noise(count, 4_000)], UNSEEN)
   aim.stop()
   await lab.sleep(3 * ROUND_MS)
   speedUp() // the syncs that have begun stay slow
@@ -95,7 +100,7 @@ export const BACKGROUND_CHECKS: readonly Check[] = [
       const speedUp = await slowDownDisks(cluster, 60_000, 150)
       const victim = seed % 3 === 0 ? leader : follower
       const how = variant(seed, ['power failure', 'torn write', 'kill', 'power failure', 'power failure'])
-      await writeUntilCrash(cluster, crashInSnapshot(cluster, victim, how, 3 + (seed % 12)), how, 80)
+      await writeUntilCrash(cluster, crashInSnapshot(cluster, victim, how, 3 + (seed % 12)), how, 80, 4_000)
       speedUp()
       await audit(cluster, victim, 'n', 'm', 'page')
     },

@@ -99,7 +99,7 @@ async function failAt(lab: Lab, seed: number): Promise<void> {
       else if (failure === 'one sync') disk.failSyncs(1)
       else failSyncKeepingCache(lab)
     }
-    const aim = aimAtSnapshot(lab, name, atCall, strike, failure?.includes('write') ? 'write' : 'sync')
+    const aim = aimAtSnapshot(lab, name, atCall, strike, { only: failure?.includes('write') ? 'write' : 'sync' })
     await writeUntil(lab, aim)
     await lab.connect().send('INCR', 'n')
     await lab.sleep(QUIET_MS)
@@ -134,7 +134,7 @@ export const SNAPSHOT_CRASH_CHECKS: readonly Check[] = [
       const length = 40_000
       await start(lab, 'the program starts after a crash during a snapshot')
       for (let round = 0; round < 8; round++) {
-        const aim = aimAtSnapshot(lab, lab.program().name, 1, () => crash(lab, 'kill'), 'sync')
+        const aim = aimAtSnapshot(lab, lab.program().name, 1, () => crash(lab, 'kill'), { only: 'sync' })
         await writeUntil(lab, aim, length)
         aim.stop()
         await verifyAfter(lab, 'kill', KEYS, DURABLE)

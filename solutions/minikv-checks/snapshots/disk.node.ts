@@ -10,6 +10,14 @@ const LONG_SYNC_MS = 100
 /** A `change` creates, renames or removes a file. */
 export type DiskCall = 'write' | 'sync' | 'change'
 
+/** The options of `aimAtSnapshot`. */
+export interface AimOptions {
+  /** Other kinds of call don't count. */
+  readonly only?: DiskCall
+  /** Keeps the call out of the story. */
+  readonly isQuiet?: boolean
+}
+
 /** A fault that waits for its disk call. */
 export interface Aim {
   readonly hasStruck: boolean
@@ -53,14 +61,14 @@ function beforeSnapshotCalls(lab: Lab, host: string, before: (call: DiskCall, ac
 }
 
 /**
- * Calls `strike` ahead of the host's `atCall`th disk call for snapshots, counted from 1. With `only`, other kinds of call
- * don't count. If `strike` ends the process, the call has no effect.
+ * Calls `strike` ahead of the host's `atCall`th disk call for snapshots, counted from 1. If `strike` ends the process,
+ * the call has no effect.
  */
-export function aimAtSnapshot(lab: Lab, host: string, atCall: number, strike: () => void, only?: DiskCall): Aim {
+export function aimAtSnapshot(lab: Lab, host: string, atCall: number, strike: () => void, { only, isQuiet }: AimOptions = {}): Aim {
   let calls = 0
   const stop = beforeSnapshotCalls(lab, host, (call, action) => {
     if ((only !== undefined && call !== only) || ++calls !== atCall) return
-    lab.note(`${host} is about to ${action}`)
+    if (!isQuiet) lab.note(`${host} is about to ${action}`)
     strike()
   })
   return {

@@ -97,7 +97,7 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
         follower,
         1 + (seed % 2),
         () => cluster.breakDisk(follower, fault),
-        fault === 'is full' ? 'write' : 'sync',
+        { only: fault === 'is full' ? 'write' : 'sync' },
       )
   cluster.heal()
   await lab.until(() => aim.hasStruck, 8 * ROUND_MS)
@@ -117,13 +117,19 @@ async function overtake(cluster: Cluster): Promise<void> {
   await serve(cluster, 'SET', 'seat', 'Bob')
   await fill(cluster, 1, 50_000)
   await lab.sleep(3 * ROUND_MS)
-  const speedUp = slowDownSyncs(lab, follower, 50)
-  await serve(cluster, 'SET', 'page', 'p'.repeat(LOG_BYTES))
-  await lab.sleep(3 * ROUND_MS)
+  let speedUp = () => {}
+  const aim = aimAtSnapshot(lab, follower, 1, () => {
+    speedUp = slowDownSyncs(lab, follower, 50)
+  })
+  for (let count = 0; count < 2 && !aim.hasStruck; count++) {
+    await fill(cluster, 1, 50_000)
+    await lab.sleep(2 * ROUND_MS)
+  }
   speedUp() // a sync that has begun stays slow
+  aim.stop()
   cluster.isolate(follower)
   await serve(cluster, 'SET', 'seat', 'Ada')
-  await fill(cluster)
+  await fill(cluster, 4, 50_000)
   cluster.reset(follower)
   cluster.heal()
   await requireCaughtUp(cluster, follower)

@@ -8,7 +8,7 @@ import { bootWith, crashInSnapshot, fill } from '#minikv-checks/snapshots/moves.
 
 const ROUNDS = 5
 /** On slow disks, a snapshot of this much data takes about 200 ms. */
-const SLOW = { dataBytes: 20_000, bytesPerMs: 100 }
+const SLOW = { dataBytes: 3_000, bytesPerMs: 20 }
 
 /** What a random check does and demands. */
 export interface Settings {

@@ -156,7 +156,7 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   const leader = await cluster.leader()
   if (fault !== 'reset') {
     await transfer.changeEveryPart()
-    await fill(cluster, 2, logBytes)
+    await fill(cluster, 8, logBytes)
   }
   if (fault === 'reset' || fault === 'both') cluster.reset(follower)
   if (fault === 'restart') await cluster.reboot('torn write', follower)
