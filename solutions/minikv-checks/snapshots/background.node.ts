@@ -73,7 +73,8 @@ async function changeTerm(cluster: Cluster, seed: number): Promise<void> {
   const [leader] = await bootWith(cluster)
   const speedUp = await slowDownDisks(cluster, 120_000, 2_400)
   const aim = aimAtSnapshot(lab, leader, 1, () => {})
-  for (let count = 0; count < 40 && !aim.hasStruck; count++) await cluster.request(leader, ['SET', 'x', noise(count, 4_000)], UNSEEN)
+  for (let count = 0; count < 40 && !aim.hasStruck; count++)
+    await cluster.request(leader, ['SET', 'x', noise(count, 4_000)], UNSEEN)
   aim.stop()
   await lab.sleep(3 * ROUND_MS)
   speedUp() // the syncs that have begun stay slow

@@ -67,13 +67,13 @@ async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
   }
 }
 
-/** Each seed crashes at one call, in the first snapshot and again in a later one. */
-function crashes(name: string, how: Crash): Check {
+/** Each seed takes one call of each half. `plan` gets the two, and returns the crashes, each in a later snapshot. */
+function crashes(name: string, plan: (early: number, late: number) => readonly Round[]): Check {
+  const half = CALLS / 2
   return simulated<readonly Round[]>({
     name,
-    seeds: CALLS,
-    isExhaustive: how !== 'power failure',
-    plan: (_, seed) => Array(2).fill({ how, atCall: 1 + ((seed - 1) % CALLS) }),
+    seeds: half,
+    plan: (_, seed) => plan(1 + ((seed - 1) % half), 1 + half + ((seed - 1) % half)),
     run: runRounds,
     smaller: sublists,
   })
@@ -91,9 +91,9 @@ async function requireWrite(lab: Lab): Promise<void> {
 async function failAt(lab: Lab, seed: number): Promise<void> {
   const { disk, name } = lab.program()
   const failure = FAILURES[(seed - 1) % FAILURES.length]
-  const atCall = 1 + (Math.floor((seed - 1) / FAILURES.length) % 4)
+  const first = 1 + (Math.floor((seed - 1) / FAILURES.length) % 2)
   await start(lab, 'the process outlives a failed snapshot')
-  for (const isLast of [false, true]) {
+  for (const atCall of [first + 2, first]) {
     const strike = () => {
       if (failure === 'one write' || failure === 'all writes') disk.failWrites(failure === 'one write' ? 1 : Infinity)
       else if (failure === 'one sync') disk.failSyncs(1)
@@ -107,9 +107,9 @@ async function failAt(lab: Lab, seed: number): Promise<void> {
     disk.failWrites(0)
     disk.failSyncs(0)
     await requireWrite(lab)
-    if (isLast) {
+    if (atCall === first) {
       await lab.sleep(REPAIR_MS_MAX)
-      await overwrite(lab, 12, 20_000)
+      await overwrite(lab, 9, 20_000)
       await requireSmall(lab, 'After a failed snapshot', { keys: 4, dataBytes: 21_030, logBytes: LOG_BYTES })
     }
     await verifyAfter(lab, 'total loss', KEYS, TRUTHFUL)
@@ -118,12 +118,18 @@ async function failAt(lab: Lab, seed: number): Promise<void> {
 
 /** The checks of checkpoint 7a.2, the simplest first. */
 export const SNAPSHOT_CRASH_CHECKS: readonly Check[] = [
-  crashes('a kill at any point of a snapshot loses nothing', 'kill'),
-  crashes('a power failure at any point of a snapshot loses nothing', 'total loss'),
-  crashes('a torn write at any point of a snapshot loses nothing', 'power failure'),
+  crashes('a kill at any point of a snapshot loses nothing', (early, late) =>
+    [early, late, early].map((atCall) => ({ how: 'kill', atCall })),
+  ),
+  crashes('a power failure at any point of a snapshot loses nothing', (early, late) => [
+    { how: 'total loss', atCall: late },
+    { how: 'total loss', atCall: early },
+    { how: 'power failure', atCall: early },
+    { how: 'power failure', atCall: late },
+  ]),
   simulated({
     name: 'a failed write or sync in a snapshot loses nothing',
-    seeds: 4 * FAILURES.length,
+    seeds: 2 * FAILURES.length,
     plan: (_, seed) => seed,
     run: failAt,
   }),

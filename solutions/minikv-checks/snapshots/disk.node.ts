@@ -64,7 +64,13 @@ function beforeSnapshotCalls(lab: Lab, host: string, before: (call: DiskCall, ac
  * Calls `strike` ahead of the host's `atCall`th disk call for snapshots, counted from 1. If `strike` ends the process,
  * the call has no effect.
  */
-export function aimAtSnapshot(lab: Lab, host: string, atCall: number, strike: () => void, { only, isQuiet }: AimOptions = {}): Aim {
+export function aimAtSnapshot(
+  lab: Lab,
+  host: string,
+  atCall: number,
+  strike: () => void,
+  { only, isQuiet }: AimOptions = {},
+): Aim {
   let calls = 0
   const stop = beforeSnapshotCalls(lab, host, (call, action) => {
     if ((only !== undefined && call !== only) || ++calls !== atCall) return

@@ -7,7 +7,6 @@ import { isSuccess, showReply } from '#minikv-checks/harness/reply'
 import { aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import {
   bootWith,
-  CATCHES_UP,
   crashInSnapshot,
   DURABLE,
   fill,
@@ -92,13 +91,9 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   const isCrash = fault !== 'is full' && fault !== 'fails a sync'
   const aim = isCrash
     ? crashInSnapshot(cluster, follower, fault, atCall)
-    : aimAtSnapshot(
-        lab,
-        follower,
-        1 + (seed % 2),
-        () => cluster.breakDisk(follower, fault),
-        { only: fault === 'is full' ? 'write' : 'sync' },
-      )
+    : aimAtSnapshot(lab, follower, 1 + (seed % 2), () => cluster.breakDisk(follower, fault), {
+        only: fault === 'is full' ? 'write' : 'sync',
+      })
   cluster.heal()
   await lab.until(() => aim.hasStruck, 8 * ROUND_MS)
   aim.stop()
@@ -157,7 +152,11 @@ export const INSTALL_CHECKS: readonly Check[] = [
       await read(cluster, 'seat')
       await lab.sleep(2 * ROUND_MS)
       const reply = await cluster.request(follower, ['GET', 'seat'])
-      if (!isSuccess(reply)) lab.fail(CATCHES_UP, `At ${follower}, GET seat returned ${showReply(reply)}.`)
+      if (!isSuccess(reply))
+        lab.fail(
+          'a follower that has caught up serves commands',
+          `At ${follower}, GET seat returned ${showReply(reply)}.`,
+        )
       await audit(cluster, follower, 'seat', 'n')
     },
   }),

@@ -59,7 +59,13 @@ export function crashInSnapshot(cluster: Cluster, node: string, how: Crash, atCa
  * Has three clients write to `n`, `m` and `page` at the leader, so that logs have entries beyond a snapshot. When the aim
  * has struck, all nodes crash, so no node retries a command.
  */
-export async function writeUntilCrash(cluster: Cluster, aim: Aim, how: Crash, pauseMsMax: number, pageBytes = 400): Promise<void> {
+export async function writeUntilCrash(
+  cluster: Cluster,
+  aim: Aim,
+  how: Crash,
+  pauseMsMax: number,
+  pageBytes = 400,
+): Promise<void> {
   const { lab, random } = cluster
   const leader = await cluster.leader()
   let isRunning = true

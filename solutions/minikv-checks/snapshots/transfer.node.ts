@@ -13,8 +13,10 @@ const BYTES_PER_MS = 500
 const TRANSFER_MS_MAX = 30_000
 /** How long a probe waits for its write. */
 const PROBE_MS = 600
-/** The data has this many large values. A small one follows each, in the order of the writes and of the keys. */
+/** The data has this many parts. A small value follows each, in the order of the writes and of the keys. */
 const PARTS = 10
+/** A design may send whole values in its pieces, so none is large enough to delay a heartbeat. */
+const VALUE_BYTES = 10_000
 
 /** A follower that lacks the data, and is about to get it over a slow link. */
 class Transfer {
@@ -31,8 +33,13 @@ class Transfer {
     const [leader, follower] = await bootWith(cluster, logBytes)
     lab.program(follower).kill()
     const transfer = new Transfer(cluster, follower)
-    for (let part = 0; part < PARTS; part++)
-      await transfer.#write([`part-${part}`, noise(part, dataBytes / PARTS)], [`part-${part}-version`, '1'])
+    for (let part = 0; part < PARTS; part++) {
+      const keys = Array.from({ length: dataBytes / PARTS / VALUE_BYTES }, (_, index) => `part-${part}-${index}`)
+      await transfer.#write(...keys.map((key) => [key, noise(key, VALUE_BYTES)] as const), [
+        `part-${part}-version`,
+        '1',
+      ])
+    }
     lab.note(`at ${leader}: ${showSize(dataBytes)} of data are written`)
     await lab.sleep(ROUND_MS)
     lab.noteFault(`the links to ${follower} carry ${BYTES_PER_MS} KB/s`)
@@ -82,9 +89,8 @@ class Transfer {
   }
 
   async #write(...pairs: readonly (readonly [key: string, value: string])[]): Promise<void> {
-    const client = this.#cluster.lab.connect(await this.#cluster.leader(), UNSEEN)
-    const replies = await client.pipeline(pairs.map((pair) => ['SET', ...pair]))
-    client.close()
+    const leader = await this.#cluster.leader()
+    const replies = await Promise.all(pairs.map((pair) => this.#cluster.request(leader, ['SET', ...pair], UNSEEN)))
     for (const [index, [key, value]] of pairs.entries()) {
       if (replies[index] === 'OK') this.#values.set(key, value)
       else this.#uncertain.add(key)
@@ -122,33 +128,33 @@ class Transfer {
 async function crossSlowLink(cluster: Cluster): Promise<void> {
   const { lab, monitor, nodes } = cluster
   const dataBytes = 2_000_000
-  const transfer = await Transfer.begin(cluster, dataBytes, 500_000)
+  const transfer = await Transfer.begin(cluster, dataBytes, 700_000)
   const { follower, links } = transfer
   // The follower may campaign before the leader has connected again. The transfer is not to blame for that.
   await transfer.reach(64_000)
   const agree = () => nodes.every((node) => monitor.term(node) === monitor.lastTerm)
   await lab.until(agree, RECOVERY_MS)
   const [leader, term] = [await cluster.leader(), monitor.lastTerm]
-  const isOver = { now: false }
+  let isOver = false
   const rival = () => nodes.find((node) => monitor.term(node) > term)
   const isWasteful = () => links.sentBytes > 3 * dataBytes
   const watch = async () => {
-    await lab.until(() => isOver.now || rival() !== undefined || isWasteful(), 2 * TRANSFER_MS_MAX)
-    if (isOver.now) return
+    await lab.until(() => isOver || rival() !== undefined || isWasteful(), 2 * TRANSFER_MS_MAX)
+    if (isOver) return
     if (rival() !== undefined) {
-      const seen = `${leader} was sending ${follower} ${showSize(dataBytes)} of data, and ${rival()} started an election.`
+      const seen = `${rival()} started an election while ${leader} was sending ${showSize(dataBytes)} to ${follower}.`
       lab.fail('sending a snapshot causes no election', seen)
     }
     const seen = `${follower} has been sent ${showSize(links.sentBytes)}, for ${showSize(dataBytes)} of data.`
     lab.fail('the leader sends at most three times the data', seen)
   }
   await Promise.race([transfer.requireDone(TRANSFER_MS_MAX), watch()])
-  isOver.now = true
+  isOver = true
   await transfer.verify()
 }
 
 async function interrupt(cluster: Cluster, seed: number): Promise<void> {
-  const [dataBytes, logBytes] = [500_000, 60_000]
+  const [dataBytes, logBytes] = [400_000, 20_000]
   const transfer = await Transfer.begin(cluster, dataBytes, logBytes)
   const { follower } = transfer
   const fault = variant(seed, ['reset', 'newer snapshot', 'new leader', 'restart', 'both', 'stall'])
@@ -156,7 +162,7 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   const leader = await cluster.leader()
   if (fault !== 'reset') {
     await transfer.changeEveryPart()
-    await fill(cluster, 8, logBytes)
+    await fill(cluster, 12, logBytes)
   }
   if (fault === 'reset' || fault === 'both') cluster.reset(follower)
   if (fault === 'restart') await cluster.reboot('torn write', follower)
@@ -187,8 +193,8 @@ export const LOAD_CHECKS: readonly Check[] = [
     seeds: 2,
     async run(cluster, seed) {
       const { lab } = cluster
-      const [length, pauseMs] = [12_000, 300] // with the messages' overhead, a tenth of the link's rate
-      const transfer = await Transfer.begin(cluster, 500_000, variant(seed, [10_000, 1]))
+      const [length, pauseMs] = [16_000, 400] // with the messages' overhead, a tenth of the link's rate
+      const transfer = await Transfer.begin(cluster, variant(seed, [300_000, 600_000]), variant(seed, [10_000, 1]))
       lab.note(`from now on, a client writes ${Math.round(length / pauseMs)} KB/s`)
       let isWriting = true
       const write = async () => {
@@ -208,7 +214,7 @@ export const LOAD_CHECKS: readonly Check[] = [
     name: "a follower that dies in a transfer doesn't make the leader's log grow",
     seeds: 1,
     async run(cluster) {
-      const contents = { keys: 2 * PARTS + 1, dataBytes: 240_300, logBytes: 100_000 }
+      const contents = { keys: 3 * PARTS + 1, dataBytes: 240_400, logBytes: 100_000 }
       const transfer = await Transfer.begin(cluster, 200_000, contents.logBytes)
       await transfer.reach(50_000)
       cluster.lab.program(transfer.follower).kill()
