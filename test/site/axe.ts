@@ -9,6 +9,11 @@ const source = readFileSync(fileURLToPath(import.meta.resolve('axe-core/axe.min.
 /** The only rules whose outcome depends on colours. */
 export const colourRules: readonly string[] = ['color-contrast', 'link-in-text-block']
 
+/** For a tab that visits many pages. Each gets axe from the browser's cache of compiled scripts, once it needs it. */
+export async function preloadAxe(page: Page): Promise<void> {
+  await page.addInitScript(`window.loadAxe = () => {\n${source}\n}`)
+}
+
 /** Restricts what axe checks. */
 export interface AxeOptions {
   /** A selector for the part of the page to check. The default is the whole page. */
@@ -26,7 +31,7 @@ export async function violations(
   page: Page,
   { within, rules, except = [] }: AxeOptions = {},
 ): Promise<readonly string[]> {
-  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(source)
+  if (!(await page.evaluate("'axe' in window || (window.loadAxe?.(), 'axe' in window)"))) await page.evaluate(source)
   const disabled = Object.fromEntries(except.map((rule) => [rule, { enabled: false }]))
   const options: RunOptions = { resultTypes: ['violations'], rules: disabled, ...(rules && { runOnly: [...rules] }) }
   const found = await page.evaluate<Pick<AxeResults, 'violations'>>(

@@ -49,7 +49,7 @@ test('a solution passes, is counted in the index and the header, and can be expo
 }, 240_000)
 
 test('a failure opens its replay over the editor, and both keep their state', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await openChallenge(page, book.site.address, 'echo')
   await paste(page, solutionWith("node.on('echo', () => ({ echo: '<b>wrong</b>' }))"))
   await problemIs(page, '<b>wrong</b>')
@@ -70,7 +70,7 @@ test('a failure opens its replay over the editor, and both keep their state', as
 }, 240_000)
 
 test('a failure links to the lesson that teaches the missing idea', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await openChallenge(page, book.site.address, 'unique-ids')
   await paste(page, solutionWith("let n = 0\nnode.on('generate', () => ({ id: node.id + ':' + n++ }))"))
   const link = page.locator('.levels').getByRole('link', { name: /^Read \d+\.\d+ / })
@@ -80,7 +80,7 @@ test('a failure links to the lesson that teaches the missing idea', async () => 
 }, 240_000)
 
 test('an endless loop, a flood and other mistakes each end with an error, and the code stays', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await openChallenge(page, book.site.address, 'echo')
   await paste(page, solutionWith("node.on('echo', () => { while (true) {} })"))
   await problemIs(page, 'Look for an endless loop')
@@ -100,7 +100,7 @@ test('an endless loop, a flood and other mistakes each end with an error, and th
 }, 240_000)
 
 test('a solution may import any module of the book', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await openChallenge(page, book.site.address, 'echo')
   const imports = "import * as crdt from '#eventual-consistency/crdt'\n"
   await paste(
@@ -117,7 +117,7 @@ test('a budget is plotted beside the reference designs, with the figures that No
   const { figures } = await runLevel(broadcast, level, star)
   const expected = Object.keys(broadcast.levels[level - 1]?.budget ?? {}).map((name) => formatValue(figures[name] ?? 0))
 
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await openChallenge(page, book.site.address, 'broadcast')
   await paste(page, design('broadcast/star'))
   await page.locator('.levels progress').waitFor()

@@ -93,7 +93,7 @@ test('a planted mistake can be enabled on the local site', async () => {
 
 test('the levels follow saves from the page and from another editor, until the challenge is reset', async () => {
   const { site } = local
-  const { page } = await local.open()
+  const { page } = await local.openWithoutTypes()
   await openChallenge(page, site.address, 'echo')
   await page.getByText('Write your design in the editor on the right.').waitFor()
   const wrong = solutionWith("node.on('echo', () => ({ echo: 'wrong' }))")

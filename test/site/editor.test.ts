@@ -70,7 +70,7 @@ test('another editor’s save appears in the page, and the reader resolves a con
 
 test('text that could not be saved survives a reload', async () => {
   local.site.write(file, stub)
-  const { page, complaints } = await local.open()
+  const { page, complaints } = await local.openWithoutTypes()
   await openExercise(page)
   const line = page.locator('.cm-line', { hasText: '#closed = false' })
   await line.click()
@@ -88,7 +88,7 @@ test('text that could not be saved survives a reload', async () => {
 
 test('undo reverts the reader’s own actions, but never a text that was loaded from disk', async () => {
   local.site.write(file, `${stub}// mine`)
-  const { page } = await local.open()
+  const { page } = await local.openWithoutTypes()
   await openExercise(page)
   const content = page.locator('.cm-content')
   const expectOnDisk = (text: string) => expect.poll(() => local.site.read(file), { timeout: 30_000 }).toBe(text)
@@ -132,7 +132,7 @@ test('a deleted text can be restored after a reload', async () => {
 
 test('a passing save restarts the figure on the new code, and keeps the page, the focus and the undo history', async () => {
   local.site.write(file, `${solution}console.info('first') // `)
-  const { page } = await local.open()
+  const { page } = await local.openWithoutTypes()
   const printed: string[] = []
   page.on('console', (message) => printed.push(message.text()))
   await openExercise(page)

@@ -6,6 +6,13 @@ import type { Browser, BrowserContextOptions } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
 import { launchBrowser, type WatchedPage, watchedPage } from './browser.ts'
 
+/** Replaces the script of the language server's worker with an empty one. */
+const WITHOUT_TYPES = `window.Worker = class extends Worker {
+  constructor(url, options) {
+    super(String(url).includes('/typescript.worker') ? 'data:text/javascript,' : url, options)
+  }
+}`
+
 interface Closable {
   close?(): Promise<void>
 }
@@ -21,6 +28,8 @@ export interface InBrowser<Of> {
   readonly site: Of
   /** Opens a page in a new context. A test must remove the errors that it expects from `complaints`. */
   open(options?: BrowserContextOptions): Promise<WatchedPage>
+  /** Like `open`, but the editor's TypeScript support never finishes loading. That saves seconds of CPU time. */
+  openWithoutTypes(): Promise<WatchedPage>
 }
 
 /** Registers the hooks that start and close the browser and the site that `start` returns. */
@@ -35,6 +44,11 @@ export function inBrowser<Of extends Site>(start: () => Promise<Of> | Of): InBro
     for (const { page } of pages) await page.context().close()
     expect(complaints, 'a page logged an error or a warning, or one of its requests failed').toEqual([])
   }, 30_000)
+  const open = async (options?: BrowserContextOptions) => {
+    const watched = await watchedPage(browser(), options)
+    opened.push(watched)
+    return watched
+  }
   return {
     get browser() {
       return browser()
@@ -42,9 +56,10 @@ export function inBrowser<Of extends Site>(start: () => Promise<Of> | Of): InBro
     get site() {
       return site()
     },
-    async open(options) {
-      const watched = await watchedPage(browser(), options)
-      opened.push(watched)
+    open,
+    async openWithoutTypes() {
+      const watched = await open()
+      await watched.page.context().addInitScript(WITHOUT_TYPES)
       return watched
     },
   }

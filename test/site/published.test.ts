@@ -78,7 +78,7 @@ test('a chapter’s overview shows stored progress without a hydration mismatch'
 })
 
 test('an editor shortcut does not open the site’s search', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await page.goto(book.site.address + path)
   await openEditor(page)
   const search = page.locator('dialog.search')
@@ -94,7 +94,7 @@ test('an editor shortcut does not open the site’s search', async () => {
 }, 120_000)
 
 test('a replaced text is listed as an earlier version, and can be restored or deleted', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await page.goto(book.site.address + path)
   await openEditor(page)
   const line = page.locator('.cm-line', { hasText: '#closed = false' })
@@ -114,7 +114,7 @@ test('a replaced text is listed as an earlier version, and can be restored or de
 }, 120_000)
 
 test('work stored without a version history opens, survives undo, and can be restored after it was deleted', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await page.goto(`${book.site.address}/`)
   const entries = [
     { path: file, text: '// the work of a whole evening\n', version: 7 },
@@ -171,7 +171,7 @@ test('a replay file that is chosen before the page’s script has loaded still o
 })
 
 test('the checks start again after a reload, but code that crashed its tab waits for an edit', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await page.goto(book.site.address + path)
   await openEditor(page)
   await page.locator('.cm-content').press('Control+a')
@@ -199,7 +199,7 @@ test('the checks start again after a reload, but code that crashed its tab waits
 })
 
 test('text typed in one tab appears in another tab', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   await page.goto(book.site.address + path)
   await openEditor(page)
   const second = await page.context().newPage()
@@ -213,7 +213,7 @@ test('text typed in one tab appears in another tab', async () => {
 })
 
 test('when storage is full, the editor says so, and the text survives a reload', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes()
   const devtools = await page.context().newCDPSession(page)
   const limit = (bytes?: number) =>
     devtools.send('Storage.overrideQuotaForOrigin', {

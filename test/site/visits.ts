@@ -4,9 +4,10 @@
  */
 import { availableParallelism } from 'node:os'
 import type { Browser, Page } from 'playwright-core'
-import { type AxeOptions, colourRules, violations } from './axe.ts'
+import { type AxeOptions, colourRules, preloadAxe, violations } from './axe.ts'
 import { layoutShift, settle, type WatchedPage, watchedPage } from './browser.ts'
 import type { BuiltSite } from './built-sites.ts'
+import { pruneCode, pruneContents, pruneUnlabelled } from './prune.ts'
 
 type ColourScheme = 'light' | 'dark'
 
@@ -53,6 +54,7 @@ export async function visitAll(browser: Browser, site: BuiltSite): Promise<reado
     const checked = new Set<string>()
     const work = async () => {
       const tab = await watchedPage(browser, { viewport: { width: appearance.width, height: 900 } })
+      await preloadAxe(tab.page)
       for (let path = left.shift(); path !== undefined; path = left.shift()) {
         visits.push({ path, ...(await visit(tab, site.address + path, appearance, checked)) })
       }
@@ -81,6 +83,7 @@ async function visit(
     links: Array.from(document.querySelectorAll<HTMLAnchorElement>('a[href]'), (link) => link.href),
     icon: document.querySelector<HTMLLinkElement>('link[rel~=icon]')?.href ?? 'none',
   }))
+  await page.evaluate(pruneContents)
   await page.locator('details').evaluateAll((all) => {
     for (const fold of all) fold.setAttribute('open', '')
   })
@@ -101,7 +104,7 @@ async function checkAccessibility(
   const check = async (label: string, options: AxeOptions) => {
     for (const violation of await violations(page, options)) found.push(`${label}: ${violation}`)
   }
-  await page.evaluate(mergeTokens)
+  await page.evaluate(pruneCode)
   if (hasStructureChecked) await check('structure', { except: colourRules })
   const fresh = (await page.evaluate(labelKinds)).flatMap((kind, index) => {
     if (checked.has(kind)) return []
@@ -109,6 +112,7 @@ async function checkAccessibility(
     return [`[data-kind="${index}"]`]
   })
   if (fresh.length === 0) return found
+  await page.evaluate(pruneUnlabelled)
   const within = fresh.join()
   await check(first, hasStructureChecked ? { within, rules: colourRules } : { within })
   if (second === undefined) return found
@@ -150,23 +154,6 @@ function labelKinds(): readonly string[] {
   }
   walk(document.body, '')
   return [...kinds]
-}
-
-/**
- * Keeps one token of each colour per code block, and turns the others into plain text. Otherwise axe would compute the
- * same background for thousands of tokens.
- */
-function mergeTokens(): void {
-  for (const code of document.querySelectorAll('pre')) {
-    const seen = new Set<string>()
-    for (const token of code.querySelectorAll('.line > span:not(:has(*))')) {
-      const kind = [token, token.parentElement]
-        .map((each) => `${each?.className} ${each?.getAttribute('style')}`)
-        .join()
-      if (seen.has(kind)) token.replaceWith(token.textContent)
-      seen.add(kind)
-    }
-  }
 }
 
 /** Changes the system's colour scheme, and waits until all colour transitions have finished. */
