@@ -4,9 +4,9 @@ import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, wri
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { formatAddress } from '#networking/transport'
-import { packedClient } from '../../harness/client-package.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { askUntil, NodeProcesses, type Program, untilPrinted } from '../../service/node-processes.ts'
+import { packedClient } from '../packed-client.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const folder = temporaryFolder('application')

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { installClient } from '../../harness/client-package.ts'
+import { installClient } from '../../client/packed-client.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 const root = join(import.meta.dirname, '../../..')

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { root } from '../../../chapters/commands/root.ts'
 import { readText } from '../../../chapters/commands/text-file.ts'
-import { installClient } from '../../harness/client-package.ts'
+import { installClient } from '../../client/packed-client.ts'
 import { type BuggyService, formatEdits, POSTGRES_SERVICES, SERVICES } from '../lesson-fixes.ts'
 
 const FOLDER = 'chapters/examples/services'

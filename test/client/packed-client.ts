@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import manifest from '../../package.json' with { type: 'json' }
-import { sharedBuild } from './shared-builds.ts'
+import { sharedBuild } from '../harness/shared-builds.ts'
 
 const root = join(import.meta.dirname, '../..')
 const PACK = [join(root, 'chapters/commands/launch.mjs'), 'chapters/commands/pack-client.ts']
