@@ -38,10 +38,11 @@ export async function requireNoResult(
   promise: string,
   node: string,
   command: Command,
+  timeoutMs = 400,
 ): Promise<void> {
   const { lab, membership } = cluster
   const mayHaveMajority = membership.mayBeMajority(reachOf(cluster, node))
-  const reply = await cluster.request(node, command, { timeoutMs: 400 })
+  const reply = await cluster.request(node, command, { timeoutMs })
   if (mayHaveMajority || !isSuccess(reply)) return
   const members = cluster.nodes.length === cluster.members.length ? '' : `The members were ${list(cluster.members)}. `
   const result = `${showCommand(command)} returned ${showReply(reply)}`

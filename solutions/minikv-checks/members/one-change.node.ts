@@ -3,6 +3,7 @@ import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, describeReach, reachOf } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
 import { ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
+import { list } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { ask, removeFollower, requireAgreement } from '#minikv-checks/members/operator.node'
@@ -18,7 +19,7 @@ async function removeBoth(cluster: Cluster, seed: number): Promise<void> {
   await lab.sleep(variant(seed, [20, 0]))
   const replies = await Promise.all([earlier, ask(cluster, leader, ['REMOVE', second], { timeoutMs: 1_000 })])
   if (!isAlone || !replies.includes('OK')) return
-  const seen = `${describeReach(cluster, leader)}, and yet it removed both, and answered OK. Now ${leader} is a majority by its own count, and ${first} and ${second} are one by theirs.`
+  const seen = `${describeReach(cluster, leader)}, and yet it removed both, and answered OK. Now ${leader} is a majority by its own count, and ${list([first, second])} are one by theirs.`
   lab.fail('a leader starts a change only when the previous one is committed', seen)
 }
 

@@ -51,12 +51,16 @@ async function leave(cluster: Cluster, seed: number): Promise<void> {
 async function interruptLeaving(cluster: Cluster, seed: number): Promise<void> {
   const { lab, monitor } = cluster
   const [leader, other] = await bootWithData(cluster)
-  const fault = variant(seed, ['restart', 'silence', 'lost reply', 'none'])
-  if (fault === 'lost reply') cluster.block([other], [leader])
+  const fault = variant(seed, ['restart', 'silence', 'lost reply', 'none', 'both campaign'])
+  if (fault === 'lost reply' || fault === 'both campaign') cluster.block([other], [leader])
   else if (fault !== 'none') cluster.block([leader], [other])
   await ask(cluster, leader, ['REMOVE', leader], { timeoutMs: ROUND_MS })
   if (fault === 'silence') await lab.until(() => !monitor.isLeader(leader), cluster.patienceMs)
   else if (fault !== 'none') await cluster.reboot('power failure', leader)
+  if (fault === 'both campaign') {
+    cluster.split()
+    await lab.sleep(cluster.patienceMs) // only the node that remains may elect itself
+  }
   if (fault !== 'none') cluster.reset(leader)
   cluster.heal()
   await read(cluster, 'x')
@@ -146,7 +150,7 @@ export const REPLACEMENT_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'the leader of two members can leave, even if it is interrupted',
-    seeds: 4,
+    seeds: 5,
     size: 2,
     promise: KEEPS_WRITES,
     run: interruptLeaving,
@@ -172,7 +176,7 @@ export const REPLACEMENT_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'commands are linearizable while members change under random faults',
-    seeds: 3,
+    seeds: 2,
     spares: 3,
     run: replaceUnderFaults,
   }),

@@ -1,5 +1,5 @@
 /** Checkpoints 7c.1 and 7c.2: reads that need no log entry, at the leader and at a follower. */
-import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireNoResult } from '#minikv-checks/cluster/demands.node'
 import { requireOrder } from '#minikv-checks/cluster/first-writes.node'
 import { bulk, offer, ROUND_MS, serve } from '#minikv-checks/cluster/moves.node'
@@ -53,7 +53,8 @@ async function readWhileCutOff(cluster: Cluster, node: string, late: 'none' | 'h
     await cluster.lab.sleep(late === 'read' ? 20 : HEARTBEAT_MS)
   }
   cluster.isolate(node)
-  const reading = requireNoResult(cluster, CONFIRMED, node, ['GET', 'x'])
+  // A node might also fall back to its own copy when it steps down, or at the read's deadline.
+  const reading = requireNoResult(cluster, CONFIRMED, node, ['GET', 'x'], late === 'none' ? RECOVERY_MS : undefined)
   await cluster.lab.sleep(5)
   if (late !== 'none') cluster.unblock(others, [node])
   await reading
@@ -128,9 +129,14 @@ export const LEADER_READ_CHECKS: readonly Check[] = [
     name: 'replies to earlier heartbeats confirm no GET',
     seeds: 4,
     async run(cluster, seed) {
-      const [leader] = await bootWithData(cluster)
-      if (seed > 2) await serve(cluster, 'GET', 'x')
-      await readWhileCutOff(cluster, leader, variant(seed, ['read', 'heartbeat']))
+      const [first] = await bootWithData(cluster)
+      if (seed > 2) {
+        // The followers remember the first leader's rounds of heartbeats, whose numbers the next one may use again.
+        for (let count = 0; count < 5; count++) await serve(cluster, 'GET', 'x')
+        await cluster.reboot('kill', first)
+        await serve(cluster, 'SET', 'x', '2')
+      }
+      await readWhileCutOff(cluster, await cluster.leader(), variant(seed, ['read', 'heartbeat']))
     },
   }),
   scenario({
