@@ -91,6 +91,7 @@ export async function changeMembers({ id, address }: Change, options: ChangeOpti
     } else {
       const reply = await request(leader.port, words)
       if (reply === 'OK') return true
+      options.signal.throwIfAborted()
       problem = reply === undefined ? `${leader.id} did not reply` : `${leader.id} replied ${oneLine(reply)}`
       if (!options.onRefusal(reply)) return false
     }
