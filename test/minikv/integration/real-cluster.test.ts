@@ -46,11 +46,11 @@ test('Ctrl+C ends a replacement without an error, and deletes its folder', async
 test('the benchmark writes to and reads from our minikv and etcd', { timeout: 120_000 }, async () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => {})
   onTestFinished(() => log.mockRestore())
-  const phase = { warmUpMs: 0, measuredMs: 1_000 }
+  const phase = { warmUpMs: 0, measuredMs: 2_000 }
   const ours = minikvSystem('our minikv', { args: ['--import', 'tsx', 'solutions/minikv/main.ts'], cwd: root })
   await bench([ours], { writes: phase, reads: phase })
   const rows = log.mock.calls.flatMap(
-    ([line]) => /^(our|etcd) \S+(?: +[\d,]+ +[\d.]+ ms){2} +\d+ MB$/.exec(line)?.[1] ?? [],
+    ([line]) => /^(our|etcd) \S+(?: +[1-9][\d,]* +[\d.]+ ms){2} +\d+ MB$/.exec(line)?.[1] ?? [],
   )
   expect(rows).toEqual(installedEtcd() === undefined ? ['our'] : ['our', 'etcd'])
 })
