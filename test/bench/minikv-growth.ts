@@ -91,6 +91,7 @@ export function disturbanceWith(dataMb: number): Promise<Disturbance> {
     const endMs = performance.now() + SNAPSHOTS_MS_MAX
     const goesOn = () => births.size <= SNAPSHOTS && performance.now() < endMs
     const pauseMs = await whileSampling(sample, () => write(minikvServers(cluster), keys, goesOn))
+    if (births.size === 1) throw new Error(`no snapshot was finished within ${SNAPSHOTS_MS_MAX / 1_000} s`)
     return { pauseMs, elections: (await cluster.leader()).term - term, snapshots: births.size - 1 }
   })
 }

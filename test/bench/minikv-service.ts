@@ -6,14 +6,14 @@ import { formatCount } from '../../chapters/commands/minikv/ledger.ts'
 import { ProcessGroup } from '../../chapters/commands/minikv/process-group.ts'
 import { Contender } from './key-value/contender.ts'
 import { etcdLoad, etcdVersion, startEtcd } from './key-value/etcd.ts'
-import type { Measured, Table } from './measure.ts'
-import { disturbanceWith, etcdMemoryAfter, footprintAfter, OUR_PROGRAM } from './minikv-growth.ts'
+import type { Measured, Skipped, Table } from './measure.ts'
+import { type Disturbance, disturbanceWith, etcdMemoryAfter, footprintAfter, OUR_PROGRAM } from './minikv-growth.ts'
 
 const WRITES = [100_000, 1_000_000]
 const DATA_MB = [20, 40, 80, 160]
 
 /** A row of several tables, and the run that gives all of its figures. */
-type Subject<T> = readonly [name: string, run: () => Promise<T>]
+type Subject<T> = readonly [name: string, run: () => Promise<T | Skipped>]
 
 /** A table that shows one figure of each run. */
 interface View<T> extends Omit<Table, 'cases'> {
@@ -84,7 +84,9 @@ function etcdMemoryTable(version: string): Table {
 }
 
 function snapshotTables(): readonly Table[] {
-  const subjects = DATA_MB.map((dataMb) => [`${dataMb} MB of data`, () => disturbanceWith(dataMb)] as const)
+  // A size beyond the limit may stop the cluster, which is a result too.
+  const run = (dataMb: number) => disturbanceWith(dataMb).catch((error: Error) => ({ skipped: error.message }))
+  const subjects = DATA_MB.map((dataMb): Subject<Disturbance> => [`${dataMb} MB of data`, () => run(dataMb)])
   return tablesOf(subjects, [
     {
       title: 'Longest pause during snapshots',
@@ -96,8 +98,11 @@ function snapshotTables(): readonly Table[] {
 }
 
 /** In each round, a subject runs once for all of the tables. */
-function tablesOf<T>(subjects: readonly Subject<T>[], views: readonly View<NoInfer<T>>[]): readonly Table[] {
-  const results = new Map<string, T>()
+function tablesOf<T extends object>(
+  subjects: readonly Subject<T>[],
+  views: readonly View<NoInfer<T>>[],
+): readonly Table[] {
+  const results = new Map<string, T | Skipped>()
   return views.map(({ figureOf, ...table }) => ({
     ...table,
     cases: subjects.map(([name, run]) => {
@@ -106,7 +111,7 @@ function tablesOf<T>(subjects: readonly Subject<T>[], views: readonly View<NoInf
         const key = `${round++} ${name}`
         const result = results.get(key) ?? (await run())
         results.set(key, result)
-        return figureOf(result)
+        return 'skipped' in result ? result : figureOf(result)
       }
       return { name, hasOwnProcesses: true, measure }
     }),

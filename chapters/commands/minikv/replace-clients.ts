@@ -11,6 +11,8 @@ export const CLIENTS = 16
 /** A client's pause between two writes, which keeps the data small enough for a laptop. */
 const PAUSE_MS = 10
 const KEYS_PER_BATCH = 500
+const WRITES_PER_PADDING = 20
+const PADDING_BYTES_MAX = 65_536
 
 /** Clients that alternate between a `SET` of a new key and an `INCR` of the counter. */
 export class Writers {
@@ -55,6 +57,8 @@ export class Writers {
         connection = node && (await Connection.open(node.port).catch(() => undefined))
       }
       if (connection === undefined) continue
+      if (serial % WRITES_PER_PADDING === 0) await this.#padLog(connection)
+      if (!connection.isOpen) continue
       const key = serial % 2 === 0 ? `key:${client}:${serial}` : COUNTER
       const sent = key === COUNTER ? connection.send('INCR', key) : connection.send('SET', key, valueFor(key))
       if (this.ledger.record(key, await sent.then(textOf, () => undefined))) {
@@ -63,6 +67,15 @@ export class Writers {
       } else node = undefined // the next write tries another node
     }
     connection?.close()
+  }
+
+  /**
+   * A program may let its log grow in proportion to its data, so a long run would see ever fewer snapshots. Deleting
+   * a long key that doesn't exist fills the log, and changes nothing.
+   */
+  async #padLog(connection: Connection): Promise<void> {
+    const bytes = Math.min(PADDING_BYTES_MAX, 1 + this.ledger.writes / 5)
+    await connection.send('DEL', '-'.repeat(bytes)).catch(() => {})
   }
 }
 

@@ -23,7 +23,7 @@ const NEW_IDS = 'defghijklmnopqrstuvwxyz'
 
 /** Returns the exit code, which is 1 after a loss. Throws if the program exits, or stops making progress. */
 export function replaceAllNodes(program: Program, name: string, kills: number): Promise<number> {
-  console.log(`${name} runs as three processes, with a snapshot every ${LOG_BYTES / 1024} KiB of log.`)
+  console.log(`${name} runs as three processes, with a small log and frequent snapshots.`)
   return ProcessGroup.run(async (group) => {
     const cluster = await TemporaryCluster.start(group, program, LOG_BYTES)
     membersOf(await cluster.leader())
