@@ -96,7 +96,8 @@ function emptyFolder(): string {
 }
 
 test('add and remove retry until they succeed, and the next run starts the members with their first flags', async () => {
-  const [data, replies, sent] = [emptyFolder(), ['-NOTDONE behind', '+OK', '+OK'], [] as string[]]
+  const [data, replies] = [emptyFolder(), ['-NOTDONE behind', '+OK', '+OK']]
+  const sent: string[] = []
   const first = await start({ data, logBytes: '900' }, (command) => replies[sent.push(command) - 1] ?? '')
   first.infos.set(6402, leading('a,b,c'))
   expect(await first.type('add d')).toContain('d is a member. The nodes are a, b, c, d.')

@@ -13,7 +13,7 @@ const QUIT_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /**
  * Returns what the reader continues with: minikv or the exercises, whichever they edited or checked last. A new reader
- * begins with minikv, and one who has finished it is told how to go on.
+ * begins with minikv, and for one who has finished it, the watcher says what to read next.
  */
 export function subjectOf(root: string, exercises: readonly Exercise[], progress: Progress): 'minikv' | 'exercises' {
   const exercise = lastWorkedOn(root, exercises, progress)

@@ -58,7 +58,7 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
 
 const EXPORT = 'To keep it as a project of its own, run\nnpm run minikv export ../minikv'
 
-/** Tells a reader who has passed everything before `next` how to go on. */
+/** Tells a reader who has passed everything before `next` how to continue. */
 function whatFollows(next: Step | undefined): string {
   if (next === undefined)
     return `Your minikv passes every step. ${EXPORT}\nNext, read docs/07-key-value-service/minikv-end.md`

@@ -6,7 +6,6 @@ import { createServer } from 'node:net'
 /** Below the ports that systems give to outgoing connections, one of which could take the port of a node that is down. */
 const RANGE = [20_000, 32_000] as const
 const ATTEMPTS_MAX = 100
-const chosen = new Set<number>()
 
 /** Returns why a server can't listen on the port, or `undefined` if it can. */
 export async function problemWithPort(port: number): Promise<string | undefined> {
@@ -21,8 +20,8 @@ export async function problemWithPort(port: number): Promise<string | undefined>
   return undefined
 }
 
-/** Returns a free port, and never the same one twice. */
-export async function freePort(): Promise<number> {
+/** Returns a free port that is not in `chosen`, and adds it there. */
+export async function choosePort(chosen: Set<number>): Promise<number> {
   let problem = ''
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const port = randomInt(...RANGE)

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, rmSync, statfsSync } from 'node:fs'
 import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { oneLine } from '#sim/report/message'
+import { choosePort } from './ports.ts'
 
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const
 /** Linux's file system type for tmpfs. */
@@ -34,6 +35,7 @@ export class ProcessGroup {
   readonly folder: string
   readonly #children = new Map<ChildProcess, Promise<unknown>>()
   readonly #ended = new AbortController()
+  readonly #ports = new Set<number>()
   #ending: Promise<void> | undefined
 
   /** Runs `work`, and ends the group afterwards. Rejects as soon as a server exits by itself. */
@@ -60,10 +62,15 @@ export class ProcessGroup {
     return this.#ended.signal
   }
 
+  /** Returns a free port, and never the same one twice. */
+  freePort(): Promise<number> {
+    return choosePort(this.#ports)
+  }
+
   /** Starts a server. Its output is shown only if it exits by itself. */
   start(name: string, [file = '', ...args]: readonly string[], { mayExit, ...options }: ServerOptions): Server {
     this.signal.throwIfAborted()
-    // In a process group of its own, the server doesn't get the terminal's SIGINT.
+    // In a process group of its own, the server doesn't get the terminal's SIGINT. Windows has no such groups.
     const detached = process.platform !== 'win32'
     const child = spawn(file, args, { ...options, detached, stdio: ['ignore', 'pipe', 'pipe'] })
     let output = ''

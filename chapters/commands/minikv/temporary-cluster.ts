@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { request } from './connection.ts'
 import { type Endpoint, type Leader, PATIENCE_MS, retry, waitForLeader } from './membership.ts'
 import { FIRST_IDS, flagsOfNode, type NodeSettings } from './node-flags.ts'
-import { freePort } from './ports.ts'
 import type { ProcessGroup, Server } from './process-group.ts'
 
 /** How to run a minikv program. */
@@ -35,7 +34,7 @@ export class TemporaryCluster {
   static async start(group: ProcessGroup, program: Program, logBytes?: number): Promise<TemporaryCluster> {
     const cluster = new TemporaryCluster(group, program)
     cluster.logBytes = logBytes
-    const peers = await Promise.all(FIRST_IDS.map(async (id) => [id, await freePort()] as const))
+    const peers = await Promise.all(FIRST_IDS.map(async (id) => [id, await group.freePort()] as const))
     await Promise.all(peers.map(([id, peerPort]) => cluster.#create({ id, peerPort, peers, isJoining: false })))
     await cluster.leader()
     return cluster
@@ -52,7 +51,7 @@ export class TemporaryCluster {
 
   /** Starts a new node with `--join`. It is no member yet. */
   async join(id: string): Promise<TemporaryNode> {
-    const peerPort = await freePort()
+    const peerPort = await this.#group.freePort()
     const peers = [...this.nodes, { id, peerPort }].map((node) => [node.id, node.peerPort] as const)
     return this.#create({ id, peerPort, peers, isJoining: true })
   }
@@ -83,7 +82,7 @@ export class TemporaryCluster {
   }
 
   async #create(settings: Pick<TemporaryNode, 'id' | 'peerPort' | 'peers' | 'isJoining'>): Promise<TemporaryNode> {
-    const node = { ...settings, port: await freePort(), directory: join(this.#group.folder, settings.id) }
+    const node = { ...settings, port: await this.#group.freePort(), directory: join(this.#group.folder, settings.id) }
     this.nodes = [...this.nodes, node].sort((one, other) => one.id.localeCompare(other.id))
     this.launch(node)
     await this.answers(node)

@@ -9,12 +9,14 @@ import { Redis } from 'ioredis'
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { watch } from '../../../chapters/commands/minikv/check.ts'
 import { writeProject } from '../../../chapters/commands/minikv/export.ts'
-import { LAST_STEP } from '../../../chapters/commands/minikv/find-step.ts'
+import { findStep, LAST_STEP } from '../../../chapters/commands/minikv/find-step.ts'
 import { clearProgram, MINE, OURS, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { fingerprintOfMine } from '../../../chapters/commands/minikv/passes.ts'
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
 import { readResult } from '../../../chapters/commands/minikv/results.ts'
 import { stageDemo } from '../../../chapters/commands/minikv/stage-demo.ts'
 import { startAt } from '../../../chapters/commands/minikv/start.ts'
+import { storeOutcome } from '../../../chapters/commands/progress.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
@@ -112,6 +114,16 @@ test('the watcher goes back to a checkpoint that is started again while the earl
   onTestFinished(() => log.mockRestore())
   await watch(clone.root, quit.signal)
   expect(headings).toEqual(['Step 3a.1', 'Step 3a.1'])
+})
+
+test.each([
+  ['6c', /service is complete.*minikv export.*Next is step 7a\.1.*minikv\.md#step-7a-1.*npm run learn 7\.1/s],
+  ['7d', /passes every step.*minikv export.*minikv-end\.md.*npm run learn 7\.1/s],
+])('after step %s, npm run learn says how to continue', async (id, pattern) => {
+  writeMine(programAfter(book, id))
+  const outcome = { state: 'passed', passed: 1, failed: 0, files: fingerprintOfMine(clone.root) } as const
+  storeOutcome(clone.root, `minikv-${id}`, outcome, expect.unreachable)
+  await start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts']).next(pattern)
 })
 
 test('npm run learn begins with minikv, and changes to an exercise that the reader saves', async () => {
@@ -219,7 +231,7 @@ test.each([
   expect(await stageDemo(book, stage, false)).toMatch(pattern)
 })
 
-test('the demo of chapter 7 ends with a node that has replaced a lost one', async () => {
+test('the demo of the last stage ends with a node that has replaced a lost one', async () => {
   const demo = await stageDemo(book, 7, false)
   expect(demo).toMatch(/MEMBER ADD \S+ +OK\n.*\n +INCR sold +\(integer\) 101/)
   await expect(`${demo}\n`).toMatchFileSnapshot('../../minikv/golden/stage-7.txt')

@@ -1,4 +1,4 @@
-/** `npm run minikv bench` measures the reader's service, ours and etcd, one after the other. */
+/** `npm run minikv bench` measures the reader's service, ours and etcd, one at a time. */
 import { availableParallelism } from 'node:os'
 import pc from 'picocolors'
 import { formatCount } from '../ledger.ts'

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { PATIENCE_MS, retry } from '../membership.ts'
 import { addressOf, FIRST_IDS } from '../node-flags.ts'
-import { freePort } from '../ports.ts'
 import type { ProcessGroup } from '../process-group.ts'
 import { GrpcConnection } from './grpc-connection.ts'
 import { type Client, type Servers, VALUE } from './load.ts'
@@ -22,7 +21,7 @@ const METRICS_MS_MAX = 2_000
 /** Field 2 of a `PutRequest`, with its length as a varint of two bytes. */
 const VALUE_FIELD = Buffer.from([0x12, (VALUE.length & 0x7f) | 0x80, VALUE.length >> 7, ...VALUE_BYTES])
 
-/** Returns the version of the `etcd` on the `PATH`, or `undefined` if there is none. */
+/** Returns the version of the `etcd` on the `PATH`, or `undefined` if there is none. Windows finds `etcd.exe`. */
 export function installedEtcd(): string | undefined {
   try {
     const text = execFileSync('etcd', ['--version'], { encoding: 'utf8', env: environment(), stdio: 'pipe' })
@@ -50,8 +49,8 @@ export function etcdCommand(
 export async function etcdServers(group: ProcessGroup): Promise<Servers> {
   const members = await Promise.all(
     FIRST_IDS.map(async (name) => {
-      const port = await freePort()
-      return { name, port, client: addressOf(port), peer: addressOf(await freePort()) }
+      const port = await group.freePort()
+      return { name, port, client: addressOf(port), peer: addressOf(await group.freePort()) }
     }),
   )
   const servers = members.map((member) => {
