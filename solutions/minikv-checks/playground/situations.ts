@@ -183,8 +183,13 @@ const ALL = {
     mode: 'cluster',
     title: 'A read without the log',
     instruction:
-      'Send GET x to the leader. Watch which messages it sends before it replies, and whether any log grows.',
-    demo: every(300, 'GET x', 'SET x 2', 'GET x'),
+      'Send GET x to the leader, and see whether any log grows. Then cut the leader off, and send GET x again.',
+    demo: every(
+      300,
+      'GET x',
+      { kind: 'partition', nodes: ['leader'] },
+      { kind: 'command', text: 'GET x', node: 'isolated' },
+    ),
   },
   'deaf-leader': {
     mode: 'cluster',
@@ -196,18 +201,17 @@ const ALL = {
   'remove-member': {
     mode: 'cluster',
     title: 'A member is removed',
-    instruction: 'Send MEMBER REMOVE c to the leader. Then send SET x 2, and watch which logs grow.',
+    instruction: 'Send MEMBER REMOVE c to the leader. Then kill the other follower, and send the leader SET x 2.',
     seedOffset: 1,
-    demo: every(500, 'MEMBER REMOVE c', 'SET x 2'),
+    demo: every(500, 'MEMBER REMOVE c', { kind: 'kill', node: 'follower' }, 'SET x 2'),
   },
   'replace-node': {
     mode: 'cluster',
     title: 'A node is replaced',
-    instruction:
-      'Node c is lost, and d waits with --join. Send MEMBER ADD d=d:7401 until it returns OK, and then MEMBER REMOVE c.',
+    instruction: 'Node c is lost, and d waits with --join. Send MEMBER REMOVE c, and then MEMBER ADD d=d:7401.',
     hasSpare: true,
     seedOffset: 1,
-    demo: every(700, 'MEMBER ADD d=d:7401', 'MEMBER REMOVE c', 'SET x 2'),
+    demo: every(700, 'MEMBER REMOVE c', 'MEMBER ADD d=d:7401', 'SET x 2'),
   },
 } as const satisfies Record<string, Situation>
 
