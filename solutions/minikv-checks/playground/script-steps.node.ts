@@ -15,6 +15,7 @@ export class Unreached extends Error {}
 /** Runs after the nodes have started. It may return the time that a page shows first, which is otherwise its end. */
 export type Script = (controls: Controls) => Promise<number> | Promise<void>
 
+/** Returns the cluster, which every situation of the mode `cluster` has. */
 export function clusterOf({ cluster }: Controls): Cluster {
   if (cluster === undefined) throw new Error('the situation needs a cluster')
   return cluster
