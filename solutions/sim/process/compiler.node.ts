@@ -7,7 +7,7 @@ import { compileFunction, runInThisContext } from 'node:vm'
 import { errorMessage } from '#message-passing/error-message'
 import { outsideHosts } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
-import { IMPORT, type Links, META, rewriteModule, rewriteScript } from '#sim/process/esm.node'
+import { IMPORT, IMPORTS, type Links, META, rewriteModule, rewriteScript } from '#sim/process/esm.node'
 import { findUp, type LoadKind, packageOf, readText, resolveModule } from '#sim/process/resolve.node'
 import {
   type CompilerOptions,
@@ -22,7 +22,7 @@ import {
 const MAPPED = 'sim-mapped-'
 const MAPPED_FRAME = new RegExp(`${MAPPED}(\\S+):(\\d+):(\\d+)`, 'g')
 const DEPENDENCY = /[\\/]node_modules[\\/]/
-const PARAMETERS = ['process', 'globalThis', 'global', IMPORT, META, '$mports']
+const PARAMETERS = ['process', 'globalThis', 'global', IMPORT, META, IMPORTS]
 
 /** A file as a function. `links` is undefined for CommonJS. */
 export interface Compiled {
@@ -57,12 +57,14 @@ export class Compiler {
   readonly #maps = new Map<string, SourceMap>()
   #provided: ReadonlyMap<string, Precompiled> = new Map()
   /** The latest version of each provided file. It outlasts `refresh`, so that V8 keeps what it has optimized. */
-  readonly #reusable = new Map<string, { readonly code: string; readonly compiled: Compiled }>()
+  readonly #reusable = new Map<string, { readonly version: string; readonly compiled: Compiled }>()
+  #hasCycle = false
   #isDebugged = false
 
   /** Uses this JavaScript in place of the files' contents, until the next call. */
   provide(modules: ReadonlyMap<string, Precompiled>): void {
     this.#provided = modules
+    this.#hasCycle = [...modules.keys()].some((file) => this.#dependenciesOf(file).includes(file))
     this.refresh()
   }
 
@@ -139,11 +141,12 @@ export class Compiler {
     const { code, map } = this.#javaScriptOf(file, isEsm)
     if (map !== undefined) this.#maps.set(file, new SourceMap(JSON.parse(map)))
     const previous = this.#reusable.get(file)
-    if (previous?.code === code && (previous.compiled.links !== undefined) === isEsm) return previous.compiled
-    const esm = isEsm ? rewriteModule(code) : undefined
-    let body = esm
-      ? `with ($mports) return (${esm.code})`
-      : `return (function (exports, require, module, __filename, __dirname) {\n${rewriteScript(code)}\n})`
+    const copiesImports = isEsm && this.#hasConstantImports(file)
+    const version = `${isEsm} ${copiesImports} ${code}`
+    if (previous?.version === version) return previous.compiled
+    const esm = isEsm ? rewriteModule(code, copiesImports) : undefined
+    let body =
+      esm?.code ?? `return (function (exports, require, module, __filename, __dirname) {\n${rewriteScript(code)}\n})`
     if (map !== undefined)
       body += this.#isDebugged
         ? `\n//# sourceMappingURL=${inlineMap(file, map)}`
@@ -161,8 +164,22 @@ export class Compiler {
       usesMeta: isEsm && body.includes(META),
       checksImports: this.#provided.has(file) || !TYPESCRIPT_FILE.test(file),
     }
-    if (this.#provided.has(file)) this.#reusable.set(file, { code, compiled })
+    if (this.#provided.has(file)) this.#reusable.set(file, { version, compiled })
     return compiled
+  }
+
+  /** Whether each import has its final value when the module starts. Only a provided program is known well enough. */
+  #hasConstantImports(file: string): boolean {
+    if (!this.#provided.has(file) || this.#hasCycle) return false
+    return this.#dependenciesOf(file).every((each) => !this.compile(each).links?.hasVariableExports)
+  }
+
+  /** Returns the files that a provided file imports, directly or indirectly. */
+  #dependenciesOf(file: string): readonly string[] {
+    const importsOf = (each: string) => Object.values(this.#provided.get(each)?.imports ?? {})
+    const reached = new Set(importsOf(file))
+    for (const each of reached) for (const next of importsOf(each)) reached.add(next)
+    return [...reached]
   }
 
   #javaScriptOf(file: string, isEsm: boolean): Transpiled {

@@ -4,6 +4,7 @@
  *
  * The function is a generator. It first yields a getter for each export, so that modules in a cycle can call each other's
  * hoisted functions, and then runs the module's body. A `with` statement around it makes the imports live bindings.
+ * That makes V8 look up every import and every global variable by name. So imports that can't change are copied instead.
  */
 import { parse } from '@babel/parser'
 
@@ -21,8 +22,12 @@ interface SyntaxNode {
 export const IMPORT = '$mport'
 /** The variable that takes the place of `import.meta`. */
 export const META = '$mport_meta'
+/** The variable that holds the imports. */
+export const IMPORTS = '$mports'
 /** The variable that holds a default export without a name. */
 const DEFAULT = '$efault'
+
+const ASSIGNMENTS = ['AssignmentExpression', 'UpdateExpression', 'ForInStatement', 'ForOfStatement']
 
 /** Many files mention `import()` only in such comments, and parsing them all would take seconds. */
 const JSDOC_TYPE = /@\w+ \{import\(/g
@@ -42,17 +47,28 @@ export interface Links {
   readonly reexports: Binding[]
   /** The specifiers of `export * from`. */
   readonly stars: string[]
+  /** Whether an export may get another value after the module has run. */
+  hasVariableExports: boolean
 }
 
-/** Returns the generator function's source, in which the module starts on the second line. Throws a `SyntaxError`. */
-export function rewriteModule(source: string): { readonly code: string; readonly links: Links } {
+/**
+ * Returns a statement that returns the generator function. The module starts on its second line. `copiesImports` promises
+ * that each import has its final value when the module starts. Throws a `SyntaxError`.
+ */
+export function rewriteModule(
+  source: string,
+  copiesImports: boolean,
+): { readonly code: string; readonly links: Links } {
   const { program } = parse(source, { sourceType: 'module', attachComment: false, plugins: ['deprecatedImportAssert'] })
   const rewriter = new Rewriter(source)
   for (const statement of program.body) rewriter.rewriteStatement(statement)
   rewriter.rewriteExpressions(program)
   const getters = rewriter.exports.map(([name, local]) => `[${JSON.stringify(name)}, () => ${local}]`)
   const head = `${program.extra?.topLevelAwait ? 'async ' : ''}function* () { 'use strict';`
-  return { code: `${head} yield arguments[0]([${getters}]);\n${rewriter.result()}\n}`, links: rewriter.links }
+  const { links } = rewriter
+  const copies = copiesImports ? `const {${links.imports.map(({ name }) => name)}} = ${IMPORTS};` : ''
+  const code = `return (${head} yield arguments[0]([${getters}]);${copies}\n${rewriter.result()}\n})`
+  return { code: copiesImports ? code : `with (${IMPORTS}) ${code}`, links }
 }
 
 /** Redirects the `import()` calls of a CommonJS module. */
@@ -91,7 +107,7 @@ function mentionsImport(source: string): boolean {
 }
 
 class Rewriter {
-  readonly links: Links = { specifiers: [], imports: [], reexports: [], stars: [] }
+  readonly links: Links = { specifiers: [], imports: [], reexports: [], stars: [], hasVariableExports: false }
   readonly exports: (readonly [name: string, local: string])[] = []
   readonly #source: string
   readonly #edits: { readonly start: number; readonly end: number; readonly text: string }[] = []
@@ -116,12 +132,14 @@ class Rewriter {
 
   rewriteExpressions(program: Program): void {
     const imported = new Set(this.links.imports.map(({ name }) => name))
+    const exported = new Set(this.exports.map(([, local]) => local))
     const mayEvaluateImport = mentionsImport(this.#source)
     const statementStarts = new Set<unknown>()
     const nodes: SyntaxNode[] = [program]
     for (let node = nodes.pop(); node !== undefined; node = nodes.pop()) {
       const { type, start, end } = node
       if (type === 'ExpressionStatement') statementStarts.add(start)
+      this.links.hasVariableExports ||= mayAssign(node, exported)
       if (type === 'Import') this.#replace(start, end, IMPORT)
       if (type === 'MetaProperty' && Reflect.get(node, 'meta').name === 'import') this.#replace(start, end, META)
       // Inside `with`, a plain call would pass the imports as `this`. A leading parenthesis would continue the line before.
@@ -185,6 +203,12 @@ class Rewriter {
   #replace(start: SyntaxNode['start'], end: SyntaxNode['end'], text: string): void {
     this.#edits.push({ start: start ?? 0, end: end ?? 0, text })
   }
+}
+
+/** It ignores scopes, so a local variable of the same name counts too. */
+function mayAssign(node: SyntaxNode, names: ReadonlySet<string>): boolean {
+  if (node.type === 'Identifier') return Reflect.get(node, 'name') === 'eval'
+  return ASSIGNMENTS.includes(node.type) && declaredNames(node).some((name) => names.has(name))
 }
 
 function nameOf(node: { readonly name: string } | { readonly value: string }): string {

@@ -47,6 +47,30 @@ test('CommonJS, JSON, files beside main.ts, import.meta and much logging work as
   expect(await check(code, files)).toBeUndefined()
 })
 
+test.for<[string, Files]>([
+  ['a variable that another module changes', { 'a.ts': 'export let value = 0\nexport const update = () => value++' }],
+  [
+    'a variable that is exported through a third module',
+    {
+      'a.ts': "export * from './b.ts'",
+      'b.ts': 'let own = 0\nexport { own as value }\nexport function update() { [own] = [1] }',
+    },
+  ],
+  [
+    'a function that is called in a cycle before its module has run',
+    {
+      'a.ts':
+        "import { result } from './b.ts'\nimport { one } from './c.ts'\nexport function early() { return one() }\nexport const [value, update] = [result, one]",
+      'b.ts': "import { early } from './a.ts'\nexport const result = early()",
+      'c.ts': "import { two } from './d.ts'\nexport function one() { return two() - 1 }",
+      'd.ts': 'export function two() { return 2 }',
+    },
+  ],
+])('an import is a live binding: %s', async ([, files]) => {
+  const code = "import { update, value } from './a.ts'\nupdate()\nif (value !== 1) process.exit(2)"
+  expect(await check(code, files)).toBeUndefined()
+})
+
 test('fetch reaches its server in every run, with a new pool for each process', async () => {
   const code = `
     import { createServer as createHttpServer } from 'node:http'
