@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { quote } from './command.ts'
 import type { Entry, Membership } from './messages.ts'
 import { type Address, type Member, parsePeer } from './options.ts'
-import { isMajority, type Raft } from './raft.ts'
+import type { Raft } from './raft.ts'
 import type { RaftState } from './raft-state.ts'
 import { errorReply, type Reply } from './reply.ts'
 
@@ -43,9 +43,8 @@ export function changeMembers(
   if (typeof membership === 'string') return errorReply('ERR', membership)
   if (address) raft.addFollower(id)
   if (address && !raft.isReady(id)) return notDone(`${id} is down, or catching up`)
-  if (!isMajority(membership.members, (member) => raft.isReady(member.id))) {
-    return notDone('no majority of the new members is up')
-  }
+  const ready = membership.members.filter((member) => raft.isReady(member.id)).length
+  if (ready <= membership.members.length / 2) return notDone('no majority would be up')
   const entry = { term: state.term, request: null, membership }
   state.setEntry(state.lastIndex + 1, entry)
   return entry

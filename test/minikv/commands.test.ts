@@ -105,12 +105,15 @@ describe('the prompt', () => {
 
 describe('the flags', () => {
   test('default to a prompt, the loopback address and .data/minikv', () => {
-    expect(parseOptions([])).toEqual({ directory: '.data/minikv', host: '127.0.0.1' })
+    expect(parseOptions([])).toEqual({
+      storage: { directory: '.data/minikv', logBytes: 4 * 2 ** 20 },
+      host: '127.0.0.1',
+    })
   })
 
   test('give a node its own address among those of its peers', () => {
     expect(parseOptions('--dir d --host h --port 65535 --id b --peers a=x:1,b=y:2,c=z:3'.split(' '))).toMatchObject({
-      directory: 'd',
+      storage: { directory: 'd' },
       host: 'h',
       port: 65_535,
       cluster: { id: 'b', address: { host: 'y', port: 2 }, members: { size: 3 } },
@@ -126,6 +129,9 @@ describe('the flags', () => {
     ['--port 65536', 'from 1 to 65535'],
     ['--port 1e3', 'from 1 to 65535'],
     ['--id a --peers a=x:0', 'from 1 to 65535'],
+    ['--log-bytes 0', 'positive integer, got "0"'],
+    ['--log-bytes 4MB', 'positive integer, got "4MB"'],
+    ['--join', 'both --id and --peers'],
     ['--id a', 'both --id and --peers'],
     ['--peers a=x:1', 'both --id and --peers'],
     ['--id a --peers a=x', 'ID=HOST:PORT'],

@@ -16,6 +16,7 @@ import { onceInClient } from '../harness/simulate-once.ts'
 import { encode } from './redis-connection.ts'
 
 const PING = '*1\r\n$4\r\nPING\r\n'
+const STORAGE = { directory: 'unused', logBytes: 1 }
 const INCR = { name: 'INCR', key: 'sold' } as const
 const word = (length: number) => `$${length}\r\n${'x'.repeat(length)}\r\n`
 
@@ -98,10 +99,13 @@ test('a record that is cut anywhere is incomplete, and one with any changed byte
 
 test('a record is the version, the length, two checksums and JSON in UTF-8', () => {
   const stored = Buffer.from('01 00000004 1233d6f4 b57d366c 22c3a922'.replaceAll(' ', ''), 'hex')
+  expect(decodeRecords(stored).records, 'version 1 is still read').toEqual(['é'])
+  stored.writeUInt8(2, 0)
+  stored.writeUInt32BE(crc32(stored.subarray(0, 9)), 9)
   expect([encodeRecord('é'), decodeRecords(stored).records]).toEqual([stored, ['é']])
 })
 
-test.each([0, 2])('a record of format version %i is rejected, although its checksums are right', (version) => {
+test.each([0, 3])('a record of format version %i is rejected, although its checksums are right', (version) => {
   const record = encodeRecord('first')
   record.writeUInt8(version, 0)
   record.writeUInt32BE(crc32(record.subarray(0, 9)), 9)
@@ -133,7 +137,7 @@ test('a node lets 500 commands wait, refuses more at once, and has room again wh
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const address = { host: 'a', port: 7000 }
-  const node = new ClusterNode({ id: 'a', address, members: new Map([['a', address]]) }, 'unused') // never runs
+  const node = new ClusterNode({ id: 'a', address, members: new Map([['a', address]]), joins: false }, STORAGE) // never runs
   const notDone = { type: 'error', text: expect.stringMatching(/^NOTDONE/) }
   for (let round = 0; round < 2; round++) {
     const replies: unknown[] = []
@@ -149,7 +153,10 @@ test('a node lets 500 commands wait, refuses more at once, and has room again wh
 test('requests that begin together are retried at different times', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const node = new ClusterNode({ id: 'a', address: { host: 'a', port: 7000 }, members: new Map() }, 'unused')
+  const node = new ClusterNode(
+    { id: 'a', address: { host: 'a', port: 7000 }, members: new Map(), joins: false },
+    STORAGE,
+  )
   for (let count = 0; count < 20; count++) void node.execute([INCR])
   vi.advanceTimersToNextTimer()
   expect(vi.getTimerCount()).toBeGreaterThan(0)
@@ -164,9 +171,9 @@ test('a failed write is UNCERTAIN for its whole batch, and a new log serves the 
   }
   vi.spyOn(Log, 'open').mockImplementation(async () => {
     calls.push('open')
-    return { log: Object({ append, close: async () => calls.push('close') }), records: [] }
+    return { log: Object({ append, isLong: () => false, close: async () => calls.push('close') }), records: [] }
   })
-  const service = new Standalone('unused')
+  const service = new Standalone(STORAGE)
   const requests = Array.from({ length: 300 }, () => service.execute([INCR]))
   void service.run()
   const replies = (await Promise.all(requests)).flat()

@@ -14,7 +14,8 @@ import { encode, openConnection } from './redis-connection.ts'
 
 const MAIN = new URL('../../solutions/minikv/main.ts', import.meta.url)
 const ARGS = ['--dir', '/data/a', '--port', '6379', '--id', 'a', '--peers', 'a=a:7000,b=ada:7000,c=ada:7001']
-const HEARTBEAT = { type: 'append', from: 'b', term: 9, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const
+const FROM_B = { from: 'b', term: 9, round: 0, sender: { id: 'b', address: { host: 'ada', port: 7000 } } }
+const HEARTBEAT = { type: 'append', ...FROM_B, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const
 
 async function ask(...words: string[]): Promise<string> {
   const socket = connect(6379, 'a')
@@ -53,7 +54,7 @@ test('a request that the log holds several times is applied once, and only when 
     link.send({ ...HEARTBEAT, entries: [] })
     await setTimeout(50)
     const replies: string[] = []
-    for (const words of ['INCR sold', 'DEL other', 'GET sold']) {
+    for (const words of ['INCR sold', 'DEL other', 'INCR sold']) {
       void ask(...words.split(' ')).then((reply) => replies.push(reply))
       await setTimeout(30)
     }
@@ -66,16 +67,16 @@ test('a request that the log holds several times is applied once, and only when 
       link.send({ ...HEARTBEAT, entries, commitIndex })
       await setTimeout(50)
     }
-    expect(replies.sort()).toEqual(['$1\r\n1\r\n', ':0\r\n', ':1\r\n'])
+    expect(replies.sort()).toEqual([':0\r\n', ':1\r\n', ':2\r\n'])
   }))
 
 test('a vote leaves the node only after its sync, and survives a power failure', () =>
   withNode(async (link, received, sim) => {
     const votes = () => received.filter(({ type }) => type === 'vote').length
-    const request = { type: 'voteRequest', term: 9, lastIndex: 0, lastTerm: 0 } as const
+    const request = { type: 'voteRequest', ...FROM_B, isPre: false, lastIndex: 0, lastTerm: 0 } as const
     await setTimeout(100)
     sim.disk('a').delaySyncs(Infinity)
-    link.send({ ...request, from: 'b' })
+    link.send(request)
     await setTimeout(100)
     expect([votes(), await ask('INFO')]).toEqual([0, expect.not.stringContaining('term:9')])
     sim.disk('a').delaySyncs(0)
@@ -139,10 +140,10 @@ test('a committed request of an earlier process is applied, and answers no new c
     sim.restart('a')
     await setTimeout(100)
     const newLink = new Link<Input>({ host: 'a', port: 7000 })
-    const exchange = await propose(newLink, 'GET sold')
+    const exchange = await propose(newLink, 'INCR sold')
     const entries = received.flatMap((input) => ('request' in input ? [{ term: 9, request: input.request }] : []))
     newLink.send({ ...HEARTBEAT, entries, commitIndex: entries.length })
-    expect(await exchange('')).toBe('$1 1')
+    expect(await exchange('')).toBe(':2')
   }))
 
 test('an idle node exits with code 0 within a second of SIGINT', () => {

@@ -1,72 +1,19 @@
 /** The rules of our minikv's Raft, one at a time. A simulated cluster reaches some of them only in rare runs. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { Raft } from '#minikv/raft'
 import { RaftState } from '#minikv/raft-state'
+import { leaderWith, membersOf, nodeWith, settledLeader } from './raft-node.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-const entriesOf = (...terms: number[]) => terms.map((term) => ({ term, request: null }))
-
-/** Node a, whose log has entries of these terms. Each method runs one turn, and returns the messages that it sent. */
-function nodeWith(terms: number[], members = 'abc') {
-  const state = new RaftState([], [...members])
-  state.setTerm(terms.at(-1) ?? 0, null)
-  for (const [offset, entry] of entriesOf(...terms).entries()) state.setEntry(offset + 1, entry)
-  const raft = new Raft('a', [...members], state)
-  function wait(forMs: number) {
-    vi.advanceTimersByTime(forMs)
-    raft.endTurn()
-    return raft.outbox.splice(0).map(({ to, message }) => ({ to, ...message }))
-  }
-  function receive(message: Parameters<Raft['receive']>[0]) {
-    raft.receive(message)
-    return wait(0)
-  }
-  return {
-    raft,
-    state,
-    wait,
-    receive,
-    log: () => Array.from({ length: state.lastIndex }, (_, offset) => state.termAt(offset + 1)),
-    timeOut: () => wait(Math.ceil(raft.timeoutAt - performance.now())),
-    grants: (from: string, term: number, lastIndex = 9, lastTerm = 9) =>
-      receive({ type: 'voteRequest', from, term, lastIndex, lastTerm }).length > 0,
-    append: (term: number, [previousIndex = 0, previousTerm = 0]: number[], added: number[], commitIndex = 0) =>
-      receive({
-        type: 'append',
-        from: 'b',
-        term,
-        previousIndex,
-        previousTerm,
-        entries: entriesOf(...added),
-        commitIndex,
-      }),
-    reply: (from: string, index: number, accepted = true, term = state.term) =>
-      receive({ type: 'appendReply', from, term, accepted, index }),
-  }
-}
-
-function leaderWith(terms: number[], members = 'abc') {
-  const node = nodeWith(terms, members)
-  node.timeOut()
-  for (const from of members.slice(1)) node.receive({ type: 'vote', from, term: node.state.term })
-  return node
-}
-
-/** Both followers have confirmed the leader's whole log, and know that it is committed. */
-function settledLeader() {
-  const node = leaderWith([])
-  for (const follower of 'bc') node.reply(follower, 1)
-  return node
-}
+const EMPTY = { id: '', commands: [] }
 
 describe('an election', () => {
   test('a candidate saves its own vote, and votes for no rival', () => {
     const node = nodeWith([1, 2, 2])
-    expect(node.timeOut()).toMatchObject([...'bc'].map((to) => ({ to, term: 3, lastIndex: 3, lastTerm: 2 })))
+    expect(node.campaign()).toMatchObject([...'bc'].map((to) => ({ to, term: 3, lastIndex: 3, lastTerm: 2 })))
     expect(node.grants('b', 3)).toBe(false)
-    const restarted = new RaftState(node.state.takeUnsaved(), [...'abc'])
+    const restarted = new RaftState(node.state.takeUnsaved(), membersOf('abc'))
     expect([restarted.term, restarted.votedFor, restarted.lastIndex]).toEqual([3, 'a', 3])
   })
 
@@ -75,8 +22,8 @@ describe('an election', () => {
     expect([node.grants('b', 1), node.grants('c', 1), node.grants('b', 1)]).toEqual([true, false, true])
     node.append(1, [], [])
     expect([node.grants('c', 1), node.grants('c', 2), node.grants('c', 1)]).toEqual([false, true, false])
-    expect(new RaftState(node.state.takeUnsaved(), [...'abc']).votedFor).toBe('c')
-    expect([node.grants('stranger', 3), node.state.term]).toEqual([false, 2])
+    expect(new RaftState(node.state.takeUnsaved(), membersOf('abc')).votedFor).toBe('c')
+    expect(node.grants('stranger', 3), 'it may be a member that this node has not heard of').toBe(true)
   })
 
   test.each([
@@ -90,21 +37,21 @@ describe('an election', () => {
 
   test.each(['abcd', 'abcde'])('a candidate among %s needs three distinct votes of its current term', (members) => {
     const node = nodeWith([], members)
-    node.timeOut()
-    node.receive({ type: 'vote', from: 'd', term: 1 })
-    node.timeOut()
-    node.receive({ type: 'vote', from: 'c', term: 1 })
-    for (const from of ['b', 'b', 'stranger']) node.receive({ type: 'vote', from, term: 2 })
+    node.campaign()
+    node.vote('d', 1)
+    node.campaign()
+    node.vote('c', 1)
+    for (const from of ['b', 'b', 'stranger']) node.vote(from, 2)
     expect(node.raft.leader).toBeUndefined()
-    node.receive({ type: 'vote', from: 'c', term: 2 })
+    node.vote('c', 2)
     expect(node.raft.leader).toBe('a')
   })
 
   test('a candidate follows a leader of its term, and a leader steps down in a newer term', () => {
     const candidate = nodeWith([])
-    candidate.timeOut()
+    candidate.campaign()
     candidate.append(1, [], [])
-    candidate.receive({ type: 'vote', from: 'c', term: 1 })
+    candidate.vote('c', 1)
     expect(candidate.raft.leader).toBe('b')
     const leader = leaderWith([1])
     leader.reply('b', 0, false, 3)
@@ -126,10 +73,10 @@ describe('an election', () => {
   })
 
   test('a candidate takes no request, and any message of a newer term makes it a follower without a vote', () => {
-    const { raft, state, timeOut, receive } = nodeWith([])
-    timeOut()
-    raft.propose(null)
-    receive({ type: 'vote', from: 'b', term: 5 })
+    const { raft, state, campaign, vote } = nodeWith([])
+    campaign()
+    raft.propose(EMPTY)
+    vote('b', 5)
     expect([raft.role.name, state.term, state.votedFor, state.lastIndex]).toEqual(['follower', 5, null, 0])
   })
 
@@ -194,9 +141,9 @@ describe('a follower', () => {
     expect([node.log(), node.raft.commitIndex]).toEqual([[1, 1, 1, 1], 1])
     node.append(2, [1, 1], [2, 2], 2)
     node.append(2, [], [1])
-    node.raft.propose(null)
+    node.raft.propose(EMPTY)
     expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2, 2], 2])
-    expect(new RaftState(node.state.takeUnsaved(), [...'abc']).lastIndex).toBe(3)
+    expect(new RaftState(node.state.takeUnsaved(), membersOf('abc')).lastIndex).toBe(3)
   })
 })
 
@@ -217,7 +164,7 @@ describe('a leader', () => {
 
   test('sends new entries at once and only once, and a steady load does not postpone its heartbeat', () => {
     const node = settledLeader()
-    node.raft.propose(null)
+    node.raft.propose(EMPTY)
     expect(node.wait(50)).toMatchObject([...'bc'].map((to) => ({ to, previousIndex: 1, entries: [{ term: 1 }] })))
     expect([node.reply('b', 1), node.wait(49), node.wait(1).length]).toEqual([[], [], 2])
   })
@@ -226,10 +173,10 @@ describe('a leader', () => {
     const node = leaderWith([1, 1], 'abcde')
     node.reply('b', 3)
     node.append(3, [1, 1], [3])
-    node.timeOut()
-    const sent = [...'cd'].flatMap((from) => node.receive({ type: 'vote', from, term: 4 }))
+    node.campaign()
+    const sent = [...'cd'].flatMap((from) => node.vote(from, 4))
     expect(sent).toMatchObject(Array(4).fill({ previousIndex: 2, previousTerm: 3, entries: [] }))
-    expect(node.reply('c', 2)).toMatchObject([{ to: 'c', entries: entriesOf(4) }])
+    expect(node.reply('c', 2)).toMatchObject([{ to: 'c', entries: [{ term: 4 }] }])
     node.reply('c', 3)
     expect(node.raft.commitIndex).toBe(0)
   })
@@ -238,7 +185,7 @@ describe('a leader', () => {
     const node = leaderWith([1, 1, 1])
     expect(node.reply('b', 1, false)).toMatchObject([{ previousIndex: 1, entries: [] }])
     expect([node.reply('b', 1, false), node.reply('b', 3, false)]).toEqual([[], []])
-    expect(node.reply('b', 3)).toMatchObject([{ previousIndex: 3, entries: entriesOf(2) }])
+    expect(node.reply('b', 3)).toMatchObject([{ previousIndex: 3, entries: [{ term: 2 }] }])
   })
 
   test('sends each entry once to repair a conflict of 20,000 entries', () => {
@@ -259,16 +206,16 @@ describe('a leader', () => {
   test.each([
     [1, 3],
     [0, 2],
-  ])('whose next two entries are %i bytes short of 256 KiB sends %i entries', (shortBytes, length) => {
+  ])('whose next two entries are %i bytes short of 64 KiB sends %i entries', (shortBytes, length) => {
     const node = settledLeader()
-    const idLength = 2 ** 17 - JSON.stringify({ term: 1, request: { id: '', commands: [] } }).length
+    const idLength = 2 ** 15 - JSON.stringify({ term: 1, request: { id: '', commands: [] } }).length
     for (const each of [idLength, idLength - shortBytes, 1]) node.raft.propose({ id: 'x'.repeat(each), commands: [] })
     expect(node.wait(0).map((sent) => 'entries' in sent && sent.entries.length)).toEqual([length, length])
   })
 
   test('compares numbers, not digits, to find what a majority has', () => {
     const node = leaderWith([])
-    for (let count = 0; count < 10; count++) node.raft.propose(null)
+    for (let count = 0; count < 10; count++) node.raft.propose(EMPTY)
     node.reply('b', 9)
     node.reply('c', 10)
     expect(node.raft.commitIndex).toBe(10)
@@ -288,6 +235,6 @@ describe('a leader', () => {
 
 test('a saved state belongs to its members, in whatever order they are listed', () => {
   const saved = nodeWith([1]).state.takeUnsaved()
-  expect(new RaftState(saved, [...'cab']).lastIndex).toBe(1)
-  expect(() => new RaftState(saved, ['a'])).toThrow('a,b,c before, and now a')
+  expect(new RaftState(saved, membersOf('cab')).lastIndex).toBe(1)
+  expect(() => new RaftState(saved, membersOf('a'))).toThrow('a,b,c before, and now a')
 })

@@ -4,28 +4,52 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { Replica } from '#minikv/replica'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
+import { membersOf } from './raft-node.ts'
 
-test('a log of 0.4.0 opens with its vote and its entries, and records the members at the next term', async () => {
+test('a log of 0.4.0 opens with its vote and its entries, and keeps its data in a snapshot', async () => {
   const directory = temporaryFolder('minikv-released')
   onTestFinished(() => rmSync(directory, { recursive: true }))
   cpSync(join(import.meta.dirname, 'released-0.4.0'), directory, { recursive: true })
   const [sent, applied]: [string[], unknown[]] = [[], []]
   const contextOf = (members: string): Parameters<typeof Replica.start>[0] => ({
     id: 'a',
-    members: [...members],
+    members: membersOf(members),
     directory,
+    logBytes: 1,
     send: (_, { type }) => sent.push(type),
     onStatus: () => {},
     onApplied: (id, replies) => applied.push([id, ...replies]),
   })
   // It voted for c in term 2. Its log has an empty entry, "first" twice, and "second", which overwrote another.
   const replica = await Replica.start(contextOf('abc'))
+  const append = { type: 'append', from: 'b', term: 3, round: 0, previousIndex: 4, previousTerm: 2 } as const
+  const incrOf = (number: number) => ({
+    term: 3,
+    request: { id: `s/${number}`, oldest: number, commands: [{ name: 'INCR', key: 'sold' } as const] },
+  })
   await replica.handle([
-    { type: 'voteRequest', from: 'b', term: 2, lastIndex: 9, lastTerm: 2 },
-    { type: 'append', from: 'b', term: 3, previousIndex: 4, previousTerm: 2, entries: [], commitIndex: 4 },
+    { type: 'voteRequest', from: 'b', term: 2, round: 0, isPre: false, lastIndex: 9, lastTerm: 2 },
+    { ...append, entries: [], commitIndex: 2 }, // a snapshot here would forget the first copy of "first"
   ])
   await replica.stop()
   expect(sent).not.toContain('vote')
-  expect(applied.flat()).toMatchObject(['first', { value: 1n }, 'second', { value: 2n }])
   await expect(Replica.start(contextOf('ab'))).rejects.toThrow('a,b,c before, and now a,b')
+
+  applied.length = 0
+  const second = await Replica.start(contextOf('abc'))
+  await second.handle([{ ...append, entries: [incrOf(1)], commitIndex: 5 }])
+  await second.stop()
+  expect(applied.splice(0).flat()).toMatchObject([
+    'first',
+    { value: 1n },
+    'second',
+    { value: 2n },
+    's/1',
+    { value: 3n },
+  ])
+
+  const third = await Replica.start(contextOf('abc'))
+  await third.handle([{ ...append, previousIndex: 5, previousTerm: 3, entries: [incrOf(2)], commitIndex: 6 }])
+  await third.stop()
+  expect(applied.flat(), 'the old entries are in the snapshot').toMatchObject(['s/2', { value: 4n }])
 })

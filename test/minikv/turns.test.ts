@@ -7,10 +7,13 @@ import { Log } from '#minikv/log'
 import { Link } from '#minikv/peers'
 import { encodeRecord } from '#minikv/record'
 import { type Input, Replica } from '#minikv/replica'
+import { membersOf } from './raft-node.ts'
 
 const INCR = { name: 'INCR', key: 'sold' } as const
-const APPEND = { type: 'append', from: 'b', term: 1, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const
-const requestOf = (id: number) => ({ id: `${id}`, commands: [INCR] })
+const STORAGE = { directory: 'unused', logBytes: 1 }
+const FROM_B = { from: 'b', term: 1, round: 0 }
+const APPEND = { type: 'append', ...FROM_B, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const
+const requestOf = (id: number) => ({ id: `s/${id}`, oldest: 0, commands: [INCR] })
 const errorOf = (code: string) => [{ type: 'error', text: expect.stringMatching(`^${code} `) }]
 
 beforeEach(() => void vi.useFakeTimers())
@@ -20,7 +23,10 @@ afterEach(() => void vi.useRealTimers().restoreAllMocks())
 function fakeLog() {
   const records: unknown[] = []
   const append = vi.fn(async (added: unknown[]) => void records.push(...added))
-  vi.spyOn(Log, 'open').mockResolvedValue({ log: Object({ append, close: async () => {} }), records })
+  vi.spyOn(Log, 'open').mockResolvedValue({
+    log: Object({ append, isLong: () => false, close: async () => {} }),
+    records,
+  })
   return { records, append }
 }
 
@@ -29,7 +35,7 @@ describe('a replica', () => {
     const [sent, applied]: [Input[], unknown[]] = [[], []]
     const onStatus = vi.fn()
     const replica = await Replica.start({
-      ...{ id: 'a', members: [...'abc'], directory: 'unused', onStatus },
+      ...{ id: 'a', members: membersOf('abc'), ...STORAGE, onStatus },
       send: (_, input) => sent.push(input),
       onApplied: (id, replies) => applied.push([id, ...replies]),
     })
@@ -42,7 +48,7 @@ describe('a replica', () => {
     vi.advanceTimersByTime(800)
     await replica.handle([...sent.splice(0), { ...APPEND, entries: [] }])
     expect(sent).toMatchObject([{ type: 'appendReply' }])
-    expect(onStatus).toHaveBeenLastCalledWith({ role: 'follower', term: 1, leader: 'b' })
+    expect(onStatus).toHaveBeenLastCalledWith({ role: 'follower', term: 1, leader: 'b' }, membersOf('abc'))
   })
 
   test('as leader sends the requests of a turn in one message, and wakes once for each heartbeat until it stops', async () => {
@@ -50,8 +56,9 @@ describe('a replica', () => {
     const { replica, sent } = await start()
     vi.advanceTimersByTime(800)
     await replica.handle([])
-    await replica.handle([{ type: 'vote', from: 'b', term: 1 }])
-    await replica.handle([...'bc'].map((from) => ({ type: 'appendReply', from, term: 1, accepted: true, index: 1 })))
+    await replica.handle([{ type: 'vote', ...FROM_B, term: 0, isPre: true }])
+    await replica.handle([{ type: 'vote', ...FROM_B, isPre: false }])
+    await replica.handle([...'bc'].map((from) => ({ type: 'appendReply', ...FROM_B, from, accepted: true, index: 1 })))
     sent.length = 0
     await replica.handle([1, 2].map((id) => ({ type: 'proposal', request: requestOf(id) })))
     vi.advanceTimersByTime(99)
@@ -85,7 +92,7 @@ describe('a replica', () => {
       { type: 'entry', index: 2, entry },
     ])
     await replica.handle([{ ...APPEND, term: 2, previousIndex: 2, previousTerm: 2, entries: [], commitIndex: 2 }])
-    expect(applied.flat()).toMatchObject(['1', { value: 1n }, '4', { value: 2n }])
+    expect(applied.flat()).toMatchObject(['s/1', { value: 1n }, 's/4', { value: 2n }])
     vi.advanceTimersByTime(800)
     await replica.handle([])
     expect(sent.at(-1)).toMatchObject({ type: 'voteRequest', lastIndex: 2, lastTerm: 2 })
@@ -112,7 +119,8 @@ describe('a node', () => {
       return this
     })
     const address = { host: '127.0.0.1', port: 6501 }
-    const node = new ClusterNode({ id: 'a', address, members: new Map([...ids].map((id) => [id, address])) }, 'unused')
+    const members = new Map([...ids].map((id) => [id, address]))
+    const node = new ClusterNode({ id: 'a', address, members, joins: false }, STORAGE)
     void node.run()
     await vi.advanceTimersByTimeAsync(1_000)
     const replies: unknown[] = []
@@ -132,7 +140,7 @@ describe('a node', () => {
       return isLinkUp
     })
     const follow = (leader: string, term = 7) =>
-      startReplica.mock.lastCall?.[0].onStatus({ role: 'follower', term, leader })
+      startReplica.mock.lastCall?.[0].onStatus({ role: 'follower', term, leader }, membersOf('cab'))
     return { ...started, attempts, follow, send }
   }
 
@@ -142,7 +150,7 @@ describe('a node', () => {
     vi.spyOn(Replica, 'start').mockReturnValue(new Promise((started) => setTimeout(started, 1_100, Object({ handle }))))
     await start('abc')
     Object(vi.mocked(Server.prototype.listen).mock.contexts[0]).emit('connection', peer)
-    const record = encodeRecord({ type: 'vote', from: 'b', term: 1 })
+    const record = encodeRecord({ type: 'vote', ...FROM_B, sender: membersOf('b')[0] })
     for (const count of [1_025, 1]) {
       peer.write(Buffer.concat(Array(count).fill(record)))
       await vi.advanceTimersByTimeAsync(1)
@@ -156,7 +164,7 @@ describe('a node', () => {
     const { node, follow } = await startFollower()
     expect(node.info).toBe('role:starting\r\n')
     follow('b')
-    expect(node.info).toBe('role:follower\r\nterm:7\r\n')
+    expect(node.info).toBe('role:follower\r\nterm:7\r\nmembers:a,b,c\r\n')
   })
 
   test.each([
@@ -218,12 +226,12 @@ describe('a node', () => {
     }
   })
 
-  test('as leader logs even a read, and answers in time although its disk hangs', async () => {
+  test('as leader answers in time although its disk hangs', async () => {
     const { append } = fakeLog()
     const { node } = await start('a')
     append.mockReturnValue(new Promise(() => {}))
     const onReply = vi.fn()
-    void node.execute([{ name: 'GET', key: 'sold' }]).then(onReply)
+    void node.execute([INCR]).then(onReply)
     await vi.advanceTimersByTimeAsync(4_000)
     expect(onReply).toHaveBeenCalledWith(errorOf('UNCERTAIN'))
   })
