@@ -27,7 +27,7 @@ export function replaceAllNodes(program: Program, name: string, kills: number): 
   return ProcessGroup.run(async (group) => {
     const cluster = await TemporaryCluster.start(group, program, LOG_BYTES)
     membersOf(await cluster.leader())
-    const also = kills === 0 ? '' : `, and random nodes get kill -9`
+    const also = kills === 0 ? '' : `.\nMeanwhile, random nodes are killed with kill -9, and restarted`
     console.log(`${CLIENTS} clients keep writing while every node is replaced${also}.\n`)
     const replacement = new Replacement(cluster, kills, group.signal)
     await withStatusLine(
