@@ -39,7 +39,7 @@ test('the journal tells a node’s own snapshot from one that takes it ahead', (
   const before = state('a', { terms: [1, 1, 1], commitIndex: 2 })
   const compacted = state('a', { terms: [1], firstIndex: 3, snapshotIndex: 2, commitIndex: 2 })
   const installed = state('a', { terms: [], firstIndex: 10, snapshotIndex: 9, commitIndex: 9 })
-  expect(story(before, compacted, installed)).toEqual([
+  expect(story(before, compacted, { ...installed, node: 'b' }, installed)).toEqual([
     'a replaces entries 1 and 2 with a snapshot',
     'a jumps ahead to a snapshot up to entry 9',
   ])

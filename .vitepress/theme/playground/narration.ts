@@ -28,10 +28,17 @@ export function narrate({ lines, states, flags }: Pick<Run, 'lines' | 'states' |
   for (const state of states) {
     const before = latest.get(state.node)
     if (state.condition === 'down' || (state.role === undefined && state.terms === undefined)) continue
+    // A node that has just restarted answers INFO a moment before it publishes its log.
+    if (state.terms === undefined && before?.terms !== undefined) continue
+    const deleted = Math.max(0, ...[...latest.values()].map(({ snapshotIndex = 0 }) => snapshotIndex))
     latest.set(state.node, state)
     if (before === undefined && state.role !== 'leader') continue
     const earlier = before ?? { ...state, role: 'follower' }
-    const sentences = [...roleChanges(earlier, state), ...logChanges(earlier, state), ...memberChanges(earlier, state)]
+    const sentences = [
+      ...roleChanges(earlier, state),
+      ...logChanges(earlier, state, deleted),
+      ...memberChanges(earlier, state),
+    ]
     happenings.push(...sentences.map((sentence) => ({ ...sentence, atMs: state.atMs })))
   }
   for (const { atMs, promise } of flags) happenings.push({ atMs, text: `Broken promise: ${promise}`, tone: 'broken' })
@@ -62,12 +69,12 @@ function roleChanges(before: NodeState, after: NodeState): readonly Sentence[] {
   return sentences
 }
 
-function logChanges(before: NodeState, after: NodeState): readonly Sentence[] {
+/** `deleted` is the last entry that any node has replaced with a snapshot. A shorter log may need that snapshot. */
+function logChanges(before: NodeState, after: NodeState, deleted: number): readonly Sentence[] {
   const { node, commitIndex = 0, snapshotIndex = 0 } = after
   const sentences: Sentence[] = []
-  // A node that has just restarted shows its log a moment after its role.
-  const compacted = before.terms === undefined ? snapshotIndex : (before.snapshotIndex ?? 0)
-  const hasJumped = snapshotIndex > Math.max(compacted, lastIndexOf(before))
+  const compacted = before.snapshotIndex ?? 0
+  const hasJumped = Math.min(snapshotIndex, deleted) > lastIndexOf(before)
   if (hasJumped)
     sentences.push({
       text: `${node} jumps ahead to a snapshot up to entry ${snapshotIndex}`,

@@ -4,7 +4,7 @@
  */
 import { computed, type Ref, ref } from 'vue'
 import type { Action, Cuts, NodeState } from '#minikv-checks/playground/protocol'
-import { isCutOff, leadersOf } from './cluster-scene.ts'
+import { isCutOff, leadersOf, membersOf } from './cluster-scene.ts'
 
 /** A node, as an action names it, and as a button does. */
 export interface Aim {
@@ -23,7 +23,11 @@ export function useAim(states: Readonly<Ref<readonly NodeState[]>>, links: Reado
     const isolated = cutOff.length === 1 ? cutOff[0] : undefined
     const chosen = choice.value === 'isolated' ? isolated : states.value.find(({ node }) => node === choice.value)
     if (chosen === undefined && leader !== undefined) return { target: 'leader', label: 'the leader', state: leader }
-    const state = chosen ?? states.value[0]
+    const members = membersOf(states.value)
+    const running = states.value.find(
+      ({ node, condition }) => condition !== 'down' && members?.includes(node) !== false,
+    )
+    const state = chosen ?? running ?? states.value[0]
     return state && { target: state === isolated ? 'isolated' : state.node, label: `node ${state.node}`, state }
   })
 

@@ -201,7 +201,8 @@ const ALL = {
   'remove-member': {
     mode: 'cluster',
     title: 'A member is removed',
-    instruction: 'Send MEMBER REMOVE c to the leader. Then kill the other follower, and send the leader SET x 2.',
+    instruction:
+      'Send MEMBER REMOVE c to the leader. Then kill the other follower, and send SET x 2 to the last member.',
     seedOffset: 1,
     demo: every(500, 'MEMBER REMOVE c', { kind: 'kill', node: 'follower' }, 'SET x 2'),
   },
