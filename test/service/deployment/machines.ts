@@ -10,6 +10,8 @@ import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import manifest from '../../../package.json' with { type: 'json' }
+import { argumentsToRun } from '../../harness/bundled-script.ts'
 
 const book = join(import.meta.dirname, '../../..')
 
@@ -41,8 +43,11 @@ export class Machines {
   constructor(folder: string, port: number) {
     this.#folder = folder
     this.#port = port
-    for (const name of ['package.json', 'chapters', 'solutions', 'node_modules', 'docs'])
+    for (const name of ['chapters', 'solutions', 'node_modules', 'docs'])
       symlinkSync(join(book, name), join(folder, name))
+    const kv = ['node', ...argumentsToRun(join(book, 'chapters/commands/kv.ts'))].map((word) => `'${word}'`).join(' ')
+    const scripts = { ...manifest.scripts, kv }
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ ...manifest, scripts }))
     const programs = join(folder, 'bin')
     mkdirSync(programs)
     for (const [name, script] of Object.entries(PROGRAMS)) {
