@@ -1,0 +1,80 @@
+/** The checks of steps 7c and 7d on our program with the mistakes that are hardest to expose. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { root } from '../../../chapters/commands/root.ts'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
+
+type Edit = readonly [file: string, text: string, replacement: string]
+
+interface Mistake {
+  readonly mistake: string
+  readonly step: string
+  readonly names: RegExp
+  /** If a change moves the seed that exposes the mistake, `ANY_SEED=1` names the new one. */
+  readonly seed: number
+  readonly edits: readonly Edit[]
+  readonly promise: string
+}
+
+const checkStep = checkStepInWarmWorker()
+
+/** The checks have to find each mistake from outside. */
+const PUBLISH_NOTHING: Edit = ['replica.ts', 'inspection.hasSubscribers', 'false']
+/** Our leader repeats the members in its first entry, which hides some mistakes. */
+const PLAIN_FIRST_ENTRY: Edit = ['raft.ts', 'request: null, membership }', 'request: null }']
+
+const MISTAKES: readonly Mistake[] = [
+  {
+    mistake: 'reads before its first commit as leader',
+    step: '7c.1',
+    names: /new leader/,
+    seed: 1,
+    edits: [['raft.ts', '!this.hasCommittedInTerm', 'false']],
+    promise: 'a read returns the latest acknowledged write',
+  },
+  {
+    mistake: 'ignores the newer term of a pre-vote',
+    step: '7c.4',
+    names: /term is ahead/,
+    seed: 1,
+    edits: [['raft.ts', 'if (term > this.#state.term) {', 'if (term > this.#state.term && !message.isPre) {']],
+    promise: 'a node with a newer term rejoins within 5 s',
+  },
+  {
+    mistake: 'saves uncommitted members in a snapshot',
+    step: '7d.2',
+    names: /overwritten/,
+    seed: 3,
+    edits: [['replica.ts', 'membershipAt(index)', 'membershipAt()'], PLAIN_FIRST_ENTRY],
+    promise: 'when a change is overwritten, the earlier members return',
+  },
+  {
+    mistake: 'changes the members before its first commit as leader',
+    step: '7d.3',
+    names: /own term/,
+    seed: 1,
+    edits: [['members.ts', '!raft.hasCommittedInTerm', 'false'], PLAIN_FIRST_ENTRY],
+    promise: 'an acknowledged write is never lost',
+  },
+]
+
+test.for(MISTAKES)('checkpoint $step fails a node that $mistake', async ({ step, names, seed, edits, promise }) => {
+  const files = new Map(programAfter(root, '7d.6'))
+  for (const [file, text, replacement] of [...edits, PUBLISH_NOTHING]) {
+    const parts = files.get(file)?.split(text) ?? []
+    expect(parts, `${file} contains ${text} once`).toHaveLength(2)
+    files.set(file, parts.join(replacement))
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFiles(folder, files)
+  const pinned = process.env.ANY_SEED ? undefined : seed
+  const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
+  const failure = checks.find(({ state }) => state === 'failed')?.failure
+  expect.soft(failure?.seed).toBe(seed)
+  expect(failure?.text.split('\n')[0]).toBe(`Broken promise: ${promise}.`)
+})
