@@ -174,7 +174,7 @@ describe('the current step', () => {
     record(root, { '7a.1': 'failed' })
     expect(state()).toEqual(['7a.1', '7a.1', false])
     record(root, { '7d': 'passed', '7a': 'passed', '7b': 'passed', '7c': 'passed' })
-    expect(state()).toEqual(['7d.6', '7d.6', true])
+    expect(state()).toEqual(['7d.7', '7d.7', true])
   })
 
   test('stays if a whole step fails before the earlier steps have run', () => {

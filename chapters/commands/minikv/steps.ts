@@ -82,6 +82,7 @@ const ROWS: readonly Row[] = [
   [
     '7d',
     'Replacing a node',
+    'A node knows its members',
     'The MEMBER command',
     'The members live in the log',
     'One change at a time',

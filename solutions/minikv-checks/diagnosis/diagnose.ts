@@ -47,11 +47,11 @@ const LESSON_OF_ID: Readonly<Record<string, Lesson>> = {
   '7c.2': LESSONS.followerReads,
   '7c.3': LESSONS.checkQuorum,
   '7c.4': LESSONS.preVote,
-  '7d.2': LESSONS.membersInLog,
-  '7d.3': LESSONS.oneChange,
-  '7d.4': LESSONS.join,
-  '7d.5': LESSONS.catchUpFirst,
-  '7d.6': LESSONS.leaderLeaves,
+  '7d.3': LESSONS.membersInLog,
+  '7d.4': LESSONS.oneChange,
+  '7d.5': LESSONS.join,
+  '7d.6': LESSONS.catchUpFirst,
+  '7d.7': LESSONS.leaderLeaves,
 }
 
 /** An explanation, and what the replay should cite. */

@@ -78,9 +78,9 @@ const TAUGHT_AT: Partial<Record<Lesson, string>> = {
   [LESSONS.ownTerm]: '5b.8',
   [LESSONS.snapshotApplied]: '7a.3',
   [LESSONS.installSnapshot]: '7b.1',
-  [LESSONS.oneChange]: '7d.3',
-  [LESSONS.ownTermFirst]: '7d.3',
-  [LESSONS.join]: '7d.4',
+  [LESSONS.oneChange]: '7d.4',
+  [LESSONS.ownTermFirst]: '7d.4',
+  [LESSONS.join]: '7d.5',
 }
 
 /** Whether a reader who has finished a step or checkpoint knows a rule. Without an `id`, the reader knows all. */

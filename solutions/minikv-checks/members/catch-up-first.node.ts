@@ -1,4 +1,4 @@
-/** Checkpoint 7d.5: no change may leave the cluster without a working majority. */
+/** Checkpoint 7d.6: no change may leave the cluster without a working majority. */
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import type { Change } from '#minikv-checks/cluster/membership'
@@ -59,7 +59,7 @@ async function interruptCatchUp(cluster: Cluster, seed: number): Promise<void> {
   await commit(cluster, ['ADD', 'd'])
 }
 
-/** The checks of checkpoint 7d.5, the simplest first. */
+/** The checks of checkpoint 7d.6, the simplest first. */
 export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
   scenario({
     name: 'adding an address at which nothing runs changes nothing',

@@ -1,4 +1,4 @@
-/** Checkpoint 7d.1: the form of the `MEMBER` command, and the members in `INFO`. */
+/** Checkpoints 7d.1 and 7d.2: the members in `INFO`, and the form of the `MEMBER` command. */
 import { peerOf } from '#minikv-checks/cluster/cluster.node'
 import { boot, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
@@ -36,8 +36,8 @@ function requireReason(lab: Lab, promise: string, command: Command, reply: strin
   if (reply === '(error) ERR') lab.fail(promise, `${showCommand(command)} returned ERR, and no reason.`)
 }
 
-/** The checks of checkpoint 7d.1, the simplest first. */
-export const COMMAND_CHECKS: readonly Check[] = [
+/** The check of checkpoint 7d.1. */
+export const INFO_CHECKS: readonly Check[] = [
   scenario({
     name: 'INFO lists the members',
     seeds: 2,
@@ -52,6 +52,10 @@ export const COMMAND_CHECKS: readonly Check[] = [
       await requireAgreement(cluster, 'INFO lists the IDs of the members, sorted')
     },
   }),
+]
+
+/** The checks of checkpoint 7d.2, the simplest first. */
+export const COMMAND_CHECKS: readonly Check[] = [
   scenario({
     name: 'a well-formed MEMBER command gets no ERR, in upper or lower case',
     seeds: 3,

@@ -1,4 +1,4 @@
-/** Checkpoint 7d.4: a node joins. The new nodes are d and e. */
+/** Checkpoint 7d.5: a node joins. The new nodes are d and e. */
 import { type Cluster, peerOf } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireNoResult, requireResults } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
@@ -44,7 +44,7 @@ async function waitToJoin(cluster: Cluster, seed: number): Promise<void> {
   lab.fail("a node that starts with --join doesn't campaign until it is a member", seen)
 }
 
-/** The checks of checkpoint 7d.4, the simplest first. */
+/** The checks of checkpoint 7d.5, the simplest first. */
 export const JOINING_CHECKS: readonly Check[] = [
   scenario({
     name: 'a node that starts with --join becomes a member by MEMBER ADD',

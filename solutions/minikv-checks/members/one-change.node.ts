@@ -1,4 +1,4 @@
-/** Checkpoint 7d.3: the two rules that keep the majorities of all nodes overlapping. */
+/** Checkpoint 7d.4: the two rules that keep the majorities of all nodes overlapping. */
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, describeReach, reachOf } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
@@ -52,7 +52,7 @@ async function competeAcrossTerms(cluster: Cluster): Promise<void> {
   await read(cluster, 'x')
 }
 
-/** The checks of checkpoint 7d.3, the simplest first. */
+/** The checks of checkpoint 7d.4, the simplest first. */
 export const ONE_CHANGE_CHECKS: readonly Check[] = [
   scenario({ name: 'a leader that is cut off cannot remove both its followers', seeds: 2, run: removeBoth }),
   scenario({

@@ -1,4 +1,4 @@
-/** Checkpoint 7d.2: the members live in the log, and a follower can be removed. */
+/** Checkpoint 7d.3: the members live in the log, and a follower can be removed. */
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
@@ -76,7 +76,7 @@ async function overwriteChange(cluster: Cluster, seed: number): Promise<void> {
   await read(cluster, 'x')
 }
 
-/** The checks of checkpoint 7d.2, the simplest first. */
+/** The checks of checkpoint 7d.3, the simplest first. */
 export const REMOVAL_CHECKS: readonly Check[] = [
   scenario({
     name: 'MEMBER REMOVE takes a follower out of the cluster',

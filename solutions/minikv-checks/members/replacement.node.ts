@@ -1,4 +1,4 @@
-/** Checkpoint 7d.6: the leader removes itself, so that every node can be replaced. */
+/** Checkpoint 7d.7: the leader removes itself, so that every node can be replaced. */
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireResults } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
@@ -132,7 +132,7 @@ async function replaceUnderFaults(cluster: Cluster): Promise<void> {
   await read(cluster, 'x', 'n')
 }
 
-/** The checks of checkpoint 7d.6, the simplest first. */
+/** The checks of checkpoint 7d.7, the simplest first. */
 export const REPLACEMENT_CHECKS: readonly Check[] = [
   scenario({ name: 'the leader removes itself, and the others elect a new one', seeds: 2, run: leave }),
   scenario({

@@ -281,7 +281,7 @@ describe('in stage 7, a cluster', () => {
   })
 
   test('replaces a lost node', async () => {
-    const { states } = await demo('7d.4', 'replace-node')
+    const { states } = await demo('7d.5', 'replace-node')
     const members = states.filter(({ node }) => node === 'd').map((state) => state.members?.join(''))
     expect([members.find((each) => each !== undefined), members.at(-1)]).toEqual(['', 'abd'])
   })
@@ -293,10 +293,10 @@ describe('in stage 7, a cluster', () => {
   })
 
   test('is told to publish members, and not accused of committing too early', async () => {
-    saveWithout('7d.4', 'members')
+    saveWithout('7d.5', 'members')
     const actions = [...SITUATIONS['replace-node'].demo, { kind: 'kill', node: 'follower', afterMs: 3_000 } as const]
     const run = await runOf({
-      step: '7d.4',
+      step: '7d.5',
       situation: 'replace-node',
       program: 'mine',
       actions: [...actions, typed('SET x 3', 3_100)],
