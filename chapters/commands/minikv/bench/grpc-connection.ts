@@ -1,7 +1,7 @@
 /**
  * A gRPC client for small unary calls, one at a time. It writes HTTP/2's frames itself (RFC 9113), because the client
- * shares the machine with the servers: `node:http2` would take more CPU time from etcd than our Redis client takes
- * from minikv. Requests are so small that the server's flow-control window never closes.
+ * shares the machine with the servers, so any CPU time that it uses is missing from etcd. `npm run bench minikv`
+ * compares it with etcd's own client. Requests are so small that the server's flow-control window never closes.
  */
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
