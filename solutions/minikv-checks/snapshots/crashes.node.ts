@@ -1,5 +1,6 @@
 /** Checkpoint 7a.2: crashes and disk errors at each disk call of a single server's snapshot. */
 import { sublists } from '#message-passing/simulation/explore'
+import { variant } from '#minikv-checks/cluster/scenario.node'
 import { type Check, simulated } from '#minikv-checks/harness/check'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
@@ -13,13 +14,14 @@ import { noise, requireSmall } from '#minikv-checks/snapshots/sizes.node'
 
 const DURABLE = 'a crash during a snapshot loses no write, and applies none twice'
 const TRUTHFUL = 'a failed snapshot loses no write, and applies none twice'
+const OUTLIVES = 'the process outlives a failed snapshot'
 const LOG_BYTES = 1_000
 /** A design with a snapshot file and a new log makes about ten calls for each snapshot. */
 const CALLS = 12
 /** The check stops waiting for a disk call after this many writes that fill the log. */
 const FILLS_MAX = 16
 const REPAIR_MS_MAX = 5_000
-const KEYS: readonly string[] = ['seat', 'n', 'page']
+const KEYS: readonly string[] = ['seat', 'n', 'page', 'gone']
 
 /** A crash before a disk call of a snapshot. */
 interface Round {
@@ -28,6 +30,8 @@ interface Round {
 }
 
 const FAILURES = ['one write', 'all writes', 'one sync', 'one sync, with its bytes in the cache'] as const
+
+type Failure = (typeof FAILURES)[number]
 
 /** Sends writes until the fault strikes. Each pair fills the log. */
 async function writeUntil(lab: Lab, aim: Aim, length = LOG_BYTES): Promise<void> {
@@ -46,25 +50,25 @@ async function start(lab: Lab, promiseToRun: string): Promise<void> {
   await client.send('SET', 'seat', 'Ada')
 }
 
-async function crashAt(lab: Lab, { how, atCall }: Round, length?: number): Promise<void> {
+async function crashAt(lab: Lab, { how, atCall }: Round): Promise<void> {
   const aim = aimAtSnapshot(lab, lab.program().name, atCall, () => crash(lab, how))
-  await writeUntil(lab, aim, length)
+  await writeUntil(lab, aim)
   aim.stop()
 }
 
 async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
   await start(lab, 'the program starts after a crash during a snapshot')
   for (const round of rounds) {
+    await lab.connect().send('SET', 'gone', '1')
     await crashAt(lab, round)
     await verifyAfter(lab, round.how, KEYS, DURABLE)
-    if (round.how === 'kill') {
-      // What the killed process left behind may not be on the disk yet.
-      await lab.connect().send('INCR', 'n')
-      await verifyAfter(lab, 'total loss', KEYS, DURABLE)
-    }
+    await lab.connect().send('DEL', 'gone') // an unfinished snapshot may still have that key
+    // What a killed process left behind may not be on the disk yet.
+    if (round.how === 'kill') await verifyAfter(lab, 'total loss', KEYS, DURABLE)
     await overwrite(lab, 2, LOG_BYTES) // the next snapshot meets what this one left behind
     await lab.sleep(QUIET_MS)
   }
+  await verifyAfter(lab, 'kill', KEYS, DURABLE)
 }
 
 /** Each seed takes one call of each half. `plan` gets the two, and returns the crashes, each in a later snapshot. */
@@ -88,32 +92,22 @@ async function requireWrite(lab: Lab): Promise<void> {
   }
 }
 
-async function failAt(lab: Lab, seed: number): Promise<void> {
+/** Makes a write or a sync of a snapshot fail, and then repairs the disk. */
+async function failAt(lab: Lab, failure: Failure, atCall: number): Promise<void> {
   const { disk, name } = lab.program()
-  const failure = FAILURES[(seed - 1) % FAILURES.length]
-  const first = 1 + (Math.floor((seed - 1) / FAILURES.length) % 2)
-  await start(lab, 'the process outlives a failed snapshot')
-  for (const atCall of [first + 2, first]) {
-    const strike = () => {
-      if (failure === 'one write' || failure === 'all writes') disk.failWrites(failure === 'one write' ? 1 : Infinity)
-      else if (failure === 'one sync') disk.failSyncs(1)
-      else failSyncKeepingCache(lab)
-    }
-    const aim = aimAtSnapshot(lab, name, atCall, strike, { only: failure?.includes('write') ? 'write' : 'sync' })
-    await writeUntil(lab, aim)
-    await lab.connect().send('INCR', 'n')
-    await lab.sleep(QUIET_MS)
-    aim.stop()
-    disk.failWrites(0)
-    disk.failSyncs(0)
-    await requireWrite(lab)
-    if (atCall === first) {
-      await lab.sleep(REPAIR_MS_MAX)
-      await overwrite(lab, 9, 20_000)
-      await requireSmall(lab, 'After a failed snapshot', { keys: 4, dataBytes: 21_030, logBytes: LOG_BYTES })
-    }
-    await verifyAfter(lab, 'total loss', KEYS, TRUTHFUL)
+  const strike = () => {
+    if (failure === 'one write' || failure === 'all writes') disk.failWrites(failure === 'one write' ? 1 : Infinity)
+    else if (failure === 'one sync') disk.failSyncs(1)
+    else failSyncKeepingCache(lab)
   }
+  const aim = aimAtSnapshot(lab, name, atCall, strike, { only: failure.includes('write') ? 'write' : 'sync' })
+  await writeUntil(lab, aim)
+  await lab.connect().send('INCR', 'n')
+  await lab.sleep(QUIET_MS)
+  aim.stop()
+  disk.failWrites(0)
+  disk.failSyncs(0)
+  await requireWrite(lab)
 }
 
 /** The checks of checkpoint 7a.2, the simplest first. */
@@ -131,7 +125,32 @@ export const SNAPSHOT_CRASH_CHECKS: readonly Check[] = [
     name: 'a failed write or sync in a snapshot loses nothing',
     seeds: 2 * FAILURES.length,
     plan: (_, seed) => seed,
-    run: failAt,
+    async run(lab, seed) {
+      const [failure, atCall] = [variant(seed, FAILURES), variant(Math.ceil(seed / FAILURES.length), [1, 2, 3, 4])]
+      await start(lab, OUTLIVES)
+      // After a failed sync of the directory, a kill keeps the new file, and a power failure the old one.
+      for (const [later, how] of [
+        [0, 'kill'],
+        [0, 'total loss'],
+        [2, variant(seed, ['total loss', 'kill', 'kill'])],
+      ] as const) {
+        await failAt(lab, failure, atCall + later)
+        await verifyAfter(lab, how, KEYS, TRUTHFUL)
+      }
+    },
+  }),
+  simulated({
+    name: 'snapshots continue after one has failed',
+    seeds: 2,
+    isExhaustive: true,
+    plan: (_, seed) => variant(seed, ['all writes', 'one sync']),
+    async run(lab, failure) {
+      await start(lab, OUTLIVES)
+      await failAt(lab, failure, 1)
+      await lab.sleep(REPAIR_MS_MAX)
+      await overwrite(lab, 10, 20_000)
+      await requireSmall(lab, 'After a failed snapshot', { keys: 4, dataBytes: 21_030, logBytes: LOG_BYTES })
+    },
   }),
   simulated({
     name: 'the files of interrupted snapshots do not accumulate',

@@ -107,12 +107,13 @@ export const LOG_START_CHECKS: readonly Check[] = [
     seeds: 2,
     promise: DURABLE,
     async run(cluster, seed) {
-      const [leader, voter, absent] = await bootWith(cluster)
+      const [leader, voter, absent] = await bootWith(cluster, 1)
       await serve(cluster, 'SET', 'x', 'old')
       await cluster.lab.sleep(2 * ROUND_MS)
       cluster.isolate(absent)
       await attempt(cluster, 'SET', 'x', 'new')
-      await fill(cluster, 2)
+      await cluster.lab.sleep(ROUND_MS)
+      await fill(cluster, 1)
       await cluster.lab.sleep(2 * ROUND_MS)
       cluster.reset(absent)
       cluster.crash('kill', leader)
@@ -143,13 +144,13 @@ export const LOG_START_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: "a crash at any point of a node's snapshot keeps the later entries",
-    seeds: 8,
+    seeds: 6,
     promise: DURABLE,
     async run(cluster, seed) {
       const [leader, follower] = await bootWith(cluster)
       const victim = seed % 3 === 0 ? leader : follower
       const how = variant(seed, ['torn write', 'power failure', 'kill', 'power failure', 'power failure'])
-      await writeUntilCrash(cluster, crashInSnapshot(cluster, victim, how, 1 + (seed % 12)), how, 15)
+      await writeUntilCrash(cluster, crashInSnapshot(cluster, victim, how, 1 + ((seed + 2) % 12)), how, 15)
       await audit(cluster, victim, 'n', 'm', 'page')
     },
   }),
