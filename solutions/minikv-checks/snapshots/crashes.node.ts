@@ -56,17 +56,30 @@ async function crashAt(lab: Lab, { how, atCall }: Round): Promise<void> {
   aim.stop()
 }
 
+/** Deletes a key that an unfinished snapshot may still have, and lets exactly one snapshot follow. */
+async function deleteInSnapshot(lab: Lab): Promise<void> {
+  const aim = aimAtSnapshot(lab, lab.program().name, 1, () => {}, { isQuiet: true })
+  await lab.connect().send('DEL', 'gone')
+  await lab.sleep(QUIET_MS)
+  for (let count = 0; count < FILLS_MAX && !aim.hasStruck; count++) {
+    await overwrite(lab, 1, LOG_BYTES)
+    await lab.sleep(QUIET_MS)
+  }
+  aim.stop()
+}
+
 async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
   await start(lab, 'the program starts after a crash during a snapshot')
-  for (const round of rounds) {
+  for (const [index, round] of rounds.entries()) {
     await lab.connect().send('SET', 'gone', '1')
     await crashAt(lab, round)
     await verifyAfter(lab, round.how, KEYS, DURABLE)
-    await lab.connect().send('DEL', 'gone') // an unfinished snapshot may still have that key
     // What a killed process left behind may not be on the disk yet.
-    if (round.how === 'kill') await verifyAfter(lab, 'total loss', KEYS, DURABLE)
-    await overwrite(lab, 2, LOG_BYTES) // the next snapshot meets what this one left behind
-    await lab.sleep(QUIET_MS)
+    if (round.how === 'kill' && index < rounds.length - 1) {
+      await lab.connect().send('INCR', 'n')
+      await verifyAfter(lab, 'total loss', KEYS, DURABLE)
+    }
+    await deleteInSnapshot(lab)
   }
   await verifyAfter(lab, 'kill', KEYS, DURABLE)
 }

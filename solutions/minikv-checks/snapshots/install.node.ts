@@ -21,6 +21,8 @@ async function leaveBehind(cluster: Cluster, follower: string): Promise<void> {
   cluster.crash('kill', follower)
   await serve(cluster, 'SET', 'seat', 'Ada')
   await fill(cluster)
+  // A snapshot of its own would save what the follower has failed to save.
+  cluster.flags = ['--log-bytes', String(100 * LOG_BYTES)]
 }
 
 /** Cuts the leader off, so that the follower is the only witness of the writes that the third node has missed. */
@@ -33,7 +35,7 @@ async function relyOn(cluster: Cluster, follower: string, leader: string, ...key
 
 /** Holds back the first large message to a node, and breaks its connection. It arrives when the result is called. */
 async function strandSnapshot(cluster: Cluster, from: string, to: string): Promise<() => void> {
-  const { lab, network } = cluster
+  const { lab } = cluster
   const sockets = () => lab.world.tcp.socketsOf(from).filter(({ peer }) => peer.host === to)
   const written = new Map(sockets().map((socket) => [socket, socket.writtenBytes]))
   const releases: (() => void)[] = []
@@ -42,14 +44,13 @@ async function strandSnapshot(cluster: Cluster, from: string, to: string): Promi
     for (const socket of releases.length === 0 ? sockets() : []) {
       const bytes = socket.writtenBytes - (written.get(socket) ?? 0)
       written.set(socket, socket.writtenBytes)
-      if (bytes < LOG_BYTES / 2 || network.sent(to, from) === answers) continue
+      if (bytes < LOG_BYTES / 2) continue
       releases.push(socket.pipe.hold(), socket.peer.pipe.hold())
       socket.lose('timed out')
       lab.noteFault(`${from}'s connection to ${to} breaks, with a large message still on its way`)
     }
     return releases.length > 0
   }
-  const answers = network.sent(to, from)
   await Promise.all([cluster.start(to), lab.until(holds, cluster.patienceMs)])
   return () => {
     if (releases.length > 0) lab.noteFault(`that old message reaches ${to}`)
@@ -61,6 +62,7 @@ async function deliverLate(cluster: Cluster, seed: number): Promise<void> {
   const { lab } = cluster
   const [first, follower] = await bootWith(cluster)
   await leaveBehind(cluster, follower)
+  if (seed % 3 === 0) cluster.flags = ['--log-bytes', String(LOG_BYTES)] // it then has a newer snapshot of its own
   const release = await strandSnapshot(cluster, first, follower)
   const leader = await requireCaughtUp(cluster, follower)
   if (seed % 3 === 0) await fill(cluster, 2)
@@ -114,7 +116,7 @@ async function overtake(cluster: Cluster): Promise<void> {
   await lab.sleep(3 * ROUND_MS)
   let speedUp = () => {}
   const aim = aimAtSnapshot(lab, follower, 1, () => {
-    speedUp = slowDownSyncs(lab, follower, 50)
+    speedUp = slowDownSyncs(lab, follower, 100)
   })
   for (let count = 0; count < 2 && !aim.hasStruck; count++) {
     await fill(cluster, 1, 50_000)
@@ -128,7 +130,8 @@ async function overtake(cluster: Cluster): Promise<void> {
   cluster.reset(follower)
   cluster.heal()
   await requireCaughtUp(cluster, follower)
-  await lab.sleep(1_500)
+  await lab.until(() => lab.program(follower).disk.pendingSyncs === 0, 3_000)
+  await lab.sleep(2 * ROUND_MS)
   const leader = await requireCaughtUp(cluster, follower)
   cluster.split()
   await cluster.reboot('power failure', follower)

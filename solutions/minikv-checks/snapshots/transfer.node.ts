@@ -154,7 +154,7 @@ async function crossSlowLink(cluster: Cluster): Promise<void> {
 }
 
 async function interrupt(cluster: Cluster, seed: number): Promise<void> {
-  const [dataBytes, logBytes] = [400_000, 20_000]
+  const [dataBytes, logBytes] = [300_000, 20_000]
   const transfer = await Transfer.begin(cluster, dataBytes, logBytes)
   const { follower } = transfer
   const fault = variant(seed, ['reset', 'newer snapshot', 'new leader', 'restart', 'both', 'stall'])
@@ -162,7 +162,7 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   const leader = await cluster.leader()
   if (fault !== 'reset') {
     await transfer.changeEveryPart()
-    await fill(cluster, 12, logBytes)
+    await fill(cluster, 9, logBytes)
   }
   if (fault === 'reset' || fault === 'both') cluster.reset(follower)
   if (fault === 'restart') await cluster.reboot('torn write', follower)
@@ -182,7 +182,7 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
 
 /** The checks of checkpoint 7b.2, the simplest first. */
 export const PIECE_CHECKS: readonly Check[] = [
-  scenario({ name: 'a large snapshot crosses a slow link without an election', seeds: 1, run: crossSlowLink }),
+  scenario({ name: 'a large snapshot crosses a slow link without an election', seeds: 2, run: crossSlowLink }),
   scenario({ name: 'an interrupted transfer leaves no mix of two snapshots', seeds: 6, run: interrupt }),
 ]
 
