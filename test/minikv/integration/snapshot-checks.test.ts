@@ -1,0 +1,52 @@
+/** The checks of steps 7a and 7b on our program with mistakes that only a well-timed fault exposes. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { root } from '../../../chapters/commands/root.ts'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
+
+const checkStep = checkStepInWarmWorker()
+
+/** The copy doesn't publish its state, so the checks have to find the mistake from outside. */
+function copyWith(step: string, file: string, text: string, replacement: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const files = new Map(programAfter(root, step))
+  const replace = (name: string, before: string, after: string) => {
+    const parts = files.get(name)?.split(before)
+    expect(parts, `${name} contains ${before} once`).toHaveLength(2)
+    files.set(name, parts?.join(after) ?? '')
+  }
+  replace(file, text, replacement)
+  replace('replica.ts', 'inspection.hasSubscribers', 'false')
+  writeFiles(folder, files)
+  return folder
+}
+
+/** Each has a seed of its check that exposes it. If a change moves that seed, `ANY_SEED=1` names the new one. */
+const MISTAKES = [
+  ['7a.2', "doesn't sync the directory", /power failure/, 1, 'log.ts', 'await syncDirectory(dirname(this.#path))', ''],
+  ['7a.6', 'drops the writes during a snapshot', /writes during/, 4, 'log.ts', 'this.#tail?.push(bytes)', ''],
+  [
+    '7b.1',
+    'installs an old snapshot',
+    /arrives late/,
+    1,
+    'raft.ts',
+    'index > this.commitIndex && this.#state.termAt(index) !== term',
+    'true',
+  ],
+  ['7b.1', 'keeps its old keys', /follower's keys/, 1, 'replica.ts', 'this.#store = new Store()', ''],
+] as const
+
+test.for(MISTAKES)('checkpoint %s fails a program that %s', { timeout: 120_000 }, async (mistake) => {
+  const [step, , names, seed, file, text, replacement] = mistake
+  const options = { folder: copyWith(step, file, text, replacement), step, only: true, names, skipsShrinking: true }
+  const { checks } = await checkStep({ ...options, ...(!process.env.ANY_SEED && { seed }) })
+  const failure = checks.find(({ state }) => state === 'failed')?.failure
+  expect.soft(failure?.seed).toBe(seed)
+  expect(failure?.text.replaceAll('\n', ' ')).toContain('No order of the commands explains that.')
+})
