@@ -69,7 +69,7 @@ export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
       const [, follower] = await bootWithData(cluster)
       await requireRefused(cluster, CATCH_UP_FIRST, ['ADD', 'd'], 'No node was running on the host d')
       if (seed % 2 === 0) {
-        await startSpare(cluster, 'd') // too late, because the operator has been told that nothing was done
+        await startSpare(cluster, 'd') // too late, because NOTDONE has promised that nothing changes
         await cluster.lab.sleep(1_500)
       }
       await requireAgreement(cluster, NO_CHANGE)

@@ -40,7 +40,7 @@ async function waitToJoin(cluster: Cluster, seed: number): Promise<void> {
   if (seed % 2 === 0) await cluster.reboot('kill', 'd')
   const campaigns = () => /candidate|leader/i.test(monitor.role('d') ?? '')
   if (!(await lab.until(campaigns, 3_000))) return
-  const seen = `Nobody had added d, and its INFO showed role:${monitor.role('d')}.`
+  const seen = `d had not been added, and its INFO showed role:${monitor.role('d')}.`
   lab.fail("a node that starts with --join doesn't campaign until it is a member", seen)
 }
 
@@ -67,7 +67,7 @@ export const JOINING_CHECKS: readonly Check[] = [
       await requireNoResult(cluster, 'a majority of four members is three', leader, ['SET', 'x', '3'])
     },
   }),
-  scenario({ name: "a node that nobody has added doesn't campaign", seeds: 2, spares: 1, run: waitToJoin }),
+  scenario({ name: "a node that has not been added doesn't campaign", seeds: 2, spares: 1, run: waitToJoin }),
   scenario({
     name: 'a new member can lead, also after all nodes have restarted',
     seeds: 3,

@@ -9,7 +9,7 @@ import type { Check } from '#minikv-checks/harness/check'
 import { ask, removeFollower, requireAgreement } from '#minikv-checks/members/operator.node'
 import { SAME_MEMBERS } from '#minikv-checks/members/removal.node'
 
-/** A leader that is cut off is told to remove both followers. If it did, it would be a majority by itself. */
+/** A leader that is cut off receives the removals of both followers. If it logged both, it would be a majority by itself. */
 async function removeBoth(cluster: Cluster, seed: number): Promise<void> {
   const { lab } = cluster
   const [leader, first, second] = await bootWithData(cluster)

@@ -146,7 +146,7 @@ export const REMOVAL_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
-    name: 'a removed node that keeps running disturbs nobody, and tells no lie',
+    name: 'a removed node that keeps running causes no election or wrong reply',
     seeds: 2,
     async run(cluster, seed) {
       const [, removed] = await bootWithData(cluster)

@@ -203,7 +203,7 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
     async run(cluster, seed) {
       const [leader, follower, other] = await bootWithData(cluster)
       if (seed % 2 === 1) return readWhileCutOff(cluster, follower, seed % 4 === 1 ? 'read' : 'none')
-      // The leader can't confirm the first read until the follower has restarted, and may number its reads anew.
+      // The leader can't confirm the first read until the follower has restarted, and may use a read's number again.
       cluster.block([other], [leader])
       cluster.block([leader], [follower])
       await offer(cluster, follower, ['GET', 'y'])
