@@ -30,7 +30,7 @@ test('a leader whose previousIndex is one too high fails with the rejections tha
   expect(failure).toMatch(/^Broken promise: the nodes do not flood each other .* appendReply .*accepted:false/)
 })
 
-test('a leader that answers each reply with two appends fails within a simulated second', async () => {
+test('a leader that sends two appends for each reply fails within a simulated second', async () => {
   const send = 'this.#sendAppend(follower, progress)'
   const failure = await failureOf('5b.4', 'if (reply.accepted) {', `${send}\n${send}\nif (reply.accepted) {`)
   expect(failure).toMatch(/do not flood each other .* messages \(.* KB\) in \d{1,3} ms/)
