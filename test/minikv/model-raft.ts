@@ -107,11 +107,12 @@ export class ModelCluster {
     const isSame = before !== undefined && JSON.stringify(state) === JSON.stringify(before)
     if (isSame && this.#design.onlyOnChange) return
     const now = isSame ? before : state
+    const hadSent = before === undefined && process.hasSent
     Object.assign(process, { published: now, hasSent: false })
     this.highestCommit = Math.max(this.highestCommit, commitIndex)
     if (before && before.logStart?.index !== now.logStart?.index) this.counts.compactions++
     if (before && `${before.members}` !== `${now.members}`) this.counts.changes++
-    const { suspicion } = this.#checker.check({ node: id, before, now }, undefined) ?? {}
+    const { suspicion } = this.#checker.check({ node: id, before, now, hadSent }, undefined) ?? {}
     this.broken ??= suspicion && `${suspicion.rule}: ${suspicion.seen}`
   }
 }

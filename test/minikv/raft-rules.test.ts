@@ -12,6 +12,8 @@ import type { Design } from './model-node.ts'
 import { ModelCluster } from './model-raft.ts'
 
 const SEEDS = Number(process.env.RULE_SEEDS ?? 40)
+/** In its run, a node without a disk votes, and crashes before it publishes its vote. */
+const UNPUBLISHED_VOTE_SEED = 877
 const NODES = ['a', 'b', 'c']
 const [COMPACTS, CHANGES] = [{ compacts: true }, { spares: 1 }]
 
@@ -23,7 +25,7 @@ function run(design: Design, random: Random): ModelCluster {
 
 test('no correct design breaks a rule', () => {
   let [commits, compactions, changes] = [0, 0, 0]
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of [...Array.from({ length: SEEDS }, (_, at) => at + 1), UNPUBLISHED_VOTE_SEED]) {
     const random = new Random(seed)
     const pick = <const T>(...choices: T[]) => choices[random.integer(0, choices.length)] as T // the index is in range
     const design = {

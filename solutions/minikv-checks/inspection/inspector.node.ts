@@ -99,9 +99,10 @@ export class Inspector {
     const state = isSame ? previous.state : this.#compactedLogs.restore(publication.state)
     const hasLost = previous !== undefined && !isSame && hasGoneBack(previous.state, state)
     const isStart = previous?.host !== host || (hasLost && this.#hasDiskFailed(node))
+    const hadSent = isStart && previous !== undefined && this.#hasSentSincePublishing(node)
     this.#latest.set(node, { node, atMs, position, host, state, json })
     if (!isSame) this.history.push({ node, atMs, position, state, isStart })
-    const turn = { node, before: isStart ? undefined : previous?.state, now: state }
+    const turn = { node, before: isStart ? undefined : previous?.state, now: state, hadSent }
     const found = this.#checker?.check(turn, { node, atMs, position })
     if (found === undefined) return
     this.#break(omission(found.suspicion, found.moment, this.history, this.#lab) ?? found.suspicion, found.moment)

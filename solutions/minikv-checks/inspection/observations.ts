@@ -8,6 +8,8 @@ export interface Turn {
   readonly node: string
   readonly before: NodeState | undefined
   readonly now: NodeState
+  /** After a start, whether the node has sent something since the state that it last published. */
+  readonly hadSent?: boolean
 }
 
 /** A turn that breaks a rule, unless the state of other nodes justifies it. */

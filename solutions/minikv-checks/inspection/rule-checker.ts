@@ -45,6 +45,8 @@ export class RuleChecker<Moment> {
     const known = this.#known
     const last = known.states.get(turn.node)
     this.#hasForgotten ||= turn.before === undefined && last !== undefined && lossBetween(last, turn.now) !== undefined
+    // A node without a disk may have voted, and crashed before it could publish that.
+    this.#hasForgotten ||= last !== undefined && turn.hadSent === true && turn.now.term === 0
     if (this.#hasForgotten) return undefined
     // A log whose first terms are unknown can't be compared, so this turn is the last one that is checked.
     this.#hasForgotten = turn.now.hasUnknownPrefix === true
