@@ -43,7 +43,7 @@ export function nodeWith(terms: number[], members = 'abc', state = new RaftState
     },
     log: () => state.terms(),
     grants: (from: string, term: number, lastIndex = 9, lastTerm = 9, isPre = false) =>
-      receive({ type: 'voteRequest', from, term, lastIndex, lastTerm, isPre }).length > 0,
+      receive({ type: 'voteRequest', from, term, lastIndex, lastTerm, isPre }).some(({ type }) => type === 'vote'),
     append: (term: number, [previousIndex = 0, previousTerm = 0]: number[], added: number[], commitIndex = 0) =>
       receive({
         type: 'append',

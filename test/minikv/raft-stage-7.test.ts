@@ -246,6 +246,14 @@ describe('a change of members', () => {
     expect([node.raft.leader, node.timeOut()]).toEqual([undefined, []])
   })
 
+  test('leaves no new node ahead of the term of those that need its vote', () => {
+    const [joining, member] = [nodeWith([], ''), nodeWith([1])]
+    joining.grants('c', 5)
+    for (const request of member.timeOut())
+      for (const answer of joining.receive({ ...request, from: 'b' })) member.receive({ ...answer, from: 'b' })
+    expect(member.state.term).toBe(5)
+  })
+
   test('must come before a node that is joining campaigns', () => {
     expect(nodeWith([], '').timeOut()).toEqual([])
   })

@@ -111,12 +111,12 @@ describe('an election', () => {
 })
 
 describe('a follower', () => {
-  test('rejects entries that do not continue its log, and ignores an old leader', () => {
+  test('rejects entries that do not continue its log, and tells an old leader only its term', () => {
     const node = nodeWith([1, 2])
     expect(node.append(3, [2, 3], [3], 2)).toMatchObject([{ accepted: false }])
     expect(node.append(3, [500, 3], [3], 2)).toMatchObject([{ accepted: false, index: 2 }])
     expect(node.append(3, [2, 1], [], 2)).toMatchObject([{ accepted: false }])
-    expect(node.append(2, [2, 2], [2], 2)).toEqual([])
+    expect(node.append(2, [2, 2], [2], 2)).toMatchObject([{ type: 'newerTerm', term: 3 }])
     expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2], 0])
   })
 
