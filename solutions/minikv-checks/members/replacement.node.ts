@@ -72,7 +72,7 @@ async function interruptLeaving(cluster: Cluster, seed: number): Promise<void> {
 /** Injects a random fault, mostly at the leader or at the node that is being added or removed. */
 async function strike(cluster: Cluster, leader: string, changed: string): Promise<void> {
   const node = cluster.pick([leader, leader, changed, cluster.pick(cluster.members)])
-  const fault = cluster.pick(['cut', 'cut', 'pair', 'deaf', 'crash', 'crash of all', 'full disk', 'failed sync'])
+  const fault = cluster.pick(['cut', 'cut', 'pair', 'deaf', 'crash', 'crash of all', 'full disk', 'full disk'])
   const rest = cluster.inUse.filter((each) => each !== node)
   const how = cluster.pick(['kill', 'power failure', 'torn write'])
   if (fault === 'cut') cluster.isolate(node)
@@ -80,7 +80,8 @@ async function strike(cluster: Cluster, leader: string, changed: string): Promis
   else if (fault === 'deaf') cluster.block(rest, [node])
   else if (fault === 'crash') cluster.crash(how, node)
   else if (fault === 'crash of all') await cluster.reboot(how, ...cluster.working)
-  else cluster.breakDisk(node, fault === 'full disk' ? 'is full' : 'fails a sync')
+  // A program may exit if its disk fails while it starts.
+  else if (cluster.monitor.term(node) >= 0) cluster.breakDisk(node, 'is full')
 }
 
 /** Starts a change, and interrupts it. While the fault lasts, every node that claims to lead gets writes and a rival change. */

@@ -46,7 +46,7 @@ const MISTAKES: readonly Mistake[] = [
   },
   {
     mistake: 'saves uncommitted members in a snapshot',
-    step: '7d.2',
+    step: '7d.3',
     names: /overwritten/,
     seed: 3,
     edits: [['replica.ts', 'membershipAt(index)', 'membershipAt()'], PLAIN_FIRST_ENTRY],
@@ -54,7 +54,7 @@ const MISTAKES: readonly Mistake[] = [
   },
   {
     mistake: 'changes the members before its first commit as leader',
-    step: '7d.3',
+    step: '7d.4',
     names: /own term/,
     seed: 1,
     edits: [['members.ts', '!raft.hasCommittedInTerm', 'false'], PLAIN_FIRST_ENTRY],
@@ -63,7 +63,7 @@ const MISTAKES: readonly Mistake[] = [
 ]
 
 test.for(MISTAKES)('checkpoint $step fails a node that $mistake', async ({ step, names, seed, edits, promise }) => {
-  const files = new Map(programAfter(root, '7d.6'))
+  const files = new Map(programAfter(root, '7d.7'))
   for (const [file, text, replacement] of [...edits, PUBLISH_NOTHING]) {
     const parts = files.get(file)?.split(text) ?? []
     expect(parts, `${file} contains ${text} once`).toHaveLength(2)
