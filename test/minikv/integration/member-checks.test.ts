@@ -37,11 +37,14 @@ const MISTAKES: readonly Mistake[] = [
     promise: 'a read returns the latest acknowledged write',
   },
   {
-    mistake: 'ignores the newer term of a pre-vote',
+    mistake: 'never tells the leader of its newer term',
     step: '7c.4',
     names: /term is ahead/,
     seed: 1,
-    edits: [['raft.ts', 'if (term > this.#state.term) {', 'if (term > this.#state.term && !message.isPre) {']],
+    edits: [
+      ['raft.ts', 'if (term > this.#state.term) {', 'if (term > this.#state.term && !message.isPre) {'],
+      ['raft.ts', "this.#send(from, { type: 'newerTerm' })", 'undefined'],
+    ],
     promise: 'a node with a newer term rejoins within 5 s',
   },
   {
