@@ -36,6 +36,6 @@ export class Sessions {
 
 /** Returns the session's name, and the request's number. */
 export function splitId(id: string): { name: string; number: number } {
-  const [name = '', number] = id.split('/')
-  return { name, number: Number(number) }
+  const slash = id.indexOf('/')
+  return { name: id.slice(0, slash), number: Number(id.slice(slash + 1)) }
 }

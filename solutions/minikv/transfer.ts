@@ -1,6 +1,6 @@
 /** Sends a snapshot to one follower, with one piece in flight at a time. */
 import type { Install, InstallReply, Snapshot } from './messages.ts'
-import { take } from './record.ts'
+import { take } from './raft-state.ts'
 
 const PIECE_BYTES = 64 * 1024
 

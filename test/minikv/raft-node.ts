@@ -39,7 +39,7 @@ export function nodeWith(terms: number[], members = 'abc', state = new RaftState
     campaign() {
       timeOut()
       const term = state.term
-      return raft.members.flatMap((from) => (from === 'a' ? [] : vote(from, term, true)))
+      return raft.members.flatMap((from) => (from === 'a' || state.term > term ? [] : vote(from, term, true)))
     },
     log: () => state.terms(),
     grants: (from: string, term: number, lastIndex = 9, lastTerm = 9, isPre = false) =>
