@@ -86,6 +86,7 @@ async function withProgram<T>(
   use: (prepared: Prepared) => Promise<T>,
 ): Promise<T> {
   const { signal, keepsWorkers } = options
+  if (!existsSync(workers.scratch)) await workers.ready()
   const stop = () => void (keepsWorkers ? workers.cancel() : workers.kill())
   signal?.addEventListener('abort', stop)
   const output = mkdtempSync(join(workers.scratch, 'program-')) // a worker caches a program by its path
@@ -203,7 +204,7 @@ async function runTasks(
         }
         task.outcome = 'failure' in program ? program.failure : ((await worker.run({ ...job, ...program })) ?? 'passed')
         signal?.throwIfAborted()
-        if (task.check.isOptional && task.outcome !== 'passed' && !('failure' in program)) {
+        if (task.check.isOptional && task.outcome !== 'passed' && !('failure' in program) && worker.isRunning) {
           task.warning = task.outcome.text.split('\n\n')[0]?.replace(/^Broken promise/, 'Optional') ?? ''
           task.outcome = 'passed'
         }

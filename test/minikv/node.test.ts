@@ -146,6 +146,23 @@ test('a committed request of an earlier process is applied, and answers no new c
     expect(await exchange('')).toBe(':2')
   }))
 
+test('a leader adds no node at an address that has not replied, and ignores its own messages', () =>
+  withNode(async (link, received) => {
+    const from = (id: string, term = 1) => ({ ...FROM_B, term, from: id, sender: { ...FROM_B.sender, id } })
+    const confirm = (id: string) => link.send({ type: 'appendReply', ...from(id), accepted: true, index: 1 })
+    while (received.length === 0) await setTimeout(10)
+    for (const term of [0, 1]) link.send({ type: 'vote', ...from('b', term), isPre: term === 0 })
+    const replying = setInterval(confirm, 100, 'b')
+    await setTimeout(200)
+    expect(await ask('MEMBER', 'ADD', 'd=ada:7002')).toMatch(/^-NOTDONE d is down/)
+    confirm('d')
+    link.send({ ...HEARTBEAT, ...from('a'), entries: [] })
+    await setTimeout(20)
+    expect(await ask('MEMBER', 'ADD', 'd=ada:7020')).toMatch(/^-NOTDONE d is down/)
+    expect(await ask('INFO')).toContain('role:leader\r\nterm:1\r\nmembers:a,b,c\r\n')
+    clearInterval(replying)
+  }))
+
 test('an idle node exits with code 0 within a second of SIGINT', () => {
   const folder = application({
     'main.mjs': `import ${JSON.stringify(fileURLToPath(MAIN))}

@@ -76,7 +76,7 @@ const ROWS: readonly Row[] = [
     'Reads without the log',
     'The leader confirms that it leads',
     'A follower reads too',
-    "A leader that can't hear steps down",
+    'A leader without replies steps down',
     'A node asks before it campaigns',
   ],
   [

@@ -54,6 +54,9 @@ export class Workers {
 
   /** Starts the workers that are missing. */
   async #start(): Promise<readonly Listed[]> {
+    // A cleaner of temporary files may delete the folder under a watcher, along with the workers' directory.
+    if (!existsSync(this.scratch)) await Promise.all(this.processes.map((worker) => worker.end()))
+    if (!this.#hasEnded) mkdirSync(this.scratch, { recursive: true })
     const bundled = fileURLToPath(new URL(WORKER_FILE, import.meta.url)) // a bundle of this module has it next to itself
     const file = existsSync(bundled) ? bundled : join(this.scratch, WORKER_FILE)
     if (!existsSync(file) && !this.#hasEnded) await writeWorkers(this.scratch)

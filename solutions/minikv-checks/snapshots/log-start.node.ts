@@ -104,7 +104,7 @@ export const LOG_START_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a node with an empty log refuses a candidate that missed a write',
-    seeds: 2,
+    seeds: 4,
     promise: DURABLE,
     async run(cluster, seed) {
       const [leader, voter, absent] = await bootWith(cluster, 1)
@@ -115,6 +115,11 @@ export const LOG_START_CHECKS: readonly Check[] = [
       await cluster.lab.sleep(ROUND_MS)
       await fill(cluster, 1)
       await cluster.lab.sleep(2 * ROUND_MS)
+      if (seed % 4 === 0) {
+        // A design may take its snapshot before it applies the last entry, and the next one only after a start.
+        await cluster.reboot('kill', voter)
+        await cluster.lab.sleep(5 * ROUND_MS)
+      }
       cluster.reset(absent)
       cluster.crash('kill', leader)
       if (seed % 2 === 0) await cluster.reboot('kill', voter)

@@ -35,3 +35,9 @@ test('a signal cancels the jobs of kept workers, which then check the next versi
   await expect(check('', { step: '2b', signal: save.signal, onResult })).rejects.toThrow('saved again')
   expect(await check('throw new Error("next version")')).toContain('next version')
 })
+
+test('kept workers recover if their temporary folder is deleted', async () => {
+  expect(await check('')).toBeUndefined()
+  rmSync(workers.scratch, { recursive: true })
+  expect(await check('')).toBeUndefined()
+})
