@@ -123,6 +123,7 @@ export const LOG_START_CHECKS: readonly Check[] = [
       cluster.reset(absent)
       cluster.crash('kill', leader)
       if (seed % 2 === 0) await cluster.reboot('kill', voter)
+      await cluster.lab.sleep(ROUND_MS) // the voter reads its disk before it is paused
       await favour(cluster, absent, [voter])
       await attempt(cluster, 'GET', 'x')
       await cluster.recover()
