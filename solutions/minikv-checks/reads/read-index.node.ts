@@ -70,6 +70,14 @@ async function readOften(cluster: Cluster, node: string): Promise<void> {
   await cluster.within(4 * ROUND_MS, Promise.all(replies))
 }
 
+/** Sends so many writes that a repair of the log takes several round trips. */
+async function lengthenLog(cluster: Cluster, node: string): Promise<void> {
+  if (!cluster.acts()) return
+  cluster.lab.note(`at ${node}: 250 × SET y 1`)
+  const write = () => cluster.request(node, ['SET', 'y', '1'], { isQuiet: true, isUnrecorded: true, timeoutMs: 500 })
+  await cluster.within(2 * ROUND_MS, Promise.all(Array.from({ length: 250 }, write)))
+}
+
 /** The next leader has a write, but doesn't know that it is committed. Its only follower lags, which delays its first commit. */
 async function readAtNewLeader(cluster: Cluster, seed: number): Promise<void> {
   const [old, heir, behind] = await bootWithData(cluster)
@@ -195,6 +203,25 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
       const answers = network.sent(follower, leader)
       if (seed % 4 > 1) await lab.until(() => network.sent(follower, leader) > answers, 4 * ROUND_MS)
       await readOften(cluster, follower)
+    },
+  }),
+  scenario({
+    name: 'a deposed leader answers a GET only once its log is repaired',
+    seeds: 1,
+    promise: READS_LATEST,
+    async run(cluster) {
+      const { lab, monitor } = cluster
+      const [old] = await bootWithData(cluster)
+      cluster.isolate(old)
+      await offer(cluster, old, ['SET', 'x', 'lost'])
+      await lengthenLog(cluster, old)
+      await cluster.reboot('kill', old) // or it would submit those commands again
+      await lengthenLog(cluster, await cluster.leader())
+      await cluster.reboot('kill', await cluster.leader()) // its successor begins the repair at the end of the log
+      await serve(cluster, 'SET', 'x', '2')
+      cluster.heal()
+      await lab.until(() => monitor.term(old) >= monitor.lastTerm, cluster.patienceMs)
+      await readOften(cluster, old)
     },
   }),
   scenario({
