@@ -1,8 +1,10 @@
-/** The checks of stages 5 and 6 on our program with the mistakes that are hardest to expose, and with other timeouts. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+/** The checks of stages 5 and 6 on our program after 6c, with the mistakes that are hardest to expose or other timeouts. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -12,7 +14,7 @@ const checkStep = checkStepInWarmWorker()
 function copyWith(file: string, text: string, replacement: string, { publishes = false } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  cpSync(join(root, 'solutions/minikv'), folder, { recursive: true })
+  writeFiles(folder, programAfter(root, '6c'))
   const replace = (name: string, before: string, after: string) => {
     const source = readFileSync(join(folder, name), 'utf8')
     expect(source.split(before), `${name} contains ${before} once`).toHaveLength(2)
