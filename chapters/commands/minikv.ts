@@ -147,13 +147,14 @@ function adviceFor(command: string, step: string): string {
 /** Runs the program in this process, so that it gets the terminal, the signals and the exit code without a go-between. */
 async function runProgram(args: readonly string[]): Promise<void> {
   const [first, ...others] = args
-  const text = { type: 'string' } as const
   const consumed = flagsConsumedByNpm('npm run minikv run', {
-    dir: text,
-    port: text,
-    host: text,
-    id: text,
-    peers: text,
+    dir: { type: 'string' },
+    port: { type: 'string' },
+    host: { type: 'string' },
+    id: { type: 'string' },
+    peers: { type: 'string' },
+    'log-bytes': { type: 'string' },
+    join: { type: 'boolean' },
   })
   const file = mainFileOf(first === 'ours')
   process.argv = [process.execPath, file, ...consumed, ...(first === 'ours' || first === 'mine' ? others : args)]
