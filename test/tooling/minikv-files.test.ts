@@ -163,7 +163,7 @@ describe('the current step', () => {
     expect(record(root, { '1a.2': 'failed', '1a.1': 'skipped' }, true)).toBe('1b.1')
   })
 
-  test('is the first of stage 7 after a pass of 6c from version 0.4.0, but a check stays at 6c until the reader goes on', () => {
+  test('is the first of stage 7 after a pass of 6c from version 0.4.0, but a check stays at 6c until the reader continues', () => {
     const root = copyWith(WORK)
     const files = fingerprintOfMine(root)
     const state = () => [currentStep(root).id, stepToCheck(root).id, isAtRest(root)]

@@ -102,5 +102,5 @@ export async function requireStepDown(cluster: Cluster, promise: string, leader:
   if (membership.mayBeMajority(heard) || (await lab.until(() => !monitor.isLeader(leader), STEP_DOWN_MS))) return
   const others = heard.filter((node) => node !== leader)
   const from = others.length === 0 ? 'from no other node' : `only from ${list(others)}`
-  lab.fail(promise, `${leader} had heard ${from} for 2 s, and its INFO still showed role:leader.`)
+  lab.fail(promise, `${leader} had received messages ${from} for 2 s, and its INFO still showed role:leader.`)
 }

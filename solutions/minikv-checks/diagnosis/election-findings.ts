@@ -117,7 +117,7 @@ function idleTimers(evidence: Evidence): Finding | undefined {
   const sinceMs = Math.max(...group.map((node) => evidence.unchangedSinceMs(node, ({ term }) => term)))
   if (endMs - Math.max(sinceMs, evidence.calmMs) < SILENCE_MS) return undefined
   const isDeafLeader = (node: string) =>
-    evidence.stateOf(node)?.role === 'leader' && evidence.conditionOf(node) === 'hears nothing'
+    evidence.stateOf(node)?.role === 'leader' && evidence.conditionOf(node) === 'receives nothing'
   const deaf = evidence.nodes.find(isDeafLeader)
   if (deaf !== undefined)
     return {

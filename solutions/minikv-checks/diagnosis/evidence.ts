@@ -107,11 +107,11 @@ export class Evidence {
     return own[texts.findLastIndex((text) => text !== texts.at(-1)) + 1]?.atMs ?? 0
   }
 
-  conditionOf(node: string): 'down' | 'paused' | 'cut off' | 'hears nothing' | undefined {
+  conditionOf(node: string): 'down' | 'paused' | 'cut off' | 'receives nothing' | undefined {
     const others = this.nodes.filter((other) => other !== node)
     const isAlone = others.length > 0 && others.every((other) => !this.#isLinked(node, other))
     const isHeard = others.every((other) => !this.#cuts.has(`${node} ${other}`))
-    return this.#conditions.get(node) ?? (isAlone ? (isHeard ? 'hears nothing' : 'cut off') : undefined)
+    return this.#conditions.get(node) ?? (isAlone ? (isHeard ? 'receives nothing' : 'cut off') : undefined)
   }
 
   /** Returns the messages from one node to another. */

@@ -39,7 +39,7 @@ function bytesOn(cluster: Cluster, node: string): number {
   return disk.files().reduce((sum, file) => sum + disk.read(file).length, 0)
 }
 
-/** The new node answers the leader's first messages, and then receives nothing more. */
+/** The new node replies to the leader's first messages, and then receives nothing more. */
 async function interruptCatchUp(cluster: Cluster, seed: number): Promise<void> {
   const { lab, network } = cluster
   const [leader] = await bootWithData(cluster)
@@ -109,7 +109,7 @@ export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
       if (seed % 3 === 2) cluster.isolate(down)
       else cluster.crash('kill', down)
       await cluster.lab.sleep(DOWN_MS)
-      if (seed % 3 === 0) await cluster.reboot('kill', leader) // the next leader has never heard from that follower
+      if (seed % 3 === 0) await cluster.reboot('kill', leader) // that follower has never replied to the next leader
       await serve(cluster, 'SET', 'x', '2')
       if (cluster.majority?.includes(down) !== false) return
       const [follower = ''] = cluster.others(down, await cluster.leader())

@@ -95,7 +95,7 @@ export async function add(cluster: Cluster, node: string): Promise<boolean> {
   return commit(cluster, ['ADD', node])
 }
 
-/** Fails unless the leader answers a command with `ERR`. It may answer `NOTDONE` at first. */
+/** Fails unless the leader returns `ERR` for a command. It may return `NOTDONE` at first. */
 export async function requireRefusal(cluster: Cluster, promise: string, command: Command): Promise<void> {
   const untilMs = cluster.nowMs + RECOVERY_MS
   let reply = await cluster.request(await cluster.leader(), command)

@@ -193,7 +193,7 @@ const ALL = {
   },
   'deaf-leader': {
     mode: 'cluster',
-    title: 'A leader that can’t hear',
+    title: 'A leader without replies',
     instruction:
       'No message reaches the leader, but its own still arrive. Play the run, and watch the roles and the terms.',
     demo: [],

@@ -1,4 +1,4 @@
-/** Prepares the situations with snapshots, a leader that can't hear, and changing members. */
+/** Prepares the situations with snapshots, a leader without replies, and changing members. */
 import { bulk } from '#minikv-checks/cluster/moves.node'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
 import { lastIndexOf } from '#minikv-checks/inspection/log-terms'

@@ -1,11 +1,11 @@
-/** Checkpoint 7c.3: a leader that hears from no majority steps down. */
+/** Checkpoint 7c.3: a leader without a majority's replies steps down. */
 import { RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireResults, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import { offer, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 
-const STEPS_DOWN = 'a leader that hears from no majority steps down within 2 s'
+const STEPS_DOWN = "a leader without a majority's replies steps down within 2 s"
 
 /** The checks of checkpoint 7c.3, the simplest first. */
 export const CHECK_QUORUM_CHECKS: readonly Check[] = [
@@ -20,7 +20,7 @@ export const CHECK_QUORUM_CHECKS: readonly Check[] = [
       if (seed % 3 === 0) await offer(cluster, leader, ['SET', 'x', '2'], ['GET', 'x'])
       // Until 7c.4, the old leader's campaigns may spoil a few elections.
       const isInTime = (waitedMs: number) => waitedMs < (monitor.term(leader) > term ? 3 : 1) * RECOVERY_MS
-      const promise = 'two nodes that hear each other answer commands within 5 s'
+      const promise = 'two connected nodes serve commands within 5 s'
       await Promise.all([
         requireStepDown(cluster, STEPS_DOWN, leader),
         requireResults(cluster, promise, followers, ['SET', 'y', '1'], isInTime),
@@ -66,7 +66,7 @@ export const CHECK_QUORUM_CHECKS: readonly Check[] = [
       if (seed % 2 === 0 && cluster.acts()) cluster.network.slowDown(19)
       const [leader, follower] = await bootWithData(cluster)
       cluster.crash(variant(seed, ['kill', 'power failure']), follower)
-      await requireLeaderStays(cluster, 'a leader that hears from a majority stays', leader, async () => {
+      await requireLeaderStays(cluster, 'a leader with replies from a majority stays', leader, async () => {
         await cluster.lab.sleep(2_500)
         await serve(cluster, 'SET', 'x', '2')
         await cluster.lab.sleep(2_000)

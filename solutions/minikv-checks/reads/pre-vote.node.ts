@@ -18,7 +18,7 @@ async function outlast(cluster: Cluster, hasWrite: boolean): Promise<void> {
 }
 
 /**
- * Tries to leave a follower alone in a newer term: it gets the other follower's consent while neither hears the leader,
+ * Tries to leave a follower alone in a newer term: it gets the other follower's consent while the leader reaches neither,
  * and its requests for votes are lost. Returns that follower and the other one.
  */
 async function raiseOneTerm(cluster: Cluster, seed: number): Promise<readonly [ahead: string, other: string]> {
@@ -60,7 +60,7 @@ export const PRE_VOTE_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
-    name: "a follower that doesn't hear the leader can't depose it",
+    name: "a follower that gets no heartbeats can't depose the leader",
     seeds: 2,
     async run(cluster, seed) {
       const [leader, follower, other] = await bootWithData(cluster)

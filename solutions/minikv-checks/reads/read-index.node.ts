@@ -34,7 +34,7 @@ async function requireNoWrite(cluster: Cluster, node: string, count: number): Pr
     const before = new Map(nodes.map((each) => [each, filesOf(cluster, each)]))
     const error = (await client.pipeline(commands)).find((reply) => !isSuccess(reply))
     if (error !== undefined)
-      lab.fail('every node of a healthy cluster answers a GET', `At ${node}, ${what} returned ${showReply(error)}.`)
+      lab.fail('every node of a healthy cluster serves a GET', `At ${node}, ${what} returned ${showReply(error)}.`)
     await lab.sleep(ROUND_MS)
     changed = nodes.filter((each) => !before.get(each)?.equals(filesOf(cluster, each)))
     if (changed.length === 0) return client.close()
@@ -186,7 +186,7 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
-    name: 'a follower that lags answers a GET only once it has caught up',
+    name: 'a follower that lags serves a GET only once it has caught up',
     seeds: 4,
     promise: READS_LATEST,
     async run(cluster, seed) {
@@ -206,7 +206,7 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
-    name: 'a deposed leader answers a GET only once its log is repaired',
+    name: 'a deposed leader serves a GET only once its log is repaired',
     seeds: 1,
     promise: READS_LATEST,
     async run(cluster) {

@@ -286,13 +286,13 @@ describe('in stage 7, a cluster', () => {
     expect([members.find((each) => each !== undefined), members.at(-1)]).toEqual(['', 'abd'])
   })
 
-  test('is told to publish logStart, and not accused of dropping entries', async () => {
+  test('is asked to publish logStart, and not accused of dropping entries', async () => {
     saveWithout('7a.3', 'logStart')
     const { flags } = await demo('7a.3', 'snapshot', 'mine')
     expect(flags).toMatchObject([{ promise: 'the published state says where the log starts' }])
   })
 
-  test('is told to publish members, and not accused of committing too early', async () => {
+  test('is asked to publish members, and not accused of committing too early', async () => {
     saveWithout('7d.5', 'members')
     const actions = [...SITUATIONS['replace-node'].demo, { kind: 'kill', node: 'follower', afterMs: 3_000 } as const]
     const run = await runOf({
