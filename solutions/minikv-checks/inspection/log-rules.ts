@@ -37,7 +37,9 @@ const keepsEntries: Rule = ({ node, before, now }, known) => {
     const seen = `${node} had ${last} entries. With its snapshot up to entry ${start}, it has also dropped entry ${index}, which ${which}.`
     const isOwn = now.role === 'leader' || start <= (before.commitIndex ?? 0)
     const lesson = isOwn ? LESSONS.snapshotApplied : LESSONS.installSnapshot
-    return { rule: 'a node keeps the entries that follow its snapshot', seen, lesson }
+    const advice = ` Its log already had entry ${start}, so it didn't need that snapshot, whatever its commit index was.`
+    const rule = 'a node keeps the entries that follow its snapshot'
+    return { rule, seen: isOwn || index <= start ? seen : seen + advice, lesson }
   }
   return {
     rule: 'a node drops entries only where they conflict with the leader',

@@ -13,6 +13,7 @@ import {
   LOG_BYTES,
   requireCaughtUp,
 } from '#minikv-checks/snapshots/moves.node'
+import { NEEDLESS_SNAPSHOT_CHECK } from '#minikv-checks/snapshots/needless.node'
 import { randomFaults } from '#minikv-checks/snapshots/random.node'
 import { hideResult, ONCE } from '#minikv-checks/snapshots/request-ids.node'
 
@@ -194,6 +195,7 @@ export const INSTALL_CHECKS: readonly Check[] = [
     run: interrupt,
   }),
   scenario({ name: 'a snapshot that arrives late takes no node back', seeds: 3, promise: DURABLE, run: deliverLate }),
+  NEEDLESS_SNAPSHOT_CHECK,
   scenario({
     name: "an installed snapshot has the leader's request IDs",
     seeds: 2,

@@ -39,6 +39,15 @@ const MISTAKES = [
     'index > this.commitIndex && this.#state.termAt(index) !== term',
     'true',
   ],
+  [
+    '7b.1',
+    'installs a snapshot whose last entry it has',
+    /last entry keeps/,
+    1,
+    'raft.ts',
+    ' && this.#state.termAt(index) !== term',
+    '',
+  ],
   ['7b.1', 'keeps its old keys', /follower's keys/, 1, 'replica.ts', 'this.#store = new Store()', ''],
 ] as const
 
