@@ -70,10 +70,10 @@ export class ClusterNodes {
     if (this.#saved.removed.includes(id)) throw new Error(`${id} was removed, and an ID is never used again.`)
     const members = membersOf(await waitForLeader(this.all, signal))
     const isNew = !this.#saved.members.includes(id)
+    const problem = isNew ? await this.problemWithPorts([id]) : undefined
+    if (problem !== undefined) throw new Error(`${problem}. Free it, or choose another letter.`)
+    signal.throwIfAborted()
     if (isNew) {
-      const problem = await this.problemWithPorts([id])
-      if (problem !== undefined) throw new Error(`${problem}. Free it, or choose another letter.`)
-      signal.throwIfAborted()
       // Saved first, because the node may become a member even if this command is interrupted.
       const joined = { [id]: [...new Set([...members.filter(isNodeId), id])], ...this.#saved.joined }
       this.#save({ members: [...this.#saved.members, id], joined })

@@ -10,19 +10,14 @@ const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const
 /** Linux's file system type for tmpfs. */
 const TMPFS = 0x01021994
 const OUTPUT_CHARACTERS_MAX = 4_000
-const OUTPUT_LINES_MAX = 8
+/** How many lines are shown of a server that has exited, and of each that is still running after another failure. */
+const OUTPUT_LINES_MAX = { exited: 8, running: 3 }
 
 /** A running server. */
 export interface Server {
   readonly pid: number | undefined
   /** Sends SIGKILL, and resolves when the process has exited. */
   kill(): Promise<void>
-}
-
-/** The options of `ProcessGroup.start`. */
-export interface ServerOptions extends Pick<SpawnOptions, 'cwd' | 'env'> {
-  /** Whether the server may now exit by itself. By default, that fails the group. */
-  mayExit?(): boolean
 }
 
 /** Whether a folder is kept in memory, where a sync costs nothing. */
@@ -34,6 +29,8 @@ export function isInMemory(folder: string): boolean {
 export class ProcessGroup {
   readonly folder: string
   readonly #children = new Map<ChildProcess, Promise<unknown>>()
+  /** The end of each server's output, by its name, while it runs. */
+  readonly #outputs = new Map<string, string>()
   readonly #ended = new AbortController()
   readonly #ports = new Set<number>()
   #ending: Promise<void> | undefined
@@ -45,6 +42,10 @@ export class ProcessGroup {
     const failed = new Promise<never>((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)))
     try {
       return await Promise.race([failed, work(group)])
+    } catch (cause) {
+      if (signal.aborted) throw cause
+      const lines = [...group.#outputs].map(([name, output]) => lastLines(name, output, OUTPUT_LINES_MAX.running))
+      throw new Error(`${Object(cause).message}${lines.sort().join('')}`, { cause })
     } finally {
       await group.end()
     }
@@ -67,21 +68,20 @@ export class ProcessGroup {
     return choosePort(this.#ports)
   }
 
-  /** Starts a server. Its output is shown only if it exits by itself. */
-  start(name: string, [file = '', ...args]: readonly string[], { mayExit, ...options }: ServerOptions): Server {
+  /** Starts a server. Its output is shown only after a failure. */
+  start(name: string, [file = '', ...args]: readonly string[], options: Pick<SpawnOptions, 'cwd' | 'env'>): Server {
     this.signal.throwIfAborted()
     // In a process group of its own, the server doesn't get the terminal's SIGINT. Windows has no such groups.
     const detached = process.platform !== 'win32'
     const child = spawn(file, args, { ...options, detached, stdio: ['ignore', 'pipe', 'pipe'] })
-    let output = ''
-    const remember = (text: string) => {
-      output = (output + text).slice(-OUTPUT_CHARACTERS_MAX)
-    }
+    const output = () => this.#outputs.get(name) ?? ''
+    const remember = (text: string) => void this.#outputs.set(name, (output() + text).slice(-OUTPUT_CHARACTERS_MAX))
     for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', remember)
     child.on('error', (error) => remember(error.message))
     const closed = new Promise((resolve) => child.on('close', resolve)).then(() => {
       this.#children.delete(child)
-      if (!child.killed && !mayExit?.()) this.#ended.abort(new Error(describeExit(name, child, output)))
+      if (!child.killed) this.#ended.abort(new Error(describeExit(name, child, output())))
+      this.#outputs.delete(name)
     })
     this.#children.set(child, closed)
     const kill = () => {
@@ -114,7 +114,19 @@ export class ProcessGroup {
 }
 
 function describeExit(name: string, { exitCode, signalCode }: ChildProcess, output: string): string {
-  const lines = output.split(/\r?\n/).filter((line) => line.trim() !== '' && !/^\s+at /.test(line))
-  const last = lines.slice(-OUTPUT_LINES_MAX).map((line) => `\n  ${name} | ${oneLine(line)}`)
-  return `${name} ${signalCode === null ? `exited with code ${exitCode}` : `was killed by ${signalCode}`}.${last.join('')}`
+  const end = signalCode === null ? `exited with code ${exitCode}` : `was killed by ${signalCode}`
+  return `${name} ${end}.${lastLines(name, output, OUTPUT_LINES_MAX.exited)}`
+}
+
+/** Each line begins with a line break. Of a stack trace, only the first frame in the program's own code is kept. */
+function lastLines(name: string, output: string, count: number): string {
+  const isFrame = (line = '') => /^\s+at /.test(line)
+  const lines = output
+    .split(/\r?\n/)
+    .filter((line) => line.trim() !== '' && !(isFrame(line) && /\bnode:|node_modules|\(<anonymous>\)/.test(line)))
+    .filter((line, at, all) => !(isFrame(line) && isFrame(all[at - 1])))
+  return lines
+    .slice(-count)
+    .map((line) => `\n  ${name} | ${oneLine(line)}`)
+    .join('')
 }

@@ -20,6 +20,8 @@ export class Writers {
   /** The longest time in which no write was acknowledged. */
   longestPauseMs = 0
   #acknowledgedMs = performance.now()
+  /** The reply to the last write that failed since then. */
+  #refusal: string | undefined
   #isStopping = false
   readonly #signal: AbortSignal
   readonly #loops: Promise<unknown>
@@ -34,8 +36,9 @@ export class Writers {
   async progress(count: number): Promise<void> {
     for (const goal = this.ledger.writes + count; this.ledger.writes < goal; await sleep(PAUSE_MS)) {
       this.#signal.throwIfAborted()
-      if (performance.now() - this.#acknowledgedMs > PATIENCE_MS)
-        throw new Error(`No write was acknowledged for ${PATIENCE_MS / 1_000} s.`)
+      if (performance.now() - this.#acknowledgedMs <= PATIENCE_MS) continue
+      const last = this.#refusal === undefined ? 'None got a reply.' : `The last reply was ${oneLine(this.#refusal)}`
+      throw new Error(`No write was acknowledged for ${PATIENCE_MS / 1_000} s. ${last}`)
     }
   }
 
@@ -61,10 +64,15 @@ export class Writers {
       if (!connection.isOpen) continue
       const key = serial % 2 === 0 ? `key:${client}:${serial}` : COUNTER
       const sent = key === COUNTER ? connection.send('INCR', key) : connection.send('SET', key, valueFor(key))
-      if (this.ledger.record(key, await sent.then(textOf, () => undefined))) {
+      const reply = await sent.then(textOf, () => undefined)
+      if (this.ledger.record(key, reply)) {
         this.longestPauseMs = Math.max(this.longestPauseMs, performance.now() - this.#acknowledgedMs)
         this.#acknowledgedMs = performance.now()
-      } else node = undefined // the next write tries another node
+        this.#refusal = undefined
+      } else {
+        this.#refusal = reply ?? this.#refusal
+        node = undefined // the next write tries another node
+      }
     }
     connection?.close()
   }

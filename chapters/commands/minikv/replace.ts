@@ -108,7 +108,6 @@ class Replacement {
   }
 
   async #retire(node: TemporaryNode, isLeader: boolean): Promise<void> {
-    node.isLeaving = true
     await this.#change({ id: node.id })
     await this.#cluster.delete(node)
     this.#report(`${node.id}${isLeader ? ', the leader,' : ''} is removed and deleted.`)

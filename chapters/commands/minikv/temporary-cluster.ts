@@ -17,8 +17,6 @@ export interface Program {
 export interface TemporaryNode extends Endpoint, Pick<NodeSettings, 'directory' | 'peers' | 'isJoining'> {
   readonly peerPort: number
   server?: Server
-  /** Set before a removal, because a removed node may exit by itself. */
-  isLeaving?: boolean
 }
 
 /** Starts, kills and deletes the nodes. The group ends whatever is left. */
@@ -60,22 +58,18 @@ export class TemporaryCluster {
   launch(node: TemporaryNode): void {
     if (!this.nodes.includes(node)) return
     const command = [process.execPath, ...this.#program.args, ...flagsOfNode({ ...node, logBytes: this.logBytes })]
-    node.server = this.#group.start(node.id, command, {
-      cwd: this.#program.cwd,
-      mayExit: () => node.isLeaving === true,
-    })
+    node.server = this.#group.start(node.id, command, { cwd: this.#program.cwd })
   }
 
-  /** Resolves when the node answers, or is on its way out. */
+  /** Resolves when the node answers, or has been deleted. */
   async answers(node: TemporaryNode): Promise<void> {
-    const ping = async () => (node.isLeaving ? 'leaving' : request(node.port, ['PING']))
+    const ping = async () => (this.nodes.includes(node) ? request(node.port, ['PING']) : 'deleted')
     if ((await retry(this.#group.signal, ping)) === undefined)
       throw new Error(`${node.id} did not answer PING within ${PATIENCE_MS / 1_000} s of its start.`)
   }
 
   /** Kills a node with SIGKILL, and deletes its directory. */
   async delete(node: TemporaryNode): Promise<void> {
-    node.isLeaving = true
     this.nodes = this.nodes.filter((each) => each !== node)
     await node.server?.kill()
     rmSync(node.directory, { recursive: true, force: true, maxRetries: 5 })
