@@ -27,8 +27,6 @@ export class PromiseChecker {
   #checksValues = false
   /** How many `MEMBER ADD` commands may have added a node that runs nowhere. The majority is then unknown. */
   #strangers = 0
-  /** A node may exit once it has been removed. */
-  #hasRemoval = false
 
   constructor(lab: Lab, step: string, nodes: readonly string[]) {
     this.#lab = lab
@@ -79,10 +77,7 @@ export class PromiseChecker {
   beforeCommand([name = '', verb = '', argument = '']: Command): (reply: string) => void {
     const cluster = clusterIn(this.#lab)
     if (cluster === undefined || !/^MEMBER$/i.test(name)) return () => {}
-    if (/^REMOVE$/i.test(verb)) {
-      this.#hasRemoval = true
-      return cluster.membership.begin(['REMOVE', argument])
-    }
+    if (/^REMOVE$/i.test(verb)) return cluster.membership.begin(['REMOVE', argument])
     const added = cluster.nodes.find((node) => peerOf(node) === argument)
     if (added !== undefined) return cluster.membership.begin(['ADD', added])
     this.#strangers++
@@ -138,7 +133,7 @@ export class PromiseChecker {
 
   #isExcused({ promise, cause }: Broken): boolean {
     const programs = this.#nodes.map((node) => this.#lab.program(node))
-    if (promise === programs[0]?.promiseToRun) return (this.#hasFaultyDisk || this.#hasRemoval) && cause === undefined
+    if (promise === programs[0]?.promiseToRun) return this.#hasFaultyDisk && cause === undefined
     // A program that has ended or is paused can't listen or reply, and its end has its own flag or line.
     const isStopped = programs.some(({ name, isRunning }) => !isRunning || this.#lab.world.isPaused(name))
     if (/accepts connections|one line for each/.test(promise)) return isStopped || this.#hasFaultyDisk

@@ -190,4 +190,11 @@ export const SCRIPTS: Readonly<Record<SituationId, Script>> = {
     controls.perform({ kind: 'kill', node: 'c' })
     await controls.lab.sleep(SETTLE_MS)
   },
+  async 'remove-leader'(controls) {
+    const [leader] = await settle(controls, 'SET x 1')
+    const openMs = controls.lab.world.nowMs
+    await controls.lab.sleep(LATENCY_MS)
+    await offer(controls, leader, `MEMBER REMOVE ${leader}`)
+    return openMs
+  },
 }

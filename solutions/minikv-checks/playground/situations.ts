@@ -214,6 +214,13 @@ const ALL = {
     seedOffset: 1,
     demo: every(700, 'MEMBER REMOVE c', 'MEMBER ADD d=d:7401', 'SET x 2'),
   },
+  'remove-leader': {
+    mode: 'cluster',
+    title: 'The leader removes itself',
+    instruction:
+      'The leader gets MEMBER REMOVE with its own ID. Play the run, and see when it steps down. Then send SET x 2.',
+    demo: [{ kind: 'command', text: 'SET x 2', afterMs: 2_000 }],
+  },
 } as const satisfies Record<string, Situation>
 
 /** What a page's `situation` attribute can name. */

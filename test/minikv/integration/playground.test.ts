@@ -286,6 +286,22 @@ describe('in stage 7, a cluster', () => {
     expect([members.find((each) => each !== undefined), members.at(-1)]).toEqual(['', 'abd'])
   })
 
+  test('elects another leader after the first has removed itself', async () => {
+    const run = await demo('7d.7', 'remove-leader')
+    const [first, ...later] = new Set(run.states.filter(({ role }) => role === 'leader').map(({ node }) => node))
+    expect([replies(run), later.length]).toEqual([['OK', 'OK', 'OK'], 1])
+    expect(run.states.findLast(({ role }) => role === 'leader')?.members).toEqual(
+      [...'abc'].filter((id) => id !== first),
+    )
+  })
+
+  test('is flagged if a node exits after a removal', async () => {
+    const files = new Map(programAfter(root, '7d.7'))
+    const exits = 'if (members.length < 3) process.exit(1)\n$&'
+    site.save(files.set('replica.ts', files.get('replica.ts')?.replace('this.#context.onStatus(', exits) ?? ''))
+    expect((await demo('7d.7', 'remove-member', 'mine')).flags[0]?.promise).toBe('the program keeps running')
+  })
+
   test('is asked to publish logStart, and not accused of dropping entries', async () => {
     saveWithout('7a.3', 'logStart')
     const { flags } = await demo('7a.3', 'snapshot', 'mine')

@@ -5,6 +5,8 @@ import { readdirSync, rmSync } from 'node:fs'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { bench, minikvSystem } from '../../../chapters/commands/minikv/bench/bench.ts'
 import { installedEtcd } from '../../../chapters/commands/minikv/bench/etcd-servers.ts'
+import { request } from '../../../chapters/commands/minikv/connection.ts'
+import { ProcessGroup } from '../../../chapters/commands/minikv/process-group.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
@@ -41,6 +43,22 @@ test('Ctrl+C ends a replacement without an error, and deletes its folder', async
   const before = output()
   child.kill('SIGINT')
   expect([await closed, leftOver(), output()]).toEqual([[130, null], [], before])
+})
+
+test("a failure shows a server's last lines, with the place of an exception", async () => {
+  const prints = `console.error('Error: no\\n    at x (node:fs:1:1)\\n    at y (log.ts:2:1)\\n    at z (main.ts:3:1)')`
+  const lines = '\n  a | Error: no\n  a |     at y (log.ts:2:1)'
+  const start = (group: ProcessGroup, name: string, code: string) =>
+    group.start(name, [process.execPath, '-e', code], {})
+  const exits = ProcessGroup.run((group) => new Promise(() => start(group, 'a', prints)))
+  await expect(exits).rejects.toHaveProperty('message', `a exited with code 0.${lines}`)
+  const hangs = ProcessGroup.run(async (group) => {
+    const port = await group.freePort()
+    start(group, 'a', `${prints}; net.createServer((socket) => socket.end('+PONG\\r\\n')).listen(${port}, '127.0.0.1')`)
+    await vi.waitUntil(() => request(port, ['PING']), 30_000)
+    throw new Error('No leader.')
+  })
+  await expect(hangs).rejects.toHaveProperty('message', `No leader.${lines}`)
 })
 
 test('the benchmark writes to and reads from our minikv and etcd', { timeout: 120_000 }, async () => {
