@@ -6,7 +6,8 @@ import { Random } from '#message-passing/random'
 import { CompactedLogs } from '#minikv-checks/inspection/compacted-logs'
 import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { termsOf } from '#minikv-checks/inspection/log-terms'
-import { readState } from '#minikv-checks/inspection/node-state'
+import { type NodeState, readState } from '#minikv-checks/inspection/node-state'
+import { RuleChecker } from '#minikv-checks/inspection/rule-checker'
 import { root } from '../../chapters/commands/root.ts'
 import type { Design } from './model-node.ts'
 import { ModelCluster } from './model-raft.ts'
@@ -84,6 +85,31 @@ test.for([
   for (let seed = 1; seed <= 100 && !broken?.includes(rule); seed++)
     broken = run({ ...design, publishes: 'after sending', crashes: 'never' }, new Random(seed)).broken
   expect(broken).toContain(rule)
+})
+
+describe('a node with the committed entries 1 and 2, and an entry 3,', () => {
+  /** Returns what the node's next state breaks. */
+  function suspicionOf(next: object, { restarts = false, maySendSnapshots = true }) {
+    const [checker, logs] = [new RuleChecker(NODES, () => false, NODES, maySendSnapshots), new CompactedLogs()]
+    const stateOf = (fields: object) => logs.restore(readState({ role: 'follower', term: 2, ...fields }, NODES))
+    const check = (node: string, now: NodeState, before?: NodeState) => checker.check({ node, before, now }, 0)
+    const before = stateOf({ log: [1, 2, 2], commitIndex: 1 })
+    const earlier = [check('a', stateOf({ log: [1, 2, 2] })), check('c', stateOf({ log: [1, 2, 2] }))]
+    earlier.push(check('b', stateOf({ log: [1, 2, 2], commitIndex: 2 })), check('a', before))
+    expect(earlier.filter(Boolean)).toEqual([])
+    return check('a', stateOf(next), restarts ? undefined : before)?.suspicion
+  }
+
+  test.for([0, 1])('must not restart with a snapshot that gives entry 2 the term %i', (term) => {
+    const restartWith = (term: number) => suspicionOf({ log: [2], logStart: { index: 2, term } }, { restarts: true })
+    expect([restartWith(term)?.seen, restartWith(2)]).toEqual([expect.stringContaining('is of term 2'), undefined])
+  })
+
+  test('that drops entry 3 with a snapshot is sent to step 7b only if that snapshot may be from the leader', () => {
+    const next = { log: [], logStart: { index: 2, term: 2 }, commitIndex: 2 }
+    expect(suspicionOf(next, { maySendSnapshots: false })?.lesson).toBe(LESSONS.snapshotApplied)
+    expect(suspicionOf(next, {})?.lesson).toBe(LESSONS.installSnapshot)
+  })
 })
 
 describe('a published state', () => {

@@ -60,8 +60,8 @@ export interface Diagnosis extends Explanation {
   readonly call: Call | undefined
 }
 
-/** Explains the failure of a check. `id` is its step or checkpoint. */
-export function diagnose(broken: Broken, evidence: Evidence, id: string): Diagnosis {
+/** Explains the failure of a check. `id` is its step or checkpoint, and `reached` the program's, which may be later. */
+export function diagnose(broken: Broken, evidence: Evidence, id: string, reached = id): Diagnosis {
   const { turn } = broken
   if (turn !== undefined)
     return explain(evidence, [...(turn.isConsequence ? restartFindings(evidence) : []), turnFinding(turn, evidence)])
@@ -69,10 +69,10 @@ export function diagnose(broken: Broken, evidence: Evidence, id: string): Diagno
   if (broken.cause !== undefined || id < '5') return { ...explain(evidence, []), table: [], call }
   if (id >= '7') {
     // The program has passed the earlier stages, so the cause is most likely in what this checkpoint adds.
-    const findings = evidence.nodes.length === 0 ? [] : findingsOf(broken, evidence, call, id)
+    const findings = evidence.nodes.length === 0 ? [] : findingsOf(broken, evidence, call, reached)
     return { ...explain(evidence, findings), lesson: LESSON_OF_ID[id], call }
   }
-  const findings = id < FIRST_ELECTION ? [] : findingsOf(broken, evidence, call, id)
+  const findings = id < FIRST_ELECTION ? [] : findingsOf(broken, evidence, call, reached)
   const lesson = findings.find((finding) => finding.lesson !== undefined)?.lesson ?? usualLesson(broken, evidence, id)
   const isAboutElection = call === undefined && id < '5c' && findings.every(({ messages }) => !messages?.length)
   const recent = lastOfEachType(evidence.messages.filter(({ to }) => evidence.group.includes(to)))
@@ -103,25 +103,28 @@ function explain(evidence: Evidence, findings: readonly Finding[]): Diagnosis {
   }
 }
 
-function findingsOf(broken: Broken, evidence: Evidence, call: Call | undefined, id: string): readonly Finding[] {
+function findingsOf(broken: Broken, evidence: Evidence, call: Call | undefined, reached: string): readonly Finding[] {
   const restarts = restartFindings(evidence)
   const shutdown = shutdownFinding(evidence)
   if (shutdown !== undefined) return [shutdown]
   if (call !== undefined && broken.command !== undefined) {
-    const finding = replyFinding(evidence, call, id >= '7')
+    const finding = replyFinding(evidence, call, reached >= '7')
     if (finding?.lesson !== undefined) return [finding, ...(finding.lesson === LESSONS.applyInOrder ? restarts : [])]
     if (restarts.length > 0) return restarts
     const { log, commitIndex } = evidence.stateOf(call.host) ?? {}
     const isChecked = evidence.keepsRules && log !== undefined && commitIndex !== undefined
-    return [...(finding ? [finding] : []), ...(isChecked ? [id >= '7' ? LOGS_AGREE_BESIDE_SNAPSHOTS : LOGS_AGREE] : [])]
+    return [
+      ...(finding ? [finding] : []),
+      ...(isChecked ? [reached >= '7' ? LOGS_AGREE_BESIDE_SNAPSHOTS : LOGS_AGREE] : []),
+    ]
   }
   if (/term/.test(broken.promise)) return restarts
   const failed = call?.reply !== undefined && !isSuccess(call.reply.text) ? call : undefined
   const name = call?.command[0]?.toUpperCase()
-  const takesUsualWay = name !== 'MEMBER' && (name !== 'GET' || id < '7c')
+  const takesUsualWay = name !== 'MEMBER' && (name !== 'GET' || reached < '7c')
   const progress = [
-    id >= '7b' ? snapshotFinding(evidence) : undefined,
-    ...electionFindings(evidence, id >= '7'),
+    reached >= '7b' ? snapshotFinding(evidence) : undefined,
+    ...electionFindings(evidence, reached >= '7c'),
     replicationFinding(evidence),
     failed && takesUsualWay ? commandFinding(evidence, failed) : undefined,
   ]

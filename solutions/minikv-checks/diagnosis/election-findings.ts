@@ -104,12 +104,12 @@ function deposedLeader(evidence: Evidence): Finding | undefined {
   return undefined
 }
 
-function abdication({ snapshots, calmMs, group }: Evidence): Finding | undefined {
+function abdication({ snapshots, calmMs, group }: Evidence, mayCheckQuorum: boolean): Finding | undefined {
   const last = snapshots.findLast(({ node, state }) => state.role === 'leader' && group.includes(node))
   const next = snapshots.find(({ node, atMs }) => node === last?.node && atMs > last.atMs)
   if (next === undefined || next.isStart || next.atMs < calmMs || next.state.term !== last?.state.term) return undefined
   const text = `The leader ${next.node} became a ${next.state.role} at ${ms(next.atMs)}, without having seen a newer term.`
-  return { text, lesson: LESSONS.newerTerm }
+  return { text, lesson: mayCheckQuorum ? LESSONS.checkQuorum : LESSONS.newerTerm }
 }
 
 function idleTimers(evidence: Evidence): Finding | undefined {
@@ -211,11 +211,14 @@ function silentFavourite(evidence: Evidence): Finding | undefined {
   return { text, lesson: LESSONS.timer, messages: lastOfEachType(evidence.between(loser, favourite)).slice(-1) }
 }
 
-/** Returns what is wrong with the links and the elections of the nodes that can communicate, the likeliest cause first. */
-export function electionFindings(evidence: Evidence, mayHavePreVote: boolean): readonly Finding[] {
+/**
+ * Returns what is wrong with the links and the elections of the nodes that can communicate, the likeliest cause first.
+ * Step 7c adds CheckQuorum and PreVote.
+ */
+export function electionFindings(evidence: Evidence, hasReached7c: boolean): readonly Finding[] {
   if (!evidence.isMajority(evidence.group)) return []
   const always = [silentLink, ignoredTerm, hastyElections, abdication, deposedLeader]
   const leaderless = [uncountedVotes, refusedVote, idleTimers, splitVotes, silentFavourite]
   const finders = [...always, ...(evidence.leader === undefined ? leaderless : [])]
-  return finders.flatMap((find) => find(evidence, mayHavePreVote) ?? [])
+  return finders.flatMap((find) => find(evidence, hasReached7c) ?? [])
 }

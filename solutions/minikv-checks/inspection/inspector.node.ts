@@ -64,7 +64,8 @@ export class Inspector {
   constructor(lab: Lab, nodes: readonly string[], firstMembers = nodes) {
     this.#lab = lab
     this.nodes = nodes
-    this.#checker = new RuleChecker(nodes, (node) => this.#hasSentSincePublishing(node), firstMembers)
+    const maySendSnapshots = !lab.checkpoint?.startsWith('7a')
+    this.#checker = new RuleChecker(nodes, (node) => this.#hasSentSincePublishing(node), firstMembers, maySendSnapshots)
     lab.afterEachEvent(() => this.#checkAll())
     subscription.listen((published) => this.#receive(published))
   }

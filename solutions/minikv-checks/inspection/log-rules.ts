@@ -35,7 +35,7 @@ const keepsEntries: Rule = ({ node, before, now }, known) => {
   const start = now.logStart?.index ?? 0
   if (start > (before.logStart?.index ?? 0)) {
     const seen = `${node} had ${last} entries. With its snapshot up to entry ${start}, it has also dropped entry ${index}, which ${which}.`
-    const isOwn = now.role === 'leader' || start <= (before.commitIndex ?? 0)
+    const isOwn = !known.maySendSnapshots || now.role === 'leader' || start <= (before.commitIndex ?? 0)
     const lesson = isOwn ? LESSONS.snapshotApplied : LESSONS.installSnapshot
     const advice = ` Its log already had entry ${start}, so it didn't need that snapshot, whatever its commit index was.`
     const rule = 'a node keeps the entries that follow its snapshot'

@@ -20,6 +20,8 @@ export interface NodeState {
   readonly logStart?: { readonly index: number; readonly term: number } | undefined
   /** Whether the terms of the entries before `logStart` could not be restored. */
   readonly hasUnknownPrefix?: true
+  /** Whether the published log began with an element that was recognized as no entry. */
+  readonly hasPlaceholder?: boolean
   /** Sorted. */
   readonly members?: readonly string[] | undefined
   readonly commitIndex: number | undefined
@@ -75,6 +77,7 @@ export function readState(published: unknown, nodes: readonly string[], canChang
     votedFor: 'votedFor' in fields ? readVote(fields.votedFor, nodes) : undefined,
     log: optional(fields.log, (log) => readLog(log, logStart)),
     logStart,
+    hasPlaceholder: Array.isArray(fields.log) && startsWithPlaceholder(fields.log, logStart),
     members,
     commitIndex: optional(fields.commitIndex, (index) => readCount('commitIndex', index)),
     matchIndex: optional(fields.matchIndex, (indexes) => readMatchIndex(indexes, nodes, canChangeMembers)),
@@ -137,14 +140,22 @@ function readMembers(members: unknown): string[] {
   return ids.map((id) => showValue(id)).sort()
 }
 
-/** An element is a term, or an entry with a `term`. A placeholder for index 0 or for `logStart` is left out. */
+/** An element of a log is a term, or an entry with a `term`. */
+function termOf(element: unknown): unknown {
+  return typeof element === 'object' && element !== null && 'term' in element ? element.term : element
+}
+
+/** Whether the first element stands for index 0, or says that it has the index of `logStart`. */
+function startsWithPlaceholder(log: readonly unknown[], logStart: NodeState['logStart']): boolean {
+  if (log.length === 0) return false
+  if ([0, -1, null, undefined].some((term) => term === termOf(log[0]))) return true
+  return logStart !== undefined && logStart.index > 0 && Object(log[0]).index === logStart.index
+}
+
 function readLog(log: unknown, logStart: NodeState['logStart']): LogTerms {
   if (!Array.isArray(log)) throw new MalformedState('log', log, 'an array with the term of each entry')
-  const termOf = (entry: unknown) =>
-    typeof entry === 'object' && entry !== null && 'term' in entry ? entry.term : entry
-  const isPlaceholder = [0, -1, null, undefined].some((placeholder) => placeholder === termOf(log[0]))
   const compacted = logStart?.index ?? 0
-  const start = isPlaceholder || (compacted > 0 && log[0].index === compacted) ? 1 : 0
+  const start = startsWithPlaceholder(log, logStart) ? 1 : 0
   const runs: Run[] = logStart?.index ? [{ term: logStart.term, lastIndex: compacted }] : []
   for (let at = start; at < log.length; ) {
     const term = termOf(log[at])

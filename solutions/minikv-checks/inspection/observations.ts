@@ -64,6 +64,8 @@ export class Observations {
   readonly nodes: readonly string[]
   /** The first members, and every other set that a node has published. */
   readonly memberSets: Members[]
+  /** Otherwise, each snapshot is its node's own. */
+  readonly maySendSnapshots: boolean
   /** For each term, the lowest index that the leader's latest change of members can have. */
   readonly changeIndexes = new Map<number, number>()
   readonly states = new Map<string, NodeState>()
@@ -78,8 +80,9 @@ export class Observations {
   /** The term that each node was in when its log last changed. */
   readonly #logChangeTerms = new Map<string, number>()
 
-  constructor(nodes: readonly string[], firstMembers: Members) {
+  constructor(nodes: readonly string[], firstMembers: Members, maySendSnapshots: boolean) {
     this.nodes = nodes
+    this.maySendSnapshots = maySendSnapshots
     this.memberSets = [firstMembers]
   }
 

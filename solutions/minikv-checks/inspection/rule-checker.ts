@@ -34,8 +34,13 @@ export class RuleChecker<Moment> {
   #hasForgotten = false
 
   /** `firstMembers` leaves out the nodes that may join later. */
-  constructor(nodes: readonly string[], hasSentSincePublishing: (node: string) => boolean, firstMembers = nodes) {
-    this.#known = new Observations(nodes, firstMembers)
+  constructor(
+    nodes: readonly string[],
+    hasSentSincePublishing: (node: string) => boolean,
+    firstMembers = nodes,
+    maySendSnapshots = true,
+  ) {
+    this.#known = new Observations(nodes, firstMembers, maySendSnapshots)
     this.#rules = [...SNAPSHOT_RULES, ...MEMBER_RULES, ...ELECTION_RULES, ...logRules(nodes)]
     this.#hasSentSincePublishing = hasSentSincePublishing
   }
@@ -43,13 +48,14 @@ export class RuleChecker<Moment> {
   /** Returns a rule that is now known to be broken, with the `moment` of the turn that broke it. */
   check(turn: Turn, moment: Moment): { readonly suspicion: Suspicion; readonly moment: Moment } | undefined {
     const known = this.#known
+    if (this.#hasForgotten) return undefined
     const last = known.states.get(turn.node)
-    this.#hasForgotten ||= turn.before === undefined && last !== undefined && lossBetween(last, turn.now) !== undefined
+    this.#hasForgotten = turn.before === undefined && last !== undefined && lossBetween(last, turn.now) !== undefined
     // A node without a disk may have voted, and crashed before it could publish that.
     this.#hasForgotten ||= last !== undefined && turn.hadSent === true && turn.now.term === 0
-    if (this.#hasForgotten) return undefined
-    // A log whose first terms are unknown can't be compared, so this turn is the last one that is checked.
-    this.#hasForgotten = turn.now.hasUnknownPrefix === true
+    // A log whose first terms are unknown can't be compared.
+    this.#hasForgotten ||= turn.now.hasUnknownPrefix === true
+    // A snapshot with a wrong term looks like a loss, or like an unknown log. So its rules still get this last turn.
     const rules = this.#hasForgotten ? SNAPSHOT_RULES : this.#rules
     const suspicions = turn.before === turn.now ? [] : rules.flatMap((rule) => rule(turn, known) ?? [])
     const commit = newCommit(turn, known)

@@ -26,7 +26,8 @@ async function failureOf(step: string, names: RegExp, ...edits: readonly Edit[])
     files.set(file, files.get(file)?.replace(text, replacement) ?? '')
   }
   writeFiles(join(folder, 'program'), files)
-  const { checks } = await checkStep({ folder: join(folder, 'program'), step, only: true, names, replayFolder: folder })
+  const only = step < '7' // a mistake in stage 7 may fail an earlier check
+  const { checks } = await checkStep({ folder: join(folder, 'program'), step, only, names, replayFolder: folder })
   const failure = checks.find(({ state }) => state === 'failed')?.failure ?? expect.unreachable('every check passed')
   const lines = failure.text.split('\n')
   expect(lines.length).toBeLessThanOrEqual(16)
@@ -108,6 +109,22 @@ test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
     [['raft-state.ts', 'this.#unsaved.push(change)', 'this.#unsaved.push({ ...change, votedFor: null })']],
     /restarted at \d+ ms without its vote for/,
     LESSONS.saveFirst,
+  ],
+  [
+    'a CheckQuorum that fails a check of step 5a',
+    '7c.3',
+    /one leader, and keep/,
+    [['raft.ts', 'SILENCE_MS_MAX = 1_000', 'SILENCE_MS_MAX = 50']],
+    /without having seen a newer term/,
+    LESSONS.checkQuorum,
+  ],
+  [
+    'a placeholder that is published as an entry',
+    '7a.3',
+    /has emptied the log/,
+    [['replica.ts', 'this.#state.terms()', '[this.#state.start.term, ...this.#state.terms()]']],
+    /never created/,
+    'If log begins with a placeholder for logStart, leave it out',
   ],
 ])('the report explains %s', async ([, step, names, edits, explanation, pointer]) => {
   const { prose } = await failureOf(step, names, ...edits)
