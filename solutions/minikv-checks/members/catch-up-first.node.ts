@@ -28,7 +28,8 @@ async function requireRefused(cluster: Cluster, promise: string, change: Change,
     const reply = await ask(cluster, await cluster.leader(), change)
     if (!['NOTDONE', 'ERR'].includes(errorCode(reply) ?? '')) {
       const result = `${showCommand(commandFor(change))} returned ${showReply(reply)}`
-      cluster.lab.fail(promise, `${why}, so the reply should be NOTDONE. But ${result}.`)
+      const expected = change[0] === 'ADD' ? 'NOTDONE' : 'NOTDONE or ERR'
+      cluster.lab.fail(promise, `${why}, so the reply should be ${expected}. But ${result}.`)
     }
     await cluster.lab.sleep(ROUND_MS)
   }

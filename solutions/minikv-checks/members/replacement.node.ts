@@ -4,8 +4,10 @@ import { bootWithData, requireResults } from '#minikv-checks/cluster/demands.nod
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
 import type { Change } from '#minikv-checks/cluster/membership'
 import { offer, ROUND_MS, read, serve, startLoad } from '#minikv-checks/cluster/moves.node'
+import { list } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
+import type { Life } from '#minikv-checks/harness/program.node'
 import { errorCode } from '#minikv-checks/harness/reply'
 import {
   add,
@@ -18,6 +20,11 @@ import {
   startSpare,
 } from '#minikv-checks/members/operator.node'
 import { SAME_MEMBERS } from '#minikv-checks/members/removal.node'
+import { diskOf } from '#minikv-checks/single/disk-faults.node'
+
+const SAVED = 'a change returns OK only once a majority of the new members has saved it'
+/** The processes whose disk has had a fault. */
+const troubled = new WeakSet<Life>()
 
 /** Each founder, and the spare host that replaces it. */
 function pairsOf(cluster: Cluster): readonly (readonly [old: string, spare: string])[] {
@@ -69,10 +76,39 @@ async function interruptLeaving(cluster: Cluster, seed: number): Promise<void> {
   await serve(cluster, 'INCR', 'x')
 }
 
+/** A program may exit if its disk fails while it starts, or if a sync fails while it recovers from an earlier fault. */
+function breakDisk(cluster: Cluster, node: string, fault: 'is full' | 'fails a sync'): void {
+  const { life } = cluster.lab.program(node)
+  if (life === undefined || cluster.monitor.term(node) < 0) return
+  cluster.breakDisk(node, troubled.has(life) ? 'is full' : fault)
+  troubled.add(life)
+}
+
+/** The disk of one of the two nodes that must commit a removal fails at exactly that entry. */
+async function failToSave(cluster: Cluster, seed: number): Promise<void> {
+  const { lab } = cluster
+  const [leader, needed, removed] = await bootWithData(cluster)
+  const victim = variant(seed, [leader, needed])
+  const change: Change = ['REMOVE', removed]
+  breakDisk(cluster, victim, variant(seed, ['is full', 'is full', 'fails a sync', 'fails a sync']))
+  const isFull = diskOf(lab, victim).failing.writes > 0
+  if ((await ask(cluster, leader, change, { timeoutMs: 4 * ROUND_MS })) === 'OK' && isFull) {
+    const seen = `${victim}'s disk was full, and yet MEMBER REMOVE ${removed} returned OK.`
+    lab.fail(SAVED, `${seen} A majority of ${list(cluster.members)} needs both.`)
+  }
+  cluster.repairDisks(victim)
+  await serve(cluster, 'INCR', 'x')
+  await requireAgreement(cluster, SAME_MEMBERS)
+  if (!(await commit(cluster, change))) return
+  cluster.split()
+  await cluster.reboot('power failure', victim) // alone, so that it can't get the change again
+  await requireAgreement(cluster, SAVED)
+}
+
 /** Injects a random fault, mostly at the leader or at the node that is being added or removed. */
 async function strike(cluster: Cluster, leader: string, changed: string): Promise<void> {
   const node = cluster.pick([leader, leader, changed, cluster.pick(cluster.members)])
-  const fault = cluster.pick(['cut', 'cut', 'pair', 'deaf', 'crash', 'crash of all', 'full disk', 'full disk'])
+  const fault = cluster.pick(['cut', 'cut', 'pair', 'deaf', 'crash', 'crash of all', 'is full', 'fails a sync'])
   const rest = cluster.inUse.filter((each) => each !== node)
   const how = cluster.pick(['kill', 'power failure', 'torn write'])
   if (fault === 'cut') cluster.isolate(node)
@@ -80,15 +116,21 @@ async function strike(cluster: Cluster, leader: string, changed: string): Promis
   else if (fault === 'deaf') cluster.block(rest, [node])
   else if (fault === 'crash') cluster.crash(how, node)
   else if (fault === 'crash of all') await cluster.reboot(how, ...cluster.working)
-  // A program may exit if its disk fails while it starts.
-  else if (cluster.monitor.term(node) >= 0) cluster.breakDisk(node, 'is full')
+  else breakDisk(cluster, node, fault)
 }
 
-/** Starts a change, and interrupts it. While the fault lasts, every node that claims to lead gets writes and a rival change. */
-async function interrupt(cluster: Cluster, change: Change, rival: Change | undefined): Promise<void> {
-  const { lab, monitor, random } = cluster
+/** Sends a change, and injects a fault before it, during it, or just after it. */
+async function strikeAround(cluster: Cluster, change: Change): Promise<void> {
+  const { lab, random } = cluster
   const leader = await cluster.leader()
   const options = { timeoutMs: 500 }
+  // A disk that fails after the command has arrived has usually saved the change already.
+  if (random.chance(0.3)) {
+    const node = cluster.pick([leader, change[0] === 'ADD' ? change[1] : cluster.pick(cluster.members)])
+    breakDisk(cluster, node, cluster.pick(['is full', 'fails a sync']))
+    await ask(cluster, leader, change, options)
+    return
+  }
   // A design may refuse the first MEMBER ADD, and only begin to send its data.
   if (change[0] === 'ADD' && random.chance(0.7)) {
     if ((await ask(cluster, leader, change, options)) === 'OK') return strike(cluster, leader, change[1])
@@ -98,6 +140,12 @@ async function interrupt(cluster: Cluster, change: Change, rival: Change | undef
   await lab.sleep(random.uniform() * cluster.pick([1, 8, 25]))
   await strike(cluster, leader, change[1])
   await asking
+}
+
+/** Starts a change, and interrupts it. While the fault lasts, every node that claims to lead gets writes and a rival change. */
+async function interrupt(cluster: Cluster, change: Change, rival: Change | undefined): Promise<void> {
+  const { lab, monitor, random } = cluster
+  await strikeAround(cluster, change)
   await lab.sleep(cluster.pick([0, cluster.patienceMs / 2]))
   for (const node of cluster.working.filter((each) => monitor.isLeader(each))) {
     if (rival !== undefined && random.chance(0.5)) await ask(cluster, node, rival, { timeoutMs: ROUND_MS })
@@ -155,6 +203,12 @@ export const REPLACEMENT_CHECKS: readonly Check[] = [
     size: 2,
     promise: KEEPS_WRITES,
     run: interruptLeaving,
+  }),
+  scenario({
+    name: 'a full disk or a failed sync during a change loses nothing',
+    seeds: 4,
+    promise: KEEPS_WRITES,
+    run: failToSave,
   }),
   scenario({
     name: 'all three nodes are replaced under load, and nothing is lost',

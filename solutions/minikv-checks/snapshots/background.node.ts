@@ -51,7 +51,7 @@ async function keepWorking(cluster: Cluster): Promise<void> {
   const [term, client] = [monitor.term(leader), lab.connect(leader, UNSEEN)]
   const write = async (key: string, length: number, pauseMs: number) => {
     const reply = await client.send('SET', key, noise(lab.calls.length, length))
-    const rival = nodes.find((node) => monitor.term(node) > term)
+    const rival = monitor.history.find(({ state }) => (state.term ?? 0) > term)?.node
     if (!isSuccess(reply)) lab.fail(KEEPS_WORKING, `At ${leader}, a small SET returned ${showReply(reply)}.`)
     if (rival !== undefined) lab.fail(KEEPS_WORKING, `${leader} led term ${term}, but ${rival} started an election.`)
     await lab.sleep(pauseMs)

@@ -113,7 +113,8 @@ async function failAt(lab: Lab, failure: Failure, atCall: number): Promise<void>
     else if (failure === 'one sync') disk.failSyncs(1)
     else failSyncKeepingCache(lab)
   }
-  const aim = aimAtSnapshot(lab, name, atCall, strike, { only: failure.includes('write') ? 'write' : 'sync' })
+  // `failSyncKeepingCache` can't reach a sync that has begun, so it strikes at the write before it.
+  const aim = aimAtSnapshot(lab, name, atCall, strike, { only: failure === 'one sync' ? 'sync' : 'write' })
   await writeUntil(lab, aim)
   await lab.connect().send('INCR', 'n')
   await lab.sleep(QUIET_MS)

@@ -4,7 +4,7 @@ import { audit, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/move
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
-import { aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
+import { type Aim, aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import {
   bootWith,
   crashInSnapshot,
@@ -80,6 +80,16 @@ async function deliverLate(cluster: Cluster, seed: number): Promise<void> {
   await relyOn(cluster, follower, leader, 'n', 'seat')
 }
 
+/** Makes the first or the second write or sync of a node's next snapshot fail. */
+function failInSnapshot(cluster: Cluster, node: string, fault: 'is full' | 'fails a sync', seed: number): Aim {
+  const { lab } = cluster
+  const strike = () => cluster.breakDisk(node, fault)
+  if (fault === 'fails a sync') return aimAtSnapshot(lab, node, 1 + (seed % 2), strike, { only: 'sync' })
+  if (seed % 2 === 0) return aimAtSnapshot(lab, node, 2, strike, { only: 'write' })
+  // Only the snapshot finds no room. If the appends after it failed too, they would make the node read its disk again.
+  return aimAtSnapshot(lab, node, 1, () => cluster.acts() && lab.program(node).disk.failWrites(1), { only: 'write' })
+}
+
 async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   const { lab } = cluster
   const [, follower] = await bootWith(cluster)
@@ -90,13 +100,10 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   await cluster.start(follower)
   await lab.sleep(ROUND_MS / 2) // its recovery is over
   const fault = variant(seed, ['power failure', 'kill', 'is full', 'torn write', 'fails a sync'])
-  const atCall = 1 + ((seed - 1) % 11)
   const isCrash = fault !== 'is full' && fault !== 'fails a sync'
   const aim = isCrash
-    ? crashInSnapshot(cluster, follower, fault, atCall)
-    : aimAtSnapshot(lab, follower, 1 + (seed % 2), () => cluster.breakDisk(follower, fault), {
-        only: fault === 'is full' ? 'write' : 'sync',
-      })
+    ? crashInSnapshot(cluster, follower, fault, 1 + ((seed - 1) % 11))
+    : failInSnapshot(cluster, follower, fault, seed)
   cluster.heal()
   await lab.until(() => aim.hasStruck, 8 * ROUND_MS)
   aim.stop()
@@ -190,7 +197,7 @@ export const INSTALL_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a crash or a disk error while installing a snapshot loses nothing',
-    seeds: 7,
+    seeds: 8,
     promise: DURABLE,
     run: interrupt,
   }),

@@ -1,5 +1,5 @@
 /** Random faults, while clients keep every node taking snapshots. */
-import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { audit, ROUND_MS, serve, startLoad } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
@@ -37,6 +37,8 @@ async function strike(cluster: Cluster): Promise<void> {
   else if (fault === 'one way') cluster.block(cluster.others(node), [node])
   else if (fault === 'reset') cluster.reset(node)
   else {
+    // A program may exit if its disk fails while it starts.
+    if (fault === 'full disk') await lab.until(() => cluster.monitor.term(node) >= 0, RECOVERY_MS)
     const aim =
       fault === 'full disk'
         ? aimAtSnapshot(lab, node, random.integer(1, 4), () => cluster.breakDisk(node, 'is full'))
