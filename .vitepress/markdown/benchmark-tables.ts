@@ -51,7 +51,8 @@ export function readBenchmarkTable(root: string, folder: string, selector: strin
 }
 
 function describeRun({ machine: { node, processor, cores }, rounds }: Run): string {
-  return `medians of ${rounds} rounds, Node ${node}, ${processor}, ${cores} cores`
+  const method = rounds === 1 ? 'one round' : `medians of ${rounds} rounds`
+  return `${method}, Node ${node}, ${processor}, ${cores} cores`
 }
 
 /** The text that a selector produces, and the tables that the text quotes. */

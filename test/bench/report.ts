@@ -76,7 +76,10 @@ function figuresOf(name: string, table: Table, figures: Rounds): readonly number
   return one === undefined ? undefined : figures.get(one)
 }
 
+/** A division by zero has no result, so it leaves out the ratio, or only its range if it affects only some rounds. */
 function ratioText({ ofMedians, smallest, largest }: Ratio): string {
+  if (!Number.isFinite(ofMedians)) return '–'
+  if (!Number.isFinite(smallest + largest)) return ofMedians.toFixed(2)
   return `${ofMedians.toFixed(2)} [${smallest.toFixed(2)} .. ${largest.toFixed(2)}]`
 }
 

@@ -77,9 +77,8 @@ async function main(): Promise<number> {
   if (values.save) checkRowsAreKept(readResults(chapter), shown)
 
   const { node, processor, cores } = machine()
-  process.stdout.write(
-    `Node ${node}, ${processor}, ${cores} cores; medians of ${rounds} shuffled ${rounds === 1 ? 'round' : 'rounds'}; load ${loadavg()[0]?.toFixed(1)}\n`,
-  )
+  const method = rounds === 1 ? 'one shuffled round' : `medians of ${rounds} shuffled rounds`
+  process.stdout.write(`Node ${node}, ${processor}, ${cores} cores; ${method}; load ${loadavg()[0]?.toFixed(1)}\n`)
   const loadBefore = loadavg()[0]
   const program = programHash(root)
   const outcomes = await measureAll(chapter.number, chosen, rounds, profiles)

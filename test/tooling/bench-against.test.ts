@@ -35,3 +35,16 @@ test('a pause in every fifth turn counts as a slowdown', () => {
   const paused = turns(100, 100, 100, 100, 0)
   expect(verdictOn(paused, paused, turns(100))).toMatch(/SLOWER: 0.80/)
 })
+
+test.each([
+  [[0], [0], '–'],
+  [[1], [0], '–'],
+  [[0, 2, 2], [0, 1, 1], '2.00'],
+  [[0, 2, 2], [1, 1, 1], '2.00 [0.00 .. 2.00]'],
+])('the ratio of %j to %j is printed as %s', (first, second, expected) => {
+  const cases = ['first', 'second'].map((name): Case => ({ name, measure: async () => 0 }))
+  const figures = new Map(cases.map((one, place) => [one, place === 0 ? first : second]))
+  const table = { title: 'Elections', unit: 'elections', digits: 0, cases }
+  const text = printTable(table, { figures, besides: new Map(), skipped: new Map() })
+  expect(text.trimEnd().split('  ').at(-1)?.trim()).toBe(expected)
+})

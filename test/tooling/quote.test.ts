@@ -163,7 +163,12 @@ describe('in a page', () => {
               { name: 'another’s', median: 0.0567 },
             ],
           },
-          { title: 'Boxes, their weight', unit: 'g', cases: [{ name: 'another’s', median: 120 }] },
+          {
+            title: 'Boxes, their weight',
+            unit: 'g',
+            cases: [{ name: 'another’s', median: 120 }],
+            run: { machine: { node: '22.1.0', processor: 'a processor', cores: 2 }, rounds: 1 },
+          },
         ],
       }),
     )
@@ -222,6 +227,7 @@ describe('in a page', () => {
     const measured = readFence(root, 'text measured 09-boxes filled')
     expect(measured?.text).toBe('ours        1,235 k/s\nanother’s  0.0567 k/s')
     expect(measured?.caption).toContain('medians of 3 rounds, Node 20.1.0, a processor, 2 cores')
+    expect(readFence(root, 'text measured 09-boxes weight')?.caption).toContain(': one round, Node 22.1.0')
   })
 
   test('several benchmark tables are merged, with the highest values first', () => {
