@@ -194,6 +194,14 @@ describe('a node', () => {
     expect([counts, replies]).toEqual([[1, 2, 3, 3], [errorOf('UNCERTAIN')]])
   })
 
+  test('does not say of a read that times out that it was not committed', async () => {
+    const { node, follow } = await startFollower()
+    follow('b')
+    const replies = node.execute([{ name: 'GET', key: 'sold' }])
+    await vi.advanceTimersByTimeAsync(4_000)
+    expect(await replies).toEqual([{ type: 'error', text: 'UNCERTAIN no result within 4000 ms' }])
+  })
+
   test('as leader logs a request once, however long its disk takes', async () => {
     const { append, records } = fakeLog()
     const { submit, replies } = await start('a')
