@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { request } from './connection.ts'
 import { type Endpoint, type Leader, PATIENCE_MS, retry, waitForLeader } from './membership.ts'
-import { FIRST_IDS, flagsOfNode, type NodeSettings } from './node-flags.ts'
+import { FIRST_IDS, flagsOfNode, HEAP_FLAGS, type NodeSettings } from './node-flags.ts'
 import type { ProcessGroup, Server } from './process-group.ts'
 
 /** How to run a minikv program. */
@@ -57,7 +57,8 @@ export class TemporaryCluster {
   /** Starts a node that is down, unless it has been deleted. */
   launch(node: TemporaryNode): void {
     if (!this.nodes.includes(node)) return
-    const command = [process.execPath, ...this.#program.args, ...flagsOfNode({ ...node, logBytes: this.logBytes })]
+    const flags = flagsOfNode({ ...node, logBytes: this.logBytes })
+    const command = [process.execPath, ...HEAP_FLAGS, ...this.#program.args, ...flags]
     node.server = this.#group.start(node.id, command, { cwd: this.#program.cwd })
   }
 
