@@ -22,7 +22,7 @@ import {
 import { SAME_MEMBERS } from '#minikv-checks/members/removal.node'
 import { diskOf } from '#minikv-checks/single/disk-faults.node'
 
-const SAVED = 'a change returns OK only once a majority of the new members has saved it'
+const SAVED = 'a change returns OK only once a majority has saved it'
 /** The processes whose disk has had a fault. */
 const troubled = new WeakSet<Life>()
 

@@ -63,6 +63,14 @@ const MISTAKES: readonly Mistake[] = [
     edits: [['members.ts', '!raft.hasCommittedInTerm', 'false'], PLAIN_FIRST_ENTRY],
     promise: 'an acknowledged write is never lost',
   },
+  {
+    mistake: 'ignores a full disk',
+    step: '7d.7',
+    names: /during a change/,
+    seed: 1,
+    edits: [['replica.ts', 'this.#log.append(changes)', 'this.#log.append(changes).catch(() => {})']],
+    promise: 'a change returns OK only once a majority has saved it',
+  },
 ]
 
 test.for(MISTAKES)('checkpoint $step fails a node that $mistake', async ({ step, names, seed, edits, promise }) => {

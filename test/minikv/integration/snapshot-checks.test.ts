@@ -48,6 +48,15 @@ const MISTAKES = [
     ' && this.#state.termAt(index) !== term',
     '',
   ],
+  [
+    '7b.1',
+    'confirms a snapshot that found no room',
+    /disk error while/,
+    3,
+    'replica.ts',
+    'this.#log.replace(this.#state.allChanges())',
+    "this.#log.replace(this.#state.allChanges()).catch((error) => { if (error.code !== 'ENOSPC') throw error })",
+  ],
   ['7b.1', 'keeps its old keys', /follower's keys/, 1, 'replica.ts', 'this.#store = new Store()', ''],
 ] as const
 
