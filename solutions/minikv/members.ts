@@ -13,12 +13,10 @@ export type MemberChange = { id: string; address?: Address }
 /** Returns the change that a MEMBER command asks for, or an error. */
 export function parseChange(words: string[]): MemberChange | Reply {
   const [, verb = '', target = ''] = words
-  if (words.length !== 3 || !/^(ADD|REMOVE)$/i.test(verb)) {
+  if (words.length !== 3 || !/^(ADD|REMOVE)$/i.test(verb))
     return errorReply('ERR', 'usage: MEMBER ADD id=host:port, or MEMBER REMOVE id')
-  }
-  if (!/^[\w.:%=[\]-]{1,300}$/.test(target)) {
+  if (!/^[\w.:%=[\]-]{1,300}$/.test(target))
     return errorReply('ERR', `${quote(target)} is not a node's ID or address`)
-  }
   try {
     return verb.toUpperCase() === 'ADD' ? parsePeer(target) : { id: target }
   } catch (error) {

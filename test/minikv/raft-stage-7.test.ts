@@ -232,6 +232,26 @@ describe('a change of members', () => {
     expect([node.raft.members.length, change(node, 'ADD d=d:1')]).toEqual([3, 'abcd'])
   })
 
+  test('keeps sending to a silent learner for 10 s, because a large message may be on its way', () => {
+    const node = settledLeader()
+    change(node, 'ADD d=d:1')
+    const sendsToLearner = Array.from({ length: 22 }, () => {
+      node.reply('b', 1)
+      return node.wait(500).some(({ to }) => to === 'd')
+    })
+    expect(sendsToLearner).toEqual([...Array(21).fill(true), false])
+  })
+
+  test('does not count what a learner confirmed before it was started with an empty log', () => {
+    const node = settledLeader()
+    change(node, 'ADD d=d:1')
+    node.reply('d', 1)
+    node.reply('d', 0, false)
+    expect(change(node, 'ADD d=d:1')).toBe('NOTDONE d is down, or catching up')
+    node.reply('d', 1)
+    expect(change(node, 'ADD d=d:1')).toBe('abcd')
+  })
+
   test('that removes a leader which had joined is finished by that leader after a restart', () => {
     const before = new RaftState([], [])
     before.setTerm(1, 'a')
