@@ -7,7 +7,6 @@ import { offer, ROUND_MS, read, serve, startLoad } from '#minikv-checks/cluster/
 import { list } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
-import type { Life } from '#minikv-checks/harness/program.node'
 import { errorCode } from '#minikv-checks/harness/reply'
 import {
   add,
@@ -23,8 +22,6 @@ import { SAME_MEMBERS } from '#minikv-checks/members/removal.node'
 import { diskOf } from '#minikv-checks/single/disk-faults.node'
 
 const SAVED = 'a change returns OK only once a majority has saved it'
-/** The processes whose disk has had a fault. */
-const troubled = new WeakSet<Life>()
 
 /** Each founder, and the spare host that replaces it. */
 function pairsOf(cluster: Cluster): readonly (readonly [old: string, spare: string])[] {
@@ -78,10 +75,10 @@ async function interruptLeaving(cluster: Cluster, seed: number): Promise<void> {
 
 /** A program may exit if its disk fails while it starts, or if a sync fails while it recovers from an earlier fault. */
 function breakDisk(cluster: Cluster, node: string, fault: 'is full' | 'fails a sync'): void {
-  const { life } = cluster.lab.program(node)
-  if (life === undefined || cluster.monitor.term(node) < 0) return
-  cluster.breakDisk(node, troubled.has(life) ? 'is full' : fault)
-  troubled.add(life)
+  const mayBeRecovering = cluster.lab.world.recording.some(
+    (entry) => entry.kind === 'note' && entry.host === node && /^(?:fails to|writes only) /.test(entry.text),
+  )
+  if (cluster.monitor.term(node) >= 0) cluster.breakDisk(node, mayBeRecovering ? 'is full' : fault)
 }
 
 /** The disk of one of the two nodes that must commit a removal fails at exactly that entry. */
