@@ -37,7 +37,10 @@ export async function bench(programs: readonly System[], phases = PHASES): Promi
 leader write ${VALUE.length} bytes to each of ${formatCount(KEYS)} keys in turn, and then read them.
 A majority syncs every write, and the reads are linearizable.\n`)
   console.log(pc.bold(row('', 'writes/s', 'p99', 'reads/s', 'p99', 'memory')))
-  const notes = new Set(["Memory is the largest node's. For minikv, it includes the TypeScript loader."])
+  const notes = new Set([
+    'p99 is the time within which 99 % of the commands were answered.',
+    "Memory is the largest node's. For minikv, it includes the TypeScript loader.",
+  ])
   const seconds = Object.values(phases).reduce((sum, phase) => sum + phase.warmUpMs + phase.measuredMs, 0) / 1_000
   for (const { name, start, advice } of systems) {
     const run = async (group: ProcessGroup) => {
