@@ -19,10 +19,13 @@ const flags = [
  */
 const HEADLESS_SHELL = '/usr/bin/chromium-headless-shell'
 
+/** For tests that load many pages and compute little. Each page is gone before its optimized code would pay off. */
+export const WITHOUT_OPTIMIZER: readonly string[] = ['--js-flags=--no-maglev,--no-opt']
+
 /** Launches the Chromium that `CHROMIUM` names, or else Debian's headless shell, or else `/usr/bin/chromium`. */
-export function launchBrowser(): Promise<Browser> {
+export function launchBrowser(moreFlags: readonly string[] = []): Promise<Browser> {
   const installed = existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : '/usr/bin/chromium'
-  return chromium.launch({ executablePath: process.env.CHROMIUM ?? installed, args: flags })
+  return chromium.launch({ executablePath: process.env.CHROMIUM ?? installed, args: [...flags, ...moreFlags] })
 }
 
 /** A page, with the errors and requests that it has produced so far. */

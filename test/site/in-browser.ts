@@ -33,9 +33,9 @@ export interface InBrowser<Of> {
 }
 
 /** Registers the hooks that start and close the browser and the site that `start` returns. */
-export function inBrowser<Of extends Site>(start: () => Promise<Of> | Of): InBrowser<Of> {
+export function inBrowser<Of extends Site>(start: () => Promise<Of> | Of, flags?: readonly string[]): InBrowser<Of> {
   const site = suiteResource(start)
-  const browser = suiteResource(launchBrowser) // closed before the site, which waits for open connections
+  const browser = suiteResource(() => launchBrowser(flags)) // closed before the site, which waits for open connections
   const opened: WatchedPage[] = []
   afterEach(async () => {
     const pages = opened.splice(0)

@@ -2,6 +2,7 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { ROUTE } from '../../.vitepress/theme/page-links.ts'
+import { WITHOUT_OPTIMIZER } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 import { type Visit, visitAll } from './visits.ts'
@@ -10,7 +11,7 @@ import { type Visit, visitAll } from './visits.ts'
 const scriptBytesMax = 200 * 1024
 const shiftMax = 0.001
 
-const book = inBrowser(builtSite)
+const book = inBrowser(builtSite, WITHOUT_OPTIMIZER)
 let visits: readonly Visit[]
 
 beforeAll(async () => {

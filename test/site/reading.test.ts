@@ -1,12 +1,12 @@
 /** Reading the built site: by keyboard, with the search, without scripts, and in print. */
 import { describe, expect, test } from 'vitest'
-import { settle } from './browser.ts'
+import { settle, WITHOUT_OPTIMIZER } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 
 const exercise = '/01-message-passing/1.1-channel.html'
 
-const book = inBrowser(builtSite)
+const book = inBrowser(builtSite, WITHOUT_OPTIMIZER)
 
 describe('the search', () => {
   test('opens with a slash, finds a term, and opens the result by keyboard', async () => {

@@ -2,12 +2,13 @@
 import { describe, expect, test } from 'vitest'
 import { redirectFor } from '../../.vitepress/redirects.ts'
 import { releasedPages } from '../released/urls.ts'
+import { WITHOUT_OPTIMIZER } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 import { examples, followExamples } from './redirect-examples.ts'
 
 describe('on a static host', () => {
-  const book = inBrowser(builtSite)
+  const book = inBrowser(builtSite, WITHOUT_OPTIMIZER)
 
   test('every released URL is served, and every released anchor is in the HTML that it leads to', async () => {
     const missing: string[] = []
