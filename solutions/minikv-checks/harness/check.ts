@@ -3,6 +3,7 @@ import type { Random } from '#message-passing/random'
 import type { Guidance, Point } from '#message-passing/simulation/guided-search'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import type { Entry } from '#minikv-checks/harness/messages'
+import type { Lesson } from '#minikv-checks/inspection/lessons'
 
 /** A message that a later run of a search can attack: the `message`th of the run's `step`. */
 export interface Reaction extends Point {
@@ -22,6 +23,8 @@ export interface Check<Plan = unknown> {
   readonly isExhaustive?: boolean
   /** Whether a failure is only a warning, because the step does not demand this behaviour. */
   readonly isOptional?: boolean
+  /** The paragraph to which every failure links. By default, the diagnosis chooses one. */
+  readonly lesson?: Lesson
   /** The hosts that can run the program. None is started. Default: one, named `minikv`. */
   readonly hosts?: readonly string[]
   /** Default: `main.ts`. */

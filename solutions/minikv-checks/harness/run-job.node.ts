@@ -104,7 +104,8 @@ export async function runJob(session: Session, check: Check, job: Job, step: str
   const broken = new Broken(found.promise, seen, found)
   const records = outcome.records()
   const evidence = new Evidence(records, broken.storyLength, broken.turn?.atMs)
-  const diagnosis = diagnose(broken, evidence, id, job.target !== undefined && job.target > id ? job.target : id)
+  const reached = job.target !== undefined && job.target > id ? job.target : id
+  const diagnosis = { ...diagnose(broken, evidence, id, reached), ...(check.lesson && { lesson: check.lesson }) }
   const hosts = [...outcome.topology.clients, ...outcome.topology.servers]
   const failedRun = { check: check.name, seed, hosts, records, broken, diagnosis }
   const replayFile = job.replayFolder && saveReplay(failedRun, job.replayFolder, id)

@@ -4,12 +4,13 @@ import { variant } from '#minikv-checks/cluster/scenario.node'
 import { type Check, simulated } from '#minikv-checks/harness/check'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
+import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { type Crash, crash, failSyncKeepingCache, readFiles } from '#minikv-checks/single/disk-faults.node'
 import { damageBytes } from '#minikv-checks/single/log.node'
 import { commands, Expectations, Prompt } from '#minikv-checks/single/prompt.node'
 import { expectEach, verifyAfter } from '#minikv-checks/single/server.node'
 import { overwrite, QUIET_MS, startWith } from '#minikv-checks/snapshots/compaction.node'
-import { type Aim, aimAtSnapshot } from '#minikv-checks/snapshots/disk.node'
+import { type Aim, aimAtSnapshot, noteFileChanges } from '#minikv-checks/snapshots/disk.node'
 import { noise, requireSmall } from '#minikv-checks/snapshots/sizes.node'
 
 const DURABLE = 'a crash during a snapshot loses no write, and applies none twice'
@@ -115,12 +116,14 @@ async function failAt(lab: Lab, failure: Failure, atCall: number): Promise<void>
   }
   // `failSyncKeepingCache` can't reach a sync that has begun, so it strikes at the write before it.
   const aim = aimAtSnapshot(lab, name, atCall, strike, { only: failure === 'one sync' ? 'sync' : 'write' })
+  const stopNoting = noteFileChanges(lab, name, () => aim.hasStruck)
   await writeUntil(lab, aim)
   await lab.connect().send('INCR', 'n')
   await lab.sleep(QUIET_MS)
   aim.stop()
   disk.failWrites(0)
   disk.failSyncs(0)
+  stopNoting()
   await requireWrite(lab)
 }
 
@@ -138,6 +141,7 @@ export const SNAPSHOT_CRASH_CHECKS: readonly Check[] = [
   simulated({
     name: 'a failed write or sync in a snapshot loses nothing',
     seeds: 2 * FAILURES.length,
+    lesson: LESSONS.snapshotFails,
     plan: (_, seed) => seed,
     async run(lab, seed) {
       const [failure, atCall] = [variant(seed, FAILURES), variant(Math.ceil(seed / FAILURES.length), [1, 2, 3, 4])]

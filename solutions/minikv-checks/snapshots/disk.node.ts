@@ -3,6 +3,7 @@ import type { Lab } from '#minikv-checks/harness/lab.node'
 import { beforeDiskCalls, diskOf } from '#minikv-checks/single/disk-faults.node'
 import { directoryBytes, showSize } from '#minikv-checks/snapshots/sizes.node'
 import { DiskFile } from '#sim/disk/file'
+import { walk } from '#sim/disk/tree'
 
 /** A sync that takes at least this long appears in the story. */
 const LONG_SYNC_MS = 100
@@ -83,6 +84,21 @@ export function aimAtSnapshot(
     },
     stop,
   }
+}
+
+/** Notes in the story when a file is renamed or gets shorter while `matters`, until the returned function is called. */
+export function noteFileChanges(lab: Lab, host: string, matters: () => boolean): () => void {
+  const known = new Map<DiskFile, { readonly path: string; readonly bytes: number }>()
+  return lab.afterEachEvent(() => {
+    for (const [path, file] of walk(diskOf(lab, host).tree.root)) {
+      if (!(file instanceof DiskFile)) continue
+      const [before, bytes] = [known.get(file), file.bytes.length]
+      known.set(file, { path, bytes })
+      if (before === undefined || !matters()) continue
+      if (path !== before.path && file.links === 1) lab.note(`${host} renames ${before.path} to ${path}`)
+      if (bytes < before.bytes) lab.note(`${host} cuts ${path} from ${before.bytes} to ${bytes} bytes`)
+    }
+  })
 }
 
 /**

@@ -4,6 +4,7 @@ import { audit, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/move
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
+import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { type Aim, aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import {
   bootWith,
@@ -137,6 +138,8 @@ async function overtake(cluster: Cluster): Promise<void> {
   await fill(cluster, 4, 50_000)
   cluster.reset(follower)
   cluster.heal()
+  if (lab.program(follower).disk.pendingSyncs > 0)
+    lab.note(`${follower} needs a snapshot, and is still syncing its own`)
   await requireCaughtUp(cluster, follower)
   await lab.until(() => lab.program(follower).disk.pendingSyncs === 0, 3_000)
   await lab.sleep(2 * ROUND_MS)
@@ -217,11 +220,14 @@ export const INSTALL_CHECKS: readonly Check[] = [
       await audit(cluster, follower, 'n')
     },
   }),
-  scenario({
-    name: "a node's own slow snapshot does not replace a newer one",
-    seeds: 1,
-    promise: DURABLE,
-    run: overtake,
-  }),
+  {
+    ...scenario({
+      name: "a node's own slow snapshot does not replace a newer one",
+      seeds: 1,
+      promise: DURABLE,
+      run: overtake,
+    }),
+    lesson: LESSONS.ownSnapshot,
+  },
   randomFaults('commands are linearizable while nodes fall behind and catch up', { seeds: 3, catchesUp: true }),
 ]

@@ -68,3 +68,20 @@ test.for(MISTAKES)('checkpoint %s fails a program that %s', { timeout: 120_000 }
   expect.soft(failure?.seed).toBe(seed)
   expect(failure?.text.replaceAll('\n', ' ')).toContain('No order of the commands explains that.')
 })
+
+test.for([
+  [
+    '7a.2',
+    /failed write or sync/,
+    7,
+    'this.#syncedBytes = size',
+    'this.#syncedBytes = 100\nawait syncDirectory(dirname(this.#path))\nthis.#syncedBytes = size',
+    /#snapshot-fails\n.* cuts store\.wal from \d+ to 100 bytes/s,
+  ],
+  ['7b.1', /own slow snapshot/, 1, 'await this.#compaction\n    const draft', 'const draft', /#own-snapshot\n/],
+] as const)('in %s, the report of %s leads to the cause', { timeout: 120_000 }, async (mistake) => {
+  const [step, names, seed, text, replacement, report] = mistake
+  const folder = copyWith(step, 'log.ts', text, replacement)
+  const { checks } = await checkStep({ folder, step, only: true, names, seed, skipsShrinking: true })
+  expect(checks[0]?.failure?.text).toMatch(report)
+})
