@@ -33,7 +33,7 @@ test('the editor loads when Tab reaches its place, and can undo without a furthe
 })
 
 test('a solution to 1.1 passes, survives a reload, and can be exported and imported', async () => {
-  const { page } = await book.open()
+  const { page } = await book.openWithoutTypes() // a completion list that opens late would take the next key
   await page.goto(book.site.address + path)
   await openEditor(page)
   await tabToEditor(page)
@@ -58,7 +58,7 @@ test('a solution to 1.1 passes, survives a reload, and can be exported and impor
   expect(files.map((each) => each.path)).toEqual([file])
   expect(files[0]?.text).toContain(solution.slice(solution.indexOf('export class Channel<T>')))
 
-  const other = await book.open()
+  const other = await book.openWithoutTypes()
   await other.page.goto(book.site.address + path)
   await openEditor(other.page)
   await other.page

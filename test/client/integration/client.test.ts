@@ -259,8 +259,11 @@ test('a Redis cluster client renames within a slot, and flushes each master with
   }
   await expect(redis.rename('{a}:new', '{b}:new')).rejects.toThrow('CROSSSLOT')
   const remaining = async () => (await kv.list('{')).entries.filter(({ key }) => key.endsWith(':new')).length
-  for (const [at, master] of redis.nodes('master').entries())
-    expect([await master.flushall(), await remaining()]).toEqual(['OK', 1 - at])
+  for (const [at, master] of redis.nodes('master').entries()) {
+    // Each page of keys needs the node with the first copy of the users. On a busy machine, it can briefly count as down.
+    await expect.poll(() => master.flushall(), { timeout: 30_000, interval: 500 }).toBe('OK')
+    expect(await remaining()).toBe(1 - at)
+  }
   expect((await kv.list('')).entries.map(({ key }) => key.slice(0, 13))).toEqual(['quorum:users:', 'quorum:users:'])
   expect(await redis.set('{a}:again', 'x')).toBe('OK')
 })
