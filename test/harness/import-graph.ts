@@ -5,13 +5,15 @@
  * Types and comments are ignored, because they do not run. `#names` resolve to the reference, and the
  * package's entry points to their sources.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { parseSync } from 'vite'
-import { filesBelow } from '../../chapters/commands/files.ts'
 
 /** The folders that are scanned, in addition to the files in the root. */
 const FOLDERS = ['.vitepress', 'chapters', 'docs', 'solutions', 'test']
+
+/** These are never entered, because a build may be adding and deleting their files. */
+const BUILD_FOLDERS = ['.vitepress/cache', '.vitepress/dist', '.vitepress/.temp']
 
 /** A string literal that may be a path or a name from the `imports` table, with an optional Vite query. */
 const QUOTED = /(['"`])([#\w./*-]*\w)(?:\?[^'"`\s]*)?\1/g
@@ -46,7 +48,7 @@ export class ImportGraph {
   constructor(root: string, deleted: readonly string[] = []) {
     this.#root = root
     this.#deleted = deleted
-    const folders = FOLDERS.flatMap((folder) => filesBelow(join(root, folder)).map((file) => `${folder}/${file}`))
+    const folders = FOLDERS.flatMap((folder) => sourcesBelow(root, folder))
     const beside = readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isFile() && entry.name !== '.git')
     this.#files = new Set([...beside.map(({ name }) => name), ...folders, ...deleted])
     const read = (file: string): unknown => JSON.parse(readFileSync(join(root, file), 'utf8'))
@@ -139,4 +141,14 @@ function without(text: string, parts: readonly { readonly start: number; readonl
     end = Math.max(end, part.end)
   }
   return kept + text.slice(end)
+}
+
+/** Returns the files below a folder, relative to the root. */
+function sourcesBelow(root: string, folder: string): readonly string[] {
+  if (BUILD_FOLDERS.includes(folder) || !existsSync(join(root, folder))) return []
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`
+    if (entry.isDirectory()) return sourcesBelow(root, path)
+    return entry.isFile() ? [path] : []
+  })
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { rmSync } from 'node:fs'
+import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { changedFiles, testFiles, testsReachedBy } from '../../harness/changed.ts'
@@ -13,6 +13,16 @@ afterAll(() => clone[Symbol.dispose]())
 
 /** The tests share one graph, because it parses the whole project. */
 const graph = new ImportGraph(root)
+
+test("a site build's files are no dependencies, so the build may delete them", () => {
+  mkdirSync(join(clone.root, '.vitepress/cache'), { recursive: true })
+  clone.write('.vitepress/cache/built.ts', '')
+  clone.write('.vitepress/kept.ts', '')
+  clone.write('.vitepress/main.ts', "import './cache/built.ts'\nimport './kept.ts'")
+  const ofClone = new ImportGraph(clone.root)
+  rmSync(join(clone.root, '.vitepress/cache'), { recursive: true })
+  expect(ofClone.from('.vitepress/main.ts')).toEqual(['.vitepress/kept.ts', '.vitepress/main.ts'])
+})
 
 test('edited, deleted and new files count as changed', () => {
   const git = (...args: readonly string[]) => execFileSync('git', args, { cwd: clone.root })
