@@ -17,6 +17,7 @@ import {
 import type { BrokenRule, Suspicion } from '#minikv-checks/inspection/observations'
 import { omission } from '#minikv-checks/inspection/omissions.node'
 import { RuleChecker } from '#minikv-checks/inspection/rule-checker'
+import { hasDiskFailed } from '#minikv-checks/single/disk-faults.node'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
 
 interface Publication extends Moment {
@@ -99,7 +100,8 @@ export class Inspector {
     const isSame = previous?.host === host && previous.json === json
     const state = isSame ? previous.state : this.#compactedLogs.restore(publication.state)
     const hasLost = previous !== undefined && !isSame && hasGoneBack(previous.state, state)
-    const isStart = previous?.host !== host || (hasLost && this.#hasDiskFailed(node))
+    // After a failed write, a supervisor may load the state again without a new process.
+    const isStart = previous?.host !== host || (hasLost && hasDiskFailed(this.#lab, node))
     const hadSent = isStart && previous !== undefined && this.#hasSentSincePublishing(node)
     this.#latest.set(node, { node, atMs, position, host, state, json })
     if (!isSame) this.history.push({ node, atMs, position, state, isStart })
@@ -116,13 +118,6 @@ export class Inspector {
     if (isTaught(lesson, this.#lab.checkpoint)) this.broken = turn
     else this.untaught = turn
     if (this.broken !== undefined) this.onBroken(turn)
-  }
-
-  /** After a failed write, a supervisor may load the state again without a new process. */
-  #hasDiskFailed(node: string): boolean {
-    return this.#lab.world.recording.some(
-      (entry) => entry.kind === 'note' && entry.host === node && /^(?:fails to|writes only) /.test(entry.text),
-    )
   }
 
   #hasSentSincePublishing(node: string): boolean {

@@ -19,7 +19,7 @@ import {
   startSpare,
 } from '#minikv-checks/members/operator.node'
 import { SAME_MEMBERS } from '#minikv-checks/members/removal.node'
-import { diskOf } from '#minikv-checks/single/disk-faults.node'
+import { diskOf, hasDiskFailed } from '#minikv-checks/single/disk-faults.node'
 
 const SAVED = 'a change returns OK only once a majority has saved it'
 
@@ -75,9 +75,7 @@ async function interruptLeaving(cluster: Cluster, seed: number): Promise<void> {
 
 /** A program may exit if its disk fails while it starts, or if a sync fails while it recovers from an earlier fault. */
 function breakDisk(cluster: Cluster, node: string, fault: 'is full' | 'fails a sync'): void {
-  const mayBeRecovering = cluster.lab.world.recording.some(
-    (entry) => entry.kind === 'note' && entry.host === node && /^(?:fails to|writes only) /.test(entry.text),
-  )
+  const mayBeRecovering = hasDiskFailed(cluster.lab, node)
   if (cluster.monitor.term(node) >= 0) cluster.breakDisk(node, mayBeRecovering ? 'is full' : fault)
 }
 

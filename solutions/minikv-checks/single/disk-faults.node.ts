@@ -42,6 +42,13 @@ export function beforeDiskCalls(
   return () => void Object.assign(disk, { admitWrite, beginSync })
 }
 
+/** Whether a write or a sync has failed on the host's disk in this run. */
+export function hasDiskFailed({ world }: Lab, host: string): boolean {
+  return world.recording.some(
+    (entry) => entry.kind === 'note' && entry.host === host && /^(?:fails to|writes only) /.test(entry.text),
+  )
+}
+
 /** Makes the next write stop one byte short, and the one after it fail. Earlier records of a batch then reach the file whole. */
 export function runOutOfSpace(lab: Lab): void {
   const disk = diskOf(lab)

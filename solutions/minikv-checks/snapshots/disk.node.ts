@@ -86,17 +86,17 @@ export function aimAtSnapshot(
   }
 }
 
-/** Notes in the story when a file is renamed or gets shorter while `matters`, until the returned function is called. */
-export function noteFileChanges(lab: Lab, host: string, matters: () => boolean): () => void {
+/** Reports each rename and truncation while `isEnabled` returns true, until the returned function is called. */
+export function noteFileChanges(lab: Lab, host: string, isEnabled: () => boolean): () => void {
   const known = new Map<DiskFile, { readonly path: string; readonly bytes: number }>()
   return lab.afterEachEvent(() => {
     for (const [path, file] of walk(diskOf(lab, host).tree.root)) {
       if (!(file instanceof DiskFile)) continue
       const [before, bytes] = [known.get(file), file.bytes.length]
       known.set(file, { path, bytes })
-      if (before === undefined || !matters()) continue
+      if (before === undefined || !isEnabled()) continue
       if (path !== before.path && file.links === 1) lab.note(`${host} renames ${before.path} to ${path}`)
-      if (bytes < before.bytes) lab.note(`${host} cuts ${path} from ${before.bytes} to ${bytes} bytes`)
+      if (bytes < before.bytes) lab.note(`${host} truncates ${path} from ${before.bytes} to ${bytes} bytes`)
     }
   })
 }

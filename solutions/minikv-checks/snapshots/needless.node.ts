@@ -13,10 +13,10 @@ import { bootWith, fill, LOG_BYTES } from '#minikv-checks/snapshots/moves.node'
 /** No scenario here writes this much. */
 const NEVER_BYTES = 100 * LOG_BYTES
 
-/** The nodes' parts. The follower is down, and gets the snapshot when it starts. So is the third, which lacks the write. */
+/** The follower and the third node are down. The follower will get the snapshot, and the third lacks the write. */
 type Parts = Readonly<Record<'leader' | 'follower' | 'third', string>>
 
-/** Starts a node that is down with its own `--log-bytes`. */
+/** Starts a stopped node, and gives it its own `--log-bytes`. */
 async function startWith(cluster: Cluster, node: string, logBytes: number): Promise<void> {
   cluster.flags = ['--log-bytes', String(logBytes)]
   await cluster.start(node)

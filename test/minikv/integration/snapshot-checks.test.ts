@@ -76,7 +76,7 @@ test.for([
     7,
     'this.#syncedBytes = size',
     'this.#syncedBytes = 100\nawait syncDirectory(dirname(this.#path))\nthis.#syncedBytes = size',
-    /#snapshot-fails\n.* cuts store\.wal from \d+ to 100 bytes/s,
+    /#snapshot-fails\n.* truncates store\.wal from \d+ to 100 bytes/s,
   ],
   ['7b.1', /own slow snapshot/, 1, 'await this.#compaction\n    const draft', 'const draft', /#own-snapshot\n/],
 ] as const)('in %s, the report of %s leads to the cause', { timeout: 120_000 }, async (mistake) => {
