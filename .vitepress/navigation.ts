@@ -2,23 +2,12 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { type Chapter, readBook } from '../chapters/commands/exercises.ts'
-import { type ReadingPathRole, readingPathRoleOf } from '../chapters/commands/reading-path.ts'
+import { readingPathRoleOf } from '../chapters/commands/reading-path.ts'
 import { readText } from '../chapters/commands/text-file.ts'
 import { summarizeChallenges } from './challenges.ts'
-import { ROUTE } from './theme/page-links.ts'
+import { type PageEntry, ROUTE } from './theme/page-links.ts'
 
-/** A page in the navigation. */
-export interface PageEntry {
-  readonly title: string
-  /** The path without an extension, such as `'/01-message-passing/1.1-channel'`. */
-  readonly link: string
-  /** On an exercise's page, the exercise's number, such as `'1.1'`. */
-  readonly exercise?: string
-  /** On an exercise's page, whether the page and the exercise are on the main reading path. */
-  readonly way?: ReadingPathRole
-  /** On a challenge's page, the challenge's name, such as `'broadcast'`. */
-  readonly challenge?: string
-}
+export type { PageEntry }
 
 /** A chapter in the navigation. */
 export interface ChapterEntry {

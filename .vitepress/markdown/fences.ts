@@ -19,20 +19,8 @@ import { memberMark } from './code.ts'
 import { quoteDeclarations } from './declarations.ts'
 import { quoteStep } from './minikv.ts'
 import { outputBlock } from './program-output.ts'
+import type { Quoted } from './quoted.ts'
 import { resolveQuoted } from './resolve-quote.ts'
-
-/** The content of such a fence. */
-export interface Quoted {
-  /** The source file's path from the root. */
-  readonly file: string
-  readonly text: string
-  /** Whether the text is code, class members without their class, a step of minikv, or a program's output. */
-  readonly kind: 'code' | 'members' | 'step' | 'output'
-  /** Describes the source to the reader. */
-  readonly caption: string
-  /** The language and the options for the highlighter (default: `ts`). */
-  readonly info?: string
-}
 
 /** Reads the content that a fence's first line names. Returns `undefined` for an ordinary fence. */
 export function readFence(root: string, firstLine: string): Quoted | undefined {

@@ -10,7 +10,7 @@ import { findStep } from '../../chapters/commands/minikv/find-step.ts'
 import { isPresent, type Listing, readSource, SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
-import type { Quoted } from './fences.ts'
+import type { Quoted } from './quoted.ts'
 
 type CodeTransformer = NonNullable<MarkdownOptions['codeTransformers']>[number]
 

@@ -1,7 +1,20 @@
 /** The recommended route and the short path, and the links that lead from a page to the previous and the next one. */
 import { pageOf } from '../../chapters/commands/minikv/find-step.ts'
 import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
-import type { PageEntry } from '../navigation.ts'
+import type { ReadingPathRole } from '../../chapters/commands/reading-path.ts'
+
+/** A page in the navigation. */
+export interface PageEntry {
+  readonly title: string
+  /** The path without an extension, such as `'/01-message-passing/1.1-channel'`. */
+  readonly link: string
+  /** On an exercise's page, the exercise's number, such as `'1.1'`. */
+  readonly exercise?: string
+  /** On an exercise's page, whether the page and the exercise are on the main reading path. */
+  readonly way?: ReadingPathRole
+  /** On a challenge's page, the challenge's name, such as `'broadcast'`. */
+  readonly challenge?: string
+}
 
 /** The links in a page's footer. */
 export interface PageLinks {

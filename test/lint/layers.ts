@@ -44,7 +44,7 @@ export const importsByName: Rule = {
     codeOf(tree).flatMap((path) =>
       importsOf(tree, path).flatMap(({ specifier, line }) => {
         if (!specifier.startsWith('.')) return []
-        const target = new URL(specifier, `file:///${path}`).pathname.slice(1)
+        const target = resolveRelative(path, specifier)
         if (minikvFile.test(path) && minikvFile.test(target)) return []
         const leadsIntoBook = solution.test(target) || readersFile.test(target)
         if (!solution.test(path) && !leadsIntoBook) return []
@@ -200,6 +200,9 @@ export const foldersInOrder: Rule = {
   ],
 }
 
+/** The solutions, the commands and the site. minikv is a program of its own, so the rule leaves it out. */
+const acyclic = /^(?:solutions\/(?!minikv\/)|chapters\/commands\/|\.vitepress\/).*\.(?:ts|vue)$/
+
 export const noCycles: Rule = {
   name: 'modules of the book do not import each other in a cycle, not even for types',
   check: (tree) => {
@@ -211,8 +214,8 @@ export const noCycles: Rule = {
       if (finished.has(path)) return
       importers.push(path)
       for (const { specifier, line } of importsOf(tree, path)) {
-        const target = resolveSpecifier(tree, specifier)
-        if (target === undefined || !solution.test(target) || !tree.has(target)) continue
+        const target = specifier.startsWith('.') ? resolveRelative(path, specifier) : resolveSpecifier(tree, specifier)
+        if (target === undefined || !acyclic.test(target) || !tree.has(target)) continue
         if (importers.includes(target)) {
           const problem = `the file closes the cycle ${[...importers.slice(importers.indexOf(target)), target].join(' → ')}`
           const instead = 'move the shared code into a third module, or declare an interface where it is needed'
@@ -222,7 +225,7 @@ export const noCycles: Rule = {
       importers.pop()
       finished.add(path)
     }
-    for (const path of tree.matching(solution)) visit(path)
+    for (const path of tree.matching(acyclic)) visit(path)
     return violations
   },
   bad: [
@@ -234,6 +237,10 @@ export const noCycles: Rule = {
         'solutions/01-a/d.ts': "import type { B } from '#a/b'\n",
       }),
       at: 'solutions/01-a/d.ts:1',
+    },
+    {
+      files: book({ '.vitepress/a.ts': "import './theme/b.ts'\n", '.vitepress/theme/b.ts': "import '../a.ts'\n" }),
+      at: '.vitepress/theme/b.ts:1',
     },
   ],
   good: [
@@ -247,4 +254,8 @@ export const noCycles: Rule = {
 
 function codeOf(tree: Tree): readonly string[] {
   return tree.paths.filter((path) => isOurCode(path) && !ruleFile.test(path))
+}
+
+function resolveRelative(importer: string, specifier: string): string {
+  return new URL(specifier, `file:///${importer}`).pathname.slice(1)
 }

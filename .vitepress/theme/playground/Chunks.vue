@@ -3,8 +3,8 @@
 import { computed, useTemplateRef, watch } from 'vue'
 import type { Run } from '#minikv-checks/playground/protocol'
 import { plural } from '../plural.ts'
+import { countUpTo } from '../sorted.ts'
 import Bytes from './Bytes.vue'
-import { countUpTo } from './sorted.ts'
 
 const props = defineProps<{ run: Run; nowMs: number }>()
 

@@ -2,8 +2,8 @@
 /** A cluster up to the time shown: its story, its messages as they were sent, its nodes' states, and their output. */
 import { computed, ref } from 'vue'
 import type { NodeState } from '#minikv-checks/playground/protocol'
+import { countUpTo } from '../sorted.ts'
 import { messageRowOf, outputRowsOf, stateRowOf } from './rows.ts'
-import { countUpTo } from './sorted.ts'
 import Transcript from './Transcript.vue'
 import type { Timeline } from './timeline.ts'
 

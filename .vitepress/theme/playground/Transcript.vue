@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** A list of what has happened so far. It follows its end, and a click on a line's time goes to that moment. */
 import { computed, useTemplateRef, watch } from 'vue'
+import { countUpTo } from '../sorted.ts'
 import type { Row } from './rows.ts'
-import { countUpTo } from './sorted.ts'
 import { formatTime } from './timeline.ts'
 
 const props = defineProps<{ rows: readonly Row[]; nowMs: number; name: string; empty: string; hasClock: boolean }>()

@@ -1,7 +1,7 @@
 /** Decides when each message is drawn in flight, and which messages are news instead of routine heartbeats. */
 import type { Message, Run } from '#minikv-checks/playground/protocol'
 import type { Flight } from '../figures/cluster/scene.ts'
-import { countUpTo, lastUpTo } from './sorted.ts'
+import { countUpTo, lastUpTo } from '../sorted.ts'
 
 /** A message, as a list shows it. */
 export interface Sent {

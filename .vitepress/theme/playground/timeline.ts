@@ -1,8 +1,8 @@
 /** What a run shows at each time, where playback stops, and how fast it plays. */
 import type { Run } from '#minikv-checks/playground/protocol'
+import { countUpTo, lastUpTo } from '../sorted.ts'
 import { type Flights, indexFlights } from './flights.ts'
 import { type Happening, narrate } from './narration.ts'
-import { countUpTo, lastUpTo } from './sorted.ts'
 
 /** A run with its indexes. */
 export interface Timeline {

@@ -3,6 +3,7 @@
 import { computed, defineAsyncComponent, toRef, useTemplateRef } from 'vue'
 import { isRaftTrace } from '../figures/cluster/state-summaries.ts'
 import Stage, { type Key } from '../figures/Stage.vue'
+import { countUpToEvent, lastUpToEvent } from '../sorted.ts'
 import { cut, formatTime } from './describe-event.ts'
 import { NO_FILTER } from './filter.ts'
 import { useNavigation } from './navigation.ts'
@@ -11,7 +12,6 @@ import ReplayDiagram from './ReplayDiagram.vue'
 import ReplayHosts from './ReplayHosts.vue'
 import ReplayTrack from './ReplayTrack.vue'
 import { grouped, type Run, summarizeRun } from './run.ts'
-import { countUpTo, lastUpTo } from './sorted.ts'
 
 /** Loaded only for Raft runs. */
 const ReplayedCluster = defineAsyncComponent(() => import('../figures/cluster/ReplayedCluster.vue'))
@@ -49,9 +49,9 @@ const types = computed(() =>
     .slice(0, TYPES_MAX)
     .sort(),
 )
-const violation = computed(() => lastUpTo(run.rows, run.broken ?? -1))
+const violation = computed(() => lastUpToEvent(run.rows, run.broken ?? -1))
 const firstLandmark = computed(() =>
-  Math.max(0, Math.min(countUpTo(run.landmarks, row.value?.index ?? 0) - 3, run.landmarks.length - LANDMARKS_MAX)),
+  Math.max(0, Math.min(countUpToEvent(run.landmarks, row.value?.index ?? 0) - 3, run.landmarks.length - LANDMARKS_MAX)),
 )
 const landmarks = computed(() => run.landmarks.slice(firstLandmark.value, firstLandmark.value + LANDMARKS_MAX))
 const text = computed({ get: () => filter.value.text, set: (text) => change({ text }) })

@@ -1,7 +1,7 @@
 /** Each host's status, state, disk and log at any event of a run, with what the event's step changed. */
 import { type DiskEntry, isFault, type ReplayEvent } from '#message-passing/simulation/replay'
+import { countUpToEvent, lastUpToEvent } from '../sorted.ts'
 import { changesOf, fieldsOf, formatValue } from './changes.ts'
-import { countUpTo, lastUpTo } from './sorted.ts'
 
 type Indexed<T> = T & { readonly index: number }
 type Condition = 'up' | 'down' | 'paused'
@@ -72,21 +72,21 @@ export class HostTimeline {
 
   /** Returns the state that a host had after the event at `index`. */
   stateAt(host: string, index: number): unknown {
-    return lastUpTo(this.#hosts.get(host)?.states ?? [], index)?.state
+    return lastUpToEvent(this.#hosts.get(host)?.states ?? [], index)?.state
   }
 
   /** Returns the hosts after the step that contains the event at `index`. */
   at(index: number): readonly HostSnapshot[] {
-    const step = countUpTo(this.#steps, index)
+    const step = countUpToEvent(this.#steps, index)
     const [first, last] = [this.#steps[step - 1]?.index ?? 0, (this.#steps[step]?.index ?? Infinity) - 1]
     return [...this.#hosts].map(([host, { conditions, links, disk, log }]) => {
       const [before, after] = [this.stateAt(host, first - 1), this.stateAt(host, last)]
       const earlier = fieldsOf(before)
-      const logged = countUpTo(log, last)
+      const logged = countUpToEvent(log, last)
       return {
         host,
-        condition: lastUpTo(conditions, last)?.condition ?? 'up',
-        cutFrom: [...links].filter(([, changes]) => lastUpTo(changes, last)?.isCut).map(([to]) => to),
+        condition: lastUpToEvent(conditions, last)?.condition ?? 'up',
+        cutFrom: [...links].filter(([, changes]) => lastUpToEvent(changes, last)?.isCut).map(([to]) => to),
         state: [...fieldsOf(after)].map(([name, value]) => ({
           name,
           value: formatValue(value),
@@ -97,7 +97,7 @@ export class HostTimeline {
           ...diskChanges(disk, first, last),
         ],
         disk: [...disk.values()]
-          .flatMap((entries) => lastUpTo(entries, last) ?? [])
+          .flatMap((entries) => lastUpToEvent(entries, last) ?? [])
           .filter((entry) => entry.value !== undefined || entry.unsynced !== undefined || entry.index >= first)
           .sort((one, other) => Number(!one.unsynced) - Number(!other.unsynced) || other.index - one.index)
           .map(({ index, ...entry }) => ({ ...entry, isNew: index >= first })),
@@ -110,7 +110,7 @@ export class HostTimeline {
 /** Describes how the events from `first` to `last` changed the values of existing keys. */
 function diskChanges(disk: History['disk'], first: number, last: number): readonly string[] {
   return [...disk].flatMap(([key, entries]) => {
-    const [before, after] = [lastUpTo(entries, first - 1)?.value, lastUpTo(entries, last)?.value]
+    const [before, after] = [lastUpToEvent(entries, first - 1)?.value, lastUpToEvent(entries, last)?.value]
     return before === undefined || before === after
       ? []
       : changesOf(parsed(before), after && parsed(after), `disk ${key}`)

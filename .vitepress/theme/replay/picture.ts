@@ -4,10 +4,10 @@
  */
 import { NO_HOST } from '#message-passing/simulation/replay'
 import { OUTSIDE, overlapping } from '../figures/space-time/diagram.ts'
+import { countUpToEvent, lastUpToEvent } from '../sorted.ts'
 import { cut } from './describe-event.ts'
 import type { Row } from './rows.ts'
 import type { Run } from './run.ts'
-import { countUpTo, lastUpTo } from './sorted.ts'
 
 export const ROW_PX = 24
 /** The width of the column of times. */
@@ -76,8 +76,8 @@ export function pictureOf(run: Run, rows: readonly Row[], lanes: Lanes, first: n
   const visible = rows.slice(first, first + count)
   const [top, bottom] = [visible[0]?.index ?? 0, visible.at(-1)?.index ?? 0]
   const yOf = (index: number) =>
-    (Math.min(2 * count, Math.max(-count, countUpTo(rows, index) - 1 - first)) + 0.5) * ROW_PX
-  const isShown = (row: Row | undefined): row is Row => row !== undefined && lastUpTo(rows, row.index) === row
+    (Math.min(2 * count, Math.max(-count, countUpToEvent(rows, index) - 1 - first)) + 0.5) * ROW_PX
+  const isShown = (row: Row | undefined): row is Row => row !== undefined && lastUpToEvent(rows, row.index) === row
   const arrowOf = (from: Row | undefined, to: Row | undefined, own: Row): DrawnArrow => {
     const [sender, receiver] = own.event.kind === 'receive' ? [own.peer, own.host] : [own.host, own.peer]
     const [x1, x2] = [lanes.xOf(sender ?? '') ?? 0, lanes.xOf(receiver ?? '') ?? 0]

@@ -2,14 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import pc from 'picocolors'
-import {
-  type CheckOptions,
-  type CheckReport,
-  checkStep,
-  debugStep,
-  type StepReport,
-  type Workers,
-} from '#minikv-checks/check.node'
+import { type CheckOptions, type CheckReport, checkStep, debugStep, type Workers } from '#minikv-checks/check.node'
 import { isCheckOf } from '#minikv-checks/report'
 import { CommandLineError, type ParsedArguments } from '../command-line.ts'
 import type { TypeCheck, TypeDiagnostic } from '../exercise-runner/report.ts'
@@ -18,7 +11,7 @@ import { terminalScreen } from '../screen.ts'
 import { renderTypes, typeCheck } from '../type-check.ts'
 import { wrap } from '../wrap.ts'
 import type { Step } from './find-step.ts'
-import { formatEnding, formatPass, type Subject } from './print.ts'
+import { formatEnding, formatPass, type Subject, type Verdict } from './print.ts'
 
 /** The flags of a check, in the format of Node's `parseArgs`. */
 export const CHECK_FLAGS = { seed: { type: 'string' }, seeds: { type: 'string' }, ...DEBUG_FLAGS } as const
@@ -26,11 +19,6 @@ export const CHECK_FLAGS = { seed: { type: 'string' }, seeds: { type: 'string' }
 /** What the user asked for with `CHECK_FLAGS`. */
 export interface Selection extends Pick<CheckOptions, 'seed' | 'seeds' | 'filter'> {
   readonly inspectPort?: number | undefined
-}
-
-/** A report, with the program's type errors. They are advice, and never fail a step. */
-export interface Verdict extends StepReport {
-  readonly typeErrors?: readonly TypeDiagnostic[]
 }
 
 /** The options of `checkAndPrint`. */

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pc from 'picocolors'
 import { type CheckReport, checkStep, Workers } from '#minikv-checks/check.node'
-import { checkAndPrint, isPartial, type Selection, type Verdict } from './check-once.ts'
+import { checkAndPrint, isPartial, type Selection } from './check-once.ts'
 import { anchorOf, COMPLETING_STEP, LAST_STEP, pageOf, type Step, stepAfter } from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
 import {
@@ -15,7 +15,7 @@ import {
   recordReport,
   stepToCheck,
 } from './passes.ts'
-import type { Subject } from './print.ts'
+import type { Subject, Verdict } from './print.ts'
 import { saveResults } from './results.ts'
 import { CHECKPOINTS } from './steps.ts'
 

@@ -1,11 +1,16 @@
 /** Formats the results of minikv's checks for a terminal. Exported projects get a bundle of this module. */
 import { basename } from 'node:path'
 import { type CheckReport, isCheckOf, rerunFlags, type StepReport } from '#minikv-checks/report'
+import type { TypeDiagnostic } from '../exercise-runner/report.ts'
 import { forShell } from '../for-shell.ts'
 import { fitOnScreen, type Screen } from '../screen.ts'
 import { wrap } from '../wrap.ts'
-import type { Verdict } from './check-once.ts'
 import { findStep } from './find-step.ts'
+
+/** A report, with the program's type errors. They are advice, and never fail a step. */
+export interface Verdict extends StepReport {
+  readonly typeErrors?: readonly TypeDiagnostic[]
+}
 
 /** Where the checked program is, and how the user checks it. */
 export interface Subject {

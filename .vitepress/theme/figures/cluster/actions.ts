@@ -1,7 +1,7 @@
 /** The actions that are available in a given cluster state. */
 import type { ClusterSnapshot, ServerSnapshot } from './scene.ts'
+import type { RunSpec } from './setups.ts'
 import { type Action, type Input, serverNames } from './setups.ts'
-import type { RunSpec } from './use-cluster-run.ts'
 
 /** A button's label and action. The action is `undefined` while it is unavailable. */
 export interface ButtonAction {

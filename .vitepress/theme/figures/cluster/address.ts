@@ -1,7 +1,7 @@
 /** Reads and writes the cluster figure's state in the page URL, so that readers can share it. */
 import { copyShareUrl as copy, readUrlParam } from '../address.ts'
+import type { RunSpec } from './setups.ts'
 import { readLink, type UrlState, writeLink } from './url-state.ts'
-import type { RunSpec } from './use-cluster-run.ts'
 
 const NAME = 'cluster'
 

@@ -38,6 +38,12 @@ export type Action =
 
 export type Input = TimedAction<Action>
 
+/** Everything that determines a run. */
+export interface RunSpec {
+  readonly setup: Setup
+  readonly inputs: readonly Input[]
+}
+
 export const SERVERS_MIN = 3
 export const SERVERS_MAX = 7
 export const LOSS_PERCENT_MAX = 40

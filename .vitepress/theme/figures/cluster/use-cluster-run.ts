@@ -11,13 +11,7 @@ import type { RunFailure } from '../recorder.ts'
 import { ClusterHistory } from './history.ts'
 import type { InitialFrame } from './initial-frame.ts'
 import { LeaderTerms } from './leader-terms.ts'
-import { type Action, type Input, RUN_MS, type Setup, serverNames } from './setups.ts'
-
-/** Everything that determines a run. */
-export interface RunSpec {
-  readonly setup: Setup
-  readonly inputs: readonly Input[]
-}
+import { type Action, type Input, RUN_MS, type RunSpec, type Setup, serverNames } from './setups.ts'
 
 /** A recorded run, indexed for drawing. */
 class Drawing {
