@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import type { MarkdownOptions } from 'vitepress'
 import { type DiffLine, hunksOf } from '../../chapters/commands/minikv/diff.ts'
 import { findStep } from '../../chapters/commands/minikv/find-step.ts'
-import { isPresent, type Listing, readSource, SOURCE } from '../../chapters/commands/minikv/source.ts'
+import { diffOfListing, readSource, SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
 import type { Quoted } from './quoted.ts'
@@ -34,18 +34,7 @@ export function readListing(
   if (source === undefined) throw new Error(`${SOURCE}/ has no file "${file}.txt"`)
   const names = walkOf(root, checkpoint).flatMap((listing) => (listing[0] === file ? [listing[1]] : []))
   const earlier = names.slice(0, Math.max(0, names.indexOf(name)))
-  const isEarlier = (each: Listing) =>
-    each.position < position || (each.position === position && earlier.includes(each.name))
-  const isThis = (each: Listing | undefined) => each?.position === position && each.name === name
-  const lines: DiffLine[] = []
-  const counts = { old: 0, new: 0 }
-  for (const line of source) {
-    if (!isThis(line.addedBy) && !isPresent(line, isEarlier)) continue
-    const kind = isThis(line.addedBy) ? 'added' : isThis(line.removedBy) ? 'removed' : 'same'
-    lines.push({ kind, text: line.text, ...counts })
-    if (kind !== 'added') counts.old++
-    if (kind !== 'removed') counts.new++
-  }
+  const lines = diffOfListing(source, { position, name }, earlier)
   if (lines.some(({ kind }) => kind !== 'same')) return lines
   throw new Error(`${SOURCE}/${file}.txt has no marker for ${`${id} ${name}`.trim()}`)
 }

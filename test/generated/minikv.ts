@@ -1,11 +1,13 @@
-/** The files of `solutions/minikv/`, which are the last version in the marked source. Run this file to write only them. */
+/** The files of `solutions/minikv/`: the marked source's last version, and a README. Run this file to write only them. */
 import { join } from 'node:path'
 import { clearProgram, OURS, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../chapters/commands/minikv/program.ts'
+import { SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { STEPS } from '../../chapters/commands/minikv/steps.ts'
 import { root } from '../../chapters/commands/root.ts'
+import { readText } from '../../chapters/commands/text-file.ts'
 
-const files = programAfter(root, STEPS.at(-1)?.id ?? '')
+const files = programAfter(root, STEPS.at(-1)?.id ?? '').set('README.md', readText(join(root, SOURCE, 'README.md.txt')))
 
 /** Each file's path from the root, and its text. */
 export const MINIKV_FILES = [...files].map(([name, text]) => [`${OURS}/${name}`, text] as const)

@@ -1,18 +1,17 @@
 /** A reader who types in the listings of minikv's pages, in order, gets our program after each checkpoint. */
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { linesOfCode } from '../../.vitepress/line-counts.ts'
 import { readListing, walkOf } from '../../.vitepress/markdown/minikv.ts'
 import { hunksOf } from '../../chapters/commands/minikv/diff.ts'
 import { anchorOf } from '../../chapters/commands/minikv/find-step.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
+import { readSource } from '../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
+import { sizeOf, sizeProblems } from '../minikv/source/sizes.ts'
 
 const root = join(import.meta.dirname, '../..')
-/** Both limits count the added lines that are neither blank nor comments. */
-const LISTING_LINES_MAX = 28
-const CHECKPOINT_LINES_MAX = 60
+const source = readSource(root)
 
 describe.each(CHECKPOINTS)('checkpoint $id', (checkpoint) => {
   const { id, page } = checkpoint
@@ -34,13 +33,7 @@ describe.each(CHECKPOINTS)('checkpoint $id', (checkpoint) => {
   })
 
   test('is small, and so is each of its listings', () => {
-    let total = 0
-    for (const { file, name, lines } of listings()) {
-      const count = linesOfCode(lines.flatMap(({ kind, text }) => (kind === 'added' ? text : [])).join('\n'))
-      expect.soft(count, `the lines of ${file} ${name}`).toBeLessThanOrEqual(LISTING_LINES_MAX)
-      total += count
-    }
-    expect(total).toBeLessThanOrEqual(CHECKPOINT_LINES_MAX)
+    expect(sizeProblems(sizeOf(root, source, checkpoint))).toEqual([])
   })
 
   test('has a heading and its checks on its page', () => {

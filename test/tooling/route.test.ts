@@ -1,5 +1,5 @@
 /** The recommended route: its links, its length, and where the site and `npm run learn` continue. */
-import { cpSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { cpSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { minutesOnRoute, RATES, readCosts } from '../../.vitepress/estimates.ts'
@@ -9,7 +9,7 @@ import { isStage, pageLinksAt, ROUTE } from '../../.vitepress/theme/page-links.t
 import { readBook } from '../../chapters/commands/exercises.ts'
 import { withFingerprint } from '../../chapters/commands/fingerprint.ts'
 import { subjectOf } from '../../chapters/commands/learn/minikv.ts'
-import { MINE, OURS, writeFiles } from '../../chapters/commands/minikv/folder.ts'
+import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import { fingerprintOfMine } from '../../chapters/commands/minikv/passes.ts'
 import { readSource, SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
@@ -80,7 +80,7 @@ test('the home page lists the route, and stages 1 to 6 offer all of their chapte
 test('the architecture guide’s reading map names every file of minikv, and no other', () => {
   const map = /\{#from-minikv\}(.*?)^## /ms.exec(page('architecture.md'))?.[1] ?? ''
   const named = map.replace(/^(\|.*?\|).*/gm, '$1').match(/(?<=`)[\w-]+\.ts(?=`)/g)
-  expect(named?.sort()).toEqual(readdirSync(join(root, OURS)).sort())
+  expect(named?.sort()).toEqual([...readSources(join(root, OURS)).keys()])
 })
 
 const tallyOfSteps = (...steps: string[]) =>

@@ -2,6 +2,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readText } from '../text-file.ts'
+import type { DiffLine } from './diff.ts'
 import { CHECKPOINTS } from './steps.ts'
 
 /** The folder of the marked source, relative to the root. */
@@ -21,9 +22,13 @@ export interface Listing {
 /** A line that the program has at some time. */
 export interface SourceLine {
   readonly text: string
+  /** The line's number in the marked source, from 1. */
+  readonly number: number
   readonly addedBy: Listing
   readonly removedBy: Listing | undefined
 }
+
+type Marker = Pick<SourceLine, 'addedBy' | 'removedBy'>
 
 const LISTING = String.raw`(starter|\d\S+)(?: (?!until\b)([a-z][a-z0-9-]*))?`
 const MARKER = new RegExp(`^//> ${LISTING}(?: until ${LISTING})?$`)
@@ -42,7 +47,7 @@ export function readSource(root: string): ReadonlyMap<string, readonly SourceLin
 /** Throws an error that names the `path` and the line if a marker is missing or invalid. */
 export function parseSource(source: string, path: string): readonly SourceLine[] {
   const texts = source.replace(/\n$/, '').split('\n')
-  let marker: Omit<SourceLine, 'text'> | undefined
+  let marker: Marker | undefined
   return texts.flatMap((text, index) => {
     const place = `${path}:${index + 1}`
     if (text.trimStart().startsWith('//>')) {
@@ -50,11 +55,11 @@ export function parseSource(source: string, path: string): readonly SourceLine[]
       return []
     }
     if (marker === undefined) throw new Error(`${place}: the file must begin with a marker, such as "//> 2b"`)
-    return [{ text, ...marker }]
+    return [{ text, number: index + 1, ...marker }]
   })
 }
 
-function parseMarker(text: string, place: string): Omit<SourceLine, 'text'> {
+function parseMarker(text: string, place: string): Marker {
   const [, addedAt, addedName = '', removedAt, removedName = ''] = MARKER.exec(text) ?? []
   if (addedAt === undefined) throw new Error(`${place}: "${text}" is not of the form "//> ID [NAME] [until ID [NAME]]"`)
   const listingOf = (id: string, name: string): Listing => {
@@ -74,4 +79,28 @@ function parseMarker(text: string, place: string): Omit<SourceLine, 'text'> {
 /** Whether the program has a line once the listings for which `isApplied` holds have been typed in. */
 export function isPresent({ addedBy, removedBy }: SourceLine, isApplied: (listing: Listing) => boolean): boolean {
   return isApplied(addedBy) && (removedBy === undefined || !isApplied(removedBy))
+}
+
+/**
+ * Returns the whole file, with the lines that a listing adds and removes. `earlier` names the checkpoint's listings of
+ * this file that the reader has already typed in.
+ */
+export function diffOfListing(
+  source: readonly SourceLine[],
+  { position, name }: Listing,
+  earlier: readonly string[],
+): readonly DiffLine[] {
+  const isEarlier = (each: Listing) =>
+    each.position < position || (each.position === position && earlier.includes(each.name))
+  const isThis = (each: Listing | undefined) => each?.position === position && each.name === name
+  const lines: DiffLine[] = []
+  const counts = { old: 0, new: 0 }
+  for (const line of source) {
+    if (!isThis(line.addedBy) && !isPresent(line, isEarlier)) continue
+    const kind = isThis(line.addedBy) ? 'added' : isThis(line.removedBy) ? 'removed' : 'same'
+    lines.push({ kind, text: line.text, ...counts })
+    if (kind !== 'added') counts.old++
+    if (kind !== 'removed') counts.new++
+  }
+  return lines
 }

@@ -1,57 +1,52 @@
 /** Every version in the marked source is a program that a reader could have in their editor. */
-import { spawnSync } from 'node:child_process'
-import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { OURS, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { expect, test } from 'vitest'
+import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
+import { OURS, readSources } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
-import { readSource } from '../../../chapters/commands/minikv/source.ts'
+import { parseSource, readSource, SOURCE } from '../../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { root } from '../../../chapters/commands/root.ts'
-import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { problemsOf } from '../source/problems.ts'
+import { sizeOf, sizeProblems } from '../source/sizes.ts'
 
-const COLUMNS_MAX = 88
-let folder = ''
+const sourceOf = (...lines: string[]) => new Map([['a.ts', parseSource(lines.join('\n'), 'a.ts.txt')]])
 
-beforeAll(() => {
-  folder = temporaryFolder('minikv-versions')
-  for (const { id } of CHECKPOINTS) writeFiles(join(folder, id), programAfter(root, id))
-  const settings = {
-    'tsconfig.json': {
-      extends: join(root, 'tsconfig.json'),
-      compilerOptions: { typeRoots: [join(root, 'node_modules/@types')], noUnusedLocals: true },
-      include: ['*/*.ts'],
-    },
-    'biome.json': {
-      formatter: { indentStyle: 'space', lineWidth: COLUMNS_MAX },
-      javascript: { formatter: { quoteStyle: 'single', semicolons: 'asNeeded' } },
-    },
-  }
-  writeFiles(folder, new Map(Object.entries(settings).map(([name, value]) => [name, JSON.stringify(value)])))
-})
-afterAll(() => rmSync(folder, { recursive: true }))
-
-function problemsOf(program: string, ...args: string[]) {
-  const run = spawnSync(process.execPath, [join(root, 'node_modules', program), ...args], {
-    cwd: folder,
-    encoding: 'utf8',
-  })
-  return run.status === 0 ? '' : `exit code ${run.status}\n${run.stdout}${run.stderr}`
-}
-
-test('every version compiles, and has no unused declaration', () => {
-  expect(problemsOf('typescript-7/bin/tsc')).toBe('')
-})
-
-test('every version is formatted', () => {
-  expect(problemsOf('@biomejs/biome/bin/biome', 'format', ...CHECKPOINTS.map(({ id }) => id))).toBe('')
-})
-
-test('every line fits in a listing', () => {
-  const lines = [...readSource(root)].flatMap(([file, all]) => all.map(({ text }) => ({ file, text })))
-  expect(lines.filter(({ text }) => text.length > COLUMNS_MAX)).toEqual([])
+test('every version compiles, has no unused declaration, is formatted, and fits in a listing', () => {
+  expect(problemsOf(readSource(root), CHECKPOINTS)).toEqual([])
 })
 
 test('the finished program is the last version', () => {
   expect(readSources(join(root, OURS))).toEqual(programAfter(root, CHECKPOINTS.at(-1)?.id ?? ''))
+})
+
+test('a problem is reported once, at its line in the source, with the checkpoints that have it', () => {
+  const source = sourceOf(
+    '//> 1a.2',
+    'export const first = 1',
+    '//> 1a.1 until 1b.1',
+    'export const second: string = 2',
+    '//> 1a.3',
+    'export const third = "3"',
+    `// ${'long '.repeat(17)}line`,
+  )
+  expect(problemsOf(source, CHECKPOINTS.slice(0, 4))).toEqual([
+    `${SOURCE}/a.ts.txt:4 (1a.1 to 1a.3): TS2322: Type 'number' is not assignable to type 'string'.`,
+    `${SOURCE}/a.ts.txt:6 (1a.3 to 1b.1): the formatter would print:\n  - export const third = "3"\n  + export const third = '3'`,
+    `${SOURCE}/a.ts.txt:7 (1a.3 to 1b.1): the line has 92 columns; the limit is 88`,
+  ])
+})
+
+test('a syntax error is reported at its line in the source', () => {
+  const source = sourceOf('//> 1a.1', 'export const first = 1', '//> 1a.2', 'export const second = )')
+  const places = problemsOf(source, CHECKPOINTS.slice(0, 2)).map((problem) => problem.split(': ')[0])
+  expect(new Set(places)).toEqual(new Set([`${SOURCE}/a.ts.txt:4 (1a.2)`]))
+})
+
+test('a listing that no page shows is measured in lines of code and in separate edits', () => {
+  const long = Array.from({ length: 28 }, () => 'added()')
+  const source = sourceOf('//> 2b', '// a comment', 'added()', '//> 1a.1', 'kept()', '//> 2b', ...long)
+  const size = sizeOf(root, source, findStep('2b'))
+  expect(size.listings).toMatchObject([{ lines: 29, edits: 2, isNewFile: false }])
+  expect(sizeProblems(size)).toEqual([`${SOURCE}/a.ts.txt:2: the listing "2b" adds 29 lines; the limit is 28`])
 })
