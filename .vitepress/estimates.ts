@@ -8,7 +8,7 @@ import { readDesigns } from './challenges.ts'
 import { linesOfCode, linesToWrite } from './line-counts.ts'
 import { walkOf } from './markdown/minikv.ts'
 import { type PageEntry, readChapters, readOthers } from './navigation.ts'
-import { isStage, ROUTE, SHORT_PATH, SHORT_PATH_EXERCISES, stepsOn } from './theme/page-links.ts'
+import { isStage, ROUTE, SHORT_PATH, SHORT_PATH_EXERCISES, stepsOn, WEEKEND } from './theme/page-links.ts'
 import { plural } from './theme/plural.ts'
 
 /**
@@ -116,6 +116,12 @@ export function minutesOnRoute(costs: readonly PageCost[]): readonly MinutesOnRo
     const own = pages.filter((page) => page.part === part)
     return { following: sum(own, following), writing: sum(own, inFull) }
   })
+}
+
+/** Returns the minutes of Raft in a weekend, which begins with the first page. */
+export function minutesOfWeekend(costs: readonly PageCost[]): MinutesOnRoute {
+  const pages = costs.filter(({ link }) => WEEKEND.includes(link))
+  return { following: sum(pages, following), writing: sum(pages, inFull) }
 }
 
 /** Adds up the other ways through the book. */

@@ -46,6 +46,7 @@ export interface BookTheme {
 const beforePages = ['start', 'foundations']
 const afterPages = ['end', 'outages/']
 const appendixPages = [
+  'weekend',
   'short-path',
   'editor',
   'debugging',

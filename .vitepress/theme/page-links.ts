@@ -1,5 +1,5 @@
-/** The recommended route and the short path, and the links that lead from a page to the previous and the next one. */
-import { pageOf } from '../../chapters/commands/minikv/find-step.ts'
+/** The recommended route, the weekend and the short path, and the links that lead from a page to the previous and the next one. */
+import { findStep, pageOf } from '../../chapters/commands/minikv/find-step.ts'
 import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
 import type { ReadingPathRole } from '../../chapters/commands/reading-path.ts'
 
@@ -31,6 +31,19 @@ export const ROUTE_END = '/07-key-value-service/minikv-end'
 /** The pages of the recommended route, in order. A stage explains all that it needs, so no chapter's opening precedes it. */
 export const ROUTE: readonly string[] = ['/start', ...new Set(CHECKPOINTS.map((step) => `/${pageOf(step)}`)), ROUTE_END]
 
+/** The page from which a reader joins the route at Raft, with our code. */
+export const WEEKEND_PAGE = '/weekend'
+
+/** The checkpoint at which that reader joins. */
+export const WEEKEND_START: Step = findStep('5a.4')
+
+/** The pages of Raft in a weekend, in order. They end with stage 5. */
+export const WEEKEND: readonly string[] = [
+  '/start',
+  WEEKEND_PAGE,
+  ...ROUTE.slice(ROUTE.indexOf(`/${pageOf(WEEKEND_START)}`)).filter((link) => link.startsWith('/05-raft/')),
+]
+
 /** Returns the checkpoints of minikv that a page describes. Only a stage has any. */
 export function stepsOn(page: PageEntry | undefined): readonly Step[] {
   return CHECKPOINTS.filter((step) => `/${pageOf(step)}` === page?.link)
@@ -48,9 +61,10 @@ export function isStage(page: PageEntry | undefined): boolean {
  */
 export function pageLinksAt(order: readonly PageEntry[], index: number): PageLinks {
   if (index < 0) return { previous: undefined, next: order[0], aside: [] }
-  const place = ROUTE.indexOf(order[index]?.link ?? '')
-  const onRoute = (offset: number) => (place < 0 ? undefined : order.find(({ link }) => link === ROUTE[place + offset]))
-  const isOnMainPath = (entry: PageEntry) => entry.way !== 'side' && !isStage(entry)
+  const route = order[index]?.link === WEEKEND_PAGE ? WEEKEND : ROUTE
+  const place = route.indexOf(order[index]?.link ?? '')
+  const onRoute = (offset: number) => (place < 0 ? undefined : order.find(({ link }) => link === route[place + offset]))
+  const isOnMainPath = (entry: PageEntry) => entry.way !== 'side' && !isStage(entry) && entry.link !== WEEKEND_PAGE
   const preceding = order.slice(0, index).findLast(isOnMainPath)
   if (order[index]?.link === ROUTE_END) return { previous: onRoute(-1), next: preceding, aside: [] }
   const following = order.slice(index + 1)

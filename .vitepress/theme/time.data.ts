@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url'
 import {
   formatMinutes,
   type MinutesOnRoute,
+  minutesOfWeekend,
   minutesOnRoute,
   RATES,
   type RouteMinutes,
@@ -17,6 +18,7 @@ export type Times = Readonly<Record<keyof RouteMinutes, string>> & {
   /** The recommended route, and each of its parts. */
   readonly route: TwoTimes
   readonly routeParts: readonly TwoTimes[]
+  readonly weekend: TwoTimes
   readonly rates: typeof RATES
 }
 
@@ -37,6 +39,7 @@ export default {
     return {
       route: timesOf(route),
       routeParts: route.map((part) => timesOf([part])),
+      weekend: timesOf([minutesOfWeekend(costs)]),
       start: formatMinutes(start),
       shortPath: formatMinutes(shortPath),
       mainPath: formatMinutes(mainPath),

@@ -108,6 +108,8 @@ test('following Next along the route and through the exercises visits or offers 
   expect(seen.slice(1, 1 + ROUTE.length)).toEqual(ROUTE.map((link) => link.replace(/\w$/, '$&.html')))
   await page.getByRole('link', { name: 'Foundations' }).click()
   await follow() // until chapter 7's opening, to which the route's last page has led
+  await page.getByRole('navigation', { name: 'Contents' }).getByRole('link', { name: 'Raft in a weekend' }).click()
+  seen.push(await pathOf(page, '/07-key-value-service/'))
   const forReaders = book.site.pages.filter((path) => path !== '/coverage.html')
   expect(seen.toSorted()).toEqual(forReaders.toSorted())
 }, 120_000)

@@ -5,10 +5,12 @@ import { expect, onTestFinished, test } from 'vitest'
 import { minutesOnRoute, RATES, readCosts } from '../../.vitepress/estimates.ts'
 import { linesOfCode } from '../../.vitepress/line-counts.ts'
 import { continuationOf, tallyOf } from '../../.vitepress/theme/continuation.ts'
-import { isStage, pageLinksAt, ROUTE } from '../../.vitepress/theme/page-links.ts'
+import { isStage, pageLinksAt, ROUTE, WEEKEND, WEEKEND_PAGE, WEEKEND_START } from '../../.vitepress/theme/page-links.ts'
+import givenFiles from '../../.vitepress/theme/weekend.data.ts'
 import { readBook } from '../../chapters/commands/exercises.ts'
 import { withFingerprint } from '../../chapters/commands/fingerprint.ts'
 import { subjectOf } from '../../chapters/commands/learn/minikv.ts'
+import { findStep, stepAfter } from '../../chapters/commands/minikv/find-step.ts'
 import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import { fingerprintOfMine } from '../../chapters/commands/minikv/passes.ts'
 import { readSource, SOURCE } from '../../chapters/commands/minikv/source.ts'
@@ -43,12 +45,42 @@ test('Next and Previous follow the route, which continues with the full service'
   expect(ROUTE.slice(1).map((link) => linksOf(link).previous?.link)).toEqual(ROUTE.slice(0, -1))
 })
 
-test('no page off the route leads to a stage', () => {
+test('no page off the route leads to a stage, except the weekend’s', () => {
   const targets = order
-    .filter(({ link }) => !ROUTE.includes(link))
+    .filter(({ link }) => !ROUTE.includes(link) && link !== WEEKEND_PAGE)
     .map(({ link }) => linksOf(link))
     .flatMap(({ previous, next, aside }) => [previous, next, ...aside])
   expect(targets.filter((target) => isStage(target))).toEqual([])
+})
+
+test('the weekend’s page starts at its checkpoint, and Next leads through the pages of its plan', () => {
+  const text = page('weekend.md')
+  expect(text).toContain(`npm run minikv start ${WEEKEND_START.id} `)
+  const plan = Array.from(text.matchAll(/^\|.*\]\((.*?)\)/gm), ([, link]) => link)
+  expect(plan).toEqual(WEEKEND.slice(2))
+  expect(WEEKEND.slice(1, -1).map((link) => linksOf(link).next?.link)).toEqual(plan)
+})
+
+test('the weekend’s page names only files that its reader is given, and each file has a summary', () => {
+  const given = givenFiles.load()
+  const named = page('weekend.md').match(/(?<=`)[\w-]+\.ts(?=`)/g) ?? ['none']
+  expect(given.map(({ name }) => name)).toEqual(expect.arrayContaining([...named]))
+  expect(given.filter(({ summary }) => !/^[^*\n]+\.$/.test(summary))).toEqual([])
+})
+
+test('a checkpoint that is plumbing offers the code that passes it', () => {
+  const sections = route.filter(isStage).flatMap(({ link }) => page(`${link}.md`).split(/^## /m))
+  const plumbing = sections.filter((section) => section.includes('*Plumbing:'))
+  expect(plumbing.length).toBeGreaterThan(0)
+  for (const section of plumbing) {
+    const [id = ''] = section.split(' ', 1)
+    expect(section, id).toContain(`\`npm run minikv start ${stepAfter(findStep(id))?.id}\``)
+  }
+})
+
+test('the opening of each chapter with a stage links to that stage', () => {
+  const stages = route.filter((each, index) => isStage(each) && each.part !== route[index - 1]?.part)
+  expect(stages.filter(({ link }) => !page(join(link, '../index.md')).includes('](./minikv)'))).toEqual([])
 })
 
 test('a stage takes the book’s rate for each line of our code, and less time for a reader who follows it', () => {

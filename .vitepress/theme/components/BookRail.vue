@@ -4,7 +4,7 @@ import { useData } from 'vitepress'
 import { computed, onMounted, useTemplateRef, watch } from 'vue'
 import type { BookTheme, PageEntry } from '../../navigation.ts'
 import { usePageContext } from '../book.ts'
-import { isStage, ROUTE, SHORT_PATH } from '../page-links.ts'
+import { isStage, ROUTE, SHORT_PATH, WEEKEND_PAGE } from '../page-links.ts'
 import RailChapter from './RailChapter.vue'
 import RailEntry from './RailEntry.vue'
 
@@ -17,6 +17,7 @@ const rail = useTemplateRef('rail')
 const current = computed(() => place.value.page)
 
 const route = computed(() => place.value.order.filter(({ link }) => ROUTE.includes(link)))
+const weekend = computed(() => theme.value.appendix.find(({ link }) => link === WEEKEND_PAGE))
 
 /** Each group lists `before`, then its chapters, and then `after`. */
 const groups = computed(() => {
@@ -32,7 +33,7 @@ const groups = computed(() => {
     { title: 'Chapters 8 to 12, and outages', chapters: chapters.filter(({ pages }) => !pages.some(isStage)), after },
     { title: 'Challenges', after: challenges },
     { title: 'Handbook', after: handbook },
-    { title: 'Reference', after: appendix.filter((entry) => !isOnShortPath(entry)) },
+    { title: 'Reference', after: appendix.filter((entry) => !isOnShortPath(entry) && entry.link !== WEEKEND_PAGE) },
   ]
   return all.map(({ title, before = [], chapters = [], after }) => {
     const entries = [...before, ...chapters.flatMap(({ pages }) => pages), ...after]
@@ -73,6 +74,10 @@ function closeAfterLink({ target }: MouseEvent): void {
     <p id="rail-route" class="rail-heading">Build a key-value service</p>
     <ol class="rail-route" aria-labelledby="rail-route">
       <RailEntry v-for="entry in route" :key="entry.link" :entry :current :number="numberOnRoute(entry)" :title="titleOnRoute(entry)" />
+    </ol>
+    <p id="rail-weekend" class="rail-heading">Or only Raft</p>
+    <ol v-if="weekend" class="rail-route" aria-labelledby="rail-weekend">
+      <RailEntry :entry="weekend" :current />
     </ol>
     <details v-for="group in groups" :key="group.title" class="rail-group fold" :open="group.isOpen">
       <summary>{{ group.title }}</summary>

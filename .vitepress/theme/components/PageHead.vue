@@ -4,7 +4,6 @@ import { useData, withBase } from 'vitepress'
 import { computed } from 'vue'
 import { type PageContext, pageUrl } from '../book.ts'
 import { useLive } from '../live.ts'
-import { isStage } from '../page-links.ts'
 import StateDot from './StateDot.vue'
 
 const { place } = defineProps<{ readonly place: PageContext }>()
@@ -25,8 +24,6 @@ const roleLabels = {
   side: 'Optional side path: no later exercise needs your solution to this one.',
 } as const
 const roleLabel = computed(() => roleLabels[place.page?.way ?? 'do'])
-/** On a chapter's opening, the chapter's stage of minikv. */
-const stage = computed(() => (place.page === place.chapter?.pages[0] ? place.chapter?.pages.find(isStage) : undefined))
 </script>
 
 <template>
@@ -45,6 +42,5 @@ const stage = computed(() => (place.page === place.chapter?.pages[0] ? place.cha
     <a v-if="frontmatter.estimate" class="page-time" :href="withBase('/#how-long-it-takes')" title="How the time is estimated">{{ frontmatter.estimate }}</a>
     <span v-if="exercise && (live.served || progress)" class="page-standing"><StateDot :state="progress?.state" />{{ progressLabel }}</span>
     <span v-if="roleLabel" class="page-way">{{ roleLabel }}</span>
-    <span v-else-if="stage" class="page-way">These exercises go deeper than <a :href="withBase(pageUrl(stage.link))">stage {{ place.chapter?.number }} of minikv</a>. You can do them with or without it.</span>
   </p>
 </template>
