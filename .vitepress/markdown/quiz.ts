@@ -10,6 +10,8 @@
  * :::
  * ```
  *
+ * A `diagram` fence may stand between the question and the first answer.
+ *
  * It becomes a `<Quiz>` component with a slot for each answer and each explanation.
  * Without scripts, it is a list followed by a collapsed block with the explanations.
  * Answers appear in source order, so one may refer to those above it. Vary the position of the right one.
@@ -19,6 +21,8 @@ import type { MarkdownRenderer } from 'vitepress'
 /** A parsed quiz. */
 export interface Quiz {
   readonly question: string
+  /** The lines of the diagram, including both lines of its fence. Empty if the quiz has none. */
+  readonly diagram: readonly string[]
   readonly answers: readonly QuizAnswer[]
 }
 
@@ -34,7 +38,8 @@ const opening = /^:::+\s*quiz\s+(.*)$/
 /** Reads the lines between `::: quiz` and `:::`. Throws an error that says what is missing. */
 export function readQuiz(question: string, lines: readonly string[]): Quiz {
   const answers: { right: boolean; text: string[]; explanation: string[] }[] = []
-  for (const line of lines) {
+  const diagram = diagramOf(lines)
+  for (const line of lines.slice(diagram.length)) {
     const [, mark, text] = /^- \[([ xX])\] (.*)$/.exec(line) ?? []
     const explanation = /^\s+> ?(.*)$/.exec(line)?.[1]
     const last = answers.at(-1)
@@ -54,7 +59,14 @@ export function readQuiz(question: string, lines: readonly string[]): Quiz {
   if (quiz.length < 2) throw new Error('a question needs at least two answers')
   if (!quiz.some((answer) => answer.right)) throw new Error('no answer is marked as right with [x]')
   if (unexplained !== undefined) throw new Error(`the answer "${unexplained.text}" has no explanation ("  > …")`)
-  return { question, answers: quiz }
+  return { question, diagram, answers: quiz }
+}
+
+function diagramOf(lines: readonly string[]): readonly string[] {
+  if (!lines[0]?.startsWith('```diagram')) return []
+  const end = lines.findIndex((line) => line.trim() === '```')
+  if (end < 0) throw new Error('the diagram has no closing "```"')
+  return lines.slice(0, end + 1)
 }
 
 /** The Markdown plugin that parses and renders quizzes. */
@@ -70,9 +82,14 @@ export function quizContainer(md: MarkdownRenderer): void {
       let end = startLine + 1
       while (end < endLine && !/^:::+\s*$/.test(lineAt(end))) end++
       const lines = Array.from({ length: end - startLine - 1 }, (_, index) => lineAt(startLine + 1 + index))
+      const page = state.env as QuizPage // what VitePress passes to every page
+      const quiz = readOnPage(question, lines, page)
       const token = state.push('quiz', '', 0)
       token.map = [startLine, end + 1]
-      token.content = render(md, question, lines, state.env as QuizPage) // what VitePress passes to every page
+      token.content = openingHtml(md, quiz, page)
+      // The diagram becomes an ordinary fence token, in the component's default slot.
+      state.md.block.tokenize(state, startLine + 1, startLine + 1 + quiz.diagram.length)
+      state.push('quiz', '', 0).content = '</Quiz>\n'
       state.line = end + 1
       return true
     },
@@ -85,21 +102,21 @@ interface QuizPage {
   readonly relativePath?: string
 }
 
-function render(md: MarkdownRenderer, question: string, lines: readonly string[], page: QuizPage): string {
+function readOnPage(question: string, lines: readonly string[], page: QuizPage): Quiz {
   try {
-    return quizToHtml(md, readQuiz(question, lines), page)
+    return readQuiz(question, lines)
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
     throw new Error(`docs/${page.relativePath}: the quiz "${question}": ${reason}`)
   }
 }
 
-function quizToHtml(md: MarkdownRenderer, quiz: Quiz, page: QuizPage): string {
+function openingHtml(md: MarkdownRenderer, quiz: Quiz, page: QuizPage): string {
   const inline = (text: string) => md.renderInline(text, { ...page })
   const right = quiz.answers.map((answer) => answer.right)
   const slots = quiz.answers.flatMap((answer, index) => [
     `<template #answer-${index}>${inline(answer.text)}</template>`,
     `<template #explanation-${index}>${inline(answer.explanation)}</template>`,
   ])
-  return `<Quiz :right="${JSON.stringify(right)}"><template #question>${inline(quiz.question)}</template>${slots.join('')}</Quiz>\n`
+  return `<Quiz :right="${JSON.stringify(right)}"><template #question>${inline(quiz.question)}</template>${slots.join('')}`
 }

@@ -12,6 +12,7 @@ describe('reading a quiz', () => {
   test('finds answers, which of them is right, and an explanation for each', () => {
     expect(readQuiz('Why?', answers)).toEqual({
       question: 'Why?',
+      diagram: [],
       answers: [
         { right: false, text: 'A wrong one', explanation: 'Why it is wrong.' },
         { right: true, text: 'The right one', explanation: 'Why.\nAt length.' },
@@ -23,6 +24,7 @@ describe('reading a quiz', () => {
     [['- [x] Only one', '  > Why.'], 'at least two answers'],
     [['- [ ] One', '  > Why.', '- [ ] Two', '  > Why.'], 'no answer is marked as right'],
     [['- [ ] One', '- [x] Two', '  > Why.'], 'the answer "One" has no explanation'],
+    [['```diagram cells', ...answers], 'the diagram has no closing'],
     [['One'], 'an answer must begin with "- [ ] " or "- [x] ", not with "One"'],
   ])('rejects %j', (lines, reason) => {
     expect(() => readQuiz('Why?', lines)).toThrow(reason)
@@ -60,6 +62,14 @@ describe('in a page', () => {
     expect(html).toContain('<template #answer-1>The right one</template>')
     expect(html).toContain('<template #explanation-0>Why it is wrong.</template>')
     expect(html).toContain('<p>After.</p>')
+  })
+
+  test('a diagram before the answers is rendered inside the component', async () => {
+    const html = await md.renderAsync(
+      `::: quiz Why?\n\`\`\`diagram cells\nrow: 1 | 2\n\`\`\`\n${answers.join('\n')}\n:::\n`,
+      {},
+    )
+    expect(html).toMatch(/^<Quiz :right="\[false,true\]">.*row: 1 \| 2.*<\/Quiz>\n$/s)
   })
 
   test('a quiz may follow a paragraph without a blank line', () => {

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /**
  * A multiple-choice question. Choosing an answer shows its explanation, and choosing the right one shows all
- * explanations. Without scripts and in print, the explanations are in a collapsed block below.
+ * explanations. Without scripts and in print, the explanations are in a collapsed block below. The default slot
+ * holds the question's diagram.
  */
 import { computed, ref, useId } from 'vue'
 
@@ -17,6 +18,7 @@ const shows = (index: number) => chosen.value === index || solved.value
   <div class="quiz">
     <fieldset>
       <legend><span class="label">Question</span><slot name="question" /></legend>
+      <slot />
       <div
         v-for="(isRight, index) in right"
         :key="index"
