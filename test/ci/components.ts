@@ -34,6 +34,9 @@ const SIMULATOR = /^(?:solutions|test)\/sim\//
 const CHALLENGES = /^(?:solutions|chapters|test)\/challenges\//
 const MINIKV = /^(?:solutions|chapters|chapters\/commands|test)\/minikv/
 
+/** The list of minikv's steps, which the navigation of every page runs. */
+const MINIKV_STEPS = /^chapters\/commands\/minikv\/(?:steps|find-step)\.ts$/
+
 /** Test files, except the checks of exercises, which many commands run. */
 const TESTS = /\/(?!\d+\.\d+-)[^/]+\.test\.ts$/
 
@@ -78,7 +81,7 @@ export const COMPONENTS: readonly Component[] = [
   { name: 'package', jobs: /\/package\.test/, ignores: [MINIKV_PAGES] },
   { name: 'earlier releases', jobs: /^released tests$/, ignores: [SELECTION, GUIDES, MINIKV_PAGES, README] },
   { ...WHOLE_PROJECT, jobs: /minikv|playground/ },
-  { name: 'figures', jobs: FIGURE_TESTS, ignores: [...UNUSED, MINIKV, CLIENT, SIMULATOR] },
+  { name: 'figures', jobs: FIGURE_TESTS, ignores: [...UNUSED, MINIKV, CLIENT, SIMULATOR], reads: MINIKV_STEPS },
   { name: 'editor', jobs: EDITOR_TESTS, ignores: [...UNUSED, README, CLIENT, SIMULATOR] },
 ]
 

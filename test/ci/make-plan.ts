@@ -17,7 +17,7 @@ export interface PlanOptions {
 }
 
 /** The variables that change what tests run, or in which browser. */
-const TEST_VARIABLE = /SEED|^CHROMIUM$/
+const TEST_VARIABLE = /SEED|^(?:CHROMIUM|CONNECTIONS|PROCESS_SECONDS|REDIS_CASES)$/
 
 /** This test needs Firefox and WebKit. */
 const OTHER_BROWSERS = 'test/site/other-browsers.test.ts'

@@ -1,14 +1,17 @@
 /** Which slow jobs CI runs after a change. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { dirname, join, posix } from 'node:path'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { filesBelow } from '../../chapters/commands/files.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { COMPONENTS, componentOf, isInput, jobsOf, STAGES } from '../ci/components.ts'
 import { makePlan, type PlanOptions } from '../ci/make-plan.ts'
 import { recordFailure, recordPass } from '../ci/plan.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
+import { resolveSpecifier } from '../lint/book.ts'
+import { importsOf } from '../lint/imports.ts'
+import { Tree } from '../lint/tree.ts'
 
 const jobs = jobsOf(filesBelow(join(root, 'test')).map((file) => `test/${file}`))
 const selectedBy = (file: string) => jobs.filter((job) => job === file || isInput(componentOf(job), file))
@@ -52,6 +55,23 @@ describe('the components', () => {
     },
   )
 
+  test('select every browser test for a change to a module that every page runs', () => {
+    const tree = Tree.read(root)
+    const loaded = new Set(['.vitepress/theme/index.ts'])
+    for (const file of loaded) {
+      const lines = tree.text(file).split('\n')
+      for (const { specifier, typeOnly, line } of importsOf(tree, file)) {
+        if (typeOnly || lines[line - 1]?.includes('import(')) continue
+        const target = resolveSpecifier(tree, specifier) ?? posix.join(posix.dirname(file), specifier)
+        // A data loader runs during the build.
+        if (/(?<!\.data)\.(?:ts|vue)$/.test(target) && tree.has(target)) loaded.add(target)
+      }
+    }
+    const components = new Set(jobs.filter((job) => job.startsWith('test/site/')).map(componentOf))
+    expect(loaded).toContain('chapters/commands/minikv/steps.ts')
+    expect([...loaded].filter((file) => [...components].some((each) => !isInput(each, file)))).toEqual([])
+  })
+
   test('each have a job', () => {
     expect(COMPONENTS.filter((component) => !jobs.some((job) => component.jobs.test(job)))).toEqual([])
   })
@@ -89,6 +109,14 @@ describe('a plan', () => {
     expect(toRun({}, `${book}-copy`)).toEqual([])
     expect(toRun({ release: true })).toEqual(all)
     expect(toRun({ tools: 'redis-server 9' })).toEqual(all)
+  })
+
+  test.for(['MINIKV_SEEDS', 'REDIS_CASES', 'PROCESS_SECONDS', 'CONNECTIONS'])('skips nothing if %s changes', (name) => {
+    const { toRun, pass } = project()
+    pass()
+    onTestFinished(() => void vi.unstubAllEnvs())
+    vi.stubEnv(name, `${process.env[name] ?? ''}1`)
+    expect(toRun()).toEqual(all)
   })
 
   test('runs a job again if an input is edited, added or deleted', () => {

@@ -33,17 +33,18 @@ function loadEsbuild(): typeof Esbuild {
  * A bundle of `checkStep` expects them next to itself.
  */
 export async function writeWorkers(folder: string): Promise<void> {
-  const source = (name: string) => fileURLToPath(new URL(`${name}.node.ts`, import.meta.url))
+  // The file names are written in full, because `npm test -- --changed` finds a dependency by its name.
+  const source = (file: string) => fileURLToPath(new URL(file, import.meta.url))
   const withoutUnused: Esbuild.Plugin = {
     name: 'without unused modules',
     setup: (build) => {
       build.onResolve({ filter: UNUSED }, ({ path }) => ({ path, namespace: 'absent' }))
-      build.onResolve({ filter: /^undici$/ }, () => ({ path: source('fetch') }))
+      build.onResolve({ filter: /^undici$/ }, () => ({ path: source('fetch.node.ts') }))
       build.onLoad({ filter: /^/, namespace: 'absent' }, () => ({ contents: UNUSED_EXPORTS }))
     },
   }
   await loadEsbuild().build({
-    entryPoints: { 'minikv-worker': source('worker'), 'minikv-watchdog': source('watchdog') },
+    entryPoints: { 'minikv-worker': source('worker.node.ts'), 'minikv-watchdog': source('watchdog.node.ts') },
     outdir: folder,
     outExtension: { '.js': '.mjs' },
     ...{ bundle: true, platform: 'node', format: 'esm', target: 'node20', logLevel: 'silent' },

@@ -55,6 +55,15 @@ test.for([
   expect(testsReachedBy(root, [file], graph)).toContain(dependant)
 })
 
+test.for(['worker', 'watchdog', 'fetch'])("minikv's checks depend on %s.node.ts, which they only bundle", (name) => {
+  expect(graph.from('test/smoke/minikv.test.ts')).toContain(`solutions/minikv-checks/harness/${name}.node.ts`)
+})
+
+test("a change to one of minikv's checks selects their tests", () => {
+  const selected = testsReachedBy(root, ['solutions/minikv-checks/registry.node.ts'], graph)
+  expect(selected).toContain('test/minikv/integration/checks.test.ts')
+})
+
 test('a change selects a test that uses a file that was deleted', () => {
   const selected = testsReachedBy(root, ['test/01-message-passing/golden/deleted.txt'])
   expect(selected).toContain('test/01-message-passing/book/programs.test.ts')

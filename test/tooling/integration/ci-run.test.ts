@@ -9,7 +9,7 @@ import { notOnWindows } from '../../harness/windows.ts'
 
 const folder = temporaryFolder('ci')
 afterAll(() => rmSync(folder, { recursive: true }))
-const [book, log] = [join(folder, 'book'), join(folder, 'log')]
+const [book, log, seeds] = [join(folder, 'book'), join(folder, 'log'), join(folder, 'seeds')]
 
 const COPIED = [
   '.ci/run',
@@ -25,6 +25,8 @@ const NPM = `#!/usr/bin/env bash
 report='{"testResults":[{"name":"a","startTime":0,"endTime":1,"assertionResults":[{"status":"passed"}]}]}'
 case "$1 $2" in
   'run test:integration') exec node --import tsx test/all.ts --integration "\${@:4}" ;;
+  '--version ') cat ${folder}/npm-version ;;
+  'run stubs') echo "$CASES" >>${seeds} ;;
   'test --' | 'run test:book') echo "$report" >"\${@: -1}" ;;
   'run mutants') echo mutants >>${log} && echo '[{"state":"caught"}]' >"\${@: -1}" ;;
   'run torture') echo torture >>${log} && ! grep -q bug docs/handbook/a.md ;;
@@ -78,6 +80,12 @@ function write(files: Readonly<Record<string, string>>): void {
   }
 }
 
+function commit(): void {
+  const git = (...args: readonly string[]) => execFileSync('git', args, { cwd: book })
+  git('add', '--all')
+  git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '--quiet', '--message', 'Edit')
+}
+
 function run(...flags: readonly string[]) {
   writeFileSync(log, '')
   const env = { ...process.env, PATH: `${book}/bin:${process.env.PATH}`, XDG_CACHE_HOME: folder, NO_COLOR: '1' }
@@ -91,7 +99,9 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
   for (const path of COPIED) cpSync(join(root, path), join(book, path), { recursive: true })
   for (const name of ['tsx', 'vite', 'vitest', 'picocolors'])
     symlinkSync(join(root, 'node_modules', name), join(book, 'node_modules', name), 'junction')
+  writeFileSync(join(folder, 'npm-version'), '10.0.0')
   execFileSync('git', ['init', '--quiet', book])
+  commit()
 
   const first = run()
   expect(first, first.output).toMatchObject({ status: 1, ran: 'challenges mutants pages service sim torture' })
@@ -106,6 +116,7 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
   )
 
   write({ 'docs/handbook/a.md': '', 'docs/challenges/a.md': '', 'docs/05-raft/minikv.md': '' })
+  commit()
   const second = run()
   expect(second, second.output).toMatchObject({ status: 0, ran: 'challenges pages service torture' })
   expect(second.stdout).toMatch(/simulator +0 to run, 1 skipped: passed on this machine with identical inputs\n/)
@@ -113,4 +124,12 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
   const third = run()
   expect(third, third.output).toMatchObject({ status: 0, ran: '' })
   expect(third.stdout).toMatch(/npm test +1 passed.*\n +book +1 passed/)
+
+  const [failing, repeated, next] = readFileSync(seeds, 'utf8').split('\n')
+  expect(first.stdout).toContain(`CASES=${failing} npx vitest`)
+  expect(repeated, 'the seed of a failed run outlives a commit').toBe(failing)
+  expect(next, 'a run that passes releases the seed').not.toBe(failing)
+
+  writeFileSync(join(folder, 'npm-version'), '11.0.0')
+  expect(run('--plan').stdout).not.toContain('skipped')
 }, 600_000)
