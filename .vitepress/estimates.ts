@@ -1,6 +1,7 @@
 /** Estimates the time that pages, chapters and routes take, from their words, their figures and the lines to write. */
 import { join } from 'node:path'
 import { readBook } from '../chapters/commands/exercises.ts'
+import { isOptional } from '../chapters/commands/minikv/find-step.ts'
 import { readSource } from '../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS } from '../chapters/commands/minikv/steps.ts'
 import { readText } from '../chapters/commands/text-file.ts'
@@ -109,9 +110,10 @@ export interface MinutesOnRoute {
   readonly writing: number
 }
 
-/** Returns the minutes of the first page and of each stage, in order. */
+/** Returns the minutes of the first page and of each stage, in order, without the optional step. */
 export function minutesOnRoute(costs: readonly PageCost[]): readonly MinutesOnRoute[] {
-  const pages = ROUTE.flatMap((link) => costs.filter((page) => page.link === link))
+  const required = costs.filter((page) => !stepsOn(page).some(isOptional))
+  const pages = ROUTE.flatMap((link) => required.filter((page) => page.link === link))
   return [...new Set(pages.map(({ part }) => part))].map((part) => {
     const own = pages.filter((page) => page.part === part)
     return { following: sum(own, following), writing: sum(own, inFull) }

@@ -1,5 +1,12 @@
 /** Finds how far a returning reader is, and where they continue. */
-import { anchorOf, PROGRESS_KEYS, pageOf, recordOf, unfinishedStep } from '../../chapters/commands/minikv/find-step.ts'
+import {
+  anchorOf,
+  isOptional,
+  PROGRESS_KEYS,
+  pageOf,
+  recordOf,
+  unfinishedStep,
+} from '../../chapters/commands/minikv/find-step.ts'
 import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import type { Progress } from '../../chapters/commands/progress.ts'
 import type { PageEntry } from '../navigation.ts'
@@ -41,7 +48,7 @@ export function continuationOf(order: readonly PageEntry[], progress: Progress):
   return page && { page, hash: '', name: keyOf(page), title: page.title }
 }
 
-/** Counts what was checked last with its own kind: minikv's checkpoints, the exercises of one chapter, or the challenges. */
+/** Counts what was checked last with its own kind: minikv's required checkpoints, the exercises of one chapter, or the challenges. */
 export function tallyOf(order: readonly PageEntry[], progress: Progress): Tally | undefined {
   const exercises = order.flatMap(({ exercise }) => exercise ?? [])
   const challenges = order.flatMap(({ challenge }) => challenge ?? [])
@@ -53,8 +60,9 @@ export function tallyOf(order: readonly PageEntry[], progress: Progress): Tally 
     unit,
   })
   if (PROGRESS_KEYS.includes(latest)) {
-    const done = CHECKPOINTS.filter((checkpoint) => recordOf(progress, checkpoint)?.state === 'passed').length
-    return { done, total: CHECKPOINTS.length, unit: 'checkpoints' }
+    const required = CHECKPOINTS.filter((checkpoint) => !isOptional(checkpoint))
+    const done = required.filter((checkpoint) => recordOf(progress, checkpoint)?.state === 'passed').length
+    return { done, total: required.length, unit: 'checkpoints' }
   }
   if (challenges.includes(latest)) return count(challenges, 'challenges')
   const [chapter] = latest.split('.')

@@ -1,5 +1,5 @@
 /** The recommended route, the weekend and the short path, and the links that lead from a page to the previous and the next one. */
-import { findStep, pageOf } from '../../chapters/commands/minikv/find-step.ts'
+import { findStep, isOptional, pageOf } from '../../chapters/commands/minikv/find-step.ts'
 import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
 import type { ReadingPathRole } from '../../chapters/commands/reading-path.ts'
 
@@ -25,11 +25,20 @@ export interface PageLinks {
   readonly aside: readonly PageEntry[]
 }
 
-/** The last page of the route. It has no checkpoints: the reader runs their finished minikv, and compares it. */
+/** The page that finishes the route. It has no checkpoints: the reader runs their finished minikv, and compares it. */
 export const ROUTE_END = '/07-key-value-service/minikv-end'
 
 /** The pages of the recommended route, in order. A stage explains all that it needs, so no chapter's opening precedes it. */
-export const ROUTE: readonly string[] = ['/start', ...new Set(CHECKPOINTS.map((step) => `/${pageOf(step)}`)), ROUTE_END]
+export const ROUTE: readonly string[] = [
+  '/start',
+  ...pagesOf(CHECKPOINTS.filter((step) => !isOptional(step))),
+  ROUTE_END,
+  ...pagesOf(CHECKPOINTS.filter(isOptional)),
+]
+
+function pagesOf(steps: readonly Step[]): ReadonlySet<string> {
+  return new Set(steps.map((step) => `/${pageOf(step)}`))
+}
 
 /** The page from which a reader joins the route at Raft, with our code. */
 export const WEEKEND_PAGE = '/weekend'
@@ -49,7 +58,7 @@ export function stepsOn(page: PageEntry | undefined): readonly Step[] {
   return CHECKPOINTS.filter((step) => `/${pageOf(step)}` === page?.link)
 }
 
-/** Whether the page belongs to a stage of minikv. The route's last page belongs to the last stage. */
+/** Whether the page belongs to a stage of minikv. `ROUTE_END` belongs to the last stage. */
 export function isStage(page: PageEntry | undefined): boolean {
   return page?.link === ROUTE_END || stepsOn(page).length > 0
 }
@@ -66,7 +75,7 @@ export function pageLinksAt(order: readonly PageEntry[], index: number): PageLin
   const onRoute = (offset: number) => (place < 0 ? undefined : order.find(({ link }) => link === route[place + offset]))
   const isOnMainPath = (entry: PageEntry) => entry.way !== 'side' && !isStage(entry) && entry.link !== WEEKEND_PAGE
   const preceding = order.slice(0, index).findLast(isOnMainPath)
-  if (order[index]?.link === ROUTE_END) return { previous: onRoute(-1), next: preceding, aside: [] }
+  if (order[index]?.link === ROUTE.at(-1)) return { previous: onRoute(-1), next: preceding, aside: [] }
   const following = order.slice(index + 1)
   const next = onRoute(1) ?? following.find(isOnMainPath)
   const skipped = next === undefined ? following : following.slice(0, following.indexOf(next))

@@ -1,5 +1,6 @@
 /** The checks of every step. */
 import { CLUSTER_CHECKS } from '#minikv-checks/cluster/checks.node'
+import { CONDITIONAL_WRITE_CHECKS } from '#minikv-checks/conditional-writes/checks.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { MEMBER_CHECKS } from '#minikv-checks/members/checks.node'
 import { READ_CHECKS } from '#minikv-checks/reads/checks.node'
@@ -30,4 +31,5 @@ export const CHECKS: Readonly<Record<StepId, readonly Check[]>> = {
 
   '7c': READ_CHECKS,
   '7d': MEMBER_CHECKS,
+  '7e': CONDITIONAL_WRITE_CHECKS,
 }

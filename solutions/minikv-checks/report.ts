@@ -21,6 +21,7 @@ export const STEP_IDS = [
   '7b',
   '7c',
   '7d',
+  '7e',
 ] as const
 
 /** A step, such as `2b`. */

@@ -1,11 +1,11 @@
 /** Times the playground's runs as a page gets them: through the dev server's route, up to the parsed result. */
 import type { RunRequest } from '#minikv-checks/playground/protocol'
-import { LAST_STEP } from '../../chapters/commands/minikv/find-step.ts'
+import { FINISHING_STEP } from '../../chapters/commands/minikv/find-step.ts'
 import { programAfter } from '../../chapters/commands/minikv/program.ts'
 import { type PlaygroundSite, startPlaygroundSite } from '../minikv/playground-site.ts'
 import type { Table } from './measure.ts'
 
-const STEP = LAST_STEP.id
+const STEP = FINISHING_STEP.id
 const REPEATS = 7
 
 /** 30 simulated seconds, in which the leader is cut off, and later killed. `last` stands for the reader's latest click. */

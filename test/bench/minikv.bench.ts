@@ -1,6 +1,7 @@
 /** Measures our minikv as a service, beside etcd, and times the checks of each stage and the playground. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isOptional } from '../../chapters/commands/minikv/find-step.ts'
 import { CHECKPOINTS, STEPS } from '../../chapters/commands/minikv/steps.ts'
 import type { Table } from './measure.ts'
 import { checkOut, secondsAfterSave, secondsToCheck } from './minikv-checks.ts'
@@ -9,8 +10,8 @@ import { serviceTables } from './minikv-service.ts'
 
 const root = join(import.meta.dirname, '../..')
 
-/** The last step of each stage. */
-const LAST_STEPS = [...new Map(STEPS.map(({ stage, id }) => [stage, id])).values()]
+/** The last required step of each stage. */
+const LAST_STEPS = [...new Map(STEPS.filter((step) => !isOptional(step)).map(({ stage, id }) => [stage, id])).values()]
 
 /** Returns the tables. */
 export function tables(): readonly Table[] {

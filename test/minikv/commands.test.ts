@@ -42,6 +42,12 @@ test.each(['GET a b', 'DEL', 'DEL a b', 'INCR a 2', 'SET a', 'SET a 2 EX 60'])('
   expect(await repliesTo(['SET', 'a', '1'], line.split(' '), ['GET', 'a'])).toEqual(['+OK\r\n', ERR, '$1\r\n1\r\n'])
 })
 
+test('SET with NX gives the replies of Redis', async () => {
+  const lines = ['SET a 1 NX', 'SET a 2 nx', 'GET a', 'SET b NX', 'GET b', 'SET c 1 NX XX', 'GET c']
+  const expected = ['+OK\r\n', '$-1\r\n', '$1\r\n1\r\n', '+OK\r\n', '$2\r\nNX\r\n', ERR, '$-1\r\n']
+  expect(await repliesTo(...lines.map((line) => line.split(' ')))).toEqual(expected)
+})
+
 test('the error for an unknown command is one short line', async () => {
   const [reply] = await repliesTo([`HELLO\r\n${'x'.repeat(1_000)}`])
   expect(reply).toBe(`-ERR unknown command "HELLO\\r\\n${'x'.repeat(33)}"\r\n`)

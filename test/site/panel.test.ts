@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { isOptional } from '../../chapters/commands/minikv/find-step.ts'
 import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import { inBrowser } from './in-browser.ts'
 import { serveSite } from './served-site.ts'
@@ -102,7 +103,7 @@ test('the home page offers the exercise that was started last, then the next one
   progress({ '2.1': { state: 'failed', passed: 3, failed: 1 }, 'minikv-1a': { state: 'passed', passed: 4, failed: 0 } })
   await expect
     .poll(() => page.locator('.bar-progress').textContent())
-    .toBe(`3 of ${CHECKPOINTS.length} checkpointsContinue with step 1b.1`)
+    .toBe(`3 of ${CHECKPOINTS.filter((step) => !isOptional(step)).length} checkpointsContinue with step 1b.1`)
   expect(await offer.getAttribute('href')).toBe('/01-message-passing/minikv.html#step-1b-1')
 }, 180_000)
 

@@ -177,6 +177,18 @@ describe('the current step', () => {
     expect(state()).toEqual(['7d.7', '7d.7', true])
   })
 
+  test('stays at the end of 7d until the reader tries the optional step', () => {
+    const root = copyWith(WORK)
+    const state = () => [currentStep(root).id, stepToCheck(root).id, isAtRest(root)]
+    const outcome = { state: 'passed', passed: 1, failed: 0, files: fingerprintOfMine(root) } as const
+    storeOutcome(root, 'minikv-7d', outcome, expect.unreachable)
+    expect(state()).toEqual(['7d.7', '7d.7', true])
+    record(root, { '7e': 'failed', '7d': 'skipped' })
+    expect([state(), passedSteps(root).at(-1)?.id]).toEqual([['7e', '7e', false], '7d'])
+    record(root, { '7e': 'passed' })
+    expect([state(), passedSteps(root).at(-1)?.id]).toEqual([['7e', '7e', true], '7e'])
+  })
+
   test('stays if a whole step fails before the earlier steps have run', () => {
     const root = copyWith(WORK)
     record(root, { '1a': 'passed' })

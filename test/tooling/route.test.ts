@@ -115,8 +115,10 @@ test('the architecture guide’s reading map names every file of minikv, and no 
   expect(named?.sort()).toEqual([...readSources(join(root, OURS)).keys()])
 })
 
+/** Step 7e is optional. */
+const REQUIRED = CHECKPOINTS.length - 1
 const tallyOfSteps = (...steps: string[]) =>
-  `${CHECKPOINTS.filter(({ stepId }) => steps.includes(stepId)).length} of ${CHECKPOINTS.length} checkpoints`
+  `${CHECKPOINTS.filter(({ stepId }) => steps.includes(stepId)).length} of ${REQUIRED} checkpoints`
 
 test.each([
   // Version 0.4.0 recorded only whole steps.
@@ -124,7 +126,9 @@ test.each([
   ['5.1! minikv-1a minikv-1b!', tallyOfSteps('1a'), 'step 1b.1'],
   ['minikv-6c', tallyOfSteps('6c'), 'step 7a.1'],
   ['minikv-7d', tallyOfSteps('7d'), 'the last page'],
-  ['minikv-1a.1 minikv-1a! minikv-1a.2!', `1 of ${CHECKPOINTS.length} checkpoints`, 'step 1a.2'],
+  ['minikv-7d minikv-7e!', tallyOfSteps('7d'), 'step 7e'],
+  ['minikv-7d minikv-7e', tallyOfSteps('7d'), 'the last page'],
+  ['minikv-1a.1 minikv-1a! minikv-1a.2!', `1 of ${REQUIRED} checkpoints`, 'step 1a.2'],
   ['minikv-1a 1.1 5.1', '1 of 9 in chapter 5', '5.2'],
   ['1.1 echo', '1 of 9 challenges', 'unique-ids'],
 ])('after %s, the header says %s and continues with %s', (keys, count, name) => {

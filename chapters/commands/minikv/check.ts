@@ -3,8 +3,19 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pc from 'picocolors'
 import { type CheckReport, checkStep, Workers } from '#minikv-checks/check.node'
+
 import { checkAndPrint, isPartial, type Selection } from './check-once.ts'
-import { anchorOf, COMPLETING_STEP, LAST_STEP, pageOf, type Step, stepAfter } from './find-step.ts'
+import {
+  anchorOf,
+  COMPLETING_STEP,
+  FINISHING_STEP,
+  isOptional,
+  LAST_STEP,
+  pageOf,
+  requiredStepAfter,
+  type Step,
+  stepAfter,
+} from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
 import {
   currentStep,
@@ -57,11 +68,16 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
 }
 
 const EXPORT = 'To keep it as a project of its own, run\nnpm run minikv export ../minikv'
+const READ_THE_END = 'Next, read docs/07-key-value-service/minikv-end.md'
 
 /** Tells a reader who has passed everything before `next` how to continue. */
 function whatFollows(next: Step | undefined): string {
-  if (next === undefined)
-    return `Your minikv passes every step. ${EXPORT}\nNext, read docs/07-key-value-service/minikv-end.md`
+  if (next === undefined) return `Your minikv passes every step. ${EXPORT}\n${READ_THE_END}`
+  if (isOptional(next)) {
+    const offer = `Step ${next.id} is optional, and yours to design: ${pc.bold(next.title)}\n${readingOf(next)}`
+    const finished = `Your minikv is finished: it passes every step up to ${FINISHING_STEP.id}.\n${EXPORT}`
+    return `${finished}\n${READ_THE_END}\n\n${offer}\nTo begin it, run npm run minikv check ${next.id}`
+  }
   if (next !== stepAfter(COMPLETING_STEP)) return announce(next)
   const offer = 'You can stop here. Stage 7 adds snapshots, faster reads, and replacing a node.'
   return `Your service is complete. ${EXPORT}\n\n${offer}\n${announce(next)}`
@@ -104,13 +120,13 @@ export async function watch(root: string, signal: AbortSignal, firstAdvice?: str
       const recorded = currentStep(root)
       const step = ahead?.recorded === recorded && !isAtStartOf(root, recorded) ? ahead.step : recorded
       const onOwnPassed = () => {
-        const next = stepAfter(step)
+        const next = requiredStepAfter(step)
         ahead = next && { recorded, step: next }
         if (next !== undefined) console.log(`${announce(next)}\nYou can begin it now.`)
       }
       if (!hasSaved && isUnstarted(root))
         console.log(`${pc.bold(`Step ${step.id}: ${step.title}`)}\n${readingOf(step)}`)
-      else if (!hasSaved && isAtRest(root)) console.log(whatFollows(step.stepId === LAST_STEP.id ? undefined : step))
+      else if (!hasSaved && isAtRest(root)) console.log(whatFollows(stepAfter(stepToCheck(root))))
       else await check(root, { step, isAdvancing: true, isOurs: false, signal: run.signal, workers, onOwnPassed })
       ahead = { recorded, step }
     } catch (error) {

@@ -21,6 +21,14 @@ export const LAST_STEP = STEPS.at(-1) as Step // there are steps
 /** The step after which the service is complete. Stage 7 extends it, and a reader may stop before that. */
 export const COMPLETING_STEP: Step = findStep('6c')
 
+/** The step after which the route is finished. The reader designs the steps that follow it, if they want to. */
+export const FINISHING_STEP: Step = findStep('7d')
+
+/** Whether a program is finished without this step or checkpoint. */
+export function isOptional(step: Step): boolean {
+  return step.stepId > FINISHING_STEP.id
+}
+
 /** Returns the checkpoints of a step, or a checkpoint by itself. */
 export function checkpointsOf(step: Step): readonly Step[] {
   return CHECKPOINTS.filter(({ id, stepId }) => id === step.id || stepId === step.id)
@@ -66,9 +74,23 @@ export function recordOf(progress: Progress, checkpoint: Step): ExerciseProgress
   return own ?? (ofStep?.state === 'passed' || checkpoint.id.endsWith('.1') ? ofStep : undefined)
 }
 
-/** Returns the checkpoint that the records say is next, or `undefined` once the last one has passed. */
+/** Returns the last checkpoint that has a record. */
+export function furthestStep(progress: Progress): Step | undefined {
+  return CHECKPOINTS.findLast((checkpoint) => recordOf(progress, checkpoint) !== undefined)
+}
+
+/** Returns the following checkpoint, unless it is optional. */
+export function requiredStepAfter(step: Step): Step | undefined {
+  const next = stepAfter(step)
+  return next === undefined || isOptional(next) ? undefined : next
+}
+
+/**
+ * Returns the checkpoint that the records say is next, or `undefined` if the reader has finished. An optional step is
+ * next only once the reader has tried it.
+ */
 export function unfinishedStep(progress: Progress): Step | undefined {
-  const furthest = CHECKPOINTS.findLast((checkpoint) => recordOf(progress, checkpoint) !== undefined)
+  const furthest = furthestStep(progress)
   if (furthest === undefined) return CHECKPOINTS[0]
-  return recordOf(progress, furthest)?.state === 'passed' ? stepAfter(furthest) : furthest
+  return recordOf(progress, furthest)?.state === 'passed' ? requiredStepAfter(furthest) : furthest
 }

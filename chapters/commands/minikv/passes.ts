@@ -9,10 +9,12 @@ import {
   COMPLETING_STEP,
   checkpointsOf,
   findStep,
+  furthestStep,
   LAST_STEP,
   PROGRESS_KEYS,
   progressKeyOf,
   recordOf,
+  requiredStepAfter,
   type Step,
   spanOf,
   stepAfter,
@@ -53,9 +55,10 @@ export function isVerified(root: string, step: Step): boolean {
   return records.every((record) => record?.state === 'passed' && record.files === files)
 }
 
-/** Returns the checkpoint that the reader is working on. That remains the last one once it has passed. */
+/** Returns the checkpoint that the reader is working on. For a reader who has finished, that is the last one that passed. */
 export function currentStep(root: string): Step {
-  return (unfinishedStep(isUnstarted(root) ? {} : readProgress(root)) ?? CHECKPOINTS.at(-1)) as Step // there are checkpoints
+  const progress = isUnstarted(root) ? {} : readProgress(root)
+  return (unfinishedStep(progress) ?? furthestStep(progress)) as Step // without any record, the first one is unfinished
 }
 
 /** Returns the current checkpoint. If the service is complete and stage 7 has no record, returns the step that completed it. */
@@ -65,10 +68,10 @@ export function stepToCheck(root: string): Step {
   return hasStopped ? COMPLETING_STEP : step
 }
 
-/** Whether the reader has just finished stage 6 or stage 7, and has not changed the program since. */
+/** Whether the reader has just finished stage 6, stage 7 or its optional step, and has not changed the program since. */
 export function isAtRest(root: string): boolean {
   const step = stepToCheck(root)
-  if (step !== COMPLETING_STEP && step !== checkpointsOf(LAST_STEP).at(-1)) return false
+  if (step !== COMPLETING_STEP && requiredStepAfter(step) !== undefined) return false
   const record = recordOf(readProgress(root), step)
   return record?.state === 'passed' && record.files === fingerprintOfMine(root)
 }
@@ -79,7 +82,8 @@ export function isAtRest(root: string): boolean {
  */
 export function recordReport(root: string, report: StepReport, files: string, isPartial = false): void {
   if (isUnstarted(root)) return forgetSteps(root)
-  const current = CHECKPOINTS.indexOf(currentStep(root))
+  // For a reader who has finished, the optional step is not far ahead.
+  const current = spanOf(unfinishedStep(readProgress(root)) ?? LAST_STEP).first
   const { last } = spanOf(findStep(report.step))
   const store = (step: Step, isPassed: boolean) => {
     const checks = report.checks.filter((check) => isCheckOf(check, step.id))

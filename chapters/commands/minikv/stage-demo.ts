@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { checkStep } from '#minikv-checks/check.node'
-import type { Step } from './find-step.ts'
+import { isOptional, type Step } from './find-step.ts'
 import { MINE, writeFiles } from './folder.ts'
 import { isUnstarted, isVerified } from './passes.ts'
 import { programAfter } from './program.ts'
@@ -16,10 +16,10 @@ const TIMEOUT_MS = 60_000
 
 /**
  * Returns the lines for a chapter, or `undefined` if it has no stage. With `wantsMine`, runs the reader's program if it
- * passes the stage's last step.
+ * passes the stage's last required step.
  */
 export async function stageDemo(root: string, stage: number, wantsMine: boolean): Promise<string | undefined> {
-  const step = STEPS.findLast((each) => each.stage === stage)
+  const step = STEPS.findLast((each) => each.stage === stage && !isOptional(each))
   if (step === undefined) return undefined
   const isMine = wantsMine && (await passes(root, step))
   const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'minikv-')))

@@ -90,6 +90,7 @@ const ROWS: readonly Row[] = [
     'No change may cost the majority',
     'The leader removes itself',
   ],
+  ['7e', 'A conditional write'],
 ]
 
 /** The pages below `docs/`, in order, each with its first checkpoint or step. */
@@ -109,6 +110,7 @@ const PAGES: readonly (readonly [first: string, page: string])[] = [
   ['7b', '07-key-value-service/minikv-catch-up'],
   ['7c', '07-key-value-service/minikv-reads'],
   ['7d', '07-key-value-service/minikv-members'],
+  ['7e', '07-key-value-service/minikv-seat'],
 ]
 
 /** A step, or a checkpoint within one. */

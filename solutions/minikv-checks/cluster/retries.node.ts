@@ -5,7 +5,7 @@ import { boot, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { writeMany } from '#minikv-checks/cluster/replication.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
-import { isSuccess, showReply } from '#minikv-checks/harness/reply'
+import { type Command, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
 
 const ONCE = 'a command applies at most once, and returns its own result'
 const RETRY_MS = 3_000
@@ -13,14 +13,21 @@ const RETRY_MS = 3_000
 const BACKOFF_MS_MAX = 1_500
 
 /** Sends a command, and requires its result unless the node retried for long enough while the election dragged on. */
-export async function requireResult(cluster: Cluster, node: string, key: string, name = 'INCR'): Promise<void> {
+export async function requireResult(
+  cluster: Cluster,
+  node: string,
+  key: string,
+  name = 'INCR',
+  ...rest: Command
+): Promise<void> {
   const sentMs = cluster.nowMs
-  const reply = await cluster.send(node, name, key)
+  const command = [name, key, ...rest]
+  const reply = await cluster.send(node, ...command)
   if (reply === SKIPPED || isSuccess(reply)) return
   const waitedMs = Math.round(cluster.nowMs - sentMs)
   const hasLeader = cluster.leaderAmong(cluster.working) !== undefined
   if (waitedMs >= RETRY_MS && (!hasLeader || cluster.nowMs - cluster.monitor.electedMs < BACKOFF_MS_MAX)) return
-  const seen = `At ${node}, ${name} ${key} returned ${showReply(reply)} after ${waitedMs} ms.`
+  const seen = `At ${node}, ${showCommand(command)} returned ${showReply(reply)} after ${waitedMs} ms.`
   cluster.lab.fail('a follower retries a command until it has the real result', seen)
 }
 

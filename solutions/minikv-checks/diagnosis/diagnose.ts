@@ -52,6 +52,7 @@ const LESSON_OF_ID: Readonly<Record<string, Lesson>> = {
   '7d.5': LESSONS.join,
   '7d.6': LESSONS.catchUpFirst,
   '7d.7': LESSONS.leaderLeaves,
+  '7e': LESSONS.conditionalWrite,
 }
 
 /** An explanation, and what the replay should cite. */

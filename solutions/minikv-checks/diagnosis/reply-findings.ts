@@ -4,6 +4,7 @@ import { sightingsOf } from '#minikv-checks/diagnosis/command-trace'
 import { type Evidence, type Finding, ms } from '#minikv-checks/diagnosis/evidence'
 import { type Call, showCall } from '#minikv-checks/harness/call'
 import { isLinearizableUntil } from '#minikv-checks/harness/first-violation'
+import { isConditional, NIL } from '#minikv-checks/harness/model'
 import { type Command, errorCode, isSuccess, showCommand } from '#minikv-checks/harness/reply'
 import { LESSONS } from '#minikv-checks/inspection/lessons'
 
@@ -65,6 +66,7 @@ function isBatched({ calls }: Evidence, { command }: Call): boolean {
 function foreignReply({ wrong }: Case): Finding | undefined {
   const [name = ''] = wrong.command
   const reply = wrong.reply?.text ?? ''
+  if (isConditional(wrong.command) && reply === NIL) return undefined
   if (!isSuccess(reply) || (REPLY_FORMS[name] ?? /^\(integer\)/).test(reply)) return undefined
   const text = `No ${name} has such a reply, so ${wrong.host} gave its client the result of another command.`
   return { text, lesson: LESSONS.requestIds }
@@ -133,6 +135,32 @@ function appliedTwice(known: Case): Finding | undefined {
   return { text, lesson: LESSONS.retries, messages: copies.slice(-2).map(({ message }) => message) }
 }
 
+function wrongCondition(known: Case): Finding | undefined {
+  const { wrong, operations, writes, fits } = known
+  const guessAbout = (call: Call): string | undefined => {
+    const without = operations.filter(({ input }) => input !== call.command)
+    const wonAs = (input: Command) =>
+      operations.map((each) => (each.input === call.command ? { ...each, input, output: 'OK' } : each))
+    const asPlainSet = wonAs(call.command.slice(0, 3))
+    if (call.reply?.text === NIL) {
+      if (call !== wrong && fits(asPlainSet))
+        return `It fits if ${named(call)} wrote its value, although it got (nil). What does the log hold for it?`
+      if (!fits(without) && !fits(wonAs(call.command))) return undefined
+      return `The key was free for ${named(call)}. Was it tested against an old or uncommitted state, or again after it had won?`
+    }
+    if (call !== wrong && fits([...operations, extraRun(known, call)]))
+      return `It fits if ${named(call)} was applied more than once.`
+    if (!fits(asPlainSet)) return undefined
+    return `It fits if ${named(call)} counted as a plain SET. When was its key tested, and where did its reply come from?`
+  }
+  const answered = writes.filter(({ command, reply }) => isConditional(command) && reply && isSuccess(reply.text))
+  for (const call of answered.includes(wrong) ? [wrong] : answered) {
+    const text = guessAbout(call)
+    if (text !== undefined) return { text, lesson: LESSONS.conditionalWrite }
+  }
+  return undefined
+}
+
 function lostWrite({ evidence, wrong, operations, writes, fits }: Case): Finding | undefined {
   const acknowledged = writes.filter(
     (call) => call.command !== wrong.command && isSuccess(call.reply?.text ?? '(no reply'),
@@ -166,6 +194,7 @@ export function replyFinding(evidence: Evidence, wrong: Call, mayExpireIds: bool
     localRead,
     falseNotDone,
     appliedTwice,
+    wrongCondition,
     lostWrite,
   ]) {
     const finding = find({ evidence, wrong, operations, writes, fits })

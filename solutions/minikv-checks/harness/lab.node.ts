@@ -5,7 +5,7 @@ import type { Call } from '#minikv-checks/harness/call'
 import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
 import { firstViolation } from '#minikv-checks/harness/first-violation'
 import { programLoader } from '#minikv-checks/harness/load.node'
-import { isDataCommand, matches } from '#minikv-checks/harness/model'
+import { isConditional, isDataCommand, matches } from '#minikv-checks/harness/model'
 import { OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
 import { PORT, Program } from '#minikv-checks/harness/program.node'
 import { type Command, errorCode, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
@@ -142,7 +142,8 @@ export class Lab {
     return (reply) => {
       const code = reply === undefined ? 'NOTDONE' : errorCode(reply)
       const isUnknown = reply !== undefined && (code === 'UNCERTAIN' || isUnanswered(reply))
-      if (reply === undefined || code === 'NOTDONE' || (isUnknown && command[0] === 'GET'))
+      const isUnsupported = code === 'ERR' && isConditional(command) && (this.checkpoint ?? '') < '7e'
+      if (reply === undefined || code === 'NOTDONE' || isUnsupported || (isUnknown && command[0] === 'GET'))
         complete({ kind: 'not done' })
       else if (!isUnknown) {
         complete({ kind: 'done', output: reply })

@@ -12,14 +12,18 @@ const CANONICAL_INTEGER = /^(?:0|-?[1-9]\d{0,18})$/
 
 /** Whether a command is a well-formed `GET`, `SET`, `DEL` or `INCR`. */
 export function isDataCommand(command: Command): boolean {
-  return ARITY[command[0]?.toUpperCase() ?? ''] === command.length
+  return ARITY[command[0]?.toUpperCase() ?? ''] === command.length || isConditional(command)
+}
+
+/** Whether a command is `SET key value NX`. */
+export function isConditional(command: Command): boolean {
+  return command.length === 4 && command[0]?.toUpperCase() === 'SET' && command[3]?.toUpperCase() === 'NX'
 }
 
 /** Returns the reply to a data command, and its key's next state. */
-export function apply(
-  state: string,
-  [name = '', , value]: Command,
-): { readonly reply: string; readonly state: string } {
+export function apply(state: string, command: Command): { readonly reply: string; readonly state: string } {
+  const [name = '', , value] = command
+  if (isConditional(command) && state !== NIL) return { reply: NIL, state }
   switch (name.toUpperCase()) {
     case 'GET':
       return { reply: state, state }
@@ -43,6 +47,8 @@ export function matches(reply: string, expected: string): boolean {
 
 function clueOf(command: Command, reply: string | undefined): Clue {
   const name = command[0]?.toUpperCase()
+  if (isConditional(command) && reply === NIL) return { led: [] }
+  if (isConditional(command) && reply === 'OK') return { found: NIL, led: [apply(NIL, command).state] }
   if (name === 'SET') return { led: [apply(NIL, command).state] }
   if (name === 'GET') return reply === undefined ? { led: [] } : { found: reply, led: [] }
   if (name === 'DEL') return reply === '(integer) 0' ? { found: NIL, led: [] } : { led: [NIL] }

@@ -61,6 +61,7 @@ export const LESSONS = {
   join: `${MEMBERS}#rule-join`,
   catchUpFirst: `${MEMBERS}#rule-catch-up-first`,
   leaderLeaves: `${MEMBERS}#rule-leader-leaves`,
+  conditionalWrite: '/07-key-value-service/minikv-seat#build-7e',
 } as const
 
 /** The path and anchor of a paragraph. */

@@ -22,7 +22,8 @@ const INTEGERS = ['0', '-1', '-10', '9007199254740992', '-9223372036854775808', 
 /** The UTF-8 of `à` and `Å` ends in a byte that is white space in Latin-1. */
 const ODD_KEYS = ['__proto__', 'constructor', 'toString', 'Seat', 'seat', 'voilà', 'Åse', '座席🎭'].map(utf8)
 
-function typed(name: string, script: readonly Command[]): Check {
+/** Returns a check that types the commands at the prompt, and compares each reply with the model. */
+export function typed(name: string, script: readonly Command[]): Check {
   return simulated({
     name,
     isExhaustive: true,

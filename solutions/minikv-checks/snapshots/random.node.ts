@@ -19,7 +19,8 @@ export interface Settings {
   readonly catchesUp?: boolean
 }
 
-async function strike(cluster: Cluster): Promise<void> {
+/** Injects one fault at random, and lets it last for a while. */
+export async function strike(cluster: Cluster): Promise<void> {
   const { lab, random, nodes } = cluster
   const node = random.chance(0.4) ? await cluster.leader() : cluster.pick(nodes)
   const how = cluster.pick(['kill', 'power failure', 'torn write'])

@@ -1,4 +1,4 @@
-/** Our code and the checks agree at each checkpoint of steps 7c and 7d. */
+/** Our code and the checks agree at each checkpoint of steps 7c to 7e. */
 import { testCheckpoints } from './checkpoints.ts'
 
-testCheckpoints('7c', '7d')
+testCheckpoints('7c', '7d', '7e')
