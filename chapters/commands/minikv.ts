@@ -27,6 +27,7 @@ npm run minikv replace         replaces all three nodes under load, and looks
                                for every write (after step 7d)
     -- --kills N               also kills and restarts N random nodes
 npm run minikv bench           measures your service, ours and etcd (after 6c)
+    -- --rounds N              takes the median of N rounds (default: 5)
 npm run minikv start STEP      backs up your code, and gives you ours from
                                before that step
 npm run minikv compare [STEP]  compares your code with ours after that step
@@ -133,10 +134,12 @@ async function replaceNodes(args: readonly string[]): Promise<number> {
 
 async function compareSpeed(args: readonly string[]): Promise<number> {
   const { isOurs, rest } = takeOurs(args)
-  readCommand(rest, { name: 'npm run minikv bench', options: {}, positionals: ONLY_OURS })
+  const name = `npm run minikv bench${isOurs ? ' ours' : ''}`
+  const { values } = readCommand(rest, { name, options: { rounds: { type: 'string' } }, positionals: ONLY_OURS })
+  const rounds = parseInteger('rounds', values.rounds, 1, 100)
   const { bench, minikvSystem } = await import('./minikv/bench/bench.ts')
   const mine = isOurs ? [] : [{ ...minikvSystem('your minikv', programOf(false)), advice: adviceFor('bench', '6c') }]
-  await bench([...mine, minikvSystem('our minikv', programOf(true))])
+  await bench([...mine, minikvSystem('our minikv', programOf(true))], rounds)
   return 0
 }
 

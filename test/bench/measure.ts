@@ -4,6 +4,9 @@
  * result is the median over the rounds, or the ratio of two medians. The smallest and largest ratio of any round show
  * how reliable it is.
  */
+import { median } from '../../chapters/commands/median.ts'
+
+export { median }
 
 /** One thing to measure. */
 export interface Case {
@@ -15,6 +18,8 @@ export interface Case {
   readonly comparedWith?: string
   /** The case starts its own processes, so the runner does not fork one for it. */
   readonly hasOwnProcesses?: boolean
+  /** `--against` has added the case to one of the usual tables, and `--save` leaves it out. */
+  readonly isOfEarlierCommit?: boolean
 }
 
 /** A result, with secondary metrics from the same run. */
@@ -63,13 +68,6 @@ export interface Outcomes {
   readonly besides: ReadonlyMap<Case, readonly Measured['besides'][]>
   /** Why a case was not measured. */
   readonly skipped: ReadonlyMap<Case, string>
-}
-
-export function median(figures: readonly number[]): number {
-  const sorted = [...figures].sort((left, right) => left - right)
-  const middle = sorted.length >> 1
-  const upper = sorted[middle] ?? Number.NaN
-  return sorted.length % 2 === 1 ? upper : (upper + (sorted[middle - 1] ?? Number.NaN)) / 2
 }
 
 export interface Ratio {

@@ -22,9 +22,7 @@ const RESTARTS = 5
 const SAMPLE_MS = 50
 const BYTES_PER_KEY = keyOf(0).length + VALUE.length
 const KEYS_PER_BATCH = 2_000
-/** The load of a snapshot's measurement lasts until the leader has taken this many, or until the time is up. */
-const SNAPSHOTS = 5
-const SNAPSHOTS_MS_MAX = 30_000
+const SNAPSHOT_WAIT_MS_MAX = 90_000
 
 /** The state of a cluster after some writes to 10,000 keys. */
 export interface Footprint {
@@ -42,8 +40,6 @@ export interface Disturbance {
   readonly pauseMs: number
   /** The number of terms that began. */
   readonly elections: number
-  /** How often the first leader replaced its largest file. */
-  readonly snapshots: number
 }
 
 export function footprintAfter(writes: number): Promise<Footprint> {
@@ -71,7 +67,10 @@ export function etcdMemoryAfter(writes: number): Promise<number> {
   })
 }
 
-/** Overwrites the keys of a store of this size, with the default `--log-bytes`. */
+/**
+ * Overwrites the keys of a store of this size, with the default `--log-bytes`, for one snapshot of the leader. In a
+ * fixed time, a small store would take more snapshots than a large one, and have more chances of a long pause.
+ */
 export function disturbanceWith(dataMb: number): Promise<Disturbance> {
   return ProcessGroup.run(async (group) => {
     const keys = Math.ceil((dataMb * 1e6) / BYTES_PER_KEY)
@@ -85,14 +84,16 @@ export function disturbanceWith(dataMb: number): Promise<Disturbance> {
 
     const { id, term } = await cluster.leader()
     const watched = cluster.nodes.filter((node) => node.id === id)
-    const births = new Set<number | undefined>()
-    const sample = () =>
-      births.add(watched.flatMap(filesOf).sort((one, other) => other.size - one.size)[0]?.birthtimeMs)
-    const endMs = performance.now() + SNAPSHOTS_MS_MAX
-    const goesOn = () => births.size <= SNAPSHOTS && performance.now() < endMs
+    const startMs = Date.now() // a snapshot that began before the load doesn't count
+    let hasSnapshot = false
+    const sample = () => {
+      const [largest] = watched.flatMap(filesOf).sort((one, other) => other.size - one.size)
+      hasSnapshot ||= largest !== undefined && largest.birthtimeMs > startMs
+    }
+    const goesOn = () => !hasSnapshot && Date.now() - startMs < SNAPSHOT_WAIT_MS_MAX
     const pauseMs = await whileSampling(sample, () => write(minikvServers(cluster), keys, goesOn))
-    if (births.size === 1) throw new Error(`no snapshot was finished within ${SNAPSHOTS_MS_MAX / 1_000} s`)
-    return { pauseMs, elections: (await cluster.leader()).term - term, snapshots: births.size - 1 }
+    if (!hasSnapshot) throw new Error(`no snapshot was finished within ${SNAPSHOT_WAIT_MS_MAX / 1_000} s`)
+    return { pauseMs, elections: (await cluster.leader()).term - term }
   })
 }
 

@@ -10,10 +10,10 @@ import type { Measured, Skipped, Table } from './measure.ts'
 import { type Disturbance, disturbanceWith, etcdMemoryAfter, footprintAfter, OUR_PROGRAM } from './minikv-growth.ts'
 
 const WRITES = [100_000, 1_000_000]
-const DATA_MB = [20, 40, 80, 160]
+const DATA_MB = [20, 40, 80]
 
 /** A row of several tables, and the run that gives all of its figures. */
-type Subject<T> = readonly [name: string, run: () => Promise<T | Skipped>]
+type Subject<T> = readonly [name: string, run: () => Promise<T | Skipped>, isOfEarlierCommit?: boolean]
 
 /** A table that shows one figure of each run. */
 interface View<T> extends Omit<Table, 'cases'> {
@@ -28,16 +28,17 @@ interface Speed {
 /** Returns the tables. etcd is left out if it is not installed. */
 export function serviceTables(): readonly Table[] {
   const version = installedEtcd()
-  return [
-    ...speedTables(version),
-    ...footprintTables(),
-    ...(version ? [etcdMemoryTable(version)] : []),
-    ...snapshotTables(),
-  ]
+  return [...speedTables(), ...footprintTables(), ...(version ? [etcdMemoryTable(version)] : []), ...snapshotTables()]
 }
 
-function speedTables(version: string | undefined): readonly Table[] {
+/** Returns the tables of writes and reads. `earlier` adds a row for the program in a checkout of another commit. */
+export function speedTables(earlier?: { readonly commit: string; readonly folder: string }): readonly Table[] {
+  const version = installedEtcd()
   const subjects: Subject<Speed>[] = [['minikv', () => speedOf(minikvSystem('minikv', OUR_PROGRAM).start)]]
+  if (earlier !== undefined) {
+    const { name, start } = minikvSystem(`minikv of ${earlier.commit}`, { ...OUR_PROGRAM, cwd: earlier.folder })
+    subjects.push([name, () => speedOf(start), true])
+  }
   if (version !== undefined) subjects.push([`etcd ${version}`, () => speedOf(etcdServers)])
   if (etcdVersion() !== undefined) subjects.push([`etcd ${version}, with its Go client`, speedWithGoClient])
   const missing = version === undefined ? ' Install etcd-server to compare with etcd.' : ''
@@ -90,8 +91,8 @@ function snapshotTables(): readonly Table[] {
   return tablesOf(subjects, [
     {
       title: 'Longest pause during snapshots',
-      note: '64 connections write until the leader has taken five snapshots, or for 30 s. Values have 256 bytes.',
-      ...{ unit: 'ms', digits: 0, figureOf: ({ pauseMs, snapshots }) => ({ figure: pauseMs, besides: { snapshots } }) },
+      note: '64 connections write until the leader has begun and finished one snapshot. Values have 256 bytes.',
+      ...{ unit: 'ms', digits: 0, figureOf: ({ pauseMs }) => pauseMs },
     },
     { title: 'Elections during snapshots', unit: 'elections', digits: 0, figureOf: ({ elections }) => elections },
   ])
@@ -105,7 +106,7 @@ function tablesOf<T extends object>(
   const results = new Map<string, T | Skipped>()
   return views.map(({ figureOf, ...table }) => ({
     ...table,
-    cases: subjects.map(([name, run]) => {
+    cases: subjects.map(([name, run, isOfEarlierCommit = false]) => {
       let round = 0
       const measure = async () => {
         const key = `${round++} ${name}`
@@ -113,7 +114,7 @@ function tablesOf<T extends object>(
         results.set(key, result)
         return 'skipped' in result ? result : figureOf(result)
       }
-      return { name, hasOwnProcesses: true, measure }
+      return { name, hasOwnProcesses: true, isOfEarlierCommit, measure }
     }),
   }))
 }

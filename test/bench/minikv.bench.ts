@@ -6,12 +6,15 @@ import { CHECKPOINTS, STEPS } from '../../chapters/commands/minikv/steps.ts'
 import type { Table } from './measure.ts'
 import { checkOut, secondsAfterSave, secondsToCheck } from './minikv-checks.ts'
 import { playgroundTable } from './minikv-playground.ts'
-import { serviceTables } from './minikv-service.ts'
+import { serviceTables, speedTables } from './minikv-service.ts'
 
 const root = join(import.meta.dirname, '../..')
 
 /** The last required step of each stage. */
 const LAST_STEPS = [...new Map(STEPS.filter((step) => !isOptional(step)).map(({ stage, id }) => [stage, id])).values()]
+
+/** A snapshot can triple the p99 or the longest pause of one round. */
+export const ROUNDS = 5
 
 /** Returns the tables. */
 export function tables(): readonly Table[] {
@@ -43,7 +46,7 @@ export function tables(): readonly Table[] {
   ]
 }
 
-/** Returns a table that compares the time to a verdict with that of a commit. */
+/** Returns tables that compare the service's speed, and the time to a verdict, with those of a commit. */
 export function against(book: string, commit: string): readonly Table[] {
   const earlier = checkOut(book, commit)
   const earlierSteps = readFileSync(join(earlier, 'chapters/commands/minikv/steps.ts'), 'utf8')
@@ -57,5 +60,8 @@ export function against(book: string, commit: string): readonly Table[] {
     })),
   )
   const note = 'The whole command. Each version runs its own checks on its own finished program.'
-  return [{ title: 'Time to a verdict', note, unit: 's', digits: 1, cases }]
+  return [
+    ...speedTables({ commit, folder: earlier }),
+    { title: 'Time to a verdict', note, unit: 's', digits: 1, cases },
+  ]
 }

@@ -20,6 +20,8 @@ const CASE_TIME_MS_MAX = 120_000
 
 /** What each `NN-name.bench.ts` exports. */
 interface Bench {
+  /** The number of rounds, if the default of 3 is too few. */
+  readonly ROUNDS?: number
   /** Returns the tables. Programs that the cases start write their CPU profiles to the folder `profiles`. */
   tables(profiles?: string): readonly Table[]
   /** Returns tables that compare the current version with a commit. */
@@ -52,18 +54,18 @@ async function main(): Promise<number> {
   })
   const root = join(import.meta.dirname, '../..')
   const chapter = findMeasured(positionals[0] ?? '1')
-  const { tables, against } = (await import(benchOf(chapter))) as Bench // every benchmark file exports this
+  const { tables, against, ROUNDS = 3 } = (await import(benchOf(chapter))) as Bench // every benchmark file exports this
   const profiles = values['cpu-prof']
   if (values.measure !== undefined) {
     await measureOne(tables(), values.measure)
     return 0
   }
 
-  const rounds = Number(values.rounds ?? (values.against === undefined ? 3 : 1))
+  const rounds = Number(values.rounds ?? (values.against === undefined ? ROUNDS : 1))
   if (!Number.isSafeInteger(rounds) || rounds < 1) {
     throw new RangeError(`--rounds must be a positive integer, not ${values.rounds}`)
   }
-  const measured = values.against === undefined ? tables(profiles) : tablesAgainst(chapter, against, values)
+  const measured = values.against === undefined ? tables(profiles) : tablesAgainst(chapter, against, values.against)
   const places = measured.flatMap((table) => table.cases.map((one) => ({ table, one })))
   const chosen = places.filter(({ table, one }) => `${table.title} ${one.name}`.includes(values.only))
   if (chosen.length === 0) throw new Error(`no case has "${values.only}" in its name`)
@@ -74,7 +76,12 @@ async function main(): Promise<number> {
       `--save replaces whole tables, but --only "${values.only}" selects only some cases of "${partial.title}". Use a part of the title.`,
     )
   }
-  if (values.save) checkRowsAreKept(readResults(chapter), shown)
+  const saved = shown.map((table) => ({ ...table, cases: table.cases.filter((one) => !one.isOfEarlierCommit) }))
+  const unusual = shown.find(({ cases }) => !cases.some((one) => one.isOfEarlierCommit))
+  if (values.save && values.against !== undefined && unusual !== undefined) {
+    throw new Error(`--save cannot be combined with --against for the table "${unusual.title}"`)
+  }
+  if (values.save) checkRowsAreKept(readResults(chapter), saved)
 
   const { node, processor, cores } = machine()
   const method = rounds === 1 ? 'one shuffled round' : `medians of ${rounds} shuffled rounds`
@@ -89,8 +96,8 @@ async function main(): Promise<number> {
   }
   if (!values.save) return 0
   const run = { machine: machine(), program, load: { before: loadBefore, after: loadavg()[0] }, rounds }
-  const results = shown.map((table) => resultsOf(table, outcomes))
-  saveResults(chapter, run, results, measured)
+  const results = saved.map((table) => resultsOf(table, outcomes))
+  saveResults(chapter, run, results, values.against === undefined ? measured : tables())
   return 0
 }
 
@@ -110,13 +117,8 @@ function saveResults(chapter: Subject, run: Run, measured: readonly SavedTable[]
   writeFileSync(resultsFileOf(chapter), `${JSON.stringify(mergeResults(earlier, run, measured, titles), null, 2)}\n`)
 }
 
-function tablesAgainst(
-  { number }: Subject,
-  against: Bench['against'],
-  { against: commit = '', save }: { readonly against?: string | undefined; readonly save: boolean },
-): readonly Table[] {
+function tablesAgainst({ number }: Subject, against: Bench['against'], commit: string): readonly Table[] {
   if (against === undefined) throw new Error(`--against supports only chapter 7 and minikv, not ${number}`)
-  if (save) throw new Error('--save cannot be combined with --against')
   return against(join(import.meta.dirname, '../..'), commit)
 }
 

@@ -64,9 +64,8 @@ async function start(options: Partial<ClusterOptions> = {}, answer = (_command: 
 
 test('three nodes start on ports 6401 to 6403, each with its own directory', async () => {
   const peers = ['--peers', 'a=127.0.0.1:6501,b=127.0.0.1:6502,c=127.0.0.1:6503']
-  const main = ['--max-semi-space-size=8', '--heap-growing-percent=100', 'main.ts']
   expect((await start()).spawned).toEqual(
-    [...'abc'].map((id, at) => [...main, '--port', `${6401 + at}`, '--dir', resolve('d', id), '--id', id, ...peers]),
+    [...'abc'].map((id, at) => ['main.ts', '--port', `${6401 + at}`, '--dir', resolve('d', id), '--id', id, ...peers]),
   )
 })
 

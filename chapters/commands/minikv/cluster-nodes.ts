@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { oneLine } from '#sim/report/message'
 import { ClusterNode } from './cluster-node.ts'
 import { changeMembers, membersOf, waitForLeader } from './membership.ts'
-import { addressOf, FIRST_IDS, flagsOfNode, HEAP_FLAGS } from './node-flags.ts'
+import { addressOf, FIRST_IDS, flagsOfNode } from './node-flags.ts'
 import { problemWithPort } from './ports.ts'
 import { isNodeId, readSavedMembers, type SavedMembers, saveMembers } from './saved-members.ts'
 
@@ -116,7 +116,7 @@ export class ClusterNodes {
     const [port, directory, joined] = [this.#portOf(id), resolve(this.#folder, id), this.#saved.joined[id]]
     const peers = (joined ?? FIRST_IDS).map((peer) => [peer, this.#portOf(peer) + PEER_PORT_OFFSET] as const)
     const flags = flagsOfNode({ id, port, directory, peers, isJoining: joined !== undefined, logBytes })
-    const node = this.#nodes.get(id) ?? new ClusterNode(id, port, [...HEAP_FLAGS, ...program, ...flags], cwd)
+    const node = this.#nodes.get(id) ?? new ClusterNode(id, port, [...program, ...flags], cwd)
     this.#nodes.set(id, node)
     return node
   }

@@ -12,12 +12,6 @@ export interface NodeSettings {
   readonly logBytes: number | undefined
 }
 
-/** Node's own flags. V8's defaults suit a process that has the machine to itself, and hold far more garbage than data. */
-export const HEAP_FLAGS: readonly string[] = [
-  '--max-semi-space-size=8', // Node 26 lets each half of the young generation grow to 32 MB
-  '--heap-growing-percent=100', // otherwise the old generation may grow to four times its live objects
-]
-
 /** The members of a new cluster. */
 export const FIRST_IDS: readonly string[] = ['a', 'b', 'c']
 

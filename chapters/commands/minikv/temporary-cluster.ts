@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { request } from './connection.ts'
 import { type Endpoint, type Leader, PATIENCE_MS, retry, waitForLeader } from './membership.ts'
-import { FIRST_IDS, flagsOfNode, HEAP_FLAGS, type NodeSettings } from './node-flags.ts'
+import { FIRST_IDS, flagsOfNode, type NodeSettings } from './node-flags.ts'
 import type { ProcessGroup, Server } from './process-group.ts'
 
 /** How to run a minikv program. */
@@ -58,7 +58,7 @@ export class TemporaryCluster {
   launch(node: TemporaryNode): void {
     if (!this.nodes.includes(node)) return
     const flags = flagsOfNode({ ...node, logBytes: this.logBytes })
-    const command = [process.execPath, ...HEAP_FLAGS, ...this.#program.args, ...flags]
+    const command = [process.execPath, ...this.#program.args, ...flags]
     node.server = this.#group.start(node.id, command, { cwd: this.#program.cwd })
   }
 

@@ -66,7 +66,7 @@ test('the benchmark writes to and reads from our minikv and etcd', { timeout: 12
   onTestFinished(() => log.mockRestore())
   const phase = { warmUpMs: 0, measuredMs: 2_000 }
   const ours = minikvSystem('our minikv', { args: ['--import', 'tsx', 'solutions/minikv/main.ts'], cwd: root })
-  await bench([ours], { writes: phase, reads: phase })
+  await bench([ours], 1, { writes: phase, reads: phase })
   const rows = log.mock.calls.flatMap(
     ([line]) => /^(our|etcd) \S+(?: +[1-9][\d,]* +[\d.]+ ms){2} +\d+ MB$/.exec(line)?.[1] ?? [],
   )

@@ -1,6 +1,7 @@
 /** `npm run minikv bench` measures the reader's service, ours and etcd, one at a time. */
 import { availableParallelism } from 'node:os'
 import pc from 'picocolors'
+import { median } from '../../median.ts'
 import { formatCount } from '../ledger.ts'
 import { isInMemory, ProcessGroup } from '../process-group.ts'
 import { withStatusLine } from '../status-line.ts'
@@ -26,42 +27,60 @@ export function minikvSystem(name: string, program: Program): System {
   return { name, start: async (group) => minikvServers(await TemporaryCluster.start(group, program)) }
 }
 
-/** Prints a row for each program, and one for etcd if it is installed. Throws if a system fails. */
-export async function bench(programs: readonly System[], phases = PHASES): Promise<void> {
+/** A single round can be far from the usual result, above all in its p99. */
+const ROUNDS = 5
+
+/** Prints a row of medians for each program, and one for etcd if it is installed. Throws if a system fails. */
+export async function bench(programs: readonly System[], rounds = ROUNDS, phases = PHASES): Promise<void> {
   const version = installedEtcd()
   const systems: readonly System[] = [
     ...programs,
     ...(version ? [{ name: `etcd ${version}`, start: etcdServers }] : []),
   ]
+  const roundMs = Object.values(phases).reduce((sum, phase) => sum + phase.warmUpMs + phase.measuredMs, 0)
   console.log(`Three nodes and the clients share this machine's ${availableParallelism()} cores. ${CONNECTIONS} connections to the
 leader write ${VALUE.length} bytes to each of ${formatCount(KEYS)} keys in turn, and then read them.
-A majority syncs every write, and the reads are linearizable.\n`)
-  console.log(pc.bold(row('', 'writes/s', 'p99', 'reads/s', 'p99', 'memory')))
+A majority syncs every write, and the reads are linearizable.
+Each round starts new nodes, and measures each system for ${roundMs / 1_000} s.\n`)
   const notes = new Set([
+    rounds === 1 ? 'The figures are from one round.' : `Each figure is the median of ${rounds} rounds.`,
     'p99 is the time within which 99 % of the commands were answered.',
     "Memory is the largest node's. For minikv, it includes the TypeScript loader.",
   ])
-  const seconds = Object.values(phases).reduce((sum, phase) => sum + phase.warmUpMs + phase.measuredMs, 0) / 1_000
-  for (const { name, start, advice } of systems) {
-    const run = async (group: ProcessGroup) => {
-      if (isInMemory(group.folder))
-        notes.add('The data was in memory, where a sync is free. Set TMPDIR to a folder on a disk.')
-      return measure(await start(group), phases)
+  const run = async (start: StartServers, group: ProcessGroup) => {
+    if (isInMemory(group.folder))
+      notes.add('The data was in memory, where a sync is free. Set TMPDIR to a folder on a disk.')
+    return measure(await start(group), phases)
+  }
+  // The systems take turns, so that a busy minute on this machine affects them alike.
+  const rows = systems.map((system) => ({ ...system, results: [] as Measurement[] }))
+  for (let round = 1; round <= rounds; round++) {
+    for (const { name, start, advice, results } of rows) {
+      const status = () => `Round ${round} of ${rounds}: measuring ${name}…`
+      const measured = withStatusLine(status, () => ProcessGroup.run((group) => run(start, group)))
+      const result = await measured.catch((cause: Error) => {
+        throw new Error(`${name} could not be measured: ${cause.message}${advice ? `\n${advice}` : ''}`, { cause })
+      })
+      results.push(result)
     }
-    const status = () => `Measuring ${name} for ${seconds} s…`
-    const result = await withStatusLine(status, () => ProcessGroup.run(run)).catch((cause: Error) => {
-      throw new Error(`${name} could not be measured: ${cause.message}${advice ? `\n${advice}` : ''}`, { cause })
-    })
-    console.log(rowOf(name, result))
-    const refused = result.writes.refused + result.reads.refused
+  }
+  console.log(pc.bold(row('', 'writes/s', 'p99', 'reads/s', 'p99', 'memory')))
+  for (const { name, results } of rows) {
+    console.log(rowOf(name, results))
+    const refused = results.reduce((sum, { writes, reads }) => sum + writes.refused + reads.refused, 0)
     if (refused > 0) notes.add(`${name} failed ${formatCount(refused)} of its commands, which are not counted.`)
   }
   console.log(['', ...notes, ...(version ? [] : [NO_ETCD])].join('\n'))
 }
 
-function rowOf(name: string, { writes, reads, memoryMb }: Measurement): string {
-  const rates = [writes, reads].flatMap(({ perSecond, p99Ms }) => [formatCount(perSecond), `${p99Ms.toFixed(1)} ms`])
-  return row(name, ...rates, Number.isNaN(memoryMb) ? 'unknown' : `${formatCount(memoryMb)} MB`)
+/** Formats the median of each figure over a system's rounds. */
+export function rowOf(name: string, results: readonly Measurement[]): string {
+  const rates = (['writes', 'reads'] as const).flatMap((operation) => [
+    formatCount(median(results.map((result) => result[operation].perSecond))),
+    `${median(results.map((result) => result[operation].p99Ms)).toFixed(1)} ms`,
+  ])
+  const sizesMb = results.map(({ memoryMb }) => memoryMb)
+  return row(name, ...rates, sizesMb.some(Number.isNaN) ? 'unknown' : `${formatCount(median(sizesMb))} MB`)
 }
 
 function row(name: string, ...cells: readonly string[]): string {

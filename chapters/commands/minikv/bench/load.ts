@@ -42,7 +42,7 @@ export interface Measurement {
   readonly memoryMb: number
 }
 
-/** About 14 s for each system. */
+/** About 14 s for each system in each round. */
 export const PHASES = { writes: { warmUpMs: 4_000, measuredMs: 4_000 }, reads: { warmUpMs: 2_000, measuredMs: 4_000 } }
 
 /** Returns the key with this number. */
