@@ -20,7 +20,16 @@ import pc from 'picocolors'
 import { runMain } from '../commands/command-line.ts'
 import { type Exercise, readBook } from '../commands/exercises.ts'
 import { isPristine } from '../commands/fingerprint.ts'
-import { clearProgram, entriesOf, hasOnly, MINE } from '../commands/minikv/folder.ts'
+import { adviceForEarlierRelease } from '../commands/minikv/earlier-release.ts'
+import {
+  clearProgram,
+  entriesOf,
+  fingerprintOfFiles,
+  hasOnly,
+  MINE,
+  OURS,
+  readSources,
+} from '../commands/minikv/folder.ts'
 import { programBefore } from '../commands/minikv/program.ts'
 import { progressFile } from '../commands/progress.ts'
 import { readStarters } from '../commands/starters.ts'
@@ -62,7 +71,9 @@ export function importFromFolder(older: string, root: string): string {
   if (!existsSync(join(root, progressFile)) && existsSync(join(older, progressFile))) {
     copyFileSync(join(older, progressFile), join(root, progressFile))
   }
-  return formatReport({ older, settled, exercises, brought: [...brought, ...added], left })
+  const oursIn = (book: string) => fingerprintOfFiles(readSources(join(book, OURS)))
+  const minikvAdvice = minikv === 'brought' && oursIn(older) !== oursIn(root) ? adviceForEarlierRelease(root) : []
+  return formatReport({ older, settled, exercises, brought: [...brought, ...added], left, minikvAdvice })
 }
 
 /** Copies the reader's minikv as a whole, unless they have started one here too. */
@@ -125,9 +136,11 @@ interface ImportResult {
   readonly brought: readonly string[]
   /** Files that were skipped because the reader has already edited them in this folder. */
   readonly left: readonly string[]
+  /** What a reader must know who follows minikv's listings. */
+  readonly minikvAdvice: readonly string[]
 }
 
-function formatReport({ older, settled, exercises, brought, left }: ImportResult): string {
+function formatReport({ older, settled, exercises, brought, left, minikvAdvice }: ImportResult): string {
   if (brought.length + left.length === 0) return `Found no edited exercises in ${older}.`
   const lineOf = (file: string) => {
     const { as, notes = [] } = settled.get(file) ?? {}
@@ -140,6 +153,7 @@ function formatReport({ older, settled, exercises, brought, left }: ImportResult
     ...(left.length === 0
       ? []
       : [pc.bold('Skipped, because you have already edited them here:'), ...left.map((file) => `  ${file}`), '']),
+    ...(minikvAdvice.length === 0 ? [] : [pc.bold('Your minikv was copied as it is.'), ...minikvAdvice, '']),
     ...(numbers.length === 0 ? [] : [wrap(`Next: npm run check ${numbers.map(({ number }) => number).join(' ')}`)]),
     wrap(`${older} was not modified.`),
   ].join('\n')

@@ -17,9 +17,12 @@ export interface Outcome {
   /** The command that compares a file with the newer version. The report appends the file's path. */
   readonly compare: string
   readonly needsInstall: boolean
+  /** What a reader must know who follows minikv's listings. */
+  readonly minikvAdvice: readonly string[]
 }
 
-export function report({ settled, backups, exercises, starters, compare, needsInstall }: Outcome): string {
+export function report(outcome: Outcome): string {
+  const { settled, backups, exercises, starters, compare, needsInstall, minikvAdvice } = outcome
   const filesAs = (as: FilePlan['as']) => [...settled].filter(([, each]) => each.as === as).map(([file]) => file)
   const numbersOf = (files: readonly string[]) =>
     exercises.filter(({ modules }) => modules.some(({ mine }) => files.includes(mine))).map(({ number }) => number)
@@ -51,6 +54,7 @@ export function report({ settled, backups, exercises, starters, compare, needsIn
     ...(merged.length === 0
       ? []
       : [wrap('The previous version of each merged file is saved as FILE.mine-backup.'), '']),
+    ...section('Your minikv was left as it is.', minikvAdvice),
     ...section('Next:', next),
     pc.green('You have the newer version.'),
   ].join('\n')

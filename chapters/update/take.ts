@@ -16,6 +16,8 @@ import { join } from 'node:path'
 import { runMain } from '../commands/command-line.ts'
 import { readBook } from '../commands/exercises.ts'
 import { isPristine } from '../commands/fingerprint.ts'
+import { adviceForEarlierRelease } from '../commands/minikv/earlier-release.ts'
+import { SOURCE } from '../commands/minikv/source.ts'
 import { readStarters } from '../commands/starters.ts'
 import { withLineFeeds } from '../commands/text-file.ts'
 import { type FilePlan, planMerge, type Texts, type Versions } from './merge-plan.ts'
@@ -47,10 +49,14 @@ export function updateToCommit(root: string, commit: string): string {
   const isAhead = repository.commitOf('HEAD') !== base
   const next = isAhead ? mergeCommit(repository, commit, inHistory) : commit
   const backups = tree.moveTo(next, onDisk)
-  const needsInstall = repository.changed(base, commit).includes('package-lock.json')
+  const changed = repository.changed(base, commit)
+  const needsInstall = changed.includes('package-lock.json')
+  const hasNewListings = changed.some((path) => path.startsWith(`${SOURCE}/`) && path.endsWith('.ts.txt'))
+  const minikvAdvice = hasNewListings ? adviceForEarlierRelease(root) : []
   const exercises = readBook(root).flatMap((chapter) => chapter.exercises)
   const compare = `git diff ${commit.slice(0, 8)} --`
-  return report({ settled: onDisk, backups, exercises, starters: readStarters(root), compare, needsInstall })
+  const starters = readStarters(root)
+  return report({ settled: onDisk, backups, exercises, starters, compare, needsInstall, minikvAdvice })
 }
 
 function plain(text: string | undefined): string | undefined {

@@ -5,8 +5,8 @@ import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { StepReport } from '#minikv-checks/report'
 import { compareWithOurs } from '../../chapters/commands/minikv/compare.ts'
-import { checkpointsOf, findStep } from '../../chapters/commands/minikv/find-step.ts'
-import { MINE, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
+import { checkpointsOf, findStep, LAST_STEP } from '../../chapters/commands/minikv/find-step.ts'
+import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import {
   currentStep,
   fingerprintOfMine,
@@ -108,7 +108,9 @@ describe('a comparison', () => {
     const own = Array.from({ length: 200 }, (_, line) => `mine(${line})\n`).join('')
     const lines = compareWithOurs(copyWith({ 'main.ts': own, 'node.ts': own }), findStep('6c')).split('\n')
     expect(lines.slice(0, 2)).toEqual(['Too different to compare line by line: main.ts', 'Only in yours: node.ts'])
-    expect(lines.length).toBeLessThan(12)
+    expect(lines.indexOf(''), 'the lines before the advice about earlier releases').toSatisfy(
+      (count) => count > 0 && count < 12,
+    )
   })
 })
 
@@ -119,6 +121,42 @@ describe('an update from a folder', () => {
     expectWork(join(newer, MINE))
     expect(importFromFolder(older, started)).toMatch(/Skipped.*\n {2}chapters\/minikv\//)
     expect([...readSources(join(started, MINE))]).toEqual([['main.ts', '// newer']])
+  })
+})
+
+describe('a reader who has typed in an earlier release', () => {
+  const ADVICE = /Our code has changed .*\n {2}npm run minikv start 5b\.1\n/s
+  const before = programBefore(book, '5b.1')
+  /** The same code, as a release might have had it in which `store.ts` had another name. */
+  const earlier = Object.fromEntries([...before].map(([name, text]) => [name.replace(/^store/, 'map'), text]))
+  function readerWith(files: Record<string, string>, passed = '5a'): string {
+    const root = copyWith(files)
+    storeOutcome(root, `minikv-${passed}`, { state: 'passed', passed: 1, failed: 0 }, expect.unreachable)
+    return root
+  }
+
+  test('learns from a comparison with any step how to get the code that their next listing builds on', () => {
+    const root = readerWith(earlier)
+    for (const id of ['5b.1', '6c']) expect(compareWithOurs(root, findStep(id))).toMatch(ADVICE)
+    expect(Object.fromEntries(readSources(join(root, MINE)))).toEqual(earlier)
+  })
+
+  test('learns it from an update from a folder, if our program has changed', () => {
+    const older = readerWith(earlier)
+    expect(importFromFolder(older, copyWith())).not.toMatch(ADVICE)
+    writeFiles(join(older, OURS), new Map(Object.entries(earlier)))
+    const newer = copyWith()
+    expect(importFromFolder(older, newer)).toMatch(ADVICE)
+    expect(Object.fromEntries(readSources(join(newer, MINE)))).toEqual(earlier)
+  })
+
+  test('is not confused with one who is in the middle of a checkpoint, omits comments, has a typo, or has finished', () => {
+    const typed = [...programAfter(book, '5b.1')].map(([name, text], index) => {
+      const version = index % 2 === 0 ? text : (before.get(name) ?? '')
+      return [name, version.replace(/^ *\/[/*].*\n/gm, '').replace('class Store', 'class Stoer')]
+    })
+    for (const root of [readerWith(Object.fromEntries(typed)), readerWith(earlier, LAST_STEP.id), copyWith()])
+      expect(compareWithOurs(root, findStep('5b.1'))).not.toContain('minikv start')
   })
 })
 

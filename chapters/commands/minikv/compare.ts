@@ -7,6 +7,7 @@ import { oneLine } from '#sim/report/message'
 import { backupFor } from '../backup.ts'
 import { wrap } from '../wrap.ts'
 import { type DiffLine, diffLines, hunksOf } from './diff.ts'
+import { adviceForEarlierRelease } from './earlier-release.ts'
 import type { Step } from './find-step.ts'
 import { entriesOf, hasOnly, MINE, readSources, writeFiles } from './folder.ts'
 import { programAfter, programBefore } from './program.ts'
@@ -41,7 +42,9 @@ export function compareWithOurs(root: string, step: Step): string {
     changes.length + lists.length === 0
       ? 'Your program is the same.'
       : wrap(`This step changes our ${changed.join(', ')}.`, COLUMNS)
-  return [...changes, ...lists, ...notes, `Our code after step ${step.id} is in ${place}/.`, verdict].join('\n')
+  const report = [...changes, ...lists, ...notes, `Our code after step ${step.id} is in ${place}/.`, verdict]
+  const advice = changes.length + lists.length === 0 ? [] : adviceForEarlierRelease(root)
+  return [...report, ...(advice.length === 0 ? [] : ['', ...advice])].join('\n')
 }
 
 /** Whether at least half of the shorter version's lines are in the other one too. */

@@ -16,6 +16,7 @@ import { dirname, join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { fingerprint } from '../../../chapters/commands/fingerprint.ts'
+import { storeOutcome } from '../../../chapters/commands/progress.ts'
 import { updateToCommit } from '../../../chapters/update/take.ts'
 
 const manifest = JSON.stringify({
@@ -138,6 +139,19 @@ describe('an update', { timeout: 120_000 }, () => {
       expect(Object.keys(work).map((file) => reader.read(file))).toEqual(Object.values(work))
     },
   )
+
+  test('says how to get the code that the next listing builds on, if our minikv has changed', () => {
+    const reader = new Clone()
+    onTestFinished(() => reader.remove())
+    const [main, source] = ['chapters/minikv/main.ts', 'solutions/minikv-source/main.ts.txt']
+    const codeOf = (name: string) => Array.from({ length: 9 }, (_, line) => `${name}(${line})\n`).join('')
+    const releaseOf = (name: string) => ({ [main]: '', [source]: `//> 1a.1\n${codeOf(name)}//> 1a.2\nnext()\n` })
+    reader.begin(releaseOf('older'), releaseOf('newer'))
+    reader.write(main, codeOf('older'))
+    storeOutcome(reader.root, 'minikv-1a.1', { state: 'passed', passed: 1, failed: 0 }, expect.unreachable)
+    expect(reader.update()).toMatch(/Our code has changed .*\n {2}npm run minikv start 1a\.2\n/s)
+    expect(reader.read(main)).toBe(codeOf('older'))
+  })
 
   test('merges the book’s changes into uncommitted work, which stays uncommitted', () => {
     const mine = written(older[one], 'a')
