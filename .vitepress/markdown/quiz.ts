@@ -21,7 +21,7 @@ import type { MarkdownRenderer } from 'vitepress'
 /** A parsed quiz. */
 export interface Quiz {
   readonly question: string
-  /** The lines of the diagram, including both lines of its fence. Empty if the quiz has none. */
+  /** The lines up to the end of the diagram's fence. Empty if the quiz has none. */
   readonly diagram: readonly string[]
   readonly answers: readonly QuizAnswer[]
 }
@@ -63,7 +63,8 @@ export function readQuiz(question: string, lines: readonly string[]): Quiz {
 }
 
 function diagramOf(lines: readonly string[]): readonly string[] {
-  if (!lines[0]?.startsWith('```diagram')) return []
+  const first = lines.find((line) => line.trim() !== '')
+  if (!first?.startsWith('```diagram')) return []
   const end = lines.findIndex((line) => line.trim() === '```')
   if (end < 0) throw new Error('the diagram has no closing "```"')
   return lines.slice(0, end + 1)
