@@ -1,5 +1,5 @@
 /**
- * Adapts the npm commands in printed text to the platform's shells. With Node 20's npm, PowerShell consumes a bare
+ * Adapts the commands in printed text to the platform's shells. With Node 20's npm, PowerShell consumes a bare
  * `--`. It passes on a quoted `"--"`, as does every other Windows shell.
  */
 
@@ -7,4 +7,10 @@
 export function forShell(text: string, platform: string = process.platform): string {
   if (platform !== 'win32') return text
   return text.replaceAll(/(\bnpm (?:run [\w-]+|start|test)\b[^\n]*? )-- /g, '$1"--" ')
+}
+
+/** Returns a path or another argument in a form that the platform's shell reads as one word. */
+export function quoteForShell(word: string, platform: string = process.platform): string {
+  if (/^[\w./,-]+$/.test(word)) return word
+  return platform === 'win32' ? `"${word.replaceAll('"', '\\"')}"` : `'${word.replaceAll("'", "'\\''")}'`
 }

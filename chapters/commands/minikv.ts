@@ -33,6 +33,7 @@ npm run minikv start STEP      backs up your code, and gives you ours from
 npm run minikv compare [STEP]  compares your code with ours after that step
 npm run minikv export FOLDER   writes your service as a project of its own,
                                or updates that project
+    -- --downgrade             lets the update go back to an earlier step
 
 Add the word ours to check, run, cluster, replace or bench to use our program.
 A STEP is a step such as 5b, or one of its checkpoints, such as 5b.2.
@@ -78,13 +79,8 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
       await new Promise((done) => process.stdout.write(`${text}\n`, done)) // a pager takes its time
       return 0
     }
-    case 'export': {
-      const folder = word('one folder')
-      if (folder === undefined) throw new CommandLineError(`${name} needs a folder, such as ../minikv`)
-      const { untilInterrupted } = await import('./minikv/check-once.ts')
-      console.log(await (await import('./minikv/export.ts')).exportMine(root, cwd, folder, untilInterrupted()))
-      return 0
-    }
+    case 'export':
+      return exportProject(args)
     default: {
       const meant = /^\d[a-z](?:\.\d)?$|^ours$|^--seed|^--inspect|^-t$/.test(command)
         ? `; try npm run minikv check ${command}`
@@ -140,6 +136,19 @@ async function compareSpeed(args: readonly string[]): Promise<number> {
   const { bench, minikvSystem } = await import('./minikv/bench/bench.ts')
   const mine = isOurs ? [] : [{ ...minikvSystem('your minikv', programOf(false)), advice: adviceFor('bench', '6c') }]
   await bench([...mine, minikvSystem('our minikv', programOf(true))], rounds)
+  return 0
+}
+
+async function exportProject(args: readonly string[]): Promise<number> {
+  const command = 'npm run minikv export'
+  const options = { downgrade: { type: 'boolean' } } as const
+  const { values, positionals } = readCommand(args, { name: command, options, positionals: [1, 'one folder'] })
+  const [name] = positionals
+  if (name === undefined) throw new CommandLineError(`${command} needs a folder, such as ../minikv`)
+  const { untilInterrupted } = await import('./minikv/check-once.ts')
+  const { exportMine } = await import('./minikv/export.ts')
+  const allowsDowngrade = values.downgrade === true
+  console.log(await exportMine(root, { name, cwd, allowsDowngrade, signal: untilInterrupted() }))
   return 0
 }
 

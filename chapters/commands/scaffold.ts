@@ -5,6 +5,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { CommandLineError } from './command-line.ts'
+import { quoteForShell } from './for-shell.ts'
 
 /** Files to copy in addition to the `files` of package.json: those that npm always packs, and those of a clone. */
 const always = ['package.json', 'README.md', 'LICENSE', '.npmignore', 'package-lock.json']
@@ -51,7 +52,7 @@ export function scaffold(root: string, folder: string, names: readonly string[])
   }
   return `The book is in ${name}. Next:
 
-  cd ${name}
+  cd ${quoteForShell(name)}
   npm ci
   npm start     opens it on this machine`
 }

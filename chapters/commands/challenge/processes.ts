@@ -1,4 +1,5 @@
 /** Runs a workload against a program in any language, as real processes. */
+
 import { statSync } from 'node:fs'
 import { constants } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -10,6 +11,7 @@ import type { WorkloadFactory } from '#challenges/harness/workload'
 import { RunFolder } from '#challenges/processes/run-folder.node'
 import { type ProcessTest, skippedBy, testProcesses } from '#challenges/processes/test.node'
 import { CommandLineError } from '../command-line.ts'
+import { quoteForShell } from '../for-shell.ts'
 import { root } from '../root.ts'
 import { type Flags, millisecondsOf, nodesOf, numberOf, PROCESS_DEFAULTS, settingsOf } from './arguments.ts'
 import {
@@ -52,7 +54,7 @@ export async function testAsProcesses(
   const count = numberOf(flags, 'test-count', 1, 10_000) ?? 1
   const { seed: _seed, 'test-count': _count, ...repeated } = flags
   const rerun = Object.entries(repeated).map(([flag, value]) =>
-    value === true ? `--${flag}` : `--${flag} ${quoted(String(value))}`,
+    value === true ? `--${flag}` : `--${flag} ${quoteForShell(String(value))}`,
   )
   const test = {
     name,
@@ -151,13 +153,8 @@ async function testOnce(test: ProcessTest & { readonly nodes: readonly string[] 
 /** Maelstrom's `--bin` is a path, so a value that names a file is run as that file, whatever characters it contains. */
 function commandOf(bin: string, cwd: string): string {
   try {
-    return statSync(resolve(cwd, bin)).isFile() ? quoted(resolve(cwd, bin)) : bin
+    return statSync(resolve(cwd, bin)).isFile() ? quoteForShell(resolve(cwd, bin)) : bin
   } catch {
     return bin
   }
-}
-
-function quoted(word: string): string {
-  if (/^[\w./,-]+$/.test(word)) return word
-  return process.platform === 'win32' ? `"${word.replaceAll('"', '\\"')}"` : `'${word.replaceAll("'", "'\\''")}'`
 }

@@ -5,12 +5,13 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve, sep } from 'node:path'
 import { writeWorkers } from '#minikv-checks/check.node'
 import { bundle, readManifest } from '../build-client.ts'
+import { forShell, quoteForShell } from '../for-shell.ts'
 import { readText } from '../text-file.ts'
 import { advance } from './check.ts'
 import { COMPLETING_STEP, type Step } from './find-step.ts'
 import { entriesOf, MINE, writeFiles } from './folder.ts'
 import { fingerprintOfMine, isVerified, passedSteps } from './passes.ts'
-import { isExported, refreshProject } from './refresh.ts'
+import { exportedStepOf, isExported, refreshProject } from './refresh.ts'
 import { STEPS } from './steps.ts'
 
 /** The file that the macOS Finder leaves in folders that it has shown. */
@@ -50,8 +51,19 @@ const DEBUG_CONFIGURATION = {
   ...{ console: 'integratedTerminal', skipFiles: ['<node_internals>/**', '**/minikv-worker.mjs'] },
 }
 
+/** What `exportMine` should do. */
+export interface ExportRequest {
+  /** The project's folder as the reader typed it, and the folder in which they did. */
+  readonly name: string
+  readonly cwd: string
+  /** Whether an earlier export may go back to an earlier step. */
+  readonly allowsDowngrade: boolean
+  readonly signal: AbortSignal
+}
+
 /** Exports the reader's program at the last step that it passes, or updates an earlier export, and returns the next steps to print. */
-export async function exportMine(root: string, cwd: string, name: string, signal: AbortSignal): Promise<string> {
+export async function exportMine(root: string, request: ExportRequest): Promise<string> {
+  const { name, cwd, allowsDowngrade, signal } = request
   const target = resolve(cwd, name)
   requireUsable(target, name)
   if (`${target}${sep}`.startsWith(`${join(root, MINE)}${sep}`))
@@ -60,11 +72,12 @@ export async function exportMine(root: string, cwd: string, name: string, signal
   if (step === undefined)
     throw new Error(`${MINE}/ does not pass step 1a yet, so nothing was exported; run npm run minikv check 1a`)
   requireUsable(target, name) // the checks took a while
+  if (!allowsDowngrade) requireNoDowngrade(target, name, step)
   const backup = await writeOrRefresh(root, step, target)
   const kept = backup === undefined ? '' : `The files that were replaced are in ${join(name, backup)}.\n`
   return `${kept}Your service is in ${name}, with the checks up to step ${step.id}. Next:
 
-  cd ${/^[\w./\\:-]+$/.test(name) ? name : `"${name}"`}
+  cd ${quoteForShell(name)}
   npm install
   npm start     ${startOf(step).what}
   npm test      runs the checks`
@@ -87,6 +100,22 @@ function requireUsable(target: string, name: string): void {
   if (!statSync(target).isDirectory()) throw new Error(`${name} is a file: choose another name`)
   if (readdirSync(target).some((file) => file !== FINDER))
     throw new Error(`${name} is not empty: choose another folder`)
+}
+
+function requireNoDowngrade(target: string, name: string, step: Step): void {
+  const exported = exportedStepOf(target)
+  if (exported === undefined || exported <= step.id) return
+  const failing = STEPS[STEPS.indexOf(step) + 1]
+  const cause =
+    failing === undefined
+      ? `this version of the book ends at step ${step.id}.`
+      : `${MINE}/ fails step ${failing.id}. To see why, run\n  npm run minikv check ${failing.id}`
+  throw new Error(
+    forShell(`Nothing was exported, because that would take ${name} back to step ${step.id}.
+The project is at step ${exported}, but ${cause}
+To go back anyway, so that npm start ${startOf(step).what}, run
+  npm run minikv export ${quoteForShell(name)} -- --downgrade`),
+  )
 }
 
 async function lastPassingStep(root: string, signal: AbortSignal): Promise<Step | undefined> {

@@ -22,7 +22,7 @@ export function readRequest(root: string, value: unknown): Play {
   return { request: { ...request, step: repeat.step }, repeat }
 }
 
-/** `signal` withdraws a request that is still waiting for its turn. */
+/** `signal` withdraws the request, even if its run has begun. */
 export async function runRequest(
   root: string,
   playground: Playground,

@@ -26,6 +26,21 @@ export function isExported(folder: string): boolean {
 }
 
 /**
+ * Returns the ID of the step that an exported project has reached. Its owner may have raised the step in `package.json`
+ * since the export, so the latest one that its files name counts.
+ */
+export function exportedStepOf(folder: string): string | undefined {
+  const find = (name: string, pattern: RegExp) => {
+    const file = join(folder, name)
+    return existsSync(file) ? (pattern.exec(readText(file))?.[1] ?? []) : []
+  }
+  const written = find('tools/step.txt', /^(\d[a-z])\s*$/)
+  const tested = find('package.json', /"test"\s*:\s*"node tools\/minikv\.mjs check (\d[a-z])[ "]/)
+  const described = find('README.md', /# runs the checks up to step (\d[a-z])\s/) // version 0.4.0 wrote no step.txt
+  return [written, described, tested].flat().sort().at(-1)
+}
+
+/**
  * Gives `target` the program, the tools and the README of the project `fresh`, and merges their `package.json` files.
  * If that changes the program or the README, returns the folder, relative to `target`, that has the earlier ones.
  */

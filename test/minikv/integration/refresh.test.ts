@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
-import { refreshProject } from '../../../chapters/commands/minikv/refresh.ts'
+import { exportedStepOf, refreshProject } from '../../../chapters/commands/minikv/refresh.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 function project(step: string, files: Record<string, string> = {}, scripts: object = {}): string {
@@ -41,4 +41,14 @@ test('a damaged package.json stops a refresh before it changes anything', () => 
   const target = project('1a', { 'package.json': '{' })
   expect(() => refreshProject(project('2b'), target)).toThrow('package.json is not valid JSON')
   expect(readFileSync(join(target, 'src/main.ts'), 'utf8')).toBe('1a')
+})
+
+test.each([
+  ['6c\r\n', '6c', '6c'],
+  ['6c\n', '7b', '7b'],
+  ['6c\n', '2a', '6c'],
+  ['5a\n', '5b.2', '5a'],
+  ['damaged', '4a', '4a'],
+])('a project with the step %j in its tools and %s in its test script has reached %s', (written, tested, reached) => {
+  expect(exportedStepOf(project(tested, { 'tools/step.txt': written }))).toBe(reached)
 })

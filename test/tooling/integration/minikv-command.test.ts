@@ -181,6 +181,25 @@ test('export refuses a folder that is not empty', () => {
   expect(existsSync(join(clone.root, 'solutions/src'))).toBe(false)
 })
 
+test('export takes a project back to an earlier step only with --downgrade', () => {
+  const project = join(clone.root, 'my project')
+  onTestFinished(() => rmSync(project, { recursive: true }))
+  const manifest = JSON.stringify({ scripts: { start: 'node tools/minikv.mjs cluster' } })
+  const earlier = { 'package.json': manifest, 'tools/minikv.mjs': '', 'tools/step.txt': '6c\n' }
+  writeFiles(project, new Map(Object.entries(earlier)))
+  const read = (name: string) => readFileSync(join(project, name), 'utf8')
+  writeMine(programAfter(book, '1a'))
+
+  const refused = minikv('export', 'my project')
+  expect(refused.stderr).toMatch(/at step 6c, but .* fails step 1b.*check 1b.*export ['"]my project['"] .*--downgrade/s)
+  expect([refused.status, ...Object.keys(earlier).map(read)]).toEqual([1, ...Object.values(earlier)])
+  expect(existsSync(join(project, 'src'))).toBe(false)
+
+  const allowed = minikv('export', 'my project', '--downgrade')
+  expect(allowed.stdout).toMatch(/cd ['"]my project['"]\n/)
+  expect([allowed.status, read('tools/step.txt')]).toEqual([0, '1a\n'])
+})
+
 test('an exported project runs its checks and a cluster with only the packages that it lists', async (context) => {
   notOnWindows(context, 'has no signals')
   const project = temporaryFolder('exported')
