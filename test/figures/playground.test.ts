@@ -110,3 +110,7 @@ test.each(['', '%', btoa('null'), btoa('{"plan":{"actions":[null]}}'), btoa('{"p
   'the damaged address "%s" is rejected',
   (text) => expect(decodeSaved(text)).toBeUndefined(),
 )
+
+test.each(['theirs', 7, {}])('an address with the program %j is damaged', (program) => {
+  expect(decodeSaved(encodeSaved({ plan: Object({ program }), positionMs: undefined }))).toBeUndefined()
+})

@@ -18,6 +18,8 @@ export interface Saved {
   readonly positionMs: number | undefined
 }
 
+const PROGRAMS: readonly Whose[] = ['mine', 'ours', 'before']
+
 type Identity = { readonly [Name in 'step' | 'situation' | 'program' | 'check']?: RunRequest[Name] | undefined }
 
 /** Returns the name that tells a playground from the others. */
@@ -46,6 +48,7 @@ export function decodeSaved(text: string): Saved | undefined {
     const { program, seed, actions, untilMs } = plan
     const numbers = [positionMs ?? 0, seed ?? 1, untilMs ?? 0, ...(actions ?? []).map(({ afterMs }) => afterMs)]
     if (!numbers.every(Number.isFinite)) return undefined
+    if (program !== undefined && !PROGRAMS.includes(program)) return undefined
     return {
       plan: {
         ...(program && { program }),

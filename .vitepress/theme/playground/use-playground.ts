@@ -68,7 +68,8 @@ export function usePlayground(opening: RunRequest, key: string, screen: Screen, 
   }
 
   function startOver(): void {
-    const { program } = request.value
+    // The program stays, unless it may be the reason why the request has failed.
+    const { program } = problem.value === undefined ? request.value : (answer.value?.request ?? opening)
     playback.pause()
     position.moveTo(undefined)
     refusal.value = undefined

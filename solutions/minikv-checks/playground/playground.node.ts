@@ -10,6 +10,8 @@ import { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
 const PROGRAMS_MAX = 100
 /** The real time that a run may take. The watchdog finds an endless loop much sooner, but not a run that is only slow. */
 const RUN_MS_MAX = 30_000
+/** How long a withdrawn run may continue. Most end sooner, which saves the start of a new worker. */
+const WITHDRAWN_MS_MAX = 1_000
 const SCRATCH = /^minikv-playground-(\d+)-/
 
 /** A version of a program. */
@@ -37,11 +39,11 @@ export class Playground {
     this.#runMsMax = runMsMax
   }
 
-  /** Waits for the earlier runs. If `signal` has aborted by then, this one is skipped, and the promise rejects. */
+  /** Waits for the earlier runs. If `signal` aborts, this one is skipped or stopped, and the promise rejects. */
   run(source: () => Source, play: Play, signal?: AbortSignal): Promise<Played> {
     const played = this.#queue.then(() => {
       signal?.throwIfAborted()
-      return this.#run(source(), play)
+      return this.#run(source(), play, signal)
     })
     this.#queue = played.catch(() => {})
     return played
@@ -55,7 +57,7 @@ export class Playground {
     if (this.#scratch !== undefined) remove(this.#scratch)
   }
 
-  async #run(source: Source, play: Play): Promise<Played> {
+  async #run(source: Source, play: Play, signal: AbortSignal | undefined): Promise<Played> {
     this.#requireOpen()
     this.#scratch ??= createScratch()
     if (this.#programs.size >= PROGRAMS_MAX) {
@@ -66,15 +68,24 @@ export class Playground {
     const program = await this.#compile(source, this.#scratch)
     if ('failure' in program) return { failure: program.failure }
     const worker = await this.#startWorker(this.#scratch)
+    signal?.throwIfAborted()
     let isLate = false
     const timer = setTimeout(() => {
       isLate = true
       void worker.end()
     }, this.#runMsMax)
+    let withdrawal: NodeJS.Timeout | undefined
+    const withdraw = () => {
+      withdrawal = setTimeout(() => void worker.end(), WITHDRAWN_MS_MAX)
+    }
+    signal?.addEventListener('abort', withdraw)
     const played = await worker.play({ ...play, file: program.file, folder: program.folder })
+    signal?.removeEventListener('abort', withdraw)
+    clearTimeout(withdrawal)
     clearTimeout(timer)
     if (played.run === undefined || isLate) await this.#endWorker()
     this.#requireOpen()
+    signal?.throwIfAborted()
     const text = `The run was stopped after ${this.#runMsMax / 1_000} s of real time. Look for work that is repeated in every turn.`
     return isLate ? { failure: { text } } : played
   }

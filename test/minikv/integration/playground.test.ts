@@ -1,8 +1,9 @@
 /** The playground's runs, as a page gets them from the dev server's route. All tests share one warm worker. */
 import { readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
+import { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
 import { Playground } from '#minikv-checks/playground/playground.node'
 import { LIMITS, type Run, type RunRequest, type TimedAction } from '#minikv-checks/playground/protocol'
 import { SITUATIONS, type SituationId } from '#minikv-checks/playground/situations'
@@ -134,6 +135,24 @@ test('a run that takes too long is stopped, a withdrawn one is skipped, and a cl
   await expect(runRequest(root, playground, play, AbortSignal.abort())).rejects.toThrow(/aborted/)
   await playground.close()
   await expect(runRequest(root, playground, play)).rejects.toThrow('the playground is closed')
+})
+
+test('a run that is withdrawn while its program blocks does not hold up the next one', async () => {
+  const playground = new Playground(2 ** 30)
+  onTestFinished(() => playground.close())
+  const play = { request: { ...PING, program: 'mine' } } as const
+  const withdrawal = new AbortController()
+  const { play: realPlay } = WorkerProcess.prototype
+  const spy = vi.spyOn(WorkerProcess.prototype, 'play').mockImplementationOnce(function (this: WorkerProcess, job) {
+    queueMicrotask(() => withdrawal.abort())
+    return realPlay.call(this, job)
+  })
+  onTestFinished(() => spy.mockRestore())
+  saveMain('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)')
+  await expect(runRequest(site.root, playground, play, withdrawal.signal)).rejects.toThrow(/aborted/)
+  saveMain(ECHO)
+  const { run } = await runRequest(site.root, playground, play)
+  expect(run && replies(run)).toEqual(['PONG'])
 })
 
 describe('a single program', () => {
