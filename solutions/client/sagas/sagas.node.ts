@@ -71,7 +71,8 @@ export function saga(
   options: AbortOptions = {},
 ): Promise<SagaOutcome> {
   const outcome: Promise<SagaOutcome> = orchestrate(client, id, steps, options).catch((error: unknown) => {
-    // Before release 0.5.0, such a call never settled. A program that has stopped waiting for it must not crash.
+    // Before release 0.5.0, such a call never settled, so a program may ignore its promise. A function that awaits the
+    // promise gets the error, which the upgrade notes say.
     if (isAbandonedAfterClose(error)) outcome.catch(() => {})
     throw error
   })

@@ -56,6 +56,21 @@ describe('a saga', { timeout: 60_000 }, () => {
     expect(seen.repeated - seen.ended).toSatisfy((ms: number) => ms > 0 && ms < 400)
   })
 
+  test('whose step outlasts a close by 30 s rejects, which only a function that awaits it has to handle', async () => {
+    const hanging = stepsThat(() => new Promise(() => {}))
+    const code = await inClient(async () => {
+      const kv = await open()
+      void saga(kv, 'ignored', hanging)
+      const order = async () => await saga(kv, 'awaited', hanging)
+      const outcome = order().catch(({ code }) => code)
+      await sleep(500)
+      await kv.close()
+      await sleep(31_000)
+      return outcome
+    }, withStore)
+    expect(code).toBe('CLOSED')
+  })
+
   test.each(['crash', 'partition', 'pause'] as const)(
     'keeps its runner through a long %s of the store',
     async (fault) => {
