@@ -5,6 +5,7 @@
 import type { PostgresOptions } from '#sim/api'
 import { outsideHosts } from '#sim/host-process.node'
 import { initialize } from '#sim/postgres/init.node'
+import { buildWithSharedRoles } from '#sim/postgres/roles.node'
 import { PostgresServer, SUPERUSER } from '#sim/postgres/server.node'
 import { TIMEOUTS } from '#sim/postgres/timeouts'
 
@@ -105,8 +106,10 @@ async function buildTemplates(server: PostgresServer, databases: readonly Declar
     (await admin.query(RESTORES)).flatMap(([restore = '', name = '']) => (name === database ? [restore] : []))
   const restores: string[] = []
   for (const [index, { name, init }] of databases.entries()) {
-    await admin.query(copy(server, 'template1', name))
-    await initialize(server, name, init)
+    await buildWithSharedRoles(server, name, async () => {
+      await admin.query(copy(server, 'template1', name))
+      await initialize(server, name, init)
+    })
     restores.push(...(await restoresOf(name)))
     await admin.query(CLEAR_DATABASES, `alter database "${name}" rename to "run template ${index}"`)
     // The script may have created a database with another host's name.

@@ -57,6 +57,35 @@ describe('with psql, init', { timeout: 180_000 }, () => {
     expect(seen.slice(-2)).toEqual(['5MB', '4MB'])
   })
 
+  test.each(['script', 'function'])('of two hosts can create the same roles in a DO block of a %s', async (kind) => {
+    const sqlOf = (host: string) => `do $$ begin
+        create role only_${host}; create role readers;
+        execute format('create role %I login in role readers', 'The clerk');
+      end $$;
+      alter role "The clerk" set work_mem = '5MB';
+      create table owned (); alter table owned owner to "The clerk";
+      create table notes (host text, secret text); insert into notes values ('${host}'), ('hidden');
+      grant select (host) on notes to readers; alter table notes enable row level security;
+      create policy visible on notes to readers using (host <> 'hidden');`
+    const initOf = (sql: string) => (kind === 'script' ? sql : async (url: string) => (await connect(url)).query(sql))
+    const seen = new Map<string, readonly string[]>()
+    await simulate(CALM, (sim) => {
+      for (const host of 'abc') sim.postgres(host, { init: initOf(sqlOf(host)) })
+      sim.client('ada', async () => {
+        for (const host of 'abc') {
+          const db = await connect(`postgres://The%20clerk@${host}/db`)
+          seen.set(host, [
+            await db.ask('select host from notes'),
+            await db.ask("select tableowner, current_setting('work_mem') from pg_tables where tablename = 'owned'"),
+            await db.ask('select count(*) from pg_roles where oid >= 16384'),
+            await db.ask("select has_column_privilege('notes', 'secret', 'select')"),
+          ])
+        }
+      })
+    })
+    expect([...seen.values()]).toEqual([...'abc'].map((host) => [host, 'The clerk,5MB', '5', 'f']))
+  })
+
   test('keeps a text that looks like a command', async () => {
     const text = '\n\\c shop clerk /nowhere\n'
     const init = `\\c shop\ncreate table notes as select '${text}' as quoted, $$${text}$$ as dollars`
