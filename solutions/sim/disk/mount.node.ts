@@ -15,10 +15,11 @@ export class Mount {
   /** Undefined once the process has ended. */
   #calls: SystemCalls | undefined
 
-  constructor(host: HostProcess, disk: Disk) {
+  /** A process with several disks needs another `firstDescriptor` for each. */
+  constructor(host: HostProcess, disk: Disk, firstDescriptor?: number) {
     this.folder = disk.folder
     this.#host = host
-    this.#calls = new SystemCalls(disk, () => host.wallMs)
+    this.#calls = new SystemCalls(disk, () => host.wallMs, firstDescriptor)
     host.cleanups.add(() => {
       this.#calls = undefined
       disk.pendingSyncs.clear()

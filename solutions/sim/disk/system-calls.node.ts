@@ -40,9 +40,10 @@ export class SystemCalls {
   readonly disk: Disk
   readonly #wallMs: () => number
   readonly #open = new Map<number, OpenFile>()
-  #nextDescriptor = FIRST_DESCRIPTOR
+  #nextDescriptor: number
 
-  constructor(disk: Disk, wallMs: () => number) {
+  constructor(disk: Disk, wallMs: () => number, firstDescriptor: number = FIRST_DESCRIPTOR) {
+    this.#nextDescriptor = firstDescriptor
     this.disk = disk
     this.#wallMs = wallMs
   }
@@ -200,8 +201,9 @@ export class SystemCalls {
   }
 
   #namesOf(path: string): readonly string[] {
-    const { length } = this.disk.folder
-    return path.length > length ? path.slice(length + 1).split(sep) : []
+    const { folder } = this.disk
+    const start = folder.endsWith(sep) ? folder.length : folder.length + 1
+    return path.length > folder.length ? path.slice(start).split(sep) : []
   }
 
   #nameOf(path: string): string {

@@ -3,6 +3,9 @@
  * example. Each start would add another wrapper, which keeps that process in memory and outlasts the simulation. So the original
  * functions return whenever the last program ends. The programs' additions then go too, because one may be the mark by which a
  * program patches only once. If a mark can't be deleted, its object keeps the patches.
+ *
+ * The test's modules are not loaded again, so their polyfills must stay. While a program starts or the test calls `require`, it
+ * is known whose a change is. A new function that appears at any other time is taken for a polyfill.
  */
 import { webcrypto } from 'node:crypto'
 import { inspect } from 'node:util'
@@ -10,12 +13,17 @@ import type { HostProcess } from '#sim/host-process.node'
 
 /** The functions of some objects, by object and key. Undefined stands for one that the object must not have itself. */
 type Snapshot = Map<object, Map<PropertyKey, PropertyDescriptor | undefined>>
+/** The new keys of some objects. */
+type Additions = ReadonlyMap<object, readonly PropertyKey[]>
 
 export class BuiltIns {
   readonly #saved: Snapshot = new Map()
   /** The keys that no program has added. */
   readonly #keys = new Map<object, Set<PropertyKey>>()
+  /** The keys that programs have added while they started. */
+  readonly #claimed = new Map<object, Set<PropertyKey>>()
   #programs = 0
+  #isKeeping = false
 
   /** Call it before a program starts. */
   addProgram(host: HostProcess): void {
@@ -36,15 +44,28 @@ export class BuiltIns {
     if (server !== undefined) this.#save(server.prototype) // where agents observe requests
   }
 
-  /** Calls `load`, and keeps its changes, because a shared package makes them only once. */
+  /** Calls `start`, which runs a program's entry file, and notes what it adds. */
+  claimingAdditions<T>(start: () => T): T {
+    const before = this.#additions()
+    try {
+      return start()
+    } finally {
+      for (const [owner, key] of this.#additionsSince(before))
+        this.#claimed.set(owner, (this.#claimed.get(owner) ?? new Set<PropertyKey>()).add(key))
+    }
+  }
+
+  /** Calls `load`, and keeps its changes, because a shared package or a module of the test makes them only once. */
   keepingChanges<T>(load: () => T): T {
+    if (this.#isKeeping) return load()
     const before: Snapshot = new Map([...this.#saved.keys()].map((owner) => [owner, functionsOf(owner)]))
-    const added = new Map([...this.#keys.keys()].map((owner) => [owner, this.#additionsTo(owner)]))
+    const added = this.#additions()
+    this.#isKeeping = true
     try {
       return load()
     } finally {
-      for (const [owner, earlier] of added)
-        for (const key of this.#additionsTo(owner)) if (!earlier.includes(key)) this.#keys.get(owner)?.add(key)
+      this.#isKeeping = false
+      for (const [owner, key] of this.#additionsSince(added)) this.#keys.get(owner)?.add(key)
       for (const [owner, key] of changesSince(before))
         this.#saved.get(owner)?.set(key, Object.getOwnPropertyDescriptor(owner, key))
     }
@@ -61,11 +82,28 @@ export class BuiltIns {
     return Reflect.ownKeys(owner).filter((key) => !this.#keys.get(owner)?.has(key))
   }
 
+  #additions(): Additions {
+    return new Map([...this.#keys.keys()].map((owner) => [owner, this.#additionsTo(owner)]))
+  }
+
+  *#additionsSince(before: Additions): Iterable<readonly [object, PropertyKey]> {
+    for (const [owner, keys] of this.#additions())
+      for (const key of keys) if (!before.get(owner)?.includes(key)) yield [owner, key]
+  }
+
+  /** A program may also use a function as its mark: the original, which it has stored under another key. */
+  #isPolyfill(owner: object, key: PropertyKey): boolean {
+    const { value, get } = Object.getOwnPropertyDescriptor(owner, key) ?? {}
+    if (this.#claimed.get(owner)?.has(key) || typeof (value ?? get) !== 'function') return false
+    const originals = [...(this.#saved.get(owner)?.values() ?? [])]
+    return value === undefined || !originals.some((original) => original?.value === value)
+  }
+
   #restore(): void {
     const changes = [...changesSince(this.#saved)]
     const marked = new Set<object>()
     for (const owner of changes.length > 0 ? this.#keys.keys() : []) {
-      const additions = this.#additionsTo(owner)
+      const additions = this.#additionsTo(owner).filter((key) => !this.#isPolyfill(owner, key))
       if (additions.some((key) => !Object.getOwnPropertyDescriptor(owner, key)?.configurable)) marked.add(owner)
       else for (const key of additions) Reflect.deleteProperty(owner, key)
     }
@@ -76,6 +114,7 @@ export class BuiltIns {
     }
     this.#saved.clear()
     this.#keys.clear()
+    this.#claimed.clear()
   }
 }
 

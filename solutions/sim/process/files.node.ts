@@ -12,11 +12,13 @@ import { isWithin } from '#sim/disk/system-calls.node'
 import type { FileCall, FileSystem, HostProcess } from '#sim/host-process.node'
 import { findCallback, type NodeFunction } from '#sim/intercept/patches.node'
 import { RealFiles } from '#sim/process/real-files.node'
+import { keepingRelativePaths } from '#sim/process/relative-paths.node'
 
 /** The functions whose second argument is a path too. */
 const TWO_PATHS = new Set(['rename', 'link', 'symlink', 'copyFile', 'cp'])
 /** The functions whose callback also gets the buffer that it was given. */
 const TRANSFERS = new Set(['read', 'readv', 'write', 'writev'])
+const STREAMS = new Set(['createReadStream', 'createWriteStream'])
 
 export class ProcessFiles implements FileSystem {
   readonly #mount: Mount | undefined
@@ -41,13 +43,18 @@ export class ProcessFiles implements FileSystem {
 
   call(call: FileCall, given: readonly unknown[], real: NodeFunction): unknown {
     const mount = this.#mount
-    const count = TWO_PATHS.has(call.method) ? 2 : 1
-    const paths = given.slice(0, count).map((each) => this.#resolve(each, call))
-    if (mount !== undefined && isOnDisk(mount, call, paths, given[1]))
-      return callDisk(mount, call, [...paths, ...given.slice(count)])
+    const paths = resolvePaths(this.#folder, call, given)
+    const count = paths.length
+    if (mount !== undefined && isOnDisk(mount, call, paths, given[1])) {
+      const perform = (args: readonly unknown[]) => callDisk(mount, call, args)
+      return keepingRelativePaths(call, given, [...paths, ...given.slice(count)], perform)
+    }
+    if (STREAMS.has(call.method)) return real(...given) // a stream opens its path with a call of its own
     const first = call.method === 'symlink' || call.method === 'glob' ? 1 : 0 // a link's target and a pattern are not paths
     const realArgs = given.map((each, index) => (index >= first && index < count ? this.#forNode(each) : each))
-    return this.#realFiles === undefined ? real(...realArgs) : this.#realFiles.call(call, realArgs, real)
+    return keepingRelativePaths(call, given, realArgs, (args) =>
+      this.#realFiles === undefined ? real(...args) : this.#realFiles.call(call, args, real),
+    )
   }
 
   /** Node would look for a relative path in the real working directory. */
@@ -57,20 +64,22 @@ export class ProcessFiles implements FileSystem {
     const prefix = join(this.#folder, sep)
     return typeof path === 'string' ? prefix + path : Buffer.concat([Buffer.from(prefix), path])
   }
+}
 
-  /** Makes a path absolute, and leaves anything else as it is, for Node to use or reject. */
-  #resolve(value: unknown, { method }: FileCall): unknown {
+/** Returns those of a call's arguments that can be paths. A path becomes absolute, and anything else stays, for Node to use or reject. */
+export function resolvePaths(folder: string, { method }: FileCall, args: readonly unknown[]): readonly unknown[] {
+  return args.slice(0, TWO_PATHS.has(method) ? 2 : 1).map((value) => {
     if (method === 'glob') return value
     const isUrl = typeof value === 'object' && Object(value).protocol === 'file:'
     const path = isUrl ? fileURLToPath(Object(value).href) : isUint8Array(value) ? Buffer.from(value).toString() : value
     if (typeof path !== 'string' || path.includes('\0')) return value
-    if (method === 'mkdtemp') return resolve(this.#folder, `${path}X`).slice(0, -1) // a prefix may end in a separator
-    return path === '' ? value : resolve(this.#folder, path)
-  }
+    if (method === 'mkdtemp') return resolve(folder, `${path}X`).slice(0, -1) // a prefix may end in a separator
+    return path === '' ? value : resolve(folder, path)
+  })
 }
 
 function isOnDisk({ folder }: Mount, { method }: FileCall, targets: readonly unknown[], second: unknown): boolean {
-  if (method === 'createReadStream' || method === 'createWriteStream') return Object(second).fd instanceof FileHandle
+  if (STREAMS.has(method)) return Object(second).fd instanceof FileHandle
   const isReadOnly = method === 'open' && (second === 'r' || second === 0 || typeof second === 'function' || !second)
   return targets.some((target) => {
     if (typeof target !== 'string') return isSimulatedDescriptor(target) || target instanceof FileHandle
@@ -81,8 +90,9 @@ function isOnDisk({ folder }: Mount, { method }: FileCall, targets: readonly unk
   })
 }
 
-function callDisk(mount: Mount, { method, style }: FileCall, args: readonly unknown[]): unknown {
-  if (method === 'createReadStream' || method === 'createWriteStream') return Object(args[1]).fd[method](args[1])
+/** Performs a call on a simulated disk. Its paths must be absolute. */
+export function callDisk(mount: Mount, { method, style }: FileCall, args: readonly unknown[]): unknown {
+  if (STREAMS.has(method)) return Object(args[1]).fd[method](args[1])
   if (method.includes('watch')) throw notSimulated(method, String(args[0]))
   if (style === 'sync') return mount.callSync(method, args)
   if (style === 'promise') return callWithPromise(mount, method, args)

@@ -2,6 +2,7 @@
  * A process's own `process` and `globalThis`. Each is an *overlay*: it shows the real object's properties, but keeps whatever the
  * program assigns.
  */
+import Module from 'node:module'
 import os from 'node:os'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
 import type { Patches } from '#sim/intercept/patches.node'
@@ -53,6 +54,10 @@ export class Globals {
     this.#patches = patches
     for (const key of ['env', 'argv', 'cwd', 'chdir']) this.#expose(process, key) // for shared packages, and for Node itself
     patches.inHosts(os, 'hostname', ({ name, copies }, _, __, real) => (copies.has(process) ? name : real()))
+    patches.inHosts(Module, '_load', ({ copies }, args, _, real) => {
+      const isProgram = copies.has(process)
+      return isProgram ? real(...args) : this.builtIns.keepingChanges(() => real(...args))
+    })
   }
 
   create(host: HostProcess, argv: readonly string[], variables: object, { cwd, chdir }: ProcessFiles): ProcessGlobals {

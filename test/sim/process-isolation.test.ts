@@ -1,0 +1,76 @@
+/** What `sim.process` must not show: its absolute paths to a program, and its cleanup of built-in objects to the test. */
+import { execFileSync } from 'node:child_process'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { application, inClient } from './support.ts'
+
+const get = async () => (await fetch('http://a')).json()
+
+/** Runs calls in the working directory, and collects the paths in their results. */
+const PATHS = `const fs = require('fs'), { promisify } = require('util')
+  const parents = (entries) => entries.map((entry) => entry.parentPath).sort()
+  const failure = ({ message, path, dest }) => [message, path, dest]
+  async function collect(isReal) {
+    fs.mkdirSync('pages/deep', { recursive: true })
+    fs.writeFileSync('pages/deep/index', '')
+    const seen = [
+      parents(fs.readdirSync('./pages/', { withFileTypes: true })),
+      parents(await fs.promises.readdir('pages', { withFileTypes: true, recursive: true })),
+      parents(await promisify(fs.readdir)('pages/../pages', { withFileTypes: true })),
+      fs.mkdtempSync('up-').slice(0, -6),
+      String(await fs.promises.mkdtemp('./', 'buffer')).slice(0, -6),
+      await fs.promises.readFile('missing').catch(failure),
+      await promisify(fs.rename)('missing', 'pages/other').catch(failure),
+      await new Promise((done) => fs.createReadStream('missing').on('error', function (error) { done([this.path, error.path]) })),
+    ]
+    if (!isReal) return seen
+    const directory = fs.opendirSync('pages', { recursive: true })
+    for await (const entry of directory) seen.push([directory.path, entry.parentPath])
+    fs.cpSync('pages', 'copy', { recursive: true, filter: (...paths) => seen.push(paths) })
+    return seen
+  }`
+
+test.each([
+  ['on the real disk', true],
+  ['on a simulated disk', false],
+])('after chdir, results and errors %s have relative paths, as in Node', async (_, isReal) => {
+  const script = `${PATHS}; collect(${isReal}).then((seen) => console.log(JSON.stringify(seen)))`
+  const expected = execFileSync(process.execPath, ['-e', script], { cwd: application({ empty: '' }), encoding: 'utf8' })
+  const main = `${PATHS}; process.chdir(${isReal ? '__dirname' : "'/data'"})
+    require('http').createServer(async (_, response) => response.end(JSON.stringify(await collect(${isReal})))).listen(80)`
+  const entry = join(application({ 'main.cjs': main }), 'main.cjs')
+  const seen = await inClient(get, (sim) => sim.process('a', entry, isReal ? {} : { disk: '/data' }))
+  // Windows adds the working directory to the paths in its errors.
+  const compared = process.platform === 'win32' ? 5 : undefined
+  expect(Object(seen).slice(0, compared)).toEqual(JSON.parse(expected).slice(0, compared))
+})
+
+test("a program's patches and marks go when it ends, and the test's polyfills stay", async () => {
+  const folder = application({
+    'main.cjs': `const { random, round } = Math
+      Math.markAtStart = () => {}
+      Math.random = () => random()
+      require('http').createServer((_, response) => {
+        Object.assign(Math, { lateMark: true, lateOriginal: round })
+        response.end('1')
+      }).listen(80)`,
+    'polyfill.cjs': 'Math.TAU = 2 * Math.PI',
+  })
+  const before = Object.keys(Math)
+  const added = () => Object.keys(Math).filter((key) => !before.includes(key))
+  onTestFinished(() => {
+    for (const key of added()) Reflect.deleteProperty(Math, key)
+  })
+  let isInstalled = false
+  await inClient(
+    async () => {
+      await get()
+      createRequire(join(folder, 'test.js'))('./polyfill.cjs')
+      if (!isInstalled) Object.assign(Math, { sumOf: () => 0 })
+      isInstalled = true
+    },
+    (sim) => sim.process('a', join(folder, 'main.cjs')),
+  )
+  expect(added()).toEqual(['TAU', 'sumOf'])
+})
