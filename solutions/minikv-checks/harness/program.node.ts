@@ -3,6 +3,7 @@ import { Readable, Writable } from 'node:stream'
 import { emitterOf } from '#minikv-checks/harness/exceptions.node'
 import { ONLY_SIMULATED, READS_DESCRIPTOR } from '#minikv-checks/harness/limits'
 import { describeThrown, type OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
+import { OutsideFiles } from '#minikv-checks/harness/outside-files.node'
 import type { RunContext } from '#minikv-checks/harness/run-context'
 import { withStandardFiles } from '#minikv-checks/harness/standard-files.node'
 import { Broken } from '#minikv-checks/harness/story'
@@ -50,6 +51,7 @@ export class Program {
   readonly #context: RunContext
   readonly #entry: string
   readonly #output: OutputRecorder
+  readonly #outsideFiles = new OutsideFiles(DIR)
   #args: readonly string[] | undefined
   #startFirst: (() => void) | undefined
 
@@ -159,7 +161,7 @@ export class Program {
     const argv = [process.execPath, this.#entry, ...(this.#args ?? [])]
     Object.assign(stdin, { fd: 0, ref: () => stdin, unref: () => stdin })
     Object.assign(Object(host.copies.get(process)), { argv, stdin, stdout: output(1), stderr: output(2) })
-    host.files &&= withStandardFiles(host, host.files, () => {
+    host.files &&= withStandardFiles(host, this.#outsideFiles.wrap(host, host.files), () => {
       const broken = new Broken(ONLY_SIMULATED, READS_DESCRIPTOR, { cause: new Error('the place of the read') })
       this.#context.record(broken)
       host.exit(1) // or a program that retries the read would never stop

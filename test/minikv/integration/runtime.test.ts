@@ -1,5 +1,5 @@
 /** The checks run a program as Node does, and report its exceptions and output. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -69,6 +69,46 @@ test.for<[string, Files]>([
 ])('an import is a live binding: %s', async ([, files]) => {
   const code = "import { update, value } from './a.ts'\nupdate()\nif (value !== 1) process.exit(2)"
   expect(await check(code, files)).toBeUndefined()
+})
+
+test('a program that writes outside its disk sees its changes, starts each run afresh, and changes no real file', async () => {
+  const outside = mkdtempSync(join(tmpdir(), 'minikv-outside-'))
+  onTestFinished(() => rmSync(outside, { recursive: true }))
+  const real = new Map(['log', 'gone', 'cut', 'old/inner', 'tree/deep/leaf'].map((name) => [name, name]))
+  writeFiles(outside, real)
+  const names = readdirSync(outside, { recursive: true })
+  const code = `
+    import assert from 'node:assert'
+    import * as files from 'node:fs'
+    import { pipeline } from 'node:stream/promises'
+    const at = (name: string) => ${JSON.stringify(outside)} + '/' + name
+    const text = (name: string) => files.readFileSync(at(name), 'utf8')
+    assert.equal(text('log'), 'log')
+    files.appendFileSync(at('log'), '!')
+    await files.promises.unlink(at('gone'))
+    await new Promise((done) => files.truncate(at('cut'), 1, done))
+    files.renameSync(at('old'), at('new'))
+    assert.throws(() => files.rmdirSync(at('tree')), { code: 'ENOTEMPTY' })
+    files.rmSync(at('tree'), { recursive: true })
+    files.mkdirSync(at('tree/made'), { recursive: true })
+    await pipeline(files.createReadStream(at('log')), files.createWriteStream(at('streamed')))
+    const [inner, outer] = [files.openSync('own', 'w'), files.openSync(at('opened'), 'w')]
+    files.writeSync(inner, 'inner')
+    files.writeSync(outer, 'outer')
+    files.copyFileSync('own', at('copied'))
+    await files.promises.copyFile('own', at('copied later'))
+    await (await files.promises.open(at('handle'), 'a')).writeFile('handle')
+    files.readFileSync(at('touched'), { flag: 'a+' })
+    assert.throws(() => files.symlinkSync(at('log'), at('link')), { code: 'ENOSYS' })
+    assert.throws(() => files.renameSync('own', at('moved')), { code: 'EXDEV' })
+    const contents = { log: 'log!', cut: 'c', streamed: 'log!', opened: 'outer', handle: 'handle', touched: '',
+      copied: 'inner', 'copied later': 'inner' }
+    for (const [name, content] of Object.entries(contents)) assert.equal(text(name), content)
+    assert.deepEqual(files.readdirSync(at('')), [...Object.keys(contents), 'new', 'tree'].sort())
+    assert.deepEqual([text('new/inner'), files.readdirSync(at('tree'))], ['old/inner', ['made']])`
+  expect((await check(code, {}, { step: '1a', only: true, seed: 1 }))?.text).toBeUndefined()
+  expect(readdirSync(outside, { recursive: true })).toEqual(names)
+  for (const [name, content] of real) expect(readFileSync(join(outside, name), 'utf8')).toBe(content)
 })
 
 test('fetch reaches its server in every run, with a new pool for each process', async () => {
