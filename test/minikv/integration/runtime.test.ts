@@ -82,8 +82,8 @@ test('a program that writes outside its disk sees its changes, starts each run a
     import * as files from 'node:fs'
     import { pipeline } from 'node:stream/promises'
     const at = (name: string) => ${JSON.stringify(outside)} + '/' + name
-    const text = (name: string) => files.readFileSync(at(name), 'utf8')
-    assert.equal(text('log'), 'log')
+    const contentOf = (name: string) => files.readFileSync(at(name), 'utf8')
+    assert.equal(contentOf('log'), 'log')
     files.appendFileSync(at('log'), '!')
     await files.promises.unlink(at('gone'))
     await new Promise((done) => files.truncate(at('cut'), 1, done))
@@ -103,9 +103,9 @@ test('a program that writes outside its disk sees its changes, starts each run a
     assert.throws(() => files.renameSync('own', at('moved')), { code: 'EXDEV' })
     const contents = { log: 'log!', cut: 'c', streamed: 'log!', opened: 'outer', handle: 'handle', touched: '',
       copied: 'inner', 'copied later': 'inner' }
-    for (const [name, content] of Object.entries(contents)) assert.equal(text(name), content)
+    for (const [name, content] of Object.entries(contents)) assert.equal(contentOf(name), content)
     assert.deepEqual(files.readdirSync(at('')), [...Object.keys(contents), 'new', 'tree'].sort())
-    assert.deepEqual([text('new/inner'), files.readdirSync(at('tree'))], ['old/inner', ['made']])`
+    assert.deepEqual([contentOf('new/inner'), files.readdirSync(at('tree'))], ['old/inner', ['made']])`
   expect((await check(code, {}, { step: '1a', only: true, seed: 1 }))?.text).toBeUndefined()
   expect(readdirSync(outside, { recursive: true })).toEqual(names)
   for (const [name, content] of real) expect(readFileSync(join(outside, name), 'utf8')).toBe(content)
