@@ -16,7 +16,7 @@ const FOLDERS = ['.vitepress', 'chapters', 'docs', 'solutions', 'test']
 const BUILD_FOLDERS = ['.vitepress/cache', '.vitepress/dist', '.vitepress/.temp']
 
 /** A string literal that may be a path or a name from the `imports` table, with an optional Vite query. */
-const QUOTED = /(['"`])([#\w./*-]*\w)(?:\?[^'"`\s]*)?\1/g
+const QUOTED = /(['"`])([#\w./*-]*(?:\w|\/\*))(?:\?[^'"`\s]*)?\1/g
 
 /** A path with a part that is only known at run time, such as `golden/${name}.txt`. */
 const DYNAMIC_PATH = /^([\w./-]+\/)\*(\.\w+)$/

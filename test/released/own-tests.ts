@@ -18,13 +18,15 @@ import excluded from './excluded-tests.json' with { type: 'json' }
 import { fingerprintsOf, skippingSeen } from './repeated-tests.ts'
 
 /** The folders of `test/` that come from the release, with their fixtures. The rest is part of what the tests run. */
-const FOLDERS = ['challenges', 'client', 'service', 'sim', 'tooling'].map((folder) => `test/${folder}`)
+const FOLDERS = ['challenges', 'client', 'minikv', 'service', 'sim', 'tooling'].map((folder) => `test/${folder}`)
 
 const PUBLIC_TESTS = [
   /^test\/(?:client|sim)\//,
   /^test\/service\/(?:cli|client|transactions|backup)\//,
   /^test\/(?:service|challenges)\/.*\/(?:user-)?command(?:-line|-failures)?\.test\.ts$/,
   /^test\/tooling\/integration\/(?:challenge-progress|check-command|command-line|launch|learn|reader-files|scripts|update)\./,
+  // minikv's command, and the verdicts of its checks on programs that aren't ours. Its other tests use internals.
+  /^test\/(?:tooling\/integration\/minikv-command|minikv\/integration\/(?:checks|runtime|subcommands))\./,
 ]
 
 /** These tests run earlier releases themselves, and their current versions cover more of those. */

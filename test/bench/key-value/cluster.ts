@@ -1,15 +1,5 @@
-/**
- * Runs three local servers of the key-value service, each in its own process with its log on disk. To keep them
- * running until Ctrl-C:
- *
- *     npx tsx test/bench/key-value/cluster.ts
- *
- * It prints their addresses for `load.ts`. With `--cpu-prof folder` each server writes its CPU profiles on exit, to
- * a subfolder named after its port.
- */
+/** Runs three local servers of the key-value service, each in its own process with its log on disk. */
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { parseArgs } from 'node:util'
 import { V8_FLAGS } from '#operations/local-cluster/node-argv.node'
 import type { Ablation } from './ablation.ts'
 import { flagsOf, folderOnDisk, freeAddresses, keep, type ManagedProcess } from './child-processes.ts'
@@ -68,11 +58,3 @@ export async function startCluster({ profiles, protocol, without, build }: Clust
     },
   }
 }
-
-async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { 'cpu-prof': { type: 'string' } } })
-  const { servers } = await startCluster({ profiles: values['cpu-prof'] })
-  process.stdout.write(`--servers ${servers.join(',')}\n`)
-}
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) await main()

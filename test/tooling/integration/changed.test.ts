@@ -50,6 +50,11 @@ test('a change selects the tests that depend on the file, and always the lint te
 test.for([
   ['through an entry point of the package', 'solutions/sim/run.node.ts', 'test/smoke/sim.test.ts'],
   ['by listing its folder', 'docs/handbook/tls.md', 'test/tooling/handbook.test.ts'],
+  [
+    'in a folder that it chooses',
+    'solutions/challenges/designs/cache/expiry.ts',
+    'test/challenges/integration/cache.test.ts',
+  ],
   ['in a copy of the book', 'chapters/commands/launch.mjs', 'test/tooling/integration/scripts.test.ts'],
 ] as const)('a change selects a test that uses the file %s', ([, file, dependant]) => {
   expect(testsReachedBy(root, [file], graph)).toContain(dependant)

@@ -1,5 +1,5 @@
 // A closed-loop load generator for etcd, built on its Go client. It prints its results as one line of JSON. It has the
-// same keys, values and output as load.ts.
+// same keys, values and results as load-generators.ts.
 package main
 
 import (

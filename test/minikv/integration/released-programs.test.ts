@@ -1,0 +1,25 @@
+/** A reader who typed in a release's minikv still passes that release's steps with today's checks. */
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { sharedRelease } from '../../released/checkout.ts'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
+
+const PROGRAMS = [
+  { version: '0.5.0', commit: '362ccabd', step: '7d' },
+  { version: '0.4.0', commit: '91947f0b', step: '6c' },
+]
+
+const checkStep = checkStepInWarmWorker()
+const seed = process.env.MINIKV_SEEDS === 'all' ? undefined : 1
+
+test.for(PROGRAMS)(
+  'the finished minikv of $version passes step $step and all earlier ones',
+  { timeout: 900_000 },
+  async ({ version, commit, step }, context) => {
+    const release = sharedRelease(commit)
+    if (release === undefined) return void (await context.annotate(`the git history lacks release ${version}`))
+    const { checks } = await checkStep({ folder: join(release, 'solutions/minikv'), step, seed })
+    expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
+    expect(checks.map((check) => check.step)).toEqual(expect.arrayContaining(['1a', step]))
+  },
+)
