@@ -16,7 +16,7 @@ import { plural } from './theme/plural.ts'
  * The rates are assumptions, and the home page states them. Reading is slow because a page also quotes code and output,
  * which aren't counted. The time for a line includes thinking and debugging.
  */
-export const RATES = { wordsPerMinute: 150, minutesPerFigure: 3, minutesPerLine: 2 } as const
+export const RATES = { wordsPerMinute: 150, minutesPerFigure: 3, minutesPerQuestion: 1, minutesPerLine: 2 } as const
 
 /** A page with its estimated times. */
 export interface PageCost extends PageEntry {
@@ -45,14 +45,15 @@ const FIRST_SOLUTION = /^function .*?\{$(.*?)^\}/ms
 /** Pages that are looked up or generated, for which a reading time would mean nothing. */
 const UNTIMED: readonly string[] = ['/glossary', '/mistakes', '/replay', '/outages/']
 
-/** Returns the minutes needed to read a page's Markdown and to try its figures. */
+/** Returns the minutes needed to read a page's Markdown, to try its figures, and to think about its questions. */
 export function readingMinutesOf(markdown: string): number {
   const prose = markdown
     .replace(/^---\n.*?^---$/ms, (frontMatter, offset) => (offset === 0 ? '' : frontMatter))
     .replace(/^<script.*?<\/script>|^(`{3,}).*?^\1$/gms, '')
   const figures = prose.match(/^<(?:\w+Figure|MinikvPlayground)\b/gm)?.length ?? 0
+  const questions = prose.match(/^::: quiz /gm)?.length ?? 0
   const words = prose.replace(/<\/?[a-z][^>\n]*>|\]\([^)]*\)/gi, ' ').match(/\S*[\p{L}\d]\S*/gu)?.length ?? 0
-  return words / RATES.wordsPerMinute + figures * RATES.minutesPerFigure
+  return words / RATES.wordsPerMinute + figures * RATES.minutesPerFigure + questions * RATES.minutesPerQuestion
 }
 
 /** Returns the cost of every page in the navigation. */

@@ -56,6 +56,11 @@ test('a page’s reading time counts its words and figures, but not its markup, 
   expect(readingMinutesOf(markdown)).toBe(5 / RATES.wordsPerMinute + RATES.minutesPerFigure)
 })
 
+test('a question takes time to think, besides its words', () => {
+  const markdown = '::: quiz Why?\n- One\n- Two\n:::'
+  expect(readingMinutesOf(markdown)).toBe(4 / RATES.wordsPerMinute + RATES.minutesPerQuestion)
+})
+
 test('each route counts only the pages and exercises that are on it', () => {
   expect(routeMinutesOf(small)).toEqual({ start: 19, shortPath: 65, mainPath: 84, optional: 115, challenges: 13 })
 })
