@@ -31,18 +31,35 @@ describe('reading a quiz', () => {
   })
 })
 
-test('always choosing the same position is little better than guessing', () => {
+describe('the quizzes of the book', () => {
   const docs = join(import.meta.dirname, '../../docs')
   const quizzes = readdirSync(docs, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .flatMap((name) => [...readFileSync(join(docs, name), 'utf8').matchAll(/^::: quiz (.*)$([\s\S]*?)^:::/gm)])
     .map(([, question = '', body = '']) => readQuiz(question, body.split(/\r?\n/)))
   const guessed = quizzes.reduce((sum, quiz) => sum + 1 / quiz.answers.length, 0)
-  for (const position of [0, 1, 2, -1]) {
-    const right = quizzes.filter((quiz) => quiz.answers.at(position)?.right).length
-    const advice = `the answer at index ${position} is right too often: reorder the answers of some quizzes`
-    expect(right, advice).toBeLessThan(1.2 * guessed)
-  }
+
+  test('always choosing the same position is little better than guessing', () => {
+    for (const position of [0, 1, 2, -1]) {
+      const right = quizzes.filter((quiz) => quiz.answers.at(position)?.right).length
+      const advice = `the answer at index ${position} is right too often: reorder the answers of some quizzes`
+      expect(right, advice).toBeLessThan(1.2 * guessed)
+    }
+  })
+
+  test.each([
+    ['longest', Math.max],
+    ['shortest', Math.min],
+  ])('always choosing or avoiding the %s answer is little better than guessing', (name, extremeOf) => {
+    const scores = quizzes.map(({ answers }) => {
+      const length = extremeOf(...answers.map(({ text }) => text.length))
+      const chosen = answers.filter(({ text }) => text.length === length)
+      return chosen.filter(({ right }) => right).length / chosen.length
+    })
+    const right = scores.reduce((sum, score) => sum + score, 0)
+    expect(right, `the ${name} answer is right too often: reword some answers`).toBeLessThan(1.2 * guessed)
+    expect(right, `the ${name} answer is right too rarely: reword some answers`).toBeGreaterThan(0.6 * guessed)
+  })
 })
 
 describe('in a page', () => {
