@@ -1,4 +1,5 @@
 /** An application for release 0.5.0 of `quorum/client`. Never adapt it to a later release. */
+import { EventEmitter, once } from 'node:events'
 import { setTimeout as work } from 'node:timers/promises'
 import * as quorum from 'quorum/client'
 
@@ -25,17 +26,15 @@ console.log('declined:', await quorum.saga(kv, 'stay:1', [hold, declined]), 'roo
 console.log('status:', await quorum.sagaStatus(kv, 'stay:1'))
 
 // An instance shuts down while a step runs. The step keeps its lease, so the other instance doesn't overlap it.
-let onStart = () => {}
-const started = new Promise<void>((resolve) => {
-  onStart = resolve
-})
+const events = new EventEmitter()
+const started = once(events, 'started')
 const seen = { running: 0, overlapped: false }
 const charge: quorum.StepDefinition = {
   name: 'charge',
   pointOfNoReturn: true,
   async run() {
     if (++seen.running > 1) seen.overlapped = true
-    onStart()
+    events.emit('started')
     await work(300)
     seen.running--
     return 'done'

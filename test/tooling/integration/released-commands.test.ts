@@ -24,6 +24,9 @@ const exercises = book.flatMap((chapter) => chapter.exercises.map(({ number }) =
 const { stderr } = spawnSync(process.execPath, ['--import', 'tsx', 'test/show.ts'], { cwd: root, encoding: 'utf8' })
 const programs = stderr.split(/[\s,]+/)
 
+/** The page of stage 1 asks the reader to create this file. */
+const READERS_SCRIPT = 'chapters/minikv/try.ts'
+
 const isFlag = (word: string) => /^--[a-z]/.test(word)
 const pathsIn = (words: Words) => words.flatMap((word) => /(?<=^|=)(?:chapters|solutions|test)\/\S+/.exec(word) ?? [])
 const missing = (words: Words, isThere: (word: string) => boolean) => words.filter((word) => !isThere(word))
@@ -34,7 +37,9 @@ function unknownFlags(words: Words, known: Words): Words {
 
 /** The options that a script declares, itself or in a file that it imports. Running it would start its work. */
 function optionsOf(path: string): Words {
-  const imported = Array.from(read(path).matchAll(/from '(\.\.?\/.*)'/g), ([, file = '']) => join(dirname(path), file))
+  const imported = Array.from(read(path).matchAll(/(?:from |import\()'(\.\.?\/[^']*)'/g), ([, file = '']) =>
+    join(dirname(path), file),
+  )
   const text = [path, ...imported].map(read).join('\n')
   return Array.from(text.matchAll(/([a-z-]+)'?: (?:\{ (?:type|meaning): |TEXT\b)/g), ([, name = '']) => name)
 }
@@ -70,6 +75,7 @@ async function scriptProblems([script = '', ...args]: Words): Promise<Words> {
 /** Returns the parts of a command that don't work. */
 async function problemsOf(words: Words): Promise<Words> {
   const [path] = pathsIn(words)
+  if (path === READERS_SCRIPT) return []
   const lost = [
     ...missing(pathsIn(words), (each) => existsSync(join(root, each))),
     ...missing(words, (word) => !word.startsWith('mine-') || exercises.includes(word.slice('mine-'.length))),
@@ -100,6 +106,7 @@ test.each([
   ['npm run check 1.9', '1.9'],
   ['npm run torture -- --hours 1', '--hours'],
   ['npm run chapter 1 -- --sede 7', '--sede'],
+  ['npm run minikv check 1a -- --sede 7', '--sede'],
   ['npm run kv helth', 'unknown command'],
   ['npm run kv health -- --shards 2', 'unknown flag'],
   ['npx tsx test/show.ts no-such-program', 'no-such-program'],
