@@ -20,6 +20,7 @@ import { quotingFences } from './markdown/fences.ts'
 import { numberedTitles } from './markdown/heading.ts'
 import { selectedRows } from './markdown/minikv.ts'
 import { outageCards } from './markdown/outages.ts'
+import { predictContainer } from './markdown/predict.ts'
 import { quizContainer } from './markdown/quiz.ts'
 import { runItNotes } from './markdown/run-it.ts'
 import { syntaxTheme } from './markdown/syntax-theme.ts'
@@ -58,6 +59,7 @@ export default defineConfigWithTheme<BookTheme>({
     config(md) {
       literalInlineCode(md)
       quizContainer(md)
+      predictContainer(md)
       outageCards(root)(md)
       numberedTitles(md)
       runItNotes(md)

@@ -7,7 +7,7 @@ import type { RunRequest } from '#minikv-checks/playground/protocol'
  */
 export const playgroundAddress = '/@minikv-playground'
 
-/** Server to page, without a payload: the reader's program has changed. */
+/** Server to page, without a payload: the reader's program has changed, or has passed a checkpoint. */
 export const playgroundSaved = 'quorum:minikv-saved'
 
 /** Returns where a published site has the `RunResult` of a page's playground. Pass it through `withBase`. */

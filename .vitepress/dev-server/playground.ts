@@ -4,8 +4,10 @@ import type { Connect, Plugin } from 'vite'
 import { errorMessage } from '#message-passing/error-message'
 import { type Play, Playground } from '#minikv-checks/playground/playground.node'
 import type { RunResult } from '#minikv-checks/playground/protocol'
+import { unfinishedStep } from '../../chapters/commands/minikv/find-step.ts'
 import { fingerprintOfMine } from '../../chapters/commands/minikv/passes.ts'
 import { readRequest, runRequest } from '../../chapters/commands/minikv/playground.ts'
+import { readProgress } from '../../chapters/commands/progress.ts'
 import { textOf } from './files.ts'
 import { isSameOrigin, privateHeaders } from './loopback.ts'
 import { playgroundAddress, playgroundSaved } from './playground-address.ts'
@@ -33,6 +35,7 @@ export class PlaygroundRoute {
   readonly #root: string
   readonly #onSaved: () => void
   readonly #playground = new Playground()
+  readonly #warnings = new Set<string>()
   #timer: NodeJS.Timeout | undefined
   /** The fingerprints of the reader's program at the last poll, and at the last notice or request. */
   #polled = ''
@@ -74,13 +77,22 @@ export class PlaygroundRoute {
     return [200, await runRequest(this.#root, this.#playground, play, signal)]
   }
 
+  /** It includes the reader's checkpoint, because a playground says if its own is still to come. */
+  #fingerprint(): string {
+    const progress = readProgress(this.#root, (warning) => {
+      if (!this.#warnings.has(warning)) console.warn(warning) // once, and not at every poll
+      this.#warnings.add(warning)
+    })
+    return `${fingerprintOfMine(this.#root)} ${unfinishedStep(progress)?.id}`
+  }
+
   /** A change is announced when two polls agree, because an editor may empty a file before it writes it. */
   #watch(): void {
-    const current = fingerprintOfMine(this.#root)
+    const current = this.#fingerprint()
     // A run in the middle of a save needs a notice, even if the save restores the previous text.
     this.#announced = this.#timer === undefined || current === this.#announced ? current : ''
     this.#timer ??= setInterval(() => {
-      const [before, now] = [this.#polled, fingerprintOfMine(this.#root)]
+      const [before, now] = [this.#polled, this.#fingerprint()]
       this.#polled = now
       if (now !== before || now === this.#announced) return
       this.#announced = now

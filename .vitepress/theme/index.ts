@@ -20,6 +20,7 @@ const MinikvFile = defineAsyncComponent(() => import('./components/MinikvFile.vu
 const MinikvChecks = defineAsyncComponent(() => import('./components/MinikvChecks.vue'))
 const MinikvPlayground = defineAsyncComponent(() => import('./playground/MinikvPlayground.vue'))
 const Mistakes = defineAsyncComponent(() => import('./components/Mistakes.vue'))
+const Prediction = defineAsyncComponent(() => import('./playground/Prediction.vue'))
 const RequestPath = defineAsyncComponent(() => import('./components/RequestPath.vue'))
 const WrittenModules = defineAsyncComponent(() => import('./components/WrittenModules.vue'))
 
@@ -41,6 +42,7 @@ const theme: Theme = {
       MinikvFile,
       MinikvPlayground,
       Mistakes,
+      Prediction,
       RequestPath,
       WrittenModules,
       ...figures,

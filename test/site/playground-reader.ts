@@ -15,17 +15,21 @@ export function adoptProgram(root: string, name: string): void {
 
 export class PlaygroundReader {
   readonly frame: Locator
+  readonly #place: Locator | undefined
 
-  /** `title` is a part of the playground's title. */
-  constructor(page: Page, title: string) {
-    this.frame = page.locator('.playground', { has: page.locator('.figure-title', { hasText: title }) }).first()
+  /** `which` is a part of the playground's title, or its position among those of the page. */
+  constructor(page: Page, which: string | number) {
+    const places = page.locator('.playground-place')
+    const title = page.locator('.figure-title', { hasText: String(which) })
+    this.#place = typeof which === 'number' ? places.nth(which) : undefined
+    this.frame = (this.#place?.locator('.playground') ?? page.locator('.playground', { has: title })).first()
   }
 
   /** Scrolls through the page's playgrounds until this one has loaded, and waits for its run. */
   async reach(): Promise<this> {
     const places = this.frame.page().locator('.playground-place')
     await places.first().waitFor({ state: 'attached', timeout: FIRST_RUN_MS })
-    for (const place of await places.all()) {
+    for (const place of this.#place ? [this.#place] : await places.all()) {
       if ((await this.frame.count()) > 0) break
       await place.evaluate((element) => element.scrollIntoView({ behavior: 'instant' }))
       await place.locator('.playground').waitFor({ state: 'attached' })
@@ -50,6 +54,15 @@ export class PlaygroundReader {
   /** Returns the console's lines, without their times. */
   console(): Promise<string[]> {
     return this.frame.locator('.playground-console [role="log"] p > span').allTextContents()
+  }
+
+  /** Returns the key events so far, without their times. A wrong reply begins with `wrong: `. */
+  keyEvents(): Promise<string[]> {
+    return this.frame
+      .locator('.playground-key-events p')
+      .evaluateAll((events) =>
+        events.map((event) => `${event.matches('.is-wrong') ? 'wrong: ' : ''}${event.lastElementChild?.textContent}`),
+      )
   }
 
   /** Returns the journal's lines, without their times. */

@@ -1,11 +1,14 @@
-/** minikv's playground under `npm start`, with programs of other designs than the book's. */
+/** minikv's playground under `npm start`, with programs of other designs, and with ours on the book's pages. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BrowserContextOptions } from 'playwright-core'
 import { expect, test } from 'vitest'
+import { findStep } from '../../chapters/commands/minikv/find-step.ts'
+import { startAt } from '../../chapters/commands/minikv/start.ts'
 import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
 import { adoptProgram, PlaygroundReader } from './playground-reader.ts'
+import { followPage, PLAYGROUND_PAGES } from './playground-route.ts'
 import { serveSite } from './served-site.ts'
 
 const PAGES = {
@@ -144,4 +147,31 @@ test('a planted bug breaks a rule at its moment, and after the fix is saved, the
   expect(await playground.text('.clock-time')).toBe(time)
   await playground.frame.getByRole('slider', { name: 'Time' }).press('End')
   expect(new Set(await playground.logs()).size).toBe(1)
+}, 180_000)
+
+test.for(PLAYGROUND_PAGES)(
+  'each playground of %s shows what its text says',
+  { timeout: 180_000 },
+  async ([path, tags]) => {
+    const { page } = await local.open({ viewport: { width: 1280, height: 900 }, reducedMotion: 'reduce' })
+    await followPage(local.site, page, path, tags)
+  },
+)
+
+test('a playground whose checkpoint is still to come offers our program, and a wrong prediction is explained', async () => {
+  startAt(local.site.root, findStep('7d.4'))
+  const { page } = await local.open({ viewport: { width: 390, height: 844 }, reducedMotion: 'reduce' })
+  await page.goto(`${local.site.address}/07-key-value-service/minikv-members.html`)
+  const ahead = await new PlaygroundReader(page, 'A node is replaced').reach()
+  expect(await ahead.text('.playground-progress')).toContain('is at 7d.4, and hasn’t passed the checks of 7d.5')
+  expect(await violations(page, { within: '.playground' })).toEqual([])
+  await ahead.press('Run our program')
+  expect(await ahead.frame.locator('.playground-flag, .is-notice').count()).toBe(0)
+
+  await page.getByRole('radio', { name: /^OK, because two of three/ }).check()
+  await page.getByText('What happens, and why').click()
+  expect(await page.locator('.prediction-wrong').textContent()).toMatch(/^You predicted: OK.* among the members/)
+  await new PlaygroundReader(page, 'A member is removed').reach()
+  expect(await violations(page, { within: '.prediction' })).toEqual([])
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
 }, 180_000)

@@ -38,6 +38,7 @@ const scene = computed<ClusterSnapshot>(() => ({
 }))
 const hasVotes = computed(() => props.timeline.run.states.some(({ votedFor }) => votedFor !== undefined))
 const hasLogs = computed(() => props.timeline.run.states.some(({ terms }) => terms !== undefined))
+const hasCommits = computed(() => props.timeline.run.states.some(({ commitIndex }) => commitIndex !== undefined))
 const hasSnapshots = computed(() => props.timeline.run.states.some(({ snapshotIndex }) => snapshotIndex))
 
 function linksIn({ places }: Layout) {
@@ -100,8 +101,8 @@ function drop(flight: number): void {
       <p v-if="hasLogs">Each row is a node’s log. A box is an entry, and shows its term.{{ hasSnapshots ? ' A grey bar is a snapshot.' : '' }}</p>
       <p v-else-if="!hasTerms">Each arrow is a message on its way to another node.</p>
       <p v-else-if="shouldPublish">To see each node’s log here, <a :href="withBase('/debugging.html#the-playground')">publish its state</a>.</p>
-      <ClusterLegend v-if="hasTerms" :servers="servers" without-timeouts noun="node" />
-      <p v-if="live">Click a node to aim at it, a link to cut it, or a message to drop it.</p>
+      <ClusterLegend v-if="hasTerms" :servers="servers" without-timeouts :without-commits="!hasCommits" noun="node" />
+      <p v-if="live">Click a node to aim faults at it, a link to cut it, or a message to drop it.</p>
     </details>
   </div>
 </template>

@@ -17,10 +17,16 @@ const props = defineProps<{
   suggestions: readonly string[]
   /** In a cluster, the node that gets the next command. */
   receiver: string | undefined
+  /** In a cluster, the roles and nodes that the reader can send to. */
+  receivers: readonly string[]
+  /** The times of the replies that are key events, each with whether it is wrong. */
+  keyReplies: ReadonlyMap<number, boolean>
   /** Returns whether the command was accepted. */
   send: (command: Action & { readonly kind: 'command' }) => boolean
 }>()
 const emit = defineEmits<{ go: [atMs: number]; clear: [] }>()
+/** One of `receivers`. */
+const chosen = defineModel<string>('chosen')
 
 const text = ref('')
 const cuts = ref<readonly number[]>([])
@@ -36,7 +42,7 @@ watch(text, () => {
 const shownLines = computed(() =>
   props.canSplit ? props.lines.filter(({ kind, text }) => kind !== 'event' || !/ sync/.test(text)) : props.lines,
 )
-const rows = computed(() => consoleRowsOf(shownLines.value, props.mode))
+const rows = computed(() => consoleRowsOf(shownLines.value, props.mode, props.keyReplies))
 
 const bytes = computed(() => {
   try {
@@ -102,6 +108,9 @@ function onKey(event: KeyboardEvent): void {
     </header>
     <Transcript :rows="rows" :now-ms="nowMs" name="Replies and output" :empty="mode === 'cluster' ? 'Replies appear here.' : 'Replies and the program’s output appear here.'" :has-clock="hasClock" @go="emit('go', $event)" />
     <form v-if="live" @submit.prevent="submitField">
+      <select v-if="receivers.length > 0" v-model="chosen" aria-label="The node that gets your commands">
+        <option v-for="each in receivers" :key="each" :value="each">to {{ each }}</option>
+      </select>
       <b aria-hidden="true">{{ receiver }}&gt;</b>
       <textarea
         v-model="text" :rows="Math.min(3, text.split('\n').length)" :aria-label="receiver ? `Command for node ${receiver}` : 'Command'" placeholder="Type a command"

@@ -8,6 +8,8 @@ import Bytes from './Bytes.vue'
 const props = defineProps<{
   files: readonly DiskFile[]
   live: boolean
+  /** Whether to mark which bytes are synced. */
+  showsSyncs: boolean
 }>()
 const emit = defineEmits<{ act: [action: Action] }>()
 
@@ -16,6 +18,7 @@ const totalSize = () => props.files.reduce((sum, { size }) => sum + size, 0)
 watch([totalSize, box], () => box.value?.scrollTo({ top: box.value.scrollHeight }), { flush: 'post' })
 
 function toneAt({ unsynced }: DiskFile, offset: number): string {
+  if (!props.showsSyncs) return ''
   return unsynced.some(([start, end]) => start <= offset && offset < end) ? 'is-unsynced' : 'is-synced'
 }
 </script>
@@ -26,7 +29,7 @@ function toneAt({ unsynced }: DiskFile, offset: number): string {
     <div v-for="file in files" :key="file.path" v-memo="[file]">
       <p>
         <b>{{ file.path }}</b> {{ plural(file.size, 'byte') }}{{ file.offset > 0 ? `, of which the last ${file.bytes.length} are shown` : '' }}
-        <em v-if="!file.isNameSynced">its name isn’t synced</em>
+        <em v-if="showsSyncs && !file.isNameSynced">its name isn’t synced</em>
       </p>
       <Bytes
         v-if="file.bytes" :bytes="file.bytes" :offset="file.offset" :tone-at="(at) => toneAt(file, at)" :name="`The bytes of ${file.path}`"
@@ -35,8 +38,8 @@ function toneAt({ unsynced }: DiskFile, offset: number): string {
     </div>
   </div>
   <p class="playground-key">
-    <span><i class="is-synced" />synced: on the disk</span>
-    <span><i class="is-unsynced" />unsynced: only in memory</span>
+    <span v-if="showsSyncs"><i class="is-synced" />synced: on the disk</span>
+    <span v-if="showsSyncs"><i class="is-unsynced" />unsynced: only in memory</span>
     <span v-if="live">Click a byte to flip a bit.</span>
   </p>
 </template>

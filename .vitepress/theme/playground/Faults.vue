@@ -13,7 +13,7 @@ const emit = defineEmits<{ act: [action: Action]; choose: [aim: string] }>()
       v-for="({ text, action, isCause }, at) in faults" :key="at" type="button" :class="{ 'is-cause': isCause }" :aria-disabled="action === undefined"
       @click="action && emit('act', action)"
     >{{ text }}</button>
-    <div v-if="aims.length > 0" class="playground-choice playground-targets" role="group" aria-label="The node that gets your faults and commands">
+    <div v-if="aims.length > 0" class="playground-choice playground-targets" role="group" aria-label="The node that gets your faults">
       <span>Aim at</span>
       <button v-for="aim in aims" :key="aim" type="button" :aria-pressed="aim === chosen" @click="emit('choose', aim)">{{ aim }}</button>
     </div>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Runs the reader's minikv, or ours, in the simulator: a picture of the stage, its faults, a clock and a console. */
-import { type ComponentPublicInstance, computed, ref, useTemplateRef } from 'vue'
+import { type ComponentPublicInstance, computed, inject, ref, useTemplateRef, watch } from 'vue'
 import { type Action, LIMITS, modeOf, type RunRequest } from '#minikv-checks/playground/protocol'
 import { isSituation, SITUATIONS } from '#minikv-checks/playground/situations'
 import Clock from '../figures/Clock.vue'
@@ -20,7 +20,10 @@ import { faultsOf } from './faults.ts'
 import { flightsAt } from './flights.ts'
 import { defaultsOf, serverCaptionOf } from './instructions.ts'
 import Journal from './Journal.vue'
+import KeyEvents from './KeyEvents.vue'
+import { onOutcomeKey } from './outcome.ts'
 import ProgramSwitch from './ProgramSwitch.vue'
+import { progressNoteOf } from './progress-note.ts'
 import { formatTime } from './timeline.ts'
 import { useAim } from './use-aim.ts'
 import { usePlayground } from './use-playground.ts'
@@ -49,6 +52,7 @@ const opening: RunRequest = {
 const prepared = situation !== undefined && isSituation(situation) ? SITUATIONS[situation] : undefined
 const stage = Number.parseInt(step, 10)
 const canAct = IS_LIVE && check === undefined
+const knowsSyncs = step >= '2b'
 
 const frame = useTemplateRef<ComponentPublicInstance>('frame')
 const screen = useScreen(computed(() => frame.value?.$el ?? null))
@@ -74,22 +78,66 @@ const picture = computed(() => {
   return stage === 1 ? undefined : stage === 3 ? 'chunks' : 'disk'
 })
 
-const { choice, aim, follow } = useAim(states, links)
+const progressNote = computed(() =>
+  answer.value && check === undefined ? progressNoteOf(step, answer.value) : undefined,
+)
+const allKeyEvents = computed(() => timeline.value?.keyEvents ?? [])
+const keyEventCount = computed(() => countUpTo(allKeyEvents.value, shownMs.value))
+const keyEvents = computed(() => allKeyEvents.value.slice(0, keyEventCount.value))
+const keyReplies = computed(
+  () => new Map(allKeyEvents.value.flatMap(({ replyMs, isWrong = false }) => (replyMs ? [[replyMs, isWrong]] : []))),
+)
+const hasMore = computed(() => {
+  const hasStopped = !playing.value && !isLoading.value && nowMs.value > (run.value?.openMs ?? 0)
+  return hasStopped && keyEventCount.value < allKeyEvents.value.length
+})
+const onOutcome = inject(onOutcomeKey, undefined)
+watch(
+  () => shownMs.value >= (timeline.value?.outcomeMs ?? Number.NaN) && progressNote.value === undefined,
+  (isShown) => isShown && onOutcome?.(),
+  { flush: 'post' },
+)
+
+const faultAim = useAim(states, links)
+const commandAim = useAim(states, links, prepared?.asksFollower ? 'follower' : 'leader')
+const { choice, aim } = faultAim
 /** Before its nodes have terms, a cluster has only messages to show. */
 const hasTerms = computed(() => run.value?.states.some(({ term }) => term) ?? true)
 const aims = computed(() => [...(hasTerms.value ? ['leader'] : []), ...(run.value?.nodes ?? ['a', 'b', 'c'])])
+const receivers = computed(() => {
+  if (mode.value !== 'cluster') return []
+  return [...(hasTerms.value ? ['leader', 'follower'] : []), ...(run.value?.nodes ?? [])]
+})
+/** The console's choice as one of `receivers`. */
+const receiver = computed({
+  get() {
+    const { choice, aim } = commandAim
+    return receivers.value.includes(choice.value) ? choice.value : aim.value?.state.node
+  },
+  set(chosen) {
+    commandAim.choice.value = chosen ?? 'leader'
+  },
+})
 const message = computed(() => {
   const flights = timeline.value?.flights
   return flights?.legs[flightsAt(flights, nowMs.value).find(({ isLost }) => !isLost)?.id ?? -1]?.message
 })
 const faults = computed(() =>
-  faultsOf({ stage, aim: aim.value, states: states.value, links: links.value, message: message.value }),
+  faultsOf({
+    stage,
+    situation,
+    knowsSyncs,
+    aim: aim.value,
+    states: states.value,
+    links: links.value,
+    message: message.value,
+  }),
 )
 
 const sentence = computed(() => {
   if (run.value === undefined) return isLoading.value ? (IS_LIVE ? 'Starting the program…' : 'Loading…') : ''
   if (mode.value === 'cluster') return captionOf(states.value, links.value, hasTerms.value)
-  return serverCaptionOf(states.value[0], picture.value === 'disk' ? files.value?.files : undefined)
+  return serverCaptionOf(states.value[0], picture.value === 'disk' && knowsSyncs ? files.value?.files : undefined)
 })
 const leaderTerms = computed(() => (run.value?.mode === 'cluster' ? leaderTermsOf(run.value) : []))
 const ticks = computed(() =>
@@ -103,16 +151,19 @@ function goTo(atMs: number): void {
   playback.scrub(atMs)
 }
 function act(action: Action): boolean {
-  const isAccepted = session.act(action)
-  if (isAccepted) follow(action)
-  return isAccepted
+  if (!session.act(action)) return false
+  faultAim.follow(action)
+  commandAim.follow(action)
+  return true
 }
 function startOver(): void {
-  choice.value = 'leader'
+  faultAim.reset()
+  commandAim.reset()
   session.startOver()
 }
 function send(command: Action & { readonly kind: 'command' }): boolean {
-  return act(mode.value === 'cluster' && aim.value ? { ...command, node: aim.value.target } : command)
+  const node = mode.value === 'cluster' ? commandAim.aim.value?.target : undefined
+  return act(node === undefined ? command : { ...command, node })
 }
 function runLonger(): void {
   if (run.value === undefined) return
@@ -143,6 +194,10 @@ const keys: readonly Key[] = [
   >
     <template #situations>
       <ProgramSwitch :answer="answer" :asked="request.program" :offers-before="program === 'before'" @choose="session.change({ program: $event })" />
+      <p v-if="progressNote" class="playground-verdict is-notice playground-progress" role="status">
+        {{ progressNote }}
+        <button type="button" @click="session.change({ program: 'ours' })">Run our program</button>
+      </p>
       <p v-if="check" class="playground-instruction">This is the run of the check <i>{{ run?.check }}</i>. Go back in time to see what led to the failure. Each save repeats the check.</p>
       <p v-else-if="IS_LIVE" class="playground-instruction">{{ defaults.instruction }}</p>
       <p v-else class="playground-instruction">
@@ -163,7 +218,7 @@ The playground runs again when you save.</pre>
           :should-publish="answer?.program === 'mine' && step >= '5b'"
           :is-wide="(screen.width.value ?? Infinity) >= WIDE_FROM_PX" :live="canAct" :chosen="aim?.state.node" @choose="choice = $event" @act="act"
         />
-        <Disk v-else-if="picture === 'disk'" :files="files?.files ?? []" :live="canAct" @act="act" />
+        <Disk v-else-if="picture === 'disk'" :files="files?.files ?? []" :shows-syncs="knowsSyncs" :live="canAct" @act="act" />
         <Chunks v-else :run="timeline.run" :now-ms="nowMs" />
       </template>
     </div>
@@ -172,11 +227,13 @@ The playground runs again when you save.</pre>
       <Clock v-if="hasClock" :playback="playback" in-ms :position="formatTime(nowMs)" @restart="startOver">
         <ClusterTrack :leader-terms="leaderTerms" :inputs="ticks" :writes="undefined" :now-ms="nowMs" :broken-ms="run?.flags[0]?.atMs" :end-ms="run?.endMs || 1" />
       </Clock>
+      <KeyEvents :events="keyEvents" :has-more="hasMore" @go="goTo" />
       <Verdict v-if="answer" :answer="answer" :flag="flag" @go="goTo" />
       <div class="playground-panes">
         <Console
           :lines="run?.lines ?? []" :now-ms="shownMs" :mode="mode" :live="canAct" :suggestions="defaults.commands" :can-split="picture === 'chunks'"
-          :receiver="mode === 'cluster' ? aim?.state.node : undefined" :has-clock="hasClock" :send="send" @go="goTo" @clear="startOver"
+          v-model:chosen="receiver" :receiver="mode === 'cluster' ? commandAim.aim.value?.state.node : undefined" :receivers="receivers"
+          :key-replies="keyReplies" :has-clock="hasClock" :send="send" @go="goTo" @clear="startOver"
         />
         <Journal v-if="mode === 'cluster'" :has-terms="hasTerms" :timeline="timeline" :now-ms="nowMs" :states="states" @go="goTo" />
       </div>

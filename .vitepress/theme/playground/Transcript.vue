@@ -21,7 +21,7 @@ watch([shown, box], () => box.value?.scrollTo({ top: box.value.scrollHeight }), 
   <div ref="box" v-memo="[shown, empty]" class="playground-transcript" role="log" :aria-label="name" tabindex="0">
     <p v-if="shown.length === 0" class="is-event">{{ empty }}</p>
     <p v-if="first > 0" class="is-event">Go back in time to see the {{ first }} earlier lines.</p>
-    <p v-for="({ atMs, text, tone, lead, answeredMs = 0 }, at) in shown" :key="first + at" :class="`is-${tone}`">
+    <p v-for="({ atMs, text, tone, lead, highlight, answeredMs = 0 }, at) in shown" :key="first + at" :class="[`is-${tone}`, highlight && `is-${highlight}`]">
       <button v-if="hasClock" type="button" class="playground-time" tabindex="-1" title="Go to this moment" @click="emit('go', atMs)">{{ formatTime(atMs) }}</button>
       <span><b v-if="lead">{{ `${lead} ` }}</b>{{ text }}<em v-if="answeredMs > nowMs"> no reply yet</em></span>
     </p>

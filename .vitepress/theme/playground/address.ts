@@ -22,9 +22,13 @@ const PROGRAMS: readonly Whose[] = ['mine', 'ours', 'before']
 
 type Identity = { readonly [Name in 'step' | 'situation' | 'program' | 'check']?: RunRequest[Name] | undefined }
 
+/** Playgrounds whose tag has changed keep their key, so that a saved run or a copied address still opens. */
+const RELEASED_KEYS: Readonly<Record<string, string>> = { '5b.4-lost-append': '5b.4-replication' }
+
 /** Returns the name that tells a playground from the others. */
 export function keyOf({ step, situation, program, check }: Identity): string {
-  return encodeURIComponent(check ?? [step, situation, program].filter(Boolean).join('-'))
+  const key = check ?? [step, situation, program].filter(Boolean).join('-')
+  return encodeURIComponent(RELEASED_KEYS[key] ?? key)
 }
 
 const prefixOf = (key: string) => `#run=${key}:`

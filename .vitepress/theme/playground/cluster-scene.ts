@@ -25,6 +25,8 @@ export function membersOf(states: readonly NodeState[]): readonly string[] | und
 export function snapshotOf(state: NodeState, members?: readonly string[]): ServerSnapshot {
   const { node, condition, role, term, votedFor, terms, firstIndex = 1, snapshotIndex, commitIndex = 0 } = state
   const isOutside = members?.includes(node) === false && role !== 'leader'
+  const entries = `${lastIndexOf(state)} entries in its log`
+  const summary = `${condition}, ${role ?? 'role unknown'}, term ${term ?? 'unknown'}`
   const known = role === 'leader' || role === 'candidate' ? role : 'follower'
   return {
     id: node,
@@ -39,7 +41,8 @@ export function snapshotOf(state: NodeState, members?: readonly string[]): Serve
     isOutside,
     roleText: isOutside ? 'outside' : isPreCandidate(state) ? 'pre-vote' : undefined,
     waitLeft: 0,
-    ...(terms === undefined && { description: `${condition}, ${role ?? 'role unknown'}, term ${term ?? 'unknown'}` }),
+    ...(state.commitIndex === undefined && { description: `${summary}, ${entries}` }),
+    ...(terms === undefined && { description: summary }),
   }
 }
 

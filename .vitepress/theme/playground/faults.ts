@@ -13,6 +13,9 @@ export interface Fault {
 /** What the buttons depend on. */
 export interface Moment {
   readonly stage: number
+  readonly situation: string | undefined
+  /** Whether the route has explained syncs and power failures by now. */
+  readonly knowsSyncs: boolean
   readonly aim: Aim | undefined
   readonly states: readonly NodeState[]
   readonly links: Cuts['links']
@@ -40,7 +43,7 @@ export function faultsOf(moment: Moment): Faults {
   return moment.stage >= 5 ? clusterFaults(moment) : serverFaults(moment)
 }
 
-function serverFaults({ stage, aim }: Moment): Faults {
+function serverFaults({ stage, knowsSyncs, aim }: Moment): Faults {
   const isThere = aim !== undefined
   const disk = aim?.state.disk ?? 'working'
   const kill = cause('Kill the process', aim?.state.condition === 'up', { kind: 'kill' })
@@ -54,12 +57,13 @@ function serverFaults({ stage, aim }: Moment): Faults {
     disk === 'stalled'
       ? repair('Let syncs finish', true, { kind: 'disk', state: 'working' })
       : cause('Stall the disk', isThere, { kind: 'disk', state: 'stalled' })
+  if (!knowsSyncs) return { main: [kill, restart], more: [] }
   if (stage === 3) return { main: aim?.state.condition === 'down' ? [restart] : [], more: [kill, power] }
   if (stage === 4) return { main: [fill, kill, power, restart], more: [stall] }
   return { main: [kill, power, restart], more: [fill, stall] }
 }
 
-function clusterFaults({ stage, aim, states, links, message }: Moment): Faults {
+function clusterFaults({ stage, situation, aim, states, links, message }: Moment): Faults {
   const node = aim?.target ?? 'leader'
   const who = aim?.label ?? 'the leader'
   const condition = aim?.state.condition
@@ -70,6 +74,7 @@ function clusterFaults({ stage, aim, states, links, message }: Moment): Faults {
   const pairs = states.flatMap(({ node: from }, at) => states.slice(at + 1).map(({ node: to }) => ({ from, to })))
   return {
     main: [
+      ...(situation === 'lost-append' ? [cause('Lose the next append', true, { kind: 'drop-next' })] : []),
       cause(`Cut off ${who}`, isConnected, { kind: 'partition', nodes: [node] }),
       repair('Reconnect', links.length > 0, { kind: 'heal' }),
       cause(`Kill ${who}`, isRunning, { kind: 'kill', node }),

@@ -27,6 +27,8 @@ export function narrate({ lines, states, flags }: Pick<Run, 'lines' | 'states' |
   const latest = new Map<string, NodeState>()
   for (const state of states) {
     const before = latest.get(state.node)
+    // A leader's role ends with its process, and not at its restart.
+    if (state.condition === 'down' && before?.role === 'leader') latest.set(state.node, { ...before, role: 'follower' })
     if (state.condition === 'down' || (state.role === undefined && state.terms === undefined)) continue
     // A node that has just restarted answers INFO a moment before it publishes its log.
     if (state.terms === undefined && before?.terms !== undefined) continue

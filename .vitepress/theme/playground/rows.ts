@@ -8,6 +8,8 @@ export interface Row {
   readonly tone: string
   /** Appears before the text, such as the node's name. */
   readonly lead?: string | undefined
+  /** Whether it shows a key event, and whether that is a wrong reply. */
+  readonly highlight?: 'key' | 'wrong' | undefined
   /** For a command, when its reply arrives. */
   readonly answeredMs?: number | undefined
 }
@@ -15,7 +17,11 @@ export interface Row {
 const COMMAND_LENGTH_MAX = 60
 
 /** A cluster's console has only commands and replies, because the journal has the rest. */
-export function consoleRowsOf(lines: readonly Line[], mode: Mode): readonly Row[] {
+export function consoleRowsOf(
+  lines: readonly Line[],
+  mode: Mode,
+  keyReplies: ReadonlyMap<number, boolean>,
+): readonly Row[] {
   const answeredMs = new Map(lines.filter(({ kind }) => kind === 'reply').map(({ command, atMs }) => [command, atMs]))
   const commands = new Map<number | undefined, string>()
   let latest: number | undefined
@@ -28,9 +34,11 @@ export function consoleRowsOf(lines: readonly Line[], mode: Mode): readonly Row[
       const row = { atMs, text, tone: kind, lead: `${mode === 'cluster' ? node : ''}>` }
       return [mode === 'prompt' ? row : { ...row, answeredMs: answeredMs.get(command) ?? Infinity }]
     }
-    if (kind !== 'reply') return mode === 'cluster' ? [] : [{ atMs, text, tone: kind }]
+    const isKey = (kind === 'reply' || kind === 'stdout') && keyReplies.has(atMs)
+    const highlight = isKey ? (keyReplies.get(atMs) ? 'wrong' : 'key') : undefined
+    if (kind !== 'reply') return mode === 'cluster' ? [] : [{ atMs, text, tone: kind, highlight }]
     const question = command === latest || !commands.has(command) ? '' : `${commands.get(command)} →`
-    return [{ atMs, text, tone: text.startsWith('(error)') ? 'error' : kind, lead: question }]
+    return [{ atMs, text, tone: text.startsWith('(error)') ? 'error' : kind, lead: question, highlight }]
   })
 }
 

@@ -2,16 +2,17 @@
 import type { Run } from '#minikv-checks/playground/protocol'
 import { countUpTo, lastUpTo } from '../sorted.ts'
 import { type Flights, indexFlights } from './flights.ts'
+import { type KeyEvents, keyEventsOf } from './key-events/index.ts'
 import { type Happening, narrate } from './narration.ts'
 
 /** A run with its indexes. */
-export interface Timeline {
+export interface Timeline extends KeyEvents {
   readonly run: Run
   readonly flights: Flights
   readonly happenings: readonly Happening[]
   /** The times at which stepping stops. */
   readonly marksMs: readonly number[]
-  /** The times at which playback stops: when a promise breaks, after an action's outcome, and at the last event. */
+  /** The times at which playback stops: when a promise breaks, in a lull after the key events, and at the last event. */
   readonly stopsMs: readonly number[]
 }
 
@@ -28,15 +29,19 @@ const OUTCOME_MS_MAX = 5_500
 const APPROACH_MS = 90
 const CLOSE_PACE = 0.02
 
-export function timelineOf(run: Run): Timeline {
+export function timelineOf(run: Run, situation?: string): Timeline {
+  const { keyEvents, outcomeMs } = keyEventsOf(run, situation)
   const flights = indexFlights(run)
   const happenings = run.mode === 'cluster' ? narrate(run) : []
   const lines = run.lines.filter(({ kind }) => run.mode === 'prompt' || (kind !== 'stdout' && kind !== 'stderr'))
-  const eventsMs = [...happenings, ...lines, ...run.files, ...run.chunks, ...run.flags].map(({ atMs }) => atMs)
+  const eventsMs = [...happenings, ...lines, ...run.files, ...run.chunks, ...run.flags, ...keyEvents].map(
+    ({ atMs }) => atMs,
+  )
   const lastOutputMs = run.mode === 'server' ? run.lines.slice(-1).map(({ atMs }) => atMs) : []
   const marksMs = [...new Set([...eventsMs, ...lastOutputMs])].sort((a, b) => a - b)
-  const stopsMs = [...run.flags.map(({ atMs }) => atMs), ...lullsOf(run, happenings, marksMs), ...marksMs.slice(-1)]
-  return { run, flights, happenings, marksMs, stopsMs }
+  const lullsMs = lullsOf(run, happenings, marksMs).filter((ms) => ms >= (keyEvents.at(-1)?.atMs ?? 0))
+  const stopsMs = [...run.flags.map(({ atMs }) => atMs), ...lullsMs, ...marksMs.slice(-1)]
+  return { run, flights, happenings, keyEvents, outcomeMs, marksMs, stopsMs }
 }
 
 /** Returns the times after which nothing happens for a while, unless the latest action still awaits its outcome. */

@@ -26,7 +26,7 @@ export function usePlayground(opening: RunRequest, key: string, screen: Screen, 
     request.value = answer.value?.request ?? request.value
     playsNext = false
   })
-  const timeline = computed(() => answer.value?.run && timelineOf(answer.value.run))
+  const timeline = computed(() => answer.value?.run && timelineOf(answer.value.run, opening.situation))
   const position = usePosition(timeline, screen)
   const { playback } = position
   let playsNext = false

@@ -55,6 +55,11 @@ export function isVerified(root: string, step: Step): boolean {
   return records.every((record) => record?.state === 'passed' && record.files === files)
 }
 
+/** Returns the checkpoint that the reader's program has to pass next, or `undefined` if the reader has finished. */
+export function unfinishedOfMine(root: string): Step | undefined {
+  return unfinishedStep(isUnstarted(root) ? {} : readProgress(root))
+}
+
 /** Returns the checkpoint that the reader is working on. For a reader who has finished, that is the last one that passed. */
 export function currentStep(root: string): Step {
   const progress = isUnstarted(root) ? {} : readProgress(root)

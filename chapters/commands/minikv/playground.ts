@@ -6,7 +6,7 @@ import type { Play, Playground, Source } from '#minikv-checks/playground/playgro
 import type { RunResult, Whose } from '#minikv-checks/playground/protocol'
 import { parseRequest } from '#minikv-checks/playground/request'
 import { fingerprintOfFiles, MINE, writeFiles } from './folder.ts'
-import { fingerprintOfMine, isUnstarted } from './passes.ts'
+import { fingerprintOfMine, isUnstarted, unfinishedOfMine } from './passes.ts'
 import { programAfter, programBefore } from './program.ts'
 import { CHECKPOINTS, STEPS } from './steps.ts'
 
@@ -31,7 +31,9 @@ export async function runRequest(
 ): Promise<RunResult> {
   const hasBegun = !isUnstarted(root)
   const { step, program = hasBegun ? 'mine' : 'ours' } = play.request
-  return { program, hasBegun, ...(await playground.run(() => sourceOf(root, program, step), play, signal)) }
+  const played = await playground.run(() => sourceOf(root, program, step), play, signal)
+  const unfinished = program === 'mine' ? unfinishedOfMine(root)?.id : undefined
+  return { program, hasBegun, ...(unfinished && { unfinished }), ...played }
 }
 
 function sourceOf(root: string, program: Whose, step: string): Source {

@@ -3,10 +3,10 @@ import { Random } from '#message-passing/random'
 import { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
-import { DIR, SERVER_ARGS } from '#minikv-checks/harness/program.node'
+import { DIR, PORT } from '#minikv-checks/harness/program.node'
 import type { Console } from '#minikv-checks/playground/console.node'
 import { PromiseChecker } from '#minikv-checks/playground/promise-checker.node'
-import { type Action, type DiskState, type Mode, modeOf, type Target } from '#minikv-checks/playground/protocol'
+import { type Action, type DiskState, LIMITS, type Mode, modeOf, type Target } from '#minikv-checks/playground/protocol'
 import { FOUNDERS } from '#minikv-checks/playground/situations'
 import { ignoreBroken, Terminal } from '#minikv-checks/playground/terminal.node'
 import { LATENCY_MS } from '#minikv-checks/playground/traffic'
@@ -15,6 +15,9 @@ import { walk } from '#sim/disk/tree'
 
 /** A single server's syncs take this much longer than usual, so that the reader can cut the power during one. */
 const SYNC_DELAY_MS = 10
+/** Without the checks' `--host 0.0.0.0`, which stage 3 warns against. A simulated server is reachable anyway. */
+const SERVER_ARGS = ['--port', String(PORT), '--dir', DIR]
+const DATA_COMMAND = /\b(?:SET|GET|DEL|INCR)\b/i
 
 export class Controls {
   readonly lab: Lab
@@ -104,6 +107,8 @@ export class Controls {
       }
       case 'drop':
         return this.drop(this.find(action.from), this.find(action.to))
+      case 'drop-next':
+        return void this.#dropNext(this.find('leader'), this.find('follower'))
       case 'heal':
         return this.setLinks('the network heals', () => 'repair')
     }
@@ -127,6 +132,30 @@ export class Controls {
     if (this.#reset(from, to))
       this.lab.noteFault(`the connection from ${from} to ${to} breaks, and loses what it carries`)
     else this.lab.note(`no message is on its way from ${from} to ${to}`)
+  }
+
+  /** Resolves in the instant in which a node writes a matching text to another, or with false after the timeout. */
+  awaitWrite(from: string, to: string, pattern: RegExp, timeoutMs: number): Promise<boolean> {
+    const { recording } = this.lab.world
+    let position = recording.length
+    return this.lab.until(() => {
+      const entries = recording.slice(position)
+      position = recording.length
+      return entries.some(
+        (entry) =>
+          entry.kind === 'write' &&
+          entry.flow.from === from &&
+          entry.flow.to === to &&
+          pattern.test(Buffer.from(entry.bytes).toString('latin1')),
+      )
+    }, timeoutMs)
+  }
+
+  async #dropNext(from: string, to: string): Promise<void> {
+    this.lab.note(`the next append from ${from} to ${to} that has a command will be lost`)
+    if (!(await this.awaitWrite(from, to, DATA_COMMAND, LIMITS.durationMs))) return
+    await this.lab.sleep(LATENCY_MS / 2)
+    this.drop(from, to)
   }
 
   #reset(from: string, to: string): boolean {

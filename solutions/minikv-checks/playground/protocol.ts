@@ -55,6 +55,8 @@ export type Action =
   | { readonly kind: 'partition'; readonly nodes: readonly Target[] }
   /** `cut` and `repair` affect both directions. TCP can't skip a message, so `drop` resets the connections that carry one. */
   | { readonly kind: 'cut' | 'repair' | 'drop'; readonly from: Target; readonly to: Target }
+  /** Drops the next message from the leader to a follower that has a command in it, as text. */
+  | { readonly kind: 'drop-next' }
   /** Repairs all links. */
   | { readonly kind: 'heal' }
 
@@ -204,6 +206,8 @@ export interface RunResult {
   readonly program: Whose
   /** Whether the reader's program differs from the starter. */
   readonly hasBegun: boolean
+  /** If the program is the reader's: the checkpoint that it has to pass next, unless it has passed the last. */
+  readonly unfinished?: string
   readonly run?: Run
   /** The program doesn't compile, loops or runs out of memory. The text is that of a check. */
   readonly failure?: Failure

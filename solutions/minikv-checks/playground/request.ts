@@ -73,6 +73,7 @@ function actionsOf(isCluster: boolean, nodes: readonly string[]): Partial<Record
     cut: onLink,
     repair: onLink,
     drop: onLink,
+    'drop-next': {},
     heal: {},
   }
 }

@@ -7,6 +7,8 @@ import { LATENCY_MS } from '#minikv-checks/playground/traffic'
 
 /** Long enough for the followers to learn what the leader has done. */
 export const SETTLE_MS = 250
+/** Long enough for a follower to find the new leader, and to send it a command again. */
+export const RETRY_MS = 1_500
 const ATTEMPTS_MAX = 5
 
 /** The program didn't do what a situation needs. The message is a clause. */
@@ -43,6 +45,15 @@ export async function settle(controls: Controls, ...commands: readonly string[])
   return [leader, first, second]
 }
 
+/** Like `settle`, but the first follower has also forwarded a command, so its connection to the leader is open. */
+export async function settleWithForwarding(controls: Controls): Promise<[string, string, string]> {
+  const [leader, follower, other] = await settle(controls)
+  const reply = await controls.terminal.send(follower, 'GET n')
+  if (!isSuccess(reply)) throw new Unreached(`at the follower ${follower}, GET n returned ${showReply(reply)}`)
+  await controls.lab.sleep(SETTLE_MS)
+  return [leader, follower, other]
+}
+
 /** Sends commands to the leader or the only program, one at a time. Each must succeed. */
 export async function execute(controls: Controls, ...commands: readonly string[]): Promise<void> {
   for (const command of commands) {
@@ -64,27 +75,4 @@ export async function attempt(controls: Controls, command: string): Promise<stri
 export async function offer(controls: Controls, node: string, text: string): Promise<void> {
   controls.perform({ kind: 'command', node, text })
   await controls.lab.sleep(LATENCY_MS)
-}
-
-/** Resolves in the instant in which a node writes a text to another, or with false after the timeout. */
-export function awaitWrite(
-  { lab }: Controls,
-  from: string,
-  to: string,
-  text: string,
-  timeoutMs: number,
-): Promise<boolean> {
-  const { recording } = lab.world
-  let position = recording.length
-  return lab.until(() => {
-    const entries = recording.slice(position)
-    position = recording.length
-    return entries.some(
-      (entry) =>
-        entry.kind === 'write' &&
-        entry.flow.from === from &&
-        entry.flow.to === to &&
-        Buffer.from(entry.bytes).includes(text),
-    )
-  }, timeoutMs)
 }

@@ -2,18 +2,18 @@
 import { RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bulk } from '#minikv-checks/cluster/moves.node'
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
-import { isSuccess, showReply } from '#minikv-checks/harness/reply'
 import type { Controls } from '#minikv-checks/playground/controls.node'
 import {
   attempt,
   awaitLeader,
-  awaitWrite,
   clusterOf,
   execute,
   offer,
+  RETRY_MS,
   type Script,
   SETTLE_MS,
   settle,
+  settleWithForwarding,
   Unreached,
 } from '#minikv-checks/playground/script-steps.node'
 import type { SituationId } from '#minikv-checks/playground/situations'
@@ -85,7 +85,7 @@ async function spreadOldEntries(controls: Controls): Promise<number> {
   pair(controls, first, voter)
   controls.drop(second, voter)
   await offer(controls, second, 'SET y new')
-  const isCopied = awaitWrite(controls, first, voter, 'padding', 2 * RECOVERY_MS)
+  const isCopied = controls.awaitWrite(first, voter, /padding/, 2 * RECOVERY_MS)
   if ((await awaitLeader(controls, [first, voter])) !== first)
     throw new Unreached(`${voter} won an election against ${first}, whose log is longer`)
   if (!(await isCopied)) throw new Unreached(`no message from ${first} to ${voter} contained the key "padding" as text`)
@@ -107,25 +107,43 @@ async function spreadOldEntries(controls: Controls): Promise<number> {
 /** The first leader dies before it has the command, so a retry is needed. The second has replicated it, so one does harm. */
 async function killDuringCommands(controls: Controls): Promise<number> {
   const { lab, terminal } = controls
-  const openMs: number[] = []
-  for (const isReplicated of [false, true]) {
-    if (isReplicated) controls.perform({ kind: 'restart', node: 'down' })
-    const [leader, follower, other] = await settle(controls)
-    const warmUp = await terminal.send(follower, 'GET n')
-    if (!isSuccess(warmUp)) throw new Unreached(`at the follower ${follower}, GET n returned ${showReply(warmUp)}`)
-    await lab.sleep(SETTLE_MS)
-    openMs.push(lab.world.nowMs)
-    await lab.sleep(LATENCY_MS)
-    const reply = terminal.send(follower, 'INCR n')
-    if (isReplicated) await awaitWrite(controls, leader, other, 'INCR', 2 * LATENCY_MS)
-    await lab.sleep((isReplicated ? 1.5 : 0.5) * LATENCY_MS)
-    controls.perform({ kind: 'kill', node: leader })
-    await reply
-    await awaitLeader(controls, [follower, other])
-  }
+  const [leader, follower, other] = await settleWithForwarding(controls)
+  const openMs = lab.world.nowMs
+  await lab.sleep(LATENCY_MS)
+  const reply = terminal.send(follower, 'INCR n')
+  await lab.sleep(0.5 * LATENCY_MS)
+  controls.perform({ kind: 'kill', node: leader })
+  await reply
+  await awaitLeader(controls, [follower, other])
+  controls.perform({ kind: 'restart', node: 'down' })
+  await killAfterReplication(controls)
   await lab.sleep(SETTLE_MS)
   await attempt(controls, 'GET n')
-  return Math.min(...openMs)
+  return openMs
+}
+
+/**
+ * The follower misses the entry, so the other node wins. The follower's disk then stalls until it has retried. Otherwise
+ * the first copy would commit sooner, and answer the client without any retry.
+ */
+async function killAfterReplication(controls: Controls): Promise<void> {
+  const { lab, terminal } = controls
+  const [leader, follower, other] = await settleWithForwarding(controls)
+  const reply = terminal.send(follower, 'INCR n')
+  if (!(await controls.awaitWrite(leader, other, /INCR/, SETTLE_MS)))
+    throw new Unreached(`no message from ${leader} to ${other} contained "INCR" as text`)
+  await lab.sleep(0.5 * LATENCY_MS)
+  controls.drop(leader, follower)
+  await lab.sleep(LATENCY_MS)
+  controls.perform({ kind: 'kill', node: leader })
+  const successor = await awaitLeader(controls, [follower, other])
+  controls.perform({ kind: 'disk', state: 'stalled', node: follower })
+  const hasRetried = await controls.awaitWrite(follower, successor, /INCR/, RETRY_MS)
+  if (hasRetried) lab.note(`${follower} sends INCR n again, although the new leader ${successor} already has it`)
+  await lab.sleep(2 * LATENCY_MS)
+  controls.perform({ kind: 'disk', state: 'working', node: follower })
+  await reply
+  if (!hasRetried) throw new Unreached(`${follower} didn't send INCR n to the new leader within ${RETRY_MS / 1_000} s`)
 }
 
 async function stopDuringCommand(controls: Controls): Promise<number> {
@@ -164,6 +182,7 @@ export const SCRIPTS: Readonly<Record<SituationId, Script>> = {
   election: nothing,
   'leader-dies': async (controls) => void (await settle(controls)),
   replication: async (controls) => void (await settle(controls)),
+  'lost-append': async (controls) => void (await settle(controls)),
   'cut-off-leader': async (controls) => void (await settle(controls, 'SET x 1')),
   'log-repair': divergeLogs,
   'stale-candidate': campaignWithStaleLog,

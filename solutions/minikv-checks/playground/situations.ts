@@ -8,6 +8,8 @@ export interface Situation {
   readonly instruction: string
   /** Actions that follow the instruction. A published site's recording has them. */
   readonly demo: readonly TimedAction[]
+  /** Whether the console's commands go to a follower at first, instead of the leader. */
+  readonly asksFollower?: boolean
   /** Added to the request's seed, so that our nodes take the roles that the page's text gives them. */
   readonly seedOffset?: number
   /** The nodes' `--log-bytes`. Without it, they don't get that flag. */
@@ -65,8 +67,9 @@ const ALL = {
   'full-disk': {
     mode: 'server',
     title: 'A full disk',
-    instruction: 'The disk is full. Type SET name Grace. Then free the disk, and type GET name.',
-    demo: every(500, 'SET name Grace', { kind: 'disk', state: 'working' }, 'GET name', 'SET name Grace'),
+    instruction:
+      'The name is Ada, and the disk is full. Send SET name Grace, and GET name. Then free the disk, and send the SET again.',
+    demo: every(500, 'SET name Grace', 'GET name', { kind: 'disk', state: 'working' }, 'SET name Grace'),
   },
   peers: {
     mode: 'cluster',
@@ -83,7 +86,7 @@ const ALL = {
   election: {
     mode: 'cluster',
     title: 'The first election',
-    instruction: 'Play the run, and watch which node asks for votes first.',
+    instruction: 'Play the run, and watch the roles and the terms.',
     demo: [],
   },
   'leader-dies': {
@@ -98,10 +101,16 @@ const ALL = {
     instruction: 'Send SET x 1 to the leader, and follow the entry to the other logs.',
     demo: every(300, 'SET x 1', 'INCR x', 'GET x'),
   },
+  'lost-append': {
+    mode: 'cluster',
+    title: 'An append is lost',
+    instruction: 'Press “Lose the next append”, and send SET x 1. Watch how the follower gets the entry after all.',
+    demo: every(300, { kind: 'drop-next' }, 'SET x 1'),
+  },
   'cut-off-leader': {
     mode: 'cluster',
     title: 'A leader is cut off',
-    instruction: 'Cut off the leader, and send it SET x 2. Wait for a new leader, and send GET x to that one.',
+    instruction: 'x is 1. Cut off the leader, and send it SET x 2. Once there is a new leader, send that one GET x.',
     demo: [
       ...every(10, { kind: 'partition', nodes: ['leader'] }, 'SET x 2'),
       ...every(2_000, 'GET x', { kind: 'heal' }),
@@ -137,13 +146,15 @@ const ALL = {
     mode: 'cluster',
     title: 'A command at a follower',
     instruction: 'Send SET x 1 to a follower, and follow it to the leader and back.',
+    asksFollower: true,
     demo: every(300, ...['SET x 1', 'GET x'].map((text) => ({ kind: 'command', text, node: 'follower' }) as const)),
   },
   'no-majority': {
     mode: 'cluster',
     title: 'No majority',
-    instruction: 'Both followers are down. Send SET x 2 to the leader, and see how long the reply takes.',
-    demo: every(20, 'SET x 2'),
+    instruction:
+      'x is 1, and both followers are down. Send SET x 2, and wait for the reply. Then restart the followers, and send GET x.',
+    demo: [...every(20, 'SET x 2'), { ...RESTART, afterMs: 5_500 }, { kind: 'command', text: 'GET x', afterMs: 7_000 }],
   },
   retry: {
     mode: 'cluster',
@@ -154,13 +165,13 @@ const ALL = {
   'graceful-stop': {
     mode: 'cluster',
     title: 'A graceful stop',
-    instruction: 'The leader gets SIGTERM while INCR n is in progress. Play the run, and watch for the reply.',
+    instruction: 'The leader gets SIGTERM while INCR n is in progress. Play the run, until there is a new leader.',
     demo: [],
   },
   snapshot: {
     mode: 'cluster',
     title: 'A snapshot replaces the log',
-    instruction: `The nodes run with --log-bytes ${LOG_BYTES}. Send INCR n until the logs get shorter. Then kill a node, and restart it.`,
+    instruction: `The nodes run with --log-bytes ${LOG_BYTES}. Send INCR n until a snapshot replaces the first entries. Then kill a node, and restart it.`,
     logBytes: LOG_BYTES,
     demo: every(300, ...Array<string>(5).fill('INCR n'), { kind: 'kill', node: 'follower' }, RESTART, 'GET n'),
   },
@@ -201,8 +212,7 @@ const ALL = {
   'remove-member': {
     mode: 'cluster',
     title: 'A member is removed',
-    instruction:
-      'Send MEMBER REMOVE c to the leader. Then kill the other follower, and send SET x 2 to the last member.',
+    instruction: 'Send MEMBER REMOVE c to the leader. Then aim at the other follower and kill it, and send SET x 2.',
     seedOffset: 1,
     demo: every(500, 'MEMBER REMOVE c', { kind: 'kill', node: 'follower' }, 'SET x 2'),
   },

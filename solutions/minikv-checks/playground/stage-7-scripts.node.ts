@@ -1,6 +1,5 @@
 /** Prepares the situations with snapshots, a leader without replies, and changing members. */
 import { bulk } from '#minikv-checks/cluster/moves.node'
-import { isSuccess, showReply } from '#minikv-checks/harness/reply'
 import { lastIndexOf } from '#minikv-checks/inspection/log-terms'
 import type { NodeState } from '#minikv-checks/inspection/node-state'
 import type { Controls } from '#minikv-checks/playground/controls.node'
@@ -9,16 +8,16 @@ import {
   awaitLeader,
   clusterOf,
   execute,
+  RETRY_MS,
   SETTLE_MS,
   settle,
+  settleWithForwarding,
   Unreached,
 } from '#minikv-checks/playground/script-steps.node'
 import { LATENCY_MS } from '#minikv-checks/playground/traffic'
 
 /** The lengths of the values that fill a log. A design may keep entries beside its snapshot, or wait until they outweigh it. */
 const PADDING_LENGTHS = [1_200, 1_200, 5_000, 20_000, 80_000, 300_000, 300_000, 300_000]
-/** Long enough for a follower to find the new leader, and to send it a command again. */
-const RETRY_MS = 1_500
 
 function publishedBy(controls: Controls, node: string): NodeState | undefined {
   return clusterOf(controls).inspector.history.findLast((snapshot) => snapshot.node === node)?.state
@@ -28,8 +27,9 @@ function publishedBy(controls: Controls, node: string): NodeState | undefined {
 async function fillLogs(controls: Controls, nodes: readonly string[], holder: string): Promise<void> {
   const last = lastIndexOf(publishedBy(controls, holder)?.log ?? [])
   const startOf = (node: string) => publishedBy(controls, node)?.logStart?.index
+  controls.lab.note('a large value fills the logs, so that the nodes take a snapshot')
   for (const length of PADDING_LENGTHS) {
-    await execute(controls, `SET padding ${'.'.repeat(length)}`)
+    await execute(controls, `SET large ${'.'.repeat(length)}`)
     if (await controls.lab.until(() => nodes.every((node) => (startOf(node) ?? 0) > last), 3 * LATENCY_MS)) return
   }
   const keeper = nodes.find((node) => publishedBy(controls, node)?.log !== undefined && (startOf(node) ?? 0) <= last)
@@ -39,11 +39,8 @@ async function fillLogs(controls: Controls, nodes: readonly string[], holder: st
 
 /** The follower is paused, so that it neither campaigns nor learns that its command is committed. */
 export async function retryAfterSnapshot(controls: Controls): Promise<number> {
-  const { lab, terminal } = controls
-  const [leader, follower, other] = await settle(controls)
-  const warmUp = await terminal.send(follower, 'GET n')
-  if (!isSuccess(warmUp)) throw new Unreached(`at the follower ${follower}, GET n returned ${showReply(warmUp)}`)
-  await lab.sleep(SETTLE_MS)
+  const { lab } = controls
+  const [leader, follower, other] = await settleWithForwarding(controls)
   const openMs = lab.world.nowMs
   await lab.sleep(LATENCY_MS)
   controls.perform({ kind: 'command', node: follower, text: 'INCR n' })
@@ -54,10 +51,12 @@ export async function retryAfterSnapshot(controls: Controls): Promise<number> {
   await fillLogs(controls, [leader, other], follower)
   await lab.sleep(5 * LATENCY_MS)
   for (const node of [leader, other]) controls.perform({ kind: 'restart', node })
-  await awaitLeader(controls, [leader, other])
+  const successor = await awaitLeader(controls, [leader, other])
   controls.perform({ kind: 'heal' })
   controls.perform({ kind: 'resume' })
-  await lab.sleep(RETRY_MS)
+  if (await controls.awaitWrite(follower, successor, /INCR/, RETRY_MS))
+    lab.note(`${follower} sends INCR n again, although ${successor} has it in its snapshot`)
+  await lab.sleep(SETTLE_MS)
   await awaitLeader(controls)
   await attempt(controls, 'GET n')
   return openMs
@@ -67,7 +66,7 @@ export async function retryAfterSnapshot(controls: Controls): Promise<number> {
 export async function leaveBehind(controls: Controls): Promise<void> {
   const [leader, follower] = await settle(controls, 'SET x 1')
   controls.perform({ kind: 'kill', node: follower })
-  if (controls.checker.hasReached('7b.2')) await execute(controls, `SET large ${bulk('.')}`)
+  if (controls.checker.hasReached('7b.2')) await execute(controls, `SET huge ${bulk('.')}`)
   await execute(controls, 'SET x 2')
   await fillLogs(controls, [leader], follower)
   await controls.lab.sleep(SETTLE_MS)

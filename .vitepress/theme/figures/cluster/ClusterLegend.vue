@@ -4,7 +4,12 @@ import { computed } from 'vue'
 import type { ServerSnapshot } from './scene.ts'
 import { hueOf, SHAPES } from './view-model.ts'
 
-const props = defineProps<{ servers: readonly ServerSnapshot[]; withoutTimeouts?: boolean; noun?: string }>()
+const props = defineProps<{
+  servers: readonly ServerSnapshot[]
+  withoutTimeouts?: boolean
+  withoutCommits?: boolean
+  noun?: string
+}>()
 const hue = computed(() => hueOf(Math.max(0, ...props.servers.map(({ term }) => term))))
 
 const messages = [
@@ -21,8 +26,8 @@ const messages = [
     <li v-for="message in messages" :key="message.text">
       <svg viewBox="-9 -9 18 18" aria-hidden="true"><path :d="message.d" :class="message.tone" /></svg>{{ message.text }}
     </li>
-    <li><i class="is-open" />uncommitted entry</li>
-    <li><i class="is-committed" />committed entry</li>
+    <li><i class="is-open" />{{ withoutCommits ? 'entry' : 'uncommitted entry' }}</li>
+    <li v-if="!withoutCommits"><i class="is-committed" />committed entry</li>
     <li v-if="!withoutTimeouts"><svg viewBox="-9 -9 18 18" aria-hidden="true"><circle r="7" pathLength="1" stroke-dasharray="0.62 1" transform="rotate(-90)" /></svg>time to timeout</li>
     <li><svg viewBox="-9 -9 18 18" aria-hidden="true"><path d="M-5 -4.5L4 0L-5 4.5z" /></svg>on a {{ noun ?? 'server' }}: its vote</li>
     <li class="is-role"><svg viewBox="-9 -9 18 18" aria-hidden="true"><circle class="is-candidate" r="7" pathLength="14" /></svg>candidate</li>

@@ -1,0 +1,123 @@
+/** Finds commands, faults and changes of state in a run. The program may have any design, or any bug. */
+import type { Line, NodeState, Run } from '#minikv-checks/playground/protocol'
+import { lastIndexOf } from '../narration.ts'
+
+/** A moment that a situation is meant to show, described as it happened in this run. */
+export interface KeyEvent {
+  readonly atMs: number
+  readonly text: string
+  /** Whether a client got a reply that it should never have had. */
+  readonly isWrong?: boolean
+  /** The time of the console's line that shows it. */
+  readonly replyMs?: number
+}
+
+/** A command and its reply. */
+export interface Exchange {
+  readonly node: string
+  readonly command: string
+  readonly sentMs: number
+  /** Without a reply, this is the console's remark in parentheses, and `isAnswered` is false. */
+  readonly reply: string
+  readonly replyMs: number
+  readonly isAnswered: boolean
+  readonly isSuccess: boolean
+}
+
+/** Returns the commands that match a pattern, and were sent at `fromMs` or later. */
+export function exchangesOf({ lines, endMs }: Run, pattern: RegExp, fromMs = 0): readonly Exchange[] {
+  return lines.flatMap((line, at) => {
+    if (line.kind !== 'command' || line.atMs < fromMs || !pattern.test(line.text)) return []
+    const answer = replyTo(line, lines.slice(at + 1))
+    const reply = answer?.text ?? '(no reply)'
+    const isAnswered = !/^\((?:no reply|not sent)/.test(reply)
+    const isSuccess = isAnswered && !reply.startsWith('(error)')
+    const { node = '', text: command, atMs: sentMs } = line
+    return [{ node, command, sentMs, reply, replyMs: answer?.atMs ?? endMs, isAnswered, isSuccess }]
+  })
+}
+
+/** At the prompt, a reply is the next line of output. */
+function replyTo({ command }: Line, later: readonly Line[]): Line | undefined {
+  const reply = later.find((line) => line.kind === 'reply' && line.command === command)
+  if (reply !== undefined) return reply
+  const next = later.find(({ kind }) => kind === 'stdout' || kind === 'command')
+  return next?.kind === 'stdout' ? next : undefined
+}
+
+/** Returns the first command that matches, from `fromMs` on, and has a reply. Without that time, it returns none. */
+export function answeredAfter(run: Run, pattern: RegExp, fromMs: number | undefined): Exchange | undefined {
+  return fromMs === undefined ? undefined : exchangesOf(run, pattern, fromMs).find(({ isAnswered }) => isAnswered)
+}
+
+/** Returns the first fault or event that matches, from `fromMs` on. Most begin with their node's name. */
+export function eventAfter({ lines }: Run, pattern: RegExp, fromMs = 0): (Line & { node: string }) | undefined {
+  const isEvent = ({ kind }: Line) => kind === 'fault' || kind === 'event'
+  const line = lines.find((each) => isEvent(each) && each.atMs >= fromMs && pattern.test(each.text))
+  return line && { ...line, node: line.text.split(' ')[0] ?? '' }
+}
+
+/** Returns the first state of a running node that passes a test, from `fromMs` on. Without that time, it returns none. */
+export function stateAfter(
+  { states }: Run,
+  fromMs: number | undefined,
+  test: (state: NodeState) => boolean,
+): NodeState | undefined {
+  if (fromMs === undefined) return undefined
+  return states.find((state) => state.atMs >= fromMs && state.condition === 'up' && test(state))
+}
+
+/** Returns a node's state at a time. */
+export function stateAt({ states }: Run, node: string, atMs: number): NodeState | undefined {
+  return states.findLast((state) => state.node === node && state.atMs <= atMs)
+}
+
+/** Returns the index of a node's last entry at a time. It is 0 if the node publishes no log. */
+export function lastIndexAt(run: Run, node: string, atMs: number): number {
+  const state = stateAt(run, node, atMs)
+  return state === undefined ? 0 : lastIndexOf(state)
+}
+
+/** Returns the first state of each term's leader, for the elections that are won from `fromMs` on. */
+export function electionsOf({ states }: Run, fromMs = 0): readonly NodeState[] {
+  const firsts = new Map<string, NodeState>()
+  for (const state of states) {
+    const key = `${state.node} ${state.term}`
+    if (state.role === 'leader' && !firsts.has(key)) firsts.set(key, state)
+  }
+  return [...firsts.values()].filter(({ atMs }) => atMs >= fromMs)
+}
+
+/** Describes a moment, if there is one. */
+export function describe<Moment extends { readonly atMs: number }>(
+  moment: Moment | undefined,
+  textOf: (moment: Moment) => string,
+): KeyEvent | undefined {
+  return moment && { atMs: moment.atMs, text: textOf(moment) }
+}
+
+/** Describes a reply, if there is one. It is wrong if it broke a promise. */
+export function describeReply(
+  { flags }: Run,
+  exchange: Exchange | undefined,
+  textOf: (exchange: Exchange) => string,
+): KeyEvent | undefined {
+  if (exchange === undefined) return undefined
+  const { replyMs, command } = exchange
+  const isWrong = flags.some(({ atMs, seen }) => Math.abs(atMs - replyMs) < 1 && seen.includes(command))
+  return { atMs: replyMs, replyMs, text: textOf(exchange), isWrong }
+}
+
+/** Returns `GET x returns "1"`. Of an error, it gives only the code. */
+export function returns({ command, reply }: Exchange): string {
+  return `${command} returns ${/^\(error\) (\S+)/.exec(reply)?.[1] ?? reply}`
+}
+
+/** Returns a duration such as `19 ms` or `4.0 s`. */
+export function between(fromMs: number, toMs: number): string {
+  const ms = toMs - fromMs
+  return ms < 1_000 ? `${Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1)} s`
+}
+
+/** Finds a situation's key events. It leaves a gap for each that didn't happen, and the last is the outcome. */
+export type KeyEventFinder = (run: Run) => readonly (KeyEvent | undefined)[]

@@ -1,0 +1,51 @@
+/** The key events of stages 1 to 4. */
+import type { Run } from '#minikv-checks/playground/protocol'
+import { plural } from '../../plural.ts'
+import {
+  answeredAfter,
+  describe,
+  describeReply,
+  eventAfter,
+  exchangesOf,
+  type KeyEventFinder,
+  returns,
+} from './run-queries.ts'
+
+function readAfter(run: Run, fault: RegExp, name: string) {
+  const read = answeredAfter(run, /^GET /i, eventAfter(run, fault)?.atMs)
+  return describeReply(run, read, (read) => `After ${name}, ${returns(read)}.`)
+}
+
+export const SINGLE_SERVER = {
+  prompt: () => [],
+  kill: (run) => [readAfter(run, / crashes$/, 'the kill')],
+  'flipped-bit'(run) {
+    const restart = eventAfter(run, / restarts$/)
+    const exit = restart && eventAfter(run, / exits /, restart.atMs)
+    const refusal = describe(exit, () => 'The program exits, instead of serving damaged data.')
+    return [readAfter(run, / restarts$/, 'the restart') ?? refusal]
+  },
+  'power-failure': (run) => [readAfter(run, / loses power$/, 'the power failure')],
+  'split-command'(run) {
+    const split = exchangesOf(run, /./, run.readyMs).flatMap((exchange) => {
+      const chunks = run.chunks.filter(({ atMs }) => exchange.sentMs <= atMs && atMs <= exchange.replyMs)
+      const text = `${returns(exchange)}, after it arrived in ${plural(chunks.length, 'chunk')}.`
+      return exchange.isAnswered && chunks.length > 1 ? [describeReply(run, exchange, () => text)] : []
+    })
+    return split.slice(-1)
+  },
+  'full-disk'(run) {
+    const freedMs = eventAfter(run, / works again$/)?.atMs
+    const whileFull = (pattern: RegExp) => {
+      const exchange = answeredAfter(run, pattern, run.readyMs)
+      if (exchange === undefined || exchange.sentMs >= (freedMs ?? Infinity)) return undefined
+      return describeReply(run, exchange, () => `While the disk is full, ${returns(exchange)}.`)
+    }
+    const write = answeredAfter(run, /^SET /i, freedMs)
+    return [
+      whileFull(/^SET /i),
+      whileFull(/^GET /i),
+      describeReply(run, write, (write) => `With room on the disk, ${returns(write)}.`),
+    ]
+  },
+} satisfies Record<string, KeyEventFinder>

@@ -1,0 +1,45 @@
+/** The key events of stage 6. */
+import {
+  answeredAfter,
+  between,
+  describe,
+  describeReply,
+  electionsOf,
+  eventAfter,
+  exchangesOf,
+  type KeyEventFinder,
+  returns,
+} from './run-queries.ts'
+
+export const STAGE_6 = {
+  'no-majority'(run) {
+    const write = answeredAfter(run, /^SET /i, run.readyMs)
+    const restartMs = write && eventAfter(run, / restarts$/, write.sentMs)?.atMs
+    return [
+      describeReply(run, write, (write) => `After ${between(write.sentMs, write.replyMs)}, ${returns(write)}.`),
+      describeReply(run, answeredAfter(run, /^GET /i, restartMs), (read) => `After the restart, ${returns(read)}.`),
+    ]
+  },
+  retry(run) {
+    const [first, second] = exchangesOf(run, /^INCR n$/).map((exchange) => (exchange.isAnswered ? exchange : undefined))
+    const retry = eventAfter(run, / sends INCR n again/)
+    return [
+      describeReply(run, first, (first) => `The first leader died without the command. ${returns(first)}.`),
+      describe(retry, ({ text }) => `${text}.`),
+      describeReply(run, answeredAfter(run, /^GET n$/, second?.sentMs), (read) => `After two INCRs, ${returns(read)}.`),
+    ]
+  },
+  'graceful-stop'(run) {
+    const signal = eventAfter(run, / gets SIGTERM$/)
+    const exit = signal && eventAfter(run, / exits /, signal.atMs)
+    const [leader] = signal ? electionsOf(run, signal.atMs) : []
+    return [
+      describeReply(run, answeredAfter(run, /^INCR n$/, 0), (write) => `After the signal, ${returns(write)}.`),
+      describe(exit, ({ text }) => `${text}.`),
+      describe(leader, ({ node, atMs }) => {
+        const pause = exit && exit.atMs < atMs ? `, after ${between(exit.atMs, atMs)} without a leader` : ''
+        return `${node} wins an election${pause}.`
+      }),
+    ]
+  },
+} satisfies Record<string, KeyEventFinder>

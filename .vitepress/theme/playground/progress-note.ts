@@ -1,0 +1,24 @@
+/** Tells the reader if their program is at another checkpoint than the one that a playground's text describes. */
+import type { RunResult } from '#minikv-checks/playground/protocol'
+
+/** The playgrounds that show a flaw or a limit, each with the checkpoint that removes it. */
+const CHANGED_BY: Readonly<Record<string, string>> = {
+  '5a.6': '5a.7',
+  '5b.2': '5b.3',
+  '5b.5': '5b.6',
+  '6a.1': '7c.3',
+  '7c.3': '7c.4',
+}
+
+/** `step` is a step or a checkpoint. Their IDs sort in the order of the route. */
+export function progressNoteOf(step: string, { program, unfinished }: RunResult): string | undefined {
+  if (program !== 'mine') return undefined
+  const isUnfinished = (id: string) => unfinished !== undefined && (unfinished <= id || unfinished.startsWith(id))
+  if (isUnfinished(step)) {
+    const place = unfinished === step ? '' : `is at ${unfinished}, and `
+    return `Your program ${place}hasn’t passed the checks of ${step} yet. Until you have written that code, this run may not go as the text says.`
+  }
+  const later = CHANGED_BY[step]
+  if (later === undefined || isUnfinished(later)) return undefined
+  return `The text describes the code of ${step}. Your program has passed ${later}, which changes this run.`
+}
