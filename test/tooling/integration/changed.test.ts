@@ -65,7 +65,7 @@ test.for(['worker', 'watchdog', 'fetch'])("minikv's checks depend on %s.node.ts,
 })
 
 test("a change to one of minikv's checks selects their tests", () => {
-  const selected = testsReachedBy(root, ['solutions/minikv-checks/registry.node.ts'], graph)
+  const selected = testsReachedBy(root, ['solutions/minikv-checks/single/store.node.ts'], graph)
   expect(selected).toContain('test/minikv/integration/checks.test.ts')
 })
 
