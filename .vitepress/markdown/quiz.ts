@@ -10,7 +10,7 @@
  * :::
  * ```
  *
- * A `diagram` fence may stand between the question and the first answer.
+ * A `diagram` fence may come between the question and the first answer.
  *
  * It becomes a `<Quiz>` component with a slot for each answer and each explanation.
  * Without scripts, it is a list followed by a collapsed block with the explanations.

@@ -1,4 +1,4 @@
-/** The histories that the stage pages draw, as the checks' linearizability checker judges them. */
+/** The histories that the stage pages draw, run through the checks' linearizability checker. */
 import { expect, test } from 'vitest'
 import { checkLinearizability } from '#key-value-service/checker/check-history'
 import type { Operation } from '#key-value-service/checker/history'

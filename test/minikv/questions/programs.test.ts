@@ -110,7 +110,7 @@ describe('a single server', () => {
     expect(questionOn('04-actors/minikv', 'the sync fails once').right).toBe(reads)
   })
 
-  test('answers the whole command of a half-closed connection, and discards the half', async () => {
+  test('executes the whole command of a half-closed connection, and discards the half', async () => {
     const { received, n } = await withServer(async () => {
       const { socket, exchange } = openConnection()
       socket.end(encode('INCR n') + encode('INCR n').slice(0, 11))
