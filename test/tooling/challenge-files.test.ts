@@ -141,7 +141,9 @@ describe('an update', () => {
     const settled = planMerge(new Map([[echo.mine, mine]]), versions)
     expect(settled.get(echo.mine)?.as).toBe('kept')
     const outcome = { settled, backups: new Map(), exercises: [], starters: [echo], compare: '', needsInstall: false }
-    expect(stripVTControlCharacters(report(outcome))).toMatch(/npm run reset echo\n[\s\S]*npm run challenge echo\n/)
+    expect(stripVTControlCharacters(report({ ...outcome, minikvAdvice: [] }))).toMatch(
+      /npm run reset echo\n[\s\S]*npm run challenge echo\n/,
+    )
   })
 })
 
