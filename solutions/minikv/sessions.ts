@@ -1,31 +1,31 @@
 /** Knows which requests have been applied. A session is one run of one node. */
-import type { Request, Snapshot } from './messages.ts'
+import type { Request } from './request.ts'
+
+export type SavedSession = [name: string, oldest: number, applied: number[]]
 
 export class Sessions {
-  /** The IDs in a log from before sessions. No copy can follow a newer request. */
-  readonly oldIds = new Set<string>()
+  /** A session refuses all numbers below `oldest`, and those that it has `applied`. */
   readonly #byName = new Map<string, { oldest: number; applied: Set<number> }>()
 
-  constructor(saved: Snapshot['sessions'] = []) {
+  constructor(saved: SavedSession[]) {
     for (const [name, oldest, applied] of saved) {
       this.#byName.set(name, { oldest, applied: new Set(applied) })
     }
   }
 
-  snapshot(): NonNullable<Snapshot['sessions']> {
-    return [...this.#byName].map(([name, its]) => [name, its.oldest, [...its.applied]])
+  snapshot(): SavedSession[] {
+    const sessions = [...this.#byName]
+    return sessions.map(([name, { oldest, applied }]) => [name, oldest, [...applied]])
   }
 
   /** Records the request, or returns false if it is a copy, or was given up. */
   admit({ id, oldest }: Request): boolean {
-    if (oldest === undefined) return this.oldIds.size < this.oldIds.add(id).size
-    if (this.oldIds.size > 0) this.oldIds.clear()
     const { name, number } = splitId(id)
     const session = this.#byName.get(name) ?? { oldest, applied: new Set() }
     this.#byName.set(name, session)
     session.oldest = Math.max(session.oldest, oldest)
     for (const earlier of session.applied) {
-      if (earlier >= session.oldest) break
+      if (earlier >= session.oldest) break // they are roughly in order; the rest waits
       session.applied.delete(earlier)
     }
     if (number < session.oldest || session.applied.has(number)) return false

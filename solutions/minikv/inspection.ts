@@ -1,0 +1,25 @@
+/** Shows a node's state to the checks and the playground. */
+import { channel } from 'node:diagnostics_channel'
+import type { Raft } from './raft.ts'
+import type { RaftState } from './raft-state.ts'
+
+const inspection = channel('minikv')
+
+export function publish({ role }: Raft, state: RaftState, appliedIndex: number): void {
+  if (!inspection.hasSubscribers) return
+  const followers = role.name === 'leader' ? [...role.followers] : []
+  inspection.publish({
+    role: role.name,
+    term: state.term,
+    votedFor: state.votedFor,
+    log: state.entries.map(({ term }) => term),
+    nextIndex: Object.fromEntries(followers.map(([id, each]) => [id, each.nextIndex])),
+    matchIndex: Object.fromEntries(
+      followers.map(([id, each]) => [id, each.matchIndex]),
+    ),
+    commitIndex: state.commitIndex,
+    appliedIndex,
+    logStart: state.start,
+    members: state.memberIds,
+  })
+}

@@ -1,0 +1,33 @@
+/** Which nodes make up the cluster. */
+import { isSameAddress, type Member } from './address.ts'
+
+/** The nodes that count for a majority, and the IDs of those that once did. */
+export type Membership = { members: Member[]; removed: string[] }
+
+/** The next membership, or the reason why the change makes no sense. */
+export type Outcome =
+  | { type: 'valid'; membership: Membership }
+  | { type: 'invalid'; reason: string }
+
+export function withoutMember({ members, removed }: Membership, id: string): Outcome {
+  const rest = members.filter((member) => member.id !== id)
+  if (rest.length === members.length) return invalid(`${id} is not a member`)
+  if (rest.length === 0) return invalid(`${id} is the only member`)
+  return { type: 'valid', membership: { members: rest, removed: [...removed, id] } }
+}
+
+export function withMember({ members, removed }: Membership, added: Member): Outcome {
+  if (removed.includes(added.id)) {
+    return invalid(`${added.id} was removed; a new node needs a new ID`)
+  }
+  for (const { id, address } of members) {
+    if (id === added.id) return invalid(`${id} is already a member`)
+    if (isSameAddress(address, added.address)) return invalid(`${id} listens there`)
+  }
+  const all = [...members, { id: added.id, address: added.address }]
+  return { type: 'valid', membership: { members: all, removed } }
+}
+
+function invalid(reason: string): Outcome {
+  return { type: 'invalid', reason }
+}

@@ -1,0 +1,23 @@
+/** A client's request, and the messages that carry it to a replica. */
+import type { Command } from './command.ts'
+
+/**
+ * A batch of one client's commands. Its ID is `SESSION/NUMBER`, and `oldest` is the
+ * lowest number for which that session still waits. See `sessions.ts`.
+ */
+export type Request = { id: string; oldest: number; commands: Command[] }
+
+/** Asks the leader to add a request to the log. Any other node ignores it. */
+export type Proposal = { type: 'proposal'; request: Request }
+
+/** Asks the leader to confirm a request that only reads, for the node `from`. */
+export type Read = { type: 'read'; request: Request; from: string }
+
+/** The leader's answer: a store that has applied up to `index` may serve the read. */
+export type ReadIndex = { type: 'readIndex'; request: Request; index: number }
+
+export type RequestMessage = Proposal | Read | ReadIndex
+
+export function isReadOnly({ commands }: Request): boolean {
+  return commands.every(({ name }) => name === 'GET')
+}
