@@ -11,6 +11,7 @@ import { minikvChecks } from './dev-server/minikv.ts'
 import { minikvPlayground } from './dev-server/playground.ts'
 import { liveChecks } from './dev-server/plugin.ts'
 import { replayFiles } from './dev-server/replays.ts'
+import { runLinks } from './dev-server/run-links.ts'
 import { dottedRoutesPlugin } from './dotted-routes.ts'
 import { editorAssets } from './editor-assets/plugin.ts'
 import { estimateFor, formatMinutes, readCosts, readingMinutesOf } from './estimates.ts'
@@ -18,7 +19,7 @@ import { continuedLines, literalInlineCode, noHighlightTimeout, unstyledBlocks }
 import { diagramFences } from './markdown/diagrams/fence.ts'
 import { quotingFences } from './markdown/fences.ts'
 import { numberedTitles } from './markdown/heading.ts'
-import { selectedRows } from './markdown/minikv.ts'
+import { listingsWithoutCopyButton, selectedRows } from './markdown/minikv.ts'
 import { outageCards } from './markdown/outages.ts'
 import { predictContainer } from './markdown/predict.ts'
 import { quizContainer } from './markdown/quiz.ts'
@@ -66,6 +67,7 @@ export default defineConfigWithTheme<BookTheme>({
       emptyCorners(md)
       unbrokenEquations(md)
       quotingFences(root)(md)
+      listingsWithoutCopyButton(md)
       diagramFences(root)(md)
     },
   },
@@ -109,6 +111,7 @@ export default defineConfigWithTheme<BookTheme>({
       minikvChecks(root),
       minikvPlayground(root),
       minikvFiles(root),
+      runLinks(root),
       readerFiles(root),
       replayFiles(root),
       stubFiles(root),

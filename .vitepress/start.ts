@@ -8,13 +8,13 @@ import { readCommand } from '../chapters/commands/command-line.ts'
 import { forShell } from '../chapters/commands/for-shell.ts'
 import { readProgress } from '../chapters/commands/progress.ts'
 import { root } from '../chapters/commands/root.ts'
+import { DEFAULT_PORT, recordSite } from '../chapters/commands/site-address.ts'
 import { loopback } from './dev-server/loopback.ts'
 import { ReaderModules } from './dev-server/reader-modules.ts'
 
-const defaultPort = 5173
 const portsTriedMax = 20
 
-const usage = `npm start                   serve the book at http://${loopback}:${defaultPort}
+const usage = `npm start                   serve the book at http://${loopback}:${DEFAULT_PORT}
 npm start -- mine           also print which of your modules the figures run: those whose checks have passed
 npm start -- --port 8080    use another port`
 
@@ -54,11 +54,11 @@ export async function choosePort(requested: number | undefined): Promise<number>
       `port ${requested} is in use on ${loopback}: stop the process using it, or choose another port with --port`,
     )
   }
-  for (let port = defaultPort; port < defaultPort + portsTriedMax; port++) {
+  for (let port = DEFAULT_PORT; port < DEFAULT_PORT + portsTriedMax; port++) {
     if (await isFree(port)) return port
   }
   throw new Error(
-    `ports ${defaultPort} to ${defaultPort + portsTriedMax - 1} are all in use: choose another with --port`,
+    `ports ${DEFAULT_PORT} to ${DEFAULT_PORT + portsTriedMax - 1} are all in use: choose another with --port`,
   )
 }
 
@@ -108,8 +108,9 @@ async function start(args: readonly string[], load: LoadVitePress): Promise<void
   await choosePort(options.port) // report a port that is in use before the slow start
   console.log('Starting the book. This takes a few seconds, and longer the first time.')
   const port = await serve(options.port, load)
-  if (options.port === undefined && port !== defaultPort)
-    console.log(`Port ${defaultPort} is in use, so the book uses port ${port}.`)
+  recordSite(root, port)
+  if (options.port === undefined && port !== DEFAULT_PORT)
+    console.log(`Port ${DEFAULT_PORT} is in use, so the book uses port ${port}.`)
   console.log(`Quorum is open at ${pc.bold(`http://${loopback}:${port}/`)}. Press Ctrl+C to stop.`)
   if (!options.mine) return
   const modules = new ReaderModules(root)

@@ -4,15 +4,18 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { MarkdownOptions } from 'vitepress'
-import { type DiffLine, hunksOf } from '../../chapters/commands/minikv/diff.ts'
+import type { MarkdownOptions, MarkdownRenderer } from 'vitepress'
+import type { DiffLine } from '../../chapters/commands/minikv/diff.ts'
 import { findStep } from '../../chapters/commands/minikv/find-step.ts'
 import { diffOfListing, readSource, SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
+import { NEW_FILE, partsOf } from './minikv-edits.ts'
 import type { Quoted } from './quoted.ts'
 
 type CodeTransformer = NonNullable<MarkdownOptions['codeTransformers']>[number]
+/** A node of the highlighter's HTML tree. */
+type Node = Parameters<NonNullable<CodeTransformer['code']>>[0]['children'][number]
 
 /** Returns the listings of a checkpoint in the order of its page, each as the words after the checkpoint's ID. */
 export function walkOf(root: string, { id, page }: Step): readonly (readonly [file: string, name: string])[] {
@@ -44,13 +47,17 @@ export function readListing(
  * So the highlighter receives the file from its start, and `selectedRows` then keeps the rows that `info` lists.
  */
 export function quoteStep(root: string, words: readonly string[]): Quoted {
-  const [id, file] = words
+  const [id = '', file, name = ''] = words
   const lines = readListing(root, words)
-  const hunks = hunksOf(lines)
-  const isNew = lines.every(({ kind }) => kind === 'added')
-  const letters = { same: 's', added: isNew ? 's' : 'a', removed: 'r' }
-  const rows = hunks.map((hunk) => hunk.map((line) => letters[line.kind] + lines.indexOf(line)).join('_')).join('_g_')
-  const shown = new Set(hunks.flat())
+  const parts = partsOf(lines)
+  const rowOf = (line: DiffLine) => ROW_LETTERS[line.kind] + lines.indexOf(line)
+  const rows = parts.map((part) => {
+    if (part === 'gap') return 'g'
+    return 'place' in part ? [part.place.replaceAll(' ', '+'), ...part.lines.map(rowOf)].join('/') : rowOf(part)
+  })
+  const shown = new Set(parts.flatMap((part) => (part === 'gap' ? [] : 'place' in part ? part.lines : [part])))
+  const walk = walkOf(root, findStep(id))
+  const number = walk.findIndex((listing) => listing[0] === file && listing[1] === name) + 1
   return {
     file: `${SOURCE}/${file}.txt`,
     text: lines
@@ -58,41 +65,72 @@ export function quoteStep(root: string, words: readonly string[]): Quoted {
       .map(({ text }) => text)
       .join('\n'),
     kind: 'step',
-    caption: `<code>${file}</code>, ${placeOf(lines)} · <MinikvFile step="${id}" file="${file}" />`,
-    info: `ts rows=${rows}`,
+    caption: `<code>${file}</code> · listing ${number} of ${walk.length} · <MinikvFile step="${id}" file="${file}" />`,
+    info: `ts rows=${rows.join('_')}`,
   }
 }
 
-function placeOf(lines: readonly DiffLine[]): string {
-  const first = lines.findIndex(({ kind }) => kind !== 'same')
-  if (lines.every(({ kind }) => kind === 'added')) return 'a new file'
-  if (lines.slice(first).every(({ kind }) => kind === 'added')) return 'at the end'
-  return first === 0 ? 'from the top' : `from line ${first + 1}`
+const ROW_LETTERS = { same: 's', added: 'a', removed: 'r' } as const
+
+const ROW_ELEMENTS: Readonly<Record<string, readonly [tagName: string, classes: string]>> = {
+  a: ['ins', 'line add'],
+  r: ['del', 'line remove'],
+  g: ['span', 'line gap'],
 }
 
 /**
- * Keeps the lines that `rows=` lists after the language. A row is a letter and a line's index: `s` for a plain line, `a`
- * for an added and `r` for a removed one. `g` marks a gap.
+ * Keeps what `rows=` lists after the language, separated by `_`. A row is a letter and a line's index: `s` for a plain
+ * line, `a` for an added and `r` for a removed one. `g` marks a gap. An edit is its place and its rows, separated by `/`.
  */
 export const selectedRows: CodeTransformer = {
   name: 'selected-rows',
   code(node) {
-    const rows = /\brows=(\w+)/.exec(this.options.meta?.__raw ?? '')?.[1]?.split('_')
-    if (rows === undefined) return
+    const parts = /\brows=(\S+)/.exec(this.options.meta?.__raw ?? '')?.[1]?.split('_')
+    if (parts === undefined) return
     const lines = node.children.filter((child) => child.type === 'element')
-    const text = (value: string) => ({ type: 'text', value }) as const
-    node.children = rows.flatMap((row) => {
+    const renderRow = (row: string): Node => {
       const [tagName, classes] = ROW_ELEMENTS[row.charAt(0)] ?? ['span', 'line']
-      const children = row === 'g' ? [text('⋯')] : (lines[Number(row.slice(1))]?.children ?? [])
-      return [{ type: 'element', tagName, properties: { class: classes }, children }, text('\n')] as const
-    })
-    node.children.pop()
+      return element(tagName, { class: classes }, row === 'g' ? [text('⋯')] : lines[Number(row.slice(1))]?.children)
+    }
+    node.children = onSeparateLines(
+      parts.map((part) => {
+        const [first = '', ...rows] = part.split('/')
+        if (rows.length === 0) return renderRow(first)
+        const place = first.replaceAll('+', ' ')
+        const hasNewLines = rows.some((row) => row.startsWith(ROW_LETTERS.added))
+        const content = onSeparateLines([renderBar(place, hasNewLines), ...rows.map(renderRow)])
+        return element('span', { class: place === NEW_FILE ? 'edit is-new' : 'edit' }, content)
+      }),
+    )
   },
 }
 
-/** VitePress's copy button skips the classes `diff remove` and `vp-copy-ignore`. */
-const ROW_ELEMENTS: Readonly<Record<string, readonly [tagName: string, classes: string]>> = {
-  a: ['ins', 'line diff add'],
-  r: ['del', 'line diff remove'],
-  g: ['span', 'line gap vp-copy-ignore'],
+/** `theme/copy-edit.ts` handles the button. */
+function renderBar(place: string, hasButton: boolean): Node {
+  const label = element('span', { class: 'edit-place' }, [text(place)])
+  const button = element('button', { type: 'button', class: 'copy-edit', 'aria-live': 'polite' }, [text('Copy')])
+  return element('span', { class: 'edit-bar' }, hasButton ? [label, button] : [label])
+}
+
+function element(tagName: string, properties: Record<string, string>, children: Node[] = []): Node {
+  return { type: 'element', tagName, properties, children }
+}
+
+function text(value: string): Node {
+  return { type: 'text', value }
+}
+
+function onSeparateLines(nodes: readonly Node[]): Node[] {
+  return nodes.flatMap((node) => [text('\n'), node]).slice(1)
+}
+
+/** Removes VitePress's copy button from the listings, because it would join their separate edits. */
+export function listingsWithoutCopyButton(md: MarkdownRenderer): void {
+  const { fence } = md.renderer.rules
+  if (fence === undefined) return
+  md.renderer.rules.fence = (tokens, index, ...rest) => {
+    const isListing = tokens[index]?.info.includes(' rows=')
+    const html = fence(tokens, index, ...rest)
+    return isListing ? html.replace(/<button [^>]*class="copy"><\/button>/, '') : html
+  }
 }

@@ -7,6 +7,7 @@ import BookRail from './components/BookRail.vue'
 import PageFooter from './components/PageFooter.vue'
 import PageHead from './components/PageHead.vue'
 import SiteHeader from './components/SiteHeader.vue'
+import { copyEdit } from './copy-edit.ts'
 import { useLive } from './live.ts'
 import NotFound from './NotFound.vue'
 import { registerServiceWorker } from './offline.ts'
@@ -24,6 +25,7 @@ provide(replayRequestKey, replay)
 
 onMounted(() => {
   live.recall()
+  addEventListener('click', copyEdit)
   registerServiceWorker(site.value.base)
 })
 

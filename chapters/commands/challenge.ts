@@ -9,6 +9,7 @@ import { isPristine } from './fingerprint.ts'
 import { forShell } from './for-shell.ts'
 import { fingerprintOf, readProgress, textsOf } from './progress.ts'
 import { root } from './root.ts'
+import { invitationToRead } from './site-address.ts'
 import { starterOf } from './starters.ts'
 import { withLineFeeds } from './text-file.ts'
 
@@ -48,7 +49,7 @@ function list(): string {
     const passed = `${isChecked ? recorded.passed : 0} of ${levels.length} levels passed`
     return `  ${name.padEnd(16)} ${isChecked || isPristine(text) ? passed : 'your latest edit has not been tested yet'}`
   })
-  return `${lines.join('\n')}\n\nRead docs/challenges/echo.md, and start with npm run challenge echo\nFor its levels and the Node interface, run npm run challenge echo -- --levels --interface\nFor the flags, run npm run challenge -- --help`
+  return `${lines.join('\n')}\n\n${invitationToRead(root, '/challenges/echo')}\nStart with npm run challenge echo\nFor its levels and the Node interface, run npm run challenge echo -- --levels --interface\nFor the flags, run npm run challenge -- --help`
 }
 
 runMain(() =>

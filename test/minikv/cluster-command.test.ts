@@ -77,6 +77,16 @@ test('a role is printed once, when it changes', async () => {
   }
 })
 
+test('a candidate that keeps campaigning is printed with its latest term every two seconds', async () => {
+  const { infos, type } = await start()
+  const printed: string[] = []
+  for (let term = 1; term <= 9; term++) {
+    infos.set(6402, `role:candidate\r\nterm:${term}\r\n`)
+    printed.push(...(await type('')))
+  }
+  expect(printed).toEqual([1, 5, 9].map((term) => `b is candidate in term ${term}`))
+})
+
 test('kill sends SIGKILL, stop sends SIGTERM, start restarts a node, and Ctrl+C ends the rest', async () => {
   const { spawned, type, interrupt, exitCode } = await start()
   expect(await type('kill b c')).toEqual(['b was killed by SIGKILL', 'c was killed by SIGKILL'])

@@ -1,5 +1,8 @@
 /** Reading the built site: by keyboard, with the search, without scripts, and in print. */
 import { describe, expect, test } from 'vitest'
+import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
+import { root } from '../../chapters/commands/root.ts'
+import { applyEdit } from '../harness/apply-edit.ts'
 import { settle, WITHOUT_OPTIMIZER } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
@@ -37,6 +40,28 @@ describe('the search', () => {
     await page.keyboard.press('Escape')
     await page.locator('dialog.search').waitFor({ state: 'detached' })
   })
+})
+
+test('a reader who pastes each edit of a checkpoint where its bar says gets our code', async () => {
+  const { page } = await book.open({ permissions: ['clipboard-read', 'clipboard-write'] })
+  await page.goto(`${book.site.address}/05-raft/minikv-election.html`, { waitUntil: 'networkidle' })
+  const listings = page.locator('.is-step', { hasText: 'whole file after 5a.4' })
+  await page.locator('details', { has: listings }).locator('summary').click()
+  const typed = programBefore(root, '5a.4')
+  for (const listing of await listings.all()) {
+    const file = await listing.locator('figcaption code').innerText()
+    for (const edit of await listing.locator('.edit').all()) {
+      let copied = ''
+      for (const button of await edit.getByRole('button').all()) {
+        await button.click()
+        await edit.getByRole('button', { name: 'Copied' }).waitFor()
+        copied = await page.evaluate(() => navigator.clipboard.readText())
+      }
+      typed.set(file, applyEdit(typed.get(file) ?? '', await edit.locator('.edit-place').innerText(), copied))
+    }
+  }
+  expect(Object.fromEntries(typed)).toEqual(Object.fromEntries(programAfter(root, '5a.4')))
+  expect(await listings.locator('button.copy').count()).toBe(0)
 })
 
 describe('a quiz', () => {

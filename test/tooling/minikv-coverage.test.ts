@@ -2,12 +2,13 @@
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { readListing, walkOf } from '../../.vitepress/markdown/minikv.ts'
-import { hunksOf } from '../../chapters/commands/minikv/diff.ts'
+import { partsOf } from '../../.vitepress/markdown/minikv-edits.ts'
 import { anchorOf } from '../../chapters/commands/minikv/find-step.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
 import { readSource } from '../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
+import { applyEdit } from '../harness/apply-edit.ts'
 import { sizeOf, sizeProblems } from '../minikv/source/sizes.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -18,14 +19,16 @@ describe.each(CHECKPOINTS)('checkpoint $id', (checkpoint) => {
   const listings = () =>
     walkOf(root, checkpoint).map(([file, name]) => ({ file, name, lines: readListing(root, [id, file, name]) }))
 
-  test('has listings that add up to its code, and show every change', () => {
+  test('has listings whose edits, each made where it says, add up to its code', () => {
     const typed = programBefore(root, id)
     for (const { file, name, lines } of listings()) {
-      const without = (kind: string) => lines.flatMap((line) => (line.kind === kind ? [] : `${line.text}\n`)).join('')
-      expect(without('added'), `${file} before the listing "${name}"`).toBe(typed.get(file) ?? '')
-      const changes = lines.filter(({ kind, text }) => kind !== 'same' && text !== '')
-      expect(hunksOf(lines).flat()).toEqual(expect.arrayContaining(changes))
-      typed.set(file, without('removed'))
+      const before = lines.flatMap((line) => (line.kind === 'added' ? [] : `${line.text}\n`)).join('')
+      expect(before, `${file} before the listing "${name}"`).toBe(typed.get(file) ?? '')
+      for (const part of partsOf(lines)) {
+        if (part === 'gap' || !('place' in part)) continue
+        const copied = part.lines.flatMap(({ kind, text }) => (kind === 'added' ? `${text}\n` : [])).join('')
+        typed.set(file, applyEdit(typed.get(file) ?? '', part.place, copied))
+      }
     }
     expect(Object.fromEntries([...typed].filter(([, text]) => text))).toEqual(
       Object.fromEntries(programAfter(root, id)),

@@ -8,6 +8,7 @@ import type { Figures } from '#challenges/harness/settings'
 import { forShell } from '../for-shell.ts'
 import { root } from '../root.ts'
 import { cutToRows, fitOnScreen, rowsOf, type Screen, terminalScreen } from '../screen.ts'
+import { adviceToStart, findSite, type Site } from '../site-address.ts'
 
 const REDRAW_MS = 100
 
@@ -63,12 +64,13 @@ export interface ShownFailure {
 
 /** Lays out a failure, and saves its replay where the replay page finds it. `file` is the solution's path. */
 export function showFailure(verdict: string, { text, command, lesson, replay }: Failure, file?: string): ShownFailure {
-  const [page, anchor] = lesson?.split('#') ?? []
+  const site = findSite(root)
   const advice = [
     ...(file === undefined ? [] : [`file:   ${printable(file)}`]),
     `rerun:  ${forShell(command)}`,
-    `replay: ${saveReplay(replay)}`,
-    ...(page === undefined ? [] : [`read:   docs${page.replace(/\/$/, '/index')}.md${anchor ? `#${anchor}` : ''}`]),
+    `replay: ${saveReplay(replay, site)}`,
+    ...(lesson === undefined ? [] : [`read:   ${site.origin}${lesson}`]),
+    ...adviceToStart(site),
   ]
   return { verdict, lines: printable(text).split('\n').map(indented), advice: advice.map(indented) }
 }
@@ -112,11 +114,11 @@ export function printLines(lines: readonly string[]): void {
   for (const line of lines) console.log(line)
 }
 
-function saveReplay({ name, lines }: Failure['replay']): string {
+function saveReplay({ name, lines }: Failure['replay'], { origin }: Site): string {
   try {
     mkdirSync(join(root, '.data/replays'), { recursive: true })
     writeFileSync(join(root, '.data/replays', `${name}.jsonl`), lines)
-    return `npm start, then /replay?run=${name}`
+    return `${origin}/replay?run=${name}`
   } catch (error) {
     return `not saved (${error instanceof Error ? error.message : error})`
   }

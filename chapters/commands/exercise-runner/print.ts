@@ -1,7 +1,9 @@
 /** Renders a report for the terminal. */
 import pc from 'picocolors'
 import type { Exercise } from '../exercises.ts'
+import { root } from '../root.ts'
 import { cutToRows, fitOnScreen, rowsOf, type Screen, terminalScreen } from '../screen.ts'
+import { adviceToStart, findSite, type Site } from '../site-address.ts'
 import { renderTypes } from '../type-check.ts'
 import { type CheckReport, type CheckResult, countChecks, isUnwritten, type TypeCheck } from './report.ts'
 
@@ -17,12 +19,14 @@ const printedLinesMax = 20
  * Renders the report, with colours if the terminal supports them. If its first failure would scroll off the screen, the
  * report ends with that failure again.
  */
-export function renderReport(exercise: Exercise, report: CheckReport, screen: Screen = terminalScreen()): string {
+export function renderReport(exercise: Exercise, given: CheckReport, screen: Screen = terminalScreen()): string {
+  const site = findSite(root)
+  const report = withAddresses(given, site)
   const paragraphs = (...parts: readonly string[]) => parts.filter((part) => part !== '').join('\n\n')
   const checks = renderChecks(exercise, report.checks)
   const printed = renderPrinted(report)
   const problem = report.problem === undefined ? '' : pc.red(indent(report.problem, 2))
-  const summary = [renderSummary(exercise, report), ...remindOfTypeErrors(report.types, screen)].join('\n')
+  const summary = [renderSummary(exercise, report, site), ...remindOfTypeErrors(report.types, screen)].join('\n')
   const passedBefore = report.checks.findIndex(({ state }) => state !== 'passed') // each of those has one line
   const fromFailure =
     report.state === 'broken' ? problem : paragraphs(checks.slice(passedBefore).join('\n'), printed, problem)
@@ -42,7 +46,14 @@ export function renderOverview(
   if (first === undefined) return ''
   const numbers = failed.map(({ exercise }) => exercise.number).join(', ')
   const counts = `  ${runs.length - failed.length} of ${runs.length} exercises passed. Unfinished: ${numbers}`
-  return renderFirstFailure(first.exercise, first.report, pc.bold(counts), screen)
+  return renderFirstFailure(first.exercise, withAddresses(first.report, findSite(root)), pc.bold(counts), screen)
+}
+
+/** Completes the links to replays. A check writes only their paths, because it also runs in the browser. */
+function withAddresses(report: CheckReport, { origin }: Site): CheckReport {
+  const complete = (failure: string) => failure.replace('replay: npm start, then /', `replay: ${origin}/`)
+  const checks = report.checks.map((check) => (check.failure ? { ...check, failure: complete(check.failure) } : check))
+  return { ...report, checks }
 }
 
 /** Renders the first failure of a run that did not pass, a count of the others and `summary`, on one screen. */
@@ -161,7 +172,7 @@ function renderPrinted({ exercise, checks, printed }: CheckReport): string {
   return ['  Console output:', ...groups, ...notes.map((note) => pc.dim(`  ${note}`))].join('\n')
 }
 
-function renderSummary(exercise: Exercise, report: CheckReport): string {
+function renderSummary(exercise: Exercise, report: CheckReport, site: Site): string {
   const { passed } = countChecks(report)
   const seconds = `${(report.durationMs / 1000).toFixed(1)} s`
   const nowhere = report.hung || report.crashed ? 'before the run stopped' : 'and none of your files ran'
@@ -169,8 +180,8 @@ function renderSummary(exercise: Exercise, report: CheckReport): string {
   if (report.state === 'passed')
     return pc.green(`  ${passed === 1 ? '1 check' : `All ${passed} checks`} passed in ${seconds}, ${files}.`)
   const counts = `${passed} of ${counted(report.checks.length, 'check')} passed in ${seconds}, ${files}.`
-  const next = `Hints: ${exercise.page}`
-  if (report.state === 'failed') return `  ${pc.bold(counts)}\n  ${pc.dim(next)}`
+  const next = [`Hints: ${site.origin}${exercise.page.replace(/^docs|\.md$/g, '')}`, ...adviceToStart(site)]
+  if (report.state === 'failed') return `  ${pc.bold(counts)}\n  ${next.map((line) => pc.dim(line)).join('\n  ')}`
   return `  ${pc.bold(pc.red('This run does not count.'))} ${counts}`
 }
 

@@ -3,15 +3,14 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pc from 'picocolors'
 import { type CheckReport, checkStep, Workers } from '#minikv-checks/check.node'
-
+import { findSite, invitationToRead } from '../site-address.ts'
 import { checkAndPrint, isPartial, type Selection } from './check-once.ts'
 import {
-  anchorOf,
   COMPLETING_STEP,
   FINISHING_STEP,
   isOptional,
   LAST_STEP,
-  pageOf,
+  pathOf,
   requiredStepAfter,
   type Step,
   stepAfter,
@@ -58,29 +57,29 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
     options.onOwnPassed?.()
   }
   const replayFolder = join(root, '.data/replays')
-  const report = await checkAndPrint(step, subjectOf(isOurs), { ...options, root, replayFolder, onOwnPassed })
+  const report = await checkAndPrint(step, subjectOf(root, isOurs), { ...options, root, replayFolder, onOwnPassed })
   if (isOurs || (!isUsual && report.passed)) return report.passed
   record(root, report, files, isPartial(options))
   if (!report.passed) return false
   const next = isAdvancing ? await advance(root, step, files, options.signal, options.workers) : stepAfter(step)
-  console.log(`\n${whatFollows(next)}`)
+  console.log(`\n${whatFollows(root, next)}`)
   return true
 }
 
 const EXPORT = 'To keep it as a project of its own, run\nnpm run minikv export ../minikv'
-const READ_THE_END = 'Next, read docs/07-key-value-service/minikv-end.md'
+const END_PAGE = '/07-key-value-service/minikv-end'
 
 /** Tells a reader who has passed everything before `next` how to continue. */
-function whatFollows(next: Step | undefined): string {
-  if (next === undefined) return `Your minikv passes every step. ${EXPORT}\n${READ_THE_END}`
+function whatFollows(root: string, next: Step | undefined): string {
+  if (next === undefined) return `Your minikv passes every step. ${EXPORT}\n${invitationToRead(root, END_PAGE)}`
   if (isOptional(next)) {
-    const offer = `Step ${next.id} is optional, and yours to design: ${pc.bold(next.title)}\n${readingOf(next)}`
+    const offer = `Step ${next.id} is optional, and yours to design: ${pc.bold(next.title)}\n${invitationToRead(root, pathOf(next))}`
     const finished = `Your minikv is finished: it passes every step up to ${FINISHING_STEP.id}.\n${EXPORT}`
-    return `${finished}\n${READ_THE_END}\n\n${offer}\nTo begin it, run npm run minikv check ${next.id}`
+    return `${finished}\nRead ${findSite(root).origin}${END_PAGE}\n\n${offer}\nTo begin it, run npm run minikv check ${next.id}`
   }
-  if (next !== stepAfter(COMPLETING_STEP)) return announce(next)
+  if (next !== stepAfter(COMPLETING_STEP)) return announce(root, next)
   const offer = 'You can stop here. Stage 7 adds snapshots, faster reads, and replacing a node.'
-  return `Your service is complete. ${EXPORT}\n\n${offer}\n${announce(next)}`
+  return `Your service is complete. ${EXPORT}\n\n${offer}\n${announce(root, next)}`
 }
 
 /**
@@ -122,11 +121,11 @@ export async function watch(root: string, signal: AbortSignal, firstAdvice?: str
       const onOwnPassed = () => {
         const next = requiredStepAfter(step)
         ahead = next && { recorded, step: next }
-        if (next !== undefined) console.log(`${announce(next)}\nYou can begin it now.`)
+        if (next !== undefined) console.log(`${announce(root, next)}\nYou can begin it now.`)
       }
       if (!hasSaved && isUnstarted(root))
-        console.log(`${pc.bold(`Step ${step.id}: ${step.title}`)}\n${readingOf(step)}`)
-      else if (!hasSaved && isAtRest(root)) console.log(whatFollows(stepAfter(stepToCheck(root))))
+        console.log(`${pc.bold(`Step ${step.id}: ${step.title}`)}\n${invitationToRead(root, pathOf(step))}`)
+      else if (!hasSaved && isAtRest(root)) console.log(whatFollows(root, stepAfter(stepToCheck(root))))
       else await check(root, { step, isAdvancing: true, isOurs: false, signal: run.signal, workers, onOwnPassed })
       ahead = { recorded, step }
     } catch (error) {
@@ -167,18 +166,16 @@ function skipIfPassed(check: CheckReport): CheckReport {
   return check.state === 'passed' ? { ...check, state: 'skipped' } : check
 }
 
-function announce(next: Step): string {
-  return `Next is step ${next.id}: ${pc.bold(next.title)}\n${readingOf(next)}`
+function announce(root: string, next: Step): string {
+  return `Next is step ${next.id}: ${pc.bold(next.title)}\n${invitationToRead(root, pathOf(next))}`
 }
 
-function readingOf(step: Step): string {
-  return `Read docs/${pageOf(step)}.md#${anchorOf(step)}`
-}
-
-function subjectOf(isOurs: boolean): Subject {
+function subjectOf(root: string, isOurs: boolean): Subject {
+  const site = findSite(root)
   return {
     folder: isOurs ? OURS : MINE,
-    help: 'docs/debugging.md#minikv',
+    site,
+    help: `${site.origin}/debugging#minikv`,
     command: (step, flags) => `npm run minikv check ${step}${isOurs ? ' ours' : ''}${flags && ` -- ${flags}`}`,
   }
 }

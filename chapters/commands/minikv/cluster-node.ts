@@ -1,9 +1,11 @@
-/** A process of `npm run minikv cluster`, which prints its output and its changes of role. */
+/** A process of `npm run minikv cluster`, which prints its output and its changes of role and term. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { pollRole } from './role.ts'
 
 const IS_WINDOWS = process.platform === 'win32'
+/** A lone candidate's term changes all the time, and the user must be able to type between the lines. */
+const TERM_INTERVAL_MS = 2_000
 
 /** One node, which is down until it is started. */
 export class ClusterNode {
@@ -36,12 +38,13 @@ export class ClusterNode {
     for (const input of [child.stdout, child.stderr]) {
       createInterface({ input }).on('line', (line) => console.log(`${this.id} | ${line}`))
     }
-    let shown = ''
+    let shown = { role: '', term: '', atMs: 0 }
     const stopPolling = pollRole(this.port, ({ role, term }) => {
-      const state = role === 'leader' ? `leader ${term}` : role // a lone candidate's term changes all the time
-      if (state !== shown) console.log(`${this.id} is ${role} in term ${term}`)
-      shown = state
       this.hasReportedRole = true
+      const isDue = role !== 'candidate' || performance.now() - shown.atMs >= TERM_INTERVAL_MS
+      if (role === shown.role && (term === shown.term || !isDue)) return
+      console.log(`${this.id} is ${role} in term ${term}`)
+      shown = { role, term, atMs: performance.now() }
     })
     child.on('error', (error) => console.log(`${this.id} | ${error.message}`))
     this.exited = new Promise((done) => {

@@ -56,6 +56,11 @@ export function anchorOf(step: Step): string {
   return `step-${step.id.replace('.', '-')}`
 }
 
+/** Returns the address of that heading on the site, without the origin. */
+export function pathOf(step: Step): string {
+  return `/${pageOf(step)}#${anchorOf(step)}`
+}
+
 /** Returns the key of the record in `.progress.json`: `'minikv-5b'`, or `'minikv-5b.2'`. */
 export function progressKeyOf(step: Step): string {
   return `minikv-${step.id}`

@@ -4,8 +4,8 @@ import { type CheckReport, isCheckOf, rerunFlags, type StepReport } from '#minik
 import type { TypeDiagnostic } from '../exercise-runner/report.ts'
 import { forShell } from '../for-shell.ts'
 import { fitOnScreen, type Screen } from '../screen.ts'
+import { adviceToStart, type Site } from '../site-address.ts'
 import { wrap } from '../wrap.ts'
-import { findStep } from './find-step.ts'
 
 /** A report, with the program's type errors. They are advice, and never fail a step. */
 export interface Verdict extends StepReport {
@@ -16,6 +16,8 @@ export interface Verdict extends StepReport {
 export interface Subject {
   /** The program's folder, as the user would type it. */
   readonly folder: string
+  /** The book's site, which shows a failed run. An exported project has none. */
+  readonly site?: Site
   /** Where the user can read how to debug a failure. */
   readonly help: string
   /** Returns the command that runs a step's checks. `flags` may be empty. */
@@ -54,22 +56,31 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
     const partial = `Step ${report.step} passes this partial run: ${count(report.checks.length, 'check')}.`
     return [isPartial ? partial : formatSuccess(report), ...types].join('\n')
   }
-  const { place, replayFile, canPlay } = failed.failure ?? {}
+  const { place, replayFile } = failed.failure ?? {}
   const id = failed.checkpoint ?? failed.step
-  const run = basename(replayFile ?? '', '.jsonl')
-  const replay = `/replay?run=${run}`
+  const { site } = subject
   const lines = [
     ...types,
     `${summarize(report, failed)} See ${subject.help}`,
     ...(place === undefined ? [] : [`place:  ${subject.folder}/${place.file}:${place.line}`]),
-    ...(replayFile === undefined ? [] : [firstThatFits(`replay: npm start, then ${replay}`, `replay: ${replay}`)]),
-    ...(canPlay ? [`  /${findStep(id).page}?check=${run}`] : []),
+    ...(site && replayFile ? [`watch:  ${site.origin}/run/${basename(replayFile, '.jsonl')}`] : []),
     `rerun:  ${forShell(subject.command(id, rerunFlags(failed.failure)))}`,
+    ...(site === undefined ? [] : adviceToStart(site)),
   ]
   const footer = [...(lines.length < FOOTER_LINES ? [''] : []), ...lines].join('\n')
-  const [head = '', ...body] = formatFailure(failed).split('\n')
+  const [head = '', ...body] = formatFailure(failed)
+    .split('\n')
+    .map((line) => withAddress(line, site))
   if (screen === undefined) return [head, ...body, footer].join('\n')
   return fitOnScreen(screen, [head, body, footer], '    … the rerun command prints every line')
+}
+
+/** Completes the link to the lesson, of which a check knows only the path. The longest leave no room for `Read`. */
+function withAddress(line: string, site: Site | undefined): string {
+  const path = /^Read (\/\d\d-\S+)$/.exec(line)?.[1]
+  if (site === undefined || path === undefined) return line
+  const whole = `Read ${site.origin}${path}`
+  return whole.length <= COLUMNS ? whole : `${site.origin}${path}`
 }
 
 function summarize({ step, checks }: StepReport, failed: CheckReport): string {
@@ -86,10 +97,6 @@ function remindOfTypeErrors({ typeErrors = [] }: Verdict): readonly string[] {
   if (first === undefined) return []
   const which = typeErrors.length > 1 ? ', the first' : ''
   return [`Your code has ${count(typeErrors.length, 'type error')}${which} at ${first.file}:${first.line}.`]
-}
-
-function firstThatFits(long: string, short: string): string {
-  return long.length <= COLUMNS ? long : short
 }
 
 function count(number: number, noun: string): string {

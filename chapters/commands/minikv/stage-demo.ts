@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { checkStep } from '#minikv-checks/check.node'
+import { adviceToStart, findSite, type Site } from '../site-address.ts'
 import { isOptional, type Step } from './find-step.ts'
 import { MINE, writeFiles } from './folder.ts'
 import { isUnstarted, isVerified } from './passes.ts'
@@ -13,12 +14,18 @@ import { programAfter } from './program.ts'
 import { STEPS } from './steps.ts'
 
 const TIMEOUT_MS = 60_000
+const RAFT_STAGE = 5
 
 /**
  * Returns the lines for a chapter, or `undefined` if it has no stage. With `wantsMine`, runs the reader's program if it
  * passes the stage's last required step.
  */
-export async function stageDemo(root: string, stage: number, wantsMine: boolean): Promise<string | undefined> {
+export async function stageDemo(
+  root: string,
+  stage: number,
+  wantsMine: boolean,
+  site: Site = findSite(root),
+): Promise<string | undefined> {
   const step = STEPS.findLast((each) => each.stage === stage && !isOptional(each))
   if (step === undefined) return undefined
   const isMine = wantsMine && (await passes(root, step))
@@ -30,11 +37,19 @@ export async function stageDemo(root: string, stage: number, wantsMine: boolean)
     const lines = await playScene(root, [String(stage), folder], join(scratch, 'data'))
     const title = isMine ? `Your minikv at stage ${stage}` : `Our minikv after stage ${stage}`
     const why = wantsMine && !isMine ? ` (you haven't passed ${step.id} yet)` : ''
-    const invitation = isMine ? [] : [`Build your own: docs/${STEPS.find((each) => each.stage === stage)?.page}.md`]
+    const invitation = isMine ? [] : invitationTo(stage, site)
     return [`${title}, in the simulator${why}:`, lines.trimEnd(), ...invitation].join('\n')
   } finally {
     rmSync(scratch, { recursive: true, force: true, maxRetries: 5 })
   }
+}
+
+function invitationTo(stage: number, site: Site): readonly string[] {
+  return [
+    `Build your own: ${site.origin}/${STEPS.find((each) => each.stage === stage)?.page}`,
+    ...(stage === RAFT_STAGE ? [`Or only its Raft, in a weekend: ${site.origin}/weekend`] : []),
+    ...adviceToStart(site),
+  ]
 }
 
 async function passes(root: string, step: Step): Promise<boolean> {

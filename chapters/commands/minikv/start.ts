@@ -1,6 +1,7 @@
 /** `npm run minikv start 5b` replaces the reader's program with ours as it is before that step. */
 import { join } from 'node:path'
-import { anchorOf, pageOf, type Step } from './find-step.ts'
+import { invitationToRead } from '../site-address.ts'
+import { pathOf, type Step } from './find-step.ts'
 import { backUpMine, clearProgram, entriesOf, hasOnly, MINE, writeFiles } from './folder.ts'
 import { recordStart } from './passes.ts'
 import { programBefore } from './program.ts'
@@ -17,6 +18,7 @@ export function startAt(root: string, step: Step): string {
   return [
     ...(backup === undefined ? [] : [`Your program is saved in ${backup}/.`]),
     `${MINE}/ now has our code as it is before step ${step.id}.`,
-    `Read docs/${pageOf(step)}.md#${anchorOf(step)}, and then run npm run minikv`,
+    invitationToRead(root, pathOf(step)),
+    'While you work, npm run minikv checks every save.',
   ].join('\n')
 }

@@ -7,7 +7,9 @@ import { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
 import { Playground } from '#minikv-checks/playground/playground.node'
 import { LIMITS, type Run, type RunRequest, type TimedAction } from '#minikv-checks/playground/protocol'
 import { SITUATIONS, type SituationId } from '#minikv-checks/playground/situations'
+import { pageOfRun } from '../../../.vitepress/dev-server/run-links.ts'
 import { playgroundsOfPages } from '../../../.vitepress/minikv-recordings.ts'
+import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources } from '../../../chapters/commands/minikv/folder.ts'
 import { runRequest } from '../../../chapters/commands/minikv/playground.ts'
 import { formatEnding } from '../../../chapters/commands/minikv/print.ts'
@@ -365,9 +367,9 @@ test.for(['2b', '5c'])(
     const report = await checkStep({ ...places, step, only: true })
     const { name, failure } = report.checks.find(({ state }) => state === 'failed') ?? {}
     const check = basename(failure?.replayFile ?? '')
-    expect(formatEnding(report, { folder: MINE, help: '', command: () => '' })).toMatch(
-      new RegExp(`/minikv[\\w-]*\\?check=${basename(check, '.jsonl')}\n`),
-    )
+    const subject = { folder: MINE, site: { origin: '', isRunning: true }, help: '', command: () => '' }
+    const [, run = ''] = /^watch: +\/run\/(.*)$/m.exec(formatEnding(report, subject)) ?? []
+    expect(pageOfRun(site.root, run)).toBe(`/${findStep(step).page}.html?check=${basename(check, '.jsonl')}`)
     const failed = await runOf({ step, check, program: 'mine' })
     expect(failed).toMatchObject({ check: name, openMs: failed.flags[0]?.atMs })
     expect(failure?.text.replace(/\s+/g, ' ')).toContain(

@@ -91,12 +91,12 @@ test('-t runs one check, shows type errors without failing, and records no pass'
 
 test('the watcher checks a save, recognises the solved steps, and names the next page', async () => {
   const { next } = start(COMMAND)
-  await next(/docs\/01-message-passing\/minikv\.md#step-1a-1\nSave a file/)
+  await next(/:5173\/01-message-passing\/minikv#step-1a-1\n.*run npm start.*\nSave a file/)
   writeMine(new Map([...programAfter(book, '1b'), ['main.ts', 'let = = 1']]))
   await next(/place: +chapters\/minikv\/main\.ts:1\n/)
   writeMine(programAfter(book, '1b'))
   await next(
-    /Step 1a\.1 passes.*\n(?:Step .* passes too\.\n)+\nNext is step 2a\.1.*\nRead docs\/02-serialization\/minikv\.md#step-2a-1/,
+    /Step 1a\.1 passes.*\n(?:Step .* passes too\.\n)+\nNext is step 2a\.1.*\nRead http:\S+\/02-serialization\/minikv#step-2a-1/,
   )
   expect(readResult(clone.root, '1b.2')?.checks[0]?.state).toBe('passed')
 })
@@ -250,8 +250,12 @@ test.each([
   expect(await stageDemo(book, stage, false)).toMatch(pattern)
 })
 
+test('the demo of chapter 5 offers Raft in a weekend', async () => {
+  expect(await stageDemo(book, 5, false)).toMatch(/in a weekend: http:\S+\/weekend$/m)
+})
+
 test('the demo of the last stage ends with a node that has replaced a lost one', async () => {
-  const demo = await stageDemo(book, 7, false)
+  const demo = await stageDemo(book, 7, false, { origin: 'http://127.0.0.1:5173', isRunning: true })
   expect(demo).toMatch(/MEMBER ADD \S+ +OK\n.*\n +INCR sold +\(integer\) 101/)
   await expect(`${demo}\n`).toMatchFileSnapshot('../../minikv/golden/stage-7.txt')
 })
