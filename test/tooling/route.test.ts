@@ -55,7 +55,7 @@ test('no page off the route leads to a stage, except the weekend’s', () => {
 
 test('the weekend’s page starts at its checkpoint, and Next leads through the pages of its plan', () => {
   const text = page('weekend.md')
-  expect(text).toContain(`npm run minikv start ${WEEKEND_START.id} `)
+  expect(text).toContain(`npm run minikv start ${WEEKEND_START.id}\n`)
   const plan = Array.from(text.matchAll(/^\|.*\]\((.*?)\)/gm), ([, link]) => link)
   expect(plan).toEqual(WEEKEND.slice(2))
   expect(WEEKEND.slice(1, -1).map((link) => linksOf(link).next?.link)).toEqual(plan)
