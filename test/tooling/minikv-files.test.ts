@@ -263,7 +263,7 @@ test('a failure of the greatest size fits in 80 × 24, with its addresses and th
   const site = { origin: 'http://127.0.0.1:65535', isRunning: false }
   const subject = { folder: MINE, site, help: `${site.origin}/debugging#minikv`, command: () => 'check' }
   const lines = formatEnding({ step: '3a.1', passed: false, checks }, subject).split('\n')
-  expect(lines.slice(-3).join('\n')).toMatch(/^watch: {2}http:\S+:65535\/run\/n+\nrerun: .*\n.*run npm start/)
+  expect(lines.slice(-3).join('\n')).toMatch(/^watch: {2}http:\S+:65535\/run\/n+\n.*run npm start.*\nrerun: /)
   expect(lines).toContain('Read http://127.0.0.1:65535/05-raft/minikv-repair#rule-follower-commit')
   expect([lines.length, lines.filter((line) => line.length > 80)]).toEqual([23, []])
 })

@@ -64,8 +64,8 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
     `${summarize(report, failed)} See ${subject.help}`,
     ...(place === undefined ? [] : [`place:  ${subject.folder}/${place.file}:${place.line}`]),
     ...(site && replayFile ? [`watch:  ${site.origin}/run/${basename(replayFile, '.jsonl')}`] : []),
-    `rerun:  ${forShell(subject.command(id, rerunFlags(failed.failure)))}`,
     ...(site === undefined ? [] : adviceToStart(site)),
+    `rerun:  ${forShell(subject.command(id, rerunFlags(failed.failure)))}`,
   ]
   const footer = [...(lines.length < FOOTER_LINES ? [''] : []), ...lines].join('\n')
   const [head = '', ...body] = formatFailure(failed)

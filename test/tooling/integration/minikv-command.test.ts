@@ -117,8 +117,8 @@ test('the watcher goes back to a checkpoint that is started again while the earl
 })
 
 test.each([
-  ['6c', /service is complete.*minikv export.*Next is step 7a\.1.*minikv\.md#step-7a-1.*npm run learn 7\.1/s],
-  ['7d', /passes every step.*minikv export.*minikv-end\.md.*npm run learn 7\.1/s],
+  ['6c', /service is complete.*minikv export.*Next is step 7a\.1.*\/minikv#step-7a-1.*npm run learn 7\.1/s],
+  ['7d', /passes every step.*minikv export.*\/minikv-end\n.*npm run learn 7\.1/s],
 ])('after step %s, npm run learn says how to continue', async (id, pattern) => {
   writeMine(programAfter(book, id))
   const outcome = { state: 'passed', passed: 1, failed: 0, files: fingerprintOfMine(clone.root) } as const
