@@ -112,7 +112,7 @@ export const FAULT_CHECKS: readonly Check[] = [
       const { lab, monitor } = cluster
       const [leader, follower, other] = await boot(cluster)
       await serve(cluster, 'SET', 'warm-up', '1')
-      // The followers get the entry, but the leader never gets their replies, so nobody knows of a commit.
+      // The followers get the entry, but the leader never gets their replies, so no node knows of a commit.
       cluster.block([follower, other], [leader])
       void cluster.send(leader, ...buy(SEAT, 'ada'))
       await lab.sleep(COMMIT_MS)

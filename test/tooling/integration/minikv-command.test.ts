@@ -126,6 +126,16 @@ test.each([
   await start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts']).next(pattern)
 })
 
+test.each([
+  ['7d', /is finished.*Step 7e is optional.*minikv-seat.*npm run minikv check 7e/s],
+  ['7e', /passes every step\. .*minikv export/s],
+])('after step %s, npm run learn treats the program as finished', async (id, pattern) => {
+  writeMine(programAfter(book, id))
+  const outcome = { state: 'passed', passed: 1, failed: 0, files: fingerprintOfMine(clone.root) } as const
+  storeOutcome(clone.root, `minikv-${id}`, outcome, expect.unreachable)
+  await start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts']).next(pattern)
+})
+
 test('npm run learn begins with minikv, and changes to an exercise that the reader saves', async () => {
   const { next } = start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts'])
   await next(/Step 1a\.1: .*npm run learn 1\.1/s)
