@@ -34,6 +34,7 @@ import { readableWithoutScripts } from './not-found.ts'
 import { writeOfflineWorker } from './offline/build.ts'
 import { openGraphTags, pageDescription, siteOrigin } from './open-graph.ts'
 import { waysFromOutage } from './outages.ts'
+import { puzzleVersions } from './puzzles/plugin.ts'
 import { writeRedirectPages } from './redirect-pages.ts'
 import { searchIndex } from './search-index.ts'
 import { stubFiles } from './stub-files.ts'
@@ -112,6 +113,7 @@ export default defineConfigWithTheme<BookTheme>({
       minikvPlayground(root),
       minikvFiles(root),
       runLinks(root),
+      puzzleVersions(root),
       readerFiles(root),
       replayFiles(root),
       stubFiles(root),

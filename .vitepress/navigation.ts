@@ -47,6 +47,7 @@ const beforePages = ['start', 'foundations']
 const afterPages = ['end', 'outages/']
 const appendixPages = [
   'weekend',
+  'puzzles',
   'short-path',
   'editor',
   'debugging',

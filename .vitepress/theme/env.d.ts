@@ -36,3 +36,11 @@ declare module 'virtual:stubs' {
   /** The stubs by exercise number or challenge name. Each is downloaded on demand. */
   export const stubs: Readonly<Record<string, () => Promise<{ readonly default: readonly StubFile[] }>>>
 }
+
+declare module 'virtual:puzzles' {
+  type Versions = import('./puzzles/version.ts').CompiledVersions
+  type PuzzleId = import('./puzzles/catalog.ts').PuzzleId
+
+  /** The versions of our minikv that each puzzle runs. Each puzzle's are downloaded on demand. */
+  export const loaders: Readonly<Record<PuzzleId, () => Promise<{ readonly default: Versions }>>>
+}

@@ -21,6 +21,8 @@ const MinikvChecks = defineAsyncComponent(() => import('./components/MinikvCheck
 const MinikvPlayground = defineAsyncComponent(() => import('./playground/MinikvPlayground.vue'))
 const Mistakes = defineAsyncComponent(() => import('./components/Mistakes.vue'))
 const Prediction = defineAsyncComponent(() => import('./playground/Prediction.vue'))
+const PuzzleList = defineAsyncComponent(() => import('./puzzles/PuzzleList.vue'))
+const RaftPuzzle = defineAsyncComponent(() => import('./puzzles/RaftPuzzle.vue'))
 const RequestPath = defineAsyncComponent(() => import('./components/RequestPath.vue'))
 const WrittenModules = defineAsyncComponent(() => import('./components/WrittenModules.vue'))
 
@@ -43,6 +45,8 @@ const theme: Theme = {
       MinikvPlayground,
       Mistakes,
       Prediction,
+      PuzzleList,
+      RaftPuzzle,
       RequestPath,
       WrittenModules,
       ...figures,

@@ -63,7 +63,7 @@ test('a click draws no focus outline', async () => {
 /** Returns the first figure's texts whose rendered size is too small. */
 function smallTexts(page: Page): Promise<readonly string[]> {
   return page.evaluate(() => {
-    const figure = document.querySelector('.figure:not(.playground)')
+    const figure = document.querySelector('.figure:not(.playground, .puzzle)')
     const small: string[] = []
     for (const element of figure?.querySelectorAll('*') ?? []) {
       const text = [...element.childNodes]
@@ -95,10 +95,10 @@ function followLink(page: Page, address: string): Promise<{ readonly roomPx: num
     document.querySelector<HTMLElement>('#link')?.click()
     document.querySelector('#link')?.remove()
     while (old?.isConnected) await frame()
-    const place = await find('.figure-place:not(.playground-place *)')
+    const place = await find('.figure-place:not(.playground-place *, .puzzle-place *)')
     const roomPx = Math.round(place.getBoundingClientRect().height)
     place.scrollIntoView()
-    const figure = await find('.figure:not(.playground)')
+    const figure = await find('.figure:not(.playground, .puzzle)')
     for (let frames = 0; frames < 10; frames++) await frame() // it measures its width and renders again
     return { roomPx, heightPx: Math.round(figure.getBoundingClientRect().height) }
   }, address)

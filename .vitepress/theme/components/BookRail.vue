@@ -17,7 +17,8 @@ const rail = useTemplateRef('rail')
 const current = computed(() => place.value.page)
 
 const route = computed(() => place.value.order.filter(({ link }) => ROUTE.includes(link)))
-const weekend = computed(() => theme.value.appendix.find(({ link }) => link === WEEKEND_PAGE))
+const isOnlyRaft = ({ link }: PageEntry) => link === WEEKEND_PAGE || link === '/puzzles'
+const onlyRaft = computed(() => theme.value.appendix.filter(isOnlyRaft))
 
 /** Each group lists `before`, then its chapters, and then `after`. */
 const groups = computed(() => {
@@ -33,7 +34,7 @@ const groups = computed(() => {
     { title: 'Chapters 8 to 12, and outages', chapters: chapters.filter(({ pages }) => !pages.some(isStage)), after },
     { title: 'Challenges', after: challenges },
     { title: 'Handbook', after: handbook },
-    { title: 'Reference', after: appendix.filter((entry) => !isOnShortPath(entry) && entry.link !== WEEKEND_PAGE) },
+    { title: 'Reference', after: appendix.filter((entry) => !isOnShortPath(entry) && !isOnlyRaft(entry)) },
   ]
   return all.map(({ title, before = [], chapters = [], after }) => {
     const entries = [...before, ...chapters.flatMap(({ pages }) => pages), ...after]
@@ -76,8 +77,8 @@ function closeAfterLink({ target }: MouseEvent): void {
       <RailEntry v-for="entry in route" :key="entry.link" :entry :current :number="numberOnRoute(entry)" :title="titleOnRoute(entry)" />
     </ol>
     <p id="rail-weekend" class="rail-heading">Or only Raft</p>
-    <ol v-if="weekend" class="rail-route" aria-labelledby="rail-weekend">
-      <RailEntry :entry="weekend" :current />
+    <ol class="rail-route" aria-labelledby="rail-weekend">
+      <RailEntry v-for="entry in onlyRaft" :key="entry.link" :entry :current />
     </ol>
     <details v-for="group in groups" :key="group.title" class="rail-group fold" :open="group.isOpen">
       <summary>{{ group.title }}</summary>
