@@ -122,12 +122,15 @@ describe('the flags', () => {
       storage: { directory: 'd' },
       host: 'h',
       port: 65_535,
-      cluster: { id: 'b', address: { host: 'y', port: 2 }, members: { size: 3 } },
+      cluster: { self: { id: 'b', address: { host: 'y', port: 2 } }, peers: { length: 3 } },
     })
   })
 
   test.each(['[::1]:7', '::1:7'])('take the IPv6 address of the peer %s', (address) => {
-    expect(parseOptions(['--id', 'a', '--peers', `a=${address}`]).cluster?.address).toEqual({ host: '::1', port: 7 })
+    expect(parseOptions(['--id', 'a', '--peers', `a=${address}`]).cluster?.self.address).toEqual({
+      host: '::1',
+      port: 7,
+    })
   })
 
   test.each([
@@ -137,7 +140,7 @@ describe('the flags', () => {
     ['--id a --peers a=x:0', 'from 1 to 65535'],
     ['--log-bytes 0', 'positive integer, got "0"'],
     ['--log-bytes 4MB', 'positive integer, got "4MB"'],
-    ['--join', 'both --id and --peers'],
+    ['--join', '--join needs a cluster'],
     ['--id a', 'both --id and --peers'],
     ['--peers a=x:1', 'both --id and --peers'],
     ['--id a --peers a=x', 'ID=HOST:PORT'],

@@ -100,12 +100,15 @@ test('a record that is cut anywhere is incomplete, and one with any changed byte
 test('a record is the version, the length, two checksums and JSON in UTF-8', () => {
   const stored = Buffer.from('01 00000004 1233d6f4 b57d366c 22c3a922'.replaceAll(' ', ''), 'hex')
   expect(decodeRecords(stored).records, 'version 1 is still read').toEqual(['é'])
-  stored.writeUInt8(2, 0)
-  stored.writeUInt32BE(crc32(stored.subarray(0, 9)), 9)
-  expect([encodeRecord('é'), decodeRecords(stored).records]).toEqual([stored, ['é']])
+  for (const version of [2, 3]) {
+    stored.writeUInt8(version, 0)
+    stored.writeUInt32BE(crc32(stored.subarray(0, 9)), 9)
+    expect(decodeRecords(stored).records, `version ${version}`).toEqual(['é'])
+  }
+  expect(encodeRecord('é')).toEqual(stored)
 })
 
-test.each([0, 3])('a record of format version %i is rejected, although its checksums are right', (version) => {
+test.each([0, 4])('a record of format version %i is rejected, although its checksums are right', (version) => {
   const record = encodeRecord('first')
   record.writeUInt8(version, 0)
   record.writeUInt32BE(crc32(record.subarray(0, 9)), 9)
@@ -171,7 +174,7 @@ test('a failed write is UNCERTAIN for its whole batch, and a new log serves the 
   }
   vi.spyOn(Log, 'open').mockImplementation(async () => {
     calls.push('open')
-    return { log: Object({ append, isLong: () => false, close: async () => calls.push('close') }), records: [] }
+    return { log: Object({ append, appendedBytes: 0, close: async () => calls.push('close') }), records: [] }
   })
   const service = new Standalone(STORAGE)
   const requests = Array.from({ length: 300 }, () => service.execute([INCR]))

@@ -14,7 +14,7 @@ import { encode, openConnection } from './redis-connection.ts'
 
 const MAIN = new URL('../../solutions/minikv/main.ts', import.meta.url)
 const ARGS = ['--dir', '/data/a', '--port', '6379', '--id', 'a', '--peers', 'a=a:7000,b=ada:7000,c=ada:7001']
-const FROM_B = { from: 'b', term: 9, round: 0, sender: { id: 'b', address: { host: 'ada', port: 7000 } } }
+const FROM_B = { from: 'b', term: 9, round: 0, replyTo: { id: 'b', address: { host: 'ada', port: 7000 } } }
 const HEARTBEAT = { type: 'append', ...FROM_B, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const
 
 async function ask(...words: string[]): Promise<string> {
@@ -73,7 +73,7 @@ test('a request that the log holds several times is applied once, and only when 
 test('a vote leaves the node only after its sync, and survives a power failure', () =>
   withNode(async (link, received, sim) => {
     const votes = () => received.filter(({ type }) => type === 'vote').length
-    const request = { type: 'voteRequest', ...FROM_B, isPre: false, lastIndex: 0, lastTerm: 0 } as const
+    const request = { type: 'voteRequest', ...FROM_B, lastIndex: 0, lastTerm: 0 } as const
     await setTimeout(100)
     sim.disk('a').delaySyncs(Infinity)
     link.send(request)
@@ -148,10 +148,12 @@ test('a committed request of an earlier process is applied, and answers no new c
 
 test('a leader adds no node at an address that has not replied, and ignores its own messages', () =>
   withNode(async (link, received) => {
-    const from = (id: string, term = 1) => ({ ...FROM_B, term, from: id, sender: { ...FROM_B.sender, id } })
-    const confirm = (id: string) => link.send({ type: 'appendReply', ...from(id), accepted: true, index: 1 })
+    const from = (id: string, term = 1) => ({ ...FROM_B, term, from: id, replyTo: { ...FROM_B.replyTo, id } })
+    const confirm = (id: string) =>
+      link.send({ type: 'appendReply', ...from(id), round: id === 'd' ? 1 : 0, accepted: true, index: 1 })
     while (received.length === 0) await setTimeout(10)
-    for (const term of [0, 1]) link.send({ type: 'vote', ...from('b', term), isPre: term === 0 })
+    link.send({ type: 'preVote', ...from('b', 0) })
+    link.send({ type: 'vote', ...from('b') })
     const replying = setInterval(confirm, 100, 'b')
     await setTimeout(200)
     expect(await ask('MEMBER', 'ADD', 'd=ada:7002')).toMatch(/^-NOTDONE d is down/)

@@ -1,35 +1,26 @@
-/** Stage 7's rules in our minikv's Raft: snapshots, reads, trial elections and changes of members. */
+/** Stage 7's rules in our minikv's Raft: snapshots, reads and trial elections. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import type { Command } from '#minikv/command'
-import { changeMembers, parseChange } from '#minikv/members'
-import type { Snapshot } from '#minikv/messages'
 import { RaftState } from '#minikv/raft-state'
 import { Sessions } from '#minikv/sessions'
-import { leaderWith, membersOf, nodeWith, settledLeader } from './raft-node.ts'
+import type { Snapshot } from '#minikv/snapshot'
+import { leaderWith, membersOf, nodeWith, settledLeader, termsOf } from './raft-node.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 type Node = ReturnType<typeof nodeWith>
 
-const READ = { type: 'read', from: 'a', request: { id: 'read', commands: [] } } as const
-const read = ({ raft }: Node) => raft.read({ ...READ, request: { id: 'read', commands: [] } })
+const READ = { type: 'read', from: 'a', request: { id: 'read', oldest: 0, commands: [] } }
 const keysOf = (count: number): Command[] =>
   Array.from({ length: count }, (_, key) => ({ name: 'SET', key: `${key}`, value: 'x'.repeat(40_000) }))
 
 function snapshotAt(index: number, term: number, commands: Command[] = []): Snapshot {
-  return { index, term, commands, membership: { members: membersOf('abc'), removed: [] } }
+  return { index, term, commands, sessions: [], membership: { members: membersOf('abc'), removed: [] } }
 }
 
 function install(node: Node, snapshot: Snapshot, offset = 0, total = snapshot.commands.length, term = 3) {
   return node.receive({ type: 'install', from: 'b', term, snapshot, offset, total })
-}
-
-/** Returns the error, or the new members. */
-function change({ raft, state }: Node, words: string) {
-  const parsed = parseChange(['MEMBER', ...words.split(' ')])
-  const result = 'id' in parsed ? changeMembers(parsed, raft, state) : parsed
-  return 'text' in result ? result.text : raft.members.join('')
 }
 
 describe('a snapshot', () => {
@@ -41,13 +32,13 @@ describe('a snapshot', () => {
     expect(state).toMatchObject({ term: 3, votedFor: 'c', lastIndex: 3, snapshot: node.state.snapshot })
     node.state.compact(snapshotAt(3, 2))
     const empty = nodeWith([], 'abc', new RaftState(node.state.allChanges(), membersOf('abc')))
-    expect([empty.raft.commitIndex, empty.grants('b', 4, 9, 1), empty.grants('b', 4, 3, 2)]).toEqual([3, false, true])
+    expect([empty.state.commitIndex, empty.grants('b', 4, 9, 1), empty.grants('b', 4, 3, 2)]).toEqual([3, false, true])
   })
 
   test('leaves the entries since the previous one in memory', () => {
     const { state } = nodeWith([1, 1, 2, 2, 3])
     for (const index of [2, 4]) state.compact(snapshotAt(index, state.termAt(index)))
-    expect([state.start, state.terms()]).toEqual([{ index: 2, term: 1 }, [2, 2, 3]])
+    expect([state.start, termsOf(state)]).toEqual([{ index: 2, term: 1 }, [2, 2, 3]])
   })
 
   test.each([
@@ -57,7 +48,7 @@ describe('a snapshot', () => {
   ])('is confirmed if %s', (_, index, term, log) => {
     const node = nodeWith([1, 1, 1])
     expect(install(node, snapshotAt(index, term))).toMatchObject([{ accepted: true, index }])
-    expect([node.log(), node.raft.commitIndex]).toEqual([log, index])
+    expect([node.log(), node.state.commitIndex]).toEqual([log, index])
   })
 
   test('that is older than the installed one changes nothing, and neither does an older append', () => {
@@ -66,7 +57,7 @@ describe('a snapshot', () => {
     node.append(3, [5, 2], [3])
     install(node, snapshotAt(4, 2))
     expect(node.append(3, [1, 1], [1])).toMatchObject([{ accepted: true, index: 5 }])
-    expect([node.state.start.index, node.log(), node.raft.commitIndex]).toEqual([5, [3], 5])
+    expect([node.state.start.index, node.log(), node.state.commitIndex]).toEqual([5, [3], 5])
   })
 
   test.each([
@@ -90,7 +81,9 @@ describe('a snapshot', () => {
           .flatMap((message) => follower.receive({ ...message, from: 'b' }))
           .flatMap((reply) => leader.receive({ ...reply, from: 'b' })),
       )
-    const [lost] = deliver(toB(leader.reply('b', 0, false)))
+    const first = toB(leader.reply('b', 0, false))
+    vi.advanceTimersByTime(150) // a slow link, so that the pieces keep their size
+    const [lost] = deliver(first)
     expect(lost).toMatchObject({ offset: 2, snapshot: { commands: { length: 2 } } })
     leader.state.compact(snapshotAt(4, 2))
     const heartbeat = toB(leader.wait(100))
@@ -102,12 +95,55 @@ describe('a snapshot', () => {
   })
 })
 
+describe('a follower that is behind', () => {
+  /** Returns the number of entries in each append to b, which confirms them after these times. */
+  function sizesAfter(delaysMs: number[]) {
+    const node = settledLeader()
+    for (const command of keysOf(150)) node.raft.propose({ id: '', oldest: 0, commands: [command] })
+    let sent = node.wait(0)
+    return delaysMs.map((delayMs) => {
+      const append = sent.find(({ to }) => to === 'b')
+      if (append?.type !== 'append') return 0
+      vi.advanceTimersByTime(delayMs)
+      sent = node.reply('b', append.previousIndex + append.entries.length)
+      return append.entries.length
+    })
+  }
+
+  test('gets twice as much after each quick confirmation, up to 1 MiB, and half as much after a slow one', () => {
+    expect(sizesAfter([100, 100, 100, 100, 100, 150, 150, 0])).toEqual([2, 4, 7, 14, 27, 27, 14, 7])
+  })
+
+  test('gets 64 KiB at a time on a slow link', () => {
+    expect(sizesAfter([150, 150, 150])).toEqual([2, 2, 2])
+  })
+
+  test('and keeps losing its snapshot is sent it less and less often', () => {
+    const node = leaderWith([1, 1, 1])
+    for (const index of [2, 3]) node.state.compact(snapshotAt(index, 1, keysOf(1)))
+    let sent = node.reply('b', 0, false)
+    const times: number[] = []
+    for (let ms = 0; ms < 8_000; ms += 100) {
+      const piece = sent.findLast(({ to }) => to === 'b')
+      if (piece?.type !== 'install') return expect.unreachable('b got no heartbeat')
+      const hasData = piece.snapshot.commands.length > 0
+      if (hasData) times.push(ms)
+      const reply = { type: 'installReply', from: 'b', term: 2, index: 3, received: 0 } as const
+      sent = hasData ? [] : node.receive({ ...reply, accepted: piece.offset === 0 })
+      sent.push(...node.reply('c', 4))
+      vi.advanceTimersByTime(100)
+      if (!sent.some(({ to }) => to === 'b')) sent = node.wait(0)
+    }
+    const gaps = times.slice(1).map((ms, position) => ms - (times[position] ?? 0))
+    expect([gaps[0], gaps.at(-1)]).toEqual([expect.toSatisfy((ms) => ms <= 400), expect.toSatisfy((ms) => ms >= 2_000)])
+  })
+})
+
 describe('a session', () => {
-  const admits = (sessions: Sessions, id: string, oldest?: number) =>
-    sessions.admit({ id, commands: [], ...(oldest !== undefined && { oldest }) })
+  const admits = (sessions: Sessions, id: string, oldest: number) => sessions.admit({ id, oldest, commands: [] })
 
   test('admits a request that was overtaken, and no copy, even after it has forgotten the number', () => {
-    const first = new Sessions()
+    const first = new Sessions([])
     expect([admits(first, 's/2', 1), admits(first, 's/2', 1), admits(first, 't/2', 2)]).toEqual([true, false, true])
     const sessions = new Sessions(first.snapshot())
     expect([admits(sessions, 's/1', 1), admits(sessions, 's/2', 1)]).toEqual([true, false])
@@ -118,37 +154,39 @@ describe('a session', () => {
     ])
     expect(sessions.snapshot()[0]).toEqual(['s', 4, [4]])
   })
-
-  test('of a log without numbers keeps its IDs until a numbered request follows', () => {
-    const sessions = new Sessions()
-    expect([admits(sessions, 'x'), admits(sessions, 'y'), admits(sessions, 'x')]).toEqual([true, true, false])
-    admits(sessions, 's/1', 1)
-    expect(sessions.oldIds.size).toBe(0)
-  })
 })
 
 describe('a read', () => {
   test('waits for a reply to a round that began after it, and shares the next round with others', () => {
     const node = settledLeader()
-    read(node)
+    node.read()
     expect(node.wait(0)).toMatchObject([{ round: 1 }, { round: 1 }])
-    read(node)
-    read(node)
-    expect([node.reply('b', 1), node.raft.confirmedReads]).toEqual([[], []])
-    expect(node.reply('b', 1, true, 1, 1)).toMatchObject([{ round: 2 }, { round: 2 }])
-    expect(node.raft.confirmedReads.splice(0)).toEqual([READ])
-    node.reply('c', 1, true, 1, 2)
-    expect([node.raft.confirmedReads, node.state.lastIndex]).toEqual([[READ, READ], 1])
+    node.read()
+    node.read()
+    expect([node.reply('b', 1), node.confirmedReads]).toEqual([[], []])
+    expect(node.reply('b', 1, true, 1, 1), 'c has not answered round 1').toMatchObject([{ to: 'b', round: 3 }])
+    expect(node.confirmedReads.splice(0)).toEqual([READ])
+    node.reply('b', 1, true, 1, 3)
+    expect([node.confirmedReads, node.state.lastIndex]).toEqual([[READ, READ], 1])
+  })
+
+  test('sends nothing to a follower that has not answered its last round, except heartbeats', () => {
+    const node = settledLeader()
+    const toC = Array.from({ length: 1_000 }, (_, round) => {
+      node.read()
+      return [...node.wait(0.5), ...node.reply('b', 1, true, 1, round + 1)].filter(({ to }) => to === 'c')
+    })
+    expect([node.confirmedReads.length, toC.flat().length]).toEqual([1_000, 6])
   })
 
   test('at a new leader waits until its empty entry is committed', () => {
     const node = leaderWith([1])
-    read(node)
+    node.read()
     node.wait(0)
     node.reply('b', 1, true, 2, 1)
-    expect(node.raft.confirmedReads).toEqual([])
+    expect(node.confirmedReads).toEqual([])
     node.reply('b', 2, true, 2, 1)
-    expect(node.raft.confirmedReads).toEqual([READ])
+    expect(node.confirmedReads).toEqual([READ])
   })
 })
 
@@ -182,99 +220,5 @@ describe('leadership', () => {
     node.vote('b', 0, true)
     node.vote('c', 1, true)
     expect([node.raft.role.name, node.state.term]).toEqual(['candidate', 1])
-  })
-})
-
-describe('a change of members', () => {
-  test.each([
-    ['ADD', 'ERR usage'],
-    ['DROP c', 'ERR usage'],
-    ['ADD d', 'ERR a peer must have the form ID=HOST:PORT, got "d"'],
-    ['ADD d=d:0', 'ERR a port must be'],
-    ['ADD d=d:1\r\n+OK', String.raw`ERR "d=d:1\r\n+OK" is not`],
-    ['ADD b=d:1', 'ERR b is already a member'],
-    ['ADD d=b:7000', 'ERR b listens there'],
-    ['remove d', 'ERR d is not a member'],
-  ])('%j is refused with the reason', (words, reason) => {
-    expect(change(settledLeader(), words)).toContain(reason)
-  })
-
-  test("waits for a commit in the leader's term, and for the previous change", () => {
-    const node = leaderWith([], 'abcd')
-    node.reply('b', 1)
-    expect(change(node, 'REMOVE d')).toMatch(/^NOTDONE .* just been elected/)
-    node.reply('c', 1)
-    expect([change(node, 'REMOVE d'), change(node, 'REMOVE c')]).toEqual([
-      'abc',
-      'NOTDONE another change is in progress',
-    ])
-    node.reply('d', 2)
-    expect(node.raft.commitIndex, 'the removed node does not count').toBe(1)
-    node.reply('b', 2)
-    expect([change(node, 'ADD d=e:1'), change(node, 'REMOVE c')]).toEqual([expect.stringContaining('new ID'), 'ab'])
-  })
-
-  test('is undone if its entry is overwritten', () => {
-    const node = settledLeader()
-    change(node, 'REMOVE c')
-    node.append(2, [1, 1], [2])
-    expect(node.raft.members).toEqual([...'abc'])
-  })
-
-  test('needs the new node, and a majority of the new members, to have answered', () => {
-    const node = leaderWith([])
-    node.reply('b', 1)
-    expect([change(node, 'REMOVE b'), change(node, 'ADD d=d:1')]).toEqual([
-      'NOTDONE no majority would be up',
-      'NOTDONE d is down, or catching up',
-    ])
-    node.reply('d', 1)
-    expect([node.raft.members.length, change(node, 'ADD d=d:1')]).toEqual([3, 'abcd'])
-  })
-
-  test('keeps sending to a silent learner for 10 s, because a large message may be on its way', () => {
-    const node = settledLeader()
-    change(node, 'ADD d=d:1')
-    const sendsToLearner = Array.from({ length: 22 }, () => {
-      node.reply('b', 1)
-      return node.wait(500).some(({ to }) => to === 'd')
-    })
-    expect(sendsToLearner).toEqual([...Array(21).fill(true), false])
-  })
-
-  test('does not count what a learner confirmed before it was started with an empty log', () => {
-    const node = settledLeader()
-    change(node, 'ADD d=d:1')
-    node.reply('d', 1)
-    node.reply('d', 0, false)
-    expect(change(node, 'ADD d=d:1')).toBe('NOTDONE d is down, or catching up')
-    node.reply('d', 1)
-    expect(change(node, 'ADD d=d:1')).toBe('abcd')
-  })
-
-  test('that removes a leader which had joined is finished by that leader after a restart', () => {
-    const before = new RaftState([], [])
-    before.setTerm(1, 'a')
-    before.setEntry(1, { term: 1, request: null, membership: { members: membersOf('ab'), removed: [] } })
-    before.setEntry(2, { term: 1, request: null, membership: { members: membersOf('b'), removed: ['a'] } })
-    const node = nodeWith([], '', before)
-    node.campaign()
-    expect(node.raft.leader, 'its own vote does not count').toBeUndefined()
-    node.vote('b')
-    expect(node.raft.leader).toBe('a')
-    expect(node.reply('b', 3)).toMatchObject([{ commitIndex: 3 }])
-    expect([node.raft.leader, node.timeOut()]).toEqual([undefined, []])
-  })
-
-  test('leaves no new node ahead of the term of those that need its vote', () => {
-    const [joining, member] = [nodeWith([], ''), nodeWith([1])]
-    joining.grants('c', 5)
-    for (const request of member.timeOut())
-      for (const answer of joining.receive({ ...request, from: 'b' })) member.receive({ ...answer, from: 'b' })
-    expect(member.state.term).toBe(5)
-  })
-
-  test('must come before a node that is joining campaigns', () => {
-    expect(nodeWith([], '').timeOut()).toEqual([])
   })
 })

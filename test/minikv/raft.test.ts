@@ -6,7 +6,7 @@ import { leaderWith, membersOf, nodeWith, settledLeader } from './raft-node.ts'
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-const EMPTY = { id: '', commands: [] }
+const EMPTY = { id: '', oldest: 0, commands: [] }
 
 describe('an election', () => {
   test('a candidate saves its own vote, and votes for no rival', () => {
@@ -81,10 +81,10 @@ describe('an election', () => {
   })
 
   test('a node that is alone elects itself, and commits by itself', () => {
-    const { raft, timeOut, wait } = nodeWith([1], 'a')
+    const { raft, state, timeOut, wait } = nodeWith([1], 'a')
     timeOut()
     wait(0)
-    expect([raft.leader, raft.commitIndex]).toEqual(['a', 2])
+    expect([raft.leader, state.commitIndex]).toEqual(['a', 2])
   })
 
   test('a newer term is saved even without a vote, and its leader is not yet known', () => {
@@ -117,7 +117,7 @@ describe('a follower', () => {
     expect(node.append(3, [500, 3], [3], 2)).toMatchObject([{ accepted: false, index: 2 }])
     expect(node.append(3, [2, 1], [], 2)).toMatchObject([{ accepted: false }])
     expect(node.append(2, [2, 2], [2], 2)).toMatchObject([{ type: 'newerTerm', term: 3 }])
-    expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2], 0])
+    expect([node.log(), node.state.commitIndex]).toEqual([[1, 2], 0])
   })
 
   test('that only lacks entries asks for those, and for none that it has', () => {
@@ -138,11 +138,11 @@ describe('a follower', () => {
   test('removes entries only at a conflict, and commits only what it has compared', () => {
     const node = nodeWith([1, 1, 1, 1])
     expect(node.append(2, [], [1], 3)).toMatchObject([{ accepted: true, index: 1 }])
-    expect([node.log(), node.raft.commitIndex]).toEqual([[1, 1, 1, 1], 1])
+    expect([node.log(), node.state.commitIndex]).toEqual([[1, 1, 1, 1], 1])
     node.append(2, [1, 1], [2, 2], 2)
     node.append(2, [], [1])
     node.raft.propose(EMPTY)
-    expect([node.log(), node.raft.commitIndex]).toEqual([[1, 2, 2], 2])
+    expect([node.log(), node.state.commitIndex]).toEqual([[1, 2, 2], 2])
     expect(new RaftState(node.state.takeUnsaved(), membersOf('abc')).lastIndex).toBe(3)
   })
 })
@@ -157,7 +157,7 @@ describe('a leader', () => {
     node.reply('d', 3, false)
     node.reply('e', 3, true, 1)
     node.reply('b', 1)
-    expect(node.raft.commitIndex).toBe(0)
+    expect(node.state.commitIndex).toBe(0)
     expect(node.reply('c', 3)).toMatchObject([...'bc'].map((to) => ({ to, commitIndex: 3 })))
     expect(node.reply('e', 3), 'a slower follower gets the news too').toMatchObject([{ to: 'e', commitIndex: 3 }])
   })
@@ -178,7 +178,7 @@ describe('a leader', () => {
     expect(sent).toMatchObject(Array(4).fill({ previousIndex: 2, previousTerm: 3, entries: [] }))
     expect(node.reply('c', 2)).toMatchObject([{ to: 'c', entries: [{ term: 4 }] }])
     node.reply('c', 3)
-    expect(node.raft.commitIndex).toBe(0)
+    expect(node.state.commitIndex).toBe(0)
   })
 
   test('that has gone back skips ahead at a late confirmation, and ignores a late rejection', () => {
@@ -208,8 +208,9 @@ describe('a leader', () => {
     [0, 2],
   ])('whose next two entries are %i bytes short of 64 KiB sends %i entries', (shortBytes, length) => {
     const node = settledLeader()
-    const idLength = 2 ** 15 - JSON.stringify({ term: 1, request: { id: '', commands: [] } }).length
-    for (const each of [idLength, idLength - shortBytes, 1]) node.raft.propose({ id: 'x'.repeat(each), commands: [] })
+    const idLength = 2 ** 15 - JSON.stringify({ term: 1, request: { id: '', oldest: 0, commands: [] } }).length
+    for (const each of [idLength, idLength - shortBytes, 1])
+      node.raft.propose({ id: 'x'.repeat(each), oldest: 0, commands: [] })
     expect(node.wait(0).map((sent) => 'entries' in sent && sent.entries.length)).toEqual([length, length])
   })
 
@@ -218,13 +219,13 @@ describe('a leader', () => {
     for (let count = 0; count < 10; count++) node.raft.propose(EMPTY)
     node.reply('b', 9)
     node.reply('c', 10)
-    expect(node.raft.commitIndex).toBe(10)
+    expect(node.state.commitIndex).toBe(10)
   })
 
   test('has one append with entries in flight to a follower, and resends it if it was lost', () => {
     const node = settledLeader()
     const command = { name: 'SET', key: 'k', value: 'x'.repeat(300_000) } as const
-    for (const id of ['1', '2']) node.raft.propose({ id, commands: [command] })
+    for (const id of ['1', '2']) node.raft.propose({ id, oldest: 0, commands: [command] })
     const appendOf = (id: string) => ({ to: 'b', entries: [{ request: { id } }] })
     expect(node.wait(0)[0]).toMatchObject(appendOf('1'))
     expect(node.wait(100)[0]).toMatchObject({ to: 'b', previousIndex: 2, entries: [] })

@@ -14,11 +14,11 @@ test('a log of 0.4.0 opens with its vote and its entries, and keeps its data in 
   const contextOf = (members: string): Parameters<typeof Replica.start>[0] => ({
     id: 'a',
     members: membersOf(members),
-    directory,
-    logBytes: 1,
+    storage: { directory, logBytes: 1 },
+    onAddresses: () => {},
     send: (_, { type }) => sent.push(type),
     onStatus: () => {},
-    onApplied: (id, replies) => applied.push([id, ...replies]),
+    onResult: ({ requestId, replies }) => applied.push([requestId, ...replies]),
   })
   // It voted for c in term 2. Its log has an empty entry, "first" twice, and "second", which overwrote another.
   const replica = await Replica.start(contextOf('abc'))
@@ -28,21 +28,20 @@ test('a log of 0.4.0 opens with its vote and its entries, and keeps its data in 
     request: { id: `s/${number}`, oldest: number, commands: [{ name: 'INCR', key: 'sold' } as const] },
   })
   await replica.handle([
-    { type: 'voteRequest', from: 'b', term: 2, round: 0, isPre: false, lastIndex: 9, lastTerm: 2 },
-    { ...append, entries: [], commitIndex: 2 }, // a snapshot here would forget the first copy of "first"
+    { type: 'voteRequest', from: 'b', term: 2, round: 0, lastIndex: 9, lastTerm: 2 },
+    { ...append, entries: [], commitIndex: 2 }, // its snapshot has only the first copy of "first"
   ])
   await replica.stop()
   expect(sent).not.toContain('vote')
   await expect(Replica.start(contextOf('ab'))).rejects.toThrow('a,b,c before, and now a,b')
 
-  applied.length = 0
   const second = await Replica.start(contextOf('abc'))
   await second.handle([{ ...append, entries: [incrOf(1)], commitIndex: 5 }])
   await second.stop()
   expect(applied.splice(0).flat()).toMatchObject([
-    'first',
+    'upgraded/2',
     { value: 1n },
-    'second',
+    'upgraded/4',
     { value: 2n },
     's/1',
     { value: 3n },

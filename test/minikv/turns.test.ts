@@ -10,7 +10,7 @@ import { type Input, Replica } from '#minikv/replica'
 import { membersOf } from './raft-node.ts'
 
 const INCR = { name: 'INCR', key: 'sold' } as const
-const STORAGE = { directory: 'unused', logBytes: 1 }
+const STORAGE = { directory: 'unused', logBytes: 2 ** 30 }
 const FROM_B = { from: 'b', term: 1, round: 0 }
 const APPEND = { type: 'append', ...FROM_B, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const
 const requestOf = (id: number) => ({ id: `s/${id}`, oldest: 0, commands: [INCR] })
@@ -24,7 +24,7 @@ function fakeLog() {
   const records: unknown[] = []
   const append = vi.fn(async (added: unknown[]) => void records.push(...added))
   vi.spyOn(Log, 'open').mockResolvedValue({
-    log: Object({ append, isLong: () => false, close: async () => {} }),
+    log: Object({ append, appendedBytes: 0, close: async () => {} }),
     records,
   })
   return { records, append }
@@ -35,9 +35,9 @@ describe('a replica', () => {
     const [sent, applied]: [Input[], unknown[]] = [[], []]
     const onStatus = vi.fn()
     const replica = await Replica.start({
-      ...{ id: 'a', members: membersOf('abc'), ...STORAGE, onStatus },
+      ...{ id: 'a', members: membersOf('abc'), storage: STORAGE, onStatus, onAddresses: () => {} },
       send: (_, input) => sent.push(input),
-      onApplied: (id, replies) => applied.push([id, ...replies]),
+      onResult: ({ requestId, replies }) => applied.push([requestId, ...replies]),
     })
     return { replica, sent, applied, onStatus }
   }
@@ -48,7 +48,7 @@ describe('a replica', () => {
     vi.advanceTimersByTime(800)
     await replica.handle([...sent.splice(0), { ...APPEND, entries: [] }])
     expect(sent).toMatchObject([{ type: 'appendReply' }])
-    expect(onStatus).toHaveBeenLastCalledWith({ role: 'follower', term: 1, leader: 'b' }, membersOf('abc'))
+    expect(onStatus).toHaveBeenLastCalledWith({ role: 'follower', term: 1, leader: 'b', members: [...'abc'] })
   })
 
   test('as leader sends the requests of a turn in one message, and wakes once for each heartbeat until it stops', async () => {
@@ -56,8 +56,8 @@ describe('a replica', () => {
     const { replica, sent } = await start()
     vi.advanceTimersByTime(800)
     await replica.handle([])
-    await replica.handle([{ type: 'vote', ...FROM_B, term: 0, isPre: true }])
-    await replica.handle([{ type: 'vote', ...FROM_B, isPre: false }])
+    await replica.handle([{ type: 'preVote', ...FROM_B, term: 0 }])
+    await replica.handle([{ type: 'vote', ...FROM_B }])
     await replica.handle([...'bc'].map((from) => ({ type: 'appendReply', ...FROM_B, from, accepted: true, index: 1 })))
     sent.length = 0
     await replica.handle([1, 2].map((id) => ({ type: 'proposal', request: requestOf(id) })))
@@ -95,7 +95,7 @@ describe('a replica', () => {
     expect(applied.flat()).toMatchObject(['s/1', { value: 1n }, 's/4', { value: 2n }])
     vi.advanceTimersByTime(800)
     await replica.handle([])
-    expect(sent.at(-1)).toMatchObject({ type: 'voteRequest', lastIndex: 2, lastTerm: 2 })
+    expect(sent.at(-1)).toMatchObject({ type: 'preVoteRequest', lastIndex: 2, lastTerm: 2 })
   })
 
   test('skips a retry after 11,000 other requests, a restart and a change of term', async () => {
@@ -119,8 +119,8 @@ describe('a node', () => {
       return this
     })
     const address = { host: '127.0.0.1', port: 6501 }
-    const members = new Map([...ids].map((id) => [id, address]))
-    const node = new ClusterNode({ id: 'a', address, members, joins: false }, STORAGE)
+    const peers = [...ids].map((id) => ({ id, address }))
+    const node = new ClusterNode({ self: { id: 'a', address }, peers, joins: false }, STORAGE)
     void node.run()
     await vi.advanceTimersByTimeAsync(1_000)
     const replies: unknown[] = []
@@ -139,8 +139,11 @@ describe('a node', () => {
       attempts.push(performance.now() - startMs)
       return isLinkUp
     })
-    const follow = (leader: string, term = 7) =>
-      startReplica.mock.lastCall?.[0].onStatus({ role: 'follower', term, leader }, membersOf('cab'))
+    function follow(leader: string, term = 7) {
+      const context = startReplica.mock.lastCall?.[0]
+      context?.onAddresses(membersOf('abc'), [])
+      context?.onStatus({ role: 'follower', term, leader, members: [...'abc'] })
+    }
     return { ...started, attempts, follow, send }
   }
 
@@ -150,7 +153,7 @@ describe('a node', () => {
     vi.spyOn(Replica, 'start').mockReturnValue(new Promise((started) => setTimeout(started, 1_100, Object({ handle }))))
     await start('abc')
     Object(vi.mocked(Server.prototype.listen).mock.contexts[0]).emit('connection', peer)
-    const record = encodeRecord({ type: 'vote', ...FROM_B, sender: membersOf('b')[0] })
+    const record = encodeRecord({ type: 'vote', ...FROM_B, replyTo: membersOf('b')[0] })
     for (const count of [1_025, 1]) {
       peer.write(Buffer.concat(Array(count).fill(record)))
       await vi.advanceTimersByTimeAsync(1)

@@ -21,13 +21,13 @@ function copyWith(file: string, text: string, replacement: string, { publishes =
     writeFileSync(join(folder, name), source.replace(before, after))
   }
   replace(file, text, replacement)
-  if (!publishes) replace('replica.ts', 'inspection.hasSubscribers', 'false')
+  if (!publishes) replace('inspection.ts', 'inspection.hasSubscribers', 'false')
   return folder
 }
 
 const STALE = 'term < this.#state.term'
 const SAVE = 'await this.#log.append(this.#state.takeUnsaved())'
-const COMPARE_LOGS = 'if (lastTerm < ourLastTerm) return\n    if (lastTerm === ourLastTerm &&'
+const COMPARE_LOGS = 'theirs.lastTerm !== ours.lastTerm'
 
 /** Each has a seed of its check that exposes it. If a change moves that seed, `ANY_SEED=1` names the new one. */
 const MISTAKES = [
@@ -40,17 +40,17 @@ const MISTAKES = [
     STALE,
     `${STALE} && message.type !== 'vote'`,
   ],
-  ['5b', 'compares only the lengths of logs', /missed a write/, 2, 'raft.ts', COMPARE_LOGS, 'if ('],
-  ['5b', 'truncates on every append', /erases no/, 1, 'raft.ts', 'this.#state.termAt(index) !== entry.term', 'true'],
-  ['5b', "commits an earlier term's entry", /by counting/, 3, 'raft.ts', 'termAt(onMajority) !==', 'term !=='],
+  ['5b', 'compares only the lengths of logs', /missed a write/, 2, 'raft.ts', COMPARE_LOGS, 'false'],
+  ['5b', 'truncates on every append', /erases no/, 1, 'follower.ts', 'state.termAt(index) !== entry.term', 'true'],
+  ['5b', "commits an earlier term's entry", /by counting/, 3, 'leader.ts', 'termAt(index) !==', 'term !=='],
   [
     '5b',
     'commits beyond the verified part',
     /trusts only/,
     1,
-    'raft.ts',
+    'follower.ts',
     'commitIndex, index)',
-    'commitIndex, this.#state.lastIndex)',
+    'commitIndex, state.lastIndex)',
   ],
   [
     '5c',
@@ -69,10 +69,10 @@ const MISTAKES = [
     2,
     'cluster.ts',
     'randomUUID()',
-    'this.#options.id + (this.count = (this.count ?? 0) + 1)',
+    'this.#options.self.id + (this.count = (this.count ?? 0) + 1)',
   ],
-  ['6a', 'reports a timeout as NOTDONE', /true reply/, 2, 'cluster.ts', 'usedRoute === undefined', 'true'],
-  ['6b', 'applies every retry', /same leader/, 2, 'replica.ts', 'this.#appliedIds.has(request.id)', 'false'],
+  ['6a', 'reports a timeout as NOTDONE', /true reply/, 2, 'retry.ts', 'usedRoute === undefined', 'true'],
+  ['6b', 'applies every retry', /same leader/, 2, 'state-machine.ts', 'this.#appliedIds.has(request.id)', 'false'],
   ['6b', 'ignores a lost connection', /has overtaken/, 1, 'peers.ts', 'this.losses++', ''],
   ['6c', 'exits without draining', /rolling restart/, 1, 'server.ts', '[closed,', '[null,'],
 ] as const
@@ -110,7 +110,7 @@ test('a node with a much longer election timeout passes step 5a', async () => {
 })
 
 test('the search of step 5c fails a node that compares only the lengths of logs, and its seed repeats that', async () => {
-  const folder = copyWith('raft.ts', COMPARE_LOGS, 'if (')
+  const folder = copyWith('raft.ts', COMPARE_LOGS, 'false')
   const options = { folder, step: '5c', only: true, names: /hits the last recovery/ } as const
   const failureOf = async (seed?: number) =>
     (await checkStep({ ...options, ...(seed && { seed }) })).checks.find(({ state }) => state === 'failed')?.failure

@@ -44,7 +44,7 @@ const GET_THEN_SET = handleWith(`
   const { value } = await execute({ name: 'GET', key: command.key })
   return value === null ? execute({ ...command, name: 'SET' }) : NIL`)
 const NO_DEDUPLICATION: Edit = [
-  'replica.ts',
+  'state-machine.ts',
   'this.#sessions.admit(request)',
   "(this.#sessions.admit(request) || request.commands[0].name === 'SETNX')",
 ]

@@ -14,8 +14,8 @@ type Edit = readonly [file: string, text: string, replacement: string]
 
 const checkStep = checkStepInWarmWorker()
 
-const PUBLISHES_NOTHING: Edit = ['replica.ts', "channel('minikv')", "channel('elsewhere')"]
-const COMMITS_TOO_FAR: Edit = ['raft.ts', 'append.commitIndex, index)', 'append.commitIndex, this.#state.lastIndex)']
+const PUBLISHES_NOTHING: Edit = ['inspection.ts', "channel('minikv')", "channel('elsewhere')"]
+const COMMITS_TOO_FAR: Edit = ['follower.ts', 'append.commitIndex, index)', 'append.commitIndex, state.lastIndex)']
 
 async function failureOf(step: string, names: RegExp, ...edits: readonly Edit[]) {
   const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
@@ -49,7 +49,7 @@ test('a broken rule is reported in its turn, and the replay opens there', async 
 })
 
 test('without published state, a false NOTDONE is named, and the replay opens at the wrong reply', async () => {
-  const alwaysNotDone: Edit = ['cluster.ts', "'UNCERTAIN'", "'NOTDONE'"]
+  const alwaysNotDone: Edit = ['retry.ts', "'UNCERTAIN'", "'NOTDONE'"]
   const { prose, opening } = await failureOf('6b', /no NOTDONE/, alwaysNotDone, PUBLISHES_NOTHING)
   expect(prose).toMatch(/It fits if INCR n at \w took effect, which got NOTDONE/)
   expect(opening).toMatchObject({ cited: expect.stringContaining('GET n → "1"') })
@@ -57,7 +57,7 @@ test('without published state, a false NOTDONE is named, and the replay opens at
 
 test('a command that hangs is listed and cited with the others that are unanswered', async () => {
   const { prose, replay } = await failureOf('6a', /true reply/, [
-    'cluster.ts',
+    'deadline.ts',
     'DEADLINE_MS = 4_000',
     'DEADLINE_MS = 9e4',
   ])
@@ -65,7 +65,7 @@ test('a command that hangs is listed and cited with the others that are unanswer
   expect(replay.landmarks.map(({ event }) => event.cited).join()).toContain('GET n → (still unanswered)')
 })
 
-const CLEARS_VOTE = "this.#state.setTerm(term, null)\nif (message.type === 'append') this.#onAppend("
+const CLEARS_VOTE = "case 'append': this.#state.setTerm(term, null)"
 const HALF_PARSED =
   "if (input.length > 0) setImmediate(() => JSON.parse(input.toString('latin1', 13)))\n} catch (error) {"
 
@@ -74,7 +74,7 @@ test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
     'a malformed state',
     '5a',
     /one leader, and keep/,
-    [['replica.ts', 'role: role.name,', 'role,']],
+    [['inspection.ts', 'role: role.name,', 'role,']],
     /role is \{name:follower\}, but should be/,
     LESSONS.publishState,
   ],
@@ -90,7 +90,7 @@ test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
     'a heartbeat that clears the vote, without published state',
     '5a',
     /second vote/,
-    [['raft.ts', 'this.#onAppend(', CLEARS_VOTE], PUBLISHES_NOTHING],
+    [['raft.ts', "case 'append':", CLEARS_VOTE], PUBLISHES_NOTHING],
     /a term has at most one leader/,
     LESSONS.oneVote,
   ],
@@ -114,7 +114,7 @@ test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
     'a CheckQuorum that fails a check of step 5a',
     '7c.3',
     /one leader, and keep/,
-    [['raft.ts', 'SILENCE_MS_MAX = 1_000', 'SILENCE_MS_MAX = 50']],
+    [['leader.ts', 'DOWN_AFTER_MS = 1_000', 'DOWN_AFTER_MS = 50']],
     /without having seen a newer term/,
     LESSONS.checkQuorum,
   ],
@@ -122,7 +122,7 @@ test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
     'a placeholder that is published as an entry',
     '7a.3',
     /has emptied the log/,
-    [['replica.ts', 'this.#state.terms()', '[this.#state.start.term, ...this.#state.terms()]']],
+    [['inspection.ts', 'state.entries.map', '[state.start, ...state.entries].map']],
     /never created/,
     'If log begins with a placeholder for logStart, leave it out',
   ],

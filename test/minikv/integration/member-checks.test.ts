@@ -23,9 +23,13 @@ interface Mistake {
 const checkStep = checkStepInWarmWorker()
 
 /** The checks have to find each mistake from outside. */
-const PUBLISH_NOTHING: Edit = ['replica.ts', 'inspection.hasSubscribers', 'false']
+const PUBLISH_NOTHING: Edit = ['inspection.ts', 'inspection.hasSubscribers', 'false']
 /** Our leader repeats the members in its first entry, which hides some mistakes. */
-const PLAIN_FIRST_ENTRY: Edit = ['raft.ts', 'request: null, membership }', 'request: null }']
+const PLAIN_FIRST_ENTRY: Edit = [
+  'leader.ts',
+  'this.proposeMembership(state.membership)',
+  'state.setEntry(state.lastIndex + 1, { term: state.term, request: null })',
+]
 
 const MISTAKES: readonly Mistake[] = [
   {
@@ -33,7 +37,7 @@ const MISTAKES: readonly Mistake[] = [
     step: '7c.1',
     names: /new leader/,
     seed: 1,
-    edits: [['raft.ts', '!this.hasCommittedInTerm', 'false']],
+    edits: [['leader.ts', '!this.hasCommittedInTerm()', 'false']],
     promise: 'a read returns the latest acknowledged write',
   },
   {
@@ -42,7 +46,11 @@ const MISTAKES: readonly Mistake[] = [
     names: /term is ahead/,
     seed: 1,
     edits: [
-      ['raft.ts', 'if (term > this.#state.term) {', 'if (term > this.#state.term && !message.isPre) {'],
+      [
+        'raft.ts',
+        'if (term > this.#state.term) {',
+        'if (term > this.#state.term && message.type !== "preVoteRequest") {',
+      ],
       ['raft.ts', "this.#send(from, { type: 'newerTerm' })", 'undefined'],
     ],
     promise: 'a node with a newer term rejoins within 5 s',
@@ -52,7 +60,7 @@ const MISTAKES: readonly Mistake[] = [
     step: '7d.3',
     names: /overwritten/,
     seed: 3,
-    edits: [['replica.ts', 'membershipAt(index)', 'membershipAt()'], PLAIN_FIRST_ENTRY],
+    edits: [['state-machine.ts', 'membershipAt(index)', 'membership'], PLAIN_FIRST_ENTRY],
     promise: 'when a change is overwritten, the earlier members return',
   },
   {
@@ -60,7 +68,7 @@ const MISTAKES: readonly Mistake[] = [
     step: '7d.4',
     names: /own term/,
     seed: 1,
-    edits: [['members.ts', '!raft.hasCommittedInTerm', 'false'], PLAIN_FIRST_ENTRY],
+    edits: [['member-changer.ts', '!role.hasCommittedInTerm()', 'false'], PLAIN_FIRST_ENTRY],
     promise: 'an acknowledged write is never lost',
   },
   {

@@ -283,7 +283,10 @@ describe('a cluster', () => {
 describe('in stage 7, a cluster', () => {
   function saveWithout(step: string, field: string): void {
     const files = new Map(programAfter(root, step))
-    files.set('replica.ts', files.get('replica.ts')?.replace(new RegExp(`^ +${field}: this.+\\n`, 'm'), '') ?? '')
+    files.set(
+      'inspection.ts',
+      files.get('inspection.ts')?.replace(new RegExp(`^ +${field}: state.+\\n`, 'm'), '') ?? '',
+    )
     site.save(files)
   }
 

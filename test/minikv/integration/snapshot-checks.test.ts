@@ -21,7 +21,7 @@ function copyWith(step: string, file: string, text: string, replacement: string)
     files.set(name, parts?.join(after) ?? '')
   }
   replace(file, text, replacement)
-  replace('replica.ts', 'inspection.hasSubscribers', 'false')
+  replace('inspection.ts', 'inspection.hasSubscribers', 'false')
   writeFiles(folder, files)
   return folder
 }
@@ -35,8 +35,8 @@ const MISTAKES = [
     'installs an old snapshot',
     /arrives late/,
     1,
-    'raft.ts',
-    'index > this.commitIndex && this.#state.termAt(index) !== term',
+    'snapshot-receiver.ts',
+    'index > state.commitIndex && state.termAt(index) !== term',
     'true',
   ],
   [
@@ -44,8 +44,8 @@ const MISTAKES = [
     'installs a snapshot whose last entry it has',
     /last entry keeps/,
     1,
-    'raft.ts',
-    ' && this.#state.termAt(index) !== term',
+    'snapshot-receiver.ts',
+    ' && state.termAt(index) !== term',
     '',
   ],
   [
@@ -57,7 +57,7 @@ const MISTAKES = [
     'this.#log.replace(this.#state.allChanges())',
     "this.#log.replace(this.#state.allChanges()).catch((error) => { if (error.code !== 'ENOSPC') throw error })",
   ],
-  ['7b.1', 'keeps its old keys', /follower's keys/, 1, 'replica.ts', 'this.#store = new Store()', ''],
+  ['7b.1', 'keeps its old keys', /follower's keys/, 1, 'state-machine.ts', 'this.store = new Store()', ''],
 ] as const
 
 test.for(MISTAKES)('checkpoint %s fails a program that %s', { timeout: 120_000 }, async (mistake) => {
@@ -74,14 +74,15 @@ test.for([
     '7a.2',
     /failed write or sync/,
     7,
+    'log.ts',
     'this.#syncedBytes = size',
     'this.#syncedBytes = 100\nawait syncDirectory(dirname(this.#path))\nthis.#syncedBytes = size',
     /#snapshot-fails\n.* truncates store\.wal from \d+ to 100 bytes/s,
   ],
-  ['7b.1', /own slow snapshot/, 1, 'await this.#compaction\n    const draft', 'const draft', /#own-snapshot\n/],
+  ['7b.1', /own slow snapshot/, 1, 'replica.ts', 'await this.#compactor.finish() // our', '// our', /#own-snapshot\n/],
 ] as const)('in %s, the report of %s leads to the cause', { timeout: 120_000 }, async (mistake) => {
-  const [step, names, seed, text, replacement, report] = mistake
-  const folder = copyWith(step, 'log.ts', text, replacement)
+  const [step, names, seed, file, text, replacement, report] = mistake
+  const folder = copyWith(step, file, text, replacement)
   const { checks } = await checkStep({ folder, step, only: true, names, seed, skipsShrinking: true })
   expect(checks[0]?.failure?.text).toMatch(report)
 })

@@ -1,11 +1,11 @@
 /** The answers to stage 5's questions about Raft, from our minikv's Raft. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { Random } from '#message-passing/random'
-import type { Request } from '#minikv/messages'
 import { RaftState } from '#minikv/raft-state'
+import type { Request } from '#minikv/request'
 import { readState } from '#minikv-checks/inspection/node-state'
 import { RuleChecker } from '#minikv-checks/inspection/rule-checker'
-import { leaderWith, membersOf, nodeWith, settledLeader } from '../raft-node.ts'
+import { leaderWith, membersOf, nodeWith, settledLeader, termsOf } from '../raft-node.ts'
 import { questionOn } from './question.ts'
 import { among, RaftNetwork } from './raft-network.ts'
 import { valueAfter } from './store-commands.ts'
@@ -73,14 +73,14 @@ describe('replicating the log', () => {
     const leader = leaderWith([], 'abcde')
     while (leader.log().length < log('The leader a').length) leader.raft.propose(INCR)
     for (const id of 'bcde') leader.reply(id, log(`What a knows about ${id}`).length)
-    expect(right).toBe(`${leader.raft.commitIndex}`)
+    expect(right).toBe(`${leader.state.commitIndex}`)
   })
 
   test('a follower applies its log up to the commit index, also past a command that fails', () => {
     const { cells, right } = questionOn(page, 'brings the commit index 4')
     const follower = nodeWith(cells().map(() => 1))
     follower.append(1, [cells().length, 1], [], 4)
-    expect(right).toBe(`"${valueAfter(cells().slice(0, follower.raft.commitIndex), 'n')}"`)
+    expect(right).toBe(`"${valueAfter(cells().slice(0, follower.state.commitIndex), 'n')}"`)
   })
 })
 
@@ -94,8 +94,8 @@ describe('repairing a log', () => {
     network.elect('c', 'a')
     for (const id of ['other/4', 'other/5']) network.node('c').raft.propose({ ...INCR, id })
     network.elect('b', 'a')
-    expect(network.node('b').state.terms()).toEqual(log('The leader'))
-    expect(network.node('c').state.terms()).toEqual(log(right))
+    expect(termsOf(network.node('b').state)).toEqual(log('The leader'))
+    expect(termsOf(network.node('c').state)).toEqual(log(right))
   })
 
   test.each(['Log A', 'Log B', 'Log C'])("the checks' rules reject %s unless it is the right answer", (name) => {
@@ -150,9 +150,9 @@ describe('keeping what is committed', () => {
     const isLastReply = (from: string, to: string) => from === 'b' && to === 'a' && b.state.term === 1
     network.run(20, (from, to) => (isLastReply(from, to) ? 900 : among('ab')(from, to)))
     network.elect('b', 'c')
-    expect([network.leaders, a.raft.commitIndex]).toEqual([['a', 'b'], 4])
+    expect([network.leaders, a.state.commitIndex]).toEqual([['a', 'b'], 4])
     network.run(900, among('bc'))
-    expect([a.state.term, a.raft.commitIndex, b.state.entryAt(5)?.request]).toEqual([1, 5, INCR])
+    expect([a.state.term, a.state.commitIndex, b.state.entryAt(5)?.request]).toEqual([1, 5, INCR])
   })
 
   test('a leader that has seen a newer term ignores a confirmation, and still defends the entry', () => {
@@ -163,7 +163,7 @@ describe('keeping what is committed', () => {
     const follower = nodeWith(leader.log())
     expect([leader.grants('c', 2, 4, 1), follower.grants('c', 2, 4, 1)]).toEqual([false, false])
     leader.reply('b', 5, true, 1)
-    expect(leader.raft.commitIndex).toBe(4)
+    expect(leader.state.commitIndex).toBe(4)
     expect(questionOn(page, 'is delayed').right).toBe('It ignores the reply, and every later leader has the entry.')
   })
 
@@ -185,9 +185,9 @@ describe('restarts and forwarding', () => {
     const { log, right } = questionOn(page, 'loses power')
     const before = nodeWith([])
     before.append(1, [0, 0], log(), 3)
-    expect(before.raft.commitIndex).toBe(3)
+    expect(before.state.commitIndex).toBe(3)
     const after = nodeWith([], 'abc', new RaftState(before.state.takeUnsaved(), membersOf('abc')))
-    expect([after.log().length, after.raft.commitIndex]).toEqual([4, 0])
+    expect([after.log().length, after.state.commitIndex]).toEqual([4, 0])
     expect(right).toBe('Four entries, with none applied')
   })
 
@@ -195,11 +195,11 @@ describe('restarts and forwarding', () => {
     const network = networkWith(8)
     network.node('a').raft.propose(INCR)
     network.run(20, (from, to) => (from === 'a' && to === 'b' ? 0 : Infinity))
-    expect(network.node('a').raft.commitIndex).toBe(8)
+    expect(network.node('a').state.commitIndex).toBe(8)
     network.run(5_000, among('bc'))
     expect(network.leaders).toContain('b')
-    const { raft, state } = network.node('c')
-    const committed = Array.from({ length: raft.commitIndex }, (_, offset) => state.entryAt(offset + 1))
+    const { state } = network.node('c')
+    const committed = Array.from({ length: state.commitIndex }, (_, offset) => state.entryAt(offset + 1))
     const copies = committed.filter((entry) => entry?.request?.id === INCR.id).length
     expect(questionOn(page, 'neither retries').right).toBe(`${10 + copies}, once c has applied the entry`)
   })

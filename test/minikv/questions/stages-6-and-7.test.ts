@@ -1,10 +1,9 @@
 /** The answers to the questions about retries, snapshots, reads and members, from our minikv's Raft and sessions. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import type { Command } from '#minikv/command'
-import { changeMembers } from '#minikv/members'
-import type { Snapshot } from '#minikv/messages'
 import { RaftState } from '#minikv/raft-state'
 import { Sessions } from '#minikv/sessions'
+import type { Snapshot } from '#minikv/snapshot'
 import { membersOf, nodeWith, settledLeader } from '../raft-node.ts'
 import { questionOn } from './question.ts'
 import { among, RaftNetwork } from './raft-network.ts'
@@ -14,7 +13,7 @@ beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 function snapshotAt(index: number, term: number, members = 'abc', commands: Command[] = []): Snapshot {
-  return { index, term, commands, membership: { members: membersOf(members), removed: [] } }
+  return { index, term, commands, sessions: [], membership: { members: membersOf(members), removed: [] } }
 }
 
 /** The answer that names these of the two choices. */
@@ -26,7 +25,7 @@ function answerFor([first, second]: readonly string[], chosen: readonly string[]
 describe('requests', () => {
   test("a node's retry is skipped, and a client's is applied", () => {
     const { cells, right } = questionOn('06-resilience/minikv', 'A node retried')
-    const sessions = new Sessions()
+    const sessions = new Sessions([])
     const admitted = cells().filter((cell) => sessions.admit({ id: `${cell.slice(0, 4)}/1`, oldest: 1, commands: [] }))
     const commands = admitted.map((cell) => cell.slice(5))
     expect(right).toBe(valueAfter(commands, 'x'))
@@ -34,7 +33,7 @@ describe('requests', () => {
 
   test('a request is skipped once its session has stopped waiting for it', () => {
     const { cells, right } = questionOn('07-key-value-service/minikv', 'Which of them do the nodes skip')
-    const sessions = new Sessions()
+    const sessions = new Sessions([])
     const skipped = cells().flatMap((cell) => {
       const [, number = '', , oldest] = cell.split(' ')
       return sessions.admit({ id: `session/${number}`, oldest: Number(oldest), commands: [] }) ? [] : [number]
@@ -59,7 +58,7 @@ describe('snapshots', () => {
     const installing = ['b', 'c'].filter((id) => {
       const follower = nodeWith(log(id))
       follower.receive({ type: 'install', from: 'b', term: 2, snapshot: snapshotAt(4, 2), offset: 0, total: 0 })
-      expect(follower.raft.commitIndex, id).toBe(4)
+      expect(follower.state.commitIndex, id).toBe(4)
       return follower.log().length < log(id).length
     })
     expect(right).toBe(answerFor(['b', 'c'], installing))
@@ -86,19 +85,19 @@ describe('reads and a stable leader', () => {
     const { cells, right } = questionOn(page, 'starts round 8')
     const leader = settledLeader('abcde')
     function startRound(round: number): void {
-      leader.raft.read({ type: 'read', from: 'a', request: { id: `read/${round}`, commands: [] } })
+      leader.read(`read/${round}`)
       expect(leader.wait(0)[0]).toMatchObject({ round })
     }
     for (let round = 1; round <= 7; round++) {
       startRound(round)
       for (const id of 'cd') leader.reply(id, 1, true, 1, round)
     }
-    expect(leader.raft.confirmedReads.splice(0)).toHaveLength(7)
+    expect(leader.confirmedReads.splice(0)).toHaveLength(7)
     startRound(8)
     const releasing = cells().find((cell) => {
       const [from = '', , round, verdict] = cell.split(' ')
       leader.reply(from, verdict === 'accepted' ? 1 : 0, verdict === 'accepted', 1, Number(round))
-      return leader.raft.confirmedReads.length > 0
+      return leader.confirmedReads.length > 0
     })
     expect(right).toBe(`After ${releasing?.[0]}'s`)
   })
@@ -118,19 +117,17 @@ describe('members', () => {
   const page = '07-key-value-service/minikv-members'
   type Leader = ReturnType<typeof settledLeader>
 
-  /** The first attempt only starts sending to d, which then catches up. */
+  /** The leader first sends to d, in a new round, and adds it in the turn in which it has caught up. */
   function addD(leader: Leader): void {
-    const change = { id: 'd', address: { host: 'd', port: 7000 } }
-    changeMembers(change, leader.raft, leader.state)
-    leader.reply('d', leader.state.lastIndex)
-    changeMembers(change, leader.raft, leader.state)
-    expect(leader.raft.members).toContain('d')
+    leader.member('ADD d=d:7000')
+    leader.reply('d', leader.state.lastIndex, true, 1, 1)
+    expect(leader.state.memberIds).toContain('d')
   }
 
   /** Returns whether the leader's whole log is committed once these nodes have confirmed it. */
   function commitsWith(leader: Leader, ids: string): boolean {
-    for (const id of ids) leader.reply(id, leader.state.lastIndex)
-    return leader.raft.commitIndex === leader.state.lastIndex
+    for (const id of ids) leader.reply(id, leader.state.lastIndex, true, 1, 1)
+    return leader.state.commitIndex === leader.state.lastIndex
   }
 
   test('a new member counts for the entry that adds it', () => {
@@ -145,7 +142,7 @@ describe('members', () => {
   test('a dead member raises the majority until it is removed', () => {
     const surviving = ["Ada's", "Ben's"].filter((owner) => {
       const leader = settledLeader()
-      if (owner === "Ben's") changeMembers({ id: 'c' }, leader.raft, leader.state)
+      if (owner === "Ben's") leader.member('REMOVE c')
       expect(commitsWith(leader, 'b'), owner).toBe(true)
       addD(leader)
       expect(commitsWith(leader, 'bd'), owner).toBe(true)
