@@ -181,14 +181,15 @@ describe('keeping what is committed', () => {
 describe('restarts and forwarding', () => {
   const page = '05-raft/minikv-restarts'
 
-  test('a node restarts with its whole log, and with nothing committed', () => {
-    const { log, right } = questionOn(page, 'loses power')
-    const before = nodeWith([])
-    before.append(1, [0, 0], log(), 3)
-    expect(before.state.commitIndex).toBe(3)
-    const after = nodeWith([], 'abc', new RaftState(before.state.takeUnsaved(), membersOf('abc')))
-    expect([after.log().length, after.state.commitIndex]).toEqual([4, 0])
-    expect(right).toBe('Four entries, with none applied')
+  test('replaying a record drops the entries from its index on', () => {
+    const { cells, right } = questionOn(page, 'replays this file')
+    const { state } = nodeWith([])
+    for (const cell of cells()) {
+      const [, index, , term] = cell.split(' ')
+      state.setEntry(Number(index), { term: Number(term), request: null })
+    }
+    const restarted = nodeWith([], 'abc', new RaftState(state.takeUnsaved(), membersOf('abc')))
+    expect(right).toBe(restarted.log().join(', '))
   })
 
   test('a follower gets its forwarded request back once, from the next leader', () => {
