@@ -22,6 +22,13 @@ function copyWith(step: string, file: string, text: string, replacement: string)
   }
   replace(file, text, replacement)
   replace('inspection.ts', 'inspection.hasSubscribers', 'false')
+  // It would crash at a gap in the log, before a client could see the loss.
+  if (step >= '7a.5') replace('raft-state.ts', 'upgradeRequests(this)', '')
+  // Our next snapshot would follow at once, and repair a file that the last one has ruined.
+  if (text.includes('compactor.finish')) {
+    const end = 'this.#running = undefined'
+    replace('compactor.ts', end, `${end}; this.#last.appendedBytes = this.#log.appendedBytes`)
+  }
   writeFiles(folder, files)
   return folder
 }
@@ -29,7 +36,7 @@ function copyWith(step: string, file: string, text: string, replacement: string)
 /** Each has a seed of its check that exposes it. If a change moves that seed, `ANY_SEED=1` names the new one. */
 const MISTAKES = [
   ['7a.2', "doesn't sync the directory", /power failure/, 1, 'log.ts', 'await syncDirectory(dirname(this.#path))', ''],
-  ['7a.6', 'drops the writes during a snapshot', /writes during/, 4, 'log.ts', 'this.#tail?.push(bytes)', ''],
+  ['7a.6', 'drops the writes during a snapshot', /writes during/, 2, 'log.ts', 'this.#tail?.push(bytes)', ''],
   [
     '7b.1',
     'installs an old snapshot',
@@ -83,6 +90,14 @@ test.for([
 ] as const)('in %s, the report of %s leads to the cause', { timeout: 120_000 }, async (mistake) => {
   const [step, names, seed, file, text, replacement, report] = mistake
   const folder = copyWith(step, file, text, replacement)
-  const { checks } = await checkStep({ folder, step, only: true, names, seed, skipsShrinking: true })
+  const { checks } = await checkStep({
+    folder,
+    step,
+    only: true,
+    names,
+    ...(!process.env.ANY_SEED && { seed }),
+    skipsShrinking: true,
+  })
+  expect.soft(checks[0]?.failure?.seed).toBe(seed)
   expect(checks[0]?.failure?.text).toMatch(report)
 })
