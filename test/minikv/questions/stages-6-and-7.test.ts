@@ -136,7 +136,7 @@ describe('members', () => {
     addD(leader)
     const followers = cells().slice(1)
     const deciding = followers.map((cell) => cell.slice(-1)).find((id) => commitsWith(leader, id))
-    expect(right).toBe(`When ${deciding} has it`)
+    expect(right).toBe(`When node ${deciding} has it`)
   })
 
   test('a dead member raises the majority until it is removed', () => {
@@ -158,6 +158,6 @@ describe('members', () => {
     network.run(300, among('abcde'))
     network.run(10_000, among('de'))
     expect(network.leaders).toEqual([])
-    expect(questionOn('07-key-value-service/minikv-end', 'burns down').right).toBe('None, however long they wait')
+    expect(questionOn('07-key-value-service/minikv-end', 'burns down').right).toBe('None of the three')
   })
 })
