@@ -67,7 +67,7 @@ test('each uncertain command may count once, and one that is not done never coun
 })
 
 test('an uncertain command may take effect after a read that missed it', () => {
-  const { diagram, right } = questionOn('06-resilience/minikv', 'she reads the key before she tries again')
+  const { diagram, right } = questionOn('06-resilience/minikv', 'reads the key before she repeats it')
   expect(right).toBe(legalReplies([STARTS_AT_10, ...diagram]).join(' or '))
 })
 
