@@ -28,7 +28,7 @@ describe.each(GAMES)('$id', ({ wrong, right }) => {
     }
   })
 
-  test('random play never throws, and every move has a sentence', () => {
+  test('in random play, every move has a sentence, and the right rule holds', () => {
     for (const { rule, game } of [...wrong, right]) {
       const play = (choices: readonly number[]) => {
         const moves: Move[] = []
@@ -40,7 +40,9 @@ describe.each(GAMES)('$id', ({ wrong, right }) => {
           moves.push(move)
           position = game.play(position, move)
         }
-        for (const { text } of playThrough(game, rule, moves).turns) {
+        const { turns, ending } = playThrough(game, rule, moves)
+        if (rule === right.rule && right.rule.laterFlaw === undefined) expect(ending).toBeUndefined()
+        for (const { text } of turns) {
           expect(text).toMatch(/[.”]$/)
           expect(text).not.toMatch(/undefined|null|NaN/)
         }

@@ -36,7 +36,7 @@ test('by keyboard, a wrong rule becomes the next puzzle, and the right one is re
   expect(await verdict()).toContain('The same moves break this rule too.')
 
   await puzzle.getByRole('button', { name: 'at least as long' }).press('Enter')
-  expect(await verdict()).toContain('Move 4 goes differently: b refuses')
+  expect(await verdict()).toContain('Move 4 goes differently. Node b refuses')
   await puzzle.getByRole('button', { name: 'Attack this rule' }).press('Enter')
   expect(await puzzle.locator('.puzzle-task').textContent()).toContain('8 moves')
   await puzzle.getByRole('button', { name: 'Show the solution' }).press('Enter')
@@ -82,7 +82,7 @@ test('a copied link opens the same position, and a malformed one says what is wr
   await expect.poll(() => page.url()).toContain('?restart=start.wa-sab-rb')
   const { page: other } = await book.open()
   await other.goto(page.url())
-  await other.locator('#puzzle-restart .puzzle-turns li', { hasText: 'b restarts' }).waitFor()
+  await other.locator('#puzzle-restart .puzzle-turns li', { hasText: 'Node b restarts' }).waitFor()
 
   await other.goto(`${book.site.address}/puzzles.html?restart=start.<b>`)
   expect(await other.locator('#puzzle-restart').getByRole('alert').textContent()).toContain('“<b>” is not a move')

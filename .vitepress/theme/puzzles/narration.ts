@@ -1,15 +1,12 @@
 /** Says what a move did, and why. Every sentence comes from the messages and the states of the nodes that ran. */
 import type { Ending } from './engine/game.ts'
 import { type Delivery, isRefused, type Position, type Transition } from './engine/position.ts'
-import type { EntryView, Move, NodeId, NodeView, Rule } from './engine/puzzle.ts'
+import { type EntryView, type Move, NODE_IDS, type NodeId, type NodeView, type Rule } from './engine/puzzle.ts'
 
 export function narrate(move: Move, before: Position, after: Transition, rule: Rule): string {
-  const replies = after.calls
-    .filter(({ reply }, at) => reply !== before.calls[at]?.reply && reply !== 'closed')
-    .map((call) =>
-      isRefused(call) ? `${call.node} answers “${call.reply}”.` : `${call.node} answers ${call.reply} to ${call.text}.`,
-    )
-  return [...describe(move, before, after, rule), ...replies].join(' ')
+  const sentences = [...describe(move, before, after, rule), ...describeReplies(before, after)]
+  // At the start of a sentence, a bare "a" reads as the article.
+  return sentences.map((sentence) => sentence.replace(/^[abc] /, 'Node $&')).join(' ')
 }
 
 export function narrateEnding(ending: Ending): string {
@@ -38,7 +35,7 @@ function describe(move: Move, before: Position, after: Transition, rule: Rule): 
       return [describeRestart(was, is)]
     case 'write': {
       const isHeld = after.delayed.length > before.delayed.length
-      const fate = isHeld ? 'The network holds the append that carries it.' : 'No other node has it yet.'
+      const fate = isHeld ? 'The network holds the append that carries it.' : 'No other node has it.'
       return [
         `A client sends ${call?.text} to ${id}, which logs it as entry ${is.log.length}.`,
         fate,
@@ -72,6 +69,16 @@ function describe(move: Move, before: Position, after: Transition, rule: Rule): 
         ...(is.role === 'leader' ? [] : [`${id} steps down, because no majority has answered it for too long.`]),
       ]
   }
+}
+
+function describeReplies(before: Position, after: Position): readonly string[] {
+  const answered = after.calls.filter(({ reply }, at) => reply !== before.calls[at]?.reply && reply !== 'closed')
+  return NODE_IDS.flatMap((id) => {
+    const answers = answered
+      .filter(({ node }) => node === id)
+      .map((call) => (isRefused(call) ? `“${call.reply}”` : `${call.reply} to ${call.text}`))
+    return answers.length > 0 ? [`${id} answers ${listOf(answers)}.`] : []
+  })
 }
 
 function describeRestart(was: NodeView, is: NodeView): string {

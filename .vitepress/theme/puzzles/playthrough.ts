@@ -36,7 +36,7 @@ export function playThrough(game: Game, rule: Rule, moves: readonly Move[]): Pla
 export function describeChange(game: Game, replay: Playthrough, attack: Playthrough | undefined): string {
   if (attack === undefined) return ''
   const at = replay.turns.findIndex(({ text }, index) => text !== attack.turns[index]?.text)
-  if (at >= 0) return `Move ${at + 1} goes differently: ${replay.turns[at]?.text}`
+  if (at >= 0) return `Move ${at + 1} goes differently. ${replay.turns[at]?.text}`
   const before = attack.ending?.kind === 'wrong-read' ? attack.ending.read : undefined
   const read = before?.command && game.tryGet(replay.position, before.node, before.command.key)?.read
   return read === undefined ? '' : `Once the network recovers, ${read.text} at ${read.node} returns ${read.reply}.`
