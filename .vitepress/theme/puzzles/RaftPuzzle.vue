@@ -11,7 +11,8 @@ const entry = findPuzzle(props.id)
 const Puzzle = defineFigure(async () => {
   const [{ default: component }, { loaders }] = await Promise.all([import('./Puzzle.vue'), import('virtual:puzzles')])
   const { default: versions } = await loaders[entry.id]()
-  return { default: () => h(component, { entry, versions }) }
+  // Without `__esModule`, Vue takes this object for the component, and the server renders nothing.
+  return { __esModule: true, default: () => h(component, { entry, versions }) }
 }, [630, 800])
 
 const place = useTemplateRef<HTMLElement>('place')
