@@ -36,7 +36,7 @@ describe.each(GAMES)('$id', ({ wrong, right }) => {
         for (const choice of choices) {
           const possible = game.movesAt(position)
           const move = possible[choice % possible.length]
-          if (move === undefined) throw new Error('no move is left')
+          if (move === undefined || game.endingAt(position) !== undefined) break
           moves.push(move)
           position = game.play(position, move)
         }
@@ -59,11 +59,22 @@ test('the solutions read as recorded, with what the right rule changes', async (
     return [
       id,
       ...attack.turns.map(({ text }, at) => `  ${at + 1}. ${text}`),
-      `  ${attack.ending && narrateEnding(attack.ending)}`,
+      ...(attack.recovery === undefined ? [] : [`  ${attack.recovery}`]),
+      `  ${attack.ending && narrateEnding(attack.ending, attack.position)}`,
       `  With the right rule: ${describeChange(right.game, replay, attack)}`,
     ]
   })
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('golden/puzzles.txt')
+})
+
+test('a replay names the move at which the attack fails, although the rule changes earlier moves too', async () => {
+  const { flawed, wrong } = await gamesOf('follower-commit')
+  const moves = parseMoves(flawed.rule.solution)
+  const attack = playThrough(flawed.game, flawed.rule, moves)
+  const changes = wrong
+    .filter(({ rule }) => rule.id === 'behind')
+    .map(({ game, rule }) => describeChange(game, playThrough(game, rule, moves), attack))
+  expect(changes).toEqual([expect.stringMatching(/^Look at move 4\. .*Node a drops SET y 2/)])
 })
 
 test('a write that was never acknowledged may be lost without ending the puzzle', () => {

@@ -29,18 +29,19 @@ test('by keyboard, a wrong rule becomes the next puzzle, and the right one is re
   const puzzle = await reachPuzzle(page, 'stale-candidate')
   const verdict = () => puzzle.locator('.puzzle-verdict').textContent()
   await playMoves(puzzle, 'wa-sab-tc-scb', 'keyboard')
-  expect(await verdict()).toContain('GET x at the leader c returns nil')
+  expect(await verdict()).toContain('GET x at c returned nil')
 
   await page.keyboard.press('Tab')
   await page.keyboard.press('Enter')
-  expect(await verdict()).toContain('The same moves break this rule too.')
+  expect(await verdict()).toContain('the same moves break it too')
 
   await puzzle.getByRole('button', { name: 'at least as long' }).press('Enter')
-  expect(await verdict()).toContain('Move 4 goes differently. Node b refuses')
+  expect(await verdict()).toContain('Look at move 4. Node b refuses')
   await puzzle.getByRole('button', { name: 'Attack this rule' }).press('Enter')
   expect(await puzzle.locator('.puzzle-task').textContent()).toContain('8 moves')
   await puzzle.getByRole('button', { name: 'Show the solution' }).press('Enter')
-  expect(await verdict()).toContain('You broke it.')
+  for (let left = 7; left > 0; left--) await puzzle.getByRole('button', { name: 'Solution: next move' }).press('Enter')
+  expect(await verdict()).toContain('That breaks it.')
 
   await puzzle.getByRole('button', { name: 'at least as recent' }).press('Enter')
   expect(await verdict()).toContain('That is no proof')
@@ -68,7 +69,7 @@ test('on a phone, hints lead from a detour to the goal, and undo takes a move ba
     await puzzle.getByRole('button', { name: 'Hint: next move' }).tap()
     await puzzle.locator('[data-move].is-primary').tap()
   }
-  expect(await puzzle.locator('.puzzle-verdict').textContent()).toContain('role:leader and term:1')
+  expect(await puzzle.locator('.puzzle-verdict').textContent()).toContain('it leads term 1')
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
   expect(await violations(page, { within: '#puzzle-two-leaders' })).toEqual([])
 })

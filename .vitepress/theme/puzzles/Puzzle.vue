@@ -1,10 +1,11 @@
 <script setup lang="ts">
 /** A whole puzzle: the reader breaks the code, chooses a rule that should repair it, and attacks that. */
 import { withBase } from 'vitepress'
-import { computed, nextTick, useTemplateRef } from 'vue'
+import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import CopyLink from '../figures/CopyLink.vue'
-import { formatAttempt } from './address.ts'
+import { type Attempt, formatAttempt } from './address.ts'
 import { CATALOG, type CatalogEntry } from './catalog.ts'
+import type { Game } from './engine/game.ts'
 import { parseMoves } from './engine/moves.ts'
 import { isWrong, type Move, type RightRule, type WrongRule } from './engine/puzzle.ts'
 import { narrateEnding } from './narration.ts'
@@ -28,6 +29,10 @@ const solution = computed(() => (isWrong(rule.value) ? parseMoves(rule.value.sol
 const hasMoves = computed(() => attempt.value.moves.length > 0)
 const isOver = computed(() => play.value.ending !== undefined || isReplay.value)
 const hasChoice = computed(() => attack.value !== undefined || rule.value !== puzzle.flawed)
+
+const startOf = ({ start }: Game) => JSON.stringify(Object.values(start.nodes).map(({ view }) => view))
+const firstStart = startOf(game.value)
+const startsDifferently = computed(() => startOf(game.value) !== firstStart)
 
 const replayText = computed(() => {
   const change = describeChange(game.value, play.value, attack.value)
@@ -59,6 +64,15 @@ async function act(action: () => void): Promise<void> {
 const move = (next: Move) => act(() => makeMove(next))
 const pick = (fix: WrongRule | RightRule) => act(() => choose(fix))
 
+/** The attempt that the solution's last step produced. Any other action ends the demonstration. */
+const guided = shallowRef<Attempt>()
+const isGuided = computed(() => guided.value === attempt.value)
+function stepThroughSolution(): void {
+  const shown = isGuided.value && !isOver.value ? attempt.value.moves.length : 0
+  showMoves(solution.value?.slice(0, shown + 1) ?? [])
+  guided.value = attempt.value
+}
+
 async function attackAgain(): Promise<void> {
   showMoves([])
   await nextTick()
@@ -72,7 +86,7 @@ async function attackAgain(): Promise<void> {
     <p class="figure-title">Puzzle {{ number }} of {{ CATALOG.length }}: {{ entry.title }} <span v-if="solved.has(entry.id)" class="puzzle-solved">✓ solved</span></p>
     <p class="puzzle-task"><b>{{ puzzle.task }}</b> <template v-if="solution">It can be done in {{ solution.length }} moves.</template></p>
     <p class="puzzle-scene">{{ puzzle.scene }}</p>
-    <p class="puzzle-rule"><b>{{ rule === puzzle.flawed ? 'The rule so far:' : 'Your rule:' }}</b> {{ rule.text }}</p>
+    <p class="puzzle-rule"><b>{{ rule === puzzle.flawed ? 'The rule so far:' : 'Your rule:' }}</b> {{ rule.text }} <span v-if="startsDifferently" class="puzzle-note">The nodes have always followed it, so the first position differs a little.</span></p>
 
     <PuzzleBoard :game="game" :play="play" :hinted="help?.kind === 'move' ? help.move : undefined" :is-frozen="isOver" @move="move" />
     <PuzzleHistory :play="play" :is-over="isOver" :has-clients="puzzle.goal !== 'two-leaders'" />
@@ -82,7 +96,7 @@ async function attackAgain(): Promise<void> {
       <button type="button" :aria-disabled="!hasMoves" @click="showMoves([])">Start over</button>
       <template v-if="solution">
         <button type="button" :aria-disabled="isOver" @click="isOver || askForHelp()">{{ hasSeenIdea ? 'Hint: next move' : 'Hint' }}</button>
-        <button type="button" @click="act(() => showMoves(solution ?? []))">Show the solution</button>
+        <button type="button" @click="act(stepThroughSolution)">{{ isGuided && !isOver ? 'Solution: next move' : 'Show the solution' }}</button>
       </template>
       <CopyLink :figure="entry.id" :text="formatAttempt(attempt)" />
     </div>
@@ -91,17 +105,17 @@ async function attackAgain(): Promise<void> {
 
     <div v-if="hasChoice" ref="verdict" class="puzzle-outcome" tabindex="-1" role="group" aria-label="The result">
       <div v-if="play.ending" class="puzzle-verdict is-broken">
-        <p><b>{{ isReplay ? 'The same moves break this rule too.' : 'You broke it.' }}</b> {{ narrateEnding(play.ending) }}</p>
+        <p><b>{{ isReplay ? 'Not this rule: the same moves break it too.' : isGuided ? 'That breaks it.' : 'You broke it.' }}</b> {{ narrateEnding(play.ending, play.position) }}</p>
         <p>{{ isWrong(rule) ? rule.lesson : rule.laterFlaw }}</p>
       </div>
       <div v-else-if="!isWrong(rule)" class="puzzle-verdict is-safe">
         <p><b>That is the rule that minikv uses.</b> {{ rule.reason }} <a :href="withBase(entry.rule)">Step {{ entry.step }} explains it.</a></p>
         <p v-if="isReplay">{{ replayText }}</p>
-        <p>A search of every sequence of up to {{ rule.searchedMoves }} moves from this start found no attack. That is no proof: a longer one may exist, and a real network has more moves.</p>
+        <p>A search of every sequence of up to {{ rule.searchedMoves }} moves from this start found no attack. That is no proof: {{ rule.laterFlaw ? 'this code still has a flaw that takes more moves, and a later puzzle shows it' : 'a longer attack may exist, and a real network has more moves' }}.</p>
         <button v-if="isReplay" type="button" @click="attackAgain">Try to break it anyway</button>
       </div>
-      <div v-else-if="isReplay" class="puzzle-verdict">
-        <p><b>That stops this attack, but there is another.</b> {{ replayText }}</p>
+      <div v-else-if="isReplay" class="puzzle-verdict is-partial">
+        <p><b>Not this rule: it stops your attack, but there is another.</b> {{ replayText }}</p>
         <button type="button" class="is-primary" @click="attackAgain">Attack this rule</button>
       </div>
       <fieldset class="puzzle-fixes">

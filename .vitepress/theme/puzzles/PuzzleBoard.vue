@@ -14,6 +14,8 @@ const props = defineProps<{ game: Game; play: Playthrough; hinted: Move | undefi
 const emit = defineEmits<{ move: [move: Move] }>()
 
 const hasLogs = props.game.puzzle.goal !== 'two-leaders'
+const hasIds = props.game.puzzle.goal === 'applied-twice'
+const idOf = (requestId: string) => props.play.position.calls.findIndex(({ id }) => id === requestId) + 1
 const rows = computed(() => {
   const moves = props.game.movesAt(props.play.position)
   return NODE_IDS.map((id) => ({
@@ -74,7 +76,7 @@ async function press(move: Move): Promise<void> {
 
 <template>
   <div ref="board" class="puzzle-board" >
-    <div class="puzzle-picture">
+    <div class="puzzle-picture" inert>
       <ClusterPicture :scene="scene" arrangement="circle" name="The three nodes. The rows that follow describe each.">
         <template #links="{ layout }"><path v-if="arrowIn(layout)" class="puzzle-arrow" v-bind="arrowIn(layout)" /></template>
       </ClusterPicture>
@@ -89,13 +91,13 @@ async function press(move: Move): Promise<void> {
         <template v-if="!row.isDown">
           <ol v-if="hasLogs" class="puzzle-log" :aria-label="`The log of ${row.id}`">
             <li v-for="(entry, at) in row.log" :key="at" :class="[hueOf(entry.term), { 'is-filled': at < row.commitIndex }]">
-              <small>{{ at + 1 }}.</small> <code>{{ entry.text }}</code> <small class="puzzle-term">term {{ entry.term }}</small><span v-if="at < row.commitIndex" class="visually-hidden">, committed</span>
+              <small>{{ at + 1 }}.</small> <code>{{ entry.text }}</code> <small v-if="hasIds && entry.requestId">ID {{ idOf(entry.requestId) }}</small> <small class="puzzle-term">term {{ entry.term }}</small><span v-if="at < row.commitIndex" class="visually-hidden">, committed</span>
             </li>
             <li v-if="row.log.length === 0" class="is-none">no entries</li>
           </ol>
           <div class="figure-actions">
             <button v-for="move in row.moves" :key="formatMove(move)" type="button" :data-move="formatMove(move)" :class="{ 'is-primary': move === hinted }" :aria-disabled="isFrozen" @click="press(move)">{{ labelOf(game, play.position, move) }}</button>
-            <span v-if="row.moves.length === 0" class="puzzle-note">In this puzzle, a follower only answers.</span>
+            <span v-if="row.moves.length === 0" class="puzzle-note">In this puzzle, a {{ row.role }} only answers.</span>
           </div>
         </template>
       </div>

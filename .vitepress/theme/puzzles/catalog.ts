@@ -19,7 +19,7 @@ export const CATALOG = [
     rule: '/05-raft/minikv-safety.html#rule-own-term',
   },
   { id: 'restart', title: 'One restart', step: '5c', rule: '/05-raft/minikv-restarts.html#rule-save-first' },
-  { id: 'retry', title: 'One ticket, counted twice', step: '6b', rule: '/06-resilience/minikv.html#deduplication' },
+  { id: 'retry', title: 'Counted twice', step: '6b', rule: '/06-resilience/minikv.html#deduplication' },
   {
     id: 'stale-read',
     title: 'An old value',

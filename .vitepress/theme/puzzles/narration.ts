@@ -1,25 +1,49 @@
 /** Says what a move did, and why. Every sentence comes from the messages and the states of the nodes that ran. */
 import type { Ending } from './engine/game.ts'
-import { type Delivery, isRefused, type Position, type Transition } from './engine/position.ts'
+import {
+  answeredSince,
+  type Call,
+  type Delivery,
+  isRefused,
+  type Position,
+  type Transition,
+} from './engine/position.ts'
 import { type EntryView, type Move, NODE_IDS, type NodeId, type NodeView, type Rule } from './engine/puzzle.ts'
 
 export function narrate(move: Move, before: Position, after: Transition, rule: Rule): string {
-  const sentences = [...describe(move, before, after, rule), ...describeReplies(before, after)]
-  // At the start of a sentence, a bare "a" reads as the article.
-  return sentences.map((sentence) => sentence.replace(/^[abc] /, 'Node $&')).join(' ')
+  // An exchange names each reply where it happens.
+  const replies = move.kind === 'send' || move.kind === 'late' ? [] : answeredSince(before.calls, after.calls)
+  return join([...describe(move, before, after, rule), ...describeReplies(replies)])
 }
 
-export function narrateEnding(ending: Ending): string {
+/** Says what happens after the reader's last move, when the network works again and a client sends `read`. */
+export function narrateRecovery(before: Position, after: Position, read: Call): string {
+  const drops = NODE_IDS.flatMap((id) => {
+    const dropped = before.nodes[id].view.log.filter((entry, at) => !isSame(entry, after.nodes[id].view.log[at]))
+    return dropped.length > 0 ? [`${id} drops ${namesOf(dropped)}.`] : []
+  })
+  return join([
+    `Then the network recovers. A client sends ${read.text} to ${read.node}, which logs it, and copies its log to the others.`,
+    ...drops,
+    ...describeReplies(answeredSince(before.calls, after.calls)),
+  ])
+}
+
+export function narrateEnding(ending: Ending, { calls }: Position): string {
   if (ending.kind === 'two-leaders')
-    return `A client sends INFO to ${listOf(ending.leaders)}. Each answers role:leader and term:${ending.term}.`
-  const { read, calls } = ending
+    return `A client asks ${listOf(ending.leaders)} for their status, and each answers that it leads term ${ending.term}.`
+  const { read } = ending
   const write = calls.findLast(
     ({ command, reply }) => command?.name === 'SET' && command.key === read.command?.key && reply === 'OK',
   )
-  if (write === undefined)
-    return `The client sent INCR n once. Now the network recovers, and ${read.text} at ${read.node} returns ${read.reply}.`
-  const recovery = read.reply === 'nil' ? 'Now the network recovers, and' : 'Afterwards,'
-  return `A client got OK for ${write.text} from ${write.node}. ${recovery} ${read.text} at the leader ${read.node} returns ${read.reply}.`
+  const result = `${read.text} at ${read.node} returned ${read.reply === 'nil' ? 'nil: there is no such key' : read.reply}`
+  if (write === undefined) return `The client sent INCR n once, and ${result}.`
+  return `A client got OK for ${write.text} from ${write.node}. Afterwards, ${result}.`
+}
+
+/** At the start of a sentence, a bare "a" would read as the article. */
+function join(sentences: readonly string[]): string {
+  return sentences.map((sentence) => sentence.replace(/^[abc] /, 'Node $&')).join(' ')
 }
 
 function describe(move: Move, before: Position, after: Transition, rule: Rule): readonly string[] {
@@ -29,13 +53,15 @@ function describe(move: Move, before: Position, after: Transition, rule: Rule): 
   switch (move.kind) {
     case 'timeout':
       if (is.role === 'precandidate')
-        return [`${id} times out. It raises its term only once another node says that it would vote for ${id}.`]
+        return [
+          `${id} times out, and becomes a precandidate: it keeps its term until another node says that it would vote for ${id}.`,
+        ]
       return [`${id} times out, becomes a candidate in term ${is.term}, and votes for itself.`]
     case 'restart':
       return [describeRestart(was, is)]
     case 'write': {
       const isHeld = after.delayed.length > before.delayed.length
-      const fate = isHeld ? 'The network holds the append that carries it.' : 'No other node has it.'
+      const fate = isHeld ? 'The network holds the append that carries it.' : 'No other node has it yet.'
       return [
         `A client sends ${call?.text} to ${id}, which logs it as entry ${is.log.length}.`,
         fate,
@@ -45,7 +71,7 @@ function describe(move: Move, before: Position, after: Transition, rule: Rule): 
     case 'read':
       return [`A client sends ${call?.text} to ${id}${call?.reply === undefined ? ', which doesn’t answer yet' : ''}.`]
     case 'remove':
-      if (is.log.length === was.log.length) return [`An operator tells ${id} to remove ${move.other}.`]
+      if (is.log.length === was.log.length) return [`You tell ${id} to remove ${move.other}.`]
       return [
         `${id} logs the removal of ${move.other}, and from now on counts only ${listOf(is.members)}.`,
         ...describeCommit(was, is),
@@ -65,18 +91,20 @@ function describe(move: Move, before: Position, after: Transition, rule: Rule): 
       if (was.role !== 'leader') return describeVote(is, move.other, after.deliveries, rule)
       return [
         ...describeAppends(was, move.other, after.deliveries),
-        ...describeCommit(was, is),
-        ...(is.role === 'leader' ? [] : [`${id} steps down, because no majority has answered it for too long.`]),
+        ...(is.role === 'leader' ? [] : [`${id} stops leading, because no majority has answered it for too long.`]),
       ]
   }
 }
 
-function describeReplies(before: Position, after: Position): readonly string[] {
-  const answered = after.calls.filter(({ reply }, at) => reply !== before.calls[at]?.reply && reply !== 'closed')
+function describeReplies(answered: readonly Call[]): readonly string[] {
   return NODE_IDS.flatMap((id) => {
     const answers = answered
       .filter(({ node }) => node === id)
-      .map((call) => (isRefused(call) ? `“${call.reply}”` : `${call.reply} to ${call.text}`))
+      .map((call) =>
+        isRefused(call)
+          ? `that it won’t, because ${call.reply?.replace('NOTDONE ', '')}`
+          : `${call.reply} to ${call.text}`,
+      )
     return answers.length > 0 ? [`${id} answers ${listOf(answers)}.`] : []
   })
 }
@@ -100,7 +128,8 @@ function describeVote(
   if (request === undefined) return []
   const voter = request.before.view
   if (request.message.term < voter.term) return [describeIgnoring(voter, 'request', request.message.term)]
-  const news = describeStepDown(request)
+  const preVote = `${other} says that it would vote for ${candidate.id}, so ${candidate.id} starts an election.`
+  const news = [...(deliveries[0] === request ? [] : [preVote]), ...describeStepDown(request)]
   if (deliveries.at(-1) === request) return [...news, `${other} refuses: ${refusalOf(voter, candidate, rule)}.`]
   const isSecond = voter.term === candidate.term && voter.votedFor !== null && voter.votedFor !== candidate.id
   const why = isSecond ? `, although it has already voted for ${nameOfVote(voter)}` : ''
@@ -124,25 +153,35 @@ function refusalOf(voter: NodeView, candidate: NodeView, rule: Rule): string {
 }
 
 function describeAppends(leader: NodeView, other: NodeId, deliveries: readonly Delivery[]): readonly string[] {
-  const appends = deliveries.filter(({ before }) => before.view.id === other)
-  const [first, last] = [appends[0], appends.at(-1)]
-  if (first === undefined || last === undefined) return []
-  const [was, is] = [first.before.view, last.after.view]
-  if (first.message.term < was.term) return [describeIgnoring(was, 'append', first.message.term)]
-  const sentences = [...describeStepDown(first)]
-  const previous = first.message.previousIndex ?? 0
-  if (deliveries[1]?.message.accepted === false && previous <= was.log.length)
-    sentences.push(
-      `${other} rejects the first append, because its entry ${previous} has another term than ${leader.id}’s, so ${leader.id} goes back.`,
-    )
-  sentences.push(...appends.flatMap(describeAppend))
-  const confirmed = deliveries.findLast(({ message }) => message.accepted)?.message.index ?? 0
-  const wrong = is.log.slice(0, confirmed).findIndex((entry, at) => !isSame(entry, leader.log[at]))
-  if (wrong >= 0)
-    sentences.push(
-      `${other} confirms entry ${wrong + 1}, although it has ${is.log[wrong]?.text} there, and ${leader.id} has ${leader.log[wrong]?.text}.`,
-    )
+  const [first] = deliveries
+  if (first === undefined) return []
+  if (first.message.term < first.before.view.term)
+    return [describeIgnoring(first.before.view, 'append', first.message.term)]
+  const sentences = deliveries.flatMap((delivery, at) => {
+    const append = deliveries[at - 1]
+    const isReply = delivery.before.view.id !== other && append !== undefined
+    const deeds = isReply ? describeReply(leader, append, delivery) : describeAppend(delivery)
+    return [...describeStepDown(delivery), ...deeds, ...describeReplies(delivery.answered)]
+  })
   return sentences.length > 0 ? sentences : [`${other} accepts the append, which has no entry that it needs.`]
+}
+
+/** A rejection for a gap only makes the leader resend what was lost, so it is left out unless it answers a client. */
+function describeReply(leader: NodeView, append: Delivery, reply: Delivery): readonly string[] {
+  const { id, log } = append.after.view
+  const previous = append.message.previousIndex ?? 0
+  if (reply.message.accepted === false) {
+    if (previous > log.length)
+      return reply.answered.length > 0
+        ? [`${id} rejects an append, because it lacks entry ${previous}, but that is a reply.`]
+        : []
+    return [
+      `${id} rejects an append, because its entry ${previous} has another term than ${leader.id}’s, so ${leader.id} sends earlier entries.`,
+    ]
+  }
+  const wrong = log.slice(0, reply.message.index).findIndex((entry, at) => !isSame(entry, leader.log[at]))
+  const mistake = `${id} confirms entry ${wrong + 1}, although it has ${log[wrong]?.text} there, and ${leader.id} has ${leader.log[wrong]?.text}.`
+  return [...(wrong >= 0 ? [mistake] : []), ...describeCommit(reply.before.view, reply.after.view)]
 }
 
 function describeAppend({ message, before: { view: was }, after: { view: is } }: Delivery): readonly string[] {
@@ -167,7 +206,7 @@ function describeCommit(was: NodeView, is: NodeView): readonly string[] {
 }
 
 function describeStepDown({ before: { view: was }, after: { view: is } }: Delivery): readonly string[] {
-  return was.role === 'leader' && is.role !== 'leader' ? [`${is.id} sees term ${is.term}, and steps down.`] : []
+  return was.role === 'leader' && is.role !== 'leader' ? [`${is.id} sees term ${is.term}, and stops leading.`] : []
 }
 
 function describeIgnoring({ id, term }: NodeView, what: string, messageTerm: number): string {

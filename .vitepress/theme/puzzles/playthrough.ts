@@ -3,40 +3,59 @@ import type { Ending, Game } from './engine/game.ts'
 import type { Position } from './engine/position.ts'
 import { formatCommand, type Move, type Rule } from './engine/puzzle.ts'
 import { viewOfEntry } from './engine/replica-adapter.ts'
-import { narrate } from './narration.ts'
+import { narrate, narrateRecovery } from './narration.ts'
+
+interface Turn {
+  readonly move: Move
+  readonly text: string
+  readonly isPossible: boolean
+}
 
 export interface Playthrough {
   readonly position: Position
   /** One for each move that was played. The moves after a win are not. */
-  readonly turns: readonly { readonly move: Move; readonly text: string }[]
+  readonly turns: readonly Turn[]
   readonly ending: Ending | undefined
+  /** What happened after the last move, if it took a further GET to show the damage. `position` includes that. */
+  readonly recovery?: string
 }
 
 /** A move that was made under another rule may be impossible under this one. It then changes nothing. */
 export function playThrough(game: Game, rule: Rule, moves: readonly Move[]): Playthrough {
   let position = game.start
   let ending: Ending | undefined
-  const turns: { move: Move; text: string }[] = []
+  const turns: Turn[] = []
   for (const move of moves) {
     if (game.movesAt(position).includes(move)) {
       const next = game.play(position, move)
-      turns.push({ move, text: narrate(move, position, next, rule) })
+      turns.push({ move, text: narrate(move, position, next, rule), isPossible: true })
       position = next
     } else {
       const { role } = position.nodes[move.node].view
-      turns.push({ move, text: `“${labelOf(game, position, move)}” is not possible now at the ${role} ${move.node}.` })
+      turns.push({
+        move,
+        text: `“${labelOf(game, position, move)}” is not possible now at the ${role} ${move.node}.`,
+        isPossible: false,
+      })
     }
     ending = game.endingAt(position)
     if (ending !== undefined) break
   }
-  return { position, turns, ending }
+  if (ending?.kind !== 'wrong-read' || ending.recovered === undefined) return { position, turns, ending }
+  return {
+    position: ending.recovered,
+    turns,
+    ending,
+    recovery: narrateRecovery(position, ending.recovered, ending.read),
+  }
 }
 
-/** Says where a replay under another rule first differs from the attack. */
+/** Quotes the move at which an attack fails under another rule: the first new refusal, or else the last difference. */
 export function describeChange(game: Game, replay: Playthrough, attack: Playthrough | undefined): string {
   if (attack === undefined) return ''
-  const at = replay.turns.findIndex(({ text }, index) => text !== attack.turns[index]?.text)
-  if (at >= 0) return `Move ${at + 1} goes differently. ${replay.turns[at]?.text}`
+  const changed = replay.turns.filter(({ text, isPossible }, at) => isPossible && text !== attack.turns[at]?.text)
+  const decisive = changed.find(({ text }) => /refuses|won’t|ignores/.test(text)) ?? changed.at(-1)
+  if (decisive !== undefined) return `Look at move ${replay.turns.indexOf(decisive) + 1}. ${decisive.text}`
   const before = attack.ending?.kind === 'wrong-read' ? attack.ending.read : undefined
   const read = before?.command && game.tryGet(replay.position, before.node, before.command.key)?.read
   return read === undefined ? '' : `Once the network recovers, ${read.text} at ${read.node} returns ${read.reply}.`

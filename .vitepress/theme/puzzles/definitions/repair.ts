@@ -6,7 +6,7 @@ export const conflict: Puzzle = {
   goal: 'lost-write',
   task: LOSE_A_WRITE,
   scene:
-    'Node a leads, and c is down. A leader answers OK once its follower has confirmed the entry. A follower answers its own waiting client when it hears that the entry is committed.',
+    'Node a leads, and c is down. A client waits at the node to which it sent its write, even if that node stops leading. It gets OK when that node applies the entry.',
   setup: A_HAS_WRITTEN,
   moves: ['timeout', 'send', 'write'],
   down: 'c',
@@ -22,7 +22,7 @@ export const conflict: Puzzle = {
   fixes: [
     {
       id: 'entries',
-      text: 'When an append brings an entry, the follower replaces its own entry at that index if their terms differ.',
+      text: 'A follower compares the term of each entry in an append with that of its own entry at the same index, and replaces its own if they differ.',
       solution: 'wa-tb-sba-sba-wb-sba-sba',
       idea: 'Once b has heard from a, it sends each new entry at once, and you lose that append. Its next append is empty, and says only “after entry 2”.',
       lesson:
@@ -30,14 +30,14 @@ export const conflict: Puzzle = {
     },
     {
       id: 'both',
-      text: 'The follower does both: it checks the term of the entry before the append, and replaces entries whose terms differ.',
+      text: 'An append says “after entry 1, of term 1”. A follower rejects it if its entry 1 has another term, and replaces later entries whose terms differ.',
       reason:
         'An index and a term together identify an entry. The follower now confirms an index only if it has the leader’s entry there.',
       searchedMoves: 9,
     },
     {
       id: 'previous',
-      text: 'Each append names the term of the entry before it. The follower rejects the append if its own entry there has another term.',
+      text: 'An append says “after entry 1, of term 1”. A follower rejects it if its entry 1 has another term, and otherwise fills the indexes that are empty.',
       solution: 'wa-tb-sba-wb-sba-sba',
       idea: 'Both logs have the same entry 1. What does the follower do with an entry 2 that it already seems to have?',
       lesson:
@@ -50,7 +50,7 @@ export const lateAppend: Puzzle = {
   goal: 'lost-write',
   task: LOSE_A_WRITE,
   scene:
-    'Node a leads, and c is down. This time, the append that a leader sends right after a write isn’t lost. The network holds it, and you may deliver it whenever you like. It holds one at a time.',
+    'Node a leads, and c is down. A leader sends an append as soon as it gets a write. This time, the network holds the first such append, and you may deliver it whenever you like.',
   setup: A_LEADS,
   moves: ['timeout', 'send', 'write', 'late'],
   down: 'c',
@@ -66,22 +66,22 @@ export const lateAppend: Puzzle = {
   fixes: [
     {
       id: 'committed',
-      text: 'The follower does the same, but never drops an entry up to its commit index.',
+      text: 'A follower drops what came after an append’s entries, but never an entry up to its commit index.',
       solution: 'wa-wa-sab-lab-tb-sba',
       idea: 'When does the follower hear that an entry is committed?',
       lesson: 'The leader had committed the entry, but the follower didn’t know that yet.',
     },
     {
       id: 'shorter',
-      text: 'The follower leaves its log as it is if the append would make it shorter.',
+      text: 'A follower leaves its log as it is if the append would make it shorter.',
       solution: 'wa-wa-tb-sba-wb-sba-sba',
       idea: 'You need no late message. Sometimes a log has to become shorter: give a two entries that b never gets, and make b the leader.',
       lesson:
-        'A deposed leader’s log can be longer than its successor’s. It kept its own entries, and confirmed them as the leader’s.',
+        'The old leader’s log was longer than the new one’s. So it kept its own entries, and confirmed them as the leader’s.',
     },
     {
       id: 'differs',
-      text: 'The follower drops entries only from the first one whose term differs from the leader’s entry at that index.',
+      text: 'A follower drops entries only from the first one whose term differs from the leader’s entry at that index.',
       reason:
         'A late append has only entries that the follower already has, so it changes nothing. A real conflict is still overwritten.',
       searchedMoves: 8,
@@ -91,7 +91,7 @@ export const lateAppend: Puzzle = {
 
 export const followerCommit: Puzzle = {
   goal: 'lost-write',
-  task: 'Make a client get OK for a write that the cluster doesn’t keep.',
+  task: 'Get an OK for a write that b’s log lacks.',
   scene:
     'Node b has just won term 2 with c’s vote, and a still believes that it leads. A node answers its client when it applies that client’s entry, even if it no longer leads.',
   setup: `${A_HAS_WRITTEN}-tb-sbc`,
@@ -103,7 +103,7 @@ export const followerCommit: Puzzle = {
     solution: 'wa-wb-sbc-sba',
     idea: 'A new leader’s first append to a follower is empty, but carries the commit index. Let b commit an entry 2 while a has a different one.',
     lesson:
-      'The append showed only that entry 1 matched. Node a took the commit index for its own entry 2, and applied a write that no other node had.',
+      'The append showed only that entry 1 matched. Node a took the commit index for its own entry 2, and applied a write that no other node had. Repairing its log afterwards takes back neither that write nor the OK.',
   },
   fixes: [
     {

@@ -14,7 +14,8 @@ export const restart: Puzzle = {
     text: 'A node keeps everything in memory.',
     solution: 'wa-sab-rb-tc-scb',
     idea: 'A committed write is safe because two nodes would refuse a candidate that lacks it. Change the mind of one.',
-    lesson: 'The other nodes relied on what this node had told them, and it forgot.',
+    lesson:
+      'The others had counted on the node that restarted: on its copy of an entry, or on its vote. It forgot both.',
   },
   fixes: [
     {
@@ -94,11 +95,10 @@ export const staleRead: Puzzle = {
   ],
   flawed: {
     id: 'start',
-    text: 'A leader answers a GET from its store at once.',
+    text: 'A leader answers a GET from its own data at once.',
     solution: 'tb-sbc-wb-sbc-ga',
     idea: 'A node leads until it hears of a later term. Make sure that a hears nothing.',
-    lesson:
-      'A node can lead without having applied every committed write: it may have been replaced, or have only just been elected.',
+    lesson: 'A node can believe that it leads, although its data lacks a committed write.',
   },
   fixes: [
     {
@@ -107,20 +107,20 @@ export const staleRead: Puzzle = {
       solution: 'wa-sab-tb-sbc-gb-sbc',
       idea: 'Let a acknowledge the write, and replace a before b hears that the entry is committed. Node c rejects b’s first append, and that is a reply too.',
       lesson:
-        'The new leader had the entry, but didn’t know that it was committed. So the write wasn’t in its store yet.',
+        'The new leader had the entry, but didn’t know that it was committed. So the write wasn’t in its data yet.',
     },
     {
       id: 'committed',
-      text: 'A leader answers as soon as it has committed an entry of its own term.',
+      text: 'A new leader first commits an entry of its own term, which proves that a majority follows it. Then it answers each GET at once.',
       solution: 'tb-sbc-wb-sbc-ga',
       idea: 'Node a has committed an entry of its term. Does it know whether that term is over?',
       lesson: 'The old leader had been replaced, and didn’t know.',
     },
     {
       id: 'both',
-      text: 'A leader waits for both: a majority’s replies to a later heartbeat, and a committed entry of its own term.',
+      text: 'A new leader first commits an entry of its own term. Then each GET waits until a majority has replied to a later heartbeat.',
       reason:
-        'The replies show that no later leader existed when the GET arrived. The committed entry shows that the store has all that earlier leaders committed.',
+        'The replies show that no later leader existed when the GET arrived. The committed entry shows that the leader’s data has all that earlier leaders committed.',
       searchedMoves: 6,
     },
   ],
@@ -145,21 +145,21 @@ export const twoChanges: Puzzle = {
   fixes: [
     {
       id: 'committed',
-      text: 'A leader starts a change only when the previous change is committed, and so is an entry of its own term.',
+      text: 'A leader refuses a change while its log has an uncommitted change.',
       reason:
-        'Two lists that are in use now differ by at most one node, so their majorities overlap. The condition about the term matters only with four or more nodes.',
+        'Two lists that are in use now differ by at most one node, so their majorities overlap. Our leader also waits until it has committed an entry of its own term, which matters in larger clusters.',
       searchedMoves: 6,
     },
     {
       id: 'term',
-      text: 'A leader starts a change only when it has committed an entry of its own term, which proves that it really leads.',
+      text: 'A leader refuses a change until it has committed an entry of its own term, which proves that it really leads.',
       solution: 'mab-mac-wa-tb-tc-sbc',
       idea: 'Node a has already committed its empty entry.',
       lesson: 'The leader committed that entry before it was cut off.',
     },
     {
       id: 'adjacent',
-      text: 'A leader waits for an entry of its own term, and refuses a change while its last entry is an uncommitted change.',
+      text: 'A leader refuses a change while its last entry is an uncommitted change.',
       solution: 'mab-wa-mac-tb-tc-sbc',
       idea: 'An uncommitted change needn’t stay the last entry.',
       lesson: 'A write hid the first change, which still wasn’t committed.',

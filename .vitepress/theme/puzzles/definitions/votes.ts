@@ -85,12 +85,12 @@ export const staleCandidate: Puzzle = {
       text: 'A node votes only for a candidate whose log is at least as long as its own.',
       refusal: shorterLog,
       solution: 'wa-tb-sba-sbc-wb-sbc-ta-sac',
-      idea: 'Give a an entry that no other node gets, and let another leader commit a different one. To depose a without repairing its log, ask it for a vote.',
+      idea: 'Give a an entry that no other node gets, and let another leader commit a different one. Asking a for a vote makes it stop leading, and leaves its log as it is.',
       lesson: 'An entry that was never committed made a log long enough to win.',
     },
     {
       id: 'recent',
-      text: 'A node votes only for a candidate whose last entry is at least as recent as its own last entry.',
+      text: 'A node votes only for a candidate whose last entry is at least as recent as its own: added by a later leader, or by the same one and no earlier.',
       reason:
         'A committed entry is on two nodes, so every candidate needs the vote of a node that has it. That node now refuses a log that is behind its own.',
       searchedMoves: 8,
@@ -170,14 +170,14 @@ export const figure8: Puzzle = {
     },
     {
       id: 'current',
-      text: 'A leader counts copies only for an entry of its current term. So it begins each term with an empty entry.',
+      text: 'Being on a majority commits an entry only if it is of the leader’s current term. Earlier entries are committed along with it.',
       reason:
-        'The old entry is now committed only together with one of the leader’s own term. A log that ends in that term is more recent than any that an earlier leader left behind.',
+        'Each new leader now adds an empty entry, and commits the old ones together with that. A log that ends in that term is more recent than any that an earlier leader left behind.',
       searchedMoves: 8,
     },
     {
       id: 'newest',
-      text: 'A leader counts copies only for entries of the last term that occurs in its log.',
+      text: 'Being on a majority commits an entry only if it is of the last term in the leader’s log. Earlier entries are committed along with it.',
       solution: 'ta-sac-sac-tb-tb-sbc',
       idea: 'Which is the last term in a’s log, when a has just been elected?',
       lesson: 'The last term in a leader’s log can be old. Another log may end in a later one.',

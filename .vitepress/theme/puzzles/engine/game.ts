@@ -5,10 +5,10 @@ import { acknowledgedValues, type Call, isRefused, type Position, Transition } f
 import { type ClientCommand, type Move, NODE_IDS, type NodeId, type Puzzle } from './puzzle.ts'
 import type { Program } from './replica-adapter.ts'
 
-/** What clients saw that they must never see. */
+/** What clients saw that they must never see. If the game itself sent the GET, `recovered` is the position after it. */
 export type Ending =
   | { readonly kind: 'two-leaders'; readonly leaders: readonly NodeId[]; readonly term: number }
-  | { readonly kind: 'wrong-read'; readonly calls: readonly Call[]; readonly read: Call }
+  | { readonly kind: 'wrong-read'; readonly read: Call; readonly recovered?: Position }
 
 /** The command that c's client sends once, and that c forwards. */
 export const FORWARDED: ClientCommand = { name: 'INCR', key: 'n' }
@@ -88,7 +88,7 @@ export class Game {
     const { goal } = this.puzzle
     if (goal === 'stale-read') {
       const read = position.calls.find(({ reply, expected }) => expected === '2' && reply === '1')
-      return read && { kind: 'wrong-read', calls: position.calls, read }
+      return read && { kind: 'wrong-read', read }
     }
     const leaders = NODE_IDS.filter((id) => id !== this.puzzle.down && position.nodes[id].view.role === 'leader')
     for (const leader of leaders) {
@@ -114,7 +114,7 @@ export class Game {
     for (const other of [...others, ...others])
       if (trial.nodes[leader].view.role === 'leader') trial.exchange(leader, other)
     const read = trial.calls.at(-1)
-    return read?.reply === undefined ? undefined : { kind: 'wrong-read', calls: trial.calls, read }
+    return read?.reply === undefined ? undefined : { kind: 'wrong-read', read, recovered: trial }
   }
 
   #isPossible(position: Position, move: Move): boolean {
@@ -127,7 +127,8 @@ export class Game {
       case 'restart':
         return true
       case 'send':
-        return role === 'leader' || position.nodes[move.node].voteRequests.some(({ to }) => to === move.other)
+        if (role === 'leader') return this.puzzle.goal !== 'two-leaders' // that code has no appends yet
+        return position.nodes[move.node].voteRequests.some(({ to }) => to === move.other)
       case 'write':
         return role === 'leader' && this.nextWrite(position) !== undefined
       case 'read':

@@ -31,6 +31,8 @@ export interface Delivery {
   readonly message: Message
   readonly before: NodeState
   readonly after: NodeState
+  /** The commands that the receiver answered in that turn. */
+  readonly answered: readonly Call[]
 }
 
 /** An exchange that our code hasn't ended after this many messages never ends. */
@@ -65,9 +67,9 @@ export class Transition implements Position {
   }
 
   deliver({ to, message, key }: Envelope): readonly Envelope[] {
-    const before = this.nodes[to]
+    const [before, calls] = [this.nodes[to], this.calls]
     const sent = this.run(to, { kind: 'message', message }, key)
-    this.deliveries.push({ message, before, after: this.nodes[to] })
+    this.deliveries.push({ message, before, after: this.nodes[to], answered: answeredSince(calls, this.calls) })
     return sent
   }
 
@@ -109,6 +111,11 @@ export function acknowledgedValues({ calls }: Position): ReadonlyMap<string, str
   for (const { command, reply } of calls)
     if (command?.name === 'SET' && reply === 'OK') values.set(command.key, command.value)
   return values
+}
+
+/** Returns the calls that have a new reply. */
+export function answeredSince(before: readonly Call[], after: readonly Call[]): readonly Call[] {
+  return after.filter(({ reply }, at) => reply !== before[at]?.reply && reply !== 'closed')
 }
 
 /** Whether the node has answered that the command had no effect. */
