@@ -6,6 +6,7 @@ import { decodeSaved, encodeSaved } from '../../.vitepress/theme/playground/addr
 import { captionOf } from '../../.vitepress/theme/playground/cluster-scene.ts'
 import { flightsAt, indexFlights } from '../../.vitepress/theme/playground/flights.ts'
 import { narrate } from '../../.vitepress/theme/playground/narration.ts'
+import { progressNoteOf } from '../../.vitepress/theme/playground/progress-note.ts'
 import { timelineOf } from '../../.vitepress/theme/playground/timeline.ts'
 
 const state = (node: string, fields: Partial<NodeState>): NodeState => ({
@@ -71,6 +72,42 @@ test('playback waits for a slow election, and stops before the console gives up 
   const empty = { messages: [], cuts: [], files: [], chunks: [], flags: [], notices: [] }
   const run: Run = { mode: 'cluster', nodes: ['a', 'b'], openMs: 0, readyMs: 0, endMs: 14_000, lines, states, ...empty }
   expect(timelineOf(run).stopsMs).toEqual([2_500, 4_000, 14_000])
+})
+
+test('playback doesn’t stop in a lull before a key event', () => {
+  const lines: Line[] = [
+    { atMs: 100, kind: 'command', node: 'a', text: 'SET x 2', command: 1 },
+    { atMs: 4_100, kind: 'reply', node: 'a', text: '(error) UNCERTAIN too late', command: 1 },
+  ]
+  const states = [state('a', { role: 'leader' }), state('a', { atMs: 1_100 })]
+  const empty = { messages: [], cuts: [], files: [], chunks: [], flags: [], notices: [] }
+  const run: Run = { mode: 'cluster', nodes: ['a'], openMs: 0, readyMs: 50, endMs: 6_000, lines, states, ...empty }
+  expect(timelineOf(run).stopsMs).toEqual([1_100, 4_100])
+  expect(timelineOf(run, 'no-majority')).toMatchObject({
+    stopsMs: [4_100],
+    keyEvents: [{ atMs: 4_100, text: 'After 4.0 s, SET x 2 returns UNCERTAIN.' }],
+    outcomeMs: undefined,
+  })
+})
+
+test('a leader that crashes is not told as stepping down at its restart', () => {
+  const leader = state('a', { role: 'leader' })
+  expect(story(leader, { ...leader, condition: 'down' }, state('a', {}))).toEqual(['a becomes the leader in term 1'])
+})
+
+test.each([
+  ['5b.4', '5b.4', /^Your program hasn’t passed the checks of 5b\.4 yet/],
+  ['5b.4', '5a.1', /^Your program is at 5a\.1, and hasn’t passed/],
+  ['5b', '5b.8', /hasn’t passed the checks of 5b yet/],
+  ['5b.4', '5b.5', /^$/],
+  ['5b.5', '5b.6', /^$/],
+  ['5b.5', '5b.7', /has passed 5b\.6, which changes this run/],
+  ['5b.5', undefined, /has passed 5b\.6/],
+  ['7d.7', undefined, /^$/],
+])('the playground of %s has the right note for a reader at %s', (step, unfinished, note) => {
+  const result = { hasBegun: true, ...(unfinished && { unfinished }) }
+  expect(progressNoteOf(step, { ...result, program: 'mine' }) ?? '').toMatch(note)
+  expect(progressNoteOf(step, { ...result, program: 'ours' })).toBeUndefined()
 })
 
 const heartbeat = (sentMs: number, fields: Partial<Message> = {}): Message => ({

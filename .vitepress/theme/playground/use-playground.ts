@@ -62,7 +62,7 @@ export function usePlayground(opening: RunRequest, key: string, screen: Screen, 
     if (refusal.value !== undefined) return false
     playback.pause()
     position.moveTo(afterMs)
-    playsNext = true
+    playsNext = action.kind !== 'drop-next' // which has no effect until the next command
     change({ actions: [...earlier, { ...action, afterMs }] })
     return true
   }

@@ -71,10 +71,10 @@ function lostAppend(run: Run): readonly (KeyEvent | undefined)[] {
   const rejection = run.messages.find(({ from, isYes, isVote, sentMs }) => {
     return from === follower && isYes === false && !isVote && sentMs >= loss.atMs
   })
-  const end = rejection && index > 0 ? `: its log ends at entry ${lastIndexAt(run, follower, rejection.sentMs)}` : ''
+  const gap = index > 0 ? `, because it lacks entry ${index}` : ''
   return [
     describe(loss, () => `The append from ${leader} to ${follower} is lost.`),
-    rejection && { atMs: rejection.sentMs, text: `${follower} rejects a later append${end}.` },
+    rejection && { atMs: rejection.sentMs, text: `${follower} rejects a later append${gap}.` },
     describe(copy, () => `${follower} has entry ${index}, which ${leader} has sent again.`),
   ]
 }
