@@ -61,7 +61,7 @@ describe('a request', () => {
     [{ step: '9z' }, /request\.step must be one of 2a, 3a, 5b, 5b\.2, got "9z"/],
     [{ step: '5b', seed: 0 }, /request\.seed must be an integer from 1 to 4294967295, got 0/],
     [{ step: '5b', folder: 'other' }, /a field of request must be one of .*, got "folder"/],
-    [{ step: '2a', situation: 'figure-8' }, /request\.situation must be one of prompt, .*, got "figure-8"/],
+    [{ step: '2a', situation: 'election' }, /request\.situation must be one of prompt, .*, got "election"/],
     [{ step: '5b', check: '../minikv-5b.jsonl' }, /request\.check must be the name of a failed check's replay file/],
     [{ step: '5b', check: 'minikv-5b.jsonl', actions: [kill] }, /no situation and no actions/],
     [{ step: '5b', untilMs: LIMITS.durationMs + 1 }, /request\.untilMs must be an integer from 0 to 120000/],

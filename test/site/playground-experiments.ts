@@ -102,13 +102,7 @@ export const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
   },
   '5b.5': { moves: ['Reconnect'], shows: [/^wrong: \w answers SET x 2 with OK/, DROPS], hasEqualLogs: true },
   '5b.6': { moves: ['Reconnect'], shows: [DROPS, /None of its waiting clients gets an OK/], hasEqualLogs: true },
-  '5b.7': {
-    moves: [PLAY],
-    shows: [/^c wins the election, without SET x new/, /^wrong: GET x returns "old"/],
-    breaksPromise: true,
-    afterwards: { moves: [PLAY], shows: [/^c doesn’t win/, /^GET x returns "new"/] },
-  },
-  '5b.8': { moves: [PLAY], shows: [/^wrong: GET x returns \(nil\)/], breaksPromise: true },
+  '5b.7': { moves: [PLAY], shows: [/^c has missed SET x new, and asks/, /^c doesn’t win/, /^GET x returns "new"/] },
   '5c': {
     predicted: /Both entries, and a commit index of 0/,
     moves: ['Restart a, b, c', 'GET x'],

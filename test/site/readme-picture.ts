@@ -5,6 +5,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
+import { findStep } from '../../chapters/commands/minikv/find-step.ts'
+import { recordStart } from '../../chapters/commands/minikv/passes.ts'
 import { launchBrowser, watchedPage } from './browser.ts'
 import { adoptProgram, PlaygroundReader } from './playground-reader.ts'
 import { type ServedSite, serveSite } from './served-site.ts'
@@ -20,6 +22,7 @@ const MAIN = 'chapters/minikv/main.ts'
 /** Shows the moment just before the old leader reads the entries that replace its own. */
 async function captureCluster(site: ServedSite, page: Page): Promise<Buffer> {
   adoptProgram(site.root, 'other-raft')
+  recordStart(site.root, findStep('5c')) // the reader has passed both playgrounds' steps
   await page.goto(`${site.address}/picture.html`)
   const playground = await new PlaygroundReader(page, 'A log that needs repair').reach()
   await playground.press('Reconnect')

@@ -1,7 +1,4 @@
 /** Prepares the situations. A script aims at roles and waits for events, so it relies on no particular design. */
-import { RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
-import { bulk } from '#minikv-checks/cluster/moves.node'
-import { list, type Nodes } from '#minikv-checks/cluster/network.node'
 import type { Controls } from '#minikv-checks/playground/controls.node'
 import {
   attempt,
@@ -24,12 +21,6 @@ import {
   settleWithFollower,
 } from '#minikv-checks/playground/stage-7-scripts.node'
 import { LATENCY_MS } from '#minikv-checks/playground/traffic'
-
-/** From now on, only these two nodes can communicate. */
-function pair(controls: Controls, ...nodes: Nodes): void {
-  const text = `only ${list(nodes)} can communicate`
-  controls.setLinks(text, (from, to) => (nodes.includes(from) && nodes.includes(to) ? 'repair' : 'cut'))
-}
 
 async function flipBit(controls: Controls): Promise<void> {
   await execute(controls, 'SET balance 100', 'SET owner Ada')
@@ -66,40 +57,6 @@ async function campaignWithStaleLog(controls: Controls): Promise<number> {
   controls.perform({ kind: 'kill', node: leader })
   await awaitLeader(controls, [stale, voter])
   await lab.sleep(SETTLE_MS)
-  await attempt(controls, 'GET x')
-  return openMs
-}
-
-/** Figure 8 of the Raft paper, with three nodes. In each election, the logs leave only one possible winner. */
-async function spreadOldEntries(controls: Controls): Promise<number> {
-  const { lab } = controls
-  const [first, ...others] = await settle(controls)
-  const openMs = lab.world.nowMs
-  await lab.sleep(LATENCY_MS)
-  controls.perform({ kind: 'partition', nodes: [first] })
-  await offer(controls, first, 'SET x old')
-  lab.note('the next value fills an append, so that later entries need another one')
-  await offer(controls, first, `SET padding ${bulk('.')}`)
-  const second = await awaitLeader(controls, others)
-  const voter = others.find((node) => node !== second) ?? ''
-  pair(controls, first, voter)
-  controls.drop(second, voter)
-  await offer(controls, second, 'SET y new')
-  const isCopied = controls.awaitWrite(first, voter, /padding/, 2 * RECOVERY_MS)
-  if ((await awaitLeader(controls, [first, voter])) !== first)
-    throw new Unreached(`${voter} won an election against ${first}, whose log is longer`)
-  if (!(await isCopied)) throw new Unreached(`no message from ${first} to ${voter} contained the key "padding" as text`)
-  const text = `further messages from ${first} to ${voter} are lost`
-  controls.setLinks(text, (from, to) => (from === first && to === voter ? 'cut' : undefined))
-  await lab.sleep(8 * LATENCY_MS)
-  lab.note(`${first} and ${voter} have SET x old, but ${second} has an entry of a later term in its place`)
-  pair(controls, second, voter)
-  await awaitLeader(controls, [second, voter])
-  await lab.sleep(SETTLE_MS)
-  await attempt(controls, 'SET y newer')
-  controls.perform({ kind: 'heal' })
-  await lab.sleep(2_000)
-  await awaitLeader(controls)
   await attempt(controls, 'GET x')
   return openMs
 }
@@ -186,7 +143,6 @@ export const SCRIPTS: Readonly<Record<SituationId, Script>> = {
   'cut-off-leader': async (controls) => void (await settle(controls, 'SET x 1')),
   'log-repair': divergeLogs,
   'stale-candidate': campaignWithStaleLog,
-  'figure-8': spreadOldEntries,
   async 'restart-all'(controls) {
     await settle(controls, 'SET x 1')
     for (const node of controls.nodes) controls.perform({ kind: 'power-failure', node })

@@ -129,13 +129,6 @@ const ALL = {
     seedOffset: 8,
     demo: [],
   },
-  'figure-8': {
-    mode: 'cluster',
-    title: 'An old entry on a majority',
-    instruction: 'A leader copies entries of an earlier term to a majority. Play the run, and watch its commit index.',
-    seedOffset: 8,
-    demo: [],
-  },
   'restart-all': {
     mode: 'cluster',
     title: 'All nodes lose power',

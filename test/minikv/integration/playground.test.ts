@@ -259,7 +259,6 @@ describe('a cluster', () => {
   test.for([
     ['5b.3', 'cut-off-leader', /behaves like one store/],
     ['5b.7', 'stale-candidate', /as recent as its own|has every committed entry/],
-    ['5b.8', 'figure-8', /only entries of its own term/],
   ] as const)('without the rule of %s is flagged in the situation %s', async ([step, situation, promise]) => {
     const { flags, notices } = await demo(step, situation, 'before')
     expect(flags[0]?.promise).toMatch(promise)

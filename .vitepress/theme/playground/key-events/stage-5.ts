@@ -124,8 +124,10 @@ function logRepair(run: Run): readonly (KeyEvent | undefined)[] {
 function staleCandidate(run: Run): readonly (KeyEvent | undefined)[] {
   const missed = eventAfter(run, / has missed it$/)
   const stale = /(\w+) has missed it$/.exec(missed?.text ?? '')?.[1]
+  const candidate = stateAfter(run, missed?.atMs, ({ node, role }) => node === stale && role === 'candidate')
   const [leader] = missed ? electionsOf(run, missed.atMs) : []
   return [
+    describe(candidate, ({ term }) => `${stale} has missed SET x new, and asks for votes in term ${term}.`),
     describe(leader, ({ node }) =>
       node === stale
         ? `${node} wins the election, without SET x new.`
@@ -204,7 +206,6 @@ export const STAGE_5 = {
   'cut-off-leader': cutOffLeader,
   'log-repair': logRepair,
   'stale-candidate': staleCandidate,
-  'figure-8': (run) => [describeReply(run, answeredAfter(run, /^GET x/, 0), (read) => `${returns(read)}.`)],
   'restart-all': restartAll,
   forwarding,
 } satisfies Record<string, KeyEventFinder>
