@@ -17,6 +17,5 @@ export async function createDirectory(directory: string): Promise<void> {
 export async function syncDirectory(directory: string): Promise<void> {
   if (process.platform === 'win32') return // Node can't sync a directory on Windows
   const handle = await fs.open(directory, 'r')
-  await handle.sync()
-  await handle.close()
+  await handle.sync().finally(() => handle.close())
 }

@@ -12,7 +12,7 @@ import type { Read } from './request.ts'
 
 /** A follower that hasn't replied for this long counts as down. */
 const DOWN_AFTER_MS = 1_000
-/** Much longer, because a learner is silent while a large message is on its way. */
+/** When to drop a non-member. It is silent while a large message is on its way. */
 const FORGET_AFTER_MS = 10_000
 
 type Send = (to: string, body: Body, round: number) => void
@@ -27,11 +27,9 @@ export class Leader {
   readonly #send: Send
 
   constructor(id: string, state: RaftState, send: Send) {
-    const peers = state.memberIds.filter((member) => member !== id)
     this.#id = id
     this.#state = state
     this.#send = send
-    for (const peer of peers) this.followers.set(peer, new Progress(state))
     // Committing this empty entry commits those of earlier terms.
     // It repeats the members, because a node that joins learns them only from the log.
     this.proposeMembership(state.membership)
@@ -49,7 +47,7 @@ export class Leader {
     }
   }
 
-  /** Until then, a new leader doesn't know which of its entries are committed. */
+  /** Until this holds, a new leader doesn't know which entries are committed. */
   hasCommittedInTerm(): boolean {
     return this.#state.termAt(this.#state.commitIndex) === this.#state.term
   }
@@ -66,13 +64,13 @@ export class Leader {
     return performance.now() - heardAt <= DOWN_AFTER_MS
   }
 
-  /** Adds a membership to the log. All counting uses it from this moment on. */
+  /** Adds a membership to the log, and sends to its nodes. It counts at once. */
   proposeMembership(membership: Membership): void {
     const { lastIndex, term } = this.#state
     for (const { id } of membership.members) {
       if (id === this.#id) continue
       const progress = this.followers.get(id) ?? new Progress(this.#state)
-      progress.learner = undefined
+      progress.learner = undefined // it is a member now
       this.followers.set(id, progress)
     }
     this.#state.setEntry(lastIndex + 1, { term, request: null, membership })
@@ -88,7 +86,7 @@ export class Leader {
     if (known !== undefined && isSameAddress(known.address, learner.address)) return
     const progress = new Progress(this.#state)
     progress.learner = learner
-    // Only messages to this address will have the new round, or a later one.
+    // Borrow the reads' counter: only messages to this address get the new round.
     progress.firstRound = ++this.reads.round
     this.followers.set(learner.id, progress)
   }
@@ -110,6 +108,7 @@ export class Leader {
     }
   }
 
+  /** Our own copy counts before it is saved: nothing leaves the turn until it is. */
   #advanceCommitIndex(): void {
     const index = this.#ofMajority(this.#state.lastIndex, (each) => each.matchIndex)
     // An entry of an earlier term can still be overwritten, even if a majority has it.

@@ -62,9 +62,9 @@ export class MemberChanger {
     const state = this.#state
     if (role.name !== 'leader') return notDone('this node is not the leader')
     // Two memberships have overlapping majorities only if they are one step apart. An
-    // uncommitted change may be in our log, or in one that an earlier leader wrote.
-    if (state.hasUncommittedMembership) return notDone('a change is in progress')
+    // uncommitted change may be in a log that an earlier leader wrote, or in our own.
     if (!role.hasCommittedInTerm()) return notDone('the leader was only just elected')
+    if (state.hasUncommittedMembership) return notDone('a change is in progress')
     const outcome =
       change.type === 'add'
         ? withMember(state.membership, change)

@@ -2,8 +2,8 @@
 import { type Address, isSameAddress, type Member } from './address.ts'
 import { Link, listenToPeers } from './peers.ts'
 
-/** A message names its sender, whose address the receiver's log may not have yet. */
-type Envelope = { replyTo?: Member }
+/** `replyTo` is the sender, whose address the receiver's log may not have yet. */
+type Envelope = { to: string; replyTo?: Member }
 
 export class Network<T> {
   readonly #self: Member
@@ -24,7 +24,8 @@ export class Network<T> {
     await listenToPeers<T & Envelope>(this.#self.address, async (message) => {
       const sender = message.replyTo
       if (sender === undefined) return this.#reportOldPeer()
-      if (sender.id === this.#self.id) return // a mistyped address has led back to us
+      // The address may be mistyped, or may have belonged to a removed node.
+      if (message.to !== this.#self.id) return
       this.#senders.set(sender.id, sender.address)
       await deliver(message)
     })
@@ -56,7 +57,7 @@ export class Network<T> {
     const node = this.#known.find(({ id }) => id === to)
     const address = node?.address ?? this.#senders.get(to)
     if (address === undefined) return false
-    return this.#linkTo(to, address).send({ ...message, replyTo: this.#self })
+    return this.#linkTo(to, address).send({ ...message, to, replyTo: this.#self })
   }
 
   lossesTo(id: string): number {

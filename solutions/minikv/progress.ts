@@ -9,16 +9,17 @@ import { Transfer } from './transfer.ts'
 const LAG_BYTES_MAX = 64 * 1024
 
 export class Progress {
-  /** The next entry to send. */
+  /** The next entry to send. It is at most one past the end of our log. */
   nextIndex: number
   /** The last entry that the follower has confirmed. Only this counts for a commit. */
   matchIndex = 0
-  /** The round of our last message, and the highest that the follower has repeated. */
+  /** The round of our last message. */
   sentRound = 0
+  /** The highest round that the follower has repeated. It is at most `sentRound`. */
   answeredRound = 0
   /** The round in which we began to send to the follower's present address. */
   firstRound = 0
-  /** Set while the follower is about to become a member. The log lacks its address. */
+  /** A learner's ID and address, which the log lacks. Unset once it is a member. */
   learner: Member | undefined
   /** The time of the last reply. A new leader gives each follower time for one. */
   heardAt = performance.now()
@@ -40,7 +41,7 @@ export class Progress {
   hasNews(): boolean {
     if (this.#hasGoneBack) return true
     if (this.#transfer !== undefined) return !this.#transfer.isWaiting
-    if (!this.#hasConfirmedAll()) return false
+    if (!this.#hasConfirmedAllSent()) return false
     if (this.#sentCommitIndex < this.#state.commitIndex) return true
     return this.nextIndex <= this.#state.lastIndex
   }
@@ -60,7 +61,7 @@ export class Progress {
     }
     const previousIndex = this.nextIndex - 1
     // On a slow link, further entries would pile up until the link dropped them.
-    const bytesMax = this.#hasConfirmedAll() ? this.#window.nextSize() : 0
+    const bytesMax = this.#hasConfirmedAllSent() ? this.#window.nextSize() : 0
     const entries = this.#state.entriesFrom(this.nextIndex, bytesMax)
     this.nextIndex += entries.length
     if (this.nextIndex > this.#state.lastIndex) this.#window.reset() // all is sent
@@ -72,7 +73,7 @@ export class Progress {
 
   onReply(reply: (AppendReply | InstallReply) & { round: number }): void {
     if (reply.round < this.firstRound) return // it answers a message to another address
-    // A learner may have been started again with an empty disk. A member may not.
+    // Only here does `matchIndex` fall: a learner may have got an empty disk.
     if (!reply.accepted && this.learner !== undefined) this.matchIndex = 0
     // A rejection counts too: it also shows that the follower is still in our term.
     this.answeredRound = Math.max(this.answeredRound, reply.round)
@@ -80,8 +81,9 @@ export class Progress {
     if (!reply.accepted) this.#window.reset()
     if (reply.type === 'installReply') return this.#transfer?.onReply(reply)
     if (!reply.accepted) return this.#goBackTo(reply.index + 1)
+    // During a transfer, `nextIndex` stays behind, until the snapshot is confirmed.
     if (reply.index >= this.nextIndex) {
-      this.#transfer = undefined // the follower has the whole snapshot
+      this.#transfer = undefined
       this.#window.reset()
     }
     // A late reply must not take back what a newer one has confirmed.
@@ -89,13 +91,14 @@ export class Progress {
     this.nextIndex = Math.max(this.nextIndex, reply.index + 1)
   }
 
+  /** A late rejection can take us back below `matchIndex`, which only costs time. */
   #goBackTo(index: number): void {
     if (index >= this.nextIndex) return // an earlier rejection has gone as far back
     this.nextIndex = index
     this.#hasGoneBack = true
   }
 
-  #hasConfirmedAll(): boolean {
+  #hasConfirmedAllSent(): boolean {
     return this.matchIndex >= this.nextIndex - 1
   }
 
@@ -103,6 +106,7 @@ export class Progress {
   isCaughtUp(): boolean {
     if (this.matchIndex === 0) return false // it has confirmed nothing
     if (this.matchIndex < this.#state.start.index) return false // it needs a snapshot
+    // Would one more append bring it up to the commit index?
     const next = this.#state.entriesFrom(this.matchIndex + 1, LAG_BYTES_MAX)
     return this.matchIndex + next.length >= this.#state.commitIndex
   }

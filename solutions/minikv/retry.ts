@@ -22,7 +22,7 @@ export async function submit(
 ): Promise<Reply[]> {
   const deadline = performance.now() + DEADLINE_MS
   let backoffMs = BACKOFF_MS_MIN
-  let usedRoute: string | undefined
+  let usedRoute: string | undefined // undefined until an attempt has left
   while (performance.now() < deadline) {
     // On an unchanged route, the last attempt is slow, not lost. A copy adds load.
     const route = connection.route()

@@ -25,7 +25,8 @@ export class Sessions {
     this.#byName.set(name, session)
     session.oldest = Math.max(session.oldest, oldest)
     for (const earlier of session.applied) {
-      if (earlier >= session.oldest) break // they are roughly in order; the rest waits
+      // They are roughly in order. A later request removes those that we miss.
+      if (earlier >= session.oldest) break
       session.applied.delete(earlier)
     }
     if (number < session.oldest || session.applied.has(number)) return false

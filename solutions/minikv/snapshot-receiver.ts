@@ -18,7 +18,7 @@ export class SnapshotReceiver {
       // A piece that begins earlier is a copy. One that begins later would leave a gap.
       if (offset === commands.length) commands.push(...snapshot.commands)
       const received = commands.length
-      const accepted = offset <= received
+      const accepted = offset <= received // false only after a gap
       if (received < total) return { type: 'installReply', accepted, index, received }
       state.install(this.#partial)
     }

@@ -28,6 +28,7 @@ export class StateMachine {
       if (!this.#sessions.admit(request)) continue // a retry logged it again
       this.execute(request)
     }
+    // Serve the reads that are due. The others queue again.
     for (const read of this.#reads.splice(0)) this.read(read.request, read.index)
   }
 

@@ -7,7 +7,7 @@ const BACKOFF_MS_MIN = 100
 const BACKOFF_MS_MAX = 2_000
 
 export class Transfer {
-  /** While it waits, the leader sends only empty pieces, which serve as heartbeats. */
+  /** A piece is unconfirmed, or we pause. Only empty pieces go out, as heartbeats. */
   isWaiting = false
   #snapshot: Snapshot
   /** How many of its commands have been sent. */
@@ -39,6 +39,6 @@ export class Transfer {
       this.#backoffMs = Math.min(2 * this.#backoffMs, BACKOFF_MS_MAX)
     }
     this.isWaiting = performance.now() < this.#pausedUntil
-    this.#sent = received
+    this.#sent = received // after a rejection, this goes back
   }
 }

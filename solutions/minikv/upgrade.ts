@@ -18,8 +18,9 @@ export function upgradeChanges(saved: Change[], initial: Snapshot): void {
  * Requests once had random IDs. Each gets its index as its number, and a retry's copy
  * becomes an empty entry. That depends only on the log, so all nodes agree on it.
  */
-export function upgradeRequests({ entries, start }: RaftState): void {
-  const seenIds = new Set<string>()
+export function upgradeRequests({ entries, start, snapshot }: RaftState): void {
+  // A snapshot from that time lists the IDs that it covers.
+  const seenIds = new Set((snapshot as { appliedIds?: string[] }).appliedIds)
   for (const [position, entry] of entries.entries()) {
     const index = start.index + position + 1
     const { request } = entry

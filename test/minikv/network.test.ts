@@ -28,17 +28,22 @@ test('a link follows what the replica knows, and is closed when its address is r
   expect([network.send('d', {}), events]).toEqual([false, ['close 40', 'send 4', 'close 4']])
 })
 
-test('a node says once that it ignores a peer of an older version', async () => {
+test('a node ignores a message for another node, and says once that it ignores a peer of an older version', async () => {
   const report = vi.spyOn(console, 'error').mockImplementation(() => {})
   const peer = new PassThrough()
   vi.spyOn(Server.prototype, 'listen').mockImplementation(function (this: Server) {
     queueMicrotask(() => this.emit('listening') && this.emit('connection', peer))
     return this
   })
-  const messages = [{ release: '0.4.0' }, { release: '0.5.0', sender: at('b', 2) }, { replyTo: at('b', 2) }]
+  const messages = [
+    { release: '0.4.0' },
+    { release: '0.5.0', sender: at('b', 2) },
+    { to: 'removed', replyTo: at('b', 2) },
+    { to: 'a', replyTo: at('b', 2) },
+  ]
   peer.end(Buffer.concat(messages.map(encodeRecord)))
   const first = await new Promise((resolve) => {
     void new Network(at('a', 1), []).listen(async (message) => resolve(message))
   })
-  expect([first, report.mock.calls]).toEqual([messages[2], [[expect.stringContaining('older version')]]])
+  expect([first, report.mock.calls]).toEqual([messages[3], [[expect.stringContaining('older version')]]])
 })

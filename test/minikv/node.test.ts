@@ -14,7 +14,7 @@ import { encode, openConnection } from './redis-connection.ts'
 
 const MAIN = new URL('../../solutions/minikv/main.ts', import.meta.url)
 const ARGS = ['--dir', '/data/a', '--port', '6379', '--id', 'a', '--peers', 'a=a:7000,b=ada:7000,c=ada:7001']
-const FROM_B = { from: 'b', term: 9, round: 0, replyTo: { id: 'b', address: { host: 'ada', port: 7000 } } }
+const FROM_B = { to: 'a', from: 'b', term: 9, round: 0, replyTo: { id: 'b', address: { host: 'ada', port: 7000 } } }
 const HEARTBEAT = { type: 'append', ...FROM_B, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const
 
 async function ask(...words: string[]): Promise<string> {
@@ -146,7 +146,7 @@ test('a committed request of an earlier process is applied, and answers no new c
     expect(await exchange('')).toBe(':2')
   }))
 
-test('a leader adds no node at an address that has not replied, and ignores its own messages', () =>
+test('a leader adds no node at an address that has not replied, and ignores messages for another node', () =>
   withNode(async (link, received) => {
     const from = (id: string, term = 1) => ({ ...FROM_B, term, from: id, replyTo: { ...FROM_B.replyTo, id } })
     const confirm = (id: string) =>
@@ -158,7 +158,8 @@ test('a leader adds no node at an address that has not replied, and ignores its 
     await setTimeout(200)
     expect(await ask('MEMBER', 'ADD', 'd=ada:7002')).toMatch(/^-NOTDONE d is down/)
     confirm('d')
-    link.send({ ...HEARTBEAT, ...from('a'), entries: [] })
+    const astray = { ...HEARTBEAT, ...from('a'), to: 'd', entries: [] }
+    link.send(astray)
     await setTimeout(20)
     expect(await ask('MEMBER', 'ADD', 'd=ada:7020')).toMatch(/^-NOTDONE d is down/)
     expect(await ask('INFO')).toContain('role:leader\r\nterm:1\r\nmembers:a,b,c\r\n')

@@ -69,6 +69,22 @@ describe('a snapshot', () => {
     expect(install(node, snapshotAt(index, 2, keysOf(1)), 1, 2, term)).toMatchObject([{ accepted: false, received: 0 }])
   })
 
+  test("is not completed by the next leader's piece after the follower has campaigned", () => {
+    const node = nodeWith([])
+    install(node, snapshotAt(5, 2, keysOf(1)), 0, 2)
+    node.campaign()
+    expect(install(node, snapshotAt(5, 2, keysOf(1)), 1, 2, 4)).toMatchObject([{ accepted: false, received: 0 }])
+  })
+
+  test('from before sessions still turns the copy of a request that it covers into an empty entry', () => {
+    const snapshot = { index: 1, term: 1, commands: [], appliedIds: ['first'] }
+    const entries = ['first', 'second'].map((id, position) => {
+      return { type: 'entry', index: 2 + position, entry: { term: 1, request: { id, commands: [] } } }
+    })
+    const state = new RaftState(Object([{ type: 'snapshot', snapshot }, ...entries]), membersOf('abc'))
+    expect(state.entries.map(({ request }) => request?.id)).toEqual([undefined, 'upgraded/3'])
+  })
+
   test('is sent one piece at a time, is resent after a loss, and is finished although there is a newer one', () => {
     const leader = leaderWith([1, 1, 1])
     const follower = nodeWith([], 'ab')

@@ -153,7 +153,7 @@ describe('a node', () => {
     vi.spyOn(Replica, 'start').mockReturnValue(new Promise((started) => setTimeout(started, 1_100, Object({ handle }))))
     await start('abc')
     Object(vi.mocked(Server.prototype.listen).mock.contexts[0]).emit('connection', peer)
-    const record = encodeRecord({ type: 'vote', ...FROM_B, replyTo: membersOf('b')[0] })
+    const record = encodeRecord({ type: 'vote', ...FROM_B, to: 'a', replyTo: membersOf('b')[0] })
     for (const count of [1_025, 1]) {
       peer.write(Buffer.concat(Array(count).fill(record)))
       await vi.advanceTimersByTimeAsync(1)
