@@ -66,7 +66,7 @@ export const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     moves: ['SET name Grace', 'GET name', 'Free the disk', 'SET name Grace'],
     shows: [/full, SET name Grace returns UNCERTAIN/, /full, GET name returns "Ada"/, /SET name Grace returns OK/],
   },
-  '5a.2': { moves: [PLAY], shows: [/^The first message arrives/, /^Every node has now heard from both/] },
+  '5a.2': { moves: [PLAY], shows: [/^The first message arrives/, /^Every node has now received a message from both/] },
   '5a.3': { moves: ['Restart c'], shows: [/^A message from [ab] reaches c again/] },
   '5a.6': {
     predicted: /About ten/,

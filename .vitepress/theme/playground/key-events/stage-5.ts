@@ -35,7 +35,7 @@ function firstMessages(run: Run): readonly (KeyEvent | undefined)[] {
   const last = arrivals.find(({ from, to }) => routes.add(`${from} ${to}`).size === routeCount)
   return [
     describe(arrivals[0], ({ from, to }) => `The first message arrives: from ${from}, at ${to}.`),
-    describe(last, () => 'Every node has now heard from both of its peers.'),
+    describe(last, () => 'Every node has now received a message from both of its peers.'),
   ]
 }
 
