@@ -166,7 +166,7 @@ async function runTasks(
   tasks: readonly Task[],
   workers: Workers,
   { folder, listed, programs }: Prepared,
-  { step: target, replayFolder, skipsShrinking, signal, onResult, onEarlier }: CheckOptions,
+  { step: target, replayFolder, skipsShrinking, requiresAims, signal, onResult, onEarlier }: CheckOptions,
 ): Promise<readonly CheckReport[]> {
   const reports: CheckReport[] = []
   const report = ({ step, checkpoint, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>) => {
@@ -200,6 +200,7 @@ async function runTasks(
           folder,
           target,
           skipsShrinking,
+          requiresAims,
           replayFolder: replayFolder && resolve(replayFolder),
         }
         task.outcome = 'failure' in program ? program.failure : ((await worker.run({ ...job, ...program })) ?? 'passed')

@@ -32,6 +32,8 @@ export class Lab {
   readonly calls: Call[] = []
   /** The step or checkpoint of the check. Raft's rules of later checkpoints don't end the run. */
   checkpoint: string | undefined
+  /** See `aimsAt`. */
+  requiresAims = false
   /** What the check has built on this lab, such as a cluster. The report describes them. */
   readonly parts: object[] = []
   readonly keysOfNotes = new Map<Entry, string>()
@@ -91,6 +93,14 @@ export class Lab {
     const wanted = errorCode(expected) === undefined ? showReply(expected) : `${expected} …`
     const isAlike = showReply(reply) === wanted ? ' The bytes differ further on.' : ''
     this.fail(promise, `${showCommand(command)} returned ${showReply(reply)}, but should return ${wanted}.${isAlike}`)
+  }
+
+  /**
+   * Names the state without which a scenario proves little. Another design may never get there, so a miss fails the run
+   * only with `requiresAims`, which the tests of our own program set.
+   */
+  aimsAt(state: string, isReached: boolean): void {
+    if (this.requiresAims && !isReached) this.fail('a scenario reaches the state at which it aims', `Missed: ${state}.`)
   }
 
   /** Adds a line to the story. If the line is about one key, a failure about another key leaves it out. */

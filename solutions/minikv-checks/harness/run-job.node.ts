@@ -48,6 +48,8 @@ export interface Session {
   readonly signal?: AbortSignal
   /** Performs the run that a failure describes. Default: `watchingExceptions`. */
   readonly watch?: typeof watchingExceptions | undefined
+  /** See `Lab.aimsAt`. */
+  readonly requiresAims?: boolean | undefined
 }
 
 interface Result extends Outcome {
@@ -70,7 +72,8 @@ interface Failed extends Seeds {
 }
 
 /** Resolves with the first seed's failure, or with undefined if all seeds pass. */
-export async function runJob(session: Session, check: Check, job: Job, step: string): Promise<Failure | undefined> {
+export async function runJob(shared: Session, check: Check, job: Job, step: string): Promise<Failure | undefined> {
+  const session = { ...shared, requiresAims: job.requiresAims }
   const id = check.checkpoint === undefined ? step : `${step}.${check.checkpoint}`
   const failed = await (check.guide === undefined ? trySeeds : trySearch)(session, check, job, id)
   if (failed === undefined) return undefined
@@ -176,6 +179,7 @@ export async function run(
     const lab = new Lab(sim, ...inside, hosts, file)
     used = lab
     lab.checkpoint = id
+    lab.requiresAims = session.requiresAims ?? false
     lab.afterEachEvent(() => {
       session.beat(seed)
       if (session.signal?.aborted) lab.record(new Broken('the run is not cancelled', ''))

@@ -71,6 +71,11 @@ export class Inspector {
     subscription.listen((published) => this.#receive(published))
   }
 
+  /** Returns what a node has published last. */
+  stateOf(node: string): NodeState | undefined {
+    return this.#latest.get(node)?.state
+  }
+
   #receive(published: unknown): void {
     const { world } = this.#lab
     const host = currentProcess.getStore()

@@ -9,6 +9,7 @@ import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { apply, NIL } from '#minikv-checks/harness/model'
 import { type Command, isSuccess, showReply } from '#minikv-checks/harness/reply'
+import { lastIndexOf } from '#minikv-checks/inspection/log-terms'
 
 /** The promise that a stale read breaks. */
 export const READS_LATEST = 'a read returns the latest acknowledged write'
@@ -71,11 +72,11 @@ async function readOften(cluster: Cluster, node: string): Promise<void> {
 }
 
 /** Sends so many writes that a repair of the log takes several round trips. */
-async function lengthenLog(cluster: Cluster, node: string): Promise<void> {
+async function lengthenLog(cluster: Cluster, node: string, count: number): Promise<void> {
   if (!cluster.acts()) return
-  cluster.lab.note(`at ${node}: 250 × SET y 1`)
+  cluster.lab.note(`at ${node}: ${count} × SET y 1`)
   const write = () => cluster.request(node, ['SET', 'y', '1'], { isQuiet: true, isUnrecorded: true, timeoutMs: 500 })
-  await cluster.within(2 * ROUND_MS, Promise.all(Array.from({ length: 250 }, write)))
+  await cluster.within(2 * ROUND_MS, Promise.all(Array.from({ length: count }, write)))
 }
 
 /** The next leader has a write, but doesn't know that it is committed. Its only follower lags, which delays its first commit. */
@@ -210,18 +211,21 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
     seeds: 1,
     promise: READS_LATEST,
     async run(cluster) {
-      const { lab, monitor } = cluster
+      const { lab, monitor, inspector } = cluster
       const [old] = await bootWithData(cluster)
       cluster.isolate(old)
       await offer(cluster, old, ['SET', 'x', 'lost'])
-      await lengthenLog(cluster, old)
+      await lengthenLog(cluster, old, 270) // so it has an entry at a read's index, but the wrong one
       await cluster.reboot('kill', old) // or it would submit those commands again
-      await lengthenLog(cluster, await cluster.leader())
+      await lengthenLog(cluster, await cluster.leader(), 250)
       await cluster.reboot('kill', await cluster.leader()) // its successor begins the repair at the end of the log
       await serve(cluster, 'SET', 'x', '2')
+      const lengthOf = (node: string) => lastIndexOf(inspector.stateOf(node)?.log ?? [])
+      const isLongest = cluster.nodes.every((node) => node === old || lengthOf(node) < lengthOf(old))
+      lab.aimsAt('the deposed leader has the longest log', isLongest)
       cluster.heal()
       await lab.until(() => monitor.term(old) >= monitor.lastTerm, cluster.patienceMs)
-      await readOften(cluster, old)
+      await Promise.all(cluster.nodes.map((node) => readOften(cluster, node)))
     },
   }),
   scenario({

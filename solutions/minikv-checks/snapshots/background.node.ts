@@ -4,6 +4,7 @@ import { audit, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
+import { hasDiskFailed } from '#minikv-checks/single/disk-faults.node'
 import { aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import { restartApart } from '#minikv-checks/snapshots/log-start.node'
 import {
@@ -89,6 +90,29 @@ async function changeTerm(cluster: Cluster, seed: number): Promise<void> {
   else await read(cluster, 'n', 'm')
 }
 
+/** An append fails during a slow snapshot. It does so on every node, or the leader would repair the damage. */
+async function failAppend(cluster: Cluster, seed: number): Promise<void> {
+  const { lab, nodes } = cluster
+  const [leader] = await bootWith(cluster)
+  const speedUp = await slowDownDisks(cluster, 120_000, 2_400)
+  const aims = nodes.map((node) => aimAtSnapshot(lab, node, 1, () => {}, { isQuiet: true }))
+  for (let count = 0; count < 40 && !aims.every((aim) => aim.hasStruck); count++)
+    await cluster.request(leader, ['SET', 'x', noise(count, 4_000)], UNSEEN)
+  for (const aim of aims) aim.stop()
+  await lab.sleep(ROUND_MS)
+  speedUp() // the syncs that have begun stay slow
+  for (const node of nodes) cluster.breakDisk(node, variant(seed, ['fails a sync', 'is full']))
+  void cluster.send(leader, 'INCR', 'm')
+  const hasMet = (node: string) => hasDiskFailed(lab, node) && lab.program(node).disk.pendingSyncs > 0
+  await lab.until(() => nodes.every((node) => hasDiskFailed(lab, node)), 1_500)
+  lab.aimsAt('an append fails on a majority while their snapshots are being synced', nodes.filter(hasMet).length >= 2)
+  await cluster.recover()
+  await lab.sleep(3_000)
+  await serve(cluster, 'INCR', 'n')
+  await restartApart(cluster)
+  await audit(cluster, leader, 'n', 'm')
+}
+
 /** The checks of checkpoint 7a.6, the simplest first. */
 export const BACKGROUND_CHECKS: readonly Check[] = [
   scenario({ name: 'a slow snapshot delays no command, and causes no election', seeds: 1, run: keepWorking }),
@@ -107,5 +131,11 @@ export const BACKGROUND_CHECKS: readonly Check[] = [
     },
   }),
   scenario({ name: 'an election during a snapshot is not forgotten', seeds: 2, promise: DURABLE, run: changeTerm }),
+  scenario({
+    name: 'an append that fails during a snapshot loses nothing',
+    seeds: 2,
+    promise: DURABLE,
+    run: failAppend,
+  }),
   randomFaults('commands are linearizable while faults hit slow snapshots', { seeds: 2, hasSlowDisks: true }),
 ]

@@ -117,7 +117,7 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
 }
 
 /** The follower's own, older snapshot is still on its way to the disk when the leader's arrives. */
-async function overtake(cluster: Cluster): Promise<void> {
+async function overtake(cluster: Cluster, seed: number): Promise<void> {
   const { lab } = cluster
   const [, follower] = await bootWith(cluster)
   await serve(cluster, 'SET', 'seat', 'Bob')
@@ -138,12 +138,16 @@ async function overtake(cluster: Cluster): Promise<void> {
   await fill(cluster, 4, 50_000)
   cluster.reset(follower)
   cluster.heal()
-  if (lab.program(follower).disk.pendingSyncs > 0)
-    lab.note(`${follower} needs a snapshot, and is still syncing its own`)
-  await requireCaughtUp(cluster, follower)
-  await lab.until(() => lab.program(follower).disk.pendingSyncs === 0, 3_000)
-  await lab.sleep(2 * ROUND_MS)
-  const leader = await requireCaughtUp(cluster, follower)
+  const isSyncing = () => lab.program(follower).disk.pendingSyncs > 0
+  lab.aimsAt('the follower needs a snapshot while it syncs its own', isSyncing())
+  if (isSyncing()) lab.note(`${follower} needs a snapshot, and is still syncing its own`)
+  let leader = await requireCaughtUp(cluster, follower)
+  // A further snapshot would repair the file. So in every second run, the follower gets no more messages before its crash.
+  const crashesAtOnce = variant(seed, [false, true])
+  if (crashesAtOnce) cluster.split()
+  await lab.until(() => !isSyncing(), 3_000)
+  await lab.sleep(crashesAtOnce ? ROUND_MS / 2 : 2 * ROUND_MS)
+  if (!crashesAtOnce) leader = await requireCaughtUp(cluster, follower)
   cluster.split()
   await cluster.reboot('power failure', follower)
   await relyOn(cluster, follower, leader, 'n', 'seat')
@@ -223,7 +227,7 @@ export const INSTALL_CHECKS: readonly Check[] = [
   {
     ...scenario({
       name: "a node's own slow snapshot does not replace a newer one",
-      seeds: 1,
+      seeds: 2,
       promise: DURABLE,
       run: overtake,
     }),

@@ -17,6 +17,8 @@ const PROBE_MS = 600
 const PARTS = 10
 /** A design may send whole values in its pieces, so none is large enough to delay a heartbeat. */
 const VALUE_BYTES = 10_000
+/** This much traffic is taken for a piece of a snapshot, and not for heartbeats. */
+const PIECE_BYTES_MIN = 4_000
 
 /** A follower that lacks the data, and is about to get it over a slow link. */
 class Transfer {
@@ -55,8 +57,35 @@ class Transfer {
 
   /** Waits until about this much has crossed the link. */
   async reach(bytes: number): Promise<void> {
-    await this.#cluster.lab.until(() => this.links.sentBytes > 4_000, RECOVERY_MS)
+    await this.#cluster.lab.until(() => this.links.sentBytes > PIECE_BYTES_MIN, RECOVERY_MS)
     await this.#cluster.lab.sleep(bytes / BYTES_PER_MS)
+  }
+
+  /** Whether the follower has published that it has no snapshot yet. */
+  get isUnfinished(): boolean {
+    return this.#cluster.inspector.stateOf(this.follower)?.logStart?.index === 0
+  }
+
+  /** Breaks the connection that carries a piece. That piece arrives after the leader has sent it again, and gone on. */
+  async repeatPiece(): Promise<void> {
+    const [cluster, { follower, links }] = [this.#cluster, this]
+    const { lab, network, monitor } = cluster
+    const leader = await cluster.leader()
+    const [term, messages] = [monitor.term(leader), network.sent(leader, follower)]
+    cluster.block([leader], [follower])
+    await lab.until(() => network.sent(leader, follower) > messages, 2 * ROUND_MS)
+    const release = network.strand(leader, follower)
+    lab.noteFault(`${leader}'s connection to ${follower} breaks, with data still on its way`)
+    cluster.heal()
+    const nextPiece = () => {
+      const { sentBytes } = links
+      return lab.until(() => links.sentBytes > sentBytes + PIECE_BYTES_MIN, cluster.patienceMs)
+    }
+    const hasGoneOn = (await nextPiece()) && (await nextPiece())
+    const isSameTransfer = this.isUnfinished && monitor.term(follower) === term
+    lab.aimsAt('an old piece arrives in the middle of its transfer', hasGoneOn && isSameTransfer)
+    lab.noteFault(`that old data reaches ${follower}`)
+    release()
   }
 
   /** Changes a value in every part of the data, but no length. A mix of the two snapshots may then look intact. */
@@ -158,12 +187,14 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   const transfer = await Transfer.begin(cluster, dataBytes, logBytes)
   const { follower } = transfer
   const fault = variant(seed, ['reset', 'newer snapshot', 'new leader', 'restart', 'both', 'stall'])
-  await transfer.reach(dataBytes * (0.25 + 0.25 * cluster.random.uniform()))
+  // The writes before the other faults take as long as half of the transfer.
+  await transfer.reach(dataBytes * (fault === 'reset' ? 0.25 : 0.04) * (1 + cluster.random.uniform()))
   const leader = await cluster.leader()
   if (fault !== 'reset') {
     await transfer.changeEveryPart()
     await fill(cluster, 9, logBytes)
   }
+  cluster.lab.aimsAt('the fault strikes during the transfer', transfer.isUnfinished)
   if (fault === 'reset' || fault === 'both') cluster.reset(follower)
   if (fault === 'restart') await cluster.reboot('torn write', follower)
   if (fault === 'new leader') await cluster.reboot('kill', leader)
@@ -180,10 +211,19 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   await transfer.verify()
 }
 
+async function deliverTwice(cluster: Cluster): Promise<void> {
+  const transfer = await Transfer.begin(cluster, 300_000, 20_000)
+  await transfer.reach(VALUE_BYTES)
+  await transfer.repeatPiece()
+  await transfer.requireDone(TRANSFER_MS_MAX)
+  await transfer.verify()
+}
+
 /** The checks of checkpoint 7b.2, the simplest first. */
 export const PIECE_CHECKS: readonly Check[] = [
   scenario({ name: 'a large snapshot crosses a slow link without an election', seeds: 2, run: crossSlowLink }),
   scenario({ name: 'an interrupted transfer leaves no mix of two snapshots', seeds: 6, run: interrupt }),
+  scenario({ name: 'a piece that arrives twice is added once', seeds: 1, run: deliverTwice }),
 ]
 
 /** The checks of checkpoint 7b.3, the simplest first. */

@@ -51,7 +51,7 @@ export function testCheckpoints(...parts: readonly (number | string)[]): void {
     test('our code passes its checks and all earlier ones', async () => {
       const folder = folderWith(programAfter(root, id))
       for (const options of runsFor(findStep(id))) {
-        const { checks } = await checkStep({ folder, ...options })
+        const { checks } = await checkStep({ folder, ...options, requiresAims: true })
         expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
         expect(isCheckOf(checks[0] ?? expect.unreachable(), options.step)).toBe(true)
       }

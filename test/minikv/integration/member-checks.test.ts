@@ -41,6 +41,20 @@ const MISTAKES: readonly Mistake[] = [
     promise: 'a read returns the latest acknowledged write',
   },
   {
+    mistake: "reads as a follower once its log is as long as the read's index",
+    step: '7c.2',
+    names: /deposed leader/,
+    seed: 1,
+    edits: [
+      [
+        'replica.ts',
+        'input.request, input.index)',
+        'input.request, input.index <= this.#state.lastIndex ? this.#state.commitIndex : input.index)',
+      ],
+    ],
+    promise: 'a read returns the latest acknowledged write',
+  },
+  {
     mistake: 'never tells the leader of its newer term',
     step: '7c.4',
     names: /term is ahead/,

@@ -24,11 +24,6 @@ function copyWith(step: string, file: string, text: string, replacement: string)
   replace('inspection.ts', 'inspection.hasSubscribers', 'false')
   // It would crash at a gap in the log, before a client could see the loss.
   if (step >= '7a.5') replace('raft-state.ts', 'upgradeRequests(this)', '')
-  // Our next snapshot would follow at once, and repair a file that the last one has ruined.
-  if (text.includes('compactor.finish')) {
-    const end = 'this.#running = undefined'
-    replace('compactor.ts', end, `${end}; this.#last.appendedBytes = this.#log.appendedBytes`)
-  }
   writeFiles(folder, files)
   return folder
 }
@@ -86,7 +81,17 @@ test.for([
     'this.#syncedBytes = 100\nawait syncDirectory(dirname(this.#path))\nthis.#syncedBytes = size',
     /#snapshot-fails\n.* truncates store\.wal from \d+ to 100 bytes/s,
   ],
-  ['7b.1', /own slow snapshot/, 1, 'replica.ts', 'await this.#compactor.finish() // our', '// our', /#own-snapshot\n/],
+  ['7b.1', /own slow snapshot/, 2, 'replica.ts', 'await this.#compactor.finish() // our', '// our', /#own-snapshot\n/],
+  ['7a.6', /append that fails/, 1, 'replica.ts', 'await this.#compactor.finish() // or', '// or', /#background\n/],
+  [
+    '7b.2',
+    /arrives twice/,
+    1,
+    'snapshot-receiver.ts',
+    'offset === commands.length',
+    'offset <= commands.length',
+    /returned \(nil\).*#rule-pieces\n/s,
+  ],
 ] as const)('in %s, the report of %s leads to the cause', { timeout: 120_000 }, async (mistake) => {
   const [step, names, seed, file, text, replacement, report] = mistake
   const folder = copyWith(step, file, text, replacement)
