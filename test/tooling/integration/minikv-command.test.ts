@@ -260,7 +260,7 @@ test.each([
   expect(await stageDemo(book, stage, false)).toMatch(pattern)
 })
 
-test('the demo of chapter 5 offers Raft in a weekend', async () => {
+test('the demo of Raft offers Raft in a weekend', async () => {
   expect(await stageDemo(book, 5, false)).toMatch(/in a weekend: http:\S+\/weekend$/m)
 })
 
