@@ -61,7 +61,7 @@ describe('in the simulator', TIMEOUT, () => {
 
   test('a replay’s command names the file, and the page to read keeps its anchor', async () => {
     const { output } = await start(['echo', '--file', 'a.ts', '--level', '1'], { 'a.ts': program('') }).result
-    expect(output).toContain('docs/challenges/reference.md#errors')
+    expect(output).toMatch(/read: +http:\S+\/challenges\/reference#errors\n/)
     expect(readFileSync(join(root, '.data/replays/echo-level-1.jsonl'), 'utf8')).toMatch(/--seed 1 --file .*a\.ts/)
   })
 
