@@ -26,7 +26,7 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ go: [atMs: number]; clear: [] }>()
 /** One of `receivers`. */
-const chosen = defineModel<string>('chosen')
+const chosen = defineModel<string>('chosen', { required: true })
 
 const text = ref('')
 const cuts = ref<readonly number[]>([])

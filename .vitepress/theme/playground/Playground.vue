@@ -112,10 +112,10 @@ const receivers = computed(() => {
 const receiver = computed({
   get() {
     const { choice, aim } = commandAim
-    return receivers.value.includes(choice.value) ? choice.value : aim.value?.state.node
+    return receivers.value.includes(choice.value) ? choice.value : (aim.value?.state.node ?? 'leader')
   },
   set(chosen) {
-    commandAim.choice.value = chosen ?? 'leader'
+    commandAim.choice.value = chosen
   },
 })
 const message = computed(() => {
