@@ -27,6 +27,23 @@ export const STEP_IDS = [
 /** A step, such as `2b`. */
 export type StepId = (typeof STEP_IDS)[number]
 
+/** Whether a step or checkpoint comes before another in the book. A step comes before its own checkpoints. */
+export function isBefore(id: string, other: string): boolean {
+  const [[step, checkpoint], [otherStep, otherCheckpoint]] = [positionOf(id), positionOf(other)]
+  return step === otherStep ? checkpoint < otherCheckpoint : step < otherStep
+}
+
+/** Returns the step of a checkpoint, or the step itself. Throws a `RangeError` if there is no such step. */
+export function stepOf(id: string): StepId {
+  const step = STEP_IDS.find((each) => each === id.split('.')[0])
+  if (step === undefined) throw new RangeError(`minikv has no step "${id}"; its steps are ${STEP_IDS.join(', ')}`)
+  return step
+}
+
+function positionOf(id: string): readonly [step: number, checkpoint: number] {
+  return [STEP_IDS.indexOf(stepOf(id)), Number(id.split('.')[1] ?? 0)]
+}
+
 /** A line of the program. `file` is relative to the program's folder, with `/` between folders. */
 export interface Place {
   readonly file: string

@@ -6,7 +6,7 @@ import { Random } from '#message-passing/random'
 import { CompactedLogs } from '#minikv-checks/inspection/compacted-logs'
 import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { termsOf } from '#minikv-checks/inspection/log-terms'
-import { type NodeState, readState } from '#minikv-checks/inspection/node-state'
+import { GapInLog, type NodeState, readState } from '#minikv-checks/inspection/node-state'
 import { RuleChecker } from '#minikv-checks/inspection/rule-checker'
 import { root } from '../../chapters/commands/root.ts'
 import type { Design } from './model-node.ts'
@@ -153,7 +153,7 @@ describe('a published state', () => {
     [{ term: '2' }, 'term is "2", but should be an integer'],
     [{ votedFor: 'z' }, `votedFor is "z", but should be null or a node's ID (a, b, c)`],
     [{ log: 3 }, 'log is 3, but should be an array'],
-    [{ log: [1, undefined, 2] }, 'log[1] is undefined'],
+    [{ log: [1, undefined] }, 'log[1] is undefined'],
     [{ log: [1, Number.NaN] }, 'log[1] is NaN'],
     [{ commitIndex: -1 }, 'The first entry has index 1'],
     [{ matchIndex: [3, 2] }, 'matchIndex is [3 2], but should be a Map or an object'],
@@ -164,6 +164,10 @@ describe('a published state', () => {
     [{ members: ['a', 'a'] }, 'members is [a a], but should be a list that has each ID once'],
   ] as const)('%j is rejected with the name of the field', ([published, message]) => {
     expect(() => readState(published, NODES)).toThrow(message)
+  })
+
+  test.for([[[1, undefined, 2]], [[undefined, undefined, 1]]])('with the log %j has a gap', ([log]) => {
+    expect(() => readState({ log }, NODES)).toThrow(GapInLog)
   })
 })
 

@@ -7,6 +7,7 @@ import { CompactedLogs } from '#minikv-checks/inspection/compacted-logs'
 import { KEEPALIVE_BYTES_MAX } from '#minikv-checks/inspection/framing'
 import { isTaught, LESSONS } from '#minikv-checks/inspection/lessons'
 import {
+  GapInLog,
   lossBetween,
   MalformedState,
   type Moment,
@@ -17,6 +18,7 @@ import {
 import type { BrokenRule, Suspicion } from '#minikv-checks/inspection/observations'
 import { omission } from '#minikv-checks/inspection/omissions.node'
 import { RuleChecker } from '#minikv-checks/inspection/rule-checker'
+import { isBefore } from '#minikv-checks/report'
 import { hasDiskFailed } from '#minikv-checks/single/disk-faults.node'
 import { currentProcess, type HostProcess } from '#sim/host-process.node'
 
@@ -41,6 +43,13 @@ const subscription = new Subscription()
 
 function hasGoneBack(before: NodeState, now: NodeState): boolean {
   return lossBetween(before, now) !== undefined || (now.logStart?.index ?? 0) < (before.logStart?.index ?? 0)
+}
+
+function gapIn(node: string, { message }: GapInLog, { checkpoint }: Lab): Suspicion {
+  const [rule, seen] = ['a log has no gaps', `${node} has lost entries: its ${message}`]
+  if (checkpoint !== undefined && isBefore(checkpoint, '7a')) return { rule, seen, lesson: LESSONS.allRules }
+  const advice = ' If it has just restarted, look at what its last snapshot left on the disk.'
+  return { rule, seen: seen + advice, lesson: LESSONS.logStart }
 }
 
 export class Inspector {
@@ -85,6 +94,7 @@ export class Inspector {
       const state = readState(published, this.nodes, (this.#lab.checkpoint ?? '7d') >= '7d')
       this.#unchecked.set(node, { node, atMs, position, host, state })
     } catch (error) {
+      if (error instanceof GapInLog) return this.#break(gapIn(node, error, this.#lab), { node, atMs, position })
       const seen = `In the state that ${node} published, ${errorMessage(error)}`
       const rule = 'the published state is well-formed'
       const lesson = error instanceof MalformedState ? error.lesson : LESSONS.publishState

@@ -129,7 +129,7 @@ function matchIndexIsTrue(follower: string): Rule {
   }
 }
 
-const commitsAgree: Rule = ({ node, now: { role, log, commitIndex = 0 } }, known) => {
+const commitsAgree: Rule = ({ node, before, now: { role, term, log, commitIndex = 0 } }, known) => {
   if (log === undefined) return undefined
   const common = matchingLength(log, known.commits.at(-1)?.log ?? log)
   const index = common + 1
@@ -145,7 +145,11 @@ const commitsAgree: Rule = ({ node, now: { role, log, commitIndex = 0 } }, known
   if (commit === undefined || commitIndex < index) return undefined
   if (commit.doubt !== undefined) return premature(commit, index, `${node} now commits another entry there`)
   const seen = `${node} commits its entry ${index} of term ${termAt(log, index)}, but ${commit.node} has committed one of term ${termAt(commit.log, index)} there.`
-  return { rule, seen, lesson }
+  const leader = role === 'leader' || term === undefined ? undefined : known.leaders.get(term)
+  const leaderStart = known.states.get(leader ?? '')?.logStart?.index ?? 0
+  if (!known.maySendSnapshots || leaderStart <= (before?.commitIndex ?? Infinity)) return { rule, seen, lesson }
+  const advice = ` ${leader}'s log starts after entry ${leaderStart}, so ${node} may have skipped a snapshot. It may do so only if it has the snapshot's last entry, with the same term.`
+  return { rule, seen: seen + advice, lesson: LESSONS.installSnapshot }
 }
 
 const commitIsOnMajority: Rule = (turn, known) => {

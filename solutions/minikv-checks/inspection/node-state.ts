@@ -58,9 +58,12 @@ export class MalformedState extends Error {
   }
 }
 
+/** A log lacks an entry, and has later ones. The mistake is in the log, not in how it is published. */
+export class GapInLog extends Error {}
+
 /**
- * Throws a `MalformedState` that names the first wrong field. `nodes` are the IDs of the cluster's nodes. Unless
- * `canChangeMembers`, the field `members` is ignored: a program may have used that name for something else.
+ * Throws a `GapInLog`, or a `MalformedState` that names the first wrong field. `nodes` are the IDs of the cluster's nodes.
+ * Unless `canChangeMembers`, the field `members` is ignored: a program may have used that name for something else.
  */
 export function readState(published: unknown, nodes: readonly string[], canChangeMembers = true): NodeState {
   if (typeof published !== 'object' || published === null || Symbol.iterator in published)
@@ -158,6 +161,8 @@ function readLog(log: unknown, logStart: NodeState['logStart']): LogTerms {
   const start = startsWithPlaceholder(log, logStart) ? 1 : 0
   const runs: Run[] = logStart?.index ? [{ term: logStart.term, lastIndex: compacted }] : []
   for (let at = start; at < log.length; ) {
+    if (log[at] === undefined && log.at(-1) !== undefined)
+      throw new GapInLog(`log[${at}] is empty, although later elements hold entries.`)
     const term = termOf(log[at])
     const checked = readCount(`log[${at}]`, term)
     while (at < log.length && (log[at] === term || termOf(log[at]) === term)) at++

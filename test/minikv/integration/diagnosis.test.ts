@@ -126,6 +126,14 @@ test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
     /never created/,
     'If log begins with a placeholder for logStart, leave it out',
   ],
+  [
+    "a snapshot that is skipped because of the log's length",
+    '7b.1',
+    /follower's keys/,
+    [['snapshot-receiver.ts', 'state.termAt(index) !== term', 'index > state.lastIndex']],
+    /may have skipped a snapshot/,
+    LESSONS.installSnapshot,
+  ],
 ])('the report explains %s', async ([, step, names, edits, explanation, pointer]) => {
   const { prose } = await failureOf(step, names, ...edits)
   expect(prose).toMatch(explanation)
