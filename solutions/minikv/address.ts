@@ -17,6 +17,7 @@ export function isSameAddress(one: Address, other: Address): boolean {
   return one.host === other.host && one.port === other.port
 }
 
+/** Throws unless the text is a number from 1 to 65535. */
 export function parsePort(text: string): number {
   const port = /^\d+$/.test(text) ? Number(text) : 0
   if (port < 1 || port > 65_535)

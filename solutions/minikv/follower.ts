@@ -5,6 +5,7 @@ import type { RaftState } from './raft-state.ts'
 /** How far a follower asks the leader to go back when their logs conflict. */
 const BACKTRACK_ENTRIES = 100
 
+/** Stores the entries that the leader of the current term has sent. */
 export function acceptAppend(state: RaftState, append: Append): AppendReply {
   // What precedes the start of our log is committed, so the leader has it too.
   if (append.previousIndex < state.start.index) return confirm(state.start.index)

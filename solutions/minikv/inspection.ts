@@ -5,6 +5,7 @@ import type { RaftState } from './raft-state.ts'
 
 const inspection = channel('minikv')
 
+/** Does nothing unless a check or the playground is listening. */
 export function publish({ role }: Raft, state: RaftState, appliedIndex: number): void {
   if (!inspection.hasSubscribers) return
   const followers = role.name === 'leader' ? [...role.followers] : []

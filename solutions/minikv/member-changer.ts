@@ -8,6 +8,7 @@ import { errorReply, OK, type Reply } from './reply.ts'
 /** How long a change may wait for its conditions, such as a learner that catches up. */
 const WAIT_MS = 2_000
 
+/** A MEMBER command in the replica's mailbox. `respond` is called at most once. */
 export interface ChangeRequest {
   type: 'changeMembers'
   change: MemberChange

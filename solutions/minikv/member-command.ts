@@ -2,6 +2,7 @@
 import { type Member, parseMember } from './address.ts'
 import { quote } from './command.ts'
 
+/** Adds or removes one node. */
 export type MemberChange = ({ type: 'add' } & Member) | { type: 'remove'; id: string }
 
 /** Throws if the command is malformed. */

@@ -9,6 +9,7 @@ export type Outcome =
   | { type: 'valid'; membership: Membership }
   | { type: 'invalid'; reason: string }
 
+/** The ID is kept among the removed ones, so that no later node can take it. */
 export function withoutMember({ members, removed }: Membership, id: string): Outcome {
   const rest = members.filter((member) => member.id !== id)
   if (rest.length === members.length) return invalid(`${id} is not a member`)
@@ -16,6 +17,7 @@ export function withoutMember({ members, removed }: Membership, id: string): Out
   return { type: 'valid', membership: { members: rest, removed: [...removed, id] } }
 }
 
+/** The ID must never have been used, and no member may have the address. */
 export function withMember({ members, removed }: Membership, added: Member): Outcome {
   if (removed.includes(added.id)) {
     return invalid(`${added.id} was removed; a new node needs a new ID`)

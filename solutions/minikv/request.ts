@@ -16,8 +16,10 @@ export type Read = { type: 'read'; request: Request; from: string }
 /** The leader's answer: a store that has applied up to `index` may serve the read. */
 export type ReadIndex = { type: 'readIndex'; request: Request; index: number }
 
+/** These messages have no term, and are no part of Raft itself. */
 export type RequestMessage = Proposal | Read | ReadIndex
 
+/** A batch with a single write goes through the log whole, and so keeps its order. */
 export function isReadOnly({ commands }: Request): boolean {
   return commands.every(({ name }) => name === 'GET')
 }

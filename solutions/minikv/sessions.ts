@@ -1,6 +1,7 @@
 /** Knows which requests have been applied. A session is one run of one node. */
 import type { Request } from './request.ts'
 
+/** A session in the form that a snapshot stores. */
 export type SavedSession = [name: string, oldest: number, applied: number[]]
 
 export class Sessions {

@@ -29,6 +29,7 @@ export function* encodeSnapshot(records: unknown[]): Iterable<Buffer> {
 
 /** Returns a file's records without the header. Throws if the snapshot is cut short. */
 export function removeHeader<T>(records: T[]): T[] {
+  // The first record may be anything, but only a header has this field.
   const expected = (records[0] as Partial<Header> | undefined)?.snapshotRecords
   if (expected === undefined) return records // the first record is no header
   const found = records.length - 1

@@ -9,6 +9,7 @@ import { Sessions } from './sessions.ts'
 import type { Snapshot } from './snapshot.ts'
 import { Store } from './store.ts'
 
+/** The replies to a request, one for each of its commands. */
 export type Result = { requestId: string; replies: Reply[] }
 
 export class StateMachine {

@@ -43,7 +43,7 @@ export class ClusterNode {
       this.hasReportedRole = true
       const isDue = role !== 'candidate' || performance.now() - shown.atMs >= TERM_INTERVAL_MS
       if (role === shown.role && (term === shown.term || !isDue)) return
-      console.log(`${this.id} is ${role} in term ${term}`)
+      console.log(role === 'starting' ? `${this.id} is starting` : `${this.id} is ${role} in term ${term}`)
       shown = { role, term, atMs: performance.now() }
     })
     child.on('error', (error) => console.log(`${this.id} | ${error.message}`))
