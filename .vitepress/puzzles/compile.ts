@@ -16,7 +16,7 @@ const STAND_INS: Readonly<Record<string, string>> = {
     'export const channel = () => ({ hasSubscribers: true, publish(state) { host.published = state } })',
 }
 
-/** Time stands still, no timer fires, and every election timeout is the shortest. */
+/** Time is frozen, no timer fires, and every election timeout is the shortest. */
 const GLOBALS = `const performance = { now: () => host.nowMs }, setTimeout = () => {}, clearTimeout = () => {}, random = () => 0;`
 
 export async function compilePuzzle(root: string, id: PuzzleId): Promise<CompiledVersions> {

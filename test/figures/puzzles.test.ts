@@ -84,7 +84,7 @@ test('a write that was never acknowledged may be lost without ending the puzzle'
   expect(ending).toBeUndefined()
 })
 
-test('the vote rule of 5b.7 can be broken by Figure 8, and the reader is told so', async () => {
+test('the vote rule of 5b.7 can be broken by Figure 8, and the page says so', async () => {
   const { right } = await gamesOf('longest-log')
   expect(playThrough(right.game, right.rule, parseMoves('ta-wb-sab-sac-sac-tb-sba')).ending).toBeDefined()
   expect(right.rule.laterFlaw).toContain(findPuzzle('figure-8').title)

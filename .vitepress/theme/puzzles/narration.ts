@@ -166,7 +166,7 @@ function describeAppends(leader: NodeView, other: NodeId, deliveries: readonly D
   return sentences.length > 0 ? sentences : [`${other} accepts the append, which has no entry that it needs.`]
 }
 
-/** A rejection for a gap only makes the leader resend what was lost, so it is left out unless it answers a client. */
+/** A rejection for a gap only makes the leader resend what was lost, so it is left out unless it releases a read. */
 function describeReply(leader: NodeView, append: Delivery, reply: Delivery): readonly string[] {
   const { id, log } = append.after.view
   const previous = append.message.previousIndex ?? 0

@@ -61,7 +61,7 @@ export function describeChange(game: Game, replay: Playthrough, attack: Playthro
   return read === undefined ? '' : `Once the network recovers, ${read.text} at ${read.node} returns ${read.reply}.`
 }
 
-/** The text of a move's button, which stands next to the node that acts. */
+/** The text of a move's button, which appears next to the node that acts. */
 export function labelOf(game: Game, position: Position, move: Move): string {
   switch (move.kind) {
     case 'timeout':

@@ -24,7 +24,7 @@ export const conflict: Puzzle = {
       id: 'entries',
       text: 'A follower compares the term of each entry in an append with that of its own entry at the same index, and replaces its own if they differ.',
       solution: 'wa-tb-sba-sba-wb-sba-sba',
-      idea: 'Once b has heard from a, it sends each new entry at once, and you lose that append. Its next append is empty, and says only “after entry 2”.',
+      idea: 'Once b has a reply from a, it sends each new entry at once, and you lose that append. Its next append is empty, and says only “after entry 2”.',
       lesson:
         'The append with the entry was lost. The next one was empty, so the follower had nothing to compare, and confirmed its own entry.',
     },
@@ -68,7 +68,7 @@ export const lateAppend: Puzzle = {
       id: 'committed',
       text: 'A follower drops what came after an append’s entries, but never an entry up to its commit index.',
       solution: 'wa-wa-sab-lab-tb-sba',
-      idea: 'When does the follower hear that an entry is committed?',
+      idea: 'When does the follower learn that an entry is committed?',
       lesson: 'The leader had committed the entry, but the follower didn’t know that yet.',
     },
     {

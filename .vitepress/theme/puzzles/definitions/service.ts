@@ -95,9 +95,9 @@ export const staleRead: Puzzle = {
   ],
   flawed: {
     id: 'start',
-    text: 'A leader answers a GET from its own data at once.',
+    text: 'A leader serves a GET from its own data at once.',
     solution: 'tb-sbc-wb-sbc-ga',
-    idea: 'A node leads until it hears of a later term. Make sure that a hears nothing.',
+    idea: 'A node leads until it sees a later term. Make sure that a receives nothing.',
     lesson: 'A node can believe that it leads, although its data lacks a committed write.',
   },
   fixes: [
@@ -105,7 +105,7 @@ export const staleRead: Puzzle = {
       id: 'majority',
       text: 'A leader answers once a majority has replied to a heartbeat that it sent after the GET arrived.',
       solution: 'wa-sab-tb-sbc-gb-sbc',
-      idea: 'Let a acknowledge the write, and replace a before b hears that the entry is committed. Node c rejects b’s first append, and that is a reply too.',
+      idea: 'Let a acknowledge the write, and replace a before b learns that the entry is committed. Node c rejects b’s first append, and that is a reply too.',
       lesson:
         'The new leader had the entry, but didn’t know that it was committed. So the write wasn’t in its data yet.',
     },
@@ -140,7 +140,7 @@ export const twoChanges: Puzzle = {
     solution: 'mab-mac-wa-tb-tc-sbc',
     idea: 'How small can a make its own majority, without telling the others? They can still elect a leader of their own.',
     lesson:
-      'After two changes, a’s majority shared no node with a majority of the old members. Each side went on without the other.',
+      'After two changes, a’s majority shared no node with a majority of the old members. Each side continued without the other.',
   },
   fixes: [
     {

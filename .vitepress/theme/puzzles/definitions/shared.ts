@@ -1,7 +1,7 @@
 /** What several puzzles have in common. */
 import type { ClientCommand } from '../engine/puzzle.ts'
 
-/** Node a wins term 1, and both followers hear from it. */
+/** Node a wins term 1, and both followers receive its appends. */
 export const A_LEADS = 'ta-sab-sab-sac-sab'
 /** Then it commits one write, and both followers know that. */
 export const A_HAS_WRITTEN = `${A_LEADS}-wa-sab-sac-sab`

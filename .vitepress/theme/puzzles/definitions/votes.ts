@@ -78,7 +78,7 @@ export const staleCandidate: Puzzle = {
       solution: 'wa-sab-tc-scb',
       idea: 'Look at the follower that has the write. Does it know that the entry is committed?',
       lesson:
-        'A follower hears of a commit only with the next append. Until then, its commit index doesn’t protect the entry.',
+        'A follower learns of a commit only with the next append. Until then, its commit index doesn’t protect the entry.',
     },
     {
       id: 'length',
@@ -166,7 +166,7 @@ export const figure8: Puzzle = {
       refusal: lowerCommitIndex,
       solution: 'ta-sac-sac-tb-tb-sbc',
       idea: 'Only the leader knows at once that it has committed an entry. Ask the other node for its vote.',
-      lesson: 'The voter had the entry, but hadn’t yet heard that it was committed.',
+      lesson: 'The voter had the entry, but hadn’t yet learned that it was committed.',
     },
     {
       id: 'current',

@@ -88,7 +88,7 @@ export class Transition implements Position {
 
   /**
    * Lets two nodes exchange messages. A candidate stops when it has won, so that its first append is a move of its own.
-   * A leader stops when the follower has confirmed its whole log, so the follower hasn't yet heard what that commits.
+   * A leader stops when the follower has confirmed its whole log, so the follower hasn't yet learned what that commits.
    */
   exchange(node: NodeId, other: NodeId): void {
     const wasLeader = this.nodes[node].view.role === 'leader'

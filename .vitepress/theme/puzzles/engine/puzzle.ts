@@ -59,7 +59,7 @@ export interface RightRule extends Rule {
   readonly reason: string
   /** No sequence of this many moves reaches the goal. A test repeats that search. */
   readonly searchedMoves: number
-  /** What the reader is told on breaking this code, if it has a flaw that a later checkpoint removes. */
+  /** What the page says on breaking this code, if it has a flaw that a later checkpoint removes. */
   readonly laterFlaw?: string
 }
 
