@@ -20,7 +20,7 @@ async function requireNoWinner(cluster: Cluster, minority: Nodes): Promise<void>
   const [term, node] = win() ?? []
   if (node === undefined) return
   const seen = `${node} became the leader of term ${term}, but only ${list(minority)} of ${cluster.nodes.length} nodes could vote for it.`
-  lab.fail('a node needs a majority to become leader', seen)
+  lab.failAbout('votes of a majority', 'a node needs a majority to become leader', seen)
 }
 
 /** Lets the time pass that the cluster has to settle, and then requires one leader that stays. */

@@ -13,7 +13,11 @@ export async function requireLocalAnswers(cluster: Cluster, node: string): Promi
   const reply = await cluster.request(node, ['INFO'], options)
   const lines = bulkOf(reply)?.split('\r\n') ?? []
   if (lines.some((line) => /^role:\S+$/.test(line)) && lines.some((line) => /^term:\d+$/.test(line))) return
-  cluster.lab.fail('INFO has the lines role:WORD and term:N', `At ${node}, INFO returned ${showReply(reply)}.`)
+  cluster.lab.failAbout(
+    'terms',
+    'INFO has the lines role:WORD and term:N',
+    `At ${node}, INFO returned ${showReply(reply)}.`,
+  )
 }
 
 /** Two nodes are a majority, and can't elect a leader unless each sends the other something. */
@@ -92,7 +96,7 @@ export const LINK_CHECKS: readonly Check[] = [
       const node = idle()
       if (node === undefined) return
       const seen = `After 5 s there was no leader, and INFO at ${node} showed term ${monitor.term(node)}.`
-      lab.fail('a node raises its term at every election timeout', seen)
+      lab.failAbout('terms', 'a node raises its term at every election timeout', seen)
     },
   }),
   scenario({
@@ -110,7 +114,7 @@ export const LINK_CHECKS: readonly Check[] = [
       const hasCaughtUp = () => monitor.lastTerm >= 0 || monitor.term(late) >= monitor.term(early)
       if (await lab.until(hasCaughtUp, RECOVERY_MS)) return
       const seen = `After 5 s, ${early} was in term ${monitor.term(early)}, and ${late} only in term ${monitor.term(late)}.`
-      lab.fail('a node adopts any newer term that it sees', seen)
+      lab.failAbout('terms', 'a node adopts any newer term that it sees', seen)
     },
   }),
 ]

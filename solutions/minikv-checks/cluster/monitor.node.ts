@@ -8,7 +8,7 @@ import type { Nodes } from '#minikv-checks/cluster/network.node'
 import { CLIENT_HOST, type Lab } from '#minikv-checks/harness/lab.node'
 import { type Life, PORT } from '#minikv-checks/harness/program.node'
 import { encode } from '#minikv-checks/harness/reply'
-import { Broken } from '#minikv-checks/harness/story'
+import { Broken, type Topic } from '#minikv-checks/harness/story'
 import { readState, type Snapshot } from '#minikv-checks/inspection/node-state'
 import type { KernelSocket } from '#sim/network/socket'
 
@@ -149,6 +149,7 @@ export class Monitor {
     const least = this.#terms.get(node) ?? 0
     if (term < least)
       this.#fail(
+        'terms',
         "a node's term never decreases",
         `${node} reports term ${term}, but has reported term ${least} before.`,
       )
@@ -161,10 +162,14 @@ export class Monitor {
     this.leaders.set(term, node)
     this.electedMs = this.#lab.sim.nowMs
     if (rival !== undefined)
-      this.#fail('a term has at most one leader', `Both ${rival} and ${node} reported role:leader in term ${term}.`)
+      this.#fail(
+        'one leader per term',
+        'a term has at most one leader',
+        `Both ${rival} and ${node} reported role:leader in term ${term}.`,
+      )
   }
 
-  #fail(promise: string, seen: string): void {
-    this.#lab.record(new Broken(promise, seen))
+  #fail(topic: Topic, promise: string, seen: string): void {
+    this.#lab.record(new Broken(promise, seen, { topic }))
   }
 }

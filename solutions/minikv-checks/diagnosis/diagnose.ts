@@ -13,6 +13,7 @@ import { isSuccess, showCommand } from '#minikv-checks/harness/reply'
 import type { Broken, Explanation } from '#minikv-checks/harness/story'
 import { LESSONS, type Lesson } from '#minikv-checks/inspection/lessons'
 import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
+import { isBefore, stepOf } from '#minikv-checks/report'
 
 const MESSAGES_MAX = 2
 /** The checkpoint in which nodes begin to start elections. */
@@ -67,27 +68,28 @@ export function diagnose(broken: Broken, evidence: Evidence, id: string, reached
   if (turn !== undefined)
     return explain(evidence, [...(turn.isConsequence ? restartFindings(evidence) : []), turnFinding(turn, evidence)])
   const call = callOf(broken, evidence)
-  if (broken.cause !== undefined || id < '5') return { ...explain(evidence, []), table: [], call }
-  if (id >= '7') {
+  if (broken.cause !== undefined || isBefore(id, '5a')) return { ...explain(evidence, []), table: [], call }
+  if (!isBefore(id, '7a')) {
     // The program has passed the earlier stages, so the cause is most likely in what this checkpoint adds.
     const findings = evidence.nodes.length === 0 ? [] : findingsOf(broken, evidence, call, reached)
     return { ...explain(evidence, findings), lesson: LESSON_OF_ID[id], call }
   }
-  const findings = id < FIRST_ELECTION ? [] : findingsOf(broken, evidence, call, reached)
+  const findings = isBefore(id, FIRST_ELECTION) ? [] : findingsOf(broken, evidence, call, reached)
   const lesson = findings.find((finding) => finding.lesson !== undefined)?.lesson ?? usualLesson(broken, evidence, id)
-  const isAboutElection = call === undefined && id < '5c' && findings.every(({ messages }) => !messages?.length)
+  const isAboutElection =
+    call === undefined && isBefore(id, '5c') && findings.every(({ messages }) => !messages?.length)
   const recent = lastOfEachType(evidence.messages.filter(({ to }) => evidence.group.includes(to)))
   const diagnosis = explain(evidence, [...findings, ...(isAboutElection ? [{ text: '', messages: recent }] : [])])
-  const isAboutRaft = id < '6' || (lesson?.startsWith('/05') === true && lesson !== LESSONS.notDone)
+  const isAboutRaft = isBefore(id, '6a') || (lesson?.startsWith('/05') === true && lesson !== LESSONS.notDone)
   return { ...diagnosis, table: isAboutRaft ? diagnosis.table : [], lesson, call }
 }
 
 /** Returns the paragraph for a failure without a finding. */
-function usualLesson({ promise }: Broken, { keepsRules }: Evidence, id: string): Lesson | undefined {
-  if (id >= '5c') return LESSON_OF_ID[id.slice(0, 2)]
-  if (promise.includes('at most one leader')) return LESSONS.oneVote
-  if (promise.includes('needs a majority')) return LESSONS.majority
-  if (id < '5b') return LESSON_OF_ID[id]
+function usualLesson({ topic }: Broken, { keepsRules }: Evidence, id: string): Lesson | undefined {
+  if (!isBefore(id, '5c')) return LESSON_OF_ID[stepOf(id)]
+  if (topic === 'one leader per term') return LESSONS.oneVote
+  if (topic === 'votes of a majority') return LESSONS.majority
+  if (isBefore(id, '5b')) return LESSON_OF_ID[id]
   return keepsRules === undefined ? LESSONS.publishState : (LESSON_OF_ID[id] ?? LESSONS.allRules)
 }
 
@@ -109,23 +111,23 @@ function findingsOf(broken: Broken, evidence: Evidence, call: Call | undefined, 
   const shutdown = shutdownFinding(evidence)
   if (shutdown !== undefined) return [shutdown]
   if (call !== undefined && broken.command !== undefined) {
-    const finding = replyFinding(evidence, call, reached >= '7')
+    const finding = replyFinding(evidence, call, !isBefore(reached, '7a'))
     if (finding?.lesson !== undefined) return [finding, ...(finding.lesson === LESSONS.applyInOrder ? restarts : [])]
     if (restarts.length > 0) return restarts
     const { log, commitIndex } = evidence.stateOf(call.host) ?? {}
     const isChecked = evidence.keepsRules && log !== undefined && commitIndex !== undefined
     return [
       ...(finding ? [finding] : []),
-      ...(isChecked ? [reached >= '7' ? LOGS_AGREE_BESIDE_SNAPSHOTS : LOGS_AGREE] : []),
+      ...(isChecked ? [isBefore(reached, '7a') ? LOGS_AGREE : LOGS_AGREE_BESIDE_SNAPSHOTS] : []),
     ]
   }
-  if (/term/.test(broken.promise)) return restarts
+  if (broken.topic === 'terms' || broken.topic === 'one leader per term') return restarts
   const failed = call?.reply !== undefined && !isSuccess(call.reply.text) ? call : undefined
   const name = call?.command[0]?.toUpperCase()
-  const takesUsualWay = name !== 'MEMBER' && (name !== 'GET' || reached < '7c')
+  const takesUsualWay = name !== 'MEMBER' && (name !== 'GET' || isBefore(reached, '7c'))
   const progress = [
-    reached >= '7b' ? snapshotFinding(evidence) : undefined,
-    ...electionFindings(evidence, reached >= '7c'),
+    isBefore(reached, '7b') ? undefined : snapshotFinding(evidence),
+    ...electionFindings(evidence, !isBefore(reached, '7c')),
     replicationFinding(evidence),
     failed && takesUsualWay ? commandFinding(evidence, failed) : undefined,
   ]

@@ -9,7 +9,7 @@ import { isConditional, isDataCommand, matches } from '#minikv-checks/harness/mo
 import { OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
 import { PORT, Program } from '#minikv-checks/harness/program.node'
 import { type Command, errorCode, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
-import { Broken } from '#minikv-checks/harness/story'
+import { Broken, type Topic } from '#minikv-checks/harness/story'
 import type { Sim } from '#sim/api'
 import type { FaultInjector } from '#sim/faults/injector'
 import type { Entry } from '#sim/recording'
@@ -78,6 +78,13 @@ export class Lab {
   /** Ends the run. `promise` is a clause without details of this run, and `seen` consists of sentences. */
   fail(promise: string, seen: string, key?: string): never {
     const broken = new Broken(promise, seen, { key })
+    this.record(broken)
+    throw broken
+  }
+
+  /** Like `fail`, and tells the diagnosis what the promise is about. */
+  failAbout(topic: Topic, promise: string, seen: string): never {
+    const broken = new Broken(promise, seen, { topic })
     this.record(broken)
     throw broken
   }

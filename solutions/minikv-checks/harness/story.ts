@@ -19,10 +19,14 @@ const START_MS = 30
 const TIME_COLUMNS = 11
 const NOISE = /^cannot connect to |\(0 new bytes\)$/
 
+/** What a promise is about, where the diagnosis has to know. */
+export type Topic = 'terms' | 'one leader per term' | 'votes of a majority'
+
 /** A promise that the program broke. */
 export class Broken extends Error {
   /** The promise, as a clause. Two runs fail in the same way if they break the same one. */
   readonly promise: string
+  readonly topic: Topic | undefined
   /** If it is set, the story leaves out the commands on other keys. */
   readonly key: string | undefined
   /** If it is set, the story ends after this many entries of the recording. */
@@ -41,6 +45,7 @@ export class Broken extends Error {
     promise: string,
     seen: string,
     options: {
+      readonly topic?: Topic | undefined
       readonly key?: string | undefined
       readonly storyLength?: number | undefined
       readonly command?: Command | undefined
@@ -50,6 +55,7 @@ export class Broken extends Error {
   ) {
     super(seen, options)
     this.promise = promise
+    this.topic = options.topic
     this.key = options.key
     this.storyLength = options.storyLength
     this.command = options.command

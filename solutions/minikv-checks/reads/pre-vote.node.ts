@@ -95,7 +95,7 @@ export const PRE_VOTE_CHECKS: readonly Check[] = [
       const hasRejoined = () => monitor.term(ahead) === monitor.lastTerm
       if (!(await lab.until(hasRejoined, RECOVERY_MS))) {
         const seen = `${ahead} was in term ${monitor.term(ahead)}, and the latest leader in term ${monitor.lastTerm}.`
-        lab.fail(promise, seen)
+        lab.failAbout('terms', promise, seen)
       }
       await requireResults(cluster, promise, [ahead], ['SET', 'y', '1'])
     },

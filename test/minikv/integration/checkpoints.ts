@@ -53,6 +53,7 @@ export function testCheckpoints(...parts: readonly (number | string)[]): void {
       for (const options of runsFor(findStep(id))) {
         const { checks } = await checkStep({ folder, ...options, requiresAims: true })
         expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
+        expect(checks.flatMap(({ warning }) => warning ?? [])).toEqual([])
         expect(isCheckOf(checks[0] ?? expect.unreachable(), options.step)).toBe(true)
       }
     })
