@@ -140,7 +140,7 @@ test('a node lets 500 commands wait, refuses more at once, and has room again wh
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const address = { host: 'a', port: 7000 }
-  const node = new ClusterNode({ id: 'a', address, members: new Map([['a', address]]), joins: false }, STORAGE) // never runs
+  const node = new ClusterNode({ self: { id: 'a', address }, peers: [], joins: false }, STORAGE) // never runs
   const notDone = { type: 'error', text: expect.stringMatching(/^NOTDONE/) }
   for (let round = 0; round < 2; round++) {
     const replies: unknown[] = []
@@ -157,7 +157,7 @@ test('requests that begin together are retried at different times', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const node = new ClusterNode(
-    { id: 'a', address: { host: 'a', port: 7000 }, members: new Map(), joins: false },
+    { self: { id: 'a', address: { host: 'a', port: 7000 } }, peers: [], joins: false },
     STORAGE,
   )
   for (let count = 0; count < 20; count++) void node.execute([INCR])
