@@ -1,5 +1,6 @@
 /** Reading the built site: by keyboard, with the search, without scripts, and in print. */
 import { describe, expect, test } from 'vitest'
+import { ROUTE } from '../../.vitepress/theme/page-links.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { applyEdit } from '../harness/apply-edit.ts'
@@ -146,7 +147,7 @@ test('the contents link the design notes by title, expand only the current chapt
 test('on a stage, the contents show the route and fold everything else', async () => {
   const { page } = await book.open({ viewport: { width: 1280, height: 800 } })
   await page.goto(`${book.site.address}/05-raft/minikv.html`)
-  expect(await page.locator('.rail-entry:visible').count()).toBe(18)
+  expect(await page.locator('.rail-entry:visible').count()).toBe(ROUTE.length + 1) // and the weekend
   expect(await page.locator('.rail [aria-current]').textContent()).toContain('Three nodes with Raft')
 })
 
