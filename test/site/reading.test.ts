@@ -147,7 +147,7 @@ test('the contents link the design notes by title, expand only the current chapt
 test('on a stage, the contents show the route and fold everything else', async () => {
   const { page } = await book.open({ viewport: { width: 1280, height: 800 } })
   await page.goto(`${book.site.address}/05-raft/minikv.html`)
-  expect(await page.locator('.rail-entry:visible').count()).toBe(ROUTE.length + 1) // and the weekend
+  expect(await page.locator('.rail-entry:visible').count()).toBe(ROUTE.length + 2) // the weekend and the puzzles
   expect(await page.locator('.rail [aria-current]').textContent()).toContain('Three nodes with Raft')
 })
 
