@@ -5,7 +5,7 @@
 import { encodeRecord } from './record.ts'
 
 /** Encoding a batch blocks the event loop, so every request may wait that long. */
-const BATCH_BYTES = 64 * 1024
+const BATCH_BYTES = 16 * 1024
 
 type Header = { snapshotRecords: number }
 
