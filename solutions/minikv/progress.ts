@@ -72,7 +72,7 @@ export class Progress {
   }
 
   onReply(reply: (AppendReply | InstallReply) & { round: number }): void {
-    if (reply.round < this.firstRound) return // it answers a message to another address
+    if (reply.round < this.firstRound) return // that message went to another address
     // Only here does `matchIndex` fall: a learner may have got an empty disk.
     if (!reply.accepted && this.learner !== undefined) this.matchIndex = 0
     // A rejection counts too: it also shows that the follower is still in our term.

@@ -32,7 +32,7 @@ export class Transfer {
 
   onReply({ accepted, index, received }: InstallReply): void {
     if (index !== this.#snapshot.index) return
-    if (accepted && received < this.#sent) return // it answers an earlier message
+    if (accepted && received < this.#sent) return // a reply to an earlier message
     if (received === 0 && this.#sent > 0) {
       // The follower has lost all pieces. If its disk is full, that will happen again.
       this.#pausedUntil = performance.now() + this.#backoffMs

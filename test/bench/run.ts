@@ -61,7 +61,7 @@ async function main(): Promise<number> {
     return 0
   }
 
-  const rounds = Number(values.rounds ?? (values.against === undefined ? ROUNDS : 1))
+  const rounds = Number(values.rounds ?? (values.against === undefined || values.save ? ROUNDS : 1))
   if (!Number.isSafeInteger(rounds) || rounds < 1) {
     throw new RangeError(`--rounds must be a positive integer, not ${values.rounds}`)
   }

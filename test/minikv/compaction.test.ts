@@ -24,7 +24,7 @@ test('a file that is cut inside its snapshot is refused and left unchanged, but 
   await log.append(['three'])
   await log.close()
   const whole = readFileSync(path)
-  // A program exits after a refusal, which closes the file. This test goes on.
+  // A program exits after a refusal, which closes the file. This test continues.
   const open = vi.spyOn(fs, 'open')
   onTestFinished(async () => {
     for (const { value } of open.mock.results) await (await value).close()

@@ -155,7 +155,12 @@ describe('a reader who has typed in an earlier release', () => {
       const version = index % 2 === 0 ? text : (before.get(name) ?? '')
       return [name, version.replace(/^ *\/[/*].*\n/gm, '').replace('class Store', 'class Stoer')]
     })
-    for (const root of [readerWith(Object.fromEntries(typed)), readerWith(earlier, LAST_STEP.id), copyWith()])
+    for (const root of [
+      readerWith(Object.fromEntries(typed)),
+      readerWith(earlier, '7d'),
+      readerWith(earlier, LAST_STEP.id),
+      copyWith(),
+    ])
       expect(compareWithOurs(root, findStep('5b.1'))).not.toContain('minikv start')
   })
 })

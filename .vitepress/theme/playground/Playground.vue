@@ -193,7 +193,7 @@ const keys: readonly Key[] = [
     :sentence="sentence" :moving="playing" :keys="hasClock ? keys : []" :trouble="session.trouble.value"
   >
     <template #situations>
-      <ProgramSwitch :answer="answer" :asked="request.program" :offers-before="program === 'before'" @choose="session.change({ program: $event })" />
+      <ProgramSwitch :answer="answer" :asked="request.program" :offers-before="program === 'before' || request.program === 'before'" @choose="session.change({ program: $event })" />
       <p v-if="progressNote" class="playground-verdict is-notice playground-progress" role="status">
         {{ progressNote }}
         <button type="button" @click="session.change({ program: 'ours' })">Run our program</button>

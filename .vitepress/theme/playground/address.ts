@@ -23,7 +23,10 @@ const PROGRAMS: readonly Whose[] = ['mine', 'ours', 'before']
 type Identity = { readonly [Name in 'step' | 'situation' | 'program' | 'check']?: RunRequest[Name] | undefined }
 
 /** Playgrounds whose tag has changed keep their key, so that a saved run or a copied address still opens. */
-const RELEASED_KEYS: Readonly<Record<string, string>> = { '5b.4-lost-append': '5b.4-replication' }
+const RELEASED_KEYS: Readonly<Record<string, string>> = {
+  '5b.4-lost-append': '5b.4-replication',
+  '5b.7-stale-candidate': '5b.7-stale-candidate-before',
+}
 
 /** Returns the name that tells a playground from the others. */
 export function keyOf({ step, situation, program, check }: Identity): string {

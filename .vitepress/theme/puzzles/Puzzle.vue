@@ -105,7 +105,7 @@ async function attackAgain(): Promise<void> {
 
     <div v-if="hasChoice" ref="verdict" class="puzzle-outcome" tabindex="-1" role="group" aria-label="The result">
       <div v-if="play.ending" class="puzzle-verdict is-broken">
-        <p><b>{{ isReplay ? 'Not this rule: the same moves break it too.' : isGuided ? 'That breaks it.' : 'You broke it.' }}</b> {{ narrateEnding(play.ending, play.position) }}</p>
+        <p><b>{{ isReplay && isWrong(rule) ? 'Not this rule: the same moves break it too.' : isGuided ? 'That breaks it.' : 'You broke it.' }}</b> {{ narrateEnding(play.ending, play.position) }}</p>
         <p>{{ isWrong(rule) ? rule.lesson : rule.laterFlaw }}</p>
       </div>
       <div v-else-if="!isWrong(rule)" class="puzzle-verdict is-safe">

@@ -31,7 +31,7 @@ export function usePuzzle(id: PuzzleId, versions: CompiledVersions) {
     isReplay.value = asReplay
     problem.value = undefined
     if (play.value.ending === undefined) return
-    attack.value = play.value
+    if (isWrong(next.rule)) attack.value = play.value
     attempt.value = { rule: next.rule, moves: next.moves.slice(0, play.value.turns.length) }
     broken.value.add(next.rule.id)
   }

@@ -1,9 +1,9 @@
 /** Tells a reader who may have typed in an earlier release's listings how to get the code that today's build on. */
 import { join } from 'node:path'
+import { readProgress } from '../progress.ts'
 import { wrap } from '../wrap.ts'
-import { LAST_STEP } from './find-step.ts'
+import { unfinishedStep } from './find-step.ts'
 import { type Files, fingerprintOfFiles, MINE, readSources } from './folder.ts'
-import { currentStep, isUnstarted, passedSteps } from './passes.ts'
 import { programAfter, programBefore } from './program.ts'
 
 const COLUMNS = 80
@@ -12,11 +12,11 @@ const TYPO_LINES_MAX = 6
 
 /** Returns the lines to print. There are none if the next listings fit the reader's program, or if no listing is left. */
 export function adviceForEarlierRelease(root: string): readonly string[] {
-  if (isUnstarted(root) || passedSteps(root).includes(LAST_STEP)) return []
-  const { id } = currentStep(root)
-  const before = programBefore(root, id)
-  if (fingerprintOfFiles(before) === fingerprintOfFiles(programAfter(root, LAST_STEP.id))) return []
-  if (countDifferences(readSources(join(root, MINE)), before, programAfter(root, id)) <= TYPO_LINES_MAX) return []
+  const mine = readSources(join(root, MINE))
+  const isStarter = mine.size === 0 || fingerprintOfFiles(mine) === fingerprintOfFiles(programBefore(root, '1a'))
+  const id = unfinishedStep(readProgress(root))?.id
+  if (isStarter || id === undefined) return []
+  if (countDifferences(mine, programBefore(root, id), programAfter(root, id)) <= TYPO_LINES_MAX) return []
   const problem = `Our code has changed since earlier releases of the book. If you typed in their listings, those of step ${id} won't fit your program. This command backs your program up, and gives you the code that they build on:`
   return [wrap(problem, COLUMNS), `  npm run minikv start ${id}`, 'A program of your own design needs no change.']
 }

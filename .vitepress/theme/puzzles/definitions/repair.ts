@@ -30,7 +30,7 @@ export const conflict: Puzzle = {
     },
     {
       id: 'both',
-      text: 'An append says “after entry 1, of term 1”. A follower rejects it if its entry 1 has another term, and replaces later entries whose terms differ.',
+      text: 'An append says “after entry 1, of term 1”. A follower rejects it if its entry 1 has another term, and otherwise takes the new entries in place of its own.',
       reason:
         'An index and a term together identify an entry. The follower now confirms an index only if it has the leader’s entry there.',
       searchedMoves: 9,
