@@ -27,8 +27,8 @@ const PUBLISH_NOTHING: Edit = ['inspection.ts', 'inspection.hasSubscribers', 'fa
 /** Our leader repeats the members in its first entry, which hides some mistakes. */
 const PLAIN_FIRST_ENTRY: Edit = [
   'leader.ts',
-  'this.proposeMembership(state.membership)',
-  'state.setEntry(state.lastIndex + 1, { term: state.term, request: null })',
+  'request: null, membership }',
+  'request: null, ...(membership !== this.#state.membership && { membership }) }',
 ]
 
 const MISTAKES: readonly Mistake[] = [

@@ -24,6 +24,8 @@ function copyWith(step: string, file: string, text: string, replacement: string)
   replace('inspection.ts', 'inspection.hasSubscribers', 'false')
   // It would crash at a gap in the log, before a client could see the loss.
   if (step >= '7a.5') replace('raft-state.ts', 'upgradeRequests(this)', '')
+  // If two snapshots overlap, this call fails for the later one, and so happens to prevent the damage.
+  if (text.includes('compactor.finish')) replace('log.ts', 'await fs.chmod(draft, mode)', '')
   writeFiles(folder, files)
   return folder
 }
@@ -31,7 +33,7 @@ function copyWith(step: string, file: string, text: string, replacement: string)
 /** Each has a seed of its check that exposes it. If a change moves that seed, `ANY_SEED=1` names the new one. */
 const MISTAKES = [
   ['7a.2', "doesn't sync the directory", /power failure/, 1, 'log.ts', 'await syncDirectory(dirname(this.#path))', ''],
-  ['7a.6', 'drops the writes during a snapshot', /writes during/, 2, 'log.ts', 'this.#tail?.push(bytes)', ''],
+  ['7a.6', 'drops the writes during a snapshot', /writes during/, 5, 'log.ts', 'this.#tail?.push(bytes)', ''],
   [
     '7b.1',
     'installs an old snapshot',
