@@ -12,6 +12,9 @@ import { recordingAddress } from './dev-server/playground-address.ts'
 /** By then, a cluster has usually elected its first leader. */
 const ELECTED_MS = 1_500
 
+/** No reader waits for these runs, and a build may have to share its machine. */
+const RUN_MS_MAX = 10 * 60_000
+
 /** Returns the run of each of the pages' playgrounds, by its recording's address. Throws if a tag is not valid. */
 export function playgroundsOfPages(root: string): ReadonlyMap<string, Play> {
   const plays = new Map<string, Play>()
@@ -39,7 +42,7 @@ function demoOf(step: string, situation = ''): readonly TimedAction[] {
 
 /** Returns each recording by its address. It doesn't depend on the publisher's own program. */
 export async function recordPlaygrounds(root: string): Promise<ReadonlyMap<string, RunResult>> {
-  const [playground, recordings] = [new Playground(), new Map<string, RunResult>()]
+  const [playground, recordings] = [new Playground(RUN_MS_MAX), new Map<string, RunResult>()]
   try {
     for (const [address, play] of playgroundsOfPages(root))
       recordings.set(address, { ...(await runRequest(root, playground, play)), hasBegun: false })
