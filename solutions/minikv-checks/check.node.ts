@@ -1,11 +1,9 @@
 /** Checks a minikv program from outside. The checks run in worker processes, so that any program can be stopped. */
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { type Compiled, compileProgram, writeWorkers } from '#minikv-checks/harness/compile.node'
-import { type Entry, type Listed, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
-import { filterFor, hasPart, selectNames } from '#minikv-checks/harness/names'
-import type { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
-import { Workers } from '#minikv-checks/harness/workers.node'
+import { type Compiled, compileProgram } from '#minikv-checks/harness/compile.node'
+import { SEEDS_PER_JOB } from '#minikv-checks/harness/job'
+import type { Entry } from '#minikv-checks/harness/manifest'
 import {
   type CheckOptions,
   type CheckReport,
@@ -14,6 +12,11 @@ import {
   STEP_IDS,
   type StepReport,
 } from '#minikv-checks/report'
+import { writeWorkers } from '#minikv-checks/workers/bundle.node'
+import type { Listed } from '#minikv-checks/workers/messages'
+import { filterFor, hasPart, selectNames } from '#minikv-checks/workers/names'
+import type { WorkerProcess } from '#minikv-checks/workers/worker-process.node'
+import { Workers } from '#minikv-checks/workers/workers.node'
 
 export type { CheckOptions, CheckReport, Failure, Place, StepReport } from '#minikv-checks/report'
 export { Workers, writeWorkers }

@@ -3,7 +3,9 @@
  * own, because the simulator replaces Node's timers and sockets, and must not run on a reader's exercises. Its working
  * directory must be empty: the simulated disks take its place.
  */
+
 import { join } from 'node:path'
+import { describeFailure } from '#minikv-checks/diagnosis/describe-failure.node'
 import { simulated } from '#minikv-checks/harness/check'
 import { compileProgram } from '#minikv-checks/harness/compile.node'
 import { runJob } from '#minikv-checks/harness/run-job.node'
@@ -20,11 +22,11 @@ runMain(async () => {
   const lines: string[] = []
   const check = simulated({ name: 'scene', hosts: HOSTS, run: (lab) => scene(lab, (line) => lines.push(line)) })
   const job = { ...program, folder, index: 0, seeds: [1], replayFolder: undefined }
-  const failure = await interception.during(
+  const shrunk = await interception.during(
     () => {},
-    (shared) => runJob({ shared, beat: () => {} }, check, job, 'scene'),
+    (shared) => runJob({ shared, beat: () => {} }, check, job),
   )
-  if (failure !== undefined) throw new Error(failure.text)
+  if (shrunk !== undefined) throw new Error(describeFailure(shrunk, check, job, '7e').text)
   console.log(lines.join('\n'))
   return 0
 })

@@ -10,7 +10,7 @@ import { CLIENT_HOST, type Lab } from '#minikv-checks/harness/lab.node'
 import { Broken } from '#minikv-checks/harness/story'
 
 /** The promise that a flood breaks. */
-export const NO_FLOOD = 'the nodes do not flood each other with messages'
+const NO_FLOOD = 'the nodes do not flood each other with messages'
 
 const WRITES_PER_FOLLOWER_MS = 2.5
 const BURST_WRITES = 4_000
@@ -38,7 +38,7 @@ export function forbidFloods(lab: Lab, nodes: Nodes): void {
       if (entry.flow.from === CLIENT_HOST) clientBytes += entry.bytes.length
       else excess += Math.max(1, entry.bytes.length / (WRITE_BYTES + BYTES_PER_CLIENT_BYTE * clientBytes))
     }
-    if (excess > BURST_WRITES + allowance) lab.record(new Broken(NO_FLOOD, describe(lab, since)))
+    if (excess > BURST_WRITES + allowance) lab.record(new Broken(NO_FLOOD, describe(lab, since), { topic: 'flood' }))
   })
 }
 

@@ -2,8 +2,8 @@
 import { sightingsOf } from '#minikv-checks/diagnosis/command-trace'
 import { type Evidence, type Finding, ms } from '#minikv-checks/diagnosis/evidence'
 import type { Call } from '#minikv-checks/harness/call'
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import { errorCode, isUnanswered, showCommand } from '#minikv-checks/harness/reply'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { lastIndexOf } from '#minikv-checks/inspection/log-terms'
 
 const TIMES_MAX = 5

@@ -9,9 +9,9 @@ import { lastOfEachType, messageRow, nodeTable } from '#minikv-checks/diagnosis/
 import { snapshotFinding } from '#minikv-checks/diagnosis/snapshot-findings'
 import { turnFinding } from '#minikv-checks/diagnosis/turn-findings'
 import type { Call } from '#minikv-checks/harness/call'
+import { LESSONS, type Lesson } from '#minikv-checks/harness/lessons'
 import { isSuccess, showCommand } from '#minikv-checks/harness/reply'
 import type { Broken, Explanation } from '#minikv-checks/harness/story'
-import { LESSONS, type Lesson } from '#minikv-checks/inspection/lessons'
 import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
 import { isBefore, stepOf } from '#minikv-checks/report'
 

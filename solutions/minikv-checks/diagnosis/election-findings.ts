@@ -1,8 +1,8 @@
 /** Looks for the reason why a majority has no leader, or keeps none. */
 import { type Evidence, type Finding, ms } from '#minikv-checks/diagnosis/evidence'
 import { isRecord, lastOfEachType } from '#minikv-checks/diagnosis/show-nodes'
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import { isMoreRecent } from '#minikv-checks/inspection/election-rules'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
 import type { Snapshot } from '#minikv-checks/inspection/node-state'
 import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
 

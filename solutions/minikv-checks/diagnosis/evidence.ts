@@ -1,8 +1,8 @@
 /** What a failed run has left behind, up to the moment of its failure. */
 import type { Operation } from '#key-value-service/checker/history'
 import type { Call } from '#minikv-checks/harness/call'
+import type { Lesson } from '#minikv-checks/harness/lessons'
 import type { Command } from '#minikv-checks/harness/reply'
-import type { Lesson } from '#minikv-checks/inspection/lessons'
 import type { NodeState, Snapshot } from '#minikv-checks/inspection/node-state'
 import { type PeerMessage, peerMessages } from '#minikv-checks/inspection/peer-messages'
 import type { Entry } from '#sim/recording'

@@ -1,7 +1,7 @@
 /** Follows an entry's way from the leader's log to each node's commit index, and finds where it has stopped. */
 import { type Evidence, type Finding, ms } from '#minikv-checks/diagnosis/evidence'
 import { lastOfEachType } from '#minikv-checks/diagnosis/show-nodes'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import { lastIndexOf, matchingLength, termAt } from '#minikv-checks/inspection/log-terms'
 
 /** A step of replication that takes longer than this has stopped. */

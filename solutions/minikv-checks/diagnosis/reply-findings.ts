@@ -4,9 +4,9 @@ import { sightingsOf } from '#minikv-checks/diagnosis/command-trace'
 import { type Evidence, type Finding, ms } from '#minikv-checks/diagnosis/evidence'
 import { type Call, showCall } from '#minikv-checks/harness/call'
 import { isLinearizableUntil } from '#minikv-checks/harness/first-violation'
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import { isConditional, NIL } from '#minikv-checks/harness/model'
 import { type Command, errorCode, isSuccess, showCommand } from '#minikv-checks/harness/reply'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
 
 /** Each guess costs a check of the history. */
 const GUESSES_MAX = 12

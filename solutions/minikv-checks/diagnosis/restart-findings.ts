@@ -1,7 +1,7 @@
 /** Looks for something that a node told others, and then forgot. */
 import { type Evidence, type Finding, ms } from '#minikv-checks/diagnosis/evidence'
 import { showLog } from '#minikv-checks/diagnosis/show-nodes'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import { lossBetween } from '#minikv-checks/inspection/node-state'
 import type { Entry } from '#sim/recording'
 

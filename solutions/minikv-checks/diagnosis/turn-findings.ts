@@ -1,9 +1,9 @@
 /** Finds the messages that made a node break a rule. */
 import type { Evidence, Finding } from '#minikv-checks/diagnosis/evidence'
 import { isRecord } from '#minikv-checks/diagnosis/show-nodes'
-import { LESSONS, type Lesson } from '#minikv-checks/inspection/lessons'
+import type { BrokenRule } from '#minikv-checks/harness/broken-rule'
+import { LESSONS, type Lesson } from '#minikv-checks/harness/lessons'
 import { termAt } from '#minikv-checks/inspection/log-terms'
-import type { BrokenRule } from '#minikv-checks/inspection/observations'
 import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
 
 /** A turn that a message causes ends within this time of its arrival, unless the disk is slow. */

@@ -2,8 +2,8 @@
 import type { Random } from '#message-passing/random'
 import type { Guidance, Point } from '#message-passing/simulation/guided-search'
 import type { Lab } from '#minikv-checks/harness/lab.node'
-import type { Entry } from '#minikv-checks/harness/messages'
-import type { Lesson } from '#minikv-checks/inspection/lessons'
+import type { Lesson } from '#minikv-checks/harness/lessons'
+import type { Entry } from '#minikv-checks/harness/manifest'
 
 /** A message that a later run of a search can attack: the `message`th of the run's `step`. */
 export interface Reaction extends Point {

@@ -1,55 +1,23 @@
-/** Compiles the program under test, and the checks' workers, to JavaScript. */
+/** Compiles the program under test to JavaScript. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { join, relative, resolve, sep } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { pathToFileURL } from 'node:url'
 import type * as Esbuild from 'esbuild'
-import type { Entry, Manifest } from '#minikv-checks/harness/messages'
+import type { Entry, Manifest } from '#minikv-checks/harness/manifest'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
 import type { Precompiled } from '#sim/process/compiler.node'
 import { oneLine } from '#sim/report/message'
-
-/** The file that `writeWorkers` writes for `node` to run. */
-export const WORKER_FILE = 'minikv-worker.mjs'
-
-/** The parts of the simulator that no check uses: the service and the databases. They are most of its size. */
-const UNUSED = /^#sim\/(?:kv-cluster|postgres\/host|redis\/host)\.node$/
-const UNUSED_EXPORTS = `class Absent { constructor() { throw new Error("minikv's checks leave out this part of the simulator") } }
-export { Absent as SimulatedCluster, Absent as PostgresHost, Absent as RedisHost }
-export function startDatabases() {}`
 
 const COMMON = { platform: 'node', target: `node${process.versions.node}`, logLevel: 'silent' } as const
 
 /** The file that describes a compiled program to a worker, or why there is none. */
 export type Compiled = { readonly file: string } | { readonly failure: Failure }
 
-function loadEsbuild(): typeof Esbuild {
+/** Returns esbuild, which a bundle of the checks leaves out. */
+export function loadEsbuild(): typeof Esbuild {
   return createRequire(import.meta.url)('esbuild') // an import would put it into a bundle of this module
-}
-
-/**
- * Writes the workers' files into a folder. They import only Node's modules, and start several times faster than their sources.
- * A bundle of `checkStep` expects them next to itself.
- */
-export async function writeWorkers(folder: string): Promise<void> {
-  // The file names are written in full, because `npm test -- --changed` finds a dependency by its name.
-  const source = (file: string) => fileURLToPath(new URL(file, import.meta.url))
-  const withoutUnused: Esbuild.Plugin = {
-    name: 'without unused modules',
-    setup: (build) => {
-      build.onResolve({ filter: UNUSED }, ({ path }) => ({ path, namespace: 'absent' }))
-      build.onResolve({ filter: /^undici$/ }, () => ({ path: source('fetch.node.ts') }))
-      build.onLoad({ filter: /^/, namespace: 'absent' }, () => ({ contents: UNUSED_EXPORTS }))
-    },
-  }
-  await loadEsbuild().build({
-    entryPoints: { 'minikv-worker': source('worker.node.ts'), 'minikv-watchdog': source('watchdog.node.ts') },
-    outdir: folder,
-    outExtension: { '.js': '.mjs' },
-    ...{ bundle: true, platform: 'node', format: 'esm', target: 'node20', logLevel: 'silent' },
-    plugins: [withoutUnused],
-  })
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Hands a compiled program to the simulator, which runs its files under their own paths. */
 import { readFileSync } from 'node:fs'
 import { enableFetch } from '#minikv-checks/harness/fetch.node'
-import type { Manifest } from '#minikv-checks/harness/messages'
+import type { Manifest } from '#minikv-checks/harness/manifest'
 import { outsideHosts } from '#sim/host-process.node'
 import { interception } from '#sim/intercept/interception.node'
 

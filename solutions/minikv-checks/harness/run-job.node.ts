@@ -1,25 +1,14 @@
-/** Runs some seeds of a check in the simulator, and shrinks and describes the first failure. */
+/** Runs some seeds of a check in the simulator, and shrinks the first failure. */
 import { dirname, sep } from 'node:path'
 import { Random } from '#message-passing/random'
 import { explore, minimize, type Trial } from '#message-passing/simulation/explore'
 import { guidedSearch } from '#message-passing/simulation/guided-search'
-import { clusterIn } from '#minikv-checks/cluster/cluster.node'
-import { NO_FLOOD } from '#minikv-checks/cluster/flood.node'
-import { diagnose } from '#minikv-checks/diagnosis/diagnose'
-import { Evidence, type Records } from '#minikv-checks/diagnosis/evidence'
 import type { Check, Reaction } from '#minikv-checks/harness/check'
-import { placesIn, watchingExceptions } from '#minikv-checks/harness/exceptions.node'
+import { watchingExceptions } from '#minikv-checks/harness/exceptions.node'
+import { type Job, SEEDS_PER_JOB } from '#minikv-checks/harness/job'
 import { CLIENT_HOST, Lab } from '#minikv-checks/harness/lab.node'
-import { limitNote } from '#minikv-checks/harness/limits'
-import { type Job, SEEDS_PER_JOB } from '#minikv-checks/harness/messages'
-import { outputPlace } from '#minikv-checks/harness/output'
 import { DIR } from '#minikv-checks/harness/program.node'
-import { saveReplay } from '#minikv-checks/harness/replay.node'
-import { saveRun } from '#minikv-checks/harness/saved-run.node'
-import { Broken, type KeysOfNotes, tell } from '#minikv-checks/harness/story'
-import { isTaught } from '#minikv-checks/inspection/lessons'
-import type { BrokenRule } from '#minikv-checks/inspection/observations'
-import type { Failure } from '#minikv-checks/report'
+import { Broken } from '#minikv-checks/harness/story'
 import type { Sim } from '#sim/api'
 import type { Violation } from '#sim/failure'
 import type { FaultInjector } from '#sim/faults/injector'
@@ -52,13 +41,12 @@ export interface Session {
   readonly requiresAims?: boolean | undefined
 }
 
-interface Result extends Outcome {
+/** How a run has ended. */
+export interface Result extends Outcome {
   /** What the run has cost, in events. */
   readonly work: number
-  readonly keysOfNotes: KeysOfNotes
-  /** A rule of a later checkpoint than the check's, which broke before the run ended. */
-  readonly untaught: BrokenRule | undefined
-  records(): Records
+  /** Undefined if the run ended before its setup. */
+  readonly lab: Lab | undefined
 }
 
 /** The seed by which a reader names a run, and that of its simulation. They differ only in a search. */
@@ -71,10 +59,16 @@ interface Failed extends Seeds {
   readonly found: Trial<unknown, Result>
 }
 
-/** Resolves with the first seed's failure, or with undefined if all seeds pass. */
-export async function runJob(shared: Session, check: Check, job: Job, step: string): Promise<Failure | undefined> {
+/** The smallest run that was found to break the same promise as the first run that failed. */
+export interface Shrunk extends Seeds {
+  readonly plan: unknown
+  readonly outcome: Result
+  readonly violation: Violation
+}
+
+/** Resolves with the first seed's failure, or with undefined if all seeds pass. `id` is the check's step or checkpoint. */
+export async function runJob(shared: Session, check: Check, job: Job, id?: string): Promise<Shrunk | undefined> {
   const session = { ...shared, requiresAims: job.requiresAims }
-  const id = check.checkpoint === undefined ? step : `${step}.${check.checkpoint}`
   const failed = await (check.guide === undefined ? trySeeds : trySearch)(session, check, job, id)
   if (failed === undefined) return undefined
   const { seed, simulationSeed } = failed
@@ -95,43 +89,18 @@ export async function runJob(shared: Session, check: Check, job: Job, step: stri
   const watch = session.watch ?? (isCostly(smallest.outcome) ? undefined : watchingExceptions)
   const watched = (await watch?.(repeat)) ?? smallest.outcome
   const outcome = ruleOf(watched) === ruleOf(smallest.outcome) ? watched : smallest.outcome
-  const { violation, recording, keysOfNotes, untaught } = outcome
-  if (violation === undefined) return undefined
-  const symptom = brokenOf(violation)
-  const isCause = untaught !== undefined && symptom.cause === undefined && isTaught(untaught.lesson, job.target)
-  const found = isCause ? Broken.byTurn(untaught) : symptom
-  const [thrownAt] = placesIn(String(Object(found.cause).stack), job.folder)
-  const place = thrownAt ?? outputPlace(recording)
-  const at = thrownAt === undefined ? '' : `\n    at ${thrownAt.file}:${thrownAt.line}`
-  const seen = withoutPaths(found.message, job) + at + limitNote(outcome.suspects)
-  const broken = new Broken(found.promise, seen, found)
-  const records = outcome.records()
-  const evidence = new Evidence(records, broken.storyLength, broken.turn?.atMs)
-  const reached = job.target !== undefined && job.target > id ? job.target : id
-  const diagnosis = { ...diagnose(broken, evidence, id, reached), ...(check.lesson && { lesson: check.lesson }) }
-  const hosts = [...outcome.topology.clients, ...outcome.topology.servers]
-  const failedRun = { check: check.name, seed, hosts, records, broken, diagnosis }
-  const replayFile = job.replayFolder && saveReplay(failedRun, job.replayFolder, id)
-  const saved = { step: id, name: check.name, plan: smallest.plan, simulationSeed, ...(isCause && { showsRule: true }) }
-  const canPlay = replayFile !== undefined && check.entry !== 'channel.ts' && saveRun(replayFile, saved)
-  return {
-    text: tell(broken, recording, keysOfNotes, (text) => withoutPaths(text, job), diagnosis),
-    seed,
-    ...(replayFile && { replayFile }),
-    ...(canPlay && { canPlay }),
-    ...(place && { place }),
-  }
+  return outcome.violation && { seed, simulationSeed, plan: smallest.plan, outcome, violation: outcome.violation }
 }
 
-function isCostly(result: Result): boolean {
-  return result.work > REPEATED_WORK_MAX || ruleOf(result) === NO_FLOOD
+function isCostly({ work, violation }: Result): boolean {
+  return work > REPEATED_WORK_MAX || (violation !== undefined && brokenOf(violation).topic === 'flood')
 }
 
 function ruleOf({ violation }: Result): string | undefined {
   return violation?.rule
 }
 
-async function trySeeds(session: Session, check: Check, job: Job, id: string): Promise<Failed | undefined> {
+async function trySeeds(session: Session, check: Check, job: Job, id?: string): Promise<Failed | undefined> {
   const result = await explore<unknown, Result>({
     seeds: job.seeds,
     plan: (seed) => check.plan?.(new Random(seed).fork(check.name), seed),
@@ -143,7 +112,7 @@ async function trySeeds(session: Session, check: Check, job: Job, id: string): P
 }
 
 /** The seeds of a whole job are the runs of one search. So to repeat one of them, the job starts from its first. */
-async function trySearch(session: Session, check: Check, job: Job, id: string): Promise<Failed | undefined> {
+async function trySearch(session: Session, check: Check, job: Job, id?: string): Promise<Failed | undefined> {
   const last = Math.max(...job.seeds)
   const first = last - ((last - 1) % SEEDS_PER_JOB)
   let seeds: Seeds = { seed: first - 1, simulationSeed: 0 }
@@ -204,17 +173,8 @@ export async function run(
   session.beat(seed)
   const outcome = await runOnce(experiment, simulationSeed, [], false)
   session.signal?.throwIfAborted()
-  const { keysOfNotes = new Map(), calls = [], history } = used ?? {}
-  const cluster = used && clusterIn(used)
-  const records = () => {
-    const { inUse: nodes = [], members = [], inspector, monitor } = cluster ?? {}
-    const snapshots = (inspector?.history.length ? inspector : monitor)?.history ?? []
-    const keepsRules = inspector?.history.length ? !inspector.broken && !inspector.untaught : undefined
-    const { recording, endMs } = outcome
-    return { recording, endMs, calls, operations: history?.operations ?? [], nodes, members, snapshots, keepsRules }
-  }
   const work = workOf(outcome.recording, used?.world.happened ?? 0)
-  return { ...outcome, work, keysOfNotes, untaught: cluster?.inspector.untaught, records }
+  return { ...outcome, work, lab: used }
 }
 
 /** A timer is an event that is not recorded, and one event can record many writes. */

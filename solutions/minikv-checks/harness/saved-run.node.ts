@@ -1,6 +1,6 @@
 /** Keeps a failed check's shrunk run next to its replay file, so that the playground can repeat it on changed code. */
 import { readFileSync, writeFileSync } from 'node:fs'
-import type { SavedRun } from '#minikv-checks/harness/messages'
+import type { SavedRun } from '#minikv-checks/harness/job'
 
 const VERSION = 1
 

@@ -1,9 +1,10 @@
 /** What a failure tells about its run: the commands and replies, between the faults and the disk's events. */
+
+import type { BrokenRule } from '#minikv-checks/harness/broken-rule'
 import { type Call, showCall } from '#minikv-checks/harness/call'
+import type { Lesson } from '#minikv-checks/harness/lessons'
 import { lastOutput, outputPlace } from '#minikv-checks/harness/output'
 import type { Command } from '#minikv-checks/harness/reply'
-import type { Lesson } from '#minikv-checks/inspection/lessons'
-import type { BrokenRule } from '#minikv-checks/inspection/observations'
 import type { Entry } from '#sim/recording'
 import { oneLine } from '#sim/report/message'
 
@@ -19,8 +20,8 @@ const START_MS = 30
 const TIME_COLUMNS = 11
 const NOISE = /^cannot connect to |\(0 new bytes\)$/
 
-/** What a promise is about, where the diagnosis has to know. */
-export type Topic = 'terms' | 'one leader per term' | 'votes of a majority'
+/** What a promise is about, where the diagnosis or the shrinking has to know. */
+export type Topic = 'terms' | 'one leader per term' | 'votes of a majority' | 'flood'
 
 /** A promise that the program broke. */
 export class Broken extends Error {

@@ -4,7 +4,7 @@
  * A rule must hold for every correct Raft. One turn may handle many messages, so a node can pass through a term or a role
  * without publishing it, and a candidate in a PreVote round has not voted for itself.
  */
-import { LESSONS } from '#minikv-checks/inspection/lessons'
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import { type LogTerms, lastIndexOf, matchingLength } from '#minikv-checks/inspection/log-terms'
 import type { Observations, Suspicion, Turn } from '#minikv-checks/inspection/observations'
 

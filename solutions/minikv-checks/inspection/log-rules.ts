@@ -4,8 +4,9 @@
  * They allow what correct designs do: a commit index that falls back, a leader without an empty entry, and a follower that
  * drops a conflicting entry when it rejects an append.
  */
+
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import { isMoreRecent, type Rule } from '#minikv-checks/inspection/election-rules'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { lastIndexOf, matchingLength, termAt } from '#minikv-checks/inspection/log-terms'
 import {
   type Commit,

@@ -3,8 +3,9 @@
  *
  * Only a leader's changes are checked. A follower may learn of several in one turn, or lose one with its entry.
  */
+
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import type { Rule } from '#minikv-checks/inspection/election-rules'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { termAt } from '#minikv-checks/inspection/log-terms'
 import { memberChange } from '#minikv-checks/inspection/observations'
 

@@ -1,7 +1,7 @@
 /** What the rules know about a cluster: each node's latest state, and the leaders, votes and commits so far. */
-import type { Lesson } from '#minikv-checks/inspection/lessons'
+import type { Lesson } from '#minikv-checks/harness/lessons'
 import { type LogTerms, lastIndexOf, matchingLength } from '#minikv-checks/inspection/log-terms'
-import type { Moment, NodeState } from '#minikv-checks/inspection/node-state'
+import type { NodeState } from '#minikv-checks/inspection/node-state'
 
 /** A node's step from one published state to the next. `before` is undefined after a start. */
 export interface Turn {
@@ -39,15 +39,6 @@ export function memberChange({ node, before, now }: Turn): { from: Members; to: 
   if (from === undefined || to === undefined || `${from}` === `${to}`) return undefined
   if (now.role !== 'leader' || now.term === undefined || before?.term !== now.term) return undefined
   return { from, to, text: `The leader ${node} has changed the members from ${from.join(', ')} to ${to.join(', ')}` }
-}
-
-/** A rule that a node broke. */
-export interface BrokenRule extends Moment, Pick<Suspicion, 'peer' | 'isConsequence'> {
-  /** A clause, such as "a term has at most one leader". */
-  readonly rule: string
-  /** What happened, in sentences. */
-  readonly seen: string
-  readonly lesson: Lesson
 }
 
 /** The entries after the previous commit and up to `index` were first seen as committed by `node`, in `term`. */

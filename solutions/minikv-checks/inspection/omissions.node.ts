@@ -1,6 +1,6 @@
 /** Recognizes a rule that only seems broken, because of how the program publishes its log or its members. */
 import type { Lab } from '#minikv-checks/harness/lab.node'
-import { LESSONS, type Lesson } from '#minikv-checks/inspection/lessons'
+import { LESSONS, type Lesson } from '#minikv-checks/harness/lessons'
 import { lastIndexOf, termAt } from '#minikv-checks/inspection/log-terms'
 import type { Moment, Snapshot } from '#minikv-checks/inspection/node-state'
 import type { Suspicion } from '#minikv-checks/inspection/observations'

@@ -3,8 +3,9 @@
  *
  * A node may keep entries that its snapshot covers, and may restart with an earlier snapshot and a longer log.
  */
+
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import type { Rule } from '#minikv-checks/inspection/election-rules'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { termAt } from '#minikv-checks/inspection/log-terms'
 
 const startNeverFalls: Rule = ({ node, before, now }) => {

@@ -1,9 +1,9 @@
 /** Executes a run of the playground in the checks' worker. To the harness, it is one more check. */
+import { recordsOf, untaughtOf } from '#minikv-checks/diagnosis/describe-failure.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { watchingExceptions } from '#minikv-checks/harness/exceptions.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { limitNote } from '#minikv-checks/harness/limits'
-import type { Played, PlayJob } from '#minikv-checks/harness/messages'
 import type { Output } from '#minikv-checks/harness/output'
 import { brokenOf, run, type Session, withoutPaths } from '#minikv-checks/harness/run-job.node'
 import { Broken, wrap } from '#minikv-checks/harness/story'
@@ -11,6 +11,7 @@ import { Console } from '#minikv-checks/playground/console.node'
 import { Controls } from '#minikv-checks/playground/controls.node'
 import { type Breach, breachOf, flagsOf } from '#minikv-checks/playground/flags.node'
 import { Observer } from '#minikv-checks/playground/observer.node'
+import type { Played, PlayJob } from '#minikv-checks/playground/play-job'
 import { LIMITS, modeOf, type Run, type RunRequest } from '#minikv-checks/playground/protocol'
 import { Unreached } from '#minikv-checks/playground/script-steps.node'
 import { SCRIPTS } from '#minikv-checks/playground/scripts.node'
@@ -55,14 +56,15 @@ async function playOnce(
   }
   const seed = repeat?.simulationSeed ?? seedOf(request)
   const outcome = await run(session, check, job.file, repeat?.plan, { seed, simulationSeed: seed }, request.step)
-  const { violation, untaught } = outcome
+  const { violation } = outcome
+  const untaught = untaughtOf(outcome)
   if (live === undefined) throw new Error(`the run did not begin: ${violation?.seen}`)
   const { world } = live.lab
   const ending = finished === undefined && violation !== undefined ? brokenOf(violation) : undefined
   const rule = ending && untaught && repeat?.showsRule ? Broken.byTurn(untaught) : undefined
   const { breaches, ...observed } = finished ?? live.result()
   const last = [rule, ending].flatMap((broken) => (broken === undefined ? [] : breachOf(broken, world)))
-  const flags = flagsOf([...breaches, ...last], outcome.records, job)
+  const flags = flagsOf([...breaches, ...last], () => recordsOf(outcome), job)
   const ofCheck = repeated && { check: repeated.name, openMs: flags[0]?.atMs ?? observed.endMs }
   const flag = repeated === undefined ? flags.find(({ promise }) => promise === ending?.promise) : undefined
   const failure = flag && { text: wrap(`Broken promise: ${flag.promise}.\n${flag.seen}`).join('\n') }

@@ -3,8 +3,8 @@ import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
+import { LESSONS } from '#minikv-checks/harness/lessons'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
-import { LESSONS } from '#minikv-checks/inspection/lessons'
 import { type Aim, aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import {
   bootWith,

@@ -1,7 +1,7 @@
 /** The text with which a printed command selects the check that failed. */
 import { expect, test } from 'vitest'
-import { filterFor, selectNames } from '#minikv-checks/harness/names'
 import { CHECKS } from '#minikv-checks/registry.node'
+import { filterFor, selectNames } from '#minikv-checks/workers/names'
 
 test('every check has a short filter that selects only itself, and that no shell interprets', () => {
   for (const checks of Object.values(CHECKS)) {

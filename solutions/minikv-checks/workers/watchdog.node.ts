@@ -5,7 +5,7 @@
 import { writeSync } from 'node:fs'
 import { Session } from 'node:inspector'
 import { workerData } from 'node:worker_threads'
-import { MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/harness/messages'
+import { MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/workers/messages'
 
 const WORK_MS_MAX = 1_500
 const GROWTH_BYTES_MAX = 2 ** 29

@@ -2,9 +2,10 @@
 import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Compiled, compileProgram, WORKER_FILE, writeWorkers } from '#minikv-checks/harness/compile.node'
-import type { Played, PlayJob } from '#minikv-checks/harness/messages'
-import { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
+import { type Compiled, compileProgram } from '#minikv-checks/harness/compile.node'
+import type { Played, PlayJob } from '#minikv-checks/playground/play-job'
+import { WORKER_FILE, writeWorkers } from '#minikv-checks/workers/bundle.node'
+import { WorkerProcess } from '#minikv-checks/workers/worker-process.node'
 
 /** A worker never unloads a program, so it is replaced after this many. */
 const PROGRAMS_MAX = 100

@@ -4,18 +4,12 @@ import { readFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import { relative, sep } from 'node:path'
 import { createInterface } from 'node:readline'
-import {
-  CANCEL,
-  type Job,
-  type Listed,
-  type Manifest,
-  type Played,
-  type PlayJob,
-  type Position,
-  type WorkerMessage,
-} from '#minikv-checks/harness/messages'
+import type { Job } from '#minikv-checks/harness/job'
+import type { Manifest } from '#minikv-checks/harness/manifest'
 import { wrap } from '#minikv-checks/harness/story'
+import type { Played, PlayJob } from '#minikv-checks/playground/play-job'
 import type { Failure, Place } from '#minikv-checks/report'
+import { CANCEL, type Listed, type Position, type WorkerMessage } from '#minikv-checks/workers/messages'
 
 const FRAMES_MAX = 3
 const STDERR_LENGTH_MAX = 4_000

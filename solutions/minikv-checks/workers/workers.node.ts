@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:f
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { WORKER_FILE, writeWorkers } from '#minikv-checks/harness/compile.node'
-import type { Listed } from '#minikv-checks/harness/messages'
-import { WorkerProcess } from '#minikv-checks/harness/worker-process.node'
+import { WORKER_FILE, writeWorkers } from '#minikv-checks/workers/bundle.node'
+import type { Listed } from '#minikv-checks/workers/messages'
+import { WorkerProcess } from '#minikv-checks/workers/worker-process.node'
 
 const WORKERS_MAX = 4
 

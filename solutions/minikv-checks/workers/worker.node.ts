@@ -1,15 +1,19 @@
 /** A process that runs checks. It reads jobs from standard input, one line of JSON each, and ends with that input. */
+
 import { once } from 'node:events'
 import { writeSync } from 'node:fs'
 import inspector from 'node:inspector'
 import { createInterface } from 'node:readline'
 import { getHeapStatistics } from 'node:v8'
 import { Worker } from 'node:worker_threads'
-import { CANCEL, type Job, MESSAGE_DESCRIPTOR, type PlayJob, type WorkerMessage } from '#minikv-checks/harness/messages'
+import { describeFailure } from '#minikv-checks/diagnosis/describe-failure.node'
+import type { Job } from '#minikv-checks/harness/job'
 import { runJob, type Session } from '#minikv-checks/harness/run-job.node'
 import { play } from '#minikv-checks/playground/play.node'
+import type { PlayJob } from '#minikv-checks/playground/play-job'
 import { CHECKS } from '#minikv-checks/registry.node'
 import { STEP_IDS } from '#minikv-checks/report'
+import { CANCEL, MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/workers/messages'
 import { interception } from '#sim/intercept/interception.node'
 
 const all = STEP_IDS.flatMap((step) => CHECKS[step].map((check) => ({ step, check })))
@@ -52,10 +56,15 @@ async function perform(session: Session, job: Job | PlayJob): Promise<WorkerMess
   const { inspect } = job
   if (inspect?.runs === 'all') await awaitDebugger(inspect.port)
   const watch = inspect && (<T>(repeat: () => Promise<T>) => awaitDebugger(inspect.port).then(repeat))
-  const failure = await runJob({ ...session, watch }, listed.check, job, listed.step).catch((error) => {
-    if (!session.signal?.aborted) throw error
-    return { text: 'The check was cancelled.' }
-  })
+  const { step, check } = listed
+  const id = check.checkpoint === undefined ? step : `${step}.${check.checkpoint}`
+  const failure = await runJob({ ...session, watch }, check, job, id).then(
+    (shrunk) => shrunk && describeFailure(shrunk, check, job, id),
+    (error) => {
+      if (!session.signal?.aborted) throw error
+      return { text: 'The check was cancelled.' }
+    },
+  )
   return { kind: 'done', failure, heapBytes: getHeapStatistics().used_heap_size }
 }
 
