@@ -1,17 +1,12 @@
 /** Checks a minikv program from outside. The checks run in worker processes, so that any program can be stopped. */
+
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Compiled, compileProgram } from '#minikv-checks/harness/compile.node'
 import { SEEDS_PER_JOB } from '#minikv-checks/harness/job'
 import type { Entry } from '#minikv-checks/harness/manifest'
-import {
-  type CheckOptions,
-  type CheckReport,
-  type Failure,
-  isCheckOf,
-  STEP_IDS,
-  type StepReport,
-} from '#minikv-checks/report'
+import { type CheckOptions, type CheckReport, type Failure, isCheckOf, type StepReport } from '#minikv-checks/report'
+import { compareIds, isBefore, stepOf } from '#minikv-checks/step-order'
 import { writeWorkers } from '#minikv-checks/workers/bundle.node'
 import type { Listed } from '#minikv-checks/workers/messages'
 import { filterFor, hasPart, selectNames } from '#minikv-checks/workers/names'
@@ -114,8 +109,7 @@ async function withProgram<T>(
 }
 
 function validate({ step, seed, seeds }: CheckOptions): void {
-  if (!STEP_IDS.some((id) => id === step.replace(/\.\d$/, '')))
-    throw new RangeError(`minikv has no step "${step}"; its steps are ${STEP_IDS.join(', ')}`)
+  stepOf(step)
   for (const [name, value, most] of [
     ['seed', seed, SEED_MAX],
     ['seeds', seeds, SEEDS_MAX],
@@ -141,10 +135,10 @@ function namesFor(listed: readonly Listed[], ids: readonly string[], step: strin
 
 function tasksOf(listed: readonly Listed[], options: CheckOptions): readonly Task[] {
   const { step, only, names, filter, seed, seeds = 0 } = options
-  const idsOf = (checks: readonly Listed[]) => [...new Set(checks.map(idOf))].sort()
+  const idsOf = (checks: readonly Listed[]) => [...new Set(checks.map(idOf))].sort(compareIds)
   const own = idsOf(listed.filter((check) => isCheckOf(check, step)))
   if (own.length === 0) throw new RangeError(`minikv has no checkpoint "${step}"`)
-  const earlier = only ? [] : idsOf(listed).filter((id) => id < step)
+  const earlier = only ? [] : idsOf(listed).filter((id) => isBefore(id, step))
   const selected = filter === undefined ? undefined : namesFor(listed, [...own, ...earlier], step, filter)
   return [...own, ...earlier].flatMap((id) =>
     listed.flatMap((check, index) => {

@@ -1,49 +1,5 @@
 /** What `checkStep` takes and returns. A report is plain JSON. */
 
-/** The steps of minikv, in order. A step's promises hold in all later steps. */
-export const STEP_IDS = [
-  '1a',
-  '1b',
-  '2a',
-  '2b',
-  '3a',
-  '3b',
-  '4a',
-  '4b',
-  '5a',
-  '5b',
-  '5c',
-  '5d',
-  '6a',
-  '6b',
-  '6c',
-  '7a',
-  '7b',
-  '7c',
-  '7d',
-  '7e',
-] as const
-
-/** A step, such as `2b`. */
-export type StepId = (typeof STEP_IDS)[number]
-
-/** Whether a step or checkpoint comes before another in the book. A step comes before its own checkpoints. */
-export function isBefore(id: string, other: string): boolean {
-  const [[step, checkpoint], [otherStep, otherCheckpoint]] = [positionOf(id), positionOf(other)]
-  return step === otherStep ? checkpoint < otherCheckpoint : step < otherStep
-}
-
-/** Returns the step of a checkpoint, or the step itself. Throws a `RangeError` if there is no such step. */
-export function stepOf(id: string): StepId {
-  const step = STEP_IDS.find((each) => each === id.split('.')[0])
-  if (step === undefined) throw new RangeError(`minikv has no step "${id}"; its steps are ${STEP_IDS.join(', ')}`)
-  return step
-}
-
-function positionOf(id: string): readonly [step: number, checkpoint: number] {
-  return [STEP_IDS.indexOf(stepOf(id)), Number(id.split('.')[1] ?? 0)]
-}
-
 /** A line of the program. `file` is relative to the program's folder, with `/` between folders. */
 export interface Place {
   readonly file: string
@@ -63,6 +19,8 @@ export interface Failure {
   /** Whether the playground can repeat the run, by the name of `replayFile`. */
   readonly canPlay?: boolean
   readonly place?: Place
+  /** Whether the program did not compile, or imports what it may not. */
+  readonly isLoadError?: boolean
 }
 
 /** Returns the flags that repeat only the run that failed. */

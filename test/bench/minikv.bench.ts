@@ -1,5 +1,5 @@
 /** Measures our minikv as a service, beside etcd, and times the checks of each stage and the playground. */
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isOptional } from '../../chapters/commands/minikv/find-step.ts'
 import { CHECKPOINTS, STEPS } from '../../chapters/commands/minikv/steps.ts'
@@ -49,7 +49,11 @@ export function tables(): readonly Table[] {
 /** Returns tables that compare the service's speed, and the time to a verdict, with those of a commit. */
 export function against(book: string, commit: string): readonly Table[] {
   const earlier = checkOut(book, commit)
-  const earlierSteps = readFileSync(join(earlier, 'chapters/commands/minikv/steps.ts'), 'utf8')
+  const earlierSteps = ['solutions/minikv-checks/steps.ts', 'chapters/commands/minikv/steps.ts'] // the latter up to 0.5.0
+    .map((file) => join(earlier, file))
+    .filter((file) => existsSync(file))
+    .map((file) => readFileSync(file, 'utf8'))
+    .join('')
   const versions = Object.entries({ [commit]: earlier, 'this version': book })
   const cases = LAST_STEPS.filter((step) => earlierSteps.includes(`'${step}'`)).flatMap((step) =>
     versions.map(([version, folder]) => ({

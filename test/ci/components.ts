@@ -35,7 +35,7 @@ const CHALLENGES = /^(?:solutions|chapters|test)\/challenges\//
 const MINIKV = /^(?:solutions|chapters|chapters\/commands|test)\/minikv/
 
 /** The list of minikv's steps, which the navigation of every page runs. */
-const MINIKV_STEPS = /^chapters\/commands\/minikv\/(?:steps|find-step)\.ts$/
+const MINIKV_STEPS = /^(?:chapters\/commands\/minikv|solutions\/minikv-checks)\/(?:steps|find-step|step-order)\.ts$/
 
 /** Test files, except the checks of exercises, which many commands run. */
 const TESTS = /\/(?!\d+\.\d+-)[^/]+\.test\.ts$/

@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
-import { STEP_IDS } from '#minikv-checks/report'
+import { STEP_IDS } from '#minikv-checks/steps'
 import { LAST_STEP } from '../../chapters/commands/minikv/find-step.ts'
 import { root } from '../../chapters/commands/root.ts'
 

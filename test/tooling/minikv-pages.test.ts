@@ -64,7 +64,7 @@ describe('the marked source', () => {
 
   test.each([
     ['code', 'a.txt:1: the file must begin with a marker'],
-    ['//> 2b\n//> 9z', 'a.txt:2: chapters/commands/minikv/steps.ts has no checkpoint "9z"'],
+    ['//> 2b\n//> 9z', 'a.txt:2: solutions/minikv-checks/steps.ts has no checkpoint "9z"'],
     ['//> 2b until', 'a.txt:1: "//> 2b until" is not of the form'],
     ['//> 2b one until 2b two', 'can only be removed by a later checkpoint, not by 2b'],
   ])('rejects %j', (source, message) => {

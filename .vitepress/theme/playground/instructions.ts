@@ -1,6 +1,8 @@
 /** The texts around a playground's picture: what to try, and a single server's caption. */
+
 import type { DiskFile, NodeState } from '#minikv-checks/playground/protocol'
 import type { Situation } from '#minikv-checks/playground/situations'
+import { stageOf, stepOf } from '#minikv-checks/step-order'
 import { plural } from '../plural.ts'
 
 /** For stages 1 to 5, if the page names no situation. Later stages are like 5. */
@@ -17,10 +19,10 @@ const SUGGESTIONS_MAX = 3
 
 /** Returns the first instruction, and the commands that the console offers as buttons. */
 export function defaultsOf(step: string, situation: Situation | undefined) {
-  const stage = Number.parseInt(step, 10)
+  const stage = stageOf(step)
   const instruction = situation?.instruction ?? INSTRUCTIONS[stage - 1] ?? INSTRUCTIONS[4]
   const shown = (situation?.demo ?? []).flatMap((action) => (action.kind === 'command' ? [action.text] : []))
-  const usual = step.startsWith('5a') ? ['PING', 'INFO'] : stage >= 5 ? CLUSTER_COMMANDS : COMMANDS
+  const usual = stepOf(step) === '5a' ? ['PING', 'INFO'] : stage >= 5 ? CLUSTER_COMMANDS : COMMANDS
   const joined = stage === 3 ? ['INCR visits\nINCR visits'] : []
   const commands = [...new Set([...[...new Set([...shown, ...usual])].slice(0, SUGGESTIONS_MAX), ...joined])]
   return { instruction, commands }

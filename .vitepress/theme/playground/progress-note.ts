@@ -1,5 +1,8 @@
 /** Tells the reader if their program is at another checkpoint than the one that a playground's text describes. */
+
 import type { RunResult } from '#minikv-checks/playground/protocol'
+import { hasReached } from '#minikv-checks/step-order'
+import type { Id } from '#minikv-checks/steps'
 
 /** The playgrounds that show a flaw or a limit, each with the checkpoint that removes it. */
 const CHANGED_BY: Readonly<Record<string, string>> = {
@@ -8,12 +11,12 @@ const CHANGED_BY: Readonly<Record<string, string>> = {
   '5b.5': '5b.6',
   '6a.1': '7c.3',
   '7c.3': '7c.4',
-}
+} satisfies Partial<Record<Id, Id>>
 
-/** `step` is a step or a checkpoint. Their IDs sort in the order of the route. */
+/** `step` is a step or a checkpoint. */
 export function progressNoteOf(step: string, { program, unfinished }: RunResult): string | undefined {
   if (program !== 'mine') return undefined
-  const isUnfinished = (id: string) => unfinished !== undefined && (unfinished <= id || unfinished.startsWith(id))
+  const isUnfinished = (id: string) => unfinished !== undefined && hasReached(id, unfinished)
   if (isUnfinished(step)) {
     const place = unfinished === step ? '' : `is at ${unfinished}, and `
     return `Your program ${place}hasn’t passed the checks of ${step} yet. Until you have written that code, this run may not go as the text says.`

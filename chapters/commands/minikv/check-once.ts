@@ -67,7 +67,7 @@ export async function checkAndPrint(step: Step, subject: Subject, given: PrintOp
   }
   const printTypes = (result: TypeCheck) => {
     // A syntax error would be reported twice.
-    if (rest.signal?.aborted || own[0]?.failure?.text.startsWith('The program cannot be loaded')) return []
+    if (rest.signal?.aborted || own[0]?.failure?.isLoadError) return []
     if (renderTypes(result) !== '') console.log(`\n${wrap(renderTypes(result))}\n`)
     return result.errors
   }

@@ -1,9 +1,11 @@
 /** `npm run minikv export FOLDER` writes the reader's service as a project that needs nothing from the book. */
+
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve, sep } from 'node:path'
 import { writeWorkers } from '#minikv-checks/check.node'
+import { hasReached } from '#minikv-checks/step-order'
 import { bundle, readManifest } from '../build-client.ts'
 import { forShell, quoteForShell } from '../for-shell.ts'
 import { readText } from '../text-file.ts'
@@ -104,7 +106,7 @@ function requireUsable(target: string, name: string): void {
 
 function requireNoDowngrade(target: string, name: string, step: Step): void {
   const exported = exportedStepOf(target)
-  if (exported === undefined || exported <= step.id) return
+  if (exported === undefined || hasReached(step.id, exported)) return
   const failing = STEPS[STEPS.indexOf(step) + 1]
   const cause =
     failing === undefined
@@ -167,7 +169,8 @@ function manifestOf(root: string, step: Step): object {
 }
 
 function readmeOf(root: string, step: Step): string {
-  const stateOf = ({ id }: Step) => (id <= step.id ? 'passed' : id <= COMPLETING_STEP.id ? 'to do' : 'optional')
+  const stateOf = ({ id }: Step) =>
+    hasReached(step.id, id) ? 'passed' : hasReached(COMPLETING_STEP.id, id) ? 'to do' : 'optional'
   const rows = STEPS.map((each) => `| ${each.id} | ${each.title} | ${stateOf(each)} |`)
   const { what, use } = startOf(step)
   const values: Readonly<Record<string, string>> = { what, use, step: step.id, steps: rows.join('\n') }

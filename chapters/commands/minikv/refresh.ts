@@ -1,4 +1,5 @@
 /** Updates a project that `npm run minikv export` wrote earlier, without losing what its owner has changed. */
+
 import {
   cpSync,
   existsSync,
@@ -12,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { compareIds } from '#minikv-checks/step-order'
 import { backupFor } from '../backup.ts'
 import { readText } from '../text-file.ts'
 import { clearProgram, entriesOf } from './folder.ts'
@@ -37,7 +39,7 @@ export function exportedStepOf(folder: string): string | undefined {
   const written = find('tools/step.txt', /^(\d[a-z])\s*$/)
   const tested = find('package.json', /"test"\s*:\s*"node tools\/minikv\.mjs check (\d[a-z])[ "]/)
   const described = find('README.md', /# runs the checks up to step (\d[a-z])\s/) // version 0.4.0 wrote no step.txt
-  return [written, described, tested].flat().sort().at(-1)
+  return [written, described, tested].flat().sort(compareIds).at(-1)
 }
 
 /**

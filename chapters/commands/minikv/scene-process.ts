@@ -11,6 +11,7 @@ import { compileProgram } from '#minikv-checks/harness/compile.node'
 import { runJob } from '#minikv-checks/harness/run-job.node'
 import { interception } from '#sim/intercept/interception.node'
 import { runMain } from '../command-line.ts'
+import { LAST_STEP } from './find-step.ts'
 import { HOSTS, SCENES } from './scenes.ts'
 
 runMain(async () => {
@@ -24,9 +25,9 @@ runMain(async () => {
   const job = { ...program, folder, index: 0, seeds: [1], replayFolder: undefined }
   const shrunk = await interception.during(
     () => {},
-    (shared) => runJob({ shared, beat: () => {} }, check, job),
+    (shared) => runJob({ shared, beat: () => {} }, check, job, LAST_STEP.id),
   )
-  if (shrunk !== undefined) throw new Error(describeFailure(shrunk, check, job, '7e').text)
+  if (shrunk !== undefined) throw new Error(describeFailure(shrunk, check, job, LAST_STEP.id).text)
   console.log(lines.join('\n'))
   return 0
 })

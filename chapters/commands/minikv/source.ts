@@ -65,7 +65,7 @@ function parseMarker(text: string, place: string): Marker {
   const listingOf = (id: string, name: string): Listing => {
     const position = CHECKPOINTS.findIndex((checkpoint) => checkpoint.id === id)
     if (position >= 0 || id === 'starter') return { position: id === 'starter' ? STARTER : position, name }
-    throw new Error(`${place}: chapters/commands/minikv/steps.ts has no checkpoint "${id}"`)
+    throw new Error(`${place}: solutions/minikv-checks/steps.ts has no checkpoint "${id}"`)
   }
   const addedBy = listingOf(addedAt, addedName)
   const removedBy = removedAt === undefined ? undefined : listingOf(removedAt, removedName)

@@ -1,4 +1,5 @@
 /** Turns a run that has failed into a report, with its diagnosis and its replay file. */
+
 import { clusterIn } from '#minikv-checks/cluster/cluster.node'
 import { diagnose } from '#minikv-checks/diagnosis/diagnose'
 import { Evidence, type Records } from '#minikv-checks/diagnosis/evidence'
@@ -14,6 +15,7 @@ import { brokenOf, type Result, type Shrunk, withoutPaths } from '#minikv-checks
 import { saveRun } from '#minikv-checks/harness/saved-run.node'
 import { Broken, tell } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
+import { isBefore } from '#minikv-checks/step-order'
 
 /** Describes a result of `runJob`. `id` is the check's step or checkpoint. */
 export function describeFailure(shrunk: Shrunk, check: Check, job: Job, id: string): Failure {
@@ -30,7 +32,7 @@ export function describeFailure(shrunk: Shrunk, check: Check, job: Job, id: stri
   const broken = new Broken(found.promise, seen, found)
   const records = recordsOf(outcome)
   const evidence = new Evidence(records, broken.storyLength, broken.turn?.atMs)
-  const reached = job.target !== undefined && job.target > id ? job.target : id
+  const reached = job.target !== undefined && isBefore(id, job.target) ? job.target : id
   const diagnosis = { ...diagnose(broken, evidence, id, reached), ...(check.lesson && { lesson: check.lesson }) }
   const hosts = [...outcome.topology.clients, ...outcome.topology.servers]
   const failedRun = { check: check.name, seed, hosts, records, broken, diagnosis }

@@ -1,4 +1,5 @@
 /** Chooses what a failure shows besides its story: the findings, the nodes, their messages, and a paragraph to read. */
+
 import { commandFinding, shutdownFinding } from '#minikv-checks/diagnosis/command-findings'
 import { electionFindings } from '#minikv-checks/diagnosis/election-findings'
 import type { Evidence, Finding } from '#minikv-checks/diagnosis/evidence'
@@ -13,7 +14,8 @@ import { LESSONS, type Lesson } from '#minikv-checks/harness/lessons'
 import { isSuccess, showCommand } from '#minikv-checks/harness/reply'
 import type { Broken, Explanation } from '#minikv-checks/harness/story'
 import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
-import { isBefore, stepOf } from '#minikv-checks/report'
+import { isBefore, stepOf } from '#minikv-checks/step-order'
+import type { Id } from '#minikv-checks/steps'
 
 const MESSAGES_MAX = 2
 /** The checkpoint in which nodes begin to start elections. */
@@ -54,7 +56,7 @@ const LESSON_OF_ID: Readonly<Record<string, Lesson>> = {
   '7d.6': LESSONS.catchUpFirst,
   '7d.7': LESSONS.leaderLeaves,
   '7e': LESSONS.conditionalWrite,
-}
+} satisfies Partial<Record<Id, Lesson>>
 
 /** An explanation, and what the replay should cite. */
 export interface Diagnosis extends Explanation {

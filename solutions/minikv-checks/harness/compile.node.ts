@@ -41,7 +41,7 @@ export async function compileProgram(folder: string, entry: Entry, output: strin
   } catch (error) {
     const [first]: readonly Esbuild.Message[] = Object(error).errors ?? []
     if (first === undefined) throw error
-    return { failure: describe(first, folder) }
+    return { failure: { ...describe(first, folder), isLoadError: true } }
   }
   mkdirSync(output, { recursive: true })
   const source = join(folder, entry)

@@ -5,7 +5,7 @@ import type { Call } from '#minikv-checks/harness/call'
 import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
 import { firstViolation } from '#minikv-checks/harness/first-violation'
 import { programLoader } from '#minikv-checks/harness/load.node'
-import { isConditional, isDataCommand, matches } from '#minikv-checks/harness/model'
+import { isDataCommand, isRequired, matches } from '#minikv-checks/harness/model'
 import { OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
 import { PORT, Program } from '#minikv-checks/harness/program.node'
 import { type Command, errorCode, isUnanswered, showCommand, showReply } from '#minikv-checks/harness/reply'
@@ -72,7 +72,7 @@ export class Lab {
   async listening(host: string = this.program().name): Promise<void> {
     if (await this.until(() => this.program(host).isListening, START_MS_MAX)) return
     const seen = `${host} was started with --port ${PORT}, and was not listening ${START_MS_MAX / 1_000} s later.`
-    this.fail('with --port, the program accepts connections', seen)
+    this.failAbout('responding', 'with --port, the program accepts connections', seen)
   }
 
   /** Ends the run. `promise` is a clause without details of this run, and `seen` consists of sentences. */
@@ -82,7 +82,7 @@ export class Lab {
     throw broken
   }
 
-  /** Like `fail`, and tells the diagnosis what the promise is about. */
+  /** Like `fail`, and says what the promise is about. */
   failAbout(topic: Topic, promise: string, seen: string): never {
     const broken = new Broken(promise, seen, { topic })
     this.record(broken)
@@ -159,7 +159,7 @@ export class Lab {
     return (reply) => {
       const code = reply === undefined ? 'NOTDONE' : errorCode(reply)
       const isUnknown = reply !== undefined && (code === 'UNCERTAIN' || isUnanswered(reply))
-      const isUnsupported = code === 'ERR' && isConditional(command) && (this.checkpoint ?? '') < '7e'
+      const isUnsupported = code === 'ERR' && !isRequired(command, this.checkpoint)
       if (reply === undefined || code === 'NOTDONE' || isUnsupported || (isUnknown && command[0] === 'GET'))
         complete({ kind: 'not done' })
       else if (!isUnknown) {

@@ -1,5 +1,8 @@
 /** The paragraphs of the book to which a failure can link. */
 
+import { hasReached } from '#minikv-checks/step-order'
+import type { Id } from '#minikv-checks/steps'
+
 const ELECTION = '/05-raft/minikv-election'
 const REPLICATION = '/05-raft/minikv-replication'
 const REPAIR = '/05-raft/minikv-repair'
@@ -68,7 +71,7 @@ export const LESSONS = {
 export type Lesson = (typeof LESSONS)[keyof typeof LESSONS]
 
 /** The checkpoint from which a program must keep a rule. Before it, the program may be simpler on purpose. */
-const TAUGHT_AT: Partial<Record<Lesson, string>> = {
+const TAUGHT_AT: Partial<Record<Lesson, Id>> = {
   [LESSONS.newerTerm]: '5a.5',
   [LESSONS.oneVote]: '5a.6',
   [LESSONS.majority]: '5a.6',
@@ -88,6 +91,6 @@ const TAUGHT_AT: Partial<Record<Lesson, string>> = {
 
 /** Whether a reader who has finished a step or checkpoint knows a rule. Without an `id`, the reader knows all. */
 export function isTaught(lesson: Lesson, id: string | undefined): boolean {
-  const since = TAUGHT_AT[lesson] ?? ''
-  return id === undefined || id >= since || since.startsWith(`${id}.`)
+  const since = TAUGHT_AT[lesson]
+  return id === undefined || since === undefined || hasReached(id, since)
 }

@@ -1,6 +1,9 @@
 /** What minikv's data commands do to one key, as a model for chapter 7's linearizability checker. */
+
 import type { Clue, Model } from '#key-value-service/checker/specification'
 import { bulkOf, type Command, errorCode, showCommand, showReply } from '#minikv-checks/harness/reply'
+import { hasReached } from '#minikv-checks/step-order'
+import type { Id } from '#minikv-checks/steps'
 
 /** A key's state is the reply that `GET` would give. */
 export const NIL = '(nil)'
@@ -13,6 +16,16 @@ const CANONICAL_INTEGER = /^(?:0|-?[1-9]\d{0,18})$/
 /** Whether a command is a well-formed `GET`, `SET`, `DEL` or `INCR`. */
 export function isDataCommand(command: Command): boolean {
   return ARITY[command[0]?.toUpperCase() ?? ''] === command.length || isConditional(command)
+}
+
+/** The data commands that a step adds to those of stage 1. Until then, a program may refuse them with `ERR`. */
+const ADDED_COMMANDS: readonly { readonly since: Id; includes(command: Command): boolean }[] = [
+  { since: '7e', includes: isConditional },
+]
+
+/** Whether a program must know a data command at a step or checkpoint. Without an `id`, it must know all. */
+export function isRequired(command: Command, id: string | undefined): boolean {
+  return id === undefined || ADDED_COMMANDS.every(({ since, includes }) => !includes(command) || hasReached(id, since))
 }
 
 /** Whether a command is `SET key value NX`. */

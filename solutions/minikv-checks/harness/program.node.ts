@@ -6,7 +6,7 @@ import { describeThrown, type OutputRecorder } from '#minikv-checks/harness/outp
 import { OutsideFiles } from '#minikv-checks/harness/outside-files.node'
 import type { RunContext } from '#minikv-checks/harness/run-context'
 import { withStandardFiles } from '#minikv-checks/harness/standard-files.node'
-import { Broken } from '#minikv-checks/harness/story'
+import { Broken, type Topic } from '#minikv-checks/harness/story'
 import type { HostDisk } from '#sim/api'
 import type { HostProcess } from '#sim/host-process.node'
 import { oneLine } from '#sim/report/message'
@@ -130,8 +130,8 @@ export class Program {
   }
 
   /** Ends the run because of how the latest process ended. */
-  failWithExit(promise: string, seen = ''): never {
-    const broken = new Broken(promise, `${seen} ${this.describeExit()}`.trim(), { cause: this.exit?.error })
+  failWithExit(promise: string, seen = '', topic?: Topic): never {
+    const broken = new Broken(promise, `${seen} ${this.describeExit()}`.trim(), { topic, cause: this.exit?.error })
     this.#context.record(broken)
     throw broken
   }
@@ -184,13 +184,18 @@ export class Program {
     if (!isReply) this.#output.print(this.name, bytes)
     if (life[stream].length <= OUTPUT_BYTES_MAX) life[stream] += bytes.toString('latin1')
     else if (isReply)
-      this.#context.record(new Broken('the program prints one line for each command', 'It printed more than 16 MiB.'))
+      this.#context.record(
+        new Broken('the program prints one line for each command', 'It printed more than 16 MiB.', {
+          topic: 'responding',
+        }),
+      )
   }
 
   #onExit(life: Life, exit: Exit): void {
     life.exit = exit
     if (exit.code !== 0) this.#output.fail(this.name)
     this.#context.injector.exit(this.name, exit.code)
-    if (!this.mayExit) this.#context.record(new Broken(this.promiseToRun, this.describeExit(), { cause: exit.error }))
+    if (!this.mayExit)
+      this.#context.record(new Broken(this.promiseToRun, this.describeExit(), { topic: 'running', cause: exit.error }))
   }
 }

@@ -20,8 +20,8 @@ const START_MS = 30
 const TIME_COLUMNS = 11
 const NOISE = /^cannot connect to |\(0 new bytes\)$/
 
-/** What a promise is about, where the diagnosis or the shrinking has to know. */
-export type Topic = 'terms' | 'one leader per term' | 'votes of a majority' | 'flood'
+/** What a promise is about, where other code has to know. No code may depend on a promise's wording. */
+export type Topic = 'terms' | 'one leader per term' | 'votes of a majority' | 'flood' | 'running' | 'responding'
 
 /** A promise that the program broke. */
 export class Broken extends Error {

@@ -1,9 +1,11 @@
 /** Recognizes a rule that only seems broken, because of how the program publishes its log or its members. */
+
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { LESSONS, type Lesson } from '#minikv-checks/harness/lessons'
 import { lastIndexOf, termAt } from '#minikv-checks/inspection/log-terms'
 import type { Moment, Snapshot } from '#minikv-checks/inspection/node-state'
 import type { Suspicion } from '#minikv-checks/inspection/observations'
+import { hasReached } from '#minikv-checks/step-order'
 
 /** Without `--log-bytes`, a log grows to 1 MiB before a snapshot replaces it. Its records may be longer than the messages. */
 const TRAFFIC_BYTES_MIN = 512 * 1024
@@ -49,7 +51,7 @@ function mayCountPlaceholder(history: readonly Snapshot[]): boolean {
 }
 
 function mayHaveCompacted(node: string, { checkpoint = '7a', world }: Lab): boolean {
-  if (checkpoint >= '7a') return true
+  if (hasReached(checkpoint, '7a')) return true
   let bytes = 0
   for (const entry of world.recording) if (entry.kind === 'write' && entry.flow.to === node) bytes += entry.bytes.length
   return bytes >= TRAFFIC_BYTES_MIN

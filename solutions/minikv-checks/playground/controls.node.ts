@@ -1,4 +1,5 @@
 /** Carries out the actions of the reader and of a situation's script. */
+
 import { Random } from '#message-passing/random'
 import { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
@@ -10,6 +11,7 @@ import { type Action, type DiskState, LIMITS, type Mode, modeOf, type Target } f
 import { FOUNDERS } from '#minikv-checks/playground/situations'
 import { ignoreBroken, Terminal } from '#minikv-checks/playground/terminal.node'
 import { LATENCY_MS } from '#minikv-checks/playground/traffic'
+import { isBefore } from '#minikv-checks/step-order'
 import { DiskFile } from '#sim/disk/file'
 import { walk } from '#sim/disk/tree'
 
@@ -50,7 +52,7 @@ export class Controls {
   /** Starts nodes that are down. Resolves when they listen, or have failed to. */
   async start(...nodes: Nodes): Promise<void> {
     if (this.cluster !== undefined) return this.cluster.start(...nodes).catch(ignoreBroken)
-    const promptArgs = this.#step < '2' ? [] : ['--dir', DIR]
+    const promptArgs = isBefore(this.#step, '2a') ? [] : ['--dir', DIR]
     await this.lab.program().start(this.#mode === 'server' ? SERVER_ARGS : promptArgs)
     if (this.#mode === 'server') await this.lab.listening().catch(ignoreBroken)
   }

@@ -1,4 +1,5 @@
 /** Describes the promises that a run has broken, in the words of a check's report. */
+
 import { diagnose } from '#minikv-checks/diagnosis/diagnose'
 import { Evidence, type Records } from '#minikv-checks/diagnosis/evidence'
 import { placesIn } from '#minikv-checks/harness/exceptions.node'
@@ -7,6 +8,7 @@ import type { Broken } from '#minikv-checks/harness/story'
 import type { PlayJob } from '#minikv-checks/playground/play-job'
 import type { Flag } from '#minikv-checks/playground/protocol'
 import { rounded } from '#minikv-checks/playground/traffic'
+import { isBefore, stepOf } from '#minikv-checks/step-order'
 import type { World } from '#sim/world.node'
 
 /** A broken promise, with the time at which it broke, and the length of the recording at that time. */
@@ -28,7 +30,7 @@ export function flagsOf(breaches: readonly Breach[], records: () => Records, job
   return breaches
     .toSorted((one, other) => one.atMs - other.atMs)
     .map(({ broken, atMs, position }, index) => {
-      const step = job.request.step >= '7' ? job.request.step : job.request.step.slice(0, 2)
+      const step = isBefore(job.request.step, '7a') ? stepOf(job.request.step) : job.request.step
       const diagnosis = index === 0 ? diagnose(broken, new Evidence(records(), position, atMs), step) : undefined
       const [place] = placesIn(String(Object(broken.cause).stack), job.folder)
       const at = place === undefined ? [] : [`    at ${place.file}:${place.line}`]

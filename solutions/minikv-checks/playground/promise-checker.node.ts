@@ -2,6 +2,7 @@
  * Flags the promises that a program breaks, and lets the run continue. The reader may cause faults that the step doesn't yet
  * promise to survive, and what follows from those is not flagged.
  */
+
 import { type Cluster, clusterIn, peerOf, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
@@ -10,6 +11,8 @@ import { bulkOf, type Command, errorCode, isSuccess, showCommand, showReply } fr
 import { Broken } from '#minikv-checks/harness/story'
 import { type Breach, breachOf } from '#minikv-checks/playground/flags.node'
 import { modeOf } from '#minikv-checks/playground/protocol'
+import { hasReached } from '#minikv-checks/step-order'
+import type { Id } from '#minikv-checks/steps'
 
 const POLL_MS = 100
 /** The checkpoint from which a program executes all data commands. */
@@ -37,8 +40,8 @@ export class PromiseChecker {
   }
 
   /** Whether the run's step includes a step or checkpoint. A step's first checkpoint counts as that step. */
-  hasReached(step: string): boolean {
-    return this.#step >= step || step.startsWith(`${this.#step}.`)
+  hasReached(step: Id): boolean {
+    return hasReached(this.#step, step)
   }
 
   /** Whether the program is expected to execute commands. */
@@ -53,7 +56,7 @@ export class PromiseChecker {
   }
 
   /** Announces a fault that a program survives only from `step` on. */
-  beforeFault(step: string, fault: string): void {
+  beforeFault(step: Id, fault: string): void {
     if (this.hasReached(step) || !this.#isChecking) return
     this.stopCheckingReplies()
     this.#isChecking = false
@@ -131,12 +134,12 @@ export class PromiseChecker {
     this.#flags.set(broken.promise, breachOf(broken, this.#lab.world))
   }
 
-  #isExcused({ promise, cause }: Broken): boolean {
+  #isExcused({ topic, cause }: Broken): boolean {
     const programs = this.#nodes.map((node) => this.#lab.program(node))
-    if (promise === programs[0]?.promiseToRun) return this.#hasFaultyDisk && cause === undefined
+    if (topic === 'running') return this.#hasFaultyDisk && cause === undefined
     // A program that has ended or is paused can't listen or reply, and its end has its own flag or line.
     const isStopped = programs.some(({ name, isRunning }) => !isRunning || this.#lab.world.isPaused(name))
-    if (/accepts connections|one line for each/.test(promise)) return isStopped || this.#hasFaultyDisk
+    if (topic === 'responding') return isStopped || this.#hasFaultyDisk
     return !this.#isChecking
   }
 }

@@ -62,7 +62,11 @@ export class Prompt {
     if (!(await lab.until(() => end() >= 0 || life.host.os === undefined, REPLY_MS_MAX))) {
       const rest = life.stdout.slice(this.#offset)
       const printed = rest === '' ? 'nothing' : `only "${showBytes(rest)}", without a line break,`
-      lab.fail(ONE_LINE_EACH, `After ${showCommand(command)}, the program printed ${printed} for 5 s.`)
+      lab.failAbout(
+        'responding',
+        ONE_LINE_EACH,
+        `After ${showCommand(command)}, the program printed ${printed} for 5 s.`,
+      )
     }
     const reply = end() < 0 ? '(no reply)' : life.stdout.slice(this.#offset, end()).replace(/\r$/, '')
     this.#offset = Math.max(this.#offset, end() + 1)
@@ -86,7 +90,8 @@ export class Prompt {
     program.mayExit = true
     for (const command of list) {
       const reply = await this.reply(command)
-      if (isUnanswered(reply)) program.failWithExit(ONE_LINE_EACH, `${showCommand(command)} got no reply.`)
+      if (isUnanswered(reply))
+        program.failWithExit(ONE_LINE_EACH, `${showCommand(command)} got no reply.`, 'responding')
       this.#lab.expect(promise, command, reply, expected.next(command))
     }
     program.mayExit = mayExit
@@ -101,6 +106,7 @@ export class Prompt {
       return lab.fail(ENDS_WITH_INPUT, 'It was still running 5 s later. Does a timer or a server keep it alive?')
     if (exit.code !== 0) program.failWithExit(ENDS_WITH_INPUT)
     const rest = this.#life.stdout.slice(this.#offset)
-    if (rest !== '') lab.fail(ONE_LINE_EACH, `It also printed "${showBytes(rest)}". Log to standard error instead.`)
+    if (rest !== '')
+      lab.failAbout('responding', ONE_LINE_EACH, `It also printed "${showBytes(rest)}". Log to standard error instead.`)
   }
 }

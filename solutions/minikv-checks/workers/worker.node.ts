@@ -12,7 +12,8 @@ import { runJob, type Session } from '#minikv-checks/harness/run-job.node'
 import { play } from '#minikv-checks/playground/play.node'
 import type { PlayJob } from '#minikv-checks/playground/play-job'
 import { CHECKS } from '#minikv-checks/registry.node'
-import { STEP_IDS } from '#minikv-checks/report'
+import { stepOf } from '#minikv-checks/step-order'
+import { STEP_IDS } from '#minikv-checks/steps'
 import { CANCEL, MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/workers/messages'
 import { interception } from '#sim/intercept/interception.node'
 
@@ -48,7 +49,7 @@ async function awaitDebugger(port: number): Promise<void> {
 
 async function perform(session: Session, job: Job | PlayJob): Promise<WorkerMessage> {
   if ('request' in job) {
-    const repeated = all.find(({ step, check }) => check.name === job.repeat?.name && job.repeat.step.startsWith(step))
+    const repeated = all.find(({ step, check }) => check.name === job.repeat?.name && stepOf(job.repeat.step) === step)
     return { kind: 'played', played: await play(session, job, repeated?.check) }
   }
   const listed = all[job.index]

@@ -1,9 +1,11 @@
 /** A failed check of a cluster leads to its cause: each test plants a mistake in our program, and reads the report. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { LESSONS } from '#minikv-checks/harness/lessons'
+import { isBefore } from '#minikv-checks/step-order'
 import { openShortRun } from '../../../.vitepress/theme/replay/run.ts'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
@@ -26,7 +28,7 @@ async function failureOf(step: string, names: RegExp, ...edits: readonly Edit[])
     files.set(file, files.get(file)?.replace(text, replacement) ?? '')
   }
   writeFiles(join(folder, 'program'), files)
-  const only = step < '7' // a mistake in stage 7 may fail an earlier check
+  const only = isBefore(step, '7a') // a mistake in stage 7 may fail an earlier check
   const { checks } = await checkStep({ folder: join(folder, 'program'), step, only, names, replayFolder: folder })
   const failure = checks.find(({ state }) => state === 'failed')?.failure ?? expect.unreachable('every check passed')
   const lines = failure.text.split('\n')

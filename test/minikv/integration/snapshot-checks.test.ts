@@ -1,8 +1,10 @@
 /** The checks of steps 7a and 7b on our program with mistakes that only a well-timed fault exposes. */
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { isBefore } from '#minikv-checks/step-order'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
@@ -23,7 +25,7 @@ function copyWith(step: string, file: string, text: string, replacement: string)
   replace(file, text, replacement)
   replace('inspection.ts', 'inspection.hasSubscribers', 'false')
   // It would crash at a gap in the log, before a client could see the loss.
-  if (step >= '7a.5') replace('raft-state.ts', 'upgradeRequests(this)', '')
+  if (!isBefore(step, '7a.5')) replace('raft-state.ts', 'upgradeRequests(this)', '')
   // If two snapshots overlap, this call fails for the later one, and so happens to prevent the damage.
   if (text.includes('compactor.finish')) replace('log.ts', 'await fs.chmod(draft, mode)', '')
   writeFiles(folder, files)

@@ -2,6 +2,7 @@
  * Runs minikv's `Replica` on a clock and a disk in memory. No other module of the puzzles touches minikv's classes.
  * `.vitepress/puzzles/compile.ts` has made the code synchronous, and has renamed each private `#name` to `$name`.
  */
+import { hasReached } from '#minikv-checks/step-order'
 import { type ClientCommand, type EntryView, formatCommand, NODE_IDS, type NodeId, type NodeView } from './puzzle.ts'
 
 /** One version of our code, as `compile.ts` emits it. */
@@ -88,7 +89,7 @@ export class ReplicaAdapter {
   constructor({ checkpoint, script }: Program) {
     this.#class = new Function('host', script)(this.#host) as ReplicaClass // what `compile.ts` emits
     const address = { host: 'localhost', port: 1 }
-    this.#members = checkpoint >= '7d' ? NODE_IDS.map((id) => ({ id, address })) : NODE_IDS
+    this.#members = hasReached(checkpoint, '7d') ? NODE_IDS.map((id) => ({ id, address })) : NODE_IDS
     this.#replica = this.#start()
   }
 
