@@ -65,7 +65,8 @@ export class Cluster {
     this.inspector = new Inspector(lab, nodes, founders)
     lab.parts.push(this)
     forbidFloods(lab, nodes)
-    this.network.onNews = (node) => this.monitor.poll(node)
+    this.network.onNews = (node) => this.monitor.onNews(node)
+    this.inspector.onState = (node, state) => this.monitor.onPublished(node, state)
   }
 
   get nowMs(): number {

@@ -2,18 +2,21 @@
  * Follows each node's role and term through `INFO`, and checks the promises about them.
  *
  * A node that campaigns, votes or wins sends something new, so the monitor asks then. It uses the simulated kernel
- * directly, which costs less than a socket, and keeps its requests out of the replay.
+ * directly, which costs less than a socket, and keeps its requests out of the replay. These requests are still a large part
+ * of a run's work, so it rarely asks a node that keeps publishing a state which agrees with its last answer.
  */
 import type { Nodes } from '#minikv-checks/cluster/network.node'
 import { CLIENT_HOST, type Lab } from '#minikv-checks/harness/lab.node'
 import { type Life, PORT } from '#minikv-checks/harness/program.node'
 import { encode } from '#minikv-checks/harness/reply'
 import { Broken, type Topic } from '#minikv-checks/harness/story'
-import { readState, type Snapshot } from '#minikv-checks/inspection/node-state'
+import { type NodeState, readState, type Snapshot } from '#minikv-checks/inspection/node-state'
 import type { KernelSocket } from '#sim/network/socket'
 
 const INFO = Buffer.from(encode(['INFO']))
 const POLL_MS = 100
+/** A node's published state replaces at most this many regular polls in a row. */
+const SKIPPED_POLLS_MAX = 4
 /** After this many unchanged answers, a node is asked again only by the next regular poll. */
 const UNCHANGED_MAX = 6
 
@@ -24,6 +27,9 @@ interface View {
   input: string
   request: 'none' | 'sent' | 'outdated'
   unchanged: number
+  /** When the process last published a state that agreed with its last answer, unless a later state didn't. */
+  confirmedMs: number | undefined
+  skippedPolls: number
   role: string | undefined
   members: string | undefined
   isLeader: boolean
@@ -48,7 +54,7 @@ export class Monitor {
     this.#lab = lab
     const pollAll = () => {
       for (const node of nodes) {
-        if (this.isKnown(node)) this.#view(node).unchanged = 0
+        if (this.isKnown(node) || this.#skipsPoll(node)) this.#view(node).unchanged = 0
         else this.refresh(node)
       }
       lab.world.at(lab.world.nowMs + POLL_MS, pollAll)
@@ -83,10 +89,36 @@ export class Monitor {
   /** Asks a node, however often it was asked before. */
   refresh(node: string): void {
     this.#view(node).unchanged = 0
-    this.poll(node)
+    this.#poll(node)
   }
 
-  poll(node: string): void {
+  /** Call it when a node has sent something new. */
+  onNews(node: string): void {
+    const [view, { world }] = [this.#view(node), this.#lab]
+    if (view.confirmedMs === undefined) return this.#poll(node)
+    // The node may publish the state behind its message later in the same event.
+    const { nowMs } = world
+    world.at(nowMs, () => view.confirmedMs !== nowMs && this.#poll(node))
+  }
+
+  /** Call it with each state that a node publishes. */
+  onPublished(node: string, { role, term, members }: NodeState): void {
+    const view = this.#view(node)
+    const hasMembers = members === undefined || `${members}` === view.members
+    const agrees = role !== undefined && role === view.role?.toLowerCase() && term === view.term && hasMembers
+    const hadAgreed = view.confirmedMs !== undefined
+    view.confirmedMs = agrees ? this.#lab.world.nowMs : undefined
+    if (hadAgreed && !agrees) this.refresh(node)
+  }
+
+  #skipsPoll(node: string): boolean {
+    const view = this.#view(node)
+    const isRecent = this.#lab.world.nowMs - (view.confirmedMs ?? -Infinity) <= POLL_MS
+    view.skippedPolls = isRecent && view.skippedPolls < SKIPPED_POLLS_MAX ? view.skippedPolls + 1 : 0
+    return view.skippedPolls > 0
+  }
+
+  #poll(node: string): void {
     const view = this.#view(node)
     if (view.unchanged >= UNCHANGED_MAX || view.socket === 'connecting') return
     if (view.socket === undefined) return this.#connect(node, view)
@@ -104,6 +136,8 @@ export class Monitor {
         input: '',
         request: 'none',
         unchanged: 0,
+        confirmedMs: undefined,
+        skippedPolls: 0,
         role: undefined,
         members: undefined,
         isLeader: false,
@@ -123,7 +157,7 @@ export class Monitor {
       return { onBytes: (bytes: Uint8Array) => this.#read(node, view, bytes), onEnd: () => socket.end(), onClose }
     }
     const kernel = this.#lab.world.tcp.kernelOf(CLIENT_HOST)
-    kernel.connect({ host: node, port: PORT }, accept).then(() => this.poll(node), onClose)
+    kernel.connect({ host: node, port: PORT }, accept).then(() => this.#poll(node), onClose)
   }
 
   #read(node: string, view: View, bytes: Uint8Array): void {
@@ -136,7 +170,7 @@ export class Monitor {
     view.members = /^members:(.*)\r$/m.exec(input)?.[1]
     const term = /^term:(\d+)\r$/m.exec(input)?.[1]
     if (term !== undefined) this.#update(node, view, Number(term), /^role:leader\r$/m.test(input))
-    if (request === 'outdated') this.poll(node)
+    if (request === 'outdated') this.#poll(node)
   }
 
   #update(node: string, view: View, term: number, isLeader: boolean): void {

@@ -136,8 +136,11 @@ function findDisagreement(cluster: Cluster): string | undefined {
 /** Fails unless all running members soon show the same members, and those fit the replies. The network must be whole. */
 export async function requireAgreement(cluster: Cluster, promise: string): Promise<void> {
   const untilMs = cluster.nowMs + RECOVERY_MS
-  await cluster.lab.sleep(2 * ROUND_MS) // the monitor's next poll
-  while (findDisagreement(cluster) !== undefined && cluster.nowMs < untilMs) await cluster.lab.sleep(ROUND_MS)
+  do {
+    await cluster.lab.sleep(ROUND_MS)
+    for (const node of cluster.working) cluster.monitor.refresh(node)
+    await cluster.lab.sleep(ROUND_MS)
+  } while (findDisagreement(cluster) !== undefined && cluster.nowMs < untilMs)
   const seen = findDisagreement(cluster)
   if (seen !== undefined) cluster.lab.fail(promise, seen)
 }
