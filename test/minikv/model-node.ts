@@ -17,6 +17,15 @@ export interface Design {
   readonly resigns?: boolean
   /** The number of nodes that may join. Without it, the members never change, and are not published. */
   readonly spares?: number | undefined
+  /** Whether a crash may save a part of a turn: only its term, or only the dropping of conflicting entries. */
+  readonly tearsWrites?: boolean
+  /** Whether a process publishes an empty state before it has read its disk. */
+  readonly publishesBeforeLoading?: boolean
+  /** Whether a follower without a vote shows its leader as its vote, and never saves that. */
+  readonly showsLeaderAsVote?: boolean
+  /** Whether a node that is no member, and doesn't campaign, publishes the first members instead of its log's. */
+  readonly showsFirstMembersOutside?: boolean
+  readonly hidesMatchIndex?: boolean
   readonly mistake?: string
 }
 
@@ -50,6 +59,9 @@ export class ModelNode {
   readonly #nextIndex = new Map<string, number>()
   #votes = new Set<string>()
   #preVotes: Set<string> | undefined
+  #leader: { readonly id: string; readonly term: number } | undefined
+  /** The members of the last entry with any that the node has got, even if it has dropped that entry. */
+  #lastReceived: readonly string[] | undefined
   readonly id: string
   readonly #peers: readonly string[]
   readonly #firstMembers: readonly string[]
@@ -63,12 +75,25 @@ export class ModelNode {
   }
 
   get members(): readonly string[] {
-    return this.log.findLast((entry) => entry.members)?.members ?? this.#firstMembers
+    if (this.#makes('keeps overwritten members') && this.#lastReceived) return this.#lastReceived
+    const known = this.#makes('takes no members from a snapshot') ? this.log.slice(this.start) : this.log
+    return known.findLast((entry) => entry.members)?.members ?? this.#firstMembers
+  }
+
+  get #vote(): string | null {
+    const leader = this.#design.showsLeaderAsVote && this.#leader?.term === this.term ? this.#leader.id : null
+    return this.votedFor ?? leader
   }
 
   /** What the node publishes. */
   get state(): object {
-    const { role, term, votedFor, start, commitIndex, matchIndex, members } = this
+    const { role, term, start, commitIndex } = this
+    const { size, showsFirstMembersOutside, hidesMatchIndex } = this.#design
+    const votedFor = this.#vote
+    const matchIndex = hidesMatchIndex ? undefined : this.matchIndex
+    const isOutside = role === 'follower' && !this.#mayCampaign()
+    const others = [...'abcde'].slice(0, size).filter((node) => node !== this.id)
+    const members = showsFirstMembersOutside && isOutside ? others : this.members
     const logStart = { index: start, term: this.#makes('saves its own term') ? term : this.#termAt(start) }
     const { compacts, spares } = this.#design
     const extras = { ...(compacts && { logStart }), ...(spares !== undefined && { members }) }
@@ -88,7 +113,9 @@ export class ModelNode {
     if (this.role !== 'leader' || !isSettled || !hasCommitted) return
     const toggled = this.#makes('changes two members') ? [node, other] : [node]
     const members = [this.id, ...this.#peers].filter((each) => this.members.includes(each) !== toggled.includes(each))
-    if (members.length > 0) this.log.push({ term: this.term, members })
+    if (members.length === 0) return
+    this.log.push({ term: this.term, members })
+    this.#lastReceived = members
   }
 
   tick(hasCommand: boolean): void {
@@ -118,7 +145,7 @@ export class ModelNode {
     if (type === 'preVote' && isRecent) this.#send(from, 'preVoted')
     if (type === 'preVoted' && this.#preVotes && this.#isMajority([...this.#preVotes.add(from)])) this.#campaign()
     if (type === 'vote' && (isRecent || this.#makes('ignores the log'))) {
-      if ((this.votedFor ?? from) !== from && !this.#makes('votes twice')) return
+      if ((this.#vote ?? from) !== from && !this.#makes('votes twice')) return
       this.votedFor = from
       this.#send(from, 'voted')
     }
@@ -174,6 +201,7 @@ export class ModelNode {
   #append({ from, index, logTerm, entries, commitIndex }: Message): void {
     this.role = 'follower'
     this.#preVotes = undefined
+    this.#leader = { id: from, term: this.term }
     if (this.#makes('clears its vote')) this.votedFor = null
     if (index > this.log.length || (this.#termAt(index) !== logTerm && !this.#makes('ignores a conflict'))) {
       if (this.#design.isLiteral) this.log = this.log.slice(0, index - 1)
@@ -184,6 +212,7 @@ export class ModelNode {
       else if (this.#termAt(index + at + 1) !== entry.term || this.#makes('always truncates'))
         this.log = [...this.log.slice(0, index + at), entry]
     }
+    this.#lastReceived = this.log.findLast((entry) => entry.members)?.members ?? this.#lastReceived
     const verified = this.#makes('commits too far') ? this.log.length : index + entries.length
     const least = this.#design.isLiteral ? 0 : this.commitIndex
     if (commitIndex > this.commitIndex) this.commitIndex = Math.max(least, Math.min(commitIndex, verified))

@@ -1,6 +1,7 @@
 /** A cluster of model nodes, to test Raft's rules on. */
 import type { Random } from '#message-passing/random'
 import { CompactedLogs } from '#minikv-checks/inspection/compacted-logs'
+import { lastIndexOf } from '#minikv-checks/inspection/log-terms'
 import { type NodeState, readState } from '#minikv-checks/inspection/node-state'
 import { RuleChecker } from '#minikv-checks/inspection/rule-checker'
 import { type Design, type Message, ModelNode } from './model-node.ts'
@@ -21,8 +22,8 @@ export class ModelCluster {
   /** The first rule that broke, and what was seen. */
   broken: string | undefined
   highestCommit = 0
-  /** The number of turns in which a log got shorter, and in which the members changed. */
-  readonly counts = { compactions: 0, changes: 0 }
+  /** The number of turns in which a log got shorter, in which the members changed, and in which a restart lost entries. */
+  readonly counts = { compactions: 0, changes: 0, losses: 0 }
   readonly #compactedLogs = new CompactedLogs()
   readonly #design: Design
   readonly #random: Random
@@ -47,9 +48,24 @@ export class ModelCluster {
     const process = this.#processes.get(id) as Process // every node has one
     if (random.chance(process.node.role === 'leader' ? 0.03 : 0.005)) this.#isolated = id
     if (this.#design.crashes !== 'never' && random.chance(0.003)) {
-      this.#start(id, this.#design.crashes === 'with a disk' ? process.saved : BLANK, process.hasSent)
+      this.#start(id, this.#design.crashes === 'with a disk' ? this.#diskAfterCrash(process) : BLANK, process.hasSent)
     } else if (process.phases.length > 0) process.phases.shift()?.()
     else this.#turn(process)
+  }
+
+  #diskAfterCrash({ node, saved }: Process): Process['saved'] {
+    const { mistake, tearsWrites } = this.#design
+    if (mistake === 'loses its last entry' && saved.log.length > saved.start)
+      return { ...saved, log: saved.log.slice(0, -1) }
+    if (saved.start > 0) {
+      if (mistake === 'saves no entry after its snapshot') return { ...saved, log: saved.log.slice(0, saved.start) }
+      if (mistake === 'saves no vote with its snapshot') return { ...saved, votedFor: null }
+      if (mistake === 'saves no term with its snapshot') return { ...saved, term: 0, votedFor: null }
+    }
+    if (!tearsWrites || node.start !== saved.start) return saved
+    if (this.#random.chance(0.5)) return { ...saved, term: node.term, votedFor: node.votedFor }
+    const conflict = saved.log.findIndex((entry, at) => entry.term !== node.log[at]?.term)
+    return conflict < 0 ? saved : { ...saved, log: saved.log.slice(0, conflict) }
   }
 
   #anyNode(): string {
@@ -65,10 +81,16 @@ export class ModelCluster {
   }
 
   #start(id: string, saved: Process['saved'], hasSent: boolean): void {
+    const lastLog = this.#processes.get(id)?.published?.log ?? []
+    if (saved !== BLANK && saved.log.length < lastIndexOf(lastLog)) this.counts.losses++
     const node = Object.assign(new ModelNode(id, this.#nodes, this.#design), saved, { log: [...saved.log] })
     node.commitIndex = saved.start
     const process = { node, saved, phases: [], published: undefined, hasSent }
     this.#processes.set(id, process)
+    if (this.#design.publishesBeforeLoading) {
+      this.#publish(Object.assign(process, { node: new ModelNode(id, this.#nodes, this.#design) }))
+      process.node = node
+    }
     this.#publish(process)
   }
 

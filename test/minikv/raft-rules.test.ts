@@ -17,6 +17,7 @@ const SEEDS = Number(process.env.RULE_SEEDS ?? 40)
 const UNPUBLISHED_VOTE_SEED = 877
 const NODES = ['a', 'b', 'c']
 const [COMPACTS, CHANGES] = [{ compacts: true }, { spares: 1 }]
+const CRASHES = { crashes: 'with a disk' } as const
 
 function run(design: Design, random: Random): ModelCluster {
   const cluster = new ModelCluster(design, random)
@@ -25,7 +26,7 @@ function run(design: Design, random: Random): ModelCluster {
 }
 
 test('no correct design breaks a rule', () => {
-  let [commits, compactions, changes] = [0, 0, 0]
+  const totals = { commits: 0, compactions: 0, changes: 0, losses: 0 }
   for (const seed of [...Array.from({ length: SEEDS }, (_, at) => at + 1), UNPUBLISHED_VOTE_SEED]) {
     const random = new Random(seed)
     const pick = <const T>(...choices: T[]) => choices[random.integer(0, choices.length)] as T // the index is in range
@@ -42,16 +43,25 @@ test('no correct design breaks a rule', () => {
       compacts: pick(true, false),
       resigns: pick(true, false),
       spares: pick(undefined, undefined, 0, 1, 2),
+      ...(seed !== UNPUBLISHED_VOTE_SEED && {
+        tearsWrites: pick(true, false),
+        publishesBeforeLoading: pick(true, false, false, false),
+        showsLeaderAsVote: pick(true, false),
+        showsFirstMembersOutside: pick(true, false),
+        hidesMatchIndex: pick(true, false, false),
+      }),
     }
     const { broken, highestCommit, counts } = run(design, random)
     expect(broken, `seed ${seed}: ${JSON.stringify(design)}`).toBeUndefined()
-    commits += highestCommit
-    compactions += counts.compactions
-    changes += counts.changes
+    totals.commits += highestCommit
+    totals.compactions += counts.compactions
+    totals.changes += counts.changes
+    totals.losses += counts.losses
   }
-  expect(commits, 'the runs commit entries').toBeGreaterThan(SEEDS)
-  expect(compactions, 'the runs take snapshots').toBeGreaterThan(SEEDS)
-  expect(changes, 'the runs change members').toBeGreaterThan(SEEDS)
+  expect(totals.commits, 'the runs commit entries').toBeGreaterThan(SEEDS)
+  expect(totals.compactions, 'the runs take snapshots').toBeGreaterThan(SEEDS)
+  expect(totals.changes, 'the runs change members').toBeGreaterThan(SEEDS)
+  expect(totals.losses, 'restarts lose entries that were published, but not saved').toBeGreaterThan(0)
 })
 
 test.for([
@@ -78,12 +88,19 @@ test.for([
   ['changes before its own term', 'before it changes the members', 3, CHANGES],
   ['campaigns while joining', 'once its log makes it a member', 3, CHANGES],
   ['counts non-members', 'majority', 3, CHANGES],
+  ['keeps overwritten members', 'has just dropped entries', 3, CHANGES],
+  ['takes no members from a snapshot', 'has just taken or installed a snapshot', 3, { ...CHANGES, ...COMPACTS }],
+  ['loses its last entry', 'had confirmed entry', 3, CRASHES],
+  ['loses its last entry', 'no longer on a majority', 3, { ...CRASHES, hidesMatchIndex: true }],
+  ['saves no entry after its snapshot', 'gets all entries after its snapshot', 3, { ...CRASHES, ...COMPACTS }],
+  ['saves no vote with its snapshot', 'without a vote', 3, { ...CRASHES, ...COMPACTS }],
+  ['saves no term with its snapshot', 'has restarted in term 0', 3, { ...CRASHES, ...COMPACTS }],
 ] as const)('a node that %s breaks the rule "%s"', ([mistake, rule, size, features]) => {
   const plain = { onlyOnChange: false, hasPreVote: false, sendsWhileSyncing: false, isLiteral: false }
-  const design = { ...plain, ...features, size, mistake, batchMax: 1, hasEmptyEntry: false } as const
+  const design = { ...plain, crashes: 'never', ...features, size, mistake, batchMax: 1, hasEmptyEntry: false } as const
   let broken: string | undefined
   for (let seed = 1; seed <= 100 && !broken?.includes(rule); seed++)
-    broken = run({ ...design, publishes: 'after sending', crashes: 'never' }, new Random(seed)).broken
+    broken = run({ ...design, publishes: 'after sending' }, new Random(seed)).broken
   expect(broken).toContain(rule)
 })
 

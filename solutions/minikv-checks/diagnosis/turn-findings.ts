@@ -8,8 +8,11 @@ import type { PeerMessage } from '#minikv-checks/inspection/peer-messages'
 
 /** A turn that a message causes ends within this time of its arrival, unless the disk is slow. */
 const TURN_MS = 12
-/** A client's command, a timer or a full log causes such a turn, so the messages before it would only mislead. */
+/** A client's command, a timer, a restart or a full log causes such a turn, so the messages before it would only mislead. */
 const WITHOUT_MESSAGES: readonly Lesson[] = [
+  LESSONS.saveFirst,
+  LESSONS.atomicReplace,
+  LESSONS.ownSnapshot,
   LESSONS.snapshotApplied,
   LESSONS.publishLogStart,
   LESSONS.publishMembers,

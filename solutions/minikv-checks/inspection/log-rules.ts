@@ -15,6 +15,7 @@ import {
   type Observations,
   type Suspicion,
   type Turn,
+  withOneRemoved,
 } from '#minikv-checks/inspection/observations'
 
 const OWN_TERM = 'a leader commits by counting only entries of its own term'
@@ -177,8 +178,7 @@ function possibleMembers(turn: Turn, known: Observations): readonly Members[] {
   const own = known.membersDuring(turn)
   const hasCounted = now.role === 'leader' || (before?.role === 'leader' && before.term === now.term)
   if (hasCounted || now.members === undefined) return own
-  const sets = [...own, ...known.memberSets]
-  return [...sets, ...sets.flatMap((set) => set.map((removed) => set.filter((member) => member !== removed)))]
+  return withOneRemoved([...own, ...known.memberSets])
 }
 
 /** Only a commit that a rival could undo fails the run, because the rule comes last in step 5b. */

@@ -1,13 +1,13 @@
 /**
  * Raft's rules for changing the members one at a time (Ongaro's dissertation, chapter 4, with his correction of 2015).
  *
- * Only a leader's changes are checked. A follower may learn of several in one turn, or lose one with its entry.
+ * Only a leader's changes are checked one by one. A follower may learn of several in one turn, or lose one with its entry.
  */
 
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import type { Rule } from '#minikv-checks/inspection/election-rules'
-import { termAt } from '#minikv-checks/inspection/log-terms'
-import { memberChange } from '#minikv-checks/inspection/observations'
+import { lastIndexOf, matchingLength, termAt } from '#minikv-checks/inspection/log-terms'
+import { memberChange, type Turn } from '#minikv-checks/inspection/observations'
 
 const changesOne: Rule = (turn) => {
   const { from = [], to = [], text } = memberChange(turn) ?? {}
@@ -50,5 +50,33 @@ const joinsQuietly: Rule = ({ node, now: { role = '', members } }, known) => {
   }
 }
 
+/**
+ * A node that is no member counts nothing, so it may publish any list without itself. One that waits to join may even
+ * show its `--peers`.
+ */
+const followLog: Rule = (turn, known) => {
+  const { node, now } = turn
+  const { members, log = [] } = now
+  const span = known.memberHistory.find(now)
+  if (members === undefined || span === undefined || `${span.members}` === `${members}`) return undefined
+  const isFounder = known.memberSets[0]?.includes(node)
+  if (!span.members.includes(node) && !(isFounder && members.includes(node))) return undefined
+  const other = span.leader === node ? 'it' : `the leader ${span.leader}`
+  return {
+    rule: 'a node counts the latest members in its log',
+    seen: `${node}'s log ends at entry ${lastIndexOf(log)}, and it counts ${members.join(', ') || 'no members'}. With the same log, ${other} counted ${span.members.join(', ')}. ${adviceOnMembers(turn)}`,
+    lesson: LESSONS.membersInLog,
+  }
+}
+
+function adviceOnMembers({ node, before, now }: Turn): string {
+  if (before === undefined) return `${node} has just restarted, so look at how the members are saved and loaded.`
+  if (before.logStart?.index !== now.logStart?.index)
+    return `${node} has just taken or installed a snapshot. Its members apply only if no later entry has any.`
+  if (matchingLength(before.log ?? [], now.log ?? []) < lastIndexOf(before.log ?? []))
+    return `${node} has just dropped entries, and their members must go with them.`
+  return 'A list counts as soon as its entry is in the log, committed or not.'
+}
+
 /** They come before the rules that count majorities, which rely on the members. */
-export const MEMBER_RULES: readonly Rule[] = [joinsQuietly, changesOne, waitsForCommit]
+export const MEMBER_RULES: readonly Rule[] = [joinsQuietly, changesOne, waitsForCommit, followLog]

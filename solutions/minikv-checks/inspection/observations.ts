@@ -1,6 +1,8 @@
 /** What the rules know about a cluster: each node's latest state, and the leaders, votes and commits so far. */
+
 import type { Lesson } from '#minikv-checks/harness/lessons'
 import { type LogTerms, lastIndexOf, matchingLength } from '#minikv-checks/inspection/log-terms'
+import { MemberHistory } from '#minikv-checks/inspection/member-history'
 import type { NodeState } from '#minikv-checks/inspection/node-state'
 
 /** A node's step from one published state to the next. `before` is undefined after a start. */
@@ -10,6 +12,8 @@ export interface Turn {
   readonly now: NodeState
   /** After a start, whether the node has sent something since the state that it last published. */
   readonly hadSent?: boolean
+  /** After a start, whether the node may have lost anything: it need not save yet, or a check has changed its files. */
+  readonly mayForget?: boolean
 }
 
 /** A turn that breaks a rule, unless the state of other nodes justifies it. */
@@ -33,6 +37,11 @@ export function hasMajority(groups: readonly Members[], test: (node: string) => 
   return groups.some((group) => group.filter(test).length > group.length / 2)
 }
 
+/** Returns the sets, and those that one removal makes of them. */
+export function withOneRemoved(sets: readonly Members[]): readonly Members[] {
+  return [...sets, ...sets.flatMap((set) => set.map((removed) => set.filter((member) => member !== removed)))]
+}
+
 /** Returns the change of members that a leader has started in a turn, with a clause that describes it. */
 export function memberChange({ node, before, now }: Turn): { from: Members; to: Members; text: string } | undefined {
   const [from, to] = [before?.members, now.members]
@@ -51,6 +60,14 @@ export interface Commit {
   readonly doubt: 'earlier term' | 'ahead of the leader' | undefined
 }
 
+/** The leader of `term` has raised a follower's match index to `index`, and had this `log`. */
+export interface Confirmation {
+  readonly leader: string
+  readonly term: number
+  readonly index: number
+  readonly log: LogTerms
+}
+
 export class Observations {
   readonly nodes: readonly string[]
   /** The first members, and every other set that a node has published. */
@@ -67,6 +84,12 @@ export class Observations {
   readonly origins = new Map<number, { readonly node: string; readonly log: LogTerms }>()
   /** For each term and candidate, a voter whose own log was more recent. */
   readonly carelessVoters = new Map<string, string>()
+  /** The latest of each follower. */
+  readonly confirmations = new Map<string, Confirmation>()
+  /** For each term, the nodes that had voted for its leader when that first appeared, and had none of its entries. */
+  readonly electors = new Map<number, readonly string[]>()
+  readonly memberHistory = new MemberHistory()
+  highestTerm = 0
   readonly #votes = new Map<string, string>()
   /** The term that each node was in when its log last changed. */
   readonly #logChangeTerms = new Map<string, number>()
@@ -86,6 +109,11 @@ export class Observations {
     const last = now.members ?? this.memberSets[0] ?? []
     const first = before?.members ?? last
     return [last, first, first.filter((member) => last.includes(member))]
+  }
+
+  /** The only member commits an entry in the turn that creates it, and may publish that before it saves. */
+  mayHaveCommittedAlone(node: string): boolean {
+    return this.memberSets.some((set) => `${set}` === node)
   }
 
   /** Returns the first vote that a node has published for a term. */
@@ -111,13 +139,37 @@ export class Observations {
     const { node, before, now } = turn
     const { role, term, votedFor, log = [], members } = now
     if (members && !this.memberSets.some((set) => `${set}` === `${members}`)) this.memberSets.push(members)
+    const lastLog = this.states.get(node)?.log ?? []
+    const hasLostEntries = matchingLength(lastLog, log) < lastIndexOf(lastLog)
+    this.highestTerm = Math.max(this.highestTerm, term ?? Infinity)
     this.states.set(node, now)
-    if (JSON.stringify(before?.log) !== JSON.stringify(now.log)) this.#logChangeTerms.set(node, term ?? Infinity)
+    // A crash may have come after a later leader overwrote an entry, and before the node saved that leader's term.
+    if (before === undefined && hasLostEntries) this.#logChangeTerms.set(node, this.highestTerm)
+    else if (JSON.stringify(before?.log) !== JSON.stringify(now.log))
+      this.#logChangeTerms.set(node, Math.max(term ?? Infinity, this.#logChangeTerms.get(node) ?? 0))
     for (const run of log) if (!this.origins.has(run.term)) this.origins.set(run.term, { node, log })
     if (term === undefined) return
     if (memberChange(turn)) this.changeIndexes.set(term, lastIndexOf(before?.log ?? []) + 1)
-    if (role === 'leader' && !this.leaders.has(term)) this.leaders.set(term, node)
     if (votedFor && this.voteOf(node, term) === undefined) this.#votes.set(`${node} ${term}`, votedFor)
+    if (role !== 'leader') return
+    this.memberHistory.add(node, now)
+    if (!this.leaders.has(term)) this.#addLeader(node, term)
+    if (before?.role === 'leader' && before.term === term) this.#addConfirmations(turn, term)
+  }
+
+  #addLeader(leader: string, term: number): void {
+    const isElector = (node: string) =>
+      this.voteOf(node, term) === leader && (node === leader || this.states.get(node)?.log?.at(-1)?.term !== term)
+    this.leaders.set(term, leader)
+    this.electors.set(term, this.nodes.filter(isElector))
+  }
+
+  #addConfirmations({ node: leader, before, now: { log, matchIndex = {} } }: Turn, term: number): void {
+    for (const [follower, index] of Object.entries(matchIndex)) {
+      if (log === undefined || follower === leader || index <= (before?.matchIndex?.[follower] ?? 0)) continue
+      if (term >= (this.confirmations.get(follower)?.term ?? 0))
+        this.confirmations.set(follower, { leader, term, index, log })
+    }
   }
 
   /** Notes that more entries are committed. */
