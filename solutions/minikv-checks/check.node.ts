@@ -1,5 +1,4 @@
 /** Checks a minikv program from outside. The checks run in worker processes, so that any program can be stopped. */
-
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Compiled, compileProgram } from '#minikv-checks/harness/compile.node'
@@ -43,6 +42,32 @@ export function checkStep(options: CheckOptions, workers: Workers = new Workers(
   return withProgram(options, workers, async (prepared) => {
     const checks = await runTasks(tasksOf(prepared.listed, options), workers, prepared, options)
     return { step: options.step, passed: checks.every(({ state }) => state === 'passed'), checks }
+  })
+}
+
+/**
+ * Runs the checks of `step` and of all later checkpoints in the book's order, until one fails, and gives `onPassed` the
+ * report of each checkpoint before that. It is one run, so the workers stay warm, and none waits for a checkpoint's end.
+ */
+export function checkOnwards(
+  options: Pick<CheckOptions, 'folder' | 'step' | 'keepsWorkers' | 'signal' | 'onResult'>,
+  onPassed: (report: StepReport) => void,
+  workers: Workers = new Workers(),
+): Promise<void> {
+  return withProgram(options, workers, async (prepared) => {
+    const ids = idsOf(prepared.listed).filter((id) => !isBefore(id, options.step))
+    const tasks = ids.flatMap((step) => tasksOf(prepared.listed, { ...options, step, only: true }))
+    let checks: CheckReport[] = []
+    const onResult = (check: CheckReport) => {
+      options.onResult?.(check)
+      if (check.state !== 'passed') return
+      const step = idOf(check)
+      checks.push(check)
+      if (checks.length < prepared.listed.filter((each) => idOf(each) === step).length) return
+      onPassed({ step, passed: true, checks })
+      checks = []
+    }
+    await runTasks(tasks, workers, prepared, { ...options, skipsShrinking: true, onResult })
   })
 }
 
@@ -119,8 +144,12 @@ function validate({ step, seed, seeds }: CheckOptions): void {
   }
 }
 
-function idOf(check: Listed): string {
+function idOf(check: Listed | CheckReport): string {
   return check.checkpoint ?? check.step
+}
+
+function idsOf(checks: readonly Listed[]): readonly string[] {
+  return [...new Set(checks.map(idOf))].sort(compareIds)
 }
 
 /** Returns the names of the checks that `filter` selects among those of some checkpoints. Throws if there are none. */
@@ -135,7 +164,6 @@ function namesFor(listed: readonly Listed[], ids: readonly string[], step: strin
 
 function tasksOf(listed: readonly Listed[], options: CheckOptions): readonly Task[] {
   const { step, only, names, filter, seed, seeds = 0 } = options
-  const idsOf = (checks: readonly Listed[]) => [...new Set(checks.map(idOf))].sort(compareIds)
   const own = idsOf(listed.filter((check) => isCheckOf(check, step)))
   if (own.length === 0) throw new RangeError(`minikv has no checkpoint "${step}"`)
   const earlier = only ? [] : idsOf(listed).filter((id) => isBefore(id, step))

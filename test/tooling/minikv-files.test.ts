@@ -5,14 +5,13 @@ import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { StepReport } from '#minikv-checks/report'
 import { compareWithOurs } from '../../chapters/commands/minikv/compare.ts'
-import { checkpointsOf, findStep, LAST_STEP } from '../../chapters/commands/minikv/find-step.ts'
+import { checkpointsOf, findStep, LAST_STEP, progressKeyOf } from '../../chapters/commands/minikv/find-step.ts'
 import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import {
   currentStep,
   fingerprintOfMine,
   isAtRest,
   isVerified,
-  passedSteps,
   recordReport,
   stepToCheck,
 } from '../../chapters/commands/minikv/passes.ts'
@@ -20,7 +19,8 @@ import { formatEnding } from '../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
 import { SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { startAt } from '../../chapters/commands/minikv/start.ts'
-import { storeOutcome } from '../../chapters/commands/progress.ts'
+import { STEPS, type Step } from '../../chapters/commands/minikv/steps.ts'
+import { readProgress, storeOutcome } from '../../chapters/commands/progress.ts'
 import { importFromFolder } from '../../chapters/update/from-folder.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
@@ -36,6 +36,11 @@ function copyWith(files: Record<string, string | Buffer> = {}): string {
   writeFiles(root, new Map(Object.entries({ 'package.json': '{ "imports": {} }', 'chapters/tsconfig.json': '' })))
   writeFiles(join(root, MINE), new Map([...programBefore(book, '1a'), ...Object.entries(files)]))
   return root
+}
+
+/** Returns the whole steps whose record is a pass. */
+function passedSteps(root: string): readonly Step[] {
+  return STEPS.filter((step) => readProgress(root)[progressKeyOf(step)]?.state === 'passed')
 }
 
 function expectWork(folder: string): void {
@@ -256,7 +261,7 @@ describe('the current step', () => {
     expect([isVerified(root, findStep('1a')), currentStep(root).id]).toEqual([false, '1b.1'])
     rmSync(join(root, MINE), { recursive: true })
     writeFiles(join(root, MINE), programBefore(book, '1a'))
-    expect([passedSteps(root), currentStep(root).id]).toEqual([[], '1a.1'])
+    expect([isVerified(root, findStep('1a')), currentStep(root).id]).toEqual([false, '1a.1'])
   })
 })
 

@@ -1,5 +1,4 @@
 /** The texts around a playground's picture: what to try, and a single server's caption. */
-
 import type { DiskFile, NodeState } from '#minikv-checks/playground/protocol'
 import type { Situation } from '#minikv-checks/playground/situations'
 import { stageOf, stepOf } from '#minikv-checks/step-order'

@@ -1,5 +1,4 @@
 /** Tells the reader if their program is at another checkpoint than the one that a playground's text describes. */
-
 import type { RunResult } from '#minikv-checks/playground/protocol'
 import { hasReached } from '#minikv-checks/step-order'
 import type { Id } from '#minikv-checks/steps'

@@ -2,8 +2,9 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pc from 'picocolors'
-import { type CheckReport, checkStep, Workers } from '#minikv-checks/check.node'
+import { Workers } from '#minikv-checks/check.node'
 import { findSite, invitationToRead } from '../site-address.ts'
+import { advance, record } from './advance.ts'
 import { checkAndPrint, isPartial, type Selection } from './check-once.ts'
 import {
   COMPLETING_STEP,
@@ -16,18 +17,9 @@ import {
   stepAfter,
 } from './find-step.ts'
 import { MINE, OURS } from './folder.ts'
-import {
-  currentStep,
-  fingerprintOfMine,
-  isAtRest,
-  isAtStartOf,
-  isUnstarted,
-  recordReport,
-  stepToCheck,
-} from './passes.ts'
+import { currentStep, fingerprintOfMine, isAtRest, isAtStartOf, isUnstarted, stepToCheck } from './passes.ts'
 import type { Subject, Verdict } from './print.ts'
 import { saveResults } from './results.ts'
-import { CHECKPOINTS } from './steps.ts'
 
 /** Polling a few small files is cheap, and works on every disk and for files that the reader adds. */
 const POLL_MS = 100
@@ -61,7 +53,11 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
   if (isOurs || (!isUsual && report.passed)) return report.passed
   record(root, report, files, isPartial(options))
   if (!report.passed) return false
-  const next = isAdvancing ? await advance(root, step, files, options.signal, options.workers) : stepAfter(step)
+  const { signal, workers } = options
+  const onPassed = ({ id }: Step) => console.log(pc.green(`Step ${id} passes too.`))
+  const next = isAdvancing
+    ? await advance(root, stepAfter(step), files, { signal, workers, onPassed })
+    : stepAfter(step)
   console.log(`\n${whatFollows(root, next)}`)
   return true
 }
@@ -80,26 +76,6 @@ function whatFollows(root: string, next: Step | undefined): string {
   if (next !== stepAfter(COMPLETING_STEP)) return announce(root, next)
   const offer = 'You can stop here. Stage 7 adds snapshots, faster reads, and replacing a node.'
   return `Your service is complete. ${EXPORT}\n\n${offer}\n${announce(root, next)}`
-}
-
-/**
- * Checks the steps after one that has passed, and returns the first that fails. Usually that is the very next one, but a
- * new clone may have a program that is further along.
- */
-export async function advance(
-  root: string,
-  passed: Step | undefined,
-  files: string,
-  signal: AbortSignal,
-  workers?: Workers,
-): Promise<Step | undefined> {
-  const options = { folder: join(root, MINE), only: true, signal, keepsWorkers: workers !== undefined }
-  for (let step = passed ? stepAfter(passed) : CHECKPOINTS[0]; step !== undefined; step = stepAfter(step)) {
-    const report = await checkStep({ ...options, step: step.id }, workers)
-    if (!report.passed || !record(root, report, files)) return step
-    console.log(pc.green(`Step ${step.id} passes${passed ? ' too' : ''}.`))
-  }
-  return undefined
 }
 
 /**
@@ -151,19 +127,6 @@ async function nextSave(root: string, signal: AbortSignal): Promise<void> {
     if (hasChanged && now === last) return
     last = now
   }
-}
-
-/** Stores a report, and returns true, unless the program has changed while it was checked. */
-function record(root: string, report: Verdict, files: string, isPartial = false): boolean {
-  if (fingerprintOfMine(root) !== files) return false
-  recordReport(root, report, files, isPartial)
-  // The checks that passed in a partial run may still fail with another seed.
-  saveResults(root, isPartial ? { ...report, checks: report.checks.map(skipIfPassed) } : report, files)
-  return true
-}
-
-function skipIfPassed(check: CheckReport): CheckReport {
-  return check.state === 'passed' ? { ...check, state: 'skipped' } : check
 }
 
 function announce(root: string, next: Step): string {

@@ -1,5 +1,4 @@
 /** `npm run minikv export FOLDER` writes the reader's service as a project that needs nothing from the book. */
-
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
@@ -9,10 +8,9 @@ import { hasReached } from '#minikv-checks/step-order'
 import { bundle, readManifest } from '../build-client.ts'
 import { forShell, quoteForShell } from '../for-shell.ts'
 import { readText } from '../text-file.ts'
-import { advance } from './check.ts'
+import { lastPassingStep } from './advance.ts'
 import { COMPLETING_STEP, type Step } from './find-step.ts'
 import { entriesOf, MINE, writeFiles } from './folder.ts'
-import { fingerprintOfMine, isVerified, passedSteps } from './passes.ts'
 import { exportedStepOf, isExported, refreshProject } from './refresh.ts'
 import { STEPS } from './steps.ts'
 
@@ -118,14 +116,6 @@ The project is at step ${exported}, but ${cause}
 To go back anyway, so that npm start ${startOf(step).what}, run
   npm run minikv export ${quoteForShell(name)} -- --downgrade`),
   )
-}
-
-async function lastPassingStep(root: string, signal: AbortSignal): Promise<Step | undefined> {
-  const recorded = passedSteps(root).at(-1)
-  const verified = recorded !== undefined && isVerified(root, recorded) ? recorded : undefined
-  console.log('Finding the last step that your program passes…')
-  const failing = await advance(root, verified, fingerprintOfMine(root), signal)
-  return STEPS[(failing === undefined ? STEPS.length : STEPS.findIndex(({ id }) => id === failing.stepId)) - 1]
 }
 
 /** Writes the program in `source` as a project into `target`, which is empty or missing. A failure leaves it empty. */

@@ -22,7 +22,7 @@ import {
 } from './find-step.ts'
 import { fingerprintOfFiles, MINE, readSources } from './folder.ts'
 import { programBefore } from './program.ts'
-import { CHECKPOINTS, STEPS } from './steps.ts'
+import { CHECKPOINTS } from './steps.ts'
 
 /** Returns the fingerprint of the reader's program as it is now. */
 export function fingerprintOfMine(root: string): string {
@@ -39,20 +39,19 @@ export function isAtStartOf(root: string, step: Step): boolean {
   return fingerprintOfFiles(programBefore(root, step.id)) === fingerprintOfMine(root)
 }
 
-/**
- * Returns the whole steps that passed when they were last checked. The reader may have edited the program since, as they
- * do all through the next step.
- */
-export function passedSteps(root: string): readonly Step[] {
-  const progress = readProgress(root)
-  return isUnstarted(root) ? [] : STEPS.filter((step) => progress[progressKeyOf(step)]?.state === 'passed')
+/** Returns the first checkpoint that the program, as it is now, is not known to pass. */
+export function firstUnverified(root: string): Step | undefined {
+  const [progress, files] = [readProgress(root), fingerprintOfMine(root)]
+  return CHECKPOINTS.find((checkpoint) => {
+    const record = progress[progressKeyOf(checkpoint)]
+    return record?.state !== 'passed' || record.files !== files
+  })
 }
 
 /** Whether the program has passed every checkpoint up to the end of this step, and has not changed since. */
 export function isVerified(root: string, step: Step): boolean {
-  const [progress, files] = [readProgress(root), fingerprintOfMine(root)]
-  const records = CHECKPOINTS.slice(0, spanOf(step).last + 1).map((checkpoint) => progress[progressKeyOf(checkpoint)])
-  return records.every((record) => record?.state === 'passed' && record.files === files)
+  const unverified = firstUnverified(root)
+  return unverified === undefined || spanOf(unverified).first > spanOf(step).last
 }
 
 /** Returns the checkpoint that the reader's program has to pass next, or `undefined` if the reader has finished. */

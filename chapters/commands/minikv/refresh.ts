@@ -1,5 +1,4 @@
 /** Updates a project that `npm run minikv export` wrote earlier, without losing what its owner has changed. */
-
 import {
   cpSync,
   existsSync,

@@ -3,7 +3,6 @@
  * own, because the simulator replaces Node's timers and sockets, and must not run on a reader's exercises. Its working
  * directory must be empty: the simulated disks take its place.
  */
-
 import { join } from 'node:path'
 import { describeFailure } from '#minikv-checks/diagnosis/describe-failure.node'
 import { simulated } from '#minikv-checks/harness/check'

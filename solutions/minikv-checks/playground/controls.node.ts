@@ -1,5 +1,4 @@
 /** Carries out the actions of the reader and of a situation's script. */
-
 import { Random } from '#message-passing/random'
 import { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'

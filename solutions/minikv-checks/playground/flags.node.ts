@@ -1,5 +1,4 @@
 /** Describes the promises that a run has broken, in the words of a check's report. */
-
 import { diagnose } from '#minikv-checks/diagnosis/diagnose'
 import { Evidence, type Records } from '#minikv-checks/diagnosis/evidence'
 import { placesIn } from '#minikv-checks/harness/exceptions.node'

@@ -1,5 +1,4 @@
 /** What `play` takes and returns. */
-
 import type { Job, SavedRun } from '#minikv-checks/harness/job'
 import type { Run, RunRequest } from '#minikv-checks/playground/protocol'
 import type { Failure } from '#minikv-checks/report'

@@ -2,7 +2,6 @@
  * Flags the promises that a program breaks, and lets the run continue. The reader may cause faults that the step doesn't yet
  * promise to survive, and what follows from those is not flagged.
  */
-
 import { type Cluster, clusterIn, peerOf, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'

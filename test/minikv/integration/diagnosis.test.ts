@@ -1,5 +1,4 @@
 /** A failed check of a cluster leads to its cause: each test plants a mistake in our program, and reads the report. */
-
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

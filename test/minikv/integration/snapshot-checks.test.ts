@@ -1,5 +1,4 @@
 /** The checks of steps 7a and 7b on our program with mistakes that only a well-timed fault exposes. */
-
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

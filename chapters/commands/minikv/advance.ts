@@ -1,0 +1,113 @@
+/** Finds out how far the reader's program gets, and records that. */
+import { join } from 'node:path'
+import pc from 'picocolors'
+import {
+  type CheckOptions,
+  type CheckReport,
+  checkOnwards,
+  type StepReport,
+  type Workers,
+} from '#minikv-checks/check.node'
+import { isBefore } from '#minikv-checks/step-order'
+import { findStep, type Step, spanOf, stepAfter } from './find-step.ts'
+import { MINE } from './folder.ts'
+import { fingerprintOfMine, firstUnverified, recordReport } from './passes.ts'
+import type { Verdict } from './print.ts'
+import { saveResults } from './results.ts'
+import { withStatusLine } from './status-line.ts'
+import { CHECKPOINTS, STEPS } from './steps.ts'
+
+/** The options of `advance`. */
+export interface AdvanceOptions extends Pick<CheckOptions, 'onResult'> {
+  readonly signal: AbortSignal
+  /** They keep running afterwards. */
+  readonly workers?: Workers | undefined
+  /** Called when a checkpoint's pass has been recorded. */
+  onPassed(checkpoint: Step): void
+}
+
+/**
+ * Checks the checkpoints from `first` on, and returns the first that fails. Usually that is `first` itself, but a new
+ * clone may have a program that is further along. It also stops if the fingerprint of the program is no longer `files`.
+ */
+export async function advance(
+  root: string,
+  first: Step | undefined,
+  files: string,
+  { signal, workers, onPassed, onResult }: AdvanceOptions,
+): Promise<Step | undefined> {
+  if (first === undefined) return undefined
+  let next: Step | undefined = first
+  const changed = new AbortController()
+  const recordPass = (report: StepReport) => {
+    if (changed.signal.aborted || !record(root, report, files)) return changed.abort()
+    const checkpoint = findStep(report.step)
+    next = stepAfter(checkpoint)
+    onPassed(checkpoint)
+  }
+  const options = { folder: join(root, MINE), step: first.id, keepsWorkers: workers !== undefined, onResult }
+  try {
+    await checkOnwards({ ...options, signal: AbortSignal.any([signal, changed.signal]) }, recordPass, workers)
+  } catch (error) {
+    if (signal.aborted || !changed.signal.aborted) throw error
+  }
+  return next
+}
+
+/**
+ * Returns the last whole step that the program passes, and prints the progress. It skips the checkpoints that the same
+ * code has passed before, so an interrupted search continues where it stopped.
+ */
+export async function lastPassingStep(root: string, signal: AbortSignal, workers?: Workers): Promise<Step | undefined> {
+  console.log('Finding the last step that your program passes…')
+  for (;;) {
+    const files = fingerprintOfMine(root)
+    const first = firstUnverified(root)
+    const known = CHECKPOINTS[(first === undefined ? CHECKPOINTS.length : spanOf(first).first) - 1]
+    if (known !== undefined) console.log(pc.green(`This code has already passed the steps up to ${known.id}.`))
+    const failing = first && (await advanceVisibly(root, first, files, { signal, workers }))
+    signal.throwIfAborted() // Ctrl+C also ends the workers, which looks like a failure
+    if (fingerprintOfMine(root) === files) {
+      if (failing !== undefined) console.log(`Step ${failing.id} does not pass yet.`)
+      return STEPS.findLast(({ id }) => failing === undefined || isBefore(id, failing.stepId))
+    }
+    console.log(`${MINE}/ has changed, so the checks start again.`)
+  }
+}
+
+/** Prints a line for each checkpoint. A terminal also shows the check that is running. */
+function advanceVisibly(
+  root: string,
+  first: Step,
+  files: string,
+  options: Pick<AdvanceOptions, 'signal' | 'workers'>,
+): Promise<Step | undefined> {
+  const startMs = performance.now()
+  let [current, passed] = [first, 0]
+  const onResult = ({ state }: CheckReport) => {
+    if (state === 'passed') passed++
+  }
+  const status = () => `Step ${current.id}, check ${passed + 1}… ${Math.floor((performance.now() - startMs) / 1_000)} s`
+  return withStatusLine(status, (print) => {
+    const onPassed = (checkpoint: Step) => {
+      const position = `(${spanOf(checkpoint).first + 1} of ${CHECKPOINTS.length})`
+      print(`${pc.green(`Step ${checkpoint.id} passes.`)} ${pc.dim(position)}`)
+      current = stepAfter(checkpoint) ?? checkpoint
+      passed = 0
+    }
+    return advance(root, first, files, { ...options, onPassed, onResult })
+  })
+}
+
+/** Stores a report, and returns true, unless the program has changed while it was checked. */
+export function record(root: string, report: Verdict, files: string, isPartial = false): boolean {
+  if (fingerprintOfMine(root) !== files) return false
+  recordReport(root, report, files, isPartial)
+  // The checks that passed in a partial run may still fail with another seed.
+  saveResults(root, isPartial ? { ...report, checks: report.checks.map(skipIfPassed) } : report, files)
+  return true
+}
+
+function skipIfPassed(check: CheckReport): CheckReport {
+  return check.state === 'passed' ? { ...check, state: 'skipped' } : check
+}
