@@ -21,6 +21,11 @@ export class StateMachine {
   /** Confirmed reads, each with the index that must be applied before it is served. */
   readonly #reads: { request: Request; index: number }[] = []
 
+  /** All that applying the log has built. It is not a copy, so only look at it. */
+  get appliedState(): object {
+    return { data: this.store.values, sessions: this.#sessions.byName }
+  }
+
   applyUpTo(index: number, state: RaftState): void {
     if (this.appliedIndex < state.snapshot.index) this.#restore(state.snapshot)
     while (this.appliedIndex < index) {

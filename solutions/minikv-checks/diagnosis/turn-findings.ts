@@ -14,6 +14,7 @@ const WITHOUT_MESSAGES: readonly Lesson[] = [
   LESSONS.atomicReplace,
   LESSONS.ownSnapshot,
   LESSONS.snapshotApplied,
+  LESSONS.snapshotIds,
   LESSONS.publishLogStart,
   LESSONS.publishMembers,
   LESSONS.oneChange,

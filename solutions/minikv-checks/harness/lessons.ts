@@ -84,6 +84,7 @@ const TAUGHT_AT: Partial<Record<Lesson, Id>> = {
   [LESSONS.ownTerm]: '5b.8',
   [LESSONS.saveFirst]: '5c',
   [LESSONS.snapshotApplied]: '7a.3',
+  [LESSONS.snapshotIds]: '7a.4',
   [LESSONS.installSnapshot]: '7b.1',
   [LESSONS.readIndex]: '7c.1',
   [LESSONS.membersInLog]: '7d.3',
