@@ -1,0 +1,57 @@
+/** Mistakes that no client sees in these runs, and that a rule reports in their turn. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { LESSONS } from '#minikv-checks/harness/lessons'
+import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { root } from '../../../chapters/commands/root.ts'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
+
+const checkStep = checkStepInWarmWorker()
+
+test.for([
+  {
+    mistake: 'saves no vote with its snapshot',
+    step: '7a.3',
+    edit: [
+      'raft-state.ts',
+      "changes.push({ type: 'term', term, votedFor,",
+      "changes.push({ type: 'term', term, votedFor: null,",
+    ],
+    report: /has restarted in that term without a vote/,
+    lesson: LESSONS.snapshotApplied,
+  },
+  {
+    mistake: 'keeps its own sessions when it installs a snapshot',
+    step: '7b.1',
+    edit: [
+      'state-machine.ts',
+      'this.#sessions = new Sessions(snapshot.sessions)',
+      'if (this.#sessions.byName.size === 0) this.#sessions = new Sessions(snapshot.sessions)',
+    ],
+    report: /After entry \d+, \w's appliedState\.sessions\./,
+    lesson: LESSONS.snapshotIds,
+  },
+  {
+    mistake: "doesn't confirm its leadership for a read",
+    step: '7c.1',
+    edit: ['read-queue.ts', '++this.round', 'this.round'],
+    report: /No node had replied to a message that was sent since then/,
+    lesson: LESSONS.readIndex,
+  },
+])('checkpoint $step reports a node that $mistake', { timeout: 120_000 }, async ({ step, edit, report, lesson }) => {
+  const [file = '', text = '', replacement = ''] = edit
+  const files = new Map(programAfter(root, step))
+  const parts = files.get(file)?.split(text) ?? []
+  expect(parts, `${file} contains ${text} once`).toHaveLength(2)
+  files.set(file, parts.join(replacement))
+  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFiles(folder, files)
+  const { checks } = await checkStep({ folder, step, only: true, skipsShrinking: true })
+  const failure = checks.find(({ state }) => state === 'failed')?.failure?.text ?? ''
+  expect(failure.replaceAll('\n', ' ')).toMatch(report)
+  expect(failure).toContain(lesson)
+})
