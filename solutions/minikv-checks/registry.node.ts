@@ -12,6 +12,7 @@ import { SHUTDOWN_CHECKS } from '#minikv-checks/cluster/shutdown.node'
 import { CONDITIONAL_WRITE_CHECKS } from '#minikv-checks/conditional-writes/checks.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { MEMBER_CHECKS } from '#minikv-checks/members/checks.node'
+import { RANDOM_CHECKS } from '#minikv-checks/random/checks.node'
 import { READ_CHECKS } from '#minikv-checks/reads/checks.node'
 import { CHANNEL_CHECKS } from '#minikv-checks/single/channel.node'
 import { LOG_CHECKS } from '#minikv-checks/single/log.node'
@@ -41,9 +42,9 @@ export const CHECKS: Readonly<Record<StepId, readonly Check[]>> = {
   '6a': DEADLINE_CHECKS,
   '6b': RETRY_CHECKS,
   '6c': SHUTDOWN_CHECKS,
-  '7a': SNAPSHOT_CHECKS,
-  '7b': CATCH_UP_CHECKS,
-  '7c': READ_CHECKS,
-  '7d': MEMBER_CHECKS,
+  '7a': [...SNAPSHOT_CHECKS, ...RANDOM_CHECKS['7a']],
+  '7b': [...CATCH_UP_CHECKS, ...RANDOM_CHECKS['7b']],
+  '7c': [...READ_CHECKS, ...RANDOM_CHECKS['7c']],
+  '7d': [...MEMBER_CHECKS, ...RANDOM_CHECKS['7d']],
   '7e': CONDITIONAL_WRITE_CHECKS,
 }

@@ -5,6 +5,7 @@
  * a leader is demanded only of a majority that can communicate. So a correct program passes whatever is skipped.
  */
 import type { Random } from '#message-passing/random'
+import { Connections } from '#minikv-checks/cluster/connections.node'
 import { forbidFloods } from '#minikv-checks/cluster/flood.node'
 import { Membership } from '#minikv-checks/cluster/membership'
 import { Monitor } from '#minikv-checks/cluster/monitor.node'
@@ -49,6 +50,7 @@ export class Cluster {
   flags: readonly string[] = []
   /** Numbers the next action, and returns false if it is skipped. */
   readonly acts: () => boolean
+  readonly #connections: Connections
   readonly #faultyDisks = new Set<string>()
   /** The flags with which each founder, and each spare host that has been started, finds its peers. */
   readonly #peerFlags: Map<string, readonly string[]>
@@ -61,6 +63,7 @@ export class Cluster {
     this.random = random
     this.acts = acts
     this.network = new PeerNetwork(lab, nodes)
+    this.#connections = new Connections(lab)
     this.monitor = new Monitor(lab, nodes)
     this.inspector = new Inspector(lab, nodes, founders)
     lab.parts.push(this)
@@ -127,12 +130,13 @@ export class Cluster {
     await this.start(...nodes)
   }
 
-  breakDisk(node: string, fault: 'stalls' | 'is full' | 'fails a sync'): void {
+  breakDisk(node: string, fault: 'stalls' | 'is full' | 'fails a write' | 'fails a sync'): void {
     if (!this.acts()) return
     const { disk } = this.lab.program(node)
     this.#faultyDisks.add(node)
     if (fault === 'stalls') disk.delaySyncs(Infinity)
     else if (fault === 'is full') disk.failWrites(Infinity)
+    else if (fault === 'fails a write') disk.failWrites(1)
     else disk.failSyncs(1)
   }
 
@@ -244,11 +248,8 @@ export class Cluster {
   }
 
   /** Sends a command on a connection of its own. */
-  async request(node: string, command: Command, options: ClientOptions = {}): Promise<string> {
-    const client = this.lab.connect(node, { name: `at ${node}`, timeoutMs: 30_000, ...options })
-    const reply = await client.send(...command)
-    client.close()
-    return reply
+  request(node: string, command: Command, options: ClientOptions = {}): Promise<string> {
+    return this.#connections.request(node, command, { name: `at ${node}`, timeoutMs: 30_000, ...options })
   }
 
   /** Waits for a promise, but not for longer than `timeoutMs`. */

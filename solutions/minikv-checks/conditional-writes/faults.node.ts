@@ -5,8 +5,10 @@ import { requireResult } from '#minikv-checks/cluster/retries.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import { buy, ONE_BUYER } from '#minikv-checks/conditional-writes/races.node'
 import type { Check } from '#minikv-checks/harness/check'
+import { Rounds } from '#minikv-checks/random/rounds.node'
+import { catchUp, snapshot } from '#minikv-checks/random/situations.node'
+import { SMALL } from '#minikv-checks/random/workload.node'
 import { bootWith, fill, UNSEEN } from '#minikv-checks/snapshots/moves.node'
-import { strike } from '#minikv-checks/snapshots/random.node'
 
 const SEAT = 'seat:12'
 /** Long enough for a forwarded command to be committed. */
@@ -172,13 +174,15 @@ export const FAULT_CHECKS: readonly Check[] = [
     seeds: 3,
     promise: ONE_BUYER,
     async run(cluster, seed) {
-      await bootWith(cluster, variant(seed, [600, 1, 5_000]))
+      const logBytes = variant(seed, [600, 1, 5_000])
+      const rounds = await Rounds.start(cluster, {
+        situations: [snapshot, catchUp],
+        data: SMALL,
+        logBytes,
+        catchesUp: true,
+      })
       const stop = startBuyers(cluster)
-      for (let round = 0; round < 4; round++) {
-        await strike(cluster)
-        await cluster.recover()
-        await cluster.lab.sleep(cluster.random.uniform() * 500)
-      }
+      for (const round of [0, 1]) await rounds.play(2 * (seed - 1) + round)
       await stop()
       await audit(cluster, cluster.pick(cluster.nodes), 'seat:1', 'seat:2')
     },

@@ -2,7 +2,6 @@
 import { type Check, inCheckpoints } from '#minikv-checks/harness/check'
 import { CHECK_QUORUM_CHECKS } from '#minikv-checks/reads/check-quorum.node'
 import { PRE_VOTE_CHECKS } from '#minikv-checks/reads/pre-vote.node'
-import { RANDOM_READS_CHECK } from '#minikv-checks/reads/random.node'
 import { FOLLOWER_READ_CHECKS, LEADER_READ_CHECKS } from '#minikv-checks/reads/read-index.node'
 
 /** In the order in which they run. */
@@ -10,5 +9,5 @@ export const READ_CHECKS: readonly Check[] = inCheckpoints(
   LEADER_READ_CHECKS,
   FOLLOWER_READ_CHECKS,
   CHECK_QUORUM_CHECKS,
-  [...PRE_VOTE_CHECKS, RANDOM_READS_CHECK],
+  PRE_VOTE_CHECKS,
 )

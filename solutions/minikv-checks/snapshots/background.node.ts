@@ -15,7 +15,6 @@ import {
   UNSEEN,
   writeUntilCrash,
 } from '#minikv-checks/snapshots/moves.node'
-import { randomFaults } from '#minikv-checks/snapshots/random.node'
 import { noise, showSize } from '#minikv-checks/snapshots/sizes.node'
 
 const KEEPS_WORKING = 'a node keeps working while it writes a snapshot'
@@ -137,5 +136,4 @@ export const BACKGROUND_CHECKS: readonly Check[] = [
     promise: DURABLE,
     run: failAppend,
   }),
-  randomFaults('commands are linearizable while faults hit slow snapshots', { seeds: 2, hasSlowDisks: true }),
 ]

@@ -15,7 +15,6 @@ import {
   requireCaughtUp,
 } from '#minikv-checks/snapshots/moves.node'
 import { NEEDLESS_SNAPSHOT_CHECK } from '#minikv-checks/snapshots/needless.node'
-import { randomFaults } from '#minikv-checks/snapshots/random.node'
 import { hideResult, ONCE } from '#minikv-checks/snapshots/request-ids.node'
 
 /** Kills a follower, and has the others delete entries that it lacks. */
@@ -233,5 +232,4 @@ export const INSTALL_CHECKS: readonly Check[] = [
     }),
     lesson: LESSONS.ownSnapshot,
   },
-  randomFaults('commands are linearizable while nodes fall behind and catch up', { seeds: 3, catchesUp: true }),
 ]

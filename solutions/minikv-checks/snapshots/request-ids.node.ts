@@ -4,7 +4,6 @@ import { audit, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { bootWith, DURABLE, fill, LOG_BYTES, UNSEEN } from '#minikv-checks/snapshots/moves.node'
-import { randomFaults } from '#minikv-checks/snapshots/random.node'
 import { directoryBytes, limitOf, requireSmall } from '#minikv-checks/snapshots/sizes.node'
 
 /** The promise that a repeated command breaks. */
@@ -72,7 +71,6 @@ export const SAVED_ID_CHECKS: readonly Check[] = [
       else await read(cluster, 'n')
     },
   }),
-  randomFaults('commands are linearizable while nodes take snapshots and fail', { seeds: 4 }),
 ]
 
 /** The checks of checkpoint 7a.5, the simplest first. */

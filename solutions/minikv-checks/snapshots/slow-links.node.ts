@@ -11,8 +11,9 @@ const PACKET_BYTES = 8_000
 export class SlowLinks {
   /** How many bytes the other nodes have written to the node. */
   sentBytes = 0
+  /** It may change at any time. `Infinity` makes the links fast. */
+  bytesPerMs: number
   readonly #cluster: Cluster
-  readonly #bytesPerMs: number
   readonly #paced = new WeakSet<KernelSocket>()
   /** When each packet leaves its queue, and its size. */
   #packets: { readonly atMs: number; readonly bytes: number }[] = []
@@ -21,7 +22,7 @@ export class SlowLinks {
 
   constructor(cluster: Cluster, node: string, bytesPerMs: number) {
     this.#cluster = cluster
-    this.#bytesPerMs = bytesPerMs
+    this.bytesPerMs = bytesPerMs
     const { network, tcp } = cluster.lab.world
     const senders = cluster.nodes.filter((other) => other !== node)
     for (const sender of senders) {
@@ -43,7 +44,7 @@ export class SlowLinks {
   /** Whether the last second has used at least half of the bandwidth, counting what is still queued. */
   get isBusy(): boolean {
     this.#packets = this.#packets.filter(({ atMs }) => atMs > this.#cluster.nowMs - 1_000)
-    return this.#packets.reduce((sum, { bytes }) => sum + bytes, 0) >= 500 * this.#bytesPerMs
+    return this.#packets.reduce((sum, { bytes }) => sum + bytes, 0) >= 500 * this.bytesPerMs
   }
 
   #pace(socket: KernelSocket): void {
@@ -51,13 +52,14 @@ export class SlowLinks {
     this.#paced.add(socket)
     const { write } = socket
     let busyUntilMs = 0
-    socket.write = (bytes) => {
+    socket.write = (bytes, joins) => {
+      if (this.bytesPerMs === Infinity) return write.call(socket, bytes, joins)
       if (!socket.isOpen) return false
       const { nowMs } = this.#cluster
       let hasRoom = true
       for (let at = 0; at < bytes.length; at += PACKET_BYTES) {
         const packet = bytes.subarray(at, at + PACKET_BYTES)
-        busyUntilMs = Math.max(busyUntilMs, nowMs) + packet.length / this.#bytesPerMs
+        busyUntilMs = Math.max(busyUntilMs, nowMs) + packet.length / this.bytesPerMs
         this.#packets.push({ atMs: busyUntilMs, bytes: packet.length })
         this.#waitMs = busyUntilMs - nowMs
         hasRoom = write.call(socket, packet, false)

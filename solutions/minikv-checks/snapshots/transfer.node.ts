@@ -5,7 +5,6 @@ import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
 import { bootWith, CATCHES_UP, fill, UNSEEN } from '#minikv-checks/snapshots/moves.node'
-import { randomFaults } from '#minikv-checks/snapshots/random.node'
 import { noise, requireSmall, showSize } from '#minikv-checks/snapshots/sizes.node'
 import { SlowLinks } from '#minikv-checks/snapshots/slow-links.node'
 
@@ -265,10 +264,5 @@ export const LOAD_CHECKS: readonly Check[] = [
       await transfer.requireDone(2 * TRANSFER_MS_MAX)
       await transfer.verify()
     },
-  }),
-  randomFaults('commands are linearizable while faults hit slow installs', {
-    seeds: 3,
-    hasSlowDisks: true,
-    catchesUp: true,
   }),
 ]

@@ -1,0 +1,126 @@
+/** What the cluster is in the middle of when a round's fault strikes. A fault at a random time would rarely hit any of these. */
+import type { Cluster } from '#minikv-checks/cluster/cluster.node'
+import { ROUND_MS } from '#minikv-checks/cluster/moves.node'
+import type { Fault, Faults } from '#minikv-checks/random/faults.node'
+import type { Workload } from '#minikv-checks/random/workload.node'
+import { aimAtSnapshot } from '#minikv-checks/snapshots/disk.node'
+
+/** Most designs save a snapshot in about this many disk calls. */
+const SNAPSHOT_CALLS = 7
+/** A message of this size is taken for a snapshot, or for one of its pieces. */
+const PIECE_BYTES_MIN = 1_500
+
+/** What a situation works with. */
+export interface Scene {
+  readonly cluster: Cluster
+  readonly faults: Faults
+  readonly workload: Workload
+  /** The leader at the start of the round, and the node at which the round aims. They may be the same. */
+  readonly leader: string
+  readonly victim: string
+  /** Writing this much makes most designs take a snapshot. */
+  readonly snapshotBytes: number
+  /** Starts the round's fault at a node. */
+  strike(node: string): void
+  /** Call it once at a moment at which the cluster is busy. An operator may then change the members. */
+  meanwhile(): void
+}
+
+/** Brings a state about, and calls `strike` in it. Resolves with false if the state never came. */
+export type Situation = (scene: Scene) => Promise<boolean>
+
+/** Strikes at one of the victim's disk calls for a snapshot, or shortly after it, while `cause` runs. */
+async function atDiskCall(scene: Scene, cause: (hasStruck: () => boolean) => Promise<unknown>): Promise<boolean> {
+  const { cluster, victim, strike } = scene
+  const { lab, random } = cluster
+  // A later fault hits the appends that go on beside the snapshot.
+  const delayMs = random.chance(0.3) ? random.uniform() * ROUND_MS : undefined
+  const call = random.integer(1, delayMs === undefined ? SNAPSHOT_CALLS + 1 : 4)
+  const aim = aimAtSnapshot(lab, victim, call, () => delayMs === undefined && strike(victim))
+  let isOver = false
+  const caused = cause(() => aim.hasStruck).finally(() => {
+    isOver = true
+  })
+  await lab.until(() => aim.hasStruck || isOver, 10_000)
+  await lab.until(() => aim.hasStruck, 8 * ROUND_MS)
+  aim.stop()
+  if (aim.hasStruck && delayMs !== undefined) await lab.sleep(delayMs).then(() => strike(victim))
+  await caused
+  return aim.hasStruck
+}
+
+/** Strikes when the victim has been sent a large message. */
+async function atPiece({ cluster, leader, victim, strike }: Scene, cause: () => Promise<unknown>): Promise<boolean> {
+  const { lab, network, random } = cluster
+  const wanted = cluster.pick([1, 1, 2, 3])
+  let pieces = 0
+  network.onMessage = (_from, to, bytes) => {
+    if (to === victim && bytes.length >= PIECE_BYTES_MIN) pieces++
+  }
+  await cause()
+  if (await lab.until(() => pieces > 0, cluster.patienceMs)) await lab.until(() => pieces >= wanted, 4 * ROUND_MS)
+  network.onMessage = undefined
+  await lab.sleep(random.uniform() * cluster.pick([0, 10, ROUND_MS]))
+  if (pieces > 0) strike(random.chance(0.7) ? victim : (cluster.leaderAmong(cluster.working) ?? leader))
+  return pieces > 0
+}
+
+/** The victim takes a snapshot of its own. */
+export const snapshot: Situation = (scene) => {
+  scene.meanwhile()
+  return atDiskCall(scene, (hasStruck) => scene.workload.fill(3 * scene.snapshotBytes, hasStruck))
+}
+
+/** The victim comes back, and needs entries that the others have deleted. */
+export const catchUp: Situation = async (scene) => {
+  const { cluster, faults, workload, leader, victim } = scene
+  const away = cluster.pick<Fault>(['kill', 'power failure', 'cut', 'cut', 'deaf', 'deaf'])
+  const endAway = faults.start(away, victim, leader)
+  void workload.write(victim) // its node may retry it after the snapshot
+  if (victim === leader) await awaitSuccessor(cluster, leader)
+  scene.meanwhile()
+  await workload.fill(3 * scene.snapshotBytes)
+  cluster.reset(victim) // or its links would deliver all that it has missed
+  if (!cluster.lab.program(victim).isRunning) await endAway() // before the aim, so that no crash interrupts its start
+  return cluster.random.chance(0.5) ? atDiskCall(scene, endAway) : atPiece(scene, endAway)
+}
+
+/** The leader is lost, and the others elect its successor. */
+export const election: Situation = async (scene) => {
+  const { cluster, faults, workload, leader, victim, strike } = scene
+  const { lab, monitor, random } = cluster
+  const { lastTerm } = monitor
+  const loss = cluster.pick<Fault>(['cut', 'cut', 'cut', 'pause', 'kill', 'kill', 'mute', 'power failure'])
+  // The leader's last entries, or the replies to them, are then still on their way.
+  void workload.write(cluster.pick([leader, victim]))
+  await lab.sleep(random.uniform() * 12)
+  const endLoss = faults.start(loss, leader, victim)
+  const moment = cluster.pick(['campaign', 'victory', 'victory', 'first write'])
+  const campaigns = () => cluster.members.some((node) => monitor.term(node) > lastTerm)
+  const hasCome = await (moment === 'campaign'
+    ? lab.until(campaigns, cluster.patienceMs)
+    : awaitSuccessor(cluster, leader))
+  scene.meanwhile()
+  if (moment === 'first write') await cluster.within(2 * ROUND_MS, workload.write())
+  else await lab.sleep(random.uniform() * 8)
+  if (hasCome) strike(cluster.pick([cluster.leaderAmong(cluster.working) ?? victim, ...cluster.others(leader)]))
+  if (random.chance(0.7)) await endLoss()
+  return hasCome
+}
+
+/** The leader has just received a change of the members, or has just logged it. */
+export const change: Situation = async ({ cluster, leader, victim, strike, meanwhile }) => {
+  const { lab, monitor, random } = cluster
+  const members = monitor.members(leader)
+  meanwhile()
+  const hasCome = random.chance(0.3) || (await lab.until(() => monitor.members(leader) !== members, 8 * ROUND_MS))
+  await lab.sleep(random.uniform() * cluster.pick([0, 3, 15]))
+  strike(cluster.pick([leader, victim]))
+  return hasCome
+}
+
+/** Resolves with true once another node leads a later term. */
+export function awaitSuccessor(cluster: Cluster, leader: string): Promise<boolean> {
+  const others = cluster.nodes.filter((node) => node !== leader)
+  return cluster.lab.until(() => cluster.leaderAmong(others) !== undefined, cluster.patienceMs)
+}
