@@ -91,6 +91,7 @@ const TAUGHT_AT: Partial<Record<Lesson, Id>> = {
   [LESSONS.oneChange]: '7d.4',
   [LESSONS.ownTermFirst]: '7d.4',
   [LESSONS.join]: '7d.5',
+  [LESSONS.leaderLeaves]: '7d.7',
 }
 
 /** Whether a reader who has finished a step or checkpoint knows a rule. Without an `id`, the reader knows all. */

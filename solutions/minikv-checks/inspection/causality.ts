@@ -24,18 +24,27 @@ interface Stream {
 /** It errs on one side only: any byte passes on all that its sender knew, and a restart forgets nothing. */
 export class Causality {
   readonly #nodes: readonly string[]
+  readonly #recording: readonly Entry[]
   readonly #knowledge = new Map<string, Knowledge>()
   readonly #streams = new Map<Flow, Stream>()
   #position = 0
 
-  constructor(nodes: readonly string[]) {
+  /** The run keeps adding to `recording`. */
+  constructor(nodes: readonly string[], recording: readonly Entry[]) {
     this.#nodes = nodes
+    this.#recording = recording
   }
 
-  /** Reads the entries that the recording has gained since the last call. */
-  update(recording: readonly Entry[]): void {
-    for (; this.#position < recording.length; this.#position++) {
-      const entry = recording[this.#position]
+  /** Returns `node`, and the nodes that have heard from it since `position`, and from which it has heard back. */
+  roundTrips(node: string, position: number): readonly string[] {
+    this.#catchUp()
+    const knowledge = this.#knowledge.get(node)
+    return this.#nodes.filter((other) => other === node || (knowledge?.get(other)?.clock.get(node) ?? -1) >= position)
+  }
+
+  #catchUp(): void {
+    for (; this.#position < this.#recording.length; this.#position++) {
+      const entry = this.#recording[this.#position]
       if (entry?.kind !== 'write' && entry?.kind !== 'read') continue
       const { flow } = entry
       if (!this.#nodes.includes(flow.from) || !this.#nodes.includes(flow.to)) continue
@@ -44,12 +53,6 @@ export class Causality {
       if (entry.kind === 'write') this.#write(flow.from, stream, entry.bytes.length)
       else this.#read(flow.to, stream, entry.length)
     }
-  }
-
-  /** Returns `node`, and the nodes that have heard from it since `position`, and from which it has heard back. */
-  roundTrips(node: string, position: number): readonly string[] {
-    const knowledge = this.#knowledge.get(node)
-    return this.#nodes.filter((other) => other === node || (knowledge?.get(other)?.clock.get(node) ?? -1) >= position)
   }
 
   #write(sender: string, stream: Stream, bytes: number): void {

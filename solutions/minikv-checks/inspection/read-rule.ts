@@ -7,15 +7,13 @@
 import type { Call } from '#minikv-checks/harness/call'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { isSuccess, isUnanswered, showCommand } from '#minikv-checks/harness/reply'
-import { Causality } from '#minikv-checks/inspection/causality'
+import type { Causality } from '#minikv-checks/inspection/causality'
 import type { Moment, Snapshot } from '#minikv-checks/inspection/node-state'
 import { hasMajority, type Members, type Suspicion } from '#minikv-checks/inspection/observations'
-import type { Entry } from '#sim/recording'
 
 /** The lists that a run extends as it goes. */
 export interface Run {
   readonly calls: readonly Call[]
-  readonly recording: readonly Entry[]
   readonly history: readonly Snapshot[]
 }
 
@@ -26,9 +24,9 @@ export class ReadRule {
   readonly #changes: Call[] = []
   #callCount = 0
 
-  constructor(nodes: readonly string[], firstMembers: Members) {
+  constructor(causality: Causality, firstMembers: Members) {
     this.#firstMembers = firstMembers
-    this.#causality = new Causality(nodes)
+    this.#causality = causality
   }
 
   /** Call it after every event. Returns a GET that has just got its result too early. */
@@ -39,7 +37,8 @@ export class ReadRule {
       this.#waiting.delete(read)
       const suspicion = isSuccess(read.reply.text) ? this.#judge(read, run) : undefined
       if (suspicion === undefined) continue
-      return { suspicion, moment: { node: read.host, atMs: read.reply.atMs, position: run.recording.length } }
+      // The story ends with the note about the reply, which follows it.
+      return { suspicion, moment: { node: read.host, atMs: read.reply.atMs, position: read.reply.position + 1 } }
     }
     return undefined
   }
@@ -50,9 +49,8 @@ export class ReadRule {
     if (call !== undefined && name === 'MEMBER') this.#changes.push(call)
   }
 
-  #judge(read: Call, { recording, history }: Run): Suspicion | undefined {
+  #judge(read: Call, { history }: Run): Suspicion | undefined {
     const { host, sentPosition, sentMs, command } = read
-    this.#causality.update(recording)
     const reached = this.#causality.roundTrips(host, sentPosition)
     const groups = this.#possibleMembers(read, reached, history)
     const [members] = groups

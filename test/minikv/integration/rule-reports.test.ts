@@ -41,6 +41,17 @@ test.for([
     report: /No node had replied to a message that was sent since then/,
     lesson: LESSONS.readIndex,
   },
+  {
+    mistake: 'counts itself for the commit of its own removal',
+    step: '7d.7',
+    edit: [
+      'leader.ts',
+      'const values = this.#state.memberIds.map(',
+      'const values = [...new Set([this.#id, ...this.#state.memberIds])].map(',
+    ],
+    report: /has committed entry \d+, although only \w can have replied so far/,
+    lesson: LESSONS.leaderLeaves,
+  },
 ])('checkpoint $step reports a node that $mistake', { timeout: 120_000 }, async ({ step, edit, report, lesson }) => {
   const [file = '', text = '', replacement = ''] = edit
   const files = new Map(programAfter(root, step))
