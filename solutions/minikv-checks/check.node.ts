@@ -67,7 +67,7 @@ export function checkOnwards(
       onPassed({ step, passed: true, checks })
       checks = []
     }
-    await runTasks(tasks, workers, prepared, { ...options, skipsShrinking: true, onResult })
+    await runTasks(tasks, workers, prepared, { ...options, skipsShrinking: true, skipsRepeating: true, onResult })
   })
 }
 
@@ -191,7 +191,16 @@ async function runTasks(
   tasks: readonly Task[],
   workers: Workers,
   { folder, listed, programs }: Prepared,
-  { step: target, replayFolder, skipsShrinking, requiresAims, signal, onResult, onEarlier }: CheckOptions,
+  {
+    step: target,
+    replayFolder,
+    skipsShrinking,
+    skipsRepeating,
+    requiresAims,
+    signal,
+    onResult,
+    onEarlier,
+  }: CheckOptions,
 ): Promise<readonly CheckReport[]> {
   const reports: CheckReport[] = []
   const report = ({ step, checkpoint, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>) => {
@@ -225,6 +234,7 @@ async function runTasks(
           folder,
           target,
           skipsShrinking,
+          skipsRepeating,
           requiresAims,
           replayFolder: replayFolder && resolve(replayFolder),
         }

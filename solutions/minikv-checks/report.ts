@@ -73,6 +73,8 @@ export interface CheckOptions {
   readonly replayFolder?: string | undefined
   /** Describes a failure's run as it was found. That is quicker, but the description may be longer. */
   readonly skipsShrinking?: boolean | undefined
+  /** Doesn't repeat a failed run to find where the program threw. That is quicker, but `place` may be missing. */
+  readonly skipsRepeating?: boolean | undefined
   /** Fails a scenario that misses the state at which it aims. A correct program may, so this is only for our own. */
   readonly requiresAims?: boolean | undefined
   /** Leaves the workers running for another call, also after `signal` has aborted. The caller must end them. */

@@ -16,6 +16,7 @@ export interface Job {
   /** The step or checkpoint that the reader is checking, which may be later than the check's own. */
   readonly target?: string
   readonly skipsShrinking?: boolean | undefined
+  readonly skipsRepeating?: boolean | undefined
   readonly requiresAims?: boolean | undefined
   /** Waits for a debugger on this port: before the first run, or before it repeats the run that a failure describes. */
   readonly inspect?: { readonly port: number; readonly runs: 'all' | 'failure' }

@@ -86,7 +86,7 @@ export async function runJob(shared: Session, check: Check, job: Job, id?: strin
     failed.found,
   )
   const repeat = () => run(session, check, job.file, smallest.plan, { seed, simulationSeed }, id)
-  const watch = session.watch ?? (isCostly(smallest.outcome) ? undefined : watchingExceptions)
+  const watch = session.watch ?? (job.skipsRepeating || isCostly(smallest.outcome) ? undefined : watchingExceptions)
   const watched = (await watch?.(repeat)) ?? smallest.outcome
   const outcome = ruleOf(watched) === ruleOf(smallest.outcome) ? watched : smallest.outcome
   return outcome.violation && { seed, simulationSeed, plan: smallest.plan, outcome, violation: outcome.violation }

@@ -73,7 +73,7 @@ test('without progress, it runs each check once up to the first failure, and the
   const first = await search()
   expect([first.step, await checksOf(first.jobs)]).toEqual(['1b', [...(await checksIn('1a', '1b')), ...failing]])
   expect(new Set(first.jobs.map(({ file }) => dirname(dirname(file)))).size, 'compilations').toBe(1)
-  expect(first.jobs.every(({ skipsShrinking }) => skipsShrinking)).toBe(true)
+  expect(first.jobs.every((job) => job.skipsShrinking && job.skipsRepeating)).toBe(true)
   expect(first.lines.slice(1)).toEqual([
     ...CHECKPOINTS.slice(0, 5).map(({ id }, at) => `Step ${id} passes. (${at + 1} of ${CHECKPOINTS.length})`),
     'Step 2a.1 does not pass yet.',
