@@ -81,7 +81,7 @@ class Copier {
     this.isComplete &&= ++this.values <= VALUES_MAX && depth <= DEPTH_MAX
     if (!this.isComplete || typeof value === 'function' || typeof value === 'symbol') return undefined
     if (typeof value !== 'object' || value === null) return value as Copy // all other types are primitive
-    if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1')
+    if (value instanceof Uint8Array) return new TextDecoder('latin1').decode(value)
     const copy = new Map<string, Copy>()
     for (const [key, item] of value instanceof Map || value instanceof Set ? value.entries() : Object.entries(value)) {
       // An object as a key has no name by which another node's could be found.

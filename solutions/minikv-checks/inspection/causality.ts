@@ -1,4 +1,4 @@
-/** Works out from the traffic alone which nodes have heard from which, directly or through others, with vector clocks. */
+/** Works out from the traffic alone which writes have reached which nodes, directly or through others, with vector clocks. */
 import type { Entry, Flow } from '#sim/recording'
 
 /** For each node, the position in the recording of its latest write that is known. */
@@ -35,7 +35,7 @@ export class Causality {
     this.#recording = recording
   }
 
-  /** Returns `node`, and the nodes that have heard from it since `position`, and from which it has heard back. */
+  /** Returns `node`, and the nodes that one of its writes since `position` has reached, and whose later writes have reached it. */
   roundTrips(node: string, position: number): readonly string[] {
     this.#catchUp()
     const knowledge = this.#knowledge.get(node)
