@@ -1,4 +1,5 @@
 /** Step 6b: retries that apply once. */
+import { commitIndexAt, lastIndexAt, requestsAfter } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, SKIPPED } from '#minikv-checks/cluster/cluster.node'
 import { requireOrder } from '#minikv-checks/cluster/first-writes.node'
 import { boot, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
@@ -11,6 +12,12 @@ const ONCE = 'a command applies at most once, and returns its own result'
 const RETRY_MS = 3_000
 /** An error is excused if the election ended later than this before it. A node may be waiting to retry for so long. */
 const BACKOFF_MS_MAX = 1_500
+/** Most designs retry within this time, once they know a leader. */
+const RETRY_WAIT_MS = 1_000
+/** An election that begins this late still ends within the 2.5 s that step 6b allows. */
+const SLOW_ELECTION_MS = 2_000
+/** Long enough for a forwarded command to be committed. */
+const COMMIT_MS = 40
 
 /** Sends a command, and requires its result unless the node retried for long enough while the election dragged on. */
 export async function requireResult(
@@ -36,6 +43,56 @@ async function warmUp(cluster: Cluster, follower: string): Promise<void> {
   await cluster.within(4 * ROUND_MS, cluster.send(follower, 'GET', 'n'))
 }
 
+/**
+ * Loses what the other nodes have sent to a follower, and then holds back the follower's own messages. It still gets
+ * heartbeats, so it knows where to send a retry. But it can't ask for the entries that it has missed.
+ */
+export function keepBehind(cluster: Cluster, follower: string): void {
+  cluster.reset(follower)
+  cluster.heal()
+  cluster.block([follower], cluster.others(follower))
+}
+
+/** Gives a follower that is kept behind the time for a retry, and then lets it catch up. Returns once it has a reply. */
+export async function releaseRetry(cluster: Cluster, writing: Promise<unknown>): Promise<void> {
+  const { lab } = cluster
+  const leader = await cluster.leader()
+  await cluster.within(RETRY_WAIT_MS, writing)
+  const index = lastIndexAt(cluster, leader)
+  cluster.heal()
+  await cluster.within(5_000, writing)
+  await lab.sleep(2 * ROUND_MS)
+  lab.aimsAt('the log gets a second copy of the request', requestsAfter(cluster, await cluster.leader(), index) > 0)
+}
+
+/** Has a follower send `INCR n`, and keeps it from learning that the others commit it. Resolves before the reply. */
+async function commitUnseen(cluster: Cluster, follower: string): Promise<{ readonly writing: Promise<string> }> {
+  const leader = await cluster.leader()
+  await warmUp(cluster, follower)
+  const index = lastIndexAt(cluster, leader)
+  cluster.block(cluster.others(follower), [follower])
+  const writing = cluster.send(follower, 'INCR', 'n')
+  await cluster.lab.sleep(COMMIT_MS)
+  cluster.lab.aimsAt('the first attempt is committed', commitIndexAt(cluster, leader) > index)
+  return { writing }
+}
+
+/** Waits until the nodes have sent this many messages. A forwarded command needs four before it has a result. */
+async function awaitMessages(cluster: Cluster, count: number): Promise<void> {
+  let sent = 0
+  cluster.network.onMessage = () => void sent++
+  await cluster.lab.until(() => sent >= count, COMMIT_MS)
+  cluster.network.onMessage = undefined
+}
+
+/** Keeps two nodes without a leader apart, until a backoff without an upper limit has grown to seconds. */
+async function delayElection(cluster: Cluster, follower: string): Promise<void> {
+  if (cluster.leaderAmong(cluster.working) !== undefined) return
+  cluster.isolate(follower)
+  await cluster.lab.sleep(SLOW_ELECTION_MS)
+  cluster.heal()
+}
+
 /** The checks of step 6b, the simplest first. */
 export const RETRY_CHECKS: readonly Check[] = [
   scenario({
@@ -50,39 +107,32 @@ export const RETRY_CHECKS: readonly Check[] = [
       const fail = () => (seed % 3 === 0 ? cluster.reset(...cluster.nodes) : cluster.crash('kill', leader))
       if (moment === 'before') fail()
       if (moment === 'committed') cluster.block([leader], [follower])
+      const index = lastIndexAt(cluster, leader)
       const results = Promise.all(
         ['n', 'm', 'n'].slice(0, seed < 5 ? 1 : 3).map((key) => requireResult(cluster, follower, key)),
       )
-      await lab.sleep(moment === 'committed' ? 40 : random.uniform() * 20)
+      if (moment === 'during') await awaitMessages(cluster, random.integer(1, 5))
+      else await lab.sleep(COMMIT_MS)
+      const isWaiting = lab.calls.some(({ command, reply }) => command[0] === 'INCR' && reply === undefined)
+      lab.aimsAt('the fault strikes while the client waits', isWaiting)
+      if (moment === 'committed') lab.aimsAt('the first attempt is committed', commitIndexAt(cluster, leader) > index)
       if (moment !== 'before') fail()
       cluster.heal()
+      if (moment === 'before' && seed > 4) await delayElection(cluster, follower)
       await results
       await read(cluster, 'n', 'm')
     },
   }),
   scenario({
     name: 'a retry applies once, whether it reaches the same leader or the next',
-    seeds: 8,
+    seeds: 4,
     promise: ONCE,
     async run(cluster, seed) {
-      const { lab, network } = cluster
-      const [leader, follower, other] = await boot(cluster)
-      await warmUp(cluster, follower)
-      cluster.block([leader], [follower])
-      const writing = cluster.send(follower, 'INCR', 'n')
-      await lab.sleep(40)
-      if (seed % 4 !== 1) {
-        // The follower learns of the new leader, but not yet of its command's result.
-        cluster.crash('kill', leader)
-        await cluster.leader()
-        const answers = network.sent(follower, other)
-        await lab.until(() => network.sent(follower, other) > answers, ROUND_MS)
-        cluster.block([other], [follower])
-      }
-      await cluster.within(cluster.patienceMs / 2, writing)
-      cluster.heal()
-      await cluster.within(5_000, writing)
-      await lab.sleep(ROUND_MS)
+      const [leader, follower] = await boot(cluster)
+      const { writing } = await commitUnseen(cluster, follower)
+      keepBehind(cluster, follower)
+      if (variant(seed, ['same leader', 'next leader']) === 'next leader') await cluster.reboot('kill', leader)
+      await releaseRetry(cluster, writing)
       await read(cluster, 'n')
     },
   }),
@@ -91,13 +141,11 @@ export const RETRY_CHECKS: readonly Check[] = [
     seeds: 1,
     promise: 'a command that got NOTDONE never takes effect',
     async run(cluster) {
-      const [leader, follower, other] = await boot(cluster)
-      await warmUp(cluster, follower)
-      cluster.block([leader, other], [follower])
-      const writing = cluster.send(follower, 'INCR', 'n')
-      await cluster.lab.sleep(40)
+      const [, follower] = await boot(cluster)
+      const { writing } = await commitUnseen(cluster, follower)
       cluster.isolate(follower)
-      await cluster.within(5_000, writing)
+      const reply = await cluster.within(5_000, writing)
+      cluster.lab.aimsAt('the follower gives up', reply !== undefined && !isSuccess(reply))
       await read(cluster, 'n')
     },
   }),
@@ -119,6 +167,9 @@ export const RETRY_CHECKS: readonly Check[] = [
         await cluster.lab.sleep(30)
       }
       await Promise.all(results)
+      const [first, ...later] = cluster.lab.calls.filter(({ command }) => command[0] === 'INCR')
+      const isOvertaken = later.some(({ reply }) => (reply?.atMs ?? Infinity) < (first?.reply?.atMs ?? 0))
+      if (seed % 2 === 1) cluster.lab.aimsAt('a later command gets its result first', isOvertaken)
       await read(cluster, 'n', 'm')
     },
   }),
@@ -131,6 +182,7 @@ export const RETRY_CHECKS: readonly Check[] = [
       cluster.block([follower], [leader])
       const ordering = requireOrder(cluster, follower)
       await cluster.lab.sleep(30)
+      cluster.lab.aimsAt('the fault strikes while the client waits', cluster.lab.calls.at(-1)?.reply === undefined)
       if (seed % 3 === 0) cluster.reset(follower)
       else cluster.crash('kill', leader)
       cluster.heal()
@@ -139,23 +191,20 @@ export const RETRY_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a retry applies once, also after restarts and many other commands',
-    seeds: 3,
+    seeds: 2,
     promise: ONCE,
     async run(cluster, seed) {
       const [leader, follower, other] = await boot(cluster)
-      await warmUp(cluster, follower)
-      cluster.block([leader, other], [follower])
-      const writing = cluster.send(follower, 'INCR', 'n')
-      await cluster.lab.sleep(40)
-      cluster.isolate(follower)
-      const between = variant(seed, ['restart', 'commands', 'late copies'])
+      const { writing } = await commitUnseen(cluster, follower)
+      keepBehind(cluster, follower)
+      const between = variant(seed, ['restart', 'commands'])
       if (between === 'restart') await cluster.reboot('power failure', leader, other)
       await serve(cluster, 'INCR', 'n')
-      if (between === 'commands') await writeMany(cluster, leader, 1_100, 1_500)
-      if (between === 'late copies') await cluster.lab.sleep(cluster.patienceMs)
-      cluster.heal()
-      await cluster.within(5_000, writing)
-      await cluster.lab.sleep(2 * ROUND_MS)
+      if (between === 'commands') {
+        await writeMany(cluster, leader, 1_100, 1_500)
+        cluster.lab.aimsAt('a thousand commands come between the copies', commitIndexAt(cluster, leader) > 1_100)
+      }
+      await releaseRetry(cluster, writing)
       await read(cluster, 'n')
     },
   }),

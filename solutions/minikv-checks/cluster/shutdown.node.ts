@@ -39,11 +39,13 @@ async function stopUnderLoad(lab: Lab, node: string, delayMs: number): Promise<n
   const clients = Promise.all(['ada', 'ben'].map(work))
   await lab.sleep(delayMs)
   signalMs = lab.sim.nowMs
+  const countAtSignal = count
   const stopping = stop(lab, node, 'SIGTERM', EXIT_MS)
   await lab.sleep(1)
   if (lab.program(node).isListening)
     lab.fail('a node that stops accepts no new connection', `${node} was still listening after SIGTERM.`)
   await Promise.all([stopping, clients])
+  lab.aimsAt('a command is in progress at the signal', count > countAtSignal)
   return count
 }
 
@@ -112,6 +114,7 @@ export const SHUTDOWN_CHECKS: readonly Check[] = [
       program.disk.delaySyncs(500)
       const writing = busy.send('SET', 'x', '1')
       await lab.sleep(ROUND_MS)
+      lab.aimsAt('a write waits for its sync at the signal', program.disk.pendingSyncs > 0)
       const stopping = stop(lab, program.name, 'SIGTERM', EXIT_MS)
       await lab.sleep(ROUND_MS)
       const [late, begun] = await Promise.all([idle.send('INCR', 'n'), writing, stopping])
@@ -135,7 +138,9 @@ export const SHUTDOWN_CHECKS: readonly Check[] = [
       client.write(encode(['GET', 'x']).repeat(20))
       lab.note('the client sends GET x 20 times, and reads no reply')
       await lab.sleep(ROUND_MS)
+      const signalMs = lab.sim.nowMs
       await stop(lab, lab.program().name, 'SIGTERM', EXIT_MS)
+      lab.aimsAt('the server has replies that it cannot send', lab.sim.nowMs - signalMs > IDLE_EXIT_MS)
     },
   }),
   scenario({ name: 'a rolling restart leaves no command applied but unanswered', seeds: 3, run: restartInTurn }),
@@ -153,6 +158,7 @@ export const SHUTDOWN_CHECKS: readonly Check[] = [
       await lab.sleep(ROUND_MS)
       await stop(lab, node, 'SIGTERM', EXIT_MS)
       const reply = await writing
+      lab.aimsAt('a command waits for its deadline while the node stops', errorCode(reply) === 'UNCERTAIN')
       await cluster.recover()
       const value = await cluster.request(await cluster.leader(), ['GET', 'n'])
       if (isUnanswered(reply)) requireCount(lab, value, 0)

@@ -1,7 +1,8 @@
 /** Step 7e under faults: a node's store is out of date, or a result has to survive a retry or a snapshot. */
+import { awaitAim, commitIndexAt, lastIndexAt, needsSnapshot } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, boot, favour, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
-import { requireResult } from '#minikv-checks/cluster/retries.node'
+import { keepBehind, releaseRetry, requireResult } from '#minikv-checks/cluster/retries.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import { buy, ONE_BUYER } from '#minikv-checks/conditional-writes/races.node'
 import type { Check } from '#minikv-checks/harness/check'
@@ -9,6 +10,7 @@ import { Rounds } from '#minikv-checks/random/rounds.node'
 import { catchUp, snapshot } from '#minikv-checks/random/situations.node'
 import { SMALL } from '#minikv-checks/random/workload.node'
 import { bootWith, fill, UNSEEN } from '#minikv-checks/snapshots/moves.node'
+import { awaitRetry } from '#minikv-checks/snapshots/request-ids.node'
 
 const SEAT = 'seat:12'
 /** Long enough for a forwarded command to be committed. */
@@ -35,7 +37,8 @@ async function buyUnanswered(
   const replied = send()
   replied.catch(() => {}) // the caller awaits it
   await cluster.lab.sleep(COMMIT_MS)
-  await read(cluster, SEAT)
+  const buyer = await serve(cluster, 'GET', SEAT)
+  cluster.lab.aimsAt('the seat is sold', buyer === (fate === 'lost, then freed' ? '"ben"' : '"ada"'))
   if (fate.endsWith('freed')) await serve(cluster, 'DEL', SEAT)
   if (fate.endsWith('overwritten')) await serve(cluster, 'SET', SEAT, 'staff')
   return { replied }
@@ -76,6 +79,11 @@ export const FAULT_CHECKS: readonly Check[] = [
       cluster.isolate(stale)
       cluster.pause(stale) // so that a leader doesn't step down before the buyer asks
       await serve(cluster, 'DEL', SEAT)
+      const hasMissed = lastIndexAt(cluster, stale) < commitIndexAt(cluster, await cluster.leader())
+      cluster.lab.aimsAt(
+        'a node has applied the sale, and lacks the DEL',
+        hasMissed && commitIndexAt(cluster, stale) > 1,
+      )
       const replied = cluster.send(stale, ...buy(SEAT, 'ben'))
       await cluster.lab.sleep(1)
       cluster.resume(stale)
@@ -94,6 +102,10 @@ export const FAULT_CHECKS: readonly Check[] = [
       await serve(cluster, 'SET', 'warm-up', '1')
       cluster.isolate(leader)
       await offer(cluster, leader, buy(SEAT, 'ada'), buy(SEAT, 'ben'))
+      cluster.lab.aimsAt(
+        'a sale is logged, but not committed',
+        lastIndexAt(cluster, leader) > commitIndexAt(cluster, leader),
+      )
       if (seed % 2 === 1) cluster.crash('kill', leader)
       else await cluster.lab.sleep(5_000) // the buyers' deadlines pass, so nothing retries their commands
       cluster.reset(leader)
@@ -114,6 +126,7 @@ export const FAULT_CHECKS: readonly Check[] = [
       const { lab, monitor } = cluster
       const [leader, follower, other] = await boot(cluster)
       await serve(cluster, 'SET', 'warm-up', '1')
+      await lab.sleep(ROUND_MS) // a leader may send nothing to a follower that has yet to confirm that write
       // The followers get the entry, but the leader never gets their replies, so no node knows of a commit.
       cluster.block([follower, other], [leader])
       void cluster.send(leader, ...buy(SEAT, 'ada'))
@@ -127,7 +140,9 @@ export const FAULT_CHECKS: readonly Check[] = [
       }
       cluster.isolate(leader)
       const early = seed % 3 === 2 ? [follower, other].map((node) => cluster.send(node, ...buy(SEAT, node))) : []
-      await lab.until(() => monitor.lastTerm > lastTerm, cluster.patienceMs)
+      const isUnapplied = (node: string) => commitIndexAt(cluster, node) < lastIndexAt(cluster, node)
+      lab.aimsAt('the followers have the sale, and have not applied it', [follower, other].every(isUnapplied))
+      await awaitAim(lab, 'a new leader is elected', () => monitor.lastTerm > lastTerm, cluster.patienceMs)
       await cluster.within(5_000, Promise.all([...early, cluster.send(await cluster.leader(), ...buy(SEAT, 'ben'))]))
       cluster.heal()
       await lab.sleep(4 * ROUND_MS)
@@ -140,15 +155,17 @@ export const FAULT_CHECKS: readonly Check[] = [
     promise: ONE_BUYER,
     async run(cluster, seed) {
       const [leader, follower] = await boot(cluster)
-      const send = () => requireResult(cluster, follower, SEAT, 'SET', 'ada', 'NX')
+      const hasFailover = seed % 2 === 1
+      // The election and the wait for the retry may together outlast the deadline.
+      const send = () =>
+        hasFailover
+          ? cluster.send(follower, ...buy(SEAT, 'ada'))
+          : requireResult(cluster, follower, SEAT, 'SET', 'ada', 'NX')
       const { replied } = await buyUnanswered(cluster, follower, variant(seed, FATES), send)
-      if (seed % 2 === 1) cluster.crash('kill', leader)
-      cluster.reset(follower)
-      // The follower can send its retry before it learns the result.
-      await cluster.lab.sleep(seed % 2 === 1 ? 0 : 4 * ROUND_MS)
-      cluster.heal()
+      keepBehind(cluster, follower)
+      if (hasFailover) await cluster.reboot('kill', leader)
+      await releaseRetry(cluster, replied)
       await replied
-      await cluster.lab.sleep(2 * ROUND_MS)
       await read(cluster, SEAT)
     },
   }),
@@ -161,10 +178,9 @@ export const FAULT_CHECKS: readonly Check[] = [
       const send = () => cluster.send(follower, ...buy(SEAT, 'ada'))
       const { replied } = await buyUnanswered(cluster, follower, variant(seed, FATES), send)
       await fill(cluster, 6)
+      cluster.lab.aimsAt("a snapshot has replaced the sale's entry", needsSnapshot(cluster, follower, leader))
       if (seed % 2 === 0) await cluster.reboot('kill', leader, other)
-      cluster.reset(follower)
-      cluster.heal()
-      await cluster.within(5_000, replied)
+      await awaitRetry(cluster, follower, replied)
       await cluster.lab.sleep(2 * ROUND_MS)
       await Promise.all([read(cluster, SEAT), cluster.within(4 * ROUND_MS, cluster.send(follower, 'GET', SEAT))])
     },

@@ -51,7 +51,9 @@ async function interruptCatchUp(cluster: Cluster, seed: number): Promise<void> {
   await lab.until(() => network.sent('d', leader) >= variant(seed, [2, 1]), 1_000)
   cluster.block(cluster.members, ['d'])
   const reply = await first
-  if (!network.isOpen(leader, 'd') && 2 * bytesOn(cluster, 'd') < bytesOn(cluster, leader)) {
+  const isFarBehind = !network.isOpen(leader, 'd') && 2 * bytesOn(cluster, 'd') < bytesOn(cluster, leader)
+  lab.aimsAt('the new node has replied, and is far behind', isFarBehind && network.sent('d', leader) > 0)
+  if (isFarBehind) {
     const why = 'd had received less than half of the data'
     if (reply === 'OK') lab.fail(CATCH_UP_FIRST, `${why}, and yet MEMBER ADD returned OK.`)
     await requireRefused(cluster, CATCH_UP_FIRST, ['ADD', 'd'], why)
@@ -94,6 +96,7 @@ export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
         cluster.lab.sleep(ROUND_MS / 2),
       ])
       cluster.split([leader, 'd'])
+      cluster.lab.aimsAt('the new node replies to the leader', cluster.network.sent('d', leader) > 0)
       const promise = 'only members count toward a majority'
       await Promise.all([
         requireNoResult(cluster, promise, leader, ['GET', 'x']),
@@ -112,7 +115,9 @@ export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
       await cluster.lab.sleep(DOWN_MS)
       if (seed % 3 === 0) await cluster.reboot('kill', leader) // that follower has never replied to the next leader
       await serve(cluster, 'SET', 'x', '2')
-      if (cluster.majority?.includes(down) !== false) return
+      const isNeeded = cluster.majority?.includes(down) === false
+      cluster.lab.aimsAt('the majority needs the other follower', isNeeded)
+      if (!isNeeded) return
       const [follower = ''] = cluster.others(down, await cluster.leader())
       const promise = 'the leader refuses a removal after which no majority would be up'
       await requireRefused(cluster, promise, ['REMOVE', follower], `${down} had been down for more than 2 s`)

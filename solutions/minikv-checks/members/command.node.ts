@@ -84,6 +84,11 @@ export const COMMAND_CHECKS: readonly Check[] = [
       const promise = 'a malformed MEMBER command gets ERR with the reason'
       for (const command of MALFORMED)
         if (cluster.acts()) requireReason(lab, promise, command, await client.send(...command))
+      const batch = [['GET', 'x'], ['MEMBER', 'REMOVE'], ['PING']]
+      const [, refusal = '', pong = ''] = await client.pipeline(batch)
+      const inOrder = "MEMBER keeps its place among a connection's commands"
+      lab.expect(inOrder, ['MEMBER', 'REMOVE'], refusal, '(error) ERR')
+      lab.expect(inOrder, ['PING'], pong, 'PONG')
       await serve(cluster, 'SET', 'x', '1')
       await requireAgreement(cluster, 'a command that got ERR changes nothing')
     },

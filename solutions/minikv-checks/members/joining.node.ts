@@ -1,4 +1,5 @@
 /** Checkpoint 7d.5: a node joins. The new nodes are d and e. */
+import { lastIndexAt } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, peerOf } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireNoResult, requireResults } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
@@ -8,6 +9,7 @@ import type { Check } from '#minikv-checks/harness/check'
 import {
   add,
   commit,
+  countsAsMember,
   fillLog,
   removeFollower,
   requireAgreement,
@@ -26,9 +28,28 @@ async function leaveToNewcomer(cluster: Cluster): Promise<void> {
   cluster.split([leader, 'd'])
   await offer(cluster, leader, ['SET', 'y', '1'])
   await cluster.lab.sleep(ROUND_MS)
+  const isAhead = cluster.others(leader, 'd').every((node) => lastIndexAt(cluster, node) < lastIndexAt(cluster, 'd'))
+  cluster.lab.aimsAt('only the new member can win the next election', isAhead)
   cluster.reset(leader)
   cluster.crash('kill', leader)
   cluster.heal()
+}
+
+/** Kills a candidate whose request for votes reaches only d. The other two need d, and don't know its term. */
+async function raiseNewcomersTerm(cluster: Cluster, leader: string): Promise<void> {
+  const { lab, monitor } = cluster
+  const term = monitor.term(leader)
+  const followers = cluster.others(leader, 'd')
+  const findCandidate = () => followers.find((node) => monitor.term(node) > term)
+  cluster.isolate(leader)
+  await lab.until(() => findCandidate() !== undefined, 2 * cluster.patienceMs)
+  const candidate = findCandidate() ?? leader
+  cluster.split([candidate, 'd'])
+  await lab.until(() => monitor.term('d') > term, 2 * ROUND_MS)
+  cluster.reset(candidate)
+  cluster.crash('kill', candidate)
+  const isAhead = cluster.others(candidate, 'd').every((node) => monitor.term(node) < monitor.term('d'))
+  lab.aimsAt("the new member's term is ahead, and it can't campaign", isAhead && !countsAsMember(cluster, 'd', 'd'))
 }
 
 async function waitToJoin(cluster: Cluster, seed: number): Promise<void> {
@@ -92,12 +113,15 @@ export const JOINING_CHECKS: readonly Check[] = [
     promise: KEEPS_WRITES,
     async run(cluster, seed) {
       if (seed % 2 === 0) snapshotOften(cluster)
-      const [, behind] = await bootWithData(cluster)
+      const [old, behind] = await bootWithData(cluster)
       cluster.crash('kill', behind)
       if (!(await add(cluster, 'd'))) return
       if (seed % 2 === 0) await fillLog(cluster)
       await leaveToNewcomer(cluster)
+      cluster.lab.aimsAt("a voter doesn't know the new member", !countsAsMember(cluster, behind, 'd'))
       await cluster.start(behind)
+      cluster.lab.aimsAt('the new member leads', (await cluster.leader()) === 'd')
+      await cluster.start(old) // or d might step down, and a successor would tell that node of the change
       await serve(cluster, 'INCR', 'x')
       await requireResults(cluster, EVERY_MEMBER, [behind], ['SET', 'z', '1'])
       await requireAgreement(cluster, SAME_MEMBERS)
@@ -108,7 +132,7 @@ export const JOINING_CHECKS: readonly Check[] = [
     seeds: 2,
     spares: 1,
     promise: KEEPS_WRITES,
-    async run(cluster) {
+    async run(cluster, seed) {
       const { lab, monitor } = cluster
       const [leader] = await bootWithData(cluster)
       await startSpare(cluster, 'd')
@@ -119,8 +143,11 @@ export const JOINING_CHECKS: readonly Check[] = [
         cluster.heal()
         await adding
       }
+      const isUnaware = cluster.members.filter((node) => !countsAsMember(cluster, node, 'd')).join() === 'd'
+      lab.aimsAt('all members except the new one have the change', isUnaware)
       cluster.reset(leader)
-      cluster.crash('kill', leader)
+      if (seed % 2 === 0) await raiseNewcomersTerm(cluster, leader)
+      else cluster.crash('kill', leader)
       cluster.heal()
       await read(cluster, 'x')
     },

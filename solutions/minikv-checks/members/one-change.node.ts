@@ -1,4 +1,5 @@
 /** Checkpoint 7d.4: the two rules that keep the majorities of all nodes overlapping. */
+import { lastIndexAt } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, describeReach, reachOf } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
@@ -6,7 +7,7 @@ import { ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
-import { ask, removeFollower, requireAgreement } from '#minikv-checks/members/operator.node'
+import { ask, countsAsMember, removeFollower, requireAgreement } from '#minikv-checks/members/operator.node'
 import { SAME_MEMBERS } from '#minikv-checks/members/removal.node'
 
 /** A leader that is cut off receives the removals of both followers. If it logged both, it would be a majority by itself. */
@@ -18,7 +19,9 @@ async function removeBoth(cluster: Cluster, seed: number): Promise<void> {
   const earlier = ask(cluster, leader, ['REMOVE', first], { timeoutMs: 1_000 })
   await lab.sleep(variant(seed, [20, 0]))
   const replies = await Promise.all([earlier, ask(cluster, leader, ['REMOVE', second], { timeoutMs: 1_000 })])
-  if (!isAlone || !replies.includes('OK')) return
+  const isRemoved = (node: string) => !countsAsMember(cluster, leader, node)
+  if (!isAlone || !replies.includes('OK'))
+    return lab.aimsAt('the leader logs one removal', [first, second].some(isRemoved))
   const seen = `${describeReach(cluster, leader)}, and yet it removed both, and answered OK. Now ${leader} is a majority by its own count, and ${list([first, second])} are one by theirs.`
   lab.fail('a leader starts a change only when the previous one is committed', seen)
 }
@@ -32,10 +35,12 @@ async function competeAcrossTerms(cluster: Cluster): Promise<void> {
   const [old, dropped] = await bootWithData(cluster)
   cluster.isolate(old)
   await ask(cluster, old, ['REMOVE', dropped], { timeoutMs: ROUND_MS })
+  lab.aimsAt("only the old leader's log has the change", !countsAsMember(cluster, old, dropped))
   const rest = cluster.others(old)
   await lab.until(() => cluster.leaderAmong(rest) !== undefined, 2 * cluster.patienceMs)
   const leader = cluster.leaderAmong(rest)
   const [victim = ''] = cluster.others(old, dropped, leader ?? '')
+  lab.aimsAt('the others elect a leader', leader !== undefined)
   if (leader === undefined) return
   cluster.split(cluster.others(old, victim))
   for (let tries = 0; tries < 3; tries++) {
@@ -43,6 +48,8 @@ async function competeAcrossTerms(cluster: Cluster): Promise<void> {
     await lab.sleep(20)
   }
   await cluster.within(ROUND_MS, cluster.send(leader, 'SET', 'x', '2'))
+  const canWin = lastIndexAt(cluster, victim) < lastIndexAt(cluster, old)
+  lab.aimsAt("the old leader's log is more recent than its voter's", canWin)
   const { lastTerm } = monitor
   cluster.reset(old, victim)
   cluster.split([old, victim])

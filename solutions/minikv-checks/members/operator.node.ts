@@ -3,6 +3,7 @@
  *
  * Shrinking never skips a change, because the rest of a scenario depends on it.
  */
+import { lastIndexAt, logStartAt } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, peerOf, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { describeReach, reachOf } from '#minikv-checks/cluster/demands.node'
 import type { Change } from '#minikv-checks/cluster/membership'
@@ -79,8 +80,10 @@ export async function commit(
 }
 
 /** Removes a member, unless it has become the leader. Returns whether that is committed. */
-export function removeFollower(cluster: Cluster, node: string): Promise<boolean> {
-  return commit(cluster, ['REMOVE', node], (leader) => leader === node)
+export async function removeFollower(cluster: Cluster, node: string): Promise<boolean> {
+  const isCommitted = await commit(cluster, ['REMOVE', node], (leader) => leader === node)
+  cluster.lab.aimsAt(`${node} is removed`, isCommitted)
+  return isCommitted
 }
 
 /** Starts a spare host with `--join`. */
@@ -92,7 +95,9 @@ export async function startSpare(cluster: Cluster, node: string): Promise<void> 
 /** Starts a spare host, and adds it. Returns whether that is committed. */
 export async function add(cluster: Cluster, node: string): Promise<boolean> {
   await startSpare(cluster, node)
-  return commit(cluster, ['ADD', node])
+  const isCommitted = await commit(cluster, ['ADD', node])
+  cluster.lab.aimsAt(`${node} is added`, isCommitted)
+  return isCommitted
 }
 
 /** Fails unless the leader returns `ERR` for a command. It may return `NOTDONE` at first. */
@@ -106,6 +111,11 @@ export async function requireRefusal(cluster: Cluster, promise: string, command:
   cluster.lab.expect(promise, command, reply, '(error) ERR')
 }
 
+/** Whether the members that one node has published include another. Like `cluster/aims.node.ts`, it is only for aims. */
+export function countsAsMember(cluster: Cluster, at: string, node: string): boolean {
+  return cluster.inspector.stateOf(at)?.members?.includes(node) ?? false
+}
+
 /** Sends a removal to the leader of three members, and fails if it succeeds without `needed`, one of the two that remain. */
 export async function requireUncommitted(
   cluster: Cluster,
@@ -114,6 +124,7 @@ export async function requireUncommitted(
 ): Promise<string> {
   const isReachable = reachOf(cluster, leader).includes(needed)
   const reply = await ask(cluster, leader, ['REMOVE', removed])
+  cluster.lab.aimsAt("the change is in the leader's log", !countsAsMember(cluster, leader, removed))
   if (isReachable || reply !== 'OK') return reply
   const seen = `${describeReach(cluster, leader)}, and yet MEMBER REMOVE ${removed} returned OK.`
   return cluster.lab.fail(promise, `${seen} A majority of ${list(cluster.members)} needs both.`)
@@ -157,6 +168,8 @@ export function filler(): Command {
 
 /** Writes enough for a few snapshots, so that no log has the earlier entries any more. */
 export async function fillLog(cluster: Cluster): Promise<void> {
-  for (let count = 0; count < 8; count++) await serve(cluster, ...filler())
+  const index = lastIndexAt(cluster, await cluster.leader())
+  for (let count = 0; count < 6; count++) await serve(cluster, ...filler())
   await cluster.lab.sleep(ROUND_MS)
+  cluster.lab.aimsAt('the leader has deleted the earlier entries', logStartAt(cluster, await cluster.leader()) >= index)
 }

@@ -1,4 +1,5 @@
 /** Checkpoint 7d.3: the members live in the log, and a follower can be removed. */
+import { logStartAt } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
@@ -9,6 +10,7 @@ import type { Check } from '#minikv-checks/harness/check'
 import { isUnanswered } from '#minikv-checks/harness/reply'
 import {
   ask,
+  countsAsMember,
   filler,
   fillLog,
   removeFollower,
@@ -27,6 +29,10 @@ async function removeRunning(cluster: Cluster, node: string, isCutOff: boolean):
   if (isCutOff) cluster.isolate(node)
   if (!(await removeFollower(cluster, node))) return false
   await cluster.lab.sleep(ROUND_MS)
+  cluster.lab.aimsAt(
+    'the node learns of its removal unless it is cut off',
+    countsAsMember(cluster, node, node) === isCutOff,
+  )
   if (isCutOff) cluster.reset(node)
   cluster.heal()
   return true
@@ -66,6 +72,8 @@ async function overwriteChange(cluster: Cluster, seed: number): Promise<void> {
   const rest = cluster.others(old)
   await cluster.lab.until(() => cluster.leaderAmong(rest) !== undefined, cluster.patienceMs)
   await serve(cluster, 'SET', 'x', '2')
+  cluster.lab.aimsAt("only the old leader's log has the change", !countsAsMember(cluster, old, follower))
+  if (hasSnapshot) cluster.lab.aimsAt('the old leader has a snapshot', logStartAt(cluster, old) > 0)
   cluster.reset(old)
   cluster.heal()
   await cluster.within(cluster.patienceMs, asking)

@@ -1,4 +1,5 @@
 /** Checkpoint 7c.4: a node that can't win an election doesn't start one. */
+import { awaitAim } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireResults } from '#minikv-checks/cluster/demands.node'
 import { ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
@@ -10,9 +11,11 @@ const UNDISTURBED = "a node that can't win an election doesn't depose the leader
 const RETURN_MS = 1_500
 
 /** Lets a fault last for several election timeouts, and ends it. */
-async function outlast(cluster: Cluster, hasWrite: boolean): Promise<void> {
+async function outlast(cluster: Cluster, follower: string, hasWrite: boolean): Promise<void> {
   if (hasWrite) await serve(cluster, 'SET', 'x', '2')
   await cluster.lab.sleep(Math.max(2_500, cluster.patienceMs))
+  const hasTimedOut = cluster.inspector.stateOf(follower)?.role !== 'follower' || cluster.lab.world.isPaused(follower)
+  cluster.lab.aimsAt("the follower's election timeout has passed", hasTimedOut)
   await cluster.recover()
   await cluster.lab.sleep(RETURN_MS)
 }
@@ -36,11 +39,12 @@ async function raiseOneTerm(cluster: Cluster, seed: number): Promise<readonly [a
     cluster.unblock([leader], [second])
   }
   cluster.block([leader], [second])
-  await lab.until(() => findAhead() !== undefined, cluster.patienceMs)
+  await awaitAim(lab, 'a follower raises its term', () => findAhead() !== undefined, cluster.patienceMs)
   const ahead = findAhead() ?? first
   cluster.reset(ahead)
   cluster.isolate(ahead)
   await serve(cluster, 'SET', 'x', '2')
+  lab.aimsAt("that follower's term is ahead of the leader's", monitor.term(ahead) > monitor.lastTerm)
   return [ahead, ahead === first ? second : first]
 }
 
@@ -55,7 +59,7 @@ export const PRE_VOTE_CHECKS: readonly Check[] = [
       await requireLeaderStays(cluster, UNDISTURBED, leader, async () => {
         if (seed % 3 === 0) cluster.pause(follower)
         else cluster.isolate(follower)
-        await outlast(cluster, seed % 3 === 2)
+        await outlast(cluster, follower, seed % 3 === 2)
       })
     },
   }),
@@ -67,7 +71,7 @@ export const PRE_VOTE_CHECKS: readonly Check[] = [
       await requireLeaderStays(cluster, UNDISTURBED, leader, async () => {
         if (seed % 2 === 1) cluster.block([leader, other], [follower])
         else cluster.split([leader, other], [follower, other])
-        await outlast(cluster, false)
+        await outlast(cluster, follower, false)
       })
     },
   }),
@@ -79,7 +83,7 @@ export const PRE_VOTE_CHECKS: readonly Check[] = [
       const [leader, first, second] = await bootWithData(cluster)
       await requireLeaderStays(cluster, UNDISTURBED, leader, async () => {
         cluster.split([first, second], cluster.others(first, second))
-        await outlast(cluster, false)
+        await outlast(cluster, first, false)
       })
     },
   }),
@@ -117,13 +121,24 @@ export const PRE_VOTE_CHECKS: readonly Check[] = [
     async run(cluster) {
       const { lab, monitor, nodes } = cluster
       await cluster.start(...nodes)
-      const findCandidate = () => nodes.find((node) => monitor.term(node) > 0)
-      await lab.until(() => findCandidate() !== undefined, RECOVERY_MS)
-      // The second consent may still be on its way. The others then elect a leader for the same term.
+      const campaigns = (node: string) => monitor.term(node) > 0 || /candidate/i.test(monitor.role(node) ?? '')
+      const findCandidate = () => nodes.find(campaigns)
+      await awaitAim(lab, 'a node campaigns', () => findCandidate() !== undefined, RECOVERY_MS)
       const candidate = findCandidate() ?? cluster.pick(nodes)
-      cluster.block([candidate], cluster.others(candidate))
+      const others = cluster.others(candidate)
+      const hasConsented = (node: string) => cluster.network.sent(node, candidate) > 0
+      if (monitor.term(candidate) === 0) {
+        cluster.block(others, [candidate])
+        await lab.until(() => others.every(hasConsented), ROUND_MS)
+      }
+      // The first consent starts the election, and the second arrives during it. The others elect a leader for that term.
+      cluster.block([candidate], others)
+      cluster.unblock(others, [candidate])
       await lab.sleep(ROUND_MS)
       cluster.isolate(candidate)
+      const voters = nodes.filter((node) => cluster.inspector.stateOf(node)?.votedFor === candidate)
+      const hasOnlyOwnVote = voters.join() === candidate
+      lab.aimsAt('a candidate has both consents, and no other vote', others.every(hasConsented) && hasOnlyOwnVote)
       await cluster.leader()
     },
   }),

@@ -1,5 +1,6 @@
 /** Checkpoints 7c.1 and 7c.2: reads that need no log entry, at the leader and at a follower. */
-import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
+import { awaitAim, commitIndexAt, lastIndexAt } from '#minikv-checks/cluster/aims.node'
+import { type Cluster, peerOf, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireNoResult } from '#minikv-checks/cluster/demands.node'
 import { requireOrder } from '#minikv-checks/cluster/first-writes.node'
 import { bulk, offer, ROUND_MS, serve } from '#minikv-checks/cluster/moves.node'
@@ -9,7 +10,6 @@ import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { apply, NIL } from '#minikv-checks/harness/model'
 import { type Command, isSuccess, showReply } from '#minikv-checks/harness/reply'
-import { lastIndexOf } from '#minikv-checks/inspection/log-terms'
 
 /** The promise that a stale read breaks. */
 export const READS_LATEST = 'a read returns the latest acknowledged write'
@@ -49,9 +49,12 @@ async function requireNoWrite(cluster: Cluster, node: string, count: number): Pr
 async function readWhileCutOff(cluster: Cluster, node: string, late: 'none' | 'heartbeat' | 'read'): Promise<void> {
   const others = cluster.others(node)
   if (late !== 'none') {
+    const answers = () => others.reduce((sum, other) => sum + cluster.network.sent(other, node), 0)
+    const before = answers()
     cluster.block(others, [node])
     if (late === 'read') await offer(cluster, node, ['GET', 'y'])
     await cluster.lab.sleep(late === 'read' ? 20 : HEARTBEAT_MS)
+    cluster.lab.aimsAt('an answer to an earlier message is held up', answers() > before)
   }
   cluster.isolate(node)
   // A node might also fall back to its own copy when it steps down, or at the read's deadline.
@@ -86,10 +89,13 @@ async function readAtNewLeader(cluster: Cluster, seed: number): Promise<void> {
   if (lag !== 'none') cluster.block([old], [behind])
   if (lag === 'several messages') for (const key of 'yz') await serve(cluster, 'SET', key, bulk(key))
   await serve(cluster, 'SET', 'x', '2')
+  const index = commitIndexAt(cluster, old)
   cluster.reset(old)
   cluster.crash('kill', old)
   if (seed % 4 === 3) await cluster.reboot('kill', heir)
-  await readOften(cluster, await cluster.leader())
+  const leader = await cluster.leader()
+  cluster.lab.aimsAt("the new leader doesn't know that the write is committed", commitIndexAt(cluster, leader) < index)
+  await readOften(cluster, leader)
 }
 
 /** Sends reads and writes on one connection, a few at a time and without waiting for replies. */
@@ -112,6 +118,18 @@ async function requireOrderInPieces(cluster: Cluster, node: string): Promise<voi
     const next = apply(state, command)
     lab.expect("one connection's commands take effect in order", command, replies[index] ?? '', next.reply)
     state = next.state
+  }
+}
+
+/** Resets only the connections that one node has opened to another. What they carry is lost. */
+function resetOutgoing(cluster: Cluster, from: string, to: string): void {
+  if (!cluster.acts()) return
+  cluster.lab.noteFault(`the connections from ${from} to ${to} are reset`)
+  const opened = cluster.lab.world.tcp.socketsOf(from).filter(({ remote }) => peerOf(to) === `${to}=${remote}`)
+  cluster.lab.aimsAt('only the way back from the leader breaks', opened.length === 1)
+  for (const end of opened.flatMap((socket) => [socket, socket.peer])) {
+    end.pipe.clear()
+    end.lose('connection reset')
   }
 }
 
@@ -203,6 +221,10 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
       const { network, lab } = cluster
       const answers = network.sent(follower, leader)
       if (seed % 4 > 1) await lab.until(() => network.sent(follower, leader) > answers, 4 * ROUND_MS)
+      lab.aimsAt(
+        'the follower lacks a committed write',
+        lastIndexAt(cluster, follower) < commitIndexAt(cluster, leader),
+      )
       await readOften(cluster, follower)
     },
   }),
@@ -211,7 +233,7 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
     seeds: 1,
     promise: READS_LATEST,
     async run(cluster) {
-      const { lab, monitor, inspector } = cluster
+      const { lab, monitor } = cluster
       const [old] = await bootWithData(cluster)
       cluster.isolate(old)
       await offer(cluster, old, ['SET', 'x', 'lost'])
@@ -220,11 +242,10 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
       await lengthenLog(cluster, await cluster.leader(), 250)
       await cluster.reboot('kill', await cluster.leader()) // its successor begins the repair at the end of the log
       await serve(cluster, 'SET', 'x', '2')
-      const lengthOf = (node: string) => lastIndexOf(inspector.stateOf(node)?.log ?? [])
-      const isLongest = cluster.nodes.every((node) => node === old || lengthOf(node) < lengthOf(old))
+      const isLongest = cluster.others(old).every((node) => lastIndexAt(cluster, node) < lastIndexAt(cluster, old))
       lab.aimsAt('the deposed leader has the longest log', isLongest)
       cluster.heal()
-      await lab.until(() => monitor.term(old) >= monitor.lastTerm, cluster.patienceMs)
+      await awaitAim(lab, 'it learns of the new term', () => monitor.term(old) >= monitor.lastTerm, cluster.patienceMs)
       await Promise.all(cluster.nodes.map((node) => readOften(cluster, node)))
     },
   }),
@@ -244,6 +265,8 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
       await cluster.lab.sleep(variant(seed / 2, [250, HEARTBEAT_MS]))
       const reading = requireNoResult(cluster, CONFIRMED, follower, ['GET', 'x'])
       await cluster.lab.sleep(5)
+      const isHeld = cluster.monitor.isLeader(leader) && cluster.monitor.role(follower) === 'follower'
+      cluster.lab.aimsAt('the leader can still confirm the read from before the restart', isHeld)
       cluster.unblock([other], [leader])
       await reading
     },
@@ -258,16 +281,18 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a GET at a follower gets its result, whenever the leader dies',
-    seeds: 3,
+    seeds: 4,
     promise: READS_LATEST,
     async run(cluster, seed) {
       const [leader, follower] = await bootWithData(cluster)
       cluster.block([leader], [follower])
       await serve(cluster, 'SET', 'x', '2')
       const result = requireResult(cluster, follower, 'x', 'GET')
-      await cluster.lab.sleep(variant(seed, [30, 30, 1]))
-      cluster.reset(follower)
-      if (seed % 3 !== 2) cluster.crash('kill', leader)
+      await cluster.lab.sleep(variant(seed, [30, 30, 1, 50]))
+      cluster.lab.aimsAt('the fault strikes while the client waits', cluster.lab.calls.at(-1)?.reply === undefined)
+      if (seed % 4 === 0) resetOutgoing(cluster, leader, follower)
+      else cluster.reset(follower)
+      if (seed % 2 === 1) cluster.crash('kill', leader)
       cluster.heal()
       await result
     },

@@ -54,7 +54,7 @@ function positionsOf(earlier: Files, files: Files): readonly (readonly [path: st
   })
 }
 
-async function startDamaged(lab: Lab, files: Files, expected: Expectations): Promise<void> {
+export async function startDamaged(lab: Lab, files: Files, expected: Expectations): Promise<void> {
   const program = lab.program()
   const prompt = await Prompt.start(lab)
   program.mayExit = true

@@ -19,6 +19,8 @@ import { noise, showSize } from '#minikv-checks/snapshots/sizes.node'
 
 const KEEPS_WORKING = 'a node keeps working while it writes a snapshot'
 const VALUES = 6
+/** About how many disk calls a snapshot of 60 KB takes. */
+const CALLS_PER_SNAPSHOT = 10
 
 /**
  * Stores `dataBytes`, and then slows all disks down, so that a snapshot takes `snapshotMs`. The key `n` comes before the
@@ -65,12 +67,14 @@ async function keepWorking(cluster: Cluster): Promise<void> {
     for (let count = 0; count < 40; count++) await write('y', 20, 100)
     for (const aim of aims) aim.stop()
   }
+  lab.aimsAt('the leader takes a slow snapshot', started.has(leader))
 }
 
 /** A node votes, or replaces entries, between the start of its snapshot and the end. */
 async function changeTerm(cluster: Cluster, seed: number): Promise<void> {
-  const { lab } = cluster
+  const { lab, monitor } = cluster
   const [leader] = await bootWith(cluster)
+  const term = monitor.term(leader)
   const speedUp = await slowDownDisks(cluster, 120_000, 2_400)
   const aim = aimAtSnapshot(lab, leader, 1, () => {})
   for (let count = 0; count < 40 && !aim.hasStruck; count++)
@@ -83,6 +87,8 @@ async function changeTerm(cluster: Cluster, seed: number): Promise<void> {
   await attempt(cluster, 'INCR', 'n')
   cluster.heal()
   await serve(cluster, 'INCR', 'm')
+  const isInTime = monitor.term(leader) > term && lab.program(leader).disk.pendingSyncs > 0
+  lab.aimsAt('the old leader enters a new term while it syncs its snapshot', isInTime)
   await lab.sleep(3_000)
   await restartApart(cluster)
   if (seed % 2 === 0) await audit(cluster, leader, 'n', 'm')
@@ -117,14 +123,16 @@ export const BACKGROUND_CHECKS: readonly Check[] = [
   scenario({ name: 'a slow snapshot delays no command, and causes no election', seeds: 1, run: keepWorking }),
   scenario({
     name: 'writes during a snapshot survive a crash at any point',
-    seeds: 8,
+    seeds: 6,
     promise: DURABLE,
     async run(cluster, seed) {
       const [leader, follower] = await bootWith(cluster)
       const speedUp = await slowDownDisks(cluster, 60_000, 150)
       const victim = seed % 3 === 0 ? leader : follower
       const how = variant(seed, ['power failure', 'torn write', 'kill', 'power failure', 'power failure'])
-      await writeUntilCrash(cluster, crashInSnapshot(cluster, victim, how, 3 + (seed % 12)), how, 80, 4_000)
+      // A crash during the second snapshot also shows what the switch to the first one has lost.
+      const atCall = 5 + (seed % CALLS_PER_SNAPSHOT) + variant(seed, [CALLS_PER_SNAPSHOT, 0])
+      await writeUntilCrash(cluster, crashInSnapshot(cluster, victim, how, atCall), how, 80, 4_000)
       speedUp()
       await audit(cluster, victim, 'n', 'm', 'page')
     },

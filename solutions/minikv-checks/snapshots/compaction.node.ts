@@ -1,4 +1,5 @@
 /** Checkpoint 7a.1: a single server replaces its log with a snapshot. */
+import { awaitAim } from '#minikv-checks/cluster/aims.node'
 import { type Check, simulated } from '#minikv-checks/harness/check'
 import type { Client } from '#minikv-checks/harness/client.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
@@ -7,6 +8,7 @@ import { type Command, utf8 } from '#minikv-checks/harness/reply'
 import { diskOf } from '#minikv-checks/single/disk-faults.node'
 import { commands, Expectations } from '#minikv-checks/single/prompt.node'
 import { expectEach, startServer } from '#minikv-checks/single/server.node'
+import { aimAtSnapshot } from '#minikv-checks/snapshots/disk.node'
 import { directoryBytes, noise, requireSmall, showSize } from '#minikv-checks/snapshots/sizes.node'
 
 const SURVIVES = 'all data is there after a snapshot and a restart'
@@ -114,7 +116,10 @@ export const COMPACTION_CHECKS: readonly Check[] = [
       let client = await startWith(lab, 1_000)
       for (const writes of [[...ODD_WRITES, ['SET', 'gone', '1']], commands('DEL gone', 'INCR large')]) {
         await expectEach(lab, client, SURVIVES, writes, expected)
+        const aim = aimAtSnapshot(lab, lab.program().name, 1, () => {}, { isQuiet: true })
         await fill(lab, 4, 2_000, expected)
+        aim.stop()
+        lab.aimsAt('a snapshot follows the writes', aim.hasStruck)
         client = await restart(lab, 1_000)
         const reads = [...ODD_WRITES.map(([, key = '']) => ['GET', key]), ['GET', 'gone']]
         await expectEach(lab, client, SURVIVES, reads, expected)
@@ -129,8 +134,11 @@ export const COMPACTION_CHECKS: readonly Check[] = [
       let client = await startWith(lab, 100)
       for (const count of [1, 1, 2, 3, 5, 30]) {
         const writes = Array.from({ length: count }, () => ['INCR', 'n'])
+        const aim = aimAtSnapshot(lab, lab.program().name, 1, () => {}, { isQuiet: true })
         for (const [index, reply] of (await client.pipeline(writes)).entries())
           lab.expect(SURVIVES, writes[index] ?? [], reply, expected.next(['INCR', 'n']))
+        if (count >= 5) await awaitAim(lab, 'the last write causes a snapshot', () => aim.hasStruck, QUIET_MS)
+        aim.stop()
         client = await restart(lab, 100)
         await expectEach(lab, client, SURVIVES, commands('GET n'), expected)
       }
@@ -176,6 +184,19 @@ export const COMPACTION_CHECKS: readonly Check[] = [
       if (written < (count / 4) * 50_000) return
       const seen = `${count} × INCR n wrote ${showSize(written)} to the disk, with --log-bytes 10000 and 50 KB of data.`
       lab.fail('only the bytes since the last snapshot count toward the next one', seen)
+    },
+  }),
+  simulated({
+    name: 'deleting the data shrinks the directory',
+    isExhaustive: true,
+    isOptional: true,
+    async run(lab) {
+      const contents = { keys: 0, dataBytes: 0, logBytes: 1_000 }
+      const client = await startWith(lab, contents.logBytes)
+      await fill(lab, 2, 100_000)
+      await lab.sleep(QUIET_MS)
+      await client.send('DEL', 'filler')
+      await requireSmall(lab, 'After the only key was deleted', contents)
     },
   }),
 ]

@@ -5,8 +5,8 @@ import { type Check, simulated } from '#minikv-checks/harness/check'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
-import { type Crash, crash, failSyncKeepingCache, readFiles } from '#minikv-checks/single/disk-faults.node'
-import { damageBytes } from '#minikv-checks/single/log.node'
+import { type Crash, crash, failSyncKeepingCache, readFiles, replaceFile } from '#minikv-checks/single/disk-faults.node'
+import { damageBytes, startDamaged } from '#minikv-checks/single/log.node'
 import { commands, Expectations, Prompt } from '#minikv-checks/single/prompt.node'
 import { expectEach, verifyAfter } from '#minikv-checks/single/server.node'
 import { overwrite, QUIET_MS, startWith } from '#minikv-checks/snapshots/compaction.node'
@@ -43,6 +43,7 @@ async function writeUntil(lab: Lab, aim: Aim, length = LOG_BYTES): Promise<void>
     await lab.until(() => aim.hasStruck, QUIET_MS)
   }
   client.close()
+  lab.aimsAt('the fault strikes during a snapshot', aim.hasStruck)
 }
 
 async function start(lab: Lab, promiseToRun: string): Promise<void> {
@@ -67,6 +68,7 @@ async function deleteInSnapshot(lab: Lab): Promise<void> {
     await lab.sleep(QUIET_MS)
   }
   aim.stop()
+  lab.aimsAt('a snapshot follows the DEL', aim.hasStruck)
 }
 
 async function runRounds(lab: Lab, rounds: readonly Round[]): Promise<void> {
@@ -196,10 +198,31 @@ export const SNAPSHOT_CRASH_CHECKS: readonly Check[] = [
       await expectEach(lab, await startWith(lab, 100), DURABLE, commands('SET a 1', 'INCR n', ...pages), expected)
       await lab.sleep(QUIET_MS)
       const earlier = readFiles(lab)
+      const hasOldValue = [...earlier.values()].some((bytes) => bytes.includes(noise(1, 150)))
+      lab.aimsAt('a snapshot has replaced the first writes', !hasOldValue)
       const prompt = await Prompt.start(lab) // with the default limit, so that the last write is not a snapshot
       await prompt.expect(DURABLE, commands('SET c 3'), expected)
       await prompt.end()
       await damageBytes(lab, earlier, expected, mask, 3)
+    },
+  }),
+  simulated({
+    name: 'a file that ends inside its snapshot is refused',
+    isExhaustive: true,
+    isOptional: true,
+    async run(lab) {
+      const [expected, value] = [new Expectations(), noise('b', 400)]
+      await expectEach(lab, await startWith(lab, 100), DURABLE, commands('SET a 1', `SET b ${value}`), expected)
+      await overwrite(lab, 10, LOG_BYTES)
+      await lab.sleep(QUIET_MS)
+      lab.program().kill()
+      // So many writes have followed that only a snapshot can still have the value.
+      const [path, bytes] = [...readFiles(lab)].find(([, content]) => content.includes(value)) ?? []
+      lab.aimsAt('a file has the value', path !== undefined)
+      if (path === undefined || bytes === undefined) return
+      replaceFile(lab, path, bytes.subarray(0, bytes.indexOf(value)))
+      lab.noteFault(`${path} is cut off in the middle of its snapshot`)
+      await startDamaged(lab, readFiles(lab), expected)
     },
   }),
 ]

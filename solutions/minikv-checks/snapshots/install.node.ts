@@ -1,4 +1,5 @@
 /** Checkpoint 7b.1: a follower installs the leader's snapshot. */
+import { awaitAim, lastIndexAt, needsSnapshot } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
@@ -15,13 +16,18 @@ import {
   requireCaughtUp,
 } from '#minikv-checks/snapshots/moves.node'
 import { NEEDLESS_SNAPSHOT_CHECK } from '#minikv-checks/snapshots/needless.node'
-import { hideResult, ONCE } from '#minikv-checks/snapshots/request-ids.node'
+import { awaitRetry, hideResult, ONCE } from '#minikv-checks/snapshots/request-ids.node'
+
+async function aimAtTransfer(cluster: Cluster, follower: string): Promise<void> {
+  cluster.lab.aimsAt('the follower needs deleted entries', needsSnapshot(cluster, follower, await cluster.leader()))
+}
 
 /** Kills a follower, and has the others delete entries that it lacks. */
 async function leaveBehind(cluster: Cluster, follower: string): Promise<void> {
   cluster.crash('kill', follower)
   await serve(cluster, 'SET', 'seat', 'Ada')
   await fill(cluster)
+  await aimAtTransfer(cluster, follower)
   // A snapshot of its own would save what the follower has failed to save.
   cluster.flags = ['--log-bytes', String(100 * LOG_BYTES)]
 }
@@ -52,7 +58,7 @@ async function strandSnapshot(cluster: Cluster, from: string, to: string): Promi
     }
     return releases.length > 0
   }
-  await Promise.all([cluster.start(to), lab.until(holds, cluster.patienceMs)])
+  await Promise.all([cluster.start(to), awaitAim(lab, 'a snapshot is held up', holds, cluster.patienceMs)])
   return () => {
     if (releases.length > 0) lab.noteFault(`that old message reaches ${to}`)
     for (const release of releases) release()
@@ -73,8 +79,10 @@ async function deliverLate(cluster: Cluster, seed: number): Promise<void> {
   const holds = lab.world.tcp
     .socketsOf(leader)
     .flatMap(({ peer, pipe }) => (peer.host === follower ? [pipe.hold()] : []))
+  const answers = cluster.network.sent(follower, first)
   release()
   await lab.sleep(ROUND_MS / 2)
+  lab.aimsAt('the follower answers the late snapshot', cluster.network.sent(follower, first) > answers)
   cluster.reset(leader)
   for (const end of holds) end()
   await relyOn(cluster, follower, leader, 'n', 'seat')
@@ -105,7 +113,7 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
     ? crashInSnapshot(cluster, follower, fault, 1 + ((seed - 1) % 11))
     : failInSnapshot(cluster, follower, fault, seed)
   cluster.heal()
-  await lab.until(() => aim.hasStruck, 8 * ROUND_MS)
+  await awaitAim(lab, 'the fault strikes during the installation', () => aim.hasStruck, 8 * ROUND_MS)
   aim.stop()
   if (!isCrash) await lab.sleep(3 * ROUND_MS)
   await cluster.recover()
@@ -174,6 +182,14 @@ export const INSTALL_CHECKS: readonly Check[] = [
           'a follower that has caught up serves commands',
           `At ${follower}, GET seat returned ${showReply(reply)}.`,
         )
+      // Neither node restarts before the second transfer, so each still has whatever the first one left behind.
+      cluster.isolate(follower)
+      await serve(cluster, 'SET', 'seat', 'Ben')
+      await fill(cluster)
+      await aimAtTransfer(cluster, follower)
+      cluster.reset(follower)
+      cluster.heal()
+      await requireCaughtUp(cluster, follower)
       await audit(cluster, follower, 'seat', 'n')
     },
   }),
@@ -194,6 +210,9 @@ export const INSTALL_CHECKS: readonly Check[] = [
       await serve(cluster, 'DEL', 'gone')
       await fill(cluster, 3)
       await read(cluster, 'y')
+      await aimAtTransfer(cluster, victim)
+      const isLonger = lastIndexAt(cluster, victim) > lastIndexAt(cluster, await cluster.leader())
+      if (victim === leader) cluster.lab.aimsAt("the old leader's log reaches beyond the snapshot", isLonger)
       cluster.reset(victim)
       cluster.heal()
       await requireCaughtUp(cluster, victim)
@@ -216,10 +235,8 @@ export const INSTALL_CHECKS: readonly Check[] = [
     async run(cluster, seed) {
       const [, follower] = await bootWith(cluster)
       const { replied } = await hideResult(cluster, follower)
-      cluster.reset(follower)
       if (seed % 2 === 0) cluster.crash('kill', await cluster.leader())
-      cluster.heal()
-      await cluster.within(5_000, replied)
+      await awaitRetry(cluster, follower, replied)
       await audit(cluster, follower, 'n')
     },
   }),

@@ -2,6 +2,15 @@
  * Checkpoint 7a.3: snapshots in a cluster. Snapshots need not have request IDs yet, so no scenario makes a node retry a
  * write and then restarts another.
  */
+import {
+  awaitAim,
+  commitIndexAt,
+  firstStateOf,
+  lastIndexAt,
+  logStartAt,
+  needsSnapshot,
+  startedEmpty,
+} from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, favour, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
@@ -39,9 +48,10 @@ export async function restartApart(cluster: Cluster): Promise<void> {
 
 async function stayBehind(cluster: Cluster): Promise<void> {
   const { lab, monitor, network, nodes } = cluster
-  const [, follower] = await bootWith(cluster)
+  const [first, follower] = await bootWith(cluster)
   cluster.crash('kill', follower)
   await fill(cluster)
+  lab.aimsAt('the follower needs deleted entries', needsSnapshot(cluster, follower, first))
   await cluster.start(follower)
   await lab.sleep(cluster.patienceMs) // it may campaign before the leader has connected again
   await serve(cluster, 'INCR', 'n')
@@ -65,26 +75,29 @@ export const LOG_START_CHECKS: readonly Check[] = [
       const [, follower] = await bootWith(cluster, 10_000)
       await serve(cluster, 'SET', 'seat', 'Ada')
       if (seed % 2 === 0) cluster.crash('kill', follower)
-      await fill(cluster, 50, 4_000)
-      const contents = { keys: 2, dataBytes: 4_013, logBytes: 10_000 }
-      for (const node of cluster.nodes) await requireSmall(cluster.lab, 'After 50 writes to one key', contents, node)
+      await fill(cluster, 25, 8_000)
+      const contents = { keys: 2, dataBytes: 8_013, logBytes: 10_000 }
+      for (const node of cluster.nodes) await requireSmall(cluster.lab, 'After 25 writes to one key', contents, node)
       await cluster.reboot('power failure', ...cluster.nodes)
       await read(cluster, 'seat')
     },
   }),
   scenario({
     name: 'elections and writes work when a snapshot has emptied the log',
-    seeds: 3,
+    seeds: 2,
     promise: DURABLE,
     async run(cluster, seed) {
-      await bootWith(cluster, variant(seed, [1, 1, 300]))
+      await bootWith(cluster, 1)
+      await serve(cluster, 'INCR', 'n')
       for (let round = 0; round < 2; round++) {
-        await serve(cluster, 'INCR', 'n')
+        await cluster.lab.sleep(ROUND_MS) // a snapshot in progress would keep the next one from starting
         await fill(cluster, 1)
         await cluster.lab.sleep(3 * ROUND_MS)
-        await cluster.reboot('kill', ...(seed % 2 === 1 ? cluster.nodes : [await cluster.leader()]))
+        const leader = await cluster.leader()
+        await cluster.reboot('kill', ...(seed % 2 === 1 ? cluster.nodes : [leader]))
+        await serve(cluster, 'INCR', 'n')
+        cluster.lab.aimsAt('a node starts with an empty log', startedEmpty(cluster, leader))
       }
-      await serve(cluster, 'INCR', 'n')
     },
   }),
   scenario({
@@ -99,6 +112,11 @@ export const LOG_START_CHECKS: readonly Check[] = [
       await fill(cluster)
       await cluster.lab.sleep(3 * ROUND_MS)
       await restartApart(cluster)
+      const hasVoteInSnapshot = (node: string) => {
+        const { term, votedFor, logStart } = firstStateOf(cluster, node) ?? {}
+        return Boolean(votedFor) && logStart?.term === term
+      }
+      cluster.lab.aimsAt('a node has taken a snapshot since its vote', cluster.nodes.some(hasVoteInSnapshot))
       await read(cluster, 'n')
     },
   }),
@@ -107,11 +125,19 @@ export const LOG_START_CHECKS: readonly Check[] = [
     seeds: 4,
     promise: DURABLE,
     async run(cluster, seed) {
-      const [leader, voter, absent] = await bootWith(cluster, 1)
+      const [first, follower] = await bootWith(cluster, 1)
       await serve(cluster, 'SET', 'x', 'old')
       await cluster.lab.sleep(2 * ROUND_MS)
+      const absent = variant(seed, [follower, follower, first, first])
       cluster.isolate(absent)
+      if (absent === first) {
+        // No snapshot can cover this entry. So the candidate knows its last term, whatever it does with an empty log.
+        await offer(cluster, first, ['SET', 'y', 'lost'])
+        await cluster.reboot('kill', first)
+      }
       await attempt(cluster, 'SET', 'x', 'new')
+      const leader = await cluster.leader()
+      const [voter = ''] = cluster.others(leader, absent)
       await cluster.lab.sleep(ROUND_MS)
       await fill(cluster, 1)
       await cluster.lab.sleep(2 * ROUND_MS)
@@ -124,6 +150,8 @@ export const LOG_START_CHECKS: readonly Check[] = [
       cluster.crash('kill', leader)
       if (seed % 2 === 0) await cluster.reboot('kill', voter)
       await cluster.lab.sleep(ROUND_MS) // the voter reads its disk before it is paused
+      cluster.lab.aimsAt('the candidate lacks a write', lastIndexAt(cluster, absent) < commitIndexAt(cluster, voter))
+      if (seed % 2 === 0) cluster.lab.aimsAt('the voter starts with an empty log', startedEmpty(cluster, voter))
       await favour(cluster, absent, [voter])
       await attempt(cluster, 'GET', 'x')
       await cluster.recover()
@@ -138,12 +166,15 @@ export const LOG_START_CHECKS: readonly Check[] = [
       await serve(cluster, 'SET', 'x', 'old')
       if (seed % 2 === 0) await fill(cluster, 2)
       await serve(cluster, 'INCR', 'n')
+      const committed = commitIndexAt(cluster, old)
       cluster.isolate(old)
       await offer(cluster, old, ['SET', 'x', noise('lost', 2 * LOG_BYTES)], ['INCR', 'n'])
       await cluster.lab.sleep(ROUND_MS)
       await cluster.lab.program(old).start() // or it would submit those commands again
       await cluster.lab.listening(old)
       await attempt(cluster, 'INCR', 'n')
+      const hasCompacted = logStartAt(cluster, old) === committed && lastIndexAt(cluster, old) > committed
+      cluster.lab.aimsAt('a node takes a snapshot while it has uncommitted entries', hasCompacted)
       await attempt(cluster, 'SET', 'x', 'new')
       await audit(cluster, old, 'x', 'n')
     },
@@ -168,13 +199,16 @@ export const LOG_START_CHECKS: readonly Check[] = [
       const [leader, follower] = await bootWith(cluster)
       if (seed % 2 === 0) await serve(cluster, 'INCR', 'n')
       cluster.block([leader], [follower])
+      const [index, messages] = [lastIndexAt(cluster, follower), network.sent(leader, follower)]
       await offer(cluster, leader, ['INCR', 'n'])
+      await awaitAim(lab, 'an append is held up', () => network.sent(leader, follower) > messages, 2 * ROUND_MS)
       const release = network.strand(leader, follower)
       cluster.heal()
       await lab.sleep(6 * ROUND_MS)
       await fill(cluster)
       await serve(cluster, 'INCR', 'n')
       await lab.sleep(2 * ROUND_MS)
+      lab.aimsAt("that append starts before the follower's log", logStartAt(cluster, follower) > index + 1)
       lab.noteFault(`old messages from ${leader} reach ${follower}`)
       release()
       await lab.sleep(ROUND_MS)

@@ -4,6 +4,7 @@
  * Until step 7b, any follower may stay behind for good, so two nodes need not be able to commit. All three always can,
  * because a majority has every entry that a snapshot covers. So step 7a uses `serve` and `read` only with all three.
  */
+import { awaitAim } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, type Crash, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { boot, ROUND_MS, type Roles } from '#minikv-checks/cluster/moves.node'
 import { type Command, isSuccess, showReply } from '#minikv-checks/harness/reply'
@@ -78,7 +79,7 @@ export async function writeUntilCrash(
     client.close()
   }
   for (const key of ['n', 'm', 'page']) void work(key)
-  await lab.until(() => aim.hasStruck, 50 * pauseMsMax)
+  await awaitAim(lab, 'the crash strikes during a snapshot', () => aim.hasStruck, 50 * pauseMsMax)
   aim.stop()
   isRunning = false
   cluster.crash(how, ...cluster.working)

@@ -4,6 +4,7 @@
  * The follower has a large `--log-bytes` and restarts, so its log is long and its commit index low. Only it and the leader
  * have the write that follows the snapshot. A leader that never goes back further than it must sends no such snapshot.
  */
+import { awaitAim, logStartAt, needsSnapshot } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
@@ -45,7 +46,7 @@ async function conflictAtEnd(cluster: Cluster): Promise<Parts> {
   // The successor gets the third node's vote, and has no time to repair its log.
   const { lastTerm } = monitor
   await cluster.start(third)
-  await lab.until(() => monitor.lastTerm > lastTerm, 2 * cluster.patienceMs)
+  await awaitAim(lab, 'a successor is elected', () => monitor.lastTerm > lastTerm, 2 * cluster.patienceMs)
   cluster.crash('kill', third)
   await offer(cluster, leader, ['SET', 'y', 'new'])
   await cluster.reboot('kill', leader) // in its next term, it begins at the entry that conflicts
@@ -63,7 +64,7 @@ async function rejectLate(cluster: Cluster): Promise<Parts> {
   const answers = network.sent(follower, leader)
   lab.note(`${follower} gets --log-bytes ${NEVER_BYTES}`)
   await startWith(cluster, follower, NEVER_BYTES)
-  await lab.until(() => network.sent(follower, leader) > answers, cluster.patienceMs)
+  await awaitAim(lab, 'a rejection is held up', () => network.sent(follower, leader) > answers, cluster.patienceMs)
   const release = network.strand(follower, leader)
   lab.noteFault(`${follower}'s connection to ${leader} breaks, with its messages still on their way`)
   cluster.heal()
@@ -77,12 +78,20 @@ async function rejectLate(cluster: Cluster): Promise<Parts> {
   return { leader, follower, third }
 }
 
-/** Starts the follower, and kills the leader after its first large message, before it can send the later entries again. */
-async function deliverSnapshot(cluster: Cluster, { leader, follower }: Parts): Promise<void> {
+/**
+ * Starts the follower, and kills the leader after its first large message, before it can send the later entries again.
+ * Returns whether our program has offered a snapshot.
+ */
+async function deliverSnapshot(cluster: Cluster, { leader, follower }: Parts): Promise<boolean> {
   const { lab, network } = cluster
+  const hasLastEntry = logStartAt(cluster, leader) > 0 && !needsSnapshot(cluster, follower, leader)
+  lab.aimsAt("the follower has the last entry of the leader's snapshot", hasLastEntry)
   let hasSent = false
+  let isOffered = false
   network.onMessage = (from, to, bytes) => {
-    hasSent ||= from === leader && to === follower && bytes.length >= LOG_BYTES / 2
+    if (from !== leader || to !== follower) return
+    hasSent ||= bytes.length >= LOG_BYTES / 2
+    isOffered ||= Buffer.from(bytes).includes('"install"') // only the aim relies on our program's format
   }
   await startWith(cluster, follower, NEVER_BYTES)
   await cluster.leader()
@@ -93,6 +102,7 @@ async function deliverSnapshot(cluster: Cluster, { leader, follower }: Parts): P
   }
   network.onMessage = undefined
   cluster.crash('kill', leader)
+  return isOffered
 }
 
 /** The check. Its later seeds look for entries that the follower has kept only in memory. */
@@ -101,8 +111,11 @@ export const NEEDLESS_SNAPSHOT_CHECK: Check = scenario({
   seeds: 4,
   promise: 'a snapshot never makes a node drop entries that it has confirmed',
   async run(cluster, seed) {
-    const parts = await variant(seed, [conflictAtEnd, rejectLate])(cluster)
-    await deliverSnapshot(cluster, parts)
+    const prepare = variant(seed, [conflictAtEnd, rejectLate])
+    const parts = await prepare(cluster)
+    const isOffered = await deliverSnapshot(cluster, parts)
+    // The late rejection comes while the follower is down. Until 7b.2, our leader doesn't repeat a lost snapshot then.
+    if (prepare === conflictAtEnd) cluster.lab.aimsAt('the leader sends that snapshot', isOffered)
     if (variant(seed, [false, false, true, true])) await cluster.reboot('power failure', parts.follower)
     cluster.heal()
     await cluster.start(parts.third)

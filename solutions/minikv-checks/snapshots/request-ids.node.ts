@@ -1,4 +1,11 @@
 /** Checkpoints 7a.4 and 7a.5: request IDs survive a snapshot, and expire. */
+import {
+  commitIndexAt,
+  firstStateOf,
+  lastIndexAt,
+  needsSnapshot,
+  requestsAfter,
+} from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
@@ -26,7 +33,19 @@ export async function hideResult(cluster: Cluster, follower: string): Promise<{ 
   const replied = cluster.send(follower, 'INCR', 'n')
   await cluster.lab.sleep(40)
   await fill(cluster, 3)
+  const hasDeleted = cluster.others(follower).some((node) => needsSnapshot(cluster, follower, node))
+  cluster.lab.aimsAt("a snapshot has replaced the request's entry", hasDeleted)
   return { replied }
+}
+
+/** Reconnects a follower whose result was hidden, and waits for its client's reply. */
+export async function awaitRetry(cluster: Cluster, follower: string, replied: Promise<unknown>): Promise<void> {
+  const index = Math.max(...cluster.nodes.map((node) => lastIndexAt(cluster, node)))
+  cluster.reset(follower)
+  cluster.heal()
+  await cluster.within(5_000, replied)
+  const hasCopy = cluster.nodes.some((node) => requestsAfter(cluster, node, index) > 0)
+  cluster.lab.aimsAt('the log gets a second copy of the request', hasCopy)
 }
 
 /** Sends `count` writes to one key, each as a request of its own. */
@@ -64,9 +83,7 @@ export const SAVED_ID_CHECKS: readonly Check[] = [
         await fill(cluster, 2)
         await cluster.reboot('kill', ...restarted)
       }
-      cluster.reset(follower)
-      cluster.heal()
-      await cluster.within(5_000, replied)
+      await awaitRetry(cluster, follower, replied)
       if (restarted.length === 1) await audit(cluster, restarted[0], 'n')
       else await read(cluster, 'n')
     },
@@ -83,10 +100,11 @@ export const EXPIRY_CHECKS: readonly Check[] = [
       const contents = { keys: 2, dataBytes: 2_008, logBytes: LOG_BYTES }
       await bootWith(cluster)
       await sendMany(cluster, 3_000)
-      await wait(cluster, EXPIRY_MS)
       // One follower may have stayed behind, and then sees none of the later writes.
       const large = () => nodes.filter((node) => directoryBytes(lab, node) > limitOf(contents))
       const isSmall = () => large().length <= 1 && !large().some((node) => cluster.monitor.isLeader(node))
+      lab.aimsAt('thousands of requests are committed', commitIndexAt(cluster, await cluster.leader()) > 3_000)
+      if (!isSmall()) await wait(cluster, EXPIRY_MS)
       for (let round = 0; round < 2 && !isSmall(); round++) {
         const leader = await cluster.leader()
         for (let count = 0; count < 30; count++) await cluster.request(leader, ['SET', 'y', 'y'.repeat(2_000)], UNSEEN)
@@ -118,8 +136,10 @@ export const EXPIRY_CHECKS: readonly Check[] = [
       await cluster.within(4 * ROUND_MS, cluster.send(follower, 'INCR', 'm'))
       await fill(cluster, 4, 20_000)
       lab.noteFault(`those old messages reach ${leader}`)
+      const index = lastIndexAt(cluster, leader)
       release()
       await lab.sleep(3 * ROUND_MS)
+      lab.aimsAt('the log gets the late copy', requestsAfter(cluster, leader, index) > 0)
       await read(cluster, 'n')
     },
   }),
@@ -128,14 +148,17 @@ export const EXPIRY_CHECKS: readonly Check[] = [
     seeds: 1,
     promise: DURABLE,
     async run(cluster) {
-      await bootWith(cluster)
+      const [leader] = await bootWith(cluster)
       await serve(cluster, 'INCR', 'n')
       await fill(cluster, 2)
       await serve(cluster, 'INCR', 'n')
+      const index = commitIndexAt(cluster, leader)
       cluster.crash('kill', ...cluster.nodes)
       await wait(cluster, cluster.working.length === 0 ? 4 * EXPIRY_MS : 0)
       await cluster.start(...cluster.nodes)
       await serve(cluster, 'INCR', 'n')
+      const start = firstStateOf(cluster, leader)?.logStart?.index ?? 0
+      cluster.lab.aimsAt('a node replays a command that follows its snapshot', start > 0 && start < index)
     },
   }),
 ]

@@ -1,4 +1,5 @@
 /** Checkpoints 7b.2 and 7b.3: a large snapshot on a slow link. */
+import { awaitAim, lastIndexAt, logStartAt, needsSnapshot, requestsAfter } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { favour, ROUND_MS, read } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
@@ -28,8 +29,13 @@ class Transfer {
   /** The keys with a write whose outcome is unknown. */
   readonly #uncertain = new Set<string>()
 
-  /** Writes the data while a follower is down, and starts that follower. */
-  static async begin(cluster: Cluster, dataBytes: number, logBytes: number): Promise<Transfer> {
+  /** Writes the data while a follower is down, calls `prepare`, and starts that follower. */
+  static async begin(
+    cluster: Cluster,
+    dataBytes: number,
+    logBytes: number,
+    prepare?: () => Promise<void>,
+  ): Promise<Transfer> {
     const { lab } = cluster
     const [leader, follower] = await bootWith(cluster, logBytes)
     lab.program(follower).kill()
@@ -43,6 +49,8 @@ class Transfer {
     }
     lab.note(`at ${leader}: ${showSize(dataBytes)} of data are written`)
     await lab.sleep(ROUND_MS)
+    lab.aimsAt('the follower needs deleted entries', needsSnapshot(cluster, follower, leader))
+    await prepare?.()
     lab.noteFault(`the links to ${follower} carry ${BYTES_PER_MS} KB/s`)
     await cluster.start(follower)
     return transfer
@@ -56,7 +64,7 @@ class Transfer {
 
   /** Waits until about this much has crossed the link. */
   async reach(bytes: number): Promise<void> {
-    await this.#cluster.lab.until(() => this.links.sentBytes > PIECE_BYTES_MIN, RECOVERY_MS)
+    await awaitAim(this.#cluster.lab, 'a transfer begins', () => this.links.sentBytes > PIECE_BYTES_MIN, RECOVERY_MS)
     await this.#cluster.lab.sleep(bytes / BYTES_PER_MS)
   }
 
@@ -185,16 +193,19 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   const [dataBytes, logBytes] = [300_000, 20_000]
   const transfer = await Transfer.begin(cluster, dataBytes, logBytes)
   const { follower } = transfer
-  const fault = variant(seed, ['reset', 'newer snapshot', 'new leader', 'restart', 'both', 'stall'])
+  // The first variant has no newer snapshot, whose transfer would repair a gap in this one.
+  const fault = variant(seed, ['only reset', 'reset', 'new leader', 'restart', 'stall'])
   // The writes before the other faults take as long as half of the transfer.
-  await transfer.reach(dataBytes * (fault === 'reset' ? 0.25 : 0.04) * (1 + cluster.random.uniform()))
+  await transfer.reach(dataBytes * (fault === 'only reset' ? 0.25 : 0.04) * (1 + cluster.random.uniform()))
   const leader = await cluster.leader()
-  if (fault !== 'reset') {
+  if (fault !== 'only reset') {
+    const start = logStartAt(cluster, leader)
     await transfer.changeEveryPart()
     await fill(cluster, 9, logBytes)
+    cluster.lab.aimsAt('the leader has a newer snapshot', logStartAt(cluster, leader) > start)
   }
   cluster.lab.aimsAt('the fault strikes during the transfer', transfer.isUnfinished)
-  if (fault === 'reset' || fault === 'both') cluster.reset(follower)
+  if (fault === 'only reset' || fault === 'reset') cluster.reset(follower)
   if (fault === 'restart') await cluster.reboot('torn write', follower)
   if (fault === 'new leader') await cluster.reboot('kill', leader)
   if (fault === 'stall') {
@@ -210,6 +221,23 @@ async function interrupt(cluster: Cluster, seed: number): Promise<void> {
   await transfer.verify()
 }
 
+/** The next leader's snapshot has the same index, but may list the keys in another order. */
+async function continueElsewhere(cluster: Cluster): Promise<void> {
+  const { lab } = cluster
+  // After a start, each node takes a snapshot as soon as the next leader has committed its first entry.
+  const alignSnapshots = async () => {
+    await cluster.reboot('kill', ...cluster.working)
+    await cluster.leader()
+    await lab.sleep(3 * ROUND_MS)
+  }
+  const transfer = await Transfer.begin(cluster, 300_000, 20_000, alignSnapshots)
+  await transfer.reach(100_000)
+  lab.aimsAt('the leader dies during the transfer', transfer.isUnfinished)
+  cluster.crash('kill', await cluster.leader())
+  await transfer.requireDone(TRANSFER_MS_MAX)
+  await transfer.verify()
+}
+
 async function deliverTwice(cluster: Cluster): Promise<void> {
   const transfer = await Transfer.begin(cluster, 300_000, 20_000)
   await transfer.reach(VALUE_BYTES)
@@ -220,8 +248,9 @@ async function deliverTwice(cluster: Cluster): Promise<void> {
 
 /** The checks of checkpoint 7b.2, the simplest first. */
 export const PIECE_CHECKS: readonly Check[] = [
-  scenario({ name: 'a large snapshot crosses a slow link without an election', seeds: 2, run: crossSlowLink }),
-  scenario({ name: 'an interrupted transfer leaves no mix of two snapshots', seeds: 6, run: interrupt }),
+  scenario({ name: 'a large snapshot crosses a slow link without an election', seeds: 1, run: crossSlowLink }),
+  scenario({ name: 'an interrupted transfer leaves no mix of two snapshots', seeds: 5, run: interrupt }),
+  scenario({ name: "a new leader doesn't continue its predecessor's transfer", seeds: 1, run: continueElsewhere }),
   scenario({ name: 'a piece that arrives twice is added once', seeds: 1, run: deliverTwice }),
 ]
 
@@ -244,7 +273,10 @@ export const LOAD_CHECKS: readonly Check[] = [
         }
       }
       void write()
+      const leader = await cluster.leader()
+      const index = lastIndexAt(cluster, leader)
       await transfer.requireDone(2 * TRANSFER_MS_MAX)
+      lab.aimsAt('the clients write during the transfer', requestsAfter(cluster, leader, index) > 2)
       isWriting = false
       await transfer.verify()
     },
@@ -253,12 +285,13 @@ export const LOAD_CHECKS: readonly Check[] = [
     name: "a follower that dies in a transfer doesn't make the leader's log grow",
     seeds: 1,
     async run(cluster) {
-      const contents = { keys: 3 * PARTS + 1, dataBytes: 240_400, logBytes: 100_000 }
+      const contents = { keys: 3 * PARTS + 1, dataBytes: 225_400, logBytes: 20_000 }
       const transfer = await Transfer.begin(cluster, 200_000, contents.logBytes)
-      await transfer.reach(50_000)
+      await transfer.reach(80_000) // it has confirmed a piece
+      cluster.lab.aimsAt('the follower dies during the transfer', transfer.isUnfinished)
       cluster.lab.program(transfer.follower).kill()
       await cluster.lab.sleep(RECOVERY_MS)
-      await fill(cluster, 45, 40_000)
+      await fill(cluster, 45, 25_000)
       await requireSmall(cluster.lab, 'After 45 more writes', contents, await cluster.leader())
       await cluster.start(transfer.follower)
       await transfer.requireDone(2 * TRANSFER_MS_MAX)
