@@ -3,7 +3,7 @@ import { type Scenario, scenario, variant } from '#minikv-checks/cluster/scenari
 import type { Check } from '#minikv-checks/harness/check'
 import { Changes } from '#minikv-checks/random/changes.node'
 import { Rounds, type Settings } from '#minikv-checks/random/rounds.node'
-import { catchUp, change, election, snapshot } from '#minikv-checks/random/situations.node'
+import { catchUp, change, election, reelection, snapshot } from '#minikv-checks/random/situations.node'
 import { type Data, LARGE, SMALL } from '#minikv-checks/random/workload.node'
 
 const ROUNDS = 4
@@ -87,7 +87,7 @@ export const RANDOM_CHECKS: Readonly<Record<'7a' | '7b' | '7c' | '7d', readonly 
         name: 'reads at every node are linearizable under random faults',
         checkpoint: 4,
         seeds: 4,
-        situations: [election, election, catchUp],
+        situations: [election, election, reelection, catchUp],
         data: [SMALL, SMALL, LARGE],
         catchesUp: true,
       },

@@ -23,12 +23,25 @@ export type Fault =
   | 'mute'
   | 'one link'
   | 'pair'
+  | 'all cut'
   | 'reset'
   | 'pause'
   | 'late from'
   | 'late to'
   | 'slow link'
   | 'slow disk'
+
+/** The faults that test what a node saves. */
+export const STORAGE_FAULTS: readonly Fault[] = [
+  ...(['kill', 'power failure', 'torn write', 'crash of all'] as const),
+  ...(['is full', 'fails a write', 'fails a sync', 'fails a sync', 'stalls'] as const),
+]
+
+/** The faults that test what a node sends, and what it believes about the others. */
+export const NETWORK_FAULTS: readonly Fault[] = [
+  ...(['cut', 'cut', 'deaf', 'deaf', 'mute', 'one link', 'pair', 'pause'] as const),
+  ...(['reset', 'late from', 'late to', 'kill', 'power failure'] as const),
+]
 
 /** Ends a fault. Only the first call has an effect. */
 export type End = () => Promise<void>
@@ -102,6 +115,8 @@ export class Faults {
           [node, peer],
           others.filter((each) => each !== peer),
         )
+      case 'all cut':
+        return this.#block(() => true, 'all links are cut', 'the links work again')
       case 'deaf':
         return this.#hold(others, [node])
       case 'mute':

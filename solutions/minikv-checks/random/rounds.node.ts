@@ -8,7 +8,7 @@ import { Random } from '#message-passing/random'
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { requireResults } from '#minikv-checks/cluster/demands.node'
 import { ROUND_MS, serve } from '#minikv-checks/cluster/moves.node'
-import { type End, type Fault, Faults } from '#minikv-checks/random/faults.node'
+import { type End, Faults, NETWORK_FAULTS, STORAGE_FAULTS } from '#minikv-checks/random/faults.node'
 import { awaitSuccessor, type Scene, type Situation } from '#minikv-checks/random/situations.node'
 import { type Data, Workload } from '#minikv-checks/random/workload.node'
 import { bootWith } from '#minikv-checks/snapshots/moves.node'
@@ -19,18 +19,20 @@ const LINEARIZABLE = 'the cluster behaves like one store'
 type Background = 'none' | 'another node is down' | 'slow link' | 'slow disk' | 'late request' | 'late messages'
 
 /** What happens between the fault and the reads. */
-type Ending = 'none' | 'the victim restarts' | 'all restart' | 'the leader is lost'
+type Ending = 'none' | 'an append fails' | 'the victim restarts' | 'all restart' | 'the leader is lost'
 
-const STRIKES: readonly Fault[] = [
-  ...(['kill', 'kill', 'power failure', 'torn write', 'crash of all'] as const),
-  ...(['is full', 'fails a write', 'fails a sync', 'fails a sync', 'stalls'] as const),
-  ...(['cut', 'deaf', 'mute', 'one link', 'pair', 'reset', 'pause', 'late from', 'late to'] as const),
-]
 const BACKGROUNDS: readonly Background[] = [
   ...(['none', 'another node is down', 'another node is down', 'slow link', 'slow disk', 'slow disk'] as const),
   ...(['late request', 'late messages'] as const),
 ]
-const ENDINGS: readonly Ending[] = ['none', 'none', 'the victim restarts', 'all restart', 'the leader is lost']
+const ENDINGS: readonly Ending[] = [
+  'none',
+  'an append fails',
+  'the victim restarts',
+  'the victim restarts',
+  'all restart',
+  'the leader is lost',
+]
 
 /** What the rounds of a check draw from, and what they demand. */
 export interface Settings {
@@ -101,14 +103,15 @@ export class Rounds {
     const scene: Scene = {
       ...{ cluster, faults, workload, leader, victim },
       snapshotBytes: Math.max(this.#settings.logBytes, this.#dataBytes / 2),
-      strike: (node) => void ends.push(faults.start(deal('strike', round, STRIKES), node, peerOf(node))),
+      strike: (node, choices) => void ends.push(faults.start(deal('strike', round, choices), node, peerOf(node))),
       meanwhile: () => operation?.begin(),
     }
     if (await deal('situation', round, this.#settings.situations)(scene)) this.hits++
+    workload.read(leader, victim)
     if (random.chance(0.25)) {
       await lab.sleep(random.uniform() * ROUND_MS)
       const node = cluster.pick([victim, leader, ...cluster.members])
-      ends.push(faults.start(cluster.pick(STRIKES), node, peerOf(node)))
+      ends.push(faults.start(cluster.pick([...STORAGE_FAULTS, ...NETWORK_FAULTS]), node, peerOf(node)))
     }
     await this.#linger(leader)
     await operation?.insist()
@@ -157,7 +160,7 @@ export class Rounds {
   /** Lets the fault last: hardly at all, for some commands, or until another leader has acknowledged a write. */
   async #linger(leader: string): Promise<void> {
     const cluster = this.#cluster
-    const extent = cluster.pick(['moment', 'commands', 'commands', 'election'])
+    const extent = cluster.pick(['moment', 'commands', 'election', 'election'])
     if (extent === 'moment') return cluster.lab.sleep(cluster.random.uniform() * 20)
     const hasWritten = await cluster.within(2 * ROUND_MS, this.#workload.write())
     if (extent === 'election' && !hasWritten && (await awaitSuccessor(cluster, leader)))
@@ -177,6 +180,11 @@ export class Rounds {
     const [cluster, faults] = [this.#cluster, this.#faults]
     const leader = cluster.leaderAmong(cluster.working) ?? victim
     if (ending === 'none') return
+    if (ending === 'an append fails') {
+      // A supervisor then reads the files again, in the same process.
+      faults.start(cluster.pick(['fails a write', 'fails a sync']), victim, leader)
+      return void (await Promise.all([cluster.within(ROUND_MS, this.#workload.write()), cluster.lab.sleep(ROUND_MS)]))
+    }
     faults.start(ending === 'all restart' ? 'crash of all' : 'power failure', victim, leader)
     if (ending !== 'the leader is lost') return
     // The victim may be the only other node that has the last writes.

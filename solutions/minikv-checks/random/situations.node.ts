@@ -1,7 +1,7 @@
 /** What the cluster is in the middle of when a round's fault strikes. A fault at a random time would rarely hit any of these. */
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { ROUND_MS } from '#minikv-checks/cluster/moves.node'
-import type { Fault, Faults } from '#minikv-checks/random/faults.node'
+import { type Fault, type Faults, NETWORK_FAULTS, STORAGE_FAULTS } from '#minikv-checks/random/faults.node'
 import type { Workload } from '#minikv-checks/random/workload.node'
 import { aimAtSnapshot } from '#minikv-checks/snapshots/disk.node'
 
@@ -20,8 +20,8 @@ export interface Scene {
   readonly victim: string
   /** Writing this much makes most designs take a snapshot. */
   readonly snapshotBytes: number
-  /** Starts the round's fault at a node. */
-  strike(node: string): void
+  /** Starts one of these faults at a node. */
+  strike(node: string, faults: readonly Fault[]): void
   /** Call it once at a moment at which the cluster is busy. An operator may then change the members. */
   meanwhile(): void
 }
@@ -31,12 +31,13 @@ export type Situation = (scene: Scene) => Promise<boolean>
 
 /** Strikes at one of the victim's disk calls for a snapshot, or shortly after it, while `cause` runs. */
 async function atDiskCall(scene: Scene, cause: (hasStruck: () => boolean) => Promise<unknown>): Promise<boolean> {
-  const { cluster, victim, strike } = scene
+  const { cluster, victim } = scene
   const { lab, random } = cluster
-  // A later fault hits the appends that go on beside the snapshot.
+  const strike = () => scene.strike(victim, random.chance(0.85) ? STORAGE_FAULTS : NETWORK_FAULTS)
+  // A later fault hits the appends that continue beside the snapshot.
   const delayMs = random.chance(0.3) ? random.uniform() * ROUND_MS : undefined
   const call = random.integer(1, delayMs === undefined ? SNAPSHOT_CALLS + 1 : 4)
-  const aim = aimAtSnapshot(lab, victim, call, () => delayMs === undefined && strike(victim))
+  const aim = aimAtSnapshot(lab, victim, call, () => delayMs === undefined && strike())
   let isOver = false
   const caused = cause(() => aim.hasStruck).finally(() => {
     isOver = true
@@ -44,7 +45,7 @@ async function atDiskCall(scene: Scene, cause: (hasStruck: () => boolean) => Pro
   await lab.until(() => aim.hasStruck || isOver, 10_000)
   await lab.until(() => aim.hasStruck, 8 * ROUND_MS)
   aim.stop()
-  if (aim.hasStruck && delayMs !== undefined) await lab.sleep(delayMs).then(() => strike(victim))
+  if (aim.hasStruck && delayMs !== undefined) await lab.sleep(delayMs).then(strike)
   await caused
   return aim.hasStruck
 }
@@ -61,7 +62,7 @@ async function atPiece({ cluster, leader, victim, strike }: Scene, cause: () => 
   if (await lab.until(() => pieces > 0, cluster.patienceMs)) await lab.until(() => pieces >= wanted, 4 * ROUND_MS)
   network.onMessage = undefined
   await lab.sleep(random.uniform() * cluster.pick([0, 10, ROUND_MS]))
-  if (pieces > 0) strike(random.chance(0.7) ? victim : (cluster.leaderAmong(cluster.working) ?? leader))
+  if (pieces > 0) strike(random.chance(0.7) ? victim : (cluster.leaderAmong(cluster.working) ?? leader), NETWORK_FAULTS)
   return pieces > 0
 }
 
@@ -91,9 +92,8 @@ export const election: Situation = async (scene) => {
   const { lab, monitor, random } = cluster
   const { lastTerm } = monitor
   const loss = cluster.pick<Fault>(['cut', 'cut', 'cut', 'pause', 'kill', 'kill', 'mute', 'power failure'])
-  // The leader's last entries, or the replies to them, are then still on their way.
-  void workload.write(cluster.pick([leader, victim]))
-  await lab.sleep(random.uniform() * 12)
+  // The leader's last entry, the replies to it or the news of its commit are then still on their way.
+  await cluster.within(random.uniform() * 30, workload.write(cluster.pick([leader, victim])))
   const endLoss = faults.start(loss, leader, victim)
   const moment = cluster.pick(['campaign', 'victory', 'victory', 'first write'])
   const campaigns = () => cluster.members.some((node) => monitor.term(node) > lastTerm)
@@ -101,11 +101,38 @@ export const election: Situation = async (scene) => {
     ? lab.until(campaigns, cluster.patienceMs)
     : awaitSuccessor(cluster, leader))
   scene.meanwhile()
+  workload.read(...cluster.members)
   if (moment === 'first write') await cluster.within(2 * ROUND_MS, workload.write())
   else await lab.sleep(random.uniform() * 8)
-  if (hasCome) strike(cluster.pick([cluster.leaderAmong(cluster.working) ?? victim, ...cluster.others(leader)]))
+  const successor = cluster.leaderAmong(cluster.working) ?? victim
+  if (hasCome) strike(cluster.pick([successor, ...cluster.others(leader)]), NETWORK_FAULTS)
   if (random.chance(0.7)) await endLoss()
   return hasCome
+}
+
+/** The leader steps down, and wins again without a restart. Then messages of its earlier term arrive. */
+export const reelection: Situation = async (scene) => {
+  const { cluster, faults, workload, leader, victim, strike } = scene
+  const { lab, monitor } = cluster
+  const { lastTerm } = monitor
+  const follower = victim === leader ? (cluster.others(leader)[0] ?? leader) : victim
+  const stranded = faults.start('late from', follower, leader)
+  workload.read(leader, follower)
+  await stranded()
+  const endCut = faults.start('all cut', leader, follower)
+  void workload.write(leader) // its log is then the most recent
+  await lab.until(() => !monitor.isLeader(leader), 2 * cluster.patienceMs)
+  cluster.reset(...cluster.others(leader).filter((node) => node !== follower))
+  const endPause = faults.start('pause', follower, leader)
+  await endCut()
+  await lab.until(() => monitor.lastTerm > lastTerm, cluster.patienceMs)
+  await endPause()
+  scene.meanwhile()
+  await cluster.within(2 * ROUND_MS, workload.write())
+  faults.deliverLate()
+  await lab.sleep(ROUND_MS / 4)
+  strike(cluster.leaderAmong(cluster.working) ?? leader, NETWORK_FAULTS)
+  return monitor.lastTerm > lastTerm
 }
 
 /** The leader has just received a change of the members, or has just logged it. */
@@ -113,9 +140,9 @@ export const change: Situation = async ({ cluster, leader, victim, strike, meanw
   const { lab, monitor, random } = cluster
   const members = monitor.members(leader)
   meanwhile()
-  const hasCome = random.chance(0.3) || (await lab.until(() => monitor.members(leader) !== members, 8 * ROUND_MS))
-  await lab.sleep(random.uniform() * cluster.pick([0, 3, 15]))
-  strike(cluster.pick([leader, victim]))
+  const hasCome = random.chance(0.2) || (await lab.until(() => monitor.members(leader) !== members, 8 * ROUND_MS))
+  await lab.sleep(random.uniform() * cluster.pick([0, 0, 3, 15]))
+  strike(cluster.pick([leader, leader, victim]), random.chance(0.8) ? NETWORK_FAULTS : STORAGE_FAULTS)
   return hasCome
 }
 

@@ -76,10 +76,16 @@ export class Workload {
     if (key === this.#counter) this.#openWrites--
     if (!isSuccess(reply)) return false
     const leaders = cluster.nodes.filter((each) => cluster.monitor.isLeader(each))
-    const readers = new Set([this.focus, this.#pick(cluster.inUse), ...leaders.filter((each) => each !== node)])
-    for (const reader of readers)
-      if (cluster.lab.program(reader).isListening) void cluster.request(reader, ['GET', key])
+    const others = this.#random.chance(0.5) ? [this.#pick(cluster.inUse)] : []
+    if (key === this.#counter) this.read(this.focus, ...others, ...leaders.filter((each) => each !== node))
     return true
+  }
+
+  /** Sends a `GET` of the counter to each of these nodes, and doesn't wait for the replies. */
+  read(...nodes: readonly string[]): void {
+    const cluster = this.#cluster
+    for (const node of new Set(nodes))
+      if (cluster.lab.program(node).isListening) void cluster.request(node, ['GET', this.#counter])
   }
 
   /** Gives one part after another a new value, until `bytes` are written, a write fails, or `isDone` returns true. */
