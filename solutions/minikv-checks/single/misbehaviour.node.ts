@@ -197,7 +197,18 @@ export const MISBEHAVIOUR_CHECKS: readonly Check[] = inCheckpoints(
         }
         client.socket.end()
         lab.note('the client sends four commands, and closes its sending side')
-        await expectAll(lab, 'every command that was sent before the FIN is answered', list, replies)
+        const promise = 'every command that was sent before the FIN is answered'
+        await expectAll(lab, promise, list, replies)
+        // These replies are too large for the connection's buffers, so some are still unsent when the input ends.
+        const slow = lab.connect()
+        const large = [['SET', 'b', 'x'.repeat(200_000)], ...Array.from({ length: 20 }, () => ['GET', 'b'])]
+        slow.socket.pause()
+        const later = large.map((command) => slow.send(...command))
+        slow.socket.end()
+        lab.note('another client asks for large replies, closes its sending side, and reads only later')
+        await lab.sleep(500)
+        slow.socket.resume()
+        await expectAll(lab, promise, large, later)
       },
     }),
     simulated({

@@ -176,9 +176,15 @@ export const SUPERVISOR_CHECKS: readonly Check[] = inCheckpoints(
   [
     simulated({
       name: 'what a failed sync leaves in the page cache is not trusted',
-      seeds: 2,
+      seeds: 3,
       isExhaustive: true,
       run: async (lab) => {
+        // The file is then shorter after the recovery than the program has found it.
+        if (lab.sim.seed === 3) {
+          const prompt = await Prompt.start(lab)
+          await prompt.send(['SET', 'a', '0'])
+          await tearWrite(lab, prompt, -3, false)
+        }
         const client = await start(lab)
         failSyncKeepingCache(lab)
         await attempt(lab, client, commands('SET a 2'))
