@@ -1,7 +1,7 @@
 /** Step 5a: electing a leader. */
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { requireLocalAnswers } from '#minikv-checks/cluster/links.node'
-import { boot, ROUND_MS } from '#minikv-checks/cluster/moves.node'
+import { boot, isPreCandidate, ROUND_MS } from '#minikv-checks/cluster/moves.node'
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
@@ -36,12 +36,15 @@ async function requireStableLeader(cluster: Cluster): Promise<void> {
     lab.fail('without faults, the leader stays', `${before} lost its role, although there had been no fault for 5 s.`)
 }
 
-/** Returns the next of these nodes to raise its term. */
+/** Returns the next of these nodes to raise its term, or to ask for votes in a trial. */
 async function nextCandidate(cluster: Cluster, nodes: Nodes): Promise<string | undefined> {
   const { lab, monitor } = cluster
   await lab.until(() => nodes.every((node) => monitor.term(node) >= 0), ROUND_MS)
   const term = Math.max(...nodes.map((node) => monitor.term(node)))
-  const find = () => nodes.find((node) => monitor.term(node) > term)
+  const sentBy = (node: string) => cluster.nodes.reduce((sum, to) => sum + cluster.network.sent(node, to), 0)
+  const sent = nodes.map(sentBy)
+  const find = () =>
+    nodes.find((node, at) => monitor.term(node) > term || (isPreCandidate(cluster, node) && sentBy(node) !== sent[at]))
   await lab.until(() => find() !== undefined, cluster.patienceMs)
   return find()
 }

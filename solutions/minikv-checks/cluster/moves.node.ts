@@ -57,6 +57,11 @@ export async function offer(cluster: Cluster, node: string, ...commands: readonl
   for (const command of commands) await cluster.within(15, cluster.send(node, ...command))
 }
 
+/** Whether a node says that it is in a trial election, as with `role:precandidate`. A design need not say so. */
+export function isPreCandidate({ monitor }: Cluster, node: string): boolean {
+  return /^pre/i.test(monitor.role(node) ?? '')
+}
+
 /**
  * Tries to make a node the next leader. Its voters are paused while it campaigns alone, so that its term is ahead when
  * they resume. Returns at the moment at which any of them leads, with all other nodes cut off.
@@ -74,7 +79,12 @@ export async function favour(cluster: Cluster, node: string, voters: Nodes): Pro
   cluster.split()
   cluster.pause(...voters)
   const term = Math.max(...voters.map((voter) => monitor.term(voter) + (monitor.isLeader(voter) ? 1 : 2)))
-  await lab.until(() => monitor.term(node) >= term, cluster.patienceMs)
+  await lab.until(() => monitor.term(node) >= term || isPreCandidate(cluster, node), cluster.patienceMs)
+  // With PreVote, its term stays. Its requests come first when the voters resume, but a leader would refuse them.
+  for (const leader of voters.filter((voter) => isPreCandidate(cluster, node) && monitor.isLeader(voter))) {
+    cluster.resume(leader)
+    await lab.until(() => !monitor.isLeader(leader), cluster.patienceMs)
+  }
   const { lastTerm } = monitor
   cluster.split([node, ...voters])
   cluster.resume(...voters)

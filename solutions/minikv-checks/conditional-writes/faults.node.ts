@@ -192,6 +192,7 @@ export const FAULT_CHECKS: readonly Check[] = [
     async run(cluster, seed) {
       const logBytes = variant(seed, [600, 1, 5_000])
       const rounds = await Rounds.start(cluster, {
+        name: 'conditional writes',
         situations: [snapshot, catchUp],
         data: SMALL,
         logBytes,

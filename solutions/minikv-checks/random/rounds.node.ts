@@ -22,7 +22,7 @@ type Background = 'none' | 'another node is down' | 'slow link' | 'slow disk' | 
 type Ending = 'none' | 'an append fails' | 'the victim restarts' | 'all restart' | 'the leader is lost'
 
 const BACKGROUNDS: readonly Background[] = [
-  ...(['none', 'another node is down', 'another node is down', 'slow link', 'slow disk', 'slow disk'] as const),
+  ...(['none', 'another node is down', 'another node is down', 'slow link', 'slow disk'] as const),
   ...(['late request', 'late messages'] as const),
 ]
 const ENDINGS: readonly Ending[] = [
@@ -36,9 +36,13 @@ const ENDINGS: readonly Ending[] = [
 
 /** What the rounds of a check draw from, and what they demand. */
 export interface Settings {
+  /** Checks with different names combine their faults differently. */
+  readonly name: string
   readonly situations: readonly Situation[]
   readonly data: Data
   readonly logBytes: number
+  /** Whether the victim's disk is slow in every second round, besides the round's other faults. */
+  readonly hasSlowDisks?: boolean
   /** Whether every member must serve commands after the faults, which needs step 7b. */
   readonly catchesUp: boolean
 }
@@ -56,7 +60,7 @@ export interface Operation {
 }
 
 /** The numbers of a check's rounds run on from seed to seed. Each `choices.length` of them get every choice once. */
-function deal<T>(label: string, round: number, choices: readonly T[]): T {
+function dealt<T>(label: string, round: number, choices: readonly T[]): T {
   const random = new Random(1 + Math.floor(round / choices.length)).fork(label)
   const order = choices.map((choice) => ({ choice, rank: random.uniform() })).sort((a, b) => a.rank - b.rank)
   return order[round % choices.length]?.choice as T // the index is in range
@@ -98,15 +102,19 @@ export class Rounds {
     const peerOf = (node: string) => (node === leader ? (cluster.others(leader)[0] ?? leader) : leader)
     workload.focus = victim
     const stopWriting = workload.start()
-    await this.#startBackground(deal('background', round, BACKGROUNDS), leader, victim)
+    const deal = <T>(what: string, choices: readonly T[]) => dealt(`${this.#settings.name} ${what}`, round, choices)
+    const background = deal('background', BACKGROUNDS)
+    if (this.#settings.hasSlowDisks && background !== 'slow disk' && deal('disk', [true, false]))
+      faults.start('slow disk', victim, leader)
+    await this.#startBackground(background, leader, victim)
     const ends: End[] = []
     const scene: Scene = {
       ...{ cluster, faults, workload, leader, victim },
       snapshotBytes: Math.max(this.#settings.logBytes, this.#dataBytes / 2),
-      strike: (node, choices) => void ends.push(faults.start(deal('strike', round, choices), node, peerOf(node))),
+      strike: (node, choices) => void ends.push(faults.start(deal('strike', choices), node, peerOf(node))),
       meanwhile: () => operation?.begin(),
     }
-    if (await deal('situation', round, this.#settings.situations)(scene)) this.hits++
+    if (await deal('situation', this.#settings.situations)(scene)) this.hits++
     workload.read(leader, victim)
     if (random.chance(0.25)) {
       await lab.sleep(random.uniform() * ROUND_MS)
@@ -118,7 +126,7 @@ export class Rounds {
     for (const end of ends) await end()
     await this.#writeAgain()
     stopWriting()
-    await this.#end(deal('ending', round, ENDINGS), victim)
+    await this.#end(deal('ending', ENDINGS), victim)
     await faults.endAll()
     await cluster.start(...new Set([...cluster.members, ...(operation ? [operation.node] : [])]))
     await operation?.finish()
