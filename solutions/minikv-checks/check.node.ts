@@ -174,12 +174,14 @@ function tasksOf(listed: readonly Listed[], options: CheckOptions): readonly Tas
       if (selected?.includes(check.name) === false) return []
       if (seed !== undefined) return [{ check, index, seeds: [seed] }]
       const count = check.isExhaustive ? check.seeds : Math.max(check.seeds, seeds)
-      return Array.from({ length: Math.ceil(count / SEEDS_PER_JOB) }, (_, job) => {
-        const skipped = job * SEEDS_PER_JOB
+      // Two workers can share a check, so that a checkpoint's result doesn't wait for its longest check alone.
+      const size = check.isSearch || check.isOptional ? SEEDS_PER_JOB : Math.min(SEEDS_PER_JOB, Math.ceil(count / 2))
+      return Array.from({ length: Math.ceil(count / size) }, (_, job) => {
+        const skipped = job * size
         return {
           check,
           index,
-          seeds: Array.from({ length: Math.min(SEEDS_PER_JOB, count - skipped) }, (_, at) => skipped + at + 1),
+          seeds: Array.from({ length: Math.min(size, count - skipped) }, (_, at) => skipped + at + 1),
         }
       })
     }),

@@ -1,6 +1,6 @@
 /** What `runJob` is asked to run, and what it saves of a run that failed. */
 
-/** A check's seeds are split into jobs of this size, which several workers can share. */
+/** A check's seeds are split into jobs of at most this size, which several workers can share. */
 export const SEEDS_PER_JOB = 50
 
 /** Some seeds of one check. */

@@ -113,6 +113,11 @@ export class Rounds {
       snapshotBytes: Math.max(this.#settings.logBytes, this.#dataBytes / 2),
       strike: (node, choices) => void ends.push(faults.start(deal('strike', choices), node, peerOf(node))),
       meanwhile: () => operation?.begin(),
+      weaken: () => {
+        const [other] = cluster.others(cluster.leaderAmong(cluster.working) ?? leader, victim)
+        if (background === 'another node is down' && other !== undefined)
+          faults.start(cluster.pick(['kill', 'cut']), other, leader)
+      },
     }
     if (await deal('situation', this.#settings.situations)(scene)) this.hits++
     workload.read(leader, victim)
@@ -156,8 +161,7 @@ export class Rounds {
     const follower = victim === leader ? other : victim
     if (background === 'slow link') faults.start(background, follower, leader)
     else if (background === 'slow disk') faults.start(background, victim, leader)
-    else if (background === 'another node is down') faults.start(cluster.pick(['kill', 'cut']), other, leader)
-    else if (background !== 'none') {
+    else if (background === 'late request' || background === 'late messages') {
       const node = cluster.pick([follower, other])
       const end = faults.start(background === 'late request' ? 'late from' : 'late to', node, leader)
       void this.#workload.write(node)

@@ -24,6 +24,8 @@ export interface Scene {
   strike(node: string, faults: readonly Fault[]): void
   /** Call it once at a moment at which the cluster is busy. An operator may then change the members. */
   meanwhile(): void
+  /** Call it once the situation no longer needs the other nodes. In some rounds, one of them then goes down. */
+  weaken(): void
 }
 
 /** Brings a state about, and calls `strike` in it. Resolves with false if the state never came. */
@@ -46,6 +48,7 @@ async function atDiskCall(scene: Scene, cause: (hasStruck: () => boolean) => Pro
   await lab.until(() => aim.hasStruck, 8 * ROUND_MS)
   aim.stop()
   if (aim.hasStruck && delayMs !== undefined) await lab.sleep(delayMs).then(strike)
+  if (!aim.hasStruck) strike()
   await caused
   return aim.hasStruck
 }
@@ -68,6 +71,7 @@ async function atPiece({ cluster, leader, victim, strike }: Scene, cause: () => 
 
 /** The victim takes a snapshot of its own. */
 export const snapshot: Situation = (scene) => {
+  scene.weaken()
   scene.meanwhile()
   return atDiskCall(scene, (hasStruck) => scene.workload.fill(3 * scene.snapshotBytes, hasStruck))
 }
@@ -81,6 +85,7 @@ export const catchUp: Situation = async (scene) => {
   if (victim === leader) await awaitSuccessor(cluster, leader)
   scene.meanwhile()
   await workload.fill(3 * scene.snapshotBytes)
+  scene.weaken()
   cluster.reset(victim) // or its links would deliver all that it has missed
   if (!cluster.lab.program(victim).isRunning) await endAway() // before the aim, so that no crash interrupts its start
   return cluster.random.chance(0.5) ? atDiskCall(scene, endAway) : atPiece(scene, endAway)
@@ -100,6 +105,7 @@ export const election: Situation = async (scene) => {
   const hasCome = await (moment === 'campaign'
     ? lab.until(campaigns, cluster.patienceMs)
     : awaitSuccessor(cluster, leader))
+  scene.weaken()
   scene.meanwhile()
   workload.read(...cluster.members)
   if (moment === 'first write') await cluster.within(2 * ROUND_MS, workload.write())
@@ -129,6 +135,7 @@ export const reelection: Situation = async (scene) => {
   await endPause()
   scene.meanwhile()
   await cluster.within(2 * ROUND_MS, workload.write())
+  scene.weaken()
   faults.deliverLate()
   await lab.sleep(ROUND_MS / 4)
   strike(cluster.leaderAmong(cluster.working) ?? leader, NETWORK_FAULTS)
@@ -136,9 +143,10 @@ export const reelection: Situation = async (scene) => {
 }
 
 /** The leader has just received a change of the members, or has just logged it. */
-export const change: Situation = async ({ cluster, leader, victim, strike, meanwhile }) => {
+export const change: Situation = async ({ cluster, leader, victim, strike, meanwhile, weaken }) => {
   const { lab, monitor, random } = cluster
   const members = monitor.members(leader)
+  weaken()
   meanwhile()
   const hasCome = random.chance(0.2) || (await lab.until(() => monitor.members(leader) !== members, 8 * ROUND_MS))
   await lab.sleep(random.uniform() * cluster.pick([0, 0, 3, 15]))

@@ -72,7 +72,7 @@ async function perform(session: Session, job: Job | PlayJob): Promise<WorkerMess
 const checks = all.map(({ step, check }) => {
   const { name, entry = 'main.ts', seeds = 1, isExhaustive = false, isOptional = false } = check
   const checkpoint = check.checkpoint === undefined ? {} : { checkpoint: `${step}.${check.checkpoint}` }
-  return { step, ...checkpoint, name, entry, seeds, isExhaustive, isOptional }
+  return { step, ...checkpoint, name, entry, seeds, isExhaustive, isOptional, isSearch: check.guide !== undefined }
 })
 post({ kind: 'ready', checks })
 const watchdog = new Worker(new URL('minikv-watchdog.mjs', import.meta.url), { workerData: pulse })
