@@ -1,0 +1,206 @@
+/** Mistakes of which a page warns, and which only one variant of one check exposes. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { root } from '../../../chapters/commands/root.ts'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
+
+type Edit = readonly [file: string, text: string, replacement: string]
+
+interface Mistake {
+  readonly mistake: string
+  /** The checkpoint whose program is edited, and whose check runs. */
+  readonly step: string
+  readonly names: RegExp
+  /** If a change moves the seed that exposes the mistake, `ANY_SEED=1` names the new one. */
+  readonly seed: number
+  readonly edits: readonly Edit[]
+  /** A part of the failure, or of the warning if the check is optional. */
+  readonly says: string
+}
+
+const checkStep = checkStepInWarmWorker()
+
+function insertBefore(file: string, text: string, code: string): Edit {
+  return [file, text, `${code}\n${text}`]
+}
+
+const MISTAKES: readonly Mistake[] = [
+  {
+    mistake: 'destroys a socket when its input ends',
+    step: '3b.3',
+    names: /sending side/,
+    seed: 1,
+    edits: [['server.ts', 'destroyOnReturn: false', 'destroyOnReturn: true']],
+    says: 'every command that was sent before the FIN is answered',
+  },
+  {
+    mistake: 'counts a torn tail as synced',
+    step: '4a.2',
+    names: /page cache/,
+    seed: 3,
+    edits: [
+      insertBefore('log.ts', 'await fs.truncate(path, length)', 'const { size } = await fs.stat(path)'),
+      ['log.ts', 'new Log(file, path, length)', 'new Log(file, path, size)'],
+    ],
+    says: 'replies stay true when the disk fails',
+  },
+  {
+    mistake: 'replies again when a command is applied after its deadline',
+    step: '6a.1',
+    names: /true reply/,
+    seed: 1,
+    edits: [
+      ['cluster.ts', 'this.#waiting.delete(request.id)', 'if (replies === timedOut) error.late = result'],
+      insertBefore(
+        'server.ts',
+        'for (const reply of replies)',
+        "replies[0]?.late?.then(() => socket.write(':1\\r\\n'))",
+      ),
+    ],
+    says: 'arrived when no command was waiting',
+  },
+  {
+    mistake: 'sheds a command that it has proposed',
+    step: '6a.2',
+    names: /overloaded/,
+    seed: 3,
+    edits: [
+      insertBefore(
+        'cluster.ts',
+        'return refuse(commands, `',
+        "this.#send(this.#status.leader, { type: 'proposal', request: { id: randomUUID(), commands } })",
+      ),
+    ],
+    says: 'a command that got NOTDONE never takes effect',
+  },
+  {
+    mistake: 'keeps only the last thousand IDs',
+    step: '6b',
+    names: /many other commands/,
+    seed: 2,
+    edits: [
+      insertBefore(
+        'state-machine.ts',
+        'this.#appliedIds.add(request.id)',
+        'if (this.#appliedIds.size >= 1000) this.#appliedIds.delete(this.#appliedIds.values().next().value)',
+      ),
+    ],
+    says: 'a command applies at most once',
+  },
+  {
+    mistake: 'has no upper limit on its backoff',
+    step: '6b',
+    names: /whenever the leader dies/,
+    seed: 10,
+    edits: [['retry.ts', 'BACKOFF_MS_MAX = 800', 'BACKOFF_MS_MAX = Infinity']],
+    says: 'a follower retries a command until it has the real result',
+  },
+  {
+    mistake: 'takes no snapshot after a DEL',
+    step: '7a.1',
+    names: /deleting the data/,
+    seed: 1,
+    edits: [['compactor.ts', 'appended + deleted', 'appended']],
+    says: 'After the only key was deleted',
+  },
+  {
+    mistake: 'takes a snapshot that is cut short for a torn append',
+    step: '7a.2',
+    names: /ends inside/,
+    seed: 1,
+    edits: [['snapshot-file.ts', 'found < expected', 'false']],
+    says: 'GET b returned (nil)',
+  },
+  {
+    mistake: 'votes as if an empty log ended in term 0',
+    step: '7a.3',
+    names: /empty log refuses/,
+    seed: 3,
+    edits: [['raft.ts', 'lastTerm: this.#state.termAt(lastIndex)', 'lastTerm: this.#state.entries.at(-1)?.term ?? 0']],
+    says: 'GET x',
+  },
+  {
+    mistake: 'appends during the switch to a new file',
+    step: '7a.6',
+    names: /writes during/,
+    seed: 1,
+    edits: [['log.ts', 'new Lock()', '{ run: (task) => task() }']],
+    says: 'exited with code 1', // the next start finds a gap in the log
+  },
+  {
+    mistake: "keeps an earlier leader's pieces",
+    step: '7b.2',
+    names: /predecessor/,
+    seed: 1,
+    edits: [
+      ['raft.ts', 'this.#receiver.accept(', '(this.receiver ??= new SnapshotReceiver()).accept('],
+      // A snapshot may list its keys in any order. Ours has the same one on every node, which hides the mistake.
+      ['store.ts', 'key, value }))', 'key, value })).sort(() => Math.random() - 0.5)'],
+    ],
+    says: "the follower has exactly the leader's data",
+  },
+  {
+    mistake: 'repeats a read only if its own connection breaks',
+    step: '7c.2',
+    names: /whenever the leader dies/,
+    seed: 4,
+    edits: [['retry.ts', ' || isReadOnly(request)', '']],
+    says: 'a follower retries a command until it has the real result',
+  },
+  {
+    mistake: 'answers MEMBER ahead of earlier commands',
+    step: '7d.2',
+    names: /malformed/,
+    seed: 1,
+    edits: [['service.ts', '[...before, reply, ...after]', '[reply, ...before, ...after]']],
+    says: 'MEMBER keeps its place',
+  },
+  {
+    mistake: 'ignores a leader that it does not know as a member',
+    step: '7d.5',
+    names: /missed the change/,
+    seed: 1,
+    edits: [
+      insertBefore(
+        'raft.ts',
+        'if (term < this.#state.term)',
+        "if (message.type === 'append' && this.#peers.length > 0 && !this.#peers.includes(from)) return",
+      ),
+    ],
+    says: 'every member executes commands',
+  },
+  {
+    mistake: 'does not answer a message of an older term',
+    step: '7d.5',
+    names: /votes before/,
+    seed: 2,
+    edits: [['raft.ts', "this.#send(from, { type: 'newerTerm' })", 'undefined']],
+    says: 'a majority has a leader within 5 s',
+  },
+]
+
+test.for(MISTAKES)('checkpoint $step finds a program that $mistake', { timeout: 120_000 }, async (mistake) => {
+  const { step, names, seed, edits, says } = mistake
+  const files = new Map(programAfter(root, step))
+  // The checks have to find each mistake from outside.
+  const silence: readonly Edit[] = files.has('inspection.ts')
+    ? [['inspection.ts', 'inspection.hasSubscribers', 'false']]
+    : []
+  for (const [file, text, replacement] of [...edits, ...silence]) {
+    const parts = files.get(file)?.split(text) ?? []
+    expect(parts, `${file} contains ${text} once`).toHaveLength(2)
+    files.set(file, parts.join(replacement))
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFiles(folder, files)
+  const pinned = process.env.ANY_SEED ? undefined : seed
+  const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
+  const { failure, warning } = checks[0] ?? expect.unreachable('no check has that name')
+  if (failure !== undefined) expect.soft(failure.seed).toBe(seed)
+  expect((failure?.text ?? warning)?.replaceAll(/\s+/g, ' ')).toContain(says)
+})
