@@ -32,6 +32,17 @@ async function leaveBehind(cluster: Cluster, follower: string): Promise<void> {
   cluster.flags = ['--log-bytes', String(100 * LOG_BYTES)]
 }
 
+/** Neither node restarts before this transfer, so each still has whatever the last one left behind. */
+async function transferAgain(cluster: Cluster, follower: string): Promise<void> {
+  cluster.isolate(follower)
+  await serve(cluster, 'SET', 'seat', 'Ben')
+  await fill(cluster)
+  await aimAtTransfer(cluster, follower)
+  cluster.reset(follower)
+  cluster.heal()
+  await requireCaughtUp(cluster, follower)
+}
+
 /** Cuts the leader off, so that the follower is the only witness of the writes that the third node has missed. */
 async function relyOn(cluster: Cluster, follower: string, leader: string, ...keys: readonly string[]): Promise<void> {
   cluster.reset(...cluster.others(follower, leader))
@@ -164,9 +175,9 @@ async function overtake(cluster: Cluster, seed: number): Promise<void> {
 export const INSTALL_CHECKS: readonly Check[] = [
   scenario({
     name: 'a follower catches up after the leader has deleted its entries',
-    seeds: 1,
+    seeds: 2,
     promise: DURABLE,
-    async run(cluster) {
+    async run(cluster, seed) {
       const { lab } = cluster
       const [, follower] = await bootWith(cluster)
       await leaveBehind(cluster, follower)
@@ -182,14 +193,7 @@ export const INSTALL_CHECKS: readonly Check[] = [
           'a follower that has caught up serves commands',
           `At ${follower}, GET seat returned ${showReply(reply)}.`,
         )
-      // Neither node restarts before the second transfer, so each still has whatever the first one left behind.
-      cluster.isolate(follower)
-      await serve(cluster, 'SET', 'seat', 'Ben')
-      await fill(cluster)
-      await aimAtTransfer(cluster, follower)
-      cluster.reset(follower)
-      cluster.heal()
-      await requireCaughtUp(cluster, follower)
+      if (seed % 2 === 0) await transferAgain(cluster, follower)
       await audit(cluster, follower, 'seat', 'n')
     },
   }),
