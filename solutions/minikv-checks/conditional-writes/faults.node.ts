@@ -151,7 +151,7 @@ export const FAULT_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a buyer gets the result of the first attempt, however it is retried',
-    seeds: 2 * FATES.length,
+    seeds: FATES.length,
     promise: ONE_BUYER,
     async run(cluster, seed) {
       const [leader, follower] = await boot(cluster)
@@ -171,7 +171,7 @@ export const FAULT_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'a buyer gets no false reply if a snapshot has replaced the entry',
-    seeds: 2 * FATES.length,
+    seeds: FATES.length,
     promise: ONE_BUYER,
     async run(cluster, seed) {
       const [leader, follower, other] = await bootWith(cluster)

@@ -54,6 +54,7 @@ function positionsOf(earlier: Files, files: Files): readonly (readonly [path: st
   })
 }
 
+/** Starts the program on damaged files. Fails unless it has the keys `a`, `n` and `b`, or exits and changes no file. */
 export async function startDamaged(lab: Lab, files: Files, expected: Expectations): Promise<void> {
   const program = lab.program()
   const prompt = await Prompt.start(lab)

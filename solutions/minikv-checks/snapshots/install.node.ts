@@ -93,7 +93,7 @@ async function deliverLate(cluster: Cluster, seed: number): Promise<void> {
   const answers = cluster.network.sent(follower, first)
   release()
   await lab.sleep(ROUND_MS / 2)
-  lab.aimsAt('the follower answers the late snapshot', cluster.network.sent(follower, first) > answers)
+  lab.aimsAt('the late snapshot gets a reply', cluster.network.sent(follower, first) > answers)
   cluster.reset(leader)
   for (const end of holds) end()
   await relyOn(cluster, follower, leader, 'n', 'seat')

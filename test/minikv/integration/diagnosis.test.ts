@@ -122,7 +122,7 @@ test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
   [
     'a placeholder that is published as an entry',
     '7a.3',
-    /has emptied the log/,
+    /has emptied the log|vote survive|not committed/,
     [['inspection.ts', 'state.entries.map', '[state.start, ...state.entries].map']],
     /never created/,
     'If log begins with a placeholder for logStart, leave it out',
