@@ -13,8 +13,16 @@ import { CANCEL, type Listed, type Position, type WorkerMessage } from '#minikv-
 
 const FRAMES_MAX = 3
 const STDERR_LENGTH_MAX = 4_000
-/** A larger young generation halves the time of the checks that move megabytes. */
-const NODE_FLAGS = ['--max-semi-space-size=32', '--max-old-space-size=2048']
+/**
+ * A larger young generation halves the time of the checks that move megabytes. The workers keep all cores busy, so
+ * threads for the garbage collector would only add work.
+ */
+const NODE_FLAGS = [
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=32',
+  '--single-threaded-gc',
+  '--max-old-space-size=2048',
+]
 /** A program in an endless loop keeps its worker from reading `CANCEL`. */
 const CANCEL_MS_MAX = 500
 /** A worker that a program has left with a larger heap is not used for another program. */
