@@ -20,6 +20,8 @@ import {
 import { SAME_MEMBERS } from '#minikv-checks/members/removal.node'
 
 const EVERY_MEMBER = 'every member executes commands'
+/** A leader may forget a learner that has been silent for this long, but not a member. */
+const LONG_ABSENCE_MS = 12_000
 
 /** Gives d an entry that only the leader shares, and kills the leader. The other two need d's vote, so only d can win. */
 async function leaveToNewcomer(cluster: Cluster): Promise<void> {
@@ -79,6 +81,12 @@ export const JOINING_CHECKS: readonly Check[] = [
       if (!(await add(cluster, 'd'))) return
       await requireAgreement(cluster, SAME_MEMBERS)
       await requireResults(cluster, EVERY_MEMBER, ['d'], ['SET', 'z', '1'])
+      if (seed % 2 === 1) {
+        cluster.crash('kill', 'd')
+        await cluster.lab.sleep(LONG_ABSENCE_MS)
+        await cluster.start('d')
+        await requireResults(cluster, EVERY_MEMBER, ['d'], ['SET', 'z', '2'])
+      }
       await cluster.within(4 * ROUND_MS, cluster.send('d', 'GET', 'x'))
       const leader = await cluster.leader()
       const [first = '', second = ''] = cluster.others(leader, 'd')

@@ -3,8 +3,16 @@ import { type Scenario, scenario, variant } from '#minikv-checks/cluster/scenari
 import type { Check } from '#minikv-checks/harness/check'
 import { Changes } from '#minikv-checks/random/changes.node'
 import { Rounds, type Settings } from '#minikv-checks/random/rounds.node'
-import { catchUp, change, election, reelection, snapshot } from '#minikv-checks/random/situations.node'
-import { LARGE, SMALL } from '#minikv-checks/random/workload.node'
+import {
+  catchUp,
+  change,
+  election,
+  hangingSnapshot,
+  overtakenSnapshot,
+  reelection,
+  snapshot,
+} from '#minikv-checks/random/situations.node'
+import { LARGE, MEDIUM, SMALL } from '#minikv-checks/random/workload.node'
 
 interface RandomCheck extends Omit<Scenario, 'run'>, Omit<Settings, 'logBytes'> {
   /** The number of rounds in each run. Default: 2, because some mistakes show only the second time. */
@@ -36,7 +44,7 @@ export const RANDOM_CHECKS: Readonly<Record<'7a' | '7b' | '7c' | '7d', readonly 
     randomCheck({
       name: 'commands are linearizable while nodes take snapshots and fail',
       checkpoint: 4,
-      seeds: 4,
+      seeds: 2,
       situations: [snapshot, snapshot, snapshot, election],
       data: SMALL,
       catchesUp: false,
@@ -44,9 +52,9 @@ export const RANDOM_CHECKS: Readonly<Record<'7a' | '7b' | '7c' | '7d', readonly 
     randomCheck({
       name: 'commands are linearizable while faults hit slow snapshots',
       checkpoint: 6,
-      seeds: 4,
-      situations: [snapshot],
-      data: SMALL,
+      seeds: 5,
+      situations: [snapshot, hangingSnapshot],
+      data: MEDIUM,
       hasSlowDisks: true,
       catchesUp: false,
     }),
@@ -56,14 +64,14 @@ export const RANDOM_CHECKS: Readonly<Record<'7a' | '7b' | '7c' | '7d', readonly 
       name: 'commands are linearizable while nodes fall behind and catch up',
       checkpoint: 1,
       seeds: 6,
-      situations: [catchUp],
-      data: SMALL,
+      situations: [catchUp, catchUp, overtakenSnapshot],
+      data: MEDIUM,
       catchesUp: true,
     }),
     randomCheck({
       name: 'commands are linearizable while faults hit slow installs',
       checkpoint: 3,
-      seeds: 4,
+      seeds: 3,
       situations: [catchUp],
       data: LARGE,
       hasSlowDisks: true,

@@ -1,14 +1,20 @@
 /** The faults from which the random checks draw. Each has its own end, so that any of them can overlap. */
+
 import type { Random } from '#message-passing/random'
 import type { Cluster, Crash } from '#minikv-checks/cluster/cluster.node'
 import { ROUND_MS } from '#minikv-checks/cluster/moves.node'
 import { list, type Nodes } from '#minikv-checks/cluster/network.node'
+import { diskOf } from '#minikv-checks/single/disk-faults.node'
 import { slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import { showSize } from '#minikv-checks/snapshots/sizes.node'
 import { SlowLinks } from '#minikv-checks/snapshots/slow-links.node'
 
 /** How long all data takes on a slow disk or a slow link. That leaves time for an election, or for another fault. */
 const SLOW_MS = 400
+/** How long a call takes at most on a slow disk, besides its bytes. That widens the gaps between a snapshot's calls. */
+const SLOW_CALL_MS = 12
+/** How long the one disk call takes that `hangs`. Meanwhile, a node can restart its replica or install a snapshot. */
+const HANG_MS = 1_200
 
 /** What can happen to a node. Nothing reaches a `deaf` node, and nothing leaves a `mute` one. */
 export type Fault =
@@ -18,6 +24,7 @@ export type Fault =
   | 'fails a write'
   | 'fails a sync'
   | 'stalls'
+  | 'hangs'
   | 'cut'
   | 'deaf'
   | 'mute'
@@ -53,6 +60,10 @@ export class Faults {
   readonly #random: Random
   readonly #slowBytesPerMs: number
   readonly #links: ReadonlyMap<string, SlowLinks>
+  /** For a node whose disk is slow, the function that returns the delay of its next call. */
+  readonly #callDelays = new Map<string, () => number>()
+  /** The nodes whose next disk call hangs. */
+  readonly #hanging = new Set<string>()
   readonly #blocks = new Set<Block>()
   readonly #ongoing = new Set<End>()
   /** Each function delivers the messages of a connection that has broken. */
@@ -64,6 +75,12 @@ export class Faults {
     this.#random = cluster.random.fork('faults')
     this.#slowBytesPerMs = dataBytes / SLOW_MS
     this.#links = new Map(cluster.nodes.map((node) => [node, new SlowLinks(cluster, node, Infinity)]))
+    for (const node of cluster.nodes) {
+      const disk = diskOf(cluster.lab, node)
+      const { drawLatencyMs } = disk
+      disk.drawLatencyMs = (kind) =>
+        drawLatencyMs.call(disk, kind) + (this.#hanging.delete(node) ? HANG_MS : (this.#callDelays.get(node)?.() ?? 0))
+    }
   }
 
   /**
@@ -106,6 +123,8 @@ export class Faults {
       case 'fails a sync':
       case 'stalls':
         return this.#breakDisk(node, fault)
+      case 'hangs':
+        return this.#hang(node)
       case 'cut':
         return this.#cut([node], others)
       case 'one link':
@@ -158,6 +177,15 @@ export class Faults {
       cluster.repairDisks(node)
       if (program.exit !== undefined) await cluster.start(node)
     }
+  }
+
+  #hang(node: string): End | undefined {
+    const { lab } = this.#cluster
+    if (!this.#cluster.acts()) return undefined
+    lab.noteFault(`the next disk call of ${node} takes ${HANG_MS / 1_000} s`)
+    this.#hanging.add(node)
+    const hung = lab.sleep(HANG_MS - 1) // its end is awaited until just before the call returns
+    return () => hung.then(() => void this.#hanging.delete(node))
   }
 
   #cut(some: Nodes, others: Nodes): (() => void) | undefined {
@@ -228,6 +256,12 @@ export class Faults {
     const { lab } = this.#cluster
     if (!this.#cluster.acts()) return undefined
     lab.noteFault(`the disk of ${node} syncs ${showSize(1_000 * this.#slowBytesPerMs)}/s`)
-    return slowDownSyncs(lab, node, this.#slowBytesPerMs)
+    const random = this.#random.fork(`disk ${node} ${lab.sim.nowMs}`)
+    this.#callDelays.set(node, () => random.uniform() * SLOW_CALL_MS)
+    const speedUp = slowDownSyncs(lab, node, this.#slowBytesPerMs)
+    return () => {
+      this.#callDelays.delete(node)
+      speedUp()
+    }
   }
 }

@@ -9,7 +9,7 @@ import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { requireResults } from '#minikv-checks/cluster/demands.node'
 import { ROUND_MS, serve } from '#minikv-checks/cluster/moves.node'
 import { type End, Faults, NETWORK_FAULTS, STORAGE_FAULTS } from '#minikv-checks/random/faults.node'
-import { awaitSuccessor, type Scene, type Situation } from '#minikv-checks/random/situations.node'
+import { awaitSuccessor, crashBeforeRepair, type Scene, type Situation } from '#minikv-checks/random/situations.node'
 import { type Data, Workload } from '#minikv-checks/random/workload.node'
 import { bootWith } from '#minikv-checks/snapshots/moves.node'
 
@@ -19,7 +19,13 @@ const LINEARIZABLE = 'the cluster behaves like one store'
 type Background = 'none' | 'another node is down' | 'slow link' | 'slow disk' | 'late request' | 'late messages'
 
 /** What happens between the fault and the reads. */
-type Ending = 'none' | 'an append fails' | 'the victim restarts' | 'all restart' | 'the leader is lost'
+type Ending =
+  | 'none'
+  | 'an append fails'
+  | 'the victim restarts'
+  | 'the victim restarts early'
+  | 'all restart'
+  | 'the leader is lost'
 
 const BACKGROUNDS: readonly Background[] = [
   ...(['none', 'another node is down', 'another node is down', 'slow link', 'slow disk'] as const),
@@ -29,7 +35,7 @@ const ENDINGS: readonly Ending[] = [
   'none',
   'an append fails',
   'the victim restarts',
-  'the victim restarts',
+  'the victim restarts early',
   'all restart',
   'the leader is lost',
 ]
@@ -129,9 +135,11 @@ export class Rounds {
     await this.#linger(leader)
     await operation?.insist()
     for (const end of ends) await end()
-    await this.#writeAgain()
+    const ending = deal('ending', ENDINGS)
+    if (ending === 'the victim restarts early') await crashBeforeRepair(scene, () => this.#writeAgain())
+    else await this.#writeAgain()
     stopWriting()
-    await this.#end(deal('ending', ENDINGS), victim)
+    await this.#end(ending, victim)
     await faults.endAll()
     await cluster.start(...new Set([...cluster.members, ...(operation ? [operation.node] : [])]))
     await operation?.finish()
@@ -191,7 +199,7 @@ export class Rounds {
   async #end(ending: Ending, victim: string): Promise<void> {
     const [cluster, faults] = [this.#cluster, this.#faults]
     const leader = cluster.leaderAmong(cluster.working) ?? victim
-    if (ending === 'none') return
+    if (ending === 'none' || ending === 'the victim restarts early') return
     if (ending === 'an append fails') {
       // A supervisor then reads the files again, in the same process.
       faults.start(cluster.pick(['fails a write', 'fails a sync']), victim, leader)

@@ -1,7 +1,7 @@
 /** What the cluster is in the middle of when a round's fault strikes. A fault at a random time would rarely hit any of these. */
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { ROUND_MS } from '#minikv-checks/cluster/moves.node'
-import { type Fault, type Faults, NETWORK_FAULTS, STORAGE_FAULTS } from '#minikv-checks/random/faults.node'
+import { type End, type Fault, type Faults, NETWORK_FAULTS, STORAGE_FAULTS } from '#minikv-checks/random/faults.node'
 import type { Workload } from '#minikv-checks/random/workload.node'
 import { aimAtSnapshot } from '#minikv-checks/snapshots/disk.node'
 
@@ -89,6 +89,66 @@ export const catchUp: Situation = async (scene) => {
   cluster.reset(victim) // or its links would deliver all that it has missed
   if (!cluster.lab.program(victim).isRunning) await endAway() // before the aim, so that no crash interrupts its start
   return cluster.random.chance(0.5) ? atDiskCall(scene, endAway) : atPiece(scene, endAway)
+}
+
+/** Crashes the victim after `wait`, or as soon as it begins another snapshot, which would replace a damaged file. */
+export async function crashBeforeRepair(
+  { cluster, victim, strike }: Scene,
+  wait: () => Promise<unknown>,
+): Promise<void> {
+  const crash = () => strike(victim, ['power failure', 'power failure', 'kill'])
+  const aim = aimAtSnapshot(cluster.lab, victim, 1, crash, { isCreation: true })
+  await wait()
+  aim.stop()
+  if (!aim.hasStruck) crash()
+}
+
+/** Makes one of the first disk calls of the victim's next snapshot hang. Returns the end of that fault. */
+async function hangInSnapshot({
+  cluster,
+  faults,
+  workload,
+  leader,
+  victim,
+  snapshotBytes,
+}: Scene): Promise<End | undefined> {
+  let end: End | undefined
+  const aim = aimAtSnapshot(cluster.lab, victim, cluster.random.integer(2, 6), () => {
+    end = faults.start('hangs', victim, leader)
+  })
+  await workload.fill(3 * snapshotBytes, () => aim.hasStruck)
+  await cluster.lab.until(() => aim.hasStruck, 4 * ROUND_MS)
+  aim.stop()
+  return end
+}
+
+/** The victim's own snapshot hangs halfway, and continues after the fault. */
+export const hangingSnapshot: Situation = async (scene) => {
+  const { cluster, workload, victim } = scene
+  const endHang = await hangInSnapshot(scene)
+  scene.weaken()
+  scene.meanwhile()
+  scene.strike(victim, ['fails a write', 'fails a sync', 'fails a sync', 'cut'])
+  await cluster.within(ROUND_MS, workload.write())
+  await endHang?.()
+  if (cluster.random.chance(0.7)) await crashBeforeRepair(scene, () => cluster.within(2 * ROUND_MS, workload.write()))
+  return endHang !== undefined
+}
+
+/** The victim's own snapshot hangs halfway, and continues after the victim has got a newer one from the leader. */
+export const overtakenSnapshot: Situation = async (scene) => {
+  const { cluster, faults, workload, leader } = scene
+  const victim = scene.victim === leader ? (cluster.others(leader)[0] ?? leader) : scene.victim
+  const endHang = await hangInSnapshot({ ...scene, victim })
+  const endCut = faults.start('cut', victim, leader)
+  scene.meanwhile()
+  await workload.fill(2.5 * scene.snapshotBytes)
+  scene.weaken()
+  cluster.reset(victim)
+  await endCut()
+  await endHang?.()
+  await crashBeforeRepair({ ...scene, victim }, () => cluster.lab.sleep(cluster.pick([ROUND_MS, 4 * ROUND_MS])))
+  return endHang !== undefined
 }
 
 /** The leader is lost, and the others elect its successor. */

@@ -23,6 +23,8 @@ export interface Data {
 
 /** It fits into one message. */
 export const SMALL: Data = { parts: 4, partBytes: 1_000 }
+/** Most designs write it to the disk in several calls. */
+export const MEDIUM: Data = { parts: 6, partBytes: 6_000 }
 /** Most designs send it in several pieces. */
 export const LARGE: Data = { parts: 16, partBytes: 9_000 }
 

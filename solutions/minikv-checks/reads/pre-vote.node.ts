@@ -1,10 +1,12 @@
 /** Checkpoint 7c.4: a node that can't win an election doesn't start one. */
+
 import { awaitAim } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
-import { bootWithData, requireLeaderStays, requireResults } from '#minikv-checks/cluster/demands.node'
+import { bootWithData, requireLeaderStays, requireResults, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import { ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
+import { Transfer } from '#minikv-checks/snapshots/transfer.node'
 
 const UNDISTURBED = "a node that can't win an election doesn't depose the leader"
 /** Long enough for TCP to retransmit, and for a node to connect again. */
@@ -48,6 +50,29 @@ async function raiseOneTerm(cluster: Cluster, seed: number): Promise<readonly [a
   return [ahead, ahead === first ? second : first]
 }
 
+/** The leader's only follower is in a long transfer, so the pieces and their replies have to do the heartbeats' work. */
+async function leadThroughTransfer(cluster: Cluster): Promise<void> {
+  const { lab, monitor, nodes } = cluster
+  const transfer = await Transfer.begin(cluster, 1_200_000, 500_000)
+  const { follower } = transfer
+  await transfer.reach(32_000)
+  await lab.until(() => nodes.every((node) => monitor.term(node) === monitor.lastTerm), RECOVERY_MS)
+  const leader = await cluster.leader()
+  const [third = ''] = cluster.others(leader, follower)
+  await requireLeaderStays(
+    cluster,
+    'the pieces of a snapshot and their replies count as heartbeats',
+    leader,
+    async () => {
+      cluster.split([leader, follower], [follower, third])
+      await lab.sleep(1_500)
+    },
+  )
+  lab.aimsAt('the transfer has lasted all that time', transfer.isUnfinished)
+  cluster.block([follower, third], [leader])
+  await requireStepDown(cluster, 'a transfer does not keep a leader without replies in its role', leader)
+}
+
 /** The checks of checkpoint 7c.4, the simplest first. */
 export const PRE_VOTE_CHECKS: readonly Check[] = [
   scenario({
@@ -75,6 +100,7 @@ export const PRE_VOTE_CHECKS: readonly Check[] = [
       })
     },
   }),
+  scenario({ name: 'a follower in a long transfer still supports its leader', seeds: 1, run: leadThroughTransfer }),
   scenario({
     name: 'two of five nodes that were cut off together return quietly',
     seeds: 1,

@@ -95,7 +95,16 @@ async function readAtNewLeader(cluster: Cluster, seed: number): Promise<void> {
   if (seed % 4 === 3) await cluster.reboot('kill', heir)
   const leader = await cluster.leader()
   cluster.lab.aimsAt("the new leader doesn't know that the write is committed", commitIndexAt(cluster, leader) < index)
-  await readOften(cluster, leader)
+  if (seed % 4 !== 2) return readOften(cluster, leader)
+  // The lagging follower asks too. The old leader returns, so that the first commit doesn't wait for that follower.
+  const answers = cluster.network.sent(behind, leader)
+  await cluster.lab.until(() => cluster.network.sent(behind, leader) > answers, ROUND_MS)
+  cluster.block([leader], [behind])
+  const reading = Promise.all([readOften(cluster, leader), readOften(cluster, behind)])
+  await cluster.start(old)
+  await cluster.within(4 * ROUND_MS, cluster.send(leader, 'GET', 'x'))
+  cluster.heal()
+  await reading
 }
 
 /** Sends reads and writes on one connection, a few at a time and without waiting for replies. */
@@ -214,6 +223,12 @@ export const FOLLOWER_READ_CHECKS: readonly Check[] = [
       await cluster.within(ROUND_MS, cluster.send(follower, 'GET', 'x'))
       cluster.block([leader], [follower])
       if (seed % 2 === 0) await serve(cluster, 'SET', 'y', bulk('y'))
+      if (seed % 4 === 0) {
+        // An earlier read waits there too, for an index that the follower reaches sooner.
+        await serve(cluster, 'SET', 'y', bulk('w'))
+        await offer(cluster, follower, ['GET', 'x'])
+        await serve(cluster, 'SET', 'y', bulk('z'))
+      }
       for (const value of '23') await serve(cluster, 'SET', 'x', value)
       if (seed % 4 > 1) cluster.reset(follower)
       else await offer(cluster, follower, ['GET', 'x'])

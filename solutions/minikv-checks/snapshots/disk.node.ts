@@ -15,6 +15,8 @@ export type DiskCall = 'write' | 'sync' | 'change'
 export interface AimOptions {
   /** Other kinds of call don't count. */
   readonly only?: DiskCall
+  /** Only a call that creates a file counts, as the first of most snapshots does. */
+  readonly isCreation?: boolean
   /** Keeps the call out of the story. */
   readonly isQuiet?: boolean
 }
@@ -70,10 +72,11 @@ export function aimAtSnapshot(
   host: string,
   atCall: number,
   strike: () => void,
-  { only, isQuiet }: AimOptions = {},
+  { only, isCreation, isQuiet }: AimOptions = {},
 ): Aim {
   let calls = 0
   const stop = beforeSnapshotCalls(lab, host, (call, action) => {
+    if (isCreation && !action.startsWith('create')) return
     if ((only !== undefined && call !== only) || ++calls !== atCall) return
     if (!isQuiet) lab.note(`${host} is about to ${action}`)
     strike()

@@ -99,11 +99,11 @@ async function deliverLate(cluster: Cluster, seed: number): Promise<void> {
   await relyOn(cluster, follower, leader, 'n', 'seat')
 }
 
-/** Makes the first or the second write or sync of a node's next snapshot fail. */
+/** Makes a write or a sync of a node's next snapshot fail. In many designs, the third sync is that of the directory. */
 function failInSnapshot(cluster: Cluster, node: string, fault: 'is full' | 'fails a sync', seed: number): Aim {
   const { lab } = cluster
   const strike = () => cluster.breakDisk(node, fault)
-  if (fault === 'fails a sync') return aimAtSnapshot(lab, node, 1 + (seed % 2), strike, { only: 'sync' })
+  if (fault === 'fails a sync') return aimAtSnapshot(lab, node, variant(seed, [1, 3, 2]), strike, { only: 'sync' })
   if (seed % 2 === 0) return aimAtSnapshot(lab, node, 2, strike, { only: 'write' })
   // Only the snapshot finds no room. If the appends after it failed too, they would make the node read its disk again.
   return aimAtSnapshot(lab, node, 1, () => cluster.acts() && lab.program(node).disk.failWrites(1), { only: 'write' })

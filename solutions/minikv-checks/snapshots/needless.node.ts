@@ -99,6 +99,11 @@ async function deliverSnapshot(cluster: Cluster, { leader, follower }: Parts): P
     lab.note(`${leader} sends ${follower} a large message, probably its snapshot`)
     cluster.block([follower], [leader])
     await lab.sleep(ROUND_MS / 2)
+    // The leader gets the reply, which may confirm too much, but what it sends next is lost.
+    cluster.block([leader], [follower])
+    cluster.unblock([follower], [leader])
+    await lab.sleep(ROUND_MS / 2)
+    cluster.reset(leader)
   }
   network.onMessage = undefined
   cluster.crash('kill', leader)

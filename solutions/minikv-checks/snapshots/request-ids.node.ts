@@ -17,6 +17,7 @@ import { directoryBytes, limitOf, requireSmall } from '#minikv-checks/snapshots/
 export const ONCE = 'a command applies at most once'
 const EXPIRY_MS = 30_000
 const CLIENTS = 100
+const RESTARTS = 12
 
 /** Lets a follower's connection to the leader open, which it may do only for its first command. */
 async function warmUp(cluster: Cluster, follower: string): Promise<void> {
@@ -59,6 +60,14 @@ async function sendMany(cluster: Cluster, count: number): Promise<void> {
     client.close()
   }
   await Promise.all(Array.from({ length: CLIENTS }, work))
+}
+
+/** Each run of the node sends a write, so that a design with sessions has many newer ones. */
+async function restartOften(cluster: Cluster, node: string): Promise<void> {
+  for (let count = 0; count < RESTARTS; count++) {
+    await cluster.reboot('kill', node)
+    await cluster.within(4 * ROUND_MS, cluster.request(node, ['SET', 'y', '1'], UNSEEN))
+  }
 }
 
 async function wait(cluster: Cluster, durationMs: number): Promise<void> {
@@ -130,17 +139,21 @@ export const EXPIRY_CHECKS: readonly Check[] = [
       cluster.heal()
       await cluster.within(5_000, replied)
       await read(cluster, 'n')
-      if (seed % 2 === 0) await cluster.reboot('kill', follower)
+      if (seed % 2 === 0) await restartOften(cluster, follower)
       else await sendMany(cluster, 2_000)
       await wait(cluster, seed % 2 === 0 ? EXPIRY_MS / 2 : 2 * EXPIRY_MS)
       await cluster.within(4 * ROUND_MS, cluster.send(follower, 'INCR', 'm'))
       await fill(cluster, 4, 20_000)
+      const [third = ''] = cluster.others(leader, follower)
+      await cluster.reboot('kill', third) // it then knows only the IDs in its snapshot
+      await lab.sleep(3 * ROUND_MS)
       lab.noteFault(`those old messages reach ${leader}`)
       const index = lastIndexAt(cluster, leader)
       release()
       await lab.sleep(3 * ROUND_MS)
       lab.aimsAt('the log gets the late copy', requestsAfter(cluster, leader, index) > 0)
       await read(cluster, 'n')
+      await cluster.within(4 * ROUND_MS, cluster.send(third, 'GET', 'n'))
     },
   }),
   scenario({

@@ -21,7 +21,7 @@ const VALUE_BYTES = 10_000
 const PIECE_BYTES_MIN = 4_000
 
 /** A follower that lacks the data, and is about to get it over a slow link. */
-class Transfer {
+export class Transfer {
   readonly follower: string
   readonly links: SlowLinks
   readonly #cluster: Cluster
