@@ -124,6 +124,23 @@ export const RETRY_CHECKS: readonly Check[] = [
     },
   }),
   scenario({
+    name: 'a command waits until its node knows the leader',
+    seeds: 1,
+    promise: ONCE,
+    async run(cluster) {
+      const { lab, monitor } = cluster
+      const [leader, follower] = await boot(cluster)
+      cluster.block([leader], [follower])
+      await cluster.reboot('kill', follower)
+      await lab.until(() => monitor.term(follower) >= 0, ROUND_MS) // it has recovered, in the term that it had
+      const result = requireResult(cluster, follower, 'n')
+      await lab.sleep(ROUND_MS / 2)
+      lab.aimsAt('the command waits', lab.calls.at(-1)?.reply === undefined)
+      cluster.heal()
+      await result
+    },
+  }),
+  scenario({
     name: 'a retry applies once, whether it reaches the same leader or the next',
     seeds: 4,
     promise: ONCE,

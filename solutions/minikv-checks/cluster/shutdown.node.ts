@@ -1,9 +1,11 @@
 /** Step 6c: a graceful stop. */
+import { connect } from 'node:net'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { boot, ROUND_MS, read } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import { type Check, simulated } from '#minikv-checks/harness/check'
 import type { Lab } from '#minikv-checks/harness/lab.node'
+import { PORT } from '#minikv-checks/harness/program.node'
 import { encode, errorCode, isSuccess, isUnanswered, showReply } from '#minikv-checks/harness/reply'
 
 const IDLE_EXIT_MS = 1_000
@@ -82,6 +84,10 @@ export const SHUTDOWN_CHECKS: readonly Check[] = [
     async run(lab, signal) {
       await lab.program().start()
       await lab.listening()
+      if (signal === 'SIGINT') {
+        lab.note('a client connects, sends nothing, and keeps its side open when the server closes')
+        connect({ host: lab.program().name, port: PORT, allowHalfOpen: true }).on('error', () => {})
+      }
       await lab.connect().send('SET', 'x', '1')
       await stop(lab, lab.program().name, signal, IDLE_EXIT_MS)
     },

@@ -16,6 +16,7 @@ import {
   requireAgreement,
   startSpare,
 } from '#minikv-checks/members/operator.node'
+import { WRONG_ADDRESS_CHECK } from '#minikv-checks/members/wrong-address.node'
 
 const CATCH_UP_FIRST = 'the leader adds a node only once it has nearly caught up'
 const NO_CHANGE = 'a command that got NOTDONE or ERR changes nothing'
@@ -83,6 +84,7 @@ export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
     },
   }),
   scenario({ name: 'a node that is still far behind is not added', seeds: 1, spares: 1, run: interruptCatchUp }),
+  WRONG_ADDRESS_CHECK,
   scenario({
     name: 'a node that is catching up counts toward no majority',
     seeds: 2,

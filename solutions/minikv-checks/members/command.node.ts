@@ -14,6 +14,8 @@ const MALFORMED: readonly Command[] = [
   ['ADD'],
   ['REMOVE'],
   ['FORGET', 'a'],
+  ['READD', 'd=d:7401'],
+  ['ADDS', 'd=d:7401'],
   ['REMOVE', 'a', 'b'],
   ['ADD', 'd=d:7401', 'e=e:7401'],
   ...[

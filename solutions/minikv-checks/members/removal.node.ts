@@ -7,7 +7,7 @@ import { offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
-import { isUnanswered } from '#minikv-checks/harness/reply'
+import { errorCode, isUnanswered } from '#minikv-checks/harness/reply'
 import {
   ask,
   countsAsMember,
@@ -36,6 +36,15 @@ async function removeRunning(cluster: Cluster, node: string, isCutOff: boolean):
   if (isCutOff) cluster.reset(node)
   cluster.heal()
   return true
+}
+
+/** Sends a removal to one node. A working majority knows the outcome, so the reply must not leave it open. */
+async function requireOutcome(cluster: Cluster, at: string, removed: string): Promise<void> {
+  const { lastTerm } = cluster.monitor
+  const reply = await ask(cluster, at, ['REMOVE', removed])
+  if (errorCode(reply) !== 'UNCERTAIN' || cluster.monitor.lastTerm > lastTerm) return
+  const seen = `At ${at}, MEMBER REMOVE ${removed} returned UNCERTAIN, although the leader and its majority kept working.`
+  cluster.lab.fail('a change returns OK once it is committed, or NOTDONE if it is not made', seen)
 }
 
 /** One member and the removed node are together. They would be a majority of the old members. */
@@ -90,8 +99,10 @@ export const REMOVAL_CHECKS: readonly Check[] = [
     name: 'MEMBER REMOVE takes a follower out of the cluster',
     seeds: 2,
     async run(cluster, seed) {
-      const [, follower] = await bootWithData(cluster)
+      const [leader, follower, other] = await bootWithData(cluster)
       if (seed % 2 === 0) cluster.crash('power failure', follower)
+      for (const node of [other, leader])
+        if (cluster.members.includes(follower)) await requireOutcome(cluster, node, follower)
       if (!(await removeFollower(cluster, follower))) return
       await requireAgreement(cluster, SAME_MEMBERS)
       for (const node of [follower, 'z'])
