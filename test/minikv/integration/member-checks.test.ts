@@ -93,6 +93,38 @@ const MISTAKES: readonly Mistake[] = [
     edits: [['replica.ts', 'this.#log.append(changes)', 'this.#log.append(changes).catch(() => {})']],
     promise: 'a change returns OK only once a majority has saved it',
   },
+  {
+    mistake: 'never answers a committed change',
+    step: '7d.3',
+    names: /REMOVE takes/,
+    seed: 1,
+    edits: [['replica.ts', 'this.#changer.answerIfCommitted()', '']],
+    promise: 'a change returns OK once it is committed, or NOTDONE if it is not made',
+  },
+  {
+    mistake: 'compares addresses without their ports',
+    step: '7d.6',
+    names: /mistyped/,
+    seed: 1,
+    edits: [['address.ts', ' && one.port === other.port', '']],
+    promise: "a new node may share a member's host",
+  },
+  {
+    mistake: "counts a late reply for a learner's new address",
+    step: '7d.6',
+    names: /mistyped/,
+    seed: 2,
+    edits: [['progress.ts', 'reply.round < this.firstRound', 'false']],
+    promise: 'adding an address at which nothing runs changes nothing',
+  },
+  {
+    mistake: 'forgets a silent member',
+    step: '7d.7',
+    names: /long time/,
+    seed: 1,
+    edits: [['leader.ts', 'isSilent && !this.#state.memberIds.includes(id)', 'isSilent']],
+    promise: 'every member executes commands',
+  },
 ]
 
 test.for(MISTAKES)('checkpoint $step fails a node that $mistake', async ({ step, names, seed, edits, promise }) => {
