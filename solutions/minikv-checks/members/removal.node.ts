@@ -44,7 +44,7 @@ async function requireOutcome(cluster: Cluster, at: string, removed: string): Pr
   const reply = await ask(cluster, at, ['REMOVE', removed])
   if (errorCode(reply) !== 'UNCERTAIN' || cluster.monitor.lastTerm > lastTerm) return
   const seen = `At ${at}, MEMBER REMOVE ${removed} returned UNCERTAIN, although the leader and its majority kept working.`
-  cluster.lab.fail('a change returns OK once it is committed, or NOTDONE if it is not made', seen)
+  cluster.lab.fail('a working majority answers a change with OK or NOTDONE', seen)
 }
 
 /** One member and the removed node are together. They would be a majority of the old members. */
@@ -69,15 +69,18 @@ async function pairWithRemoved(cluster: Cluster, seed: number): Promise<void> {
 
 /** A leader that is cut off logs a removal, perhaps takes a snapshot, and then gets its successor's entries instead. */
 async function overwriteChange(cluster: Cluster, seed: number): Promise<void> {
-  const hasSnapshot = seed % 3 === 0
+  const kind = variant(seed, ['running', 'restart', 'snapshot', 'late in the log'])
+  const hasSnapshot = kind === 'snapshot' || kind === 'late in the log'
   if (hasSnapshot) snapshotOften(cluster)
   const [old, follower] = await bootWithData(cluster)
   cluster.isolate(old)
+  // The successor's entries then end before the change's index, and reach it only after a snapshot.
+  if (kind === 'late in the log') await offer(cluster, old, ...Array.from({ length: 5 }, () => ['SET', 'y', 'old']))
   const asking = ask(cluster, old, ['REMOVE', follower])
   await cluster.within(ROUND_MS, asking)
   if (hasSnapshot) await offer(cluster, old, filler(), filler(), filler())
   await cluster.lab.sleep(ROUND_MS)
-  if (seed % 3 !== 1) await cluster.reboot('kill', old)
+  if (kind === 'restart' || kind === 'snapshot') await cluster.reboot('kill', old)
   const rest = cluster.others(old)
   await cluster.lab.until(() => cluster.leaderAmong(rest) !== undefined, cluster.patienceMs)
   await serve(cluster, 'SET', 'x', '2')
@@ -86,6 +89,7 @@ async function overwriteChange(cluster: Cluster, seed: number): Promise<void> {
   cluster.reset(old)
   cluster.heal()
   await cluster.within(cluster.patienceMs, asking)
+  if (kind === 'late in the log') await fillLog(cluster)
   const promise = 'when a change is overwritten, the earlier members return'
   await requireAgreement(cluster, promise)
   await cluster.reboot('kill', old)
@@ -142,7 +146,7 @@ export const REMOVAL_CHECKS: readonly Check[] = [
       await requireAgreement(cluster, SAME_MEMBERS)
     },
   }),
-  scenario({ name: 'a change that is overwritten is undone', seeds: 3, run: overwriteChange }),
+  scenario({ name: 'a change that is overwritten is undone', seeds: 4, run: overwriteChange }),
   scenario({
     name: 'the members survive restarts, snapshots and their transfer',
     seeds: 2,

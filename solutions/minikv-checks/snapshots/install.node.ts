@@ -6,6 +6,7 @@ import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
+import { hasDiskFailed } from '#minikv-checks/single/disk-faults.node'
 import { type Aim, aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import {
   bootWith,
@@ -76,20 +77,32 @@ async function strandSnapshot(cluster: Cluster, from: string, to: string): Promi
   }
 }
 
+/** The follower then reads its state from its disk again. Unlike a crash, that keeps the old connection open. */
+async function failOneWrite(cluster: Cluster, follower: string, leader: string): Promise<void> {
+  cluster.breakDisk(follower, 'is full')
+  void cluster.send(leader, 'SET', 'y', '1')
+  await awaitAim(cluster.lab, 'a write fails at the follower', () => hasDiskFailed(cluster.lab, follower), ROUND_MS)
+  cluster.repairDisks(follower)
+}
+
 async function deliverLate(cluster: Cluster, seed: number): Promise<void> {
   const { lab } = cluster
   const [first, follower] = await bootWith(cluster)
   await leaveBehind(cluster, follower)
-  if (seed % 3 === 0) cluster.flags = ['--log-bytes', String(LOG_BYTES)] // it then has a newer snapshot of its own
+  const when = variant(seed, ['at once', 'after a pause', 'after a snapshot', 'after a failed write'])
+  const hasOwnSnapshot = when === 'after a snapshot' || when === 'after a failed write'
+  if (hasOwnSnapshot) cluster.flags = ['--log-bytes', String(LOG_BYTES)]
   const release = await strandSnapshot(cluster, first, follower)
   const leader = await requireCaughtUp(cluster, follower)
-  if (seed % 3 === 0) await fill(cluster, 2)
+  if (hasOwnSnapshot) await fill(cluster, 2)
   await serve(cluster, 'INCR', 'n')
-  await lab.sleep(seed % 3 === 1 ? 0 : 2 * ROUND_MS)
+  await lab.sleep(when === 'at once' ? 0 : 2 * ROUND_MS)
+  if (when === 'after a failed write') await failOneWrite(cluster, follower, leader)
   // The leader's next append would repair the damage.
   const holds = lab.world.tcp
     .socketsOf(leader)
     .flatMap(({ peer, pipe }) => (peer.host === follower ? [pipe.hold()] : []))
+  if (when === 'after a failed write') await lab.sleep(2 * ROUND_MS) // it recovers
   const answers = cluster.network.sent(follower, first)
   release()
   await lab.sleep(ROUND_MS / 2)
@@ -230,7 +243,7 @@ export const INSTALL_CHECKS: readonly Check[] = [
     promise: DURABLE,
     run: interrupt,
   }),
-  scenario({ name: 'a snapshot that arrives late takes no node back', seeds: 3, promise: DURABLE, run: deliverLate }),
+  scenario({ name: 'a snapshot that arrives late takes no node back', seeds: 4, promise: DURABLE, run: deliverLate }),
   NEEDLESS_SNAPSHOT_CHECK,
   scenario({
     name: "an installed snapshot has the leader's request IDs",

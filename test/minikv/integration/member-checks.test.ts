@@ -99,7 +99,7 @@ const MISTAKES: readonly Mistake[] = [
     names: /REMOVE takes/,
     seed: 1,
     edits: [['replica.ts', 'this.#changer.answerIfCommitted()', '']],
-    promise: 'a change returns OK once it is committed, or NOTDONE if it is not made',
+    promise: 'a working majority answers a change with OK or NOTDONE',
   },
   {
     mistake: 'compares addresses without their ports',
