@@ -44,7 +44,7 @@ async function requireOutcome(cluster: Cluster, at: string, removed: string): Pr
   const reply = await ask(cluster, at, ['REMOVE', removed])
   if (errorCode(reply) !== 'UNCERTAIN' || cluster.monitor.lastTerm > lastTerm) return
   const seen = `At ${at}, MEMBER REMOVE ${removed} returned UNCERTAIN, although the leader and its majority kept working.`
-  cluster.lab.fail('a working majority answers a change with OK or NOTDONE', seen)
+  cluster.lab.fail('with a working majority, a change returns OK or NOTDONE', seen)
 }
 
 /** One member and the removed node are together. They would be a majority of the old members. */
@@ -85,7 +85,7 @@ async function overwriteChange(cluster: Cluster, seed: number): Promise<void> {
   await cluster.lab.until(() => cluster.leaderAmong(rest) !== undefined, cluster.patienceMs)
   await serve(cluster, 'SET', 'x', '2')
   cluster.lab.aimsAt("only the old leader's log has the change", !countsAsMember(cluster, old, follower))
-  if (hasSnapshot) cluster.lab.aimsAt('the old leader has a snapshot', logStartAt(cluster, old) > 0)
+  if (kind === 'snapshot') cluster.lab.aimsAt('the old leader has a snapshot', logStartAt(cluster, old) > 0)
   cluster.reset(old)
   cluster.heal()
   await cluster.within(cluster.patienceMs, asking)

@@ -94,12 +94,20 @@ const MISTAKES: readonly Mistake[] = [
     promise: 'a change returns OK only once a majority has saved it',
   },
   {
+    mistake: 'remembers an overwritten change beyond the end of its log',
+    step: '7d.3',
+    names: /overwritten/,
+    seed: 4,
+    edits: [['raft-state.ts', 'each.index < index', 'true']],
+    promise: 'when a change is overwritten, the earlier members return',
+  },
+  {
     mistake: 'never answers a committed change',
     step: '7d.3',
     names: /REMOVE takes/,
     seed: 1,
     edits: [['replica.ts', 'this.#changer.answerIfCommitted()', '']],
-    promise: 'a working majority answers a change with OK or NOTDONE',
+    promise: 'with a working majority, a change returns OK or NOTDONE',
   },
   {
     mistake: 'compares addresses without their ports',
