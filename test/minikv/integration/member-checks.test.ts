@@ -1,4 +1,4 @@
-/** The checks of steps 7c and 7d on our program with the mistakes that are hardest to expose. */
+/** The checks of steps 7b to 7d on our program with the mistakes that are hardest to expose. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -32,6 +32,14 @@ const PLAIN_FIRST_ENTRY: Edit = [
 ]
 
 const MISTAKES: readonly Mistake[] = [
+  {
+    mistake: 'forgets at a restart that its snapshot is committed',
+    step: '7b.1',
+    names: /arrives late/,
+    seed: 4,
+    edits: [['raft-state.ts', 'this.commit(change.snapshot.index)', '']],
+    promise: 'the cluster behaves like one store',
+  },
   {
     mistake: 'reads before its first commit as leader',
     step: '7c.1',

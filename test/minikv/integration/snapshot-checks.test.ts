@@ -37,15 +37,6 @@ const MISTAKES = [
   ['7a.6', 'drops the writes during a snapshot', /writes during/, 5, 'log.ts', 'this.#tail?.push(bytes)', ''],
   [
     '7b.1',
-    'forgets that its snapshot is committed',
-    /arrives late/,
-    4,
-    'raft-state.ts',
-    'this.commit(change.snapshot.index)',
-    '',
-  ],
-  [
-    '7b.1',
     'installs an old snapshot',
     /arrives late/,
     1,

@@ -25,27 +25,38 @@ const runs = all.flatMap(({ check, checkpoint }, index): readonly Run[] => {
   })
 })
 
-const hits = new Set<string>()
-const minikvProbes: Probes = {
-  hit(id, differs) {
+class Recorder implements Probes {
+  readonly #hits = new Set<string>()
+
+  hit(id: string, differs?: () => boolean): void {
     try {
-      if (!hits.has(id) && (differs?.() ?? true)) hits.add(id)
+      if (!this.#hits.has(id) && (differs?.() ?? true)) this.#hits.add(id)
     } catch {
-      hits.add(id)
+      this.#hits.add(id)
     }
-  },
-  when(id, truth, value) {
-    if (Boolean(value) === truth) hits.add(id)
+  }
+
+  when<T>(id: string, truth: boolean, value: T): T {
+    if (Boolean(value) === truth) this.#hits.add(id)
     return value
-  },
+  }
+
+  /** Returns the IDs that have been recorded since the last call. */
+  take(): readonly string[] {
+    const ids = [...this.#hits]
+    this.#hits.clear()
+    return ids
+  }
 }
+
+const minikvProbes = new Recorder()
 Object.assign(globalThis, { minikvProbes })
 
 /** What the watchdog reads: the number of events, the seed, and 1 during a run. */
 const pulse = new Uint32Array(new SharedArrayBuffer(12))
 new Worker(new URL('minikv-watchdog.mjs', import.meta.url), { workerData: pulse }).unref()
 const cpuUsage = process.cpuUsage.bind(process)
-const jobs = on(process, 'message')
+const jobs = on(process, 'message') as AsyncIterable<[Job]> // `Runner` sends only jobs
 process.on('disconnect', () => process.exit())
 process.send?.(runs)
 await interception.during(
@@ -53,11 +64,10 @@ await interception.during(
   async (shared) => {
     // Without a result of `watch`, `runJob` returns the run that it already has.
     const session = { shared, beat: () => void Atomics.add(pulse, 0, 1), watch: async () => undefined as never }
-    for await (const [job] of jobs as AsyncIterable<[Job]>) {
+    for await (const [job] of jobs) {
       const listed = all[job.index]
       if (listed === undefined) throw new RangeError(`there is no check number ${job.index}`)
       const [before, eventsBefore] = [cpuUsage(), Atomics.load(pulse, 0)]
-      hits.clear()
       Atomics.store(pulse, 2, 1)
       const failed = await runJob(session, listed.check, job, listed.checkpoint)
       Atomics.store(pulse, 2, 0)
@@ -66,7 +76,7 @@ await interception.during(
         failure: failed && brokenOf(failed.violation).promise,
         cpuMs: Math.ceil((user + system) / 1_000),
         events: Atomics.load(pulse, 0) - eventsBefore,
-        hits: [...hits],
+        hits: minikvProbes.take(),
       }
       process.send?.(outcome)
     }
