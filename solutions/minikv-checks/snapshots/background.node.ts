@@ -5,7 +5,7 @@ import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
 import { hasDiskFailed } from '#minikv-checks/single/disk-faults.node'
-import { aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
+import { type Aim, aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import { restartApart } from '#minikv-checks/snapshots/log-start.node'
 import {
   attempt,
@@ -118,12 +118,32 @@ async function failAppend(cluster: Cluster, seed: number): Promise<void> {
   await audit(cluster, leader, 'n', 'm')
 }
 
+/** Cuts the power once the sync after a snapshot's rename has ended. The next append's sync would also save the rest. */
+function crashAfterSwitch(cluster: Cluster, node: string): Aim {
+  const { lab } = cluster
+  const { disk } = lab.program(node)
+  const rename = aimAtSnapshot(lab, node, 2, () => {}, { only: 'change' })
+  const aim = { hasStruck: false, stop: () => {} }
+  let hasSynced = false
+  const stopWatching = lab.afterEachEvent(() => {
+    if (!rename.hasStruck) return
+    if (disk.pendingSyncs > 0) hasSynced = true
+    else aim.hasStruck ||= hasSynced
+  })
+  aim.stop = () => {
+    stopWatching()
+    rename.stop()
+    if (aim.hasStruck) cluster.crash('power failure', node)
+  }
+  return aim
+}
+
 /** The checks of checkpoint 7a.6, the simplest first. */
 export const BACKGROUND_CHECKS: readonly Check[] = [
   scenario({ name: 'a slow snapshot delays no command, and causes no election', seeds: 1, run: keepWorking }),
   scenario({
     name: 'writes during a snapshot survive a crash at any point',
-    seeds: 6,
+    seeds: 7,
     promise: DURABLE,
     async run(cluster, seed) {
       const [leader, follower] = await bootWith(cluster)
@@ -132,7 +152,8 @@ export const BACKGROUND_CHECKS: readonly Check[] = [
       const how = variant(seed, ['power failure', 'torn write', 'kill', 'power failure', 'power failure'])
       // A crash during the second snapshot also shows what the switch to the first one has lost.
       const atCall = 5 + (seed % CALLS_PER_SNAPSHOT) + variant(seed, [CALLS_PER_SNAPSHOT, 0])
-      await writeUntilCrash(cluster, crashInSnapshot(cluster, victim, how, atCall), how, 80, 4_000)
+      const aim = seed % 7 === 0 ? crashAfterSwitch(cluster, victim) : crashInSnapshot(cluster, victim, how, atCall)
+      await writeUntilCrash(cluster, aim, how, 80, 4_000)
       speedUp()
       await audit(cluster, victim, 'n', 'm', 'page')
     },
