@@ -242,12 +242,12 @@ export class Cluster {
     return this.lab.fail('a majority has a leader within 5 s', seen)
   }
 
-  /** Sends a command on a connection of its own, unless shrinking skips it. */
+  /** Sends a command on a connection on which no other waits, unless shrinking skips it. */
   async send(node: string, ...command: Command): Promise<string> {
     return this.acts() ? this.request(node, command) : SKIPPED
   }
 
-  /** Sends a command on a connection of its own. */
+  /** Sends a command on a connection on which no other waits. */
   request(node: string, command: Command, options: ClientOptions = {}): Promise<string> {
     return this.#connections.request(node, command, { name: `at ${node}`, timeoutMs: 30_000, ...options })
   }

@@ -14,7 +14,7 @@ const RETRY_MS = 3_000
 const BACKOFF_MS_MAX = 1_500
 /** Most designs retry within this time, once they know a leader. */
 const RETRY_WAIT_MS = 1_000
-/** An election that begins this late still ends within the 2.5 s that step 6b allows. */
+/** An election is held up for this long. If it then ends too late for a retry, `requireResult` excuses the error. */
 const SLOW_ELECTION_MS = 2_000
 /** Long enough for a forwarded command to be committed. */
 const COMMIT_MS = 40

@@ -2,7 +2,7 @@
 import { awaitAim, commitIndexAt, lastIndexAt, needsSnapshot } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, boot, favour, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
-import { keepBehind, releaseRetry, requireResult } from '#minikv-checks/cluster/retries.node'
+import { keepBehind, releaseRetry } from '#minikv-checks/cluster/retries.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import { buy, ONE_BUYER } from '#minikv-checks/conditional-writes/races.node'
 import type { Check } from '#minikv-checks/harness/check'
@@ -156,11 +156,8 @@ export const FAULT_CHECKS: readonly Check[] = [
     async run(cluster, seed) {
       const [leader, follower] = await boot(cluster)
       const hasFailover = seed % 2 === 1
-      // The election and the wait for the retry may together outlast the deadline.
-      const send = () =>
-        hasFailover
-          ? cluster.send(follower, ...buy(SEAT, 'ada'))
-          : requireResult(cluster, follower, SEAT, 'SET', 'ada', 'NX')
+      // The faults and the wait for the retry may together outlast the deadline, so UNCERTAIN is allowed.
+      const send = () => cluster.send(follower, ...buy(SEAT, 'ada'))
       const { replied } = await buyUnanswered(cluster, follower, variant(seed, FATES), send)
       keepBehind(cluster, follower)
       if (hasFailover) await cluster.reboot('kill', leader)

@@ -40,14 +40,32 @@ export type Fault =
 
 /** The faults that test what a node saves. */
 export const STORAGE_FAULTS: readonly Fault[] = [
-  ...(['kill', 'power failure', 'torn write', 'crash of all'] as const),
-  ...(['is full', 'fails a write', 'fails a sync', 'fails a sync', 'stalls'] as const),
+  'kill',
+  'power failure',
+  'torn write',
+  'crash of all',
+  'is full',
+  'fails a write',
+  'fails a sync',
+  'fails a sync',
+  'stalls',
 ]
 
 /** The faults that test what a node sends, and what it believes about the others. */
 export const NETWORK_FAULTS: readonly Fault[] = [
-  ...(['cut', 'cut', 'deaf', 'deaf', 'mute', 'one link', 'pair', 'pause'] as const),
-  ...(['reset', 'late from', 'late to', 'kill', 'power failure'] as const),
+  'cut',
+  'cut',
+  'deaf',
+  'deaf',
+  'mute',
+  'one link',
+  'pair',
+  'pause',
+  'reset',
+  'late from',
+  'late to',
+  'kill',
+  'power failure',
 ]
 
 /** Ends a fault. Only the first call has an effect. */
@@ -99,6 +117,11 @@ export class Faults {
   /** Ends all faults, the latest first. Late messages stay on their way. */
   async endAll(): Promise<void> {
     for (const end of [...this.#ongoing].toReversed()) await end()
+  }
+
+  /** Call it once the nodes have recovered. */
+  forbidExits(): void {
+    for (const node of this.#cluster.working) this.#cluster.lab.program(node).mayExit = false
   }
 
   /** Delivers the messages of the connections that have broken. Returns false if there are none. */
@@ -167,7 +190,7 @@ export class Faults {
     }
   }
 
-  /** A program may exit if its disk fails while it starts or recovers, so any exit is allowed here. */
+  /** A program may exit if its disk fails while it starts or recovers, so any exit is allowed until `forbidExits`. */
   #breakDisk(node: string, fault: Parameters<Cluster['breakDisk']>[1]): End {
     const cluster = this.#cluster
     const program = cluster.lab.program(node)
@@ -248,7 +271,10 @@ export class Faults {
     lab.noteFault(`the links to ${node} carry ${showSize(1_000 * links.bytesPerMs)}/s`)
     return () => {
       links.bytesPerMs = Infinity
-      lab.note(`the links to ${node} are fast again`)
+      // A design that resends on a timer can queue many seconds of data, and the fault would last that long.
+      const isCongested = links.backlogMs > SLOW_MS
+      if (isCongested) this.#cluster.network.reset(node)
+      lab.note(`the links to ${node} are fast again${isCongested ? ', and its connections are reset' : ''}`)
     }
   }
 

@@ -28,8 +28,13 @@ type Ending =
   | 'the leader is lost'
 
 const BACKGROUNDS: readonly Background[] = [
-  ...(['none', 'another node is down', 'another node is down', 'slow link', 'slow disk'] as const),
-  ...(['late request', 'late messages'] as const),
+  'none',
+  'another node is down',
+  'another node is down',
+  'slow link',
+  'slow disk',
+  'late request',
+  'late messages',
 ]
 const ENDINGS: readonly Ending[] = [
   'none',
@@ -115,7 +120,11 @@ export class Rounds {
     await this.#startBackground(background, leader, victim)
     const ends: End[] = []
     const scene: Scene = {
-      ...{ cluster, faults, workload, leader, victim },
+      cluster,
+      faults,
+      workload,
+      leader,
+      victim,
       snapshotBytes: Math.max(this.#settings.logBytes, this.#dataBytes / 2),
       strike: (node, choices) => void ends.push(faults.start(deal('strike', choices), node, peerOf(node))),
       meanwhile: () => operation?.begin(),
@@ -144,6 +153,7 @@ export class Rounds {
     await cluster.start(...new Set([...cluster.members, ...(operation ? [operation.node] : [])]))
     await operation?.finish()
     await this.#verify()
+    faults.forbidExits()
     if (random.chance(0.7)) await this.deliverLate()
   }
 

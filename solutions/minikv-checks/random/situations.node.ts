@@ -1,4 +1,5 @@
 /** What the cluster is in the middle of when a round's fault strikes. A fault at a random time would rarely hit any of these. */
+import { needsSnapshot } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { ROUND_MS } from '#minikv-checks/cluster/moves.node'
 import { type End, type Fault, type Faults, NETWORK_FAULTS, STORAGE_FAULTS } from '#minikv-checks/random/faults.node'
@@ -28,7 +29,7 @@ export interface Scene {
   weaken(): void
 }
 
-/** Brings a state about, and calls `strike` in it. Resolves with false if the state never came. */
+/** Brings a state about, and calls `strike` in it. Resolves with whether the state came, which only an aim may rely on. */
 export type Situation = (scene: Scene) => Promise<boolean>
 
 /** Strikes at one of the victim's disk calls for a snapshot, or shortly after it, while `cause` runs. */
@@ -85,10 +86,11 @@ export const catchUp: Situation = async (scene) => {
   if (victim === leader) await awaitSuccessor(cluster, leader)
   scene.meanwhile()
   await workload.fill(3 * scene.snapshotBytes)
+  const isBehind = needsSnapshot(cluster, victim, cluster.leaderAmong(cluster.working) ?? leader)
   scene.weaken()
   cluster.reset(victim) // or its links would deliver all that it has missed
   if (!cluster.lab.program(victim).isRunning) await endAway() // before the aim, so that no crash interrupts its start
-  return cluster.random.chance(0.5) ? atDiskCall(scene, endAway) : atPiece(scene, endAway)
+  return (await cluster.pick([atDiskCall, atPiece])(scene, endAway)) && isBehind
 }
 
 /** Crashes the victim after `wait`, or as soon as it begins another snapshot, which would replace a damaged file. */
@@ -208,7 +210,7 @@ export const change: Situation = async ({ cluster, leader, victim, strike, meanw
   const members = monitor.members(leader)
   weaken()
   meanwhile()
-  const hasCome = random.chance(0.2) || (await lab.until(() => monitor.members(leader) !== members, 8 * ROUND_MS))
+  const hasCome = random.chance(0.8) && (await lab.until(() => monitor.members(leader) !== members, 8 * ROUND_MS))
   await lab.sleep(random.uniform() * cluster.pick([0, 0, 3, 15]))
   strike(cluster.pick([leader, leader, victim]), random.chance(0.8) ? NETWORK_FAULTS : STORAGE_FAULTS)
   return hasCome

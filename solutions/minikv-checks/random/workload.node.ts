@@ -14,6 +14,8 @@ const OPEN_WRITES_MAX = 5
 const PAUSE_MS_MAX = 200
 /** Lets the slower follower get an entry before the next one. */
 const PART_PAUSE_MS = 10
+/** That many outlast an election. */
+const FAILED_PARTS_MAX = 3
 
 /** The data that fills the store and the logs: the keys `part-1`, `part-2` and so on. */
 export interface Data {
@@ -90,26 +92,27 @@ export class Workload {
       if (cluster.lab.program(node).isListening) void cluster.request(node, ['GET', this.#counter])
   }
 
-  /** Gives one part after another a new value, until `bytes` are written, a write fails, or `isDone` returns true. */
+  /** Gives one part after another a new value, until `bytes` are written, several writes have failed, or `isDone` returns true. */
   async fill(bytes: number, isDone = (): boolean => false): Promise<void> {
     const cluster = this.#cluster
     const { parts, partBytes } = this.#data
-    const leader = this.#leader
     if (!cluster.acts()) return
-    let count = 0
-    for (; count * partBytes < bytes && !isDone(); count++) {
+    let [count, failures] = [0, 0]
+    while (count * partBytes < bytes && failures < FAILED_PARTS_MAX && !isDone()) {
       const version = ++this.#partWrites
       const key = `part-${1 + (version % parts)}`
       const value = `v${version}-${noise(version, partBytes)}`.slice(0, partBytes)
       // A snapshot must also remove the keys that it lacks.
       const isDeleted = version > parts && this.#random.chance(0.1)
       const command: Command = isDeleted ? ['DEL', key] : ['SET', key, value]
-      const reply = await cluster.request(leader, command, { isQuiet: true, timeoutMs: 6 * ROUND_MS })
+      const reply = await cluster.request(this.#leader, command, { isQuiet: true, timeoutMs: 6 * ROUND_MS })
       this.#expected.set(key, isSuccess(reply) ? (isDeleted ? '(nil)' : `"${value}"`) : undefined)
-      if (!isSuccess(reply)) break
+      if (isSuccess(reply)) count++
+      else failures++
       await cluster.lab.sleep(PART_PAUSE_MS)
     }
-    if (count > 0) cluster.lab.note(`at ${leader}: ${count} writes to the keys part-N (${showSize(partBytes)} each)`)
+    if (count > 0)
+      cluster.lab.note(`at ${this.#leader}: ${count} writes to the keys part-N (${showSize(partBytes)} each)`)
   }
 
   /** Reads every key at every node. Only an unexpected reply is read again for the history and the story. */

@@ -65,7 +65,13 @@ async function leadThroughTransfer(cluster: Cluster): Promise<void> {
     leader,
     async () => {
       cluster.split([leader, follower], [follower, third])
-      await lab.sleep(1_500)
+      // A design may reply only after the last piece. Its leader then rightly steps down.
+      let repliedMs = cluster.nowMs
+      cluster.network.onMessage = (from, to) => {
+        if (from === follower && to === leader) repliedMs = cluster.nowMs
+      }
+      lab.aimsAt('the follower keeps replying', !(await lab.until(() => cluster.nowMs - repliedMs > 300, 1_500)))
+      cluster.network.onMessage = undefined
     },
   )
   lab.aimsAt('the transfer has lasted all that time', transfer.isUnfinished)

@@ -47,6 +47,11 @@ export class SlowLinks {
     return this.#packets.reduce((sum, { bytes }) => sum + bytes, 0) >= 500 * this.bytesPerMs
   }
 
+  /** How long the last packet will still wait, whatever the bandwidth is from now on. */
+  get backlogMs(): number {
+    return this.#packets.reduce((most, { atMs }) => Math.max(most, atMs - this.#cluster.nowMs), 0)
+  }
+
   #pace(socket: KernelSocket): void {
     if (this.#paced.has(socket)) return
     this.#paced.add(socket)
