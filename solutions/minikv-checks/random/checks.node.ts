@@ -29,8 +29,15 @@ function randomCheck({ rounds: count = 2, ...settings }: RandomCheck): Check {
       if (seed % 7 === 3) cluster.network.slowDown(19)
       const rounds = await Rounds.start(cluster, { ...settings, logBytes })
       const changes = settings.spares === undefined ? undefined : new Changes(cluster)
-      for (let round = (seed - 1) * count; round < seed * count; round++)
-        if (cluster.acts()) await rounds.play(round, await changes?.next())
+      let played = 0
+      for (let round = (seed - 1) * count; round < seed * count; round++) {
+        if (!cluster.acts()) continue
+        await rounds.play(round, await changes?.next())
+        played++
+      }
+      // Another fault can keep a situation from coming about. If that has happened in every round, the run gets one more.
+      if (played === count && rounds.hits === 0 && cluster.acts())
+        await rounds.play(seed * count, await changes?.next())
       await rounds.deliverLate()
       // Some later seeds miss by chance, and still test something.
       if (seed <= settings.seeds) cluster.lab.aimsAt('a fault strikes in the situation of its round', rounds.hits > 0)

@@ -29,7 +29,7 @@ export interface Scene {
   weaken(): void
 }
 
-/** Brings a state about, and calls `strike` in it. Resolves with whether the state came, which only an aim may rely on. */
+/** Brings a state about, and calls `strike` in it. Resolves with false if the state never came. No demand may rely on that. */
 export type Situation = (scene: Scene) => Promise<boolean>
 
 /** Strikes at one of the victim's disk calls for a snapshot, or shortly after it, while `cause` runs. */
@@ -86,7 +86,8 @@ export const catchUp: Situation = async (scene) => {
   if (victim === leader) await awaitSuccessor(cluster, leader)
   scene.meanwhile()
   await workload.fill(3 * scene.snapshotBytes)
-  const isBehind = needsSnapshot(cluster, victim, cluster.leaderAmong(cluster.working) ?? leader)
+  const isUnknown = cluster.inspector.stateOf(victim)?.logStart === undefined
+  const isBehind = isUnknown || needsSnapshot(cluster, victim, cluster.leaderAmong(cluster.working) ?? leader)
   scene.weaken()
   cluster.reset(victim) // or its links would deliver all that it has missed
   if (!cluster.lab.program(victim).isRunning) await endAway() // before the aim, so that no crash interrupts its start
