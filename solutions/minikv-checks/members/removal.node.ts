@@ -1,5 +1,5 @@
 /** Checkpoint 7d.3: the members live in the log, and a follower can be removed. */
-import { logStartAt } from '#minikv-checks/cluster/aims.node'
+import { awaitAim, logStartAt } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
@@ -97,6 +97,25 @@ async function overwriteChange(cluster: Cluster, seed: number): Promise<void> {
   await read(cluster, 'x')
 }
 
+/** A leader loses its role before it learns that its change is committed, and then gets that change in a snapshot. */
+async function commitElsewhere(cluster: Cluster): Promise<void> {
+  const { lab } = cluster
+  snapshotOften(cluster)
+  const [old, removed] = await bootWithData(cluster)
+  const rest = cluster.others(old)
+  cluster.block(rest, [old])
+  const asking = ask(cluster, old, ['REMOVE', removed])
+  await lab.sleep(ROUND_MS)
+  cluster.isolate(old)
+  await awaitAim(lab, 'a successor is elected', () => cluster.leaderAmong(rest) !== undefined, cluster.patienceMs)
+  await fillLog(cluster)
+  lab.aimsAt('the successor has the change', !countsAsMember(cluster, await cluster.leader(), removed))
+  cluster.reset(old)
+  cluster.heal()
+  await asking
+  await requireAgreement(cluster, 'a command that got NOTDONE or ERR changes nothing')
+}
+
 /** The checks of checkpoint 7d.3, the simplest first. */
 export const REMOVAL_CHECKS: readonly Check[] = [
   scenario({
@@ -147,6 +166,12 @@ export const REMOVAL_CHECKS: readonly Check[] = [
     },
   }),
   scenario({ name: 'a change that is overwritten is undone', seeds: 4, run: overwriteChange }),
+  scenario({
+    name: 'a change that the next leader commits gets no false reply',
+    seeds: 1,
+    size: 4,
+    run: commitElsewhere,
+  }),
   scenario({
     name: 'the members survive restarts, snapshots and their transfer',
     seeds: 2,

@@ -152,7 +152,8 @@ export const SNAPSHOT_CRASH_CHECKS: readonly Check[] = [
       for (const [later, how] of [
         [0, 'kill'],
         [0, 'total loss'],
-        [2, variant(seed, ['total loss', 'kill', 'kill'])],
+        [2, 'kill'],
+        [2, 'total loss'],
       ] as const) {
         await failAt(lab, failure, atCall + later)
         await verifyAfter(lab, how, KEYS, TRUTHFUL)

@@ -18,6 +18,7 @@ import {
 } from '#minikv-checks/snapshots/moves.node'
 import { NEEDLESS_SNAPSHOT_CHECK } from '#minikv-checks/snapshots/needless.node'
 import { awaitRetry, hideResult, ONCE } from '#minikv-checks/snapshots/request-ids.node'
+import { noise } from '#minikv-checks/snapshots/sizes.node'
 
 async function aimAtTransfer(cluster: Cluster, follower: string): Promise<void> {
   cluster.lab.aimsAt('the follower needs deleted entries', needsSnapshot(cluster, follower, await cluster.leader()))
@@ -184,6 +185,45 @@ async function overtake(cluster: Cluster, seed: number): Promise<void> {
   await relyOn(cluster, follower, leader, 'n', 'seat')
 }
 
+/** Every installation fails for half a minute. A pause between the attempts that keeps doubling then outlasts the fault. */
+async function failForLong(cluster: Cluster): Promise<void> {
+  const { lab } = cluster
+  const [, follower] = await bootWith(cluster)
+  await leaveBehind(cluster, follower)
+  cluster.isolate(follower)
+  await cluster.start(follower)
+  await lab.sleep(ROUND_MS / 2) // its recovery is over
+  lab.program(follower).mayExit = true
+  cluster.breakDisk(follower, 'is full')
+  cluster.heal()
+  await lab.sleep(30_000)
+  lab.aimsAt(
+    'the follower has failed to install a snapshot',
+    lab.program(follower).isRunning && hasDiskFailed(lab, follower),
+  )
+  await cluster.recover()
+  await requireCaughtUp(cluster, follower, 15_000)
+}
+
+/** All keys are deleted while the follower is down, so the snapshot that it needs has no data. */
+async function installEmpty(cluster: Cluster): Promise<void> {
+  const { lab } = cluster
+  const [, follower] = await bootWith(cluster)
+  await serve(cluster, 'SET', 'gone', '1')
+  await lab.sleep(ROUND_MS)
+  cluster.crash('kill', follower)
+  await serve(cluster, 'DEL', 'gone')
+  // These keys don't exist, and their long names fill the log.
+  for (let count = 0; count < 16; count++) await serve(cluster, 'DEL', noise(count, LOG_BYTES / 4))
+  await lab.sleep(ROUND_MS)
+  lab.aimsAt('the follower needs deleted entries', needsSnapshot(cluster, follower, await cluster.leader()))
+  const [third = ''] = cluster.others(follower, await cluster.leader())
+  cluster.isolate(third) // so that no write reaches a later snapshot
+  await cluster.start(follower)
+  await requireCaughtUp(cluster, follower)
+  await cluster.within(4 * ROUND_MS, cluster.send(follower, 'GET', 'gone'))
+}
+
 /** The checks of checkpoint 7b.1, the simplest first. */
 export const INSTALL_CHECKS: readonly Check[] = [
   scenario({
@@ -237,12 +277,14 @@ export const INSTALL_CHECKS: readonly Check[] = [
       await audit(cluster, victim, 'gone', 'y', 'n')
     },
   }),
+  scenario({ name: 'a follower catches up from a snapshot of an empty store', seeds: 1, run: installEmpty }),
   scenario({
     name: 'a crash or a disk error while installing a snapshot loses nothing',
     seeds: 8,
     promise: DURABLE,
     run: interrupt,
   }),
+  scenario({ name: 'a follower catches up after its disk has been full for 30 s', seeds: 1, run: failForLong }),
   scenario({ name: 'a snapshot that arrives late takes no node back', seeds: 4, promise: DURABLE, run: deliverLate }),
   NEEDLESS_SNAPSHOT_CHECK,
   scenario({

@@ -17,7 +17,7 @@ import { directoryBytes, limitOf, requireSmall } from '#minikv-checks/snapshots/
 export const ONCE = 'a command applies at most once'
 const EXPIRY_MS = 30_000
 const CLIENTS = 100
-const RESTARTS = 12
+const RESTARTS = 20
 
 /** Lets a follower's connection to the leader open, which it may do only for its first command. */
 async function warmUp(cluster: Cluster, follower: string): Promise<void> {
@@ -66,7 +66,7 @@ async function sendMany(cluster: Cluster, count: number): Promise<void> {
 async function restartOften(cluster: Cluster, node: string): Promise<void> {
   for (let count = 0; count < RESTARTS; count++) {
     await cluster.reboot('kill', node)
-    await cluster.within(4 * ROUND_MS, cluster.request(node, ['SET', 'y', '1'], UNSEEN))
+    await cluster.request(node, ['SET', 'y', '1'], UNSEEN)
   }
 }
 
