@@ -110,7 +110,7 @@ const MISTAKES: readonly Mistake[] = [
     promise: 'when a change is overwritten, the earlier members return',
   },
   {
-    mistake: 'never answers a committed change',
+    mistake: 'never replies to a committed change',
     step: '7d.3',
     names: /REMOVE takes/,
     seed: 1,

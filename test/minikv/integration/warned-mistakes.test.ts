@@ -1,4 +1,4 @@
-/** Mistakes of which a page warns, and which only one variant of one check exposes. */
+/** Mistakes that only one variant of one check exposes. A page warns of most of them. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,6 +14,8 @@ interface Mistake {
   readonly mistake: string
   /** The checkpoint whose program is edited, and whose check runs. */
   readonly step: string
+  /** Set if the check belongs to an earlier checkpoint than the program. */
+  readonly checkpoint?: string
   readonly names: RegExp
   /** If a change moves the seed that exposes the mistake, `ANY_SEED=1` names the new one. */
   readonly seed: number
@@ -181,10 +183,88 @@ const MISTAKES: readonly Mistake[] = [
     edits: [['raft.ts', "this.#send(from, { type: 'newerTerm' })", 'undefined']],
     says: 'a majority has a leader within 5 s',
   },
+  {
+    mistake: 'keeps its new file open after the sync of the directory has failed',
+    step: '7d.7',
+    checkpoint: '7a.2',
+    names: /failed write or sync in/,
+    seed: 3,
+    edits: [
+      ['log.ts', 'await syncDirectory(dirname(this.#path))', ''],
+      [
+        'log.ts',
+        "this.#file = await fs.open(this.#path, 'a')",
+        "this.#file = await fs.open(this.#path, 'a')\nawait syncDirectory(dirname(this.#path))",
+      ],
+    ],
+    says: 'a failed snapshot loses no write',
+  },
+  {
+    mistake: 'takes the snapshot of an empty store for a heartbeat',
+    step: '7d.7',
+    checkpoint: '7b.1',
+    names: /empty store/,
+    seed: 1,
+    edits: [['snapshot-receiver.ts', 'received < total', 'received < total || total === 0']],
+    says: 'a follower that needs deleted entries catches up',
+  },
+  {
+    mistake: 'installs a snapshot while its own hangs in a disk call',
+    step: '7d.7',
+    checkpoint: '7b.1',
+    names: /fall behind and catch up/,
+    seed: 4,
+    edits: [['replica.ts', 'await this.#compactor.finish() // our own', '// our own']],
+    says: 'the program keeps running',
+  },
+  {
+    mistake: 'serves waiting reads as soon as it has installed a snapshot',
+    step: '7d.7',
+    checkpoint: '7b.1',
+    names: /fall behind and catch up/,
+    seed: 1,
+    edits: [
+      insertBefore(
+        'state-machine.ts',
+        'this.#sessions = new Sessions(snapshot.sessions)',
+        'for (const { request } of this.#reads.splice(0)) this.execute(request)',
+      ),
+    ],
+    says: 'No order of the commands explains that',
+  },
+  {
+    mistake: 'ignores the replies to pieces when it counts its followers',
+    step: '7c.4',
+    names: /long transfer/,
+    seed: 1,
+    edits: [
+      [
+        'progress.ts',
+        'this.heardAt = performance.now()',
+        "if (reply.type === 'appendReply') this.heardAt = performance.now()",
+      ],
+    ],
+    says: 'count as heartbeats',
+  },
+  {
+    mistake: 'answers NOTDONE for a change that has reached it in a snapshot',
+    step: '7d.7',
+    checkpoint: '7d.3',
+    names: /next leader commits/,
+    seed: 1,
+    edits: [
+      [
+        'member-changer.ts',
+        'request.respond(OK)',
+        "request.respond(OK)\nelse request.respond(errorReply('NOTDONE', 'overwritten'))",
+      ],
+    ],
+    says: 'NOTDONE or ERR changes nothing',
+  },
 ]
 
-test.for(MISTAKES)('checkpoint $step finds a program that $mistake', { timeout: 120_000 }, async (mistake) => {
-  const { step, names, seed, edits, says } = mistake
+test.for(MISTAKES)('a program at $step fails if it $mistake', { timeout: 120_000 }, async (mistake) => {
+  const { step, checkpoint = step, names, seed, edits, says } = mistake
   const files = new Map(programAfter(root, step))
   // The checks have to find each mistake from outside.
   const silence: readonly Edit[] = files.has('inspection.ts')
@@ -199,7 +279,14 @@ test.for(MISTAKES)('checkpoint $step finds a program that $mistake', { timeout: 
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFiles(folder, files)
   const pinned = process.env.ANY_SEED ? undefined : seed
-  const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
+  const { checks } = await checkStep({
+    folder,
+    step: checkpoint,
+    only: true,
+    names,
+    seed: pinned,
+    skipsShrinking: true,
+  })
   const { failure, warning } = checks[0] ?? expect.unreachable('no check has that name')
   if (failure !== undefined) expect.soft(failure.seed).toBe(seed)
   expect((failure?.text ?? warning)?.replaceAll(/\s+/g, ' ')).toContain(says)
