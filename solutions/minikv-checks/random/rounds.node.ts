@@ -71,7 +71,7 @@ export interface Operation {
 }
 
 /** The numbers of a check's rounds run on from seed to seed. Each `choices.length` of them get every choice once. */
-function dealt<T>(label: string, round: number, choices: readonly T[]): T {
+function drawWithoutReplacement<T>(label: string, round: number, choices: readonly T[]): T {
   const random = new Random(1 + Math.floor(round / choices.length)).fork(label)
   const order = choices.map((choice) => ({ choice, rank: random.uniform() })).sort((a, b) => a.rank - b.rank)
   return order[round % choices.length]?.choice as T // the index is in range
@@ -113,9 +113,10 @@ export class Rounds {
     const peerOf = (node: string) => (node === leader ? (cluster.others(leader)[0] ?? leader) : leader)
     workload.focus = victim
     const stopWriting = workload.start()
-    const deal = <T>(what: string, choices: readonly T[]) => dealt(`${this.#settings.name} ${what}`, round, choices)
-    const background = deal('background', BACKGROUNDS)
-    if (this.#settings.hasSlowDisks && background !== 'slow disk' && deal('disk', [true, false]))
+    const draw = <T>(what: string, choices: readonly T[]) =>
+      drawWithoutReplacement(`${this.#settings.name} ${what}`, round, choices)
+    const background = draw('background', BACKGROUNDS)
+    if (this.#settings.hasSlowDisks && background !== 'slow disk' && draw('disk', [true, false]))
       faults.start('slow disk', victim, leader)
     await this.#startBackground(background, leader, victim)
     const ends: End[] = []
@@ -126,15 +127,15 @@ export class Rounds {
       leader,
       victim,
       snapshotBytes: Math.max(this.#settings.logBytes, this.#dataBytes / 2),
-      strike: (node, choices) => void ends.push(faults.start(deal('strike', choices), node, peerOf(node))),
-      meanwhile: () => operation?.begin(),
-      weaken: () => {
+      strike: (node, choices) => void ends.push(faults.start(draw('strike', choices), node, peerOf(node))),
+      beginOperation: () => operation?.begin(),
+      loseAnotherNode: () => {
         const [other] = cluster.others(cluster.leaderAmong(cluster.working) ?? leader, victim)
         if (background === 'another node is down' && other !== undefined)
           faults.start(cluster.pick(['kill', 'cut']), other, leader)
       },
     }
-    if (await deal('situation', this.#settings.situations)(scene)) this.hits++
+    if (await draw('situation', this.#settings.situations)(scene)) this.hits++
     workload.read(leader, victim)
     if (random.chance(0.25)) {
       await lab.sleep(random.uniform() * ROUND_MS)
@@ -144,7 +145,7 @@ export class Rounds {
     await this.#linger(leader)
     await operation?.insist()
     for (const end of ends) await end()
-    const ending = deal('ending', ENDINGS)
+    const ending = draw('ending', ENDINGS)
     if (ending === 'the victim restarts early') await crashBeforeRepair(scene, () => this.#writeAgain())
     else await this.#writeAgain()
     stopWriting()

@@ -24,9 +24,9 @@ export interface Scene {
   /** Starts one of these faults at a node. */
   strike(node: string, faults: readonly Fault[]): void
   /** Call it once at a moment at which the cluster is busy. An operator may then change the members. */
-  meanwhile(): void
+  beginOperation(): void
   /** Call it once the situation no longer needs the other nodes. In some rounds, one of them then goes down. */
-  weaken(): void
+  loseAnotherNode(): void
 }
 
 /** Brings a state about, and calls `strike` in it. Resolves with false if the state never came. No demand may rely on that. */
@@ -72,8 +72,8 @@ async function atPiece({ cluster, leader, victim, strike }: Scene, cause: () => 
 
 /** The victim takes a snapshot of its own. */
 export const snapshot: Situation = (scene) => {
-  scene.weaken()
-  scene.meanwhile()
+  scene.loseAnotherNode()
+  scene.beginOperation()
   return atDiskCall(scene, (hasStruck) => scene.workload.fill(3 * scene.snapshotBytes, hasStruck))
 }
 
@@ -84,11 +84,11 @@ export const catchUp: Situation = async (scene) => {
   const endAway = faults.start(away, victim, leader)
   void workload.write(victim) // its node may retry it after the snapshot
   if (victim === leader) await awaitSuccessor(cluster, leader)
-  scene.meanwhile()
+  scene.beginOperation()
   await workload.fill(3 * scene.snapshotBytes)
   const isUnknown = cluster.inspector.stateOf(victim)?.logStart === undefined
   const isBehind = isUnknown || needsSnapshot(cluster, victim, cluster.leaderAmong(cluster.working) ?? leader)
-  scene.weaken()
+  scene.loseAnotherNode()
   cluster.reset(victim) // or its links would deliver all that it has missed
   if (!cluster.lab.program(victim).isRunning) await endAway() // before the aim, so that no crash interrupts its start
   return (await cluster.pick([atDiskCall, atPiece])(scene, endAway)) && isBehind
@@ -129,8 +129,8 @@ async function hangInSnapshot({
 export const hangingSnapshot: Situation = async (scene) => {
   const { cluster, workload, victim } = scene
   const endHang = await hangInSnapshot(scene)
-  scene.weaken()
-  scene.meanwhile()
+  scene.loseAnotherNode()
+  scene.beginOperation()
   scene.strike(victim, ['fails a write', 'fails a sync', 'fails a sync', 'cut'])
   await cluster.within(ROUND_MS, workload.write())
   await endHang?.()
@@ -144,9 +144,9 @@ export const overtakenSnapshot: Situation = async (scene) => {
   const victim = scene.victim === leader ? (cluster.others(leader)[0] ?? leader) : scene.victim
   const endHang = await hangInSnapshot({ ...scene, victim })
   const endCut = faults.start('cut', victim, leader)
-  scene.meanwhile()
+  scene.beginOperation()
   await workload.fill(2.5 * scene.snapshotBytes)
-  scene.weaken()
+  scene.loseAnotherNode()
   cluster.reset(victim)
   await endCut()
   await endHang?.()
@@ -168,8 +168,8 @@ export const election: Situation = async (scene) => {
   const hasCome = await (moment === 'campaign'
     ? lab.until(campaigns, cluster.patienceMs)
     : awaitSuccessor(cluster, leader))
-  scene.weaken()
-  scene.meanwhile()
+  scene.loseAnotherNode()
+  scene.beginOperation()
   workload.read(...cluster.members)
   if (moment === 'first write') await cluster.within(2 * ROUND_MS, workload.write())
   else await lab.sleep(random.uniform() * 8)
@@ -196,9 +196,9 @@ export const reelection: Situation = async (scene) => {
   await endCut()
   await lab.until(() => monitor.lastTerm > lastTerm, cluster.patienceMs)
   await endPause()
-  scene.meanwhile()
+  scene.beginOperation()
   await cluster.within(2 * ROUND_MS, workload.write())
-  scene.weaken()
+  scene.loseAnotherNode()
   faults.deliverLate()
   await lab.sleep(ROUND_MS / 4)
   strike(cluster.leaderAmong(cluster.working) ?? leader, NETWORK_FAULTS)
@@ -206,11 +206,11 @@ export const reelection: Situation = async (scene) => {
 }
 
 /** The leader has just received a change of the members, or has just logged it. */
-export const change: Situation = async ({ cluster, leader, victim, strike, meanwhile, weaken }) => {
+export const change: Situation = async ({ cluster, leader, victim, strike, beginOperation, loseAnotherNode }) => {
   const { lab, monitor, random } = cluster
   const members = monitor.members(leader)
-  weaken()
-  meanwhile()
+  loseAnotherNode()
+  beginOperation()
   const hasCome = random.chance(0.8) && (await lab.until(() => monitor.members(leader) !== members, 8 * ROUND_MS))
   await lab.sleep(random.uniform() * cluster.pick([0, 0, 3, 15]))
   strike(cluster.pick([leader, leader, victim]), random.chance(0.8) ? NETWORK_FAULTS : STORAGE_FAULTS)
