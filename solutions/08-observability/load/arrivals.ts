@@ -57,7 +57,8 @@ export async function drive(
   const connection = async () => {
     for (let next = times.next(); !next.done; next = times.next()) {
       const atMs = startMs + next.value
-      if (atMs > clock.now()) await sleep(clock, atMs - clock.now())
+      const earlyMs = atMs - clock.now()
+      if (earlyMs > 0) await sleep(clock, earlyMs)
       await ask()
       waits.observe(clock.now() - atMs)
     }

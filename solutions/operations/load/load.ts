@@ -77,9 +77,9 @@ export async function runLoadTest(
   }
   const ask = async () => {
     const deadlineMs = deadlines.take()
-    if (clock.now() >= deadlineMs) countFailure(failures, NO_CONNECTION)
-    for (let attempt = 1; clock.now() < deadlineMs; attempt++) {
-      const beganMs = clock.now()
+    let beganMs = clock.now()
+    if (beganMs >= deadlineMs) countFailure(failures, NO_CONNECTION)
+    for (let attempt = 1; beganMs < deadlineMs; attempt++) {
       try {
         // The user's deadline does not shorten the attempt's timeout. Under overload, a user gets a connection only
         // shortly before the deadline. If attempts ended at the deadline, they would all time out.
@@ -90,7 +90,9 @@ export async function runLoadTest(
       } catch (error) {
         countFailure(failures, errorMessage(error))
       }
-      if (clock.now() < deadlineMs) await sleep(clock, Math.min(RETRY_MS, deadlineMs - clock.now()))
+      const remainingMs = deadlineMs - clock.now()
+      if (remainingMs > 0) await sleep(clock, Math.min(RETRY_MS, remainingMs))
+      beganMs = clock.now()
     }
     report.gaveUp += 1
   }

@@ -39,8 +39,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'skips a request that is overdue',
     file,
-    find: 'if (atMs > clock.now()) await',
-    replace: 'if (atMs < clock.now()) continue\n      await',
+    find: 'if (earlyMs > 0) await',
+    replace: 'if (earlyMs < 0) continue\n      await',
     caughtBy: 'keeps at most underWayMax requests in flight',
     lists: [],
   },

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
-import { sleep } from '#message-passing/clock'
+import { type Clock, sleep } from '#message-passing/clock'
 import { Random } from '#message-passing/random'
 import { VirtualClock } from '#message-passing/virtual-clock'
+import { drive } from '#observability/arrivals'
+import { newDurations } from '#observability/metrics/node-metrics'
 import { type LoadReport, REQUEST_TIMEOUT_MS, runLoadTest, type Send } from '#operations/load/load'
 
 /** Runs a load test against a service that responds within 1 ms, but fails all requests during an outage. */
@@ -67,4 +69,36 @@ test('the number of distinct failure reasons is bounded', async () => {
   const { failures } = await crowdedRun((clock) => () => Promise.reject(new Error(`failed at ${clock.now()}`)))
   expect(failures.size).toBeLessThan(20)
   expect(failures.get('other reasons')).toBeGreaterThan(100)
+})
+
+/** Returns a clock that, like a real one, is later at every read. */
+function advancingOnRead(clock: VirtualClock, stepMs: number): Clock {
+  let reads = 0
+  return { now: () => clock.now() + stepMs * reads++, schedule: (delayMs, wake) => clock.schedule(delayMs, wake) }
+}
+
+test('a request is sent even if it becomes due between two reads of the clock', async () => {
+  for (const dueMs of [0.5, 1.5, 2.5, 3.5]) {
+    const clock = new VirtualClock()
+    const waits = newDurations()
+    const finished = drive(advancingOnRead(clock, 1), [dueMs], async () => {}, { waits, underWayMax: 1 })
+    await Promise.all([finished, clock.runUntilIdle()])
+    expect(waits.count).toBe(1)
+  }
+})
+
+test('a deadline that passes between two reads of the clock causes no negative delay or timeout', async () => {
+  const timeoutsMs: number[] = []
+  const send: Send = async (timeoutMs) => {
+    timeoutsMs.push(timeoutMs)
+    throw new Error('no leader')
+  }
+  // Each step makes the deadline pass between a different pair of reads.
+  for (let stepMs = 1_000; stepMs < 3_000; stepMs += 100) {
+    const clock = new VirtualClock()
+    const load = { perSecond: 5, seconds: 1, connections: 1 }
+    await Promise.all([runLoadTest(advancingOnRead(clock, stepMs), new Random(1), load, send), clock.runUntilIdle()])
+  }
+  expect(timeoutsMs.length).toBeGreaterThan(20)
+  expect(Math.min(...timeoutsMs)).toBeGreaterThan(0)
 })
