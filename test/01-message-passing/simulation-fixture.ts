@@ -5,6 +5,9 @@ import { observe, settle } from '../harness/observe.ts'
 /** The real-time limit of one run. It is long enough even if every event waits for a 0 ms timer. */
 const RUN_MS_MAX = 800
 
+/** The most that one event-loop turn counts towards that limit, because a busy machine may pause the whole process. */
+const TURN_MS_MAX = 20
+
 /** A run has stalled if it counts no event for both this long and this many event-loop turns. */
 const STALL_MS_MAX = 300
 const STALL_TURNS_MAX = 500
@@ -46,19 +49,21 @@ export function runToEnd<M>(simulation: Simulation<M>, untilMs: number): Promise
 
 async function withWatchdog<M>(simulation: Simulation<M>, untilMs: number, running: Promise<void>): Promise<void> {
   const observed = observe(running)
-  const startedMs = performance.now()
+  let [turnedMs, spentMs] = [performance.now(), 0]
   const endMs = Math.max(simulation.nowMs, untilMs)
-  let last = { happened: simulation.happened, ms: startedMs, turn: 0 }
+  let last = { happened: simulation.happened, ms: turnedMs, turn: 0 }
   for (let turn = 0; observed.state === 'waiting'; turn++) {
     await settle()
     const nowMs = performance.now()
+    spentMs += Math.min(nowMs - turnedMs, TURN_MS_MAX)
+    turnedMs = nowMs
     const { happened } = simulation
     if (happened !== last.happened) last = { happened, ms: nowMs, turn }
     if (simulation.nowMs > endMs) throw new StillRunning(overshotMessage(simulation, untilMs))
     if (nowMs - last.ms > STALL_MS_MAX && turn - last.turn > STALL_TURNS_MAX) {
       throw new StillRunning(stalledMessage(simulation, untilMs))
     }
-    if (nowMs - startedMs > RUN_MS_MAX) throw new StillRunning(timeoutMessage(simulation, untilMs))
+    if (spentMs > RUN_MS_MAX) throw new StillRunning(timeoutMessage(simulation, untilMs))
   }
   return running
 }

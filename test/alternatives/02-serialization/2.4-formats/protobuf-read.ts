@@ -33,7 +33,7 @@ function* piecesOf(reader: Reader, isKnown: (number: number) => boolean): Genera
       if (!isKnown(tag.number)) throw error
       reader.at = reader.end
     }
-    yield { ...tag, tagAt, value: new Reader(reader.bytes, from, reader.at) }
+    yield { number: tag.number, wireType: tag.wireType, tagAt, value: new Reader(reader.bytes, from, reader.at) }
   }
 }
 

@@ -69,14 +69,15 @@ function writeField(writer: Writer, number: number, schema: Schema, value: unkno
     case 'struct':
     case 'union':
       return writePart(writer, number, messageOf(schema, value))
-    case 'map':
+    case 'map': {
+      const entry = new Writer() // shared by the entries, because each writer allocates 32 KiB
       for (const [key, item] of asMap(value)) {
-        const entry = new Writer()
         writeField(entry, 1, schema.key, key)
         writeField(entry, 2, schema.value, item)
         writePart(writer, number, entry.finish())
       }
       return
+    }
     case 'list': {
       if (!isPacked(schema.item)) {
         for (const item of asList(value)) writeField(writer, number, schema.item, item)

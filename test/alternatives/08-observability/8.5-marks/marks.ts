@@ -29,9 +29,9 @@ export class Marks {
    * @exercise 8.5a Record new entries, and forget truncated ones.
    */
   note(atMs: number, upTo: Index): void {
-    const kept = this.#steps
-      .filter((step) => step.from < upTo)
-      .map((step) => ({ ...step, upTo: Math.min(step.upTo, upTo) }))
+    const kept = this.#steps.slice(0, this.#steps.findLastIndex((step) => step.from < upTo) + 1)
+    const newest = kept.pop()
+    if (newest !== undefined) kept.push({ ...newest, upTo: Math.min(newest.upTo, upTo) })
     const last = kept.at(-1)
     const from = this.#isNew ? -Infinity : (last?.upTo ?? this.#forgotten)
     if (this.#isNew || upTo > from) kept.push({ atMs, from, upTo })
