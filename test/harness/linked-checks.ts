@@ -4,6 +4,7 @@
  */
 import { builtinModules } from 'node:module'
 import { join, posix } from 'node:path'
+import { inspect } from 'node:util'
 import { parentPort } from 'node:worker_threads'
 import { getFn, startTests } from '@vitest/runner'
 import { processError } from '@vitest/utils/error'
@@ -14,6 +15,7 @@ import { Linker, type Module } from '../../.vitepress/theme/checks/linker.ts'
 import { transpile } from '../../.vitepress/theme/checks/transpile.ts'
 import { settings, vitestWith } from '../../.vitepress/theme/checks/vitest.ts'
 import { nameOfCheck, toRawFileResult } from '../../.vitepress/theme/checks/vitest-result.ts'
+import { emptyReport } from '../../chapters/commands/exercise-runner/aborted-run.ts'
 import type { CheckMessage, CheckRequest, Substitutes } from '../../chapters/commands/exercise-runner/messages.ts'
 import { namePattern } from '../../chapters/commands/exercise-runner/names.ts'
 import { onDisk } from '../../chapters/commands/exercise-runner/on-disk.ts'
@@ -98,6 +100,13 @@ const checks = new LinkedChecks()
 Object.assign(globalThis, { $hold: () => new DisposableStackShim() }) // see `lower-using`
 process.setSourceMapsEnabled(false) // tsx enables them, which slows down every stack trace
 process.on('uncaughtException', (error) => checks.onUnhandled(error))
-parentPort?.on('message', async (request: CheckRequest) =>
-  send({ kind: 'report', report: await checks.check(request) }),
-)
+parentPort?.on('message', async (request: CheckRequest) => {
+  const startedMs = performance.now()
+  try {
+    send({ kind: 'report', report: await checks.check(request) })
+  } catch (error) {
+    // The handler above would swallow this error, and the parent would wait for a report until its watchdog fires.
+    const problem = `the checks could not run: ${inspect(error)}`
+    send({ kind: 'report', report: { ...emptyReport(request.exercise, startedMs), problem } })
+  }
+})

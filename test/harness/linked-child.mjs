@@ -11,6 +11,7 @@ const PULSE_MS = 250
 if (isMainThread) {
   const worker = new Worker(new URL(import.meta.url))
   worker.on('message', (message) => process.send(message))
+  worker.on('exit', (code) => process.exit(code)) // the pulses would otherwise continue, and the run would look idle
   process.on('message', (request) => worker.postMessage(request))
   process.on('disconnect', () => process.exit())
   setInterval(() => {

@@ -13,6 +13,8 @@ const LONG_LIMITS = { idleMsMax: 10_000, workMsMax: 30_000 }
 /** Owns the processes of one lane. Only one of them runs at a time. */
 export class MutantWorker {
   readonly #runners = {
+    /** With the reader's limits, for solutions that must pass. */
+    reader: new CheckRunner(root, { program: LINKED }),
     /** With the reader's CPU time limit, and a short wait for the many mistakes that leave a promise pending. */
     quick: new CheckRunner(root, { program: LINKED, limits: { idleMsMax: 150 } }),
     /** With all of Vitest and long limits, for the tests of provided modules. */
@@ -39,7 +41,7 @@ export class MutantWorker {
 }
 
 /** Selects one of a worker's processes. */
-export type Profile = 'quick' | 'patient'
+export type Profile = 'reader' | 'quick' | 'patient'
 
 /** Distributes the work across the lanes, one item at a time each, and reports the results in the order of `work`. */
 export async function runOnWorkers<L, W, R>(

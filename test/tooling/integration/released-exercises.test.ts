@@ -75,7 +75,7 @@ async function expectToPass(files: ReadonlyMap<string, string>): Promise<void> {
     const code = codeOf(texts.map(([, text]) => text))
     if (checked.has(code)) continue
     checked.add(code)
-    const { state, problem, checks } = await worker.check('quick', exercise, Object.fromEntries(texts))
+    const { state, problem, checks } = await worker.check('reader', exercise, Object.fromEntries(texts))
     const failure = problem ?? checks.find((check) => check.state === 'failed')?.failure
     expect.soft(state, `${exercise.number}: ${failure}`).toBe('passed')
   }
