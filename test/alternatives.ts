@@ -2,15 +2,16 @@
  * `npm run alternatives` runs the checks on other correct solutions, to verify that they assert only what the page
  * promises. Each folder `test/alternatives/NN-name/<alternative>/` contains files named like the reader's, which
  * replace the reference in memory. `npm run alternatives 2` selects chapter 2, and `--only text` the alternatives whose
- * name contains the text.
+ * name contains the text. `--json FILE` writes the results in the format of Vitest's JSON report.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import pc from 'picocolors'
 import { readCommand, runMain } from '../chapters/commands/command-line.ts'
 import type { Substitutes } from '../chapters/commands/exercise-runner/messages.ts'
 import { renderReport } from '../chapters/commands/exercise-runner/print.ts'
+import type { CheckReport } from '../chapters/commands/exercise-runner/report.ts'
 import { type Chapter, type Exercise, findChapter, readBook } from '../chapters/commands/exercises.ts'
 import { filesBelow } from '../chapters/commands/files.ts'
 import { MutantWorker } from './harness/mutant-worker.ts'
@@ -24,6 +25,17 @@ export interface Alternative {
   readonly substitutes: Substitutes
   /** The exercises that at least one of its files belongs to. */
   readonly exercises: readonly Exercise[]
+}
+
+/** The result of one exercise's checks on an alternative, with the fields of Vitest's report that `.ci/run` reads. */
+export interface AlternativeResult {
+  readonly name: string
+  readonly status: 'passed' | 'failed'
+  readonly assertionResults: readonly {
+    readonly title: string
+    readonly status: 'passed' | 'failed'
+    readonly failureMessages: readonly string[]
+  }[]
 }
 
 /** Reads a chapter's alternatives. Throws if one of their files does not correspond to an exercise file. */
@@ -56,7 +68,7 @@ function referenceOf(chapter: Chapter, alternative: string, file: string): strin
 async function main(root: string): Promise<number> {
   const { values, positionals } = readCommand(process.argv.slice(2), {
     name: 'npm run alternatives',
-    options: { only: { type: 'string' } },
+    options: { only: { type: 'string' }, json: { type: 'string' } },
     positionals: [1, 'one chapter'],
   })
   const [chapterNumber] = positionals
@@ -67,19 +79,20 @@ async function main(root: string): Promise<number> {
   if (chosen.length === 0) throw new Error(`no alternative has "${values.only}" in its name`)
   const lanes = Math.min(availableParallelism(), LANES_MAX, chosen.length)
   const queue = chosen.values()
-  const failures = await Promise.all(Array.from({ length: lanes }, () => checkAll(queue)))
-  return failures.every((count) => count === 0) ? 0 : 1
+  const testResults = (await Promise.all(Array.from({ length: lanes }, () => checkAll(queue)))).flat()
+  if (values.json !== undefined) writeFileSync(values.json, JSON.stringify({ testResults }))
+  return testResults.every(({ status }) => status === 'passed') ? 0 : 1
 }
 
-/** Checks alternatives from a shared queue until it is empty, and returns the number of failures. */
-async function checkAll(queue: Iterable<Alternative>): Promise<number> {
+/** Checks alternatives from a shared queue until it is empty. */
+async function checkAll(queue: Iterable<Alternative>): Promise<readonly AlternativeResult[]> {
   const runner = new MutantWorker()
-  let failures = 0
+  const results: AlternativeResult[] = []
   for (const { name, substitutes, exercises } of queue) {
     for (const exercise of exercises) {
-      const report = await runner.check('quick', exercise, substitutesFor(exercise, substitutes))
+      const report = await runner.check('reader', exercise, substitutesFor(exercise, substitutes))
       const passed = report.state === 'passed'
-      if (!passed) failures++
+      results.push(toResult(`test/alternatives/${exercise.folder}/${name}`, report))
       console.log(
         `${passed ? pc.green('passed') : pc.red('FAILED')}  ${exercise.number} ${name}, ${report.checks.length} checks`,
       )
@@ -87,7 +100,16 @@ async function checkAll(queue: Iterable<Alternative>): Promise<number> {
     }
   }
   await runner.close()
-  return failures
+  return results
+}
+
+/** Describes a run as a test file with one test, which is named after the first check that did not pass. */
+export function toResult(folder: string, { exercise, state, checks, problem }: CheckReport): AlternativeResult {
+  const status = state === 'passed' ? 'passed' : 'failed'
+  const check = checks.find((each) => each.state === 'failed') ?? checks.find((each) => each.state === 'skipped')
+  const failureMessages = [check?.failure, problem].filter((message) => message !== undefined)
+  const title = check?.name ?? `the checks of ${exercise}`
+  return { name: folder, status, assertionResults: [{ title, status, failureMessages }] }
 }
 
 /** Returns the substitutes for the exercise's own modules, which its checks always load. */

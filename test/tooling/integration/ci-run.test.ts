@@ -3,7 +3,9 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { toResult } from '../../alternatives.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 
@@ -28,7 +30,8 @@ case "$1 $2" in
   '--version ') cat ${folder}/npm-version ;;
   'run stubs') echo "$CASES" >>${seeds} ;;
   'test --' | 'run test:book') echo "$report" >"\${@: -1}" ;;
-  'run mutants') echo mutants >>${log} && echo '[{"state":"caught"}]' >"\${@: -1}" ;;
+  'run mutants') echo mutants >>${log} && cp ${folder}/mutants.json "\${@: -1}" ;;
+  'run alternatives') cp ${folder}/alternatives.json "\${@: -1}" ;;
   'run torture') echo torture >>${log} && ! grep -q bug docs/handbook/a.md ;;
 esac
 `
@@ -80,6 +83,15 @@ function write(files: Readonly<Record<string, string>>): void {
   }
 }
 
+/** Writes the reports that the stand-ins for the planted mistakes and the alternatives return. */
+function writeReports(mutantState: string, runs: readonly Pick<CheckReport, 'state' | 'checks' | 'problem'>[]): void {
+  const mutant = { state: mutantState, trial: { exercise: '1.1', name: 'drops a message' } }
+  writeFileSync(join(folder, 'mutants.json'), JSON.stringify([mutant]))
+  const rest = { exercise: '1.1', tested: [], printed: [], durationMs: 0 }
+  const testResults = runs.map((each) => toResult('test/alternatives/a', { ...rest, ...each }))
+  writeFileSync(join(folder, 'alternatives.json'), JSON.stringify({ testResults }))
+}
+
 function commit(): void {
   const git = (...args: readonly string[]) => execFileSync('git', args, { cwd: book })
   git('add', '--all')
@@ -103,22 +115,36 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
   execFileSync('git', ['init', '--quiet', book])
   commit()
 
+  const passed = { name: 'sends', state: 'passed' } as const
+  writeReports('survived', [
+    { state: 'failed', checks: [passed, { name: 'closes', state: 'failed', failure: 'still open\n  at a.ts:1' }] },
+    { state: 'broken', checks: [], problem: 'the checks did not start' },
+  ])
   const first = run()
   expect(first, first.output).toMatchObject({ status: 1, ran: 'challenges mutants pages service sim torture' })
   expect(first.stdout).toMatch(/Slowest files\n(?:.*\n)* +[1-9]\d* s {2}test\/site\/pages/)
-  expect(first.stdout).toMatch(/\n10 passed, 4 failed\n$/)
+  expect(first.stdout).toContain(`
+  failed: planted mistake in 1.1 > drops a message: survived
+  failed: test/alternatives/a > closes: still open
+  failed: test/alternatives/a > the checks of 1.1: the checks did not start
+  failed: the stage "torture", with status 1
+`)
+  expect(first.stdout).toMatch(/\n8 passed, 7 failed\n$/)
 
   const plan = run('--plan')
   expect(plan, plan.output).toMatchObject({ status: 0, ran: '' })
-  expect(plan.stdout).toMatch(/challenges +1 to run\n.*service +2 to run\n.*whole project +1 to run\n/s)
   expect(plan.stdout).toMatch(
-    /Jobs to run\n {2}test\/challenges\/.*\n {2}test\/service\/.*\n {2}test\/site\/.*\n {2}torture\n$/,
+    /challenges +1 to run\n.*checks +2 to run\n.*service +2 to run\n.*whole project +1 to run\n/s,
+  )
+  expect(plan.stdout).toMatch(
+    /Jobs to run\n {2}test\/challenges\/.*\n {2}test\/service\/.*\n {2}test\/site\/.*\n {2}planted mistakes\n {2}alternatives\n {2}torture\n$/,
   )
 
   write({ 'docs/handbook/a.md': '', 'docs/challenges/a.md': '', 'docs/05-raft/minikv.md': '' })
+  writeReports('caught', [{ state: 'passed', checks: [passed] }])
   commit()
   const second = run()
-  expect(second, second.output).toMatchObject({ status: 0, ran: 'challenges pages service torture' })
+  expect(second, second.output).toMatchObject({ status: 0, ran: 'challenges mutants pages service torture' })
   expect(second.stdout).toMatch(/simulator +0 to run, 1 skipped: passed on this machine with identical inputs\n/)
 
   const third = run()
