@@ -6,7 +6,7 @@ import { Random } from '#message-passing/random'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { CompactedLogs } from '#minikv-checks/inspection/compacted-logs'
 import { termsOf } from '#minikv-checks/inspection/log-terms'
-import { GapInLog, type NodeState, readState } from '#minikv-checks/inspection/node-state'
+import { GapInLog, isSameState, type NodeState, readState } from '#minikv-checks/inspection/node-state'
 import { RuleChecker } from '#minikv-checks/inspection/rule-checker'
 import { root } from '../../chapters/commands/root.ts'
 import type { Design } from './model-node.ts'
@@ -156,6 +156,35 @@ describe('a published state', () => {
     expect(readState(state, NODES)).toMatchObject({ members: ['a', 'x'], matchIndex: { x: 0 } })
     expect(() => readState(state, NODES, false)).toThrow('matchIndex is {x:0}')
     expect(readState({ members: 3 }, NODES, false).members).toBeUndefined()
+  })
+
+  test('is the same as another only if all fields are', () => {
+    const [logStart, members] = [{ index: 1, term: 1 }, ['a', 'b']]
+    const base = {
+      role: 'leader',
+      term: 2,
+      votedFor: 'a',
+      commitIndex: 1,
+      log: [2],
+      logStart,
+      members,
+      matchIndex: { b: 1 },
+    }
+    const changes: Record<Exclude<keyof NodeState, 'hasUnknownPrefix'>, readonly object[]> = {
+      role: [{ role: 'follower' }],
+      term: [{ term: 3 }],
+      votedFor: [{ votedFor: null }],
+      commitIndex: [{ commitIndex: 2 }],
+      log: [{ log: [2, 2] }, { log: [3] }, { log: [2, 3] }, { log: undefined }],
+      logStart: [{ logStart: { index: 2, term: 1 } }, { logStart: { index: 1, term: 2 } }],
+      hasPlaceholder: [{ log: [0, 2] }],
+      members: [{ members: ['a', 'c'] }, { members: NODES }, { members: undefined }],
+      matchIndex: [{ matchIndex: { b: 2 } }, { matchIndex: { c: 1 } }, { matchIndex: undefined }],
+      further: [{ nextIndex: 1 }],
+    }
+    const isSame = (change: object) => isSameState(readState(base, NODES), readState({ ...base, ...change }, NODES))
+    expect(isSame({})).toBe(true)
+    expect(Object.values(changes).flat().filter(isSame)).toEqual([])
   })
 
   test('is shown without control characters, even if it is circular', () => {

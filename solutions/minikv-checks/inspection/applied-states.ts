@@ -60,13 +60,13 @@ export class AppliedStates {
     const entry = `${index} ${termAt(log, index)}`
     const first = this.#first.get(entry) ?? { node, atMs, copy }
     this.#first.set(entry, first)
-    const difference = differenceOf(copy, first.copy, 'appliedState')
+    const difference = differenceOf(copy, first.copy)
     if (difference === undefined) return undefined
     const { path, one, other } = difference
     const then = `${first.node === node ? 'it was' : `at ${first.node} it was`} ${show(other)} at ${Math.round(first.atMs)} ms`
     return {
       rule: 'the same entries build the same state on every node',
-      seen: `After entry ${index}, ${node}'s ${path} is ${show(one)}, but ${then}. A snapshot must hold all of this state as of its own index, and loading one must replace all of it.`,
+      seen: `After entry ${index}, ${node}'s appliedState${path} is ${show(one)}, but ${then}. A snapshot must hold all of this state as of its own index, and loading one must replace all of it.`,
       lesson: LESSONS.snapshotIds,
     }
   }
@@ -92,14 +92,16 @@ class Copier {
   }
 }
 
-function differenceOf(one: Copy, other: Copy, path: string): { path: string; one: Copy; other: Copy } | undefined {
+/** `path` leads to the first values that differ, as in `.keys.x`. */
+function differenceOf(one: Copy, other: Copy): { path: string; one: Copy; other: Copy } | undefined {
   if (Object.is(one, other)) return undefined
-  if (!(one instanceof Map && other instanceof Map)) return { path, one, other }
-  for (const key of new Set([...one.keys(), ...other.keys()])) {
-    if (Object.is(one.get(key), other.get(key))) continue
-    const difference = differenceOf(one.get(key), other.get(key), `${path}.${showValue(key)}`)
-    if (difference !== undefined) return difference
+  if (!(one instanceof Map && other instanceof Map)) return { path: '', one, other }
+  for (const [key, item] of one) {
+    const difference = differenceOf(item, other.get(key))
+    if (difference !== undefined) return { ...difference, path: `.${showValue(key)}${difference.path}` }
   }
+  for (const [key, item] of other)
+    if (item !== undefined && !one.has(key)) return { path: `.${showValue(key)}`, one: undefined, other: item }
   return undefined
 }
 

@@ -31,6 +31,14 @@ export function matchingLength(one: LogTerms, other: LogTerms): number {
   return length
 }
 
+/** Whether two logs have the same terms. Undefined stands for a log that was not published. */
+export function isSameLog(one: LogTerms | undefined, other: LogTerms | undefined): boolean {
+  if (one === undefined || other === undefined) return one === other
+  const isShared = ({ term, lastIndex }: Run, at: number) =>
+    term === other[at]?.term && lastIndex === other[at].lastIndex
+  return one.length === other.length && one.every(isShared)
+}
+
 /** Returns the terms of the entries from `first` to `last`, as far as the log has them. */
 export function termsOf(log: LogTerms, first = 1, last: number = lastIndexOf(log)): number[] {
   const terms: number[] = []

@@ -1,7 +1,7 @@
 /** What the rules know about a cluster: each node's latest state, and the leaders, votes and commits so far. */
 
 import type { Lesson } from '#minikv-checks/harness/lessons'
-import { type LogTerms, lastIndexOf, matchingLength } from '#minikv-checks/inspection/log-terms'
+import { isSameLog, type LogTerms, lastIndexOf, matchingLength } from '#minikv-checks/inspection/log-terms'
 import { MemberHistory } from '#minikv-checks/inspection/member-history'
 import type { NodeState } from '#minikv-checks/inspection/node-state'
 
@@ -145,7 +145,7 @@ export class Observations {
     this.states.set(node, now)
     // A crash may have come after a later leader overwrote an entry, and before the node saved that leader's term.
     if (before === undefined && hasLostEntries) this.#logChangeTerms.set(node, this.highestTerm)
-    else if (JSON.stringify(before?.log) !== JSON.stringify(now.log))
+    else if (!isSameLog(before?.log, now.log))
       this.#logChangeTerms.set(node, Math.max(term ?? Infinity, this.#logChangeTerms.get(node) ?? 0))
     for (const run of log) if (!this.origins.has(run.term)) this.origins.set(run.term, { node, log })
     if (term === undefined) return

@@ -62,11 +62,12 @@ export class RuleChecker<Moment> {
     this.#isUncertain = this.#endsCertainty(turn, last, hasLost)
     if (hasLost) this.#shortened.add(turn.node)
     const rules = turn.before === turn.now ? [] : this.#rulesFor(turn, hasLost)
-    const suspicions = rules.flatMap((rule) => rule(turn, known) ?? [])
+    const suspicions = rules.map((rule) => rule(turn, known)).filter((each) => each !== undefined)
     const commit = newCommit(turn, known)
     if (commit !== undefined) known.addCommit(commit)
     if (turn.before !== turn.now) known.add(turn)
     if (this.#isUncertain) this.#open = []
+    if (suspicions.length === 0 && this.#open.length === 0) return undefined
     for (const open of this.#open) {
       // What a process sent just before its end may never have been published.
       if (open.awaited.delete(turn.node) && (turn.before === undefined || open.suspicion.unless?.test(turn.node)))

@@ -9,6 +9,7 @@ const DEPTH_MAX = 5
 /** Like JSON without the quotes: `{type:append entries:[{term:1} +7]}`. Its cost doesn't grow with an array's length. */
 export function showValue(value: unknown, depth = 0): string {
   if (typeof value === 'function') return 'a function'
+  if (Number.isSafeInteger(value)) return String(value)
   if (typeof value !== 'object' || value === null) {
     const text = String(value)
     if (text === '') return '""'
