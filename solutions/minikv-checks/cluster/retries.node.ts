@@ -9,6 +9,7 @@ import type { Check } from '#minikv-checks/harness/check'
 import { type Command, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
 
 const ONCE = 'a command applies at most once, and returns its own result'
+const RETRIES = 'a follower retries a command until it has the real result'
 const RETRY_MS = 3_000
 /** An error is excused if the election ended later than this before it. A node may be waiting to retry for so long. */
 const BACKOFF_MS_MAX = 1_500
@@ -18,6 +19,7 @@ const RETRY_WAIT_MS = 1_000
 const SLOW_ELECTION_MS = 2_000
 /** Long enough for a forwarded command to be committed. */
 const COMMIT_MS = 40
+const CROWD = { clients: 100, gapMs: 7 }
 
 /** Sends a command, and requires its result unless the node retried for long enough while the election dragged on. */
 export async function requireResult(
@@ -35,7 +37,7 @@ export async function requireResult(
   const hasLeader = cluster.leaderAmong(cluster.working) !== undefined
   if (waitedMs >= RETRY_MS && (!hasLeader || cluster.nowMs - cluster.monitor.electedMs < BACKOFF_MS_MAX)) return
   const seen = `At ${node}, ${showCommand(command)} returned ${showReply(reply)} after ${waitedMs} ms.`
-  cluster.lab.fail('a follower retries a command until it has the real result', seen)
+  cluster.lab.fail(RETRIES, seen)
 }
 
 /** Lets a follower's connection to the leader open, which it may do only for its first command. */
@@ -93,6 +95,28 @@ async function delayElection(cluster: Cluster, follower: string): Promise<void> 
   cluster.heal()
 }
 
+/** Many clients wait through a slow election. A pause that is only sometimes too long then makes one of them miss it. */
+async function waitInCrowd(cluster: Cluster): Promise<void> {
+  const { lab, monitor } = cluster
+  const [leader, follower] = await boot(cluster)
+  await warmUp(cluster, follower)
+  cluster.crash('kill', leader)
+  const delayed = delayElection(cluster, follower)
+  lab.note(`at ${follower}: ${CROWD.clients} clients send SET x 1`)
+  const write = async (_: unknown, place: number) => {
+    await lab.sleep(place * CROWD.gapMs)
+    const sentMs = cluster.nowMs
+    const reply = await cluster.request(follower, ['SET', 'x', '1'], { isQuiet: true, isUnrecorded: true })
+    const mayBeShed = cluster.nowMs - sentMs < RETRY_MS
+    const hasLeader = cluster.leaderAmong(cluster.working) !== undefined
+    const ledMs = Math.round(cluster.nowMs - monitor.electedMs)
+    if (isSuccess(reply) || mayBeShed || !hasLeader || ledMs < BACKOFF_MS_MAX + ROUND_MS) return
+    lab.fail(RETRIES, `At ${follower}, one SET returned ${showReply(reply)}, ${ledMs} ms after the election.`)
+  }
+  await Promise.all([delayed, ...Array.from({ length: CROWD.clients }, write)])
+  lab.aimsAt('the clients wait for a late election', monitor.electedMs > SLOW_ELECTION_MS)
+}
+
 /** The checks of step 6b, the simplest first. */
 export const RETRY_CHECKS: readonly Check[] = [
   scenario({
@@ -123,6 +147,7 @@ export const RETRY_CHECKS: readonly Check[] = [
       await read(cluster, 'n', 'm')
     },
   }),
+  scenario({ name: 'each of a hundred waiting commands is retried in time', seeds: 1, run: waitInCrowd }),
   scenario({
     name: 'a command waits until its node knows the leader',
     seeds: 1,

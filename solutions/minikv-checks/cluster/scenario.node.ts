@@ -3,7 +3,8 @@ import { Random } from '#message-passing/random'
 import { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { type Check, simulated } from '#minikv-checks/harness/check'
 
-const EVENTS_MAX = 400_000
+/** A run fails after this many timers and packets. */
+export const EVENTS_MAX = 400_000
 const SHRINK_RUNS_MAX = 40
 
 /** A run of a scenario. */

@@ -1,6 +1,7 @@
 /** Checkpoint 7d.6: no change may leave the cluster without a working majority. */
+import { lastIndexAt, needsSnapshot } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
-import { bootWithData, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
+import { bootWithData, requireLeaderStays, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import type { Change } from '#minikv-checks/cluster/membership'
 import { bulk, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { writeMany } from '#minikv-checks/cluster/replication.node'
@@ -15,8 +16,10 @@ import {
   removeFollower,
   requireAgreement,
   startSpare,
+  UNDISTURBED,
 } from '#minikv-checks/members/operator.node'
 import { WRONG_ADDRESS_CHECK } from '#minikv-checks/members/wrong-address.node'
+import { bootWith, fill } from '#minikv-checks/snapshots/moves.node'
 
 const CATCH_UP_FIRST = 'the leader adds a node only once it has nearly caught up'
 const NO_CHANGE = 'a command that got NOTDONE or ERR changes nothing'
@@ -63,6 +66,29 @@ async function interruptCatchUp(cluster: Cluster, seed: number): Promise<void> {
   await commit(cluster, ['ADD', 'd'])
 }
 
+/** The new node has confirmed some entries. While its change waits, the leader deletes those that it needs next. */
+async function compactDuringCatchUp(cluster: Cluster): Promise<void> {
+  const { lab, network } = cluster
+  const [leader] = await bootWith(cluster, 220_000)
+  await fill(cluster, 8, 25_000)
+  await startSpare(cluster, 'd')
+  const first = ask(cluster, leader, ['ADD', 'd'])
+  await lab.until(() => network.sent('d', leader) >= 2, 1_000)
+  cluster.block(cluster.members, ['d'])
+  const isWaiting = (await cluster.within(2 * ROUND_MS, first)) !== 'OK'
+  // A design that has accepted this lag shows the new member by now.
+  const isBehind = isWaiting && !network.isOpen(leader, 'd') && 2 * bytesOn(cluster, 'd') < bytesOn(cluster, leader)
+  await requireLeaderStays(cluster, UNDISTURBED, leader, async () => {
+    await fill(cluster, 4, 230_000)
+    const hasConfirmed = isBehind && lastIndexAt(cluster, 'd') > 0
+    lab.aimsAt('the new node has entries, and needs deleted ones', hasConfirmed && needsSnapshot(cluster, 'd', leader))
+    if ((await first) === 'OK' && isBehind)
+      lab.fail(CATCH_UP_FIRST, 'd had missed the last 900 KB of writes, and yet MEMBER ADD returned OK.')
+  })
+  cluster.heal()
+  await commit(cluster, ['ADD', 'd'])
+}
+
 /** The checks of checkpoint 7d.6, the simplest first. */
 export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
   scenario({
@@ -84,6 +110,12 @@ export const CATCH_UP_FIRST_CHECKS: readonly Check[] = [
     },
   }),
   scenario({ name: 'a node that is still far behind is not added', seeds: 1, spares: 1, run: interruptCatchUp }),
+  scenario({
+    name: 'a node that needs deleted entries is not added yet',
+    seeds: 1,
+    spares: 1,
+    run: compactDuringCatchUp,
+  }),
   WRONG_ADDRESS_CHECK,
   scenario({
     name: 'a node that is catching up counts toward no majority',

@@ -12,6 +12,8 @@ import { list } from '#minikv-checks/cluster/network.node'
 import type { ClientOptions } from '#minikv-checks/harness/client.node'
 import { bulkOf, type Command, errorCode, showBytes, showCommand, showReply } from '#minikv-checks/harness/reply'
 
+/** The promise that a leader breaks if it fails while it considers a change. */
+export const UNDISTURBED = "a command about another node doesn't depose the leader"
 /** The promised 5 s for a reply, and some tolerance. */
 const DEADLINE_MS = 5_100
 /** The time within which a repeated command must succeed. */

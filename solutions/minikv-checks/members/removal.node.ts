@@ -3,7 +3,7 @@ import { awaitAim, logStartAt } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireNoResult, requireStepDown } from '#minikv-checks/cluster/demands.node'
 import { KEEPS_WRITES } from '#minikv-checks/cluster/first-writes.node'
-import { offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
+import { boot, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
@@ -18,6 +18,7 @@ import {
   requireRefusal,
   requireUncommitted,
   snapshotOften,
+  UNDISTURBED,
 } from '#minikv-checks/members/operator.node'
 
 /** The promise that a node breaks if its members contradict the replies. */
@@ -120,12 +121,16 @@ async function commitElsewhere(cluster: Cluster): Promise<void> {
 export const REMOVAL_CHECKS: readonly Check[] = [
   scenario({
     name: 'MEMBER REMOVE takes a follower out of the cluster',
-    seeds: 2,
+    seeds: 3,
     async run(cluster, seed) {
-      const [leader, follower, other] = await bootWithData(cluster)
-      if (seed % 2 === 0) cluster.crash('power failure', follower)
-      for (const node of [other, leader])
-        if (cluster.members.includes(follower)) await requireOutcome(cluster, node, follower)
+      const before = variant(seed, ['a write', 'a crash', 'nothing'])
+      const [leader, follower, other] = await (before === 'nothing' ? boot : bootWithData)(cluster)
+      if (before === 'a crash') cluster.crash('power failure', follower)
+      const remove = async () => {
+        for (const node of [other, leader])
+          if (cluster.members.includes(follower)) await requireOutcome(cluster, node, follower)
+      }
+      await (before === 'nothing' ? requireLeaderStays(cluster, UNDISTURBED, leader, remove) : remove())
       if (!(await removeFollower(cluster, follower))) return
       await requireAgreement(cluster, SAME_MEMBERS)
       for (const node of [follower, 'z'])

@@ -1,15 +1,17 @@
 /** Checkpoint 7d.6: an operator mistypes the address of a node that is running. */
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
-import { bootWithData, requireResults } from '#minikv-checks/cluster/demands.node'
+import { bootWithData, requireLeaderStays, requireResults } from '#minikv-checks/cluster/demands.node'
 import { ROUND_MS } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { errorCode } from '#minikv-checks/harness/reply'
-import { ask, commit, startSpare } from '#minikv-checks/members/operator.node'
+import { ask, commit, startSpare, UNDISTURBED } from '#minikv-checks/members/operator.node'
 
 const CHANGES_NOTHING = 'adding an address at which nothing runs changes nothing'
 /** Nothing listens on this port of any host. */
 const WRONG_PORT = 7402
+/** The attempts meet a leader that is connecting, and one that waits to connect again. */
+const ATTEMPT_GAP_MS = 130
 
 function addWrongly(cluster: Cluster, leader: string, host: string): Promise<string> {
   return cluster.request(leader, ['MEMBER', 'ADD', `d=${host}:${WRONG_PORT}`])
@@ -29,6 +31,15 @@ async function mistypePort(cluster: Cluster, leader: string): Promise<void> {
     const seen = `${leader} listens on another port of that host, and yet the reply was ERR.`
     cluster.lab.fail("a new node may share a member's host", seen)
   }
+}
+
+/** The operator doesn't wait for a reply before the next attempt. */
+async function mistypeOften(cluster: Cluster, leader: string): Promise<void> {
+  const attempt = async (host: string, place: number) => {
+    await cluster.lab.sleep(place * ATTEMPT_GAP_MS)
+    requireNotAdded(cluster, await addWrongly(cluster, leader, host))
+  }
+  await requireLeaderStays(cluster, UNDISTURBED, leader, async () => void (await Promise.all([...'efef'].map(attempt))))
 }
 
 /** The node catches up at its true address, but its confirmation arrives only after a command with a wrong one. */
@@ -51,12 +62,12 @@ async function confirmLate(cluster: Cluster, leader: string): Promise<void> {
 /** A check of checkpoint 7d.6. */
 export const WRONG_ADDRESS_CHECK: Check = scenario({
   name: 'a mistyped address is not added, and can be corrected',
-  seeds: 2,
-  spares: 1,
+  seeds: 3,
+  spares: 3,
   async run(cluster, seed) {
     const [leader] = await bootWithData(cluster)
     await startSpare(cluster, 'd')
-    await variant(seed, [mistypePort, confirmLate])(cluster, leader)
+    await variant(seed, [mistypePort, confirmLate, mistypeOften])(cluster, leader)
     if (await commit(cluster, ['ADD', 'd']))
       await requireResults(cluster, 'every member executes commands', ['d'], ['SET', 'z', '1'])
   },

@@ -3,8 +3,8 @@
 import { awaitAim } from '#minikv-checks/cluster/aims.node'
 import { type Cluster, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireLeaderStays, requireResults, requireStepDown } from '#minikv-checks/cluster/demands.node'
-import { ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
-import { scenario } from '#minikv-checks/cluster/scenario.node'
+import { ROUND_MS, type Roles, read, serve } from '#minikv-checks/cluster/moves.node'
+import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { Transfer } from '#minikv-checks/snapshots/transfer.node'
 
@@ -20,6 +20,28 @@ async function outlast(cluster: Cluster, follower: string, hasWrite: boolean): P
   cluster.lab.aimsAt("the follower's election timeout has passed", hasTimedOut)
   await cluster.recover()
   await cluster.lab.sleep(RETURN_MS)
+}
+
+/**
+ * A follower asks for consent, and then hears from the leader again. The leader's answer, if it gives one, is the first
+ * message that the follower gets in its next trial. At any other time, a heartbeat would end the trial before it.
+ */
+async function answerLate(cluster: Cluster, [leader, follower, other]: Roles): Promise<void> {
+  const { lab, network } = cluster
+  const awaitMessage = (state: string, from: string, to: string, timeoutMs: number) => {
+    const count = network.sent(from, to)
+    return awaitAim(lab, state, () => network.sent(from, to) > count, timeoutMs)
+  }
+  cluster.split([leader, other], [follower, other])
+  await awaitMessage('the follower asks for consent', follower, other, cluster.patienceMs)
+  cluster.unblock([leader], [follower])
+  await awaitMessage('the leader sends a heartbeat', leader, follower, 4 * ROUND_MS)
+  await lab.sleep(ROUND_MS / 4)
+  cluster.block([leader], [follower])
+  cluster.unblock([follower], [leader])
+  await awaitMessage('the follower asks again', follower, other, cluster.patienceMs)
+  cluster.heal()
+  await lab.sleep(4 * ROUND_MS)
 }
 
 /**
@@ -96,11 +118,14 @@ export const PRE_VOTE_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: "a follower that gets no heartbeats can't depose the leader",
-    seeds: 2,
+    seeds: 3,
     async run(cluster, seed) {
-      const [leader, follower, other] = await bootWithData(cluster)
+      const roles = await bootWithData(cluster)
+      const [leader, follower, other] = roles
       await requireLeaderStays(cluster, UNDISTURBED, leader, async () => {
-        if (seed % 2 === 1) cluster.block([leader, other], [follower])
+        const fault = variant(seed, ['deaf', 'one link', 'late answer'])
+        if (fault === 'late answer') return answerLate(cluster, roles)
+        if (fault === 'deaf') cluster.block([leader, other], [follower])
         else cluster.split([leader, other], [follower, other])
         await outlast(cluster, follower, false)
       })

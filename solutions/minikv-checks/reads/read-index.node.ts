@@ -3,7 +3,7 @@ import { awaitAim, commitIndexAt, lastIndexAt } from '#minikv-checks/cluster/aim
 import { type Cluster, peerOf, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { bootWithData, requireNoResult } from '#minikv-checks/cluster/demands.node'
 import { requireOrder } from '#minikv-checks/cluster/first-writes.node'
-import { bulk, offer, ROUND_MS, serve } from '#minikv-checks/cluster/moves.node'
+import { bulk, isPreCandidate, offer, ROUND_MS, serve } from '#minikv-checks/cluster/moves.node'
 import { list } from '#minikv-checks/cluster/network.node'
 import { requireResult } from '#minikv-checks/cluster/retries.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
@@ -62,6 +62,30 @@ async function readWhileCutOff(cluster: Cluster, node: string, late: 'none' | 'h
   await cluster.lab.sleep(5)
   if (late !== 'none') cluster.unblock(others, [node])
   await reading
+}
+
+/** Tries to make both followers campaign for the same term. The loser then enters it without a message from another node. */
+async function electBetweenRivals(cluster: Cluster, leader: string): Promise<void> {
+  const { lab, network } = cluster
+  const rivals = cluster.others(leader)
+  await cluster.reboot('kill', leader)
+  await lab.sleep(ROUND_MS / 2) // it has read its disk
+  cluster.pause(leader)
+  cluster.split(...rivals.map((rival) => [leader, rival]))
+  const counts = rivals.map((rival) => network.sent(rival, leader))
+  const haveAsked = () => rivals.every((rival, at) => network.sent(rival, leader) > (counts[at] ?? 0))
+  await lab.until(haveAsked, cluster.patienceMs)
+  await lab.sleep(ROUND_MS / 4)
+  // Without PreVote, the third node campaigns for that term too, and nobody wins it.
+  const hasPreVote = rivals.some((rival) => isPreCandidate(cluster, rival))
+  cluster.resume(leader)
+  await lab.sleep(ROUND_MS)
+  cluster.heal()
+  await serve(cluster, 'SET', 'x', '2')
+  const winner = await cluster.leader()
+  const hasLost = (node: string) => node !== winner && cluster.inspector.stateOf(node)?.votedFor === node
+  if (hasPreVote) lab.aimsAt("a follower has campaigned for the leader's term", rivals.some(hasLost))
+  await lab.sleep(HEARTBEAT_MS)
 }
 
 /** Sends reads every few milliseconds, to hit a moment that can't be seen from outside. */
@@ -163,12 +187,14 @@ export const LEADER_READ_CHECKS: readonly Check[] = [
   }),
   scenario({
     name: 'replies to earlier heartbeats confirm no GET',
-    seeds: 4,
+    seeds: 5,
     async run(cluster, seed) {
       const [first] = await bootWithData(cluster)
-      if (seed > 2) {
-        // The followers remember the first leader's rounds of heartbeats, whose numbers the next one may use again.
-        for (let count = 0; count < 5; count++) await serve(cluster, 'GET', 'x')
+      const election = variant(seed, ['none', 'none', 'plain', 'plain', 'contested'])
+      // The followers remember the first leader's rounds of heartbeats, whose numbers the next one may use again.
+      if (election !== 'none') for (let count = 0; count < 5; count++) await serve(cluster, 'GET', 'x')
+      if (election === 'contested') await electBetweenRivals(cluster, first)
+      if (election === 'plain') {
         await cluster.reboot('kill', first)
         await serve(cluster, 'SET', 'x', '2')
       }

@@ -1,17 +1,19 @@
 /** Checkpoint 7a.6: a node keeps working while it writes a snapshot to a slow disk. */
+import { lastIndexAt } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
 import { hasDiskFailed } from '#minikv-checks/single/disk-faults.node'
-import { type Aim, aimAtSnapshot, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
+import { type Aim, aimAtSnapshot, hangNextCall, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import { restartApart } from '#minikv-checks/snapshots/log-start.node'
 import {
   attempt,
   bootWith,
   crashInSnapshot,
   DURABLE,
+  fill,
   UNSEEN,
   writeUntilCrash,
 } from '#minikv-checks/snapshots/moves.node'
@@ -19,6 +21,7 @@ import { noise, showSize } from '#minikv-checks/snapshots/sizes.node'
 
 const KEEPS_WORKING = 'a node keeps working while it writes a snapshot'
 const VALUES = 6
+const HANG_MS = 400
 /** About how many disk calls a snapshot of 60 KB takes. */
 const CALLS_PER_SNAPSHOT = 10
 
@@ -105,17 +108,44 @@ async function failAppend(cluster: Cluster, seed: number): Promise<void> {
     await cluster.request(leader, ['SET', 'x', noise(count, 4_000)], UNSEEN)
   for (const aim of aims) aim.stop()
   await lab.sleep(ROUND_MS)
-  speedUp() // the syncs that have begun stay slow
+  // The next snapshot would repair the damage. In one variant, it has to wait for a leader, and is then cut short.
+  const delaysRepair = variant(seed, [false, true])
+  if (!delaysRepair) speedUp() // the syncs that have begun stay slow
   for (const node of nodes) cluster.breakDisk(node, variant(seed, ['fails a sync', 'is full']))
   void cluster.send(leader, 'INCR', 'm')
   const hasMet = (node: string) => hasDiskFailed(lab, node) && lab.program(node).disk.pendingSyncs > 0
   await lab.until(() => nodes.every((node) => hasDiskFailed(lab, node)), 1_500)
   lab.aimsAt('an append fails on a majority while their snapshots are being synced', nodes.filter(hasMet).length >= 2)
   await cluster.recover()
+  if (delaysRepair) cluster.split()
   await lab.sleep(3_000)
+  cluster.heal()
   await serve(cluster, 'INCR', 'n')
+  speedUp()
   await restartApart(cluster)
   await audit(cluster, leader, 'n', 'm')
+}
+
+/** One disk call of a snapshot hangs, while the log grows enough for the next. If that begins, it hangs too. */
+async function overlap(cluster: Cluster): Promise<void> {
+  const { lab } = cluster
+  const [, follower] = await bootWith(cluster)
+  await serve(cluster, 'INCR', 'n')
+  const fillUntilHang = async () => {
+    const hang = () => cluster.acts() && hangNextCall(lab, follower, HANG_MS)
+    const aim = aimAtSnapshot(lab, follower, 1, hang, { only: 'write' })
+    for (let count = 0; count < 3 && !aim.hasStruck; count++) await fill(cluster, 1)
+    aim.stop()
+    return aim.hasStruck
+  }
+  const hangs = await fillUntilHang()
+  const index = lastIndexAt(cluster, follower)
+  await fillUntilHang()
+  await serve(cluster, 'INCR', 'n')
+  lab.aimsAt('the log grows while a snapshot hangs', hangs && lastIndexAt(cluster, follower) > index + 1)
+  await lab.sleep(HANG_MS)
+  await restartApart(cluster)
+  await audit(cluster, follower, 'n')
 }
 
 /** Cuts the power once the sync after a snapshot's rename has ended. The next append's sync would also save the rest. */
@@ -159,6 +189,7 @@ export const BACKGROUND_CHECKS: readonly Check[] = [
     },
   }),
   scenario({ name: 'an election during a snapshot is not forgotten', seeds: 2, promise: DURABLE, run: changeTerm }),
+  scenario({ name: 'a slow snapshot does not overlap with the next one', seeds: 1, promise: DURABLE, run: overlap }),
   scenario({
     name: 'an append that fails during a snapshot loses nothing',
     seeds: 2,

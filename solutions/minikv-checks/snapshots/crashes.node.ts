@@ -10,7 +10,7 @@ import { damageBytes, startDamaged } from '#minikv-checks/single/log.node'
 import { commands, Expectations, Prompt } from '#minikv-checks/single/prompt.node'
 import { expectEach, verifyAfter } from '#minikv-checks/single/server.node'
 import { overwrite, QUIET_MS, startWith } from '#minikv-checks/snapshots/compaction.node'
-import { type Aim, aimAtSnapshot, noteFileChanges } from '#minikv-checks/snapshots/disk.node'
+import { type Aim, aimAtSnapshot, noteFileChanges, slowDownSyncs } from '#minikv-checks/snapshots/disk.node'
 import { noise, requireSmall } from '#minikv-checks/snapshots/sizes.node'
 
 const DURABLE = 'a crash during a snapshot loses no write, and applies none twice'
@@ -22,6 +22,8 @@ const CALLS = 12
 /** The check stops waiting for a disk call after this many writes that fill the log. */
 const FILLS_MAX = 16
 const REPAIR_MS_MAX = 5_000
+/** A slow disk takes `SLOW_MS` to sync `SLOW_BYTES`. */
+const [SLOW_BYTES, SLOW_MS] = [20_000, 800]
 const KEYS: readonly string[] = ['seat', 'n', 'page', 'gone']
 
 /** A crash before a disk call of a snapshot. */
@@ -129,6 +131,27 @@ async function failAt(lab: Lab, failure: Failure, atCall: number): Promise<void>
   await requireWrite(lab)
 }
 
+/** If the server takes its snapshots in the background, this one outlasts the owner that has begun it. */
+async function failBesideSnapshot(lab: Lab): Promise<void> {
+  const { disk, name } = lab.program()
+  await start(lab, OUTLIVES)
+  const speedUp = slowDownSyncs(lab, name, SLOW_BYTES / SLOW_MS)
+  const aim = aimAtSnapshot(lab, name, 1, () => {})
+  await writeUntil(lab, aim, SLOW_BYTES)
+  aim.stop()
+  // The second failure meets the snapshot with which the next owner may begin.
+  for (let count = 0; count < 2; count++) {
+    await lab.sleep(SLOW_MS / 4)
+    disk.failWrites(1)
+    await lab.connect().send('INCR', 'n')
+    disk.failWrites(0)
+  }
+  await lab.sleep(3 * SLOW_MS)
+  speedUp()
+  await requireWrite(lab)
+  await verifyAfter(lab, 'kill', KEYS, TRUTHFUL)
+}
+
 /** The checks of checkpoint 7a.2, the simplest first. */
 export const SNAPSHOT_CRASH_CHECKS: readonly Check[] = [
   crashes('a kill at any point of a snapshot loses nothing', (early, late) =>
@@ -160,6 +183,7 @@ export const SNAPSHOT_CRASH_CHECKS: readonly Check[] = [
       }
     },
   }),
+  simulated({ name: 'a write that fails beside a slow snapshot loses nothing', run: failBesideSnapshot }),
   simulated({
     name: 'snapshots continue after one has failed',
     seeds: 2,

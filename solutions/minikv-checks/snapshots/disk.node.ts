@@ -104,6 +104,17 @@ export function noteFileChanges(lab: Lab, host: string, isEnabled: () => boolean
   })
 }
 
+/** Makes the host's next asynchronous disk call take `durationMs` longer. */
+export function hangNextCall(lab: Lab, host: string, durationMs: number): void {
+  const disk = diskOf(lab, host)
+  const { drawLatencyMs } = disk
+  lab.noteFault(`the next disk call of ${host} takes ${durationMs / 1_000} s`)
+  disk.drawLatencyMs = (kind) => {
+    disk.drawLatencyMs = drawLatencyMs
+    return drawLatencyMs.call(disk, kind) + durationMs
+  }
+}
+
 /**
  * Makes each sync last as long as the file's unsynced bytes take at `bytesPerMs`, until the returned function is called.
  * A synchronous call takes no simulated time, so the process is paused after a long one.

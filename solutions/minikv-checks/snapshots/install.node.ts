@@ -1,5 +1,5 @@
 /** Checkpoint 7b.1: a follower installs the leader's snapshot. */
-import { awaitAim, lastIndexAt, needsSnapshot } from '#minikv-checks/cluster/aims.node'
+import { awaitAim, lastIndexAt, logStartAt, needsSnapshot } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, offer, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
@@ -15,6 +15,7 @@ import {
   fill,
   LOG_BYTES,
   requireCaughtUp,
+  strandSnapshot,
 } from '#minikv-checks/snapshots/moves.node'
 import { NEEDLESS_SNAPSHOT_CHECK } from '#minikv-checks/snapshots/needless.node'
 import { awaitRetry, hideResult, ONCE } from '#minikv-checks/snapshots/request-ids.node'
@@ -35,14 +36,34 @@ async function leaveBehind(cluster: Cluster, follower: string): Promise<void> {
 }
 
 /** Neither node restarts before this transfer, so each still has whatever the last one left behind. */
-async function transferAgain(cluster: Cluster, follower: string): Promise<void> {
+async function transferAgain(cluster: Cluster, follower: string, logBytes: number = LOG_BYTES): Promise<void> {
   cluster.isolate(follower)
   await serve(cluster, 'SET', 'seat', 'Ben')
-  await fill(cluster)
+  await fill(cluster, 4, logBytes)
   await aimAtTransfer(cluster, follower)
   cluster.reset(follower)
   cluster.heal()
   await requireCaughtUp(cluster, follower)
+}
+
+/** The follower lacks only the last entry of the leader's snapshot. Later in that term, it needs a second snapshot. */
+async function missOneEntry(cluster: Cluster): Promise<void> {
+  const { lab } = cluster
+  const [, follower] = await bootWith(cluster)
+  await lab.sleep(ROUND_MS)
+  cluster.crash('kill', follower)
+  await serve(cluster, 'INCR', 'n')
+  await fill(cluster, 1) // our snapshot begins before this write is applied
+  await lab.sleep(2 * ROUND_MS)
+  // After a restart, a log begins right after its snapshot. The higher limit keeps the nodes from taking the next one.
+  cluster.flags = ['--log-bytes', String(3 * LOG_BYTES)]
+  await cluster.reboot('kill', ...cluster.working)
+  const leader = await cluster.leader()
+  const isBoundary = logStartAt(cluster, leader) === lastIndexAt(cluster, follower) + 1
+  lab.aimsAt("the follower lacks only the snapshot's last entry", isBoundary)
+  await cluster.start(follower)
+  await lab.sleep(4 * ROUND_MS)
+  await transferAgain(cluster, follower, 3 * LOG_BYTES)
 }
 
 /** Cuts the leader off, so that the follower is the only witness of the writes that the third node has missed. */
@@ -51,31 +72,6 @@ async function relyOn(cluster: Cluster, follower: string, leader: string, ...key
   cluster.isolate(leader)
   await read(cluster, ...keys)
   await audit(cluster, follower, ...keys)
-}
-
-/** Holds back the first large message to a node, and breaks its connection. It arrives when the result is called. */
-async function strandSnapshot(cluster: Cluster, from: string, to: string): Promise<() => void> {
-  const { lab } = cluster
-  const sockets = () => lab.world.tcp.socketsOf(from).filter(({ peer }) => peer.host === to)
-  const written = new Map(sockets().map((socket) => [socket, socket.writtenBytes]))
-  const releases: (() => void)[] = []
-  // An observer runs at the end of the event that wrote the message, so the message is complete, and still on its way.
-  const holds = () => {
-    for (const socket of releases.length === 0 ? sockets() : []) {
-      const bytes = socket.writtenBytes - (written.get(socket) ?? 0)
-      written.set(socket, socket.writtenBytes)
-      if (bytes < LOG_BYTES / 2) continue
-      releases.push(socket.pipe.hold(), socket.peer.pipe.hold())
-      socket.lose('timed out')
-      lab.noteFault(`${from}'s connection to ${to} breaks, with a large message still on its way`)
-    }
-    return releases.length > 0
-  }
-  await Promise.all([cluster.start(to), awaitAim(lab, 'a snapshot is held up', holds, cluster.patienceMs)])
-  return () => {
-    if (releases.length > 0) lab.noteFault(`that old message reaches ${to}`)
-    for (const release of releases) release()
-  }
 }
 
 /** The follower then reads its state from its disk again. Unlike a crash, that keeps the old connection open. */
@@ -277,6 +273,7 @@ export const INSTALL_CHECKS: readonly Check[] = [
       await audit(cluster, victim, 'gone', 'y', 'n')
     },
   }),
+  scenario({ name: 'a follower that lacks one deleted entry catches up, twice', seeds: 1, run: missOneEntry }),
   scenario({ name: 'a follower catches up from a snapshot of an empty store', seeds: 1, run: installEmpty }),
   scenario({
     name: 'a crash or a disk error while installing a snapshot loses nothing',

@@ -103,3 +103,28 @@ export async function requireCaughtUp(cluster: Cluster, follower: string, within
     if (isLast) cluster.lab.fail(CATCHES_UP, seen)
   }
 }
+
+/** Starts a node, holds back the first large message to it, and breaks that connection. The result delivers the message. */
+export async function strandSnapshot(cluster: Cluster, from: string, to: string): Promise<() => void> {
+  const { lab } = cluster
+  const sockets = () => lab.world.tcp.socketsOf(from).filter(({ peer }) => peer.host === to)
+  const written = new Map(sockets().map((socket) => [socket, socket.writtenBytes]))
+  const releases: (() => void)[] = []
+  // An observer runs at the end of the event that wrote the message, so the message is complete, and still on its way.
+  const holds = () => {
+    for (const socket of releases.length === 0 ? sockets() : []) {
+      const bytes = socket.writtenBytes - (written.get(socket) ?? 0)
+      written.set(socket, socket.writtenBytes)
+      if (bytes < LOG_BYTES / 2) continue
+      releases.push(socket.pipe.hold(), socket.peer.pipe.hold())
+      socket.lose('timed out')
+      lab.noteFault(`${from}'s connection to ${to} breaks, with a large message still on its way`)
+    }
+    return releases.length > 0
+  }
+  await Promise.all([cluster.start(to), awaitAim(lab, 'a snapshot is held up', holds, cluster.patienceMs)])
+  return () => {
+    if (releases.length > 0) lab.noteFault(`that old message reaches ${to}`)
+    for (const release of releases) release()
+  }
+}

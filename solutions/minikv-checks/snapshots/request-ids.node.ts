@@ -8,7 +8,7 @@ import {
 } from '#minikv-checks/cluster/aims.node'
 import type { Cluster } from '#minikv-checks/cluster/cluster.node'
 import { audit, ROUND_MS, read, serve } from '#minikv-checks/cluster/moves.node'
-import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
+import { EVENTS_MAX, scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { bootWith, DURABLE, fill, LOG_BYTES, UNSEEN } from '#minikv-checks/snapshots/moves.node'
 import { directoryBytes, limitOf, requireSmall } from '#minikv-checks/snapshots/sizes.node'
@@ -18,6 +18,8 @@ export const ONCE = 'a command applies at most once'
 const EXPIRY_MS = 30_000
 const CLIENTS = 100
 const RESTARTS = 20
+/** A directory of this size has no room for thousands of IDs. */
+const LEAN_BYTES = 14_000
 
 /** Lets a follower's connection to the leader open, which it may do only for its first command. */
 async function warmUp(cluster: Cluster, follower: string): Promise<void> {
@@ -75,6 +77,46 @@ async function wait(cluster: Cluster, durationMs: number): Promise<void> {
   cluster.lab.note(`${durationMs / 1_000} s have passed`)
 }
 
+/** Gives the IDs the promised time to expire, and the writes for two more snapshots, until `isDone` returns true. */
+async function expire(cluster: Cluster, isDone: () => boolean): Promise<void> {
+  const { lab } = cluster
+  if (!isDone()) await wait(cluster, EXPIRY_MS)
+  for (let round = 0; round < 2 && !isDone(); round++) {
+    const leader = await cluster.leader()
+    for (let count = 0; count < 30; count++) await cluster.request(leader, ['SET', 'y', 'y'.repeat(2_000)], UNSEEN)
+    lab.note(`at ${leader}: 30 × SET y (2 KB)`)
+    await lab.until(isDone, 1_000)
+  }
+}
+
+/**
+ * At a few bytes for each request, IDs that never expire pass the limit only after very many commands. That takes
+ * long, so the check goes on only while the directories are larger than the data and the log can explain.
+ */
+async function outlastIds(cluster: Cluster): Promise<void> {
+  const { lab, nodes } = cluster
+  const contents = { keys: 3, dataBytes: 5_014, logBytes: LOG_BYTES }
+  // One follower may have stayed behind, and then sees none of the later writes.
+  const above = (bytes: number) => nodes.filter((node) => directoryBytes(lab, node) > bytes)
+  const isBelow = (bytes: number) =>
+    above(bytes).length <= 1 && !above(bytes).some((node) => cluster.monitor.isLeader(node))
+  const isSmall = () => isBelow(limitOf(contents))
+  await bootWith(cluster)
+  let count = 0
+  for (const more of [3_000, 6_000, 12_000]) {
+    await sendMany(cluster, more)
+    count += more
+    lab.aimsAt('thousands of requests are committed', commitIndexAt(cluster, await cluster.leader()) > 3_000)
+    await fill(cluster, 2)
+    if (await lab.until(() => isBelow(LEAN_BYTES), 2 * ROUND_MS)) return
+    await expire(cluster, () => isBelow(LEAN_BYTES))
+    if (!isSmall())
+      await requireSmall(lab, `Long after ${count} writes to one key`, contents, above(limitOf(contents))[0])
+    // The next writes are twice as many, and must not use up the events of the run.
+    if (isBelow(LEAN_BYTES) || 3 * lab.world.happened > EVENTS_MAX) return
+  }
+}
+
 /** The checks of checkpoint 7a.4, the simplest first. */
 export const SAVED_ID_CHECKS: readonly Check[] = [
   scenario({
@@ -101,28 +143,7 @@ export const SAVED_ID_CHECKS: readonly Check[] = [
 
 /** The checks of checkpoint 7a.5, the simplest first. */
 export const EXPIRY_CHECKS: readonly Check[] = [
-  scenario({
-    name: 'the directory stays small after thousands of commands',
-    seeds: 1,
-    async run(cluster) {
-      const { lab, nodes } = cluster
-      const contents = { keys: 2, dataBytes: 2_008, logBytes: LOG_BYTES }
-      await bootWith(cluster)
-      await sendMany(cluster, 3_000)
-      // One follower may have stayed behind, and then sees none of the later writes.
-      const large = () => nodes.filter((node) => directoryBytes(lab, node) > limitOf(contents))
-      const isSmall = () => large().length <= 1 && !large().some((node) => cluster.monitor.isLeader(node))
-      lab.aimsAt('thousands of requests are committed', commitIndexAt(cluster, await cluster.leader()) > 3_000)
-      if (!isSmall()) await wait(cluster, EXPIRY_MS)
-      for (let round = 0; round < 2 && !isSmall(); round++) {
-        const leader = await cluster.leader()
-        for (let count = 0; count < 30; count++) await cluster.request(leader, ['SET', 'y', 'y'.repeat(2_000)], UNSEEN)
-        lab.note(`at ${leader}: 30 × SET y (2 KB)`)
-        await lab.until(isSmall, 1_000)
-      }
-      if (!isSmall()) await requireSmall(lab, 'Long after 3000 writes to one key', contents, large()[0])
-    },
-  }),
+  scenario({ name: 'the directory stays small after thousands of commands', seeds: 1, run: outlastIds }),
   scenario({
     name: 'a copy of a request that arrives a minute late is not applied',
     seeds: 2,

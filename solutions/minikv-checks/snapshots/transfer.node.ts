@@ -5,7 +5,7 @@ import { favour, ROUND_MS, read } from '#minikv-checks/cluster/moves.node'
 import { scenario, variant } from '#minikv-checks/cluster/scenario.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { isSuccess, showReply } from '#minikv-checks/harness/reply'
-import { bootWith, CATCHES_UP, fill, UNSEEN } from '#minikv-checks/snapshots/moves.node'
+import { bootWith, CATCHES_UP, fill, strandSnapshot, UNSEEN } from '#minikv-checks/snapshots/moves.node'
 import { noise, requireSmall, showSize } from '#minikv-checks/snapshots/sizes.node'
 import { SlowLinks } from '#minikv-checks/snapshots/slow-links.node'
 
@@ -40,14 +40,7 @@ export class Transfer {
     const [leader, follower] = await bootWith(cluster, logBytes)
     lab.program(follower).kill()
     const transfer = new Transfer(cluster, follower)
-    for (let part = 0; part < PARTS; part++) {
-      const keys = Array.from({ length: dataBytes / PARTS / VALUE_BYTES }, (_, index) => `part-${part}-${index}`)
-      await transfer.#write(...keys.map((key) => [key, noise(key, VALUE_BYTES)] as const), [
-        `part-${part}-version`,
-        '1',
-      ])
-    }
-    lab.note(`at ${leader}: ${showSize(dataBytes)} of data are written`)
+    await transfer.writeData(dataBytes)
     await lab.sleep(ROUND_MS)
     lab.aimsAt('the follower needs deleted entries', needsSnapshot(cluster, follower, leader))
     await prepare?.()
@@ -60,6 +53,14 @@ export class Transfer {
     this.#cluster = cluster
     this.follower = follower
     this.links = new SlowLinks(cluster, follower, BYTES_PER_MS)
+  }
+
+  async writeData(dataBytes: number): Promise<void> {
+    for (let part = 0; part < PARTS; part++) {
+      const keys = Array.from({ length: dataBytes / PARTS / VALUE_BYTES }, (_, index) => `part-${part}-${index}`)
+      await this.#write(...keys.map((key) => [key, noise(key, VALUE_BYTES)] as const), [`part-${part}-version`, '1'])
+    }
+    this.#cluster.lab.note(`at ${await this.#cluster.leader()}: ${showSize(dataBytes)} of data are written`)
   }
 
   /** Waits until about this much has crossed the link. */
@@ -246,12 +247,34 @@ async function deliverTwice(cluster: Cluster): Promise<void> {
   await transfer.verify()
 }
 
+/** A small snapshot is held up, and arrives in the middle of a newer and larger one. */
+async function deliverOlder(cluster: Cluster): Promise<void> {
+  const { lab, monitor } = cluster
+  const [leader, follower] = await bootWith(cluster, 20_000)
+  lab.program(follower).kill()
+  const transfer = new Transfer(cluster, follower)
+  await fill(cluster, 4, 20_000)
+  lab.noteFault(`the links to ${follower} carry ${BYTES_PER_MS} KB/s`)
+  const release = await strandSnapshot(cluster, leader, follower)
+  const term = monitor.term(leader)
+  cluster.block([leader], [follower])
+  await transfer.writeData(300_000)
+  cluster.heal()
+  const { sentBytes } = transfer.links
+  await lab.until(() => transfer.links.sentBytes > sentBytes + 100_000, cluster.patienceMs)
+  lab.aimsAt('the old snapshot arrives during a transfer', transfer.isUnfinished && monitor.term(follower) === term)
+  release()
+  await transfer.requireDone(TRANSFER_MS_MAX)
+  await transfer.verify()
+}
+
 /** The checks of checkpoint 7b.2, the simplest first. */
 export const PIECE_CHECKS: readonly Check[] = [
   scenario({ name: 'a large snapshot crosses a slow link without an election', seeds: 1, run: crossSlowLink }),
   scenario({ name: 'an interrupted transfer leaves no mix of two snapshots', seeds: 5, run: interrupt }),
   scenario({ name: "a new leader doesn't continue its predecessor's transfer", seeds: 1, run: continueElsewhere }),
   scenario({ name: 'a piece that arrives twice is added once', seeds: 1, run: deliverTwice }),
+  scenario({ name: 'a late piece of an older snapshot damages no newer one', seeds: 1, run: deliverOlder }),
 ]
 
 /** The checks of checkpoint 7b.3, the simplest first. */

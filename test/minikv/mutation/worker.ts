@@ -19,7 +19,7 @@ const runs = all.flatMap(({ check, checkpoint }, index): readonly Run[] => {
   const { name, entry = 'main.ts', seeds: count = 1 } = check
   // The runs of a search depend on those before them.
   const size = check.guide === undefined ? 1 : SEEDS_PER_JOB
-  return Array.from({ length: check.isOptional ? 0 : Math.ceil(count / size) }, (_, at) => {
+  return Array.from({ length: Math.ceil(count / size) }, (_, at) => {
     const seeds = Array.from({ length: Math.min(size, count - at * size) }, (_, offset) => at * size + offset + 1)
     return { name: `${checkpoint} ${name}, seed ${seeds[0]}`, check: name, checkpoint, entry, index, seeds }
   })
