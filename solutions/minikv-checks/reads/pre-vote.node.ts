@@ -23,7 +23,7 @@ async function outlast(cluster: Cluster, follower: string, hasWrite: boolean): P
 }
 
 /**
- * A follower asks for consent, and then hears from the leader again. The leader's answer, if it gives one, is the first
+ * A follower asks for consent, and then gets a heartbeat again. The leader's answer, if it gives one, is the first
  * message that the follower gets in its next trial. At any other time, a heartbeat would end the trial before it.
  */
 async function answerLate(cluster: Cluster, [leader, follower, other]: Roles): Promise<void> {

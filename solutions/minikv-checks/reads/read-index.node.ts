@@ -76,7 +76,7 @@ async function electBetweenRivals(cluster: Cluster, leader: string): Promise<voi
   const haveAsked = () => rivals.every((rival, at) => network.sent(rival, leader) > (counts[at] ?? 0))
   await lab.until(haveAsked, cluster.patienceMs)
   await lab.sleep(ROUND_MS / 4)
-  // Without PreVote, the third node campaigns for that term too, and nobody wins it.
+  // Without PreVote, the third node campaigns for that term too, and no node wins it.
   const hasPreVote = rivals.some((rival) => isPreCandidate(cluster, rival))
   cluster.resume(leader)
   await lab.sleep(ROUND_MS)

@@ -91,7 +91,7 @@ async function expire(cluster: Cluster, isDone: () => boolean): Promise<void> {
 
 /**
  * At a few bytes for each request, IDs that never expire pass the limit only after very many commands. That takes
- * long, so the check goes on only while the directories are larger than the data and the log can explain.
+ * long, so the check continues only while the directories are larger than the data and the log can explain.
  */
 async function outlastIds(cluster: Cluster): Promise<void> {
   const { lab, nodes } = cluster
