@@ -68,22 +68,25 @@ async function interruptCatchUp(cluster: Cluster, seed: number): Promise<void> {
 
 /** The new node has confirmed some entries. While its change waits, the leader deletes those that it needs next. */
 async function compactDuringCatchUp(cluster: Cluster): Promise<void> {
-  const { lab, network } = cluster
+  const { lab, monitor, network } = cluster
   const [leader] = await bootWith(cluster, 220_000)
   await fill(cluster, 8, 25_000)
   await startSpare(cluster, 'd')
   const first = ask(cluster, leader, ['ADD', 'd'])
   await lab.until(() => network.sent('d', leader) >= 2, 1_000)
   cluster.block(cluster.members, ['d'])
-  const isWaiting = (await cluster.within(2 * ROUND_MS, first)) !== 'OK'
-  // A design that has accepted this lag shows the new member by now.
+  await lab.sleep(4 * ROUND_MS)
+  monitor.refresh(leader)
+  await lab.sleep(ROUND_MS)
+  // A design may accept this lag. It then shows the new member by now.
+  const isWaiting = monitor.members(leader) === cluster.membership.founders.join()
   const isBehind = isWaiting && !network.isOpen(leader, 'd') && 2 * bytesOn(cluster, 'd') < bytesOn(cluster, leader)
   await requireLeaderStays(cluster, UNDISTURBED, leader, async () => {
-    await fill(cluster, 4, 230_000)
+    const hasWritten = (await fill(cluster, 4, 230_000)) === 4
     const hasConfirmed = isBehind && lastIndexAt(cluster, 'd') > 0
     lab.aimsAt('the new node has entries, and needs deleted ones', hasConfirmed && needsSnapshot(cluster, 'd', leader))
-    if ((await first) === 'OK' && isBehind)
-      lab.fail(CATCH_UP_FIRST, 'd had missed the last 900 KB of writes, and yet MEMBER ADD returned OK.')
+    if ((await first) === 'OK' && isBehind && hasWritten)
+      lab.fail(CATCH_UP_FIRST, 'd received none of the writes that followed, and yet MEMBER ADD returned OK.')
   })
   cluster.heal()
   await commit(cluster, ['ADD', 'd'])

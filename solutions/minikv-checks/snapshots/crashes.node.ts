@@ -149,7 +149,7 @@ async function failBesideSnapshot(lab: Lab): Promise<void> {
   await lab.sleep(3 * SLOW_MS)
   speedUp()
   await requireWrite(lab)
-  await verifyAfter(lab, 'kill', KEYS, TRUTHFUL)
+  await verifyAfter(lab, 'kill', KEYS, 'a write that fails during a snapshot loses no other')
 }
 
 /** The checks of checkpoint 7a.2, the simplest first. */

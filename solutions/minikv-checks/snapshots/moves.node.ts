@@ -29,9 +29,12 @@ export function bootWith(cluster: Cluster, logBytes: number = LOG_BYTES): Promis
   return boot(cluster)
 }
 
-/** Overwrites the key `filler` at the leader. By default, that fills a log of `LOG_BYTES` four times. */
-export async function fill(cluster: Cluster, count = 4, length: number = LOG_BYTES): Promise<void> {
-  if (!cluster.acts()) return
+/**
+ * Overwrites the key `filler` at the leader, and returns how many writes have succeeded. By default, that fills a log of
+ * `LOG_BYTES` four times.
+ */
+export async function fill(cluster: Cluster, count = 4, length: number = LOG_BYTES): Promise<number> {
+  if (!cluster.acts()) return 0
   const { lab } = cluster
   const leader = await cluster.leader()
   const client = lab.connect(leader, UNSEEN)
@@ -42,6 +45,7 @@ export async function fill(cluster: Cluster, count = 4, length: number = LOG_BYT
   }
   client.close()
   if (written > 0) lab.note(`at ${leader}: ${written} × SET filler (${showSize(length)}) → OK`)
+  return written
 }
 
 /** Sends a command to the leader, and demands no reply. */

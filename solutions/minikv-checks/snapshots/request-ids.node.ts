@@ -83,8 +83,10 @@ async function expire(cluster: Cluster, isDone: () => boolean): Promise<void> {
   if (!isDone()) await wait(cluster, EXPIRY_MS)
   for (let round = 0; round < 2 && !isDone(); round++) {
     const leader = await cluster.leader()
-    for (let count = 0; count < 30; count++) await cluster.request(leader, ['SET', 'y', 'y'.repeat(2_000)], UNSEEN)
-    lab.note(`at ${leader}: 30 × SET y (2 KB)`)
+    // A design may wait until its log is as large as its last snapshot.
+    const count = Math.max(30, Math.ceil(directoryBytes(lab, leader) / 2_000))
+    for (let sent = 0; sent < count; sent++) await cluster.request(leader, ['SET', 'y', 'y'.repeat(2_000)], UNSEEN)
+    lab.note(`at ${leader}: ${count} × SET y (2 KB)`)
     await lab.until(isDone, 1_000)
   }
 }

@@ -253,7 +253,7 @@ async function deliverOlder(cluster: Cluster): Promise<void> {
   const [leader, follower] = await bootWith(cluster, 20_000)
   lab.program(follower).kill()
   const transfer = new Transfer(cluster, follower)
-  await fill(cluster, 4, 20_000)
+  await fill(cluster, 8, VALUE_BYTES)
   lab.noteFault(`the links to ${follower} carry ${BYTES_PER_MS} KB/s`)
   const release = await strandSnapshot(cluster, leader, follower)
   const term = monitor.term(leader)

@@ -277,7 +277,7 @@ const MISTAKES: readonly Mistake[] = [
     names: /beside a slow/,
     seed: 1,
     edits: [['standalone.ts', 'await compact() // the log', 'void compact() // the log']],
-    says: 'a failed snapshot loses no write',
+    says: 'a write that fails during a snapshot',
   },
   {
     mistake: 'keeps a transfer whose snapshot had the only missing entry',
