@@ -19,7 +19,7 @@ const RETRY_WAIT_MS = 1_000
 const SLOW_ELECTION_MS = 2_000
 /** Long enough for a forwarded command to be committed. */
 const COMMIT_MS = 40
-const CROWD = { clients: 100, gapMs: 7 }
+const CROWD = { clients: 100, gapMs: 5 }
 
 /** Sends a command, and requires its result unless the node retried for long enough while the election dragged on. */
 export async function requireResult(
