@@ -20,6 +20,7 @@ import { selfCheckConfig } from './chapters/commands/self-check/config.ts'
 import { selectWork } from './chapters/commands/self-check/selection.ts'
 import { constantExports } from './test/harness/constant-exports.ts'
 import { SlowestFirst } from './test/harness/slowest-first.ts'
+import { V8_FLAGS } from './test/harness/v8-flags.ts'
 
 const [, program = '', ...args] = process.argv
 const isCommandLine = /vitest(?:\.mjs)?$/.test(program)
@@ -34,6 +35,14 @@ if (selection === undefined && !hasReadersProjects) {
   console.error(`Testing ${advice}`)
   process.once('exit', () => console.error(`That tested ${advice}`))
 }
+
+/**
+ * Integration tests start thousands of programs, and each start copies the page tables of the test's process. Threads
+ * share one large process, and all of them wait for the copy. So each worker of those tests is a process.
+ */
+const workers = args.some((arg) => arg.includes('integration'))
+  ? { pool: 'forks', execArgv: [...V8_FLAGS], setupFiles: ['test/harness/plain-process.ts'] }
+  : { pool: 'threads', setupFiles: [] }
 
 const forAuthors: ViteUserConfig = {
   ...viteTransformOptions,
@@ -51,13 +60,14 @@ const forAuthors: ViteUserConfig = {
         resolve: { ...viteTransformOptions.resolve, alias: entryPoints(root) },
         plugins: [constantExports],
         test: {
-          pool: 'threads',
+          ...workers,
           name: 'reference',
           include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,client,sim,challenges,minikv,smoke}/**/*.test.ts'],
           isolate: false,
           testTimeout: 60_000, // for the slowest checks of exercises, which can't set their own
           hookTimeout: 60_000, // deleting a copy of the book is slow while other tests sync to the same disk
           setupFiles: [
+            ...workers.setupFiles,
             'chapters/commands/exercise-runner/random-cases.ts',
             'chapters/commands/exercise-runner/replays.ts',
           ],
@@ -66,13 +76,13 @@ const forAuthors: ViteUserConfig = {
       {
         ...viteTransformOptions,
         test: {
-          pool: 'threads',
+          ...workers,
           name: 'book',
           include: ['test/tooling/**/*.test.ts', 'test/figures/**/*.test.ts'],
           isolate: false,
           testTimeout: 120_000, // some tests parse the whole project
           hookTimeout: 60_000, // and some copy it
-          setupFiles: ['chapters/commands/exercise-runner/random-cases.ts'],
+          setupFiles: [...workers.setupFiles, 'chapters/commands/exercise-runner/random-cases.ts'],
         },
       },
       {

@@ -25,6 +25,7 @@ import { testFiles, testsAffectedBy } from './harness/affected-tests.ts'
 import { type Change, changeSince, isOnlyProse } from './harness/change.ts'
 import type { Progress } from './harness/folder-reporter.ts'
 import { type Tier, tierOf } from './harness/tiers.ts'
+import { V8_FLAGS } from './harness/v8-flags.ts'
 
 const root = join(import.meta.dirname, '..')
 
@@ -39,9 +40,6 @@ const programs = {
   'tsc-5': 'typescript/bin/tsc', // what `npx tsc` and editors run
   'vue-tsc': 'vue-tsc/bin/vue-tsc.js',
 }
-
-/** Simulations allocate many short-lived objects, so a larger young generation saves time on garbage collection. */
-const HEAP_FLAG = '--max-semi-space-size=64'
 
 /** If the changed paths are longer, Biome checks all files. A command line on Windows has 32,767 characters. */
 const PATHS_LENGTH_MAX = 16_000
@@ -142,7 +140,7 @@ function runPart({ name, command: [program, ...args], env }: Part): Promise<Outc
   const script = join(root, 'node_modules', programs[program])
   const isVitest = program === 'vitest'
   const words = isVitest ? [join(root, 'test/harness/piped-arguments.mjs'), script] : [script, ...args]
-  const child = spawn(process.execPath, [HEAP_FLAG, ...words], {
+  const child = spawn(process.execPath, [...V8_FLAGS, ...words], {
     cwd: root,
     env: { ...process.env, ...colours, ...env },
     stdio: isVitest ? ['pipe', 'pipe', 'pipe', 'ipc'] : ['ignore', 'pipe', 'pipe'],
