@@ -12,9 +12,6 @@ import type { Fault } from './faults.ts'
 /** A node name is never reused, so the spare names limit the number of joins. */
 const JOINS_MAX = NODE_NAMES.length - 3
 
-/** The port offset of the second cluster, into which a backup is restored. */
-const APART = 100
-
 /** Runs an `npm run kv` command against a cluster, and returns its output. Rejects if the command fails. */
 async function command(port: number, ...argv: readonly string[]): Promise<string> {
   const args = ['--import', 'tsx', join(root, 'chapters/commands/kv.ts'), ...argv, '--port', String(port)]
@@ -47,7 +44,7 @@ function restoring(port: number): Fault {
     begin: async () => {
       const elsewhere = mkdtempSync(join(tmpdir(), 'quorum-rehearsal-'))
       const file = join(elsewhere, 'backup')
-      const otherPort = await freePort(3, APART) // the first cluster may need its free ports again
+      const otherPort = await freePort()
       const cluster = new ClusterCommand(join(elsewhere, 'data'), otherPort)
       try {
         const made = await command(port, 'backup', file)

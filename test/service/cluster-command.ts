@@ -1,14 +1,14 @@
 /** Runs `npm run kv` for tests, and reads its output line by line. */
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
+import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
-import { createServer } from 'node:net'
+import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
-import { threadId } from 'node:worker_threads'
 import { isRunning, processIdentity } from '#key-value-service/process/data-directory-process.node'
-import { membersAt, NODE_NAMES } from '#operations/local-cluster/options'
+import { HTTP_PORT_OFFSET, membersAt, NODE_NAMES } from '#operations/local-cluster/options'
 import { argumentsToRun } from '../harness/bundled-script.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -103,37 +103,58 @@ export class ClusterCommand {
   }
 }
 
-const PORT_MIN = 20_000
-const PORTS = 10_000
-const ATTEMPTS_MAX = 100
+/** As in `npm run minikv cluster`. An import would make minikv's commands an input of every test of a cluster. */
+const MINIKV_PEER_OFFSET = 100
+
+/** A block has a port for each node, and ends with the port that reserves it. */
+const BLOCK_PORTS = 10
 
 /**
- * Tests run in threads. With this spacing, concurrent threads collide neither on client ports nor on HTTP ports, which
- * are 2,000 higher.
+ * The first port of each block. The gaps keep a block clear of the ports that are derived from another one: minikv's peer
+ * ports are 100 higher, HTTP ports are 2,000 higher, and the service's peer ports are 10,000 higher or lower.
  */
-const THREAD_PORTS = 97
+const BLOCKS = Array.from({ length: 6_000 / BLOCK_PORTS }, (_, at) => 20_000 + at * BLOCK_PORTS).filter((port) =>
+  [MINIKV_PEER_OFFSET, HTTP_PORT_OFFSET].every((offset) => port % (2 * offset) < offset),
+)
+
+/** A thread keeps its latest reservations, and its first one, because a torture run's first cluster outlives the others. */
+const RESERVATIONS_MAX = 5
+const reservations: Server[] = []
 
 /**
- * Returns a value for `--port` at which the ports of all nodes are free. It is at least `apart` above the first port
- * that this process tries.
+ * Returns a value for `--port` at which the ports of all nodes are free, for the service or for minikv. It reserves them,
+ * so that no other thread or process gets them before the nodes listen, or while a node is down.
  */
-export async function freePort(nodeCount = 3, apart = 0): Promise<number> {
-  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const port = PORT_MIN + ((process.pid * 31 + threadId * THREAD_PORTS + apart + attempt * 3) % PORTS)
+export async function freePort(nodeCount = 3): Promise<number> {
+  const first = randomInt(BLOCKS.length)
+  for (const port of [...BLOCKS.slice(first), ...BLOCKS.slice(0, first)]) {
+    const reservation = await tryListen(port + BLOCK_PORTS - 1)
+    if (reservation === undefined) continue
     const needed = membersAt(port, NODE_NAMES.slice(0, nodeCount)).flatMap(({ forClients, forHttp, forPeers }) => [
       forClients.port,
+      forClients.port + MINIKV_PEER_OFFSET,
       forHttp.port,
       forPeers.port,
     ])
-    if ((await Promise.all(needed.map(isFree))).every(Boolean)) return port
+    if ((await Promise.all(needed.map(isFree))).every(Boolean)) {
+      if (reservations.push(reservation.unref()) > RESERVATIONS_MAX) reservations.splice(1, 1)[0]?.close()
+      return port
+    }
+    reservation.close()
   }
-  throw new Error(`no port was free in ${ATTEMPTS_MAX} attempts`)
+  throw new Error(`all ${BLOCKS.length} blocks of ports are in use`)
 }
 
-function isFree(port: number): Promise<boolean> {
+async function isFree(port: number): Promise<boolean> {
+  const server = await tryListen(port)
+  if (server !== undefined) await once(server.close(), 'close')
+  return server !== undefined
+}
+
+function tryListen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
-    const server = createServer()
-    server.once('error', () => resolve(false))
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
+    const server = createServer((socket) => socket.destroy())
+    server.once('error', () => resolve(undefined))
+    server.listen(port, '127.0.0.1', () => resolve(server))
   })
 }

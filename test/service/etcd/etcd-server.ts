@@ -17,9 +17,6 @@ export const NO_ETCD = 'etcd is not on the PATH, so nothing was tested: install 
 /** These timeouts elect a leader within a second, even on a busy machine. */
 const TIMES = ['--heartbeat-interval=50', '--election-timeout=500']
 
-/** The offset of etcd's ports from those of the nodes in the same test. */
-const PORT_OFFSET = 50
-
 /** A range request for a key that does not exist. */
 const NO_KEY = {
   ...{ key: Uint8Array.of(0), rangeEnd: new Uint8Array(0), limit: 0, revision: 0 },
@@ -58,7 +55,7 @@ export class EtcdServers implements AsyncDisposable {
     credentials: Credentials = {},
   ): Promise<EtcdServers | undefined> {
     const scheme = credentials.encryption === undefined ? 'http' : 'https'
-    const places = membersAt(await freePort(count, PORT_OFFSET), NODE_NAMES.slice(0, count))
+    const places = membersAt(await freePort(count), NODE_NAMES.slice(0, count))
     const members = places.map(({ forClients, forPeers }, place) => ({
       name: `m${place}`,
       client: `${scheme}://${formatAddress(forClients)}`,

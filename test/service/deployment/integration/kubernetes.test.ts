@@ -15,7 +15,7 @@ const GRACE_MS = 25_000
 test('pods become ready together, stop gracefully, and are rejected after losing their volume', async (context) => {
   onlyOnLinux(context, 'routes 127.0.0.2 without configuration')
   const folder = temporaryFolder('pods')
-  const machines = new Machines(folder, await freePort(3, 100))
+  const machines = new Machines(folder, await freePort())
   const commands = commandsOn('handbook/deployment.md', 'Kubernetes')
   for (const command of commands) if (/kv init|kubectl apply/.test(command)) await machines.type(command)
   const { items } = JSON.parse(readFileSync(join(folder, 'applied'), 'utf8')) as {

@@ -41,7 +41,7 @@ class Machine {
       await machine.stop()
       rmSync(machine.root, { recursive: true })
     })
-    await init([join(machine.root, 'blue'), '127.0.0.2', '--port', String(await freePort(1, 200))])
+    await init([join(machine.root, 'blue'), '127.0.0.2', '--port', String(await freePort(1))])
     return machine
   }
 

@@ -28,7 +28,7 @@ afterAll(() => etcd?.[Symbol.asyncDispose]())
 async function initOn(server: SecureEtcd, hosts: readonly string[]): Promise<string> {
   const folder = newFolder()
   const flags = ['--etcd', formatEtcdAddresses(server.servers.addresses), '--etcd-as', server.folderOf('blue')]
-  await init([folder, ...hosts, '--port', `${await freePort(2, 300)}`, '--engine', 'etcd', ...flags])
+  await init([folder, ...hosts, '--port', `${await freePort(2)}`, '--engine', 'etcd', ...flags])
   return folder
 }
 
