@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { createRequire } from 'node:module'
 import { dirname, join, relative } from 'node:path'
 import type * as Esbuild from 'esbuild'
-import ts from 'typescript'
+import { ts } from './compiler.mjs'
 
 /** The entry points in `chapters/`. Each is bundled on its own, so that importing the client doesn't load the simulator. */
 export const ENTRY_POINTS: readonly string[] = ['client', 'sim']

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import ts from 'typescript'
+import { ts } from '../../chapters/commands/compiler.mjs'
 import type { Substitutes } from '../../chapters/commands/exercise-runner/messages.ts'
 import { stubMutantName } from '../../chapters/commands/exercise-runner/mutant-results.ts'
 import type { CheckResult } from '../../chapters/commands/exercise-runner/report.ts'

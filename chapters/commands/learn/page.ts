@@ -1,7 +1,7 @@
 /** Reads an exercise's hints and solution for display in a terminal. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import ts from 'typescript'
+import { ts } from '../compiler.mjs'
 import type { Exercise } from '../exercises.ts'
 import { taggedParts } from '../stub.ts'
 import { readText } from '../text-file.ts'
