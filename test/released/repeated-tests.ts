@@ -1,5 +1,5 @@
 /** Finds the tests that two versions of a test file have in common, so that they run only once. */
-import ts from 'typescript'
+import { ts } from '../../chapters/commands/compiler.mjs'
 
 /** A call of `test` or `test.each`, or a suite that can't be taken apart. */
 interface Test {
@@ -47,9 +47,14 @@ function testsIn(statements: readonly ts.Statement[], outer: readonly ts.Stateme
 function withSetUp(text: string, setUp: readonly ts.Statement[]): string {
   const words = new Set(wordsOf(text))
   const used = setUp.filter((statement) => namesOf(statement)?.some((name) => words.has(name)) ?? true)
-  if (used.length === 0) return text.replaceAll(/(?:\.\.\/)+/g, '') // the file may have moved to another depth
+  if (used.length === 0) return normalised(text)
   const rest = setUp.filter((statement) => !used.includes(statement))
   return withSetUp([text, ...used.map((statement) => statement.getText())].join('\n'), rest)
+}
+
+/** The file may have moved to another depth. Up to 0.7.0, a test that couldn't run annotated itself instead of skipping. */
+function normalised(text: string): string {
+  return text.replaceAll(/(?:\.\.\/)+/g, '').replaceAll(/void \(await context\.annotate(\(.*\))\)/g, 'context.skip$1')
 }
 
 function namesOf(statement: ts.Statement): readonly string[] | undefined {

@@ -37,3 +37,9 @@ test('a file whose tests are declared by a helper runs again only if it has chan
   expect(skippingSeen("scenario('reads', read)", seen)).toBeUndefined()
   expect(skippingSeen("scenario('writes', write)", seen)).toBe("scenario('writes', write)")
 })
+
+test('a test does not run again if it now skips where it annotated itself', () => {
+  const leaving = (call: string) => `test('reads', async (context) => {\nif (!etcd) return ${call}\nread()\n})`
+  const seen = new Set(fingerprintsOf(leaving('context.skip(NO_ETCD)')))
+  expect(skippingSeen(leaving('void (await context.annotate(NO_ETCD))'), seen)).toBeUndefined()
+})
