@@ -83,7 +83,7 @@ function lanes({ tiers, changed, json, planned }: Selection): readonly (readonly
   if (json !== undefined) reporters.push('--reporter', 'json', '--outputFile.json', json)
   if (planned !== undefined) reporters.push('--reporter', './test/ci/pass-reporter.ts')
   const options = ['--project', 'reference', '--project', 'book']
-  if (tiers.includes('integration')) options.push('--maxWorkers', `${availableParallelism() + 1}`) // these often wait
+  if (tiers.includes('integration')) options.push('--maxWorkers', `${availableParallelism() + 2}`) // these often wait
   const candidates = planned ?? (changed === undefined ? testFiles(root) : testsAffectedBy(root, changed))
   const files = candidates.filter((file) => tiers.includes(tierOf(file)))
   const tests: readonly Part[] =

@@ -5,14 +5,17 @@ import { PageOrder } from '../../chapters/commands/exercise-runner/sequencer.ts'
 /** The start of the paths of slow tests, roughly from the slowest. The summary of `.ci/run` lists the ten slowest files. */
 const SLOWEST = [
   'test/minikv/integration/',
-  'test/service/upgrades/integration/rolling-',
   'test/sim/integration/',
+  'test/tooling/integration/self-check', // these compute while the next ones wait for their clusters
+  'test/tooling/integration/minikv-',
+  'test/service/upgrades/integration/rolling-',
   'test/client/integration/',
   'test/service/transactions/integration/', // in the tests of earlier releases
   'test/service/tls/integration/',
   'test/site/pages',
   'test/site/checks-in-page',
   'test/site/published',
+  'test/site/minikv-editor',
   'test/site/challenges',
   'test/site/dev-server',
   'test/site/editor',

@@ -74,7 +74,8 @@ const FILES = {
   'test/challenges/integration/a.test.ts': testOf('challenges', 'docs/challenges/a.md'),
   'test/site/pages.test.ts': `${testOf('pages', 'docs/05-raft/minikv.md')}\n${SLOW_HOOK}`,
   'test/site/build.ts': '',
-  'test/released/own-tests.ts': `import fs from 'node:fs'\nfs.writeFileSync(process.env.REPORT, '{"testResults":[]}')`,
+  'test/released/own-tests.ts': `import fs from 'node:fs'\nfs.writeFileSync(process.env.REPORT, '{"testResults":[]}')
+    if (fs.readFileSync('docs/handbook/a.md', 'utf8') === 'bug') throw new Error('a promise is broken')`,
 }
 
 function write(files: Readonly<Record<string, string>>): void {
@@ -129,9 +130,11 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
   failed: test/alternatives/a > closes: still open
   failed: test/alternatives/a > the checks of 1.1: the checks did not start
   failed: the stage "torture", with status 1
+  failed: the stage "released tests", with status 1
 `)
+  expect(first.stdout).toMatch(/== released tests\n.*Error: a promise is broken/s)
   expect(first.stdout, 'a failure is printed before the next stage').toContain('survived\n\n== alternatives')
-  expect(first.stdout).toMatch(/\n8 passed, 7 failed\n$/)
+  expect(first.stdout).toMatch(/\n8 passed, 8 failed\n$/)
 
   const plan = run('--plan')
   expect(plan, plan.output).toMatchObject({ status: 0, ran: '' })
@@ -139,7 +142,7 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
     /challenges +1 to run\n.*checks +2 to run\n.*service +2 to run\n.*whole project +1 to run\n/s,
   )
   expect(plan.stdout).toMatch(
-    /Jobs to run\n {2}test\/challenges\/.*\n {2}test\/service\/.*\n {2}test\/site\/.*\n {2}planted mistakes\n {2}alternatives\n {2}torture\n$/,
+    /Jobs to run\n {2}test\/challenges\/.*\n {2}test\/service\/.*\n {2}test\/site\/.*\n {2}released tests\n {2}planted mistakes\n {2}alternatives\n {2}torture\n$/,
   )
 
   write({ 'docs/handbook/a.md': '', 'docs/challenges/a.md': '', 'docs/05-raft/minikv.md': '' })
