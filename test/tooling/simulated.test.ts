@@ -8,6 +8,7 @@ import { applyScenario, type Scenario } from '#message-passing/simulation/scenar
 import { readJsonLines } from '#message-passing/simulation/trace'
 import { unimplemented } from '../../chapters/commands/unimplemented.ts'
 import { leasedLock } from '../01-message-passing/programs/leased-lock.ts'
+import { firstDifference } from '../harness/simulated/determinism.ts'
 import { type ExploreOptions, explore, type Failure, type SimulationSetup } from '../harness/simulated/explore.ts'
 import { formatFailure } from '../harness/simulated/failure-report.ts'
 
@@ -77,6 +78,18 @@ describe('nondeterminism is reported with its likely cause', () => {
       greeted.add(host.name)
     })
     expect(await reportOf(world)).toContain('survives from one run to the next')
+  })
+
+  test.each([
+    ['one byte', Uint8Array.of(1, 2), Uint8Array.of(1, 3)],
+    ['the number of bytes', Uint8Array.of(1), Uint8Array.of(1, 0)],
+    ['the number of elements', [1], [1, 2]],
+    ['the order of properties', { a: 1, b: 1 }, { b: 1, a: 1 }],
+    ['a date', new Date(1), new Date(2)],
+  ])('a difference in only %s', (_, left, right) => {
+    const traceOf = (state: unknown) => [{ atMs: 0, kind: 'state', host: 'a', state } as const]
+    expect(firstDifference(traceOf(left), traceOf(right))).toBeDefined()
+    expect(firstDifference(traceOf(left), traceOf(structuredClone(left)))).toBeUndefined()
   })
 
   test('only for every nth seed if twiceEvery is set', async () => {

@@ -28,12 +28,42 @@ export function firstDifference(first: readonly TraceEvent[], second: readonly T
   const length = Math.max(first.length, second.length)
   for (let index = 0; index < length; index++) {
     const [left, right] = [first[index], second[index]]
+    if (isPlainCopy(left, right)) continue
     const [leftLine, rightLine] = [left && JSON.stringify(left), right && JSON.stringify(right)]
     if (leftLine !== rightLine) {
       return { first: leftLine, second: rightLine, cause: causeOf(first.slice(index), second.slice(index)) }
     }
   }
   return undefined
+}
+
+/** Deeper values, such as cyclic ones, are left to `JSON.stringify`. */
+const DEPTH_MAX = 16
+
+/**
+ * Whether two values are the same plain data, with their properties in the same order. If so, their JSON is equal too.
+ * Comparing is many times as fast as serializing, above all for bytes.
+ */
+function isPlainCopy(left: unknown, right: unknown, depth = 0): boolean {
+  if (typeof left !== 'object' || typeof right !== 'object' || left === null || right === null) return left === right
+  if (depth > DEPTH_MAX || left.constructor !== right.constructor) return false
+  if (left instanceof Uint8Array && right instanceof Uint8Array) return hasSameBytes(left, right)
+  if (Array.isArray(left) && Array.isArray(right)) return arePlainCopies(left, right, depth)
+  if (left.constructor !== Object || 'toJSON' in left) return false
+  return (
+    arePlainCopies(Object.keys(left), Object.keys(right), depth) &&
+    arePlainCopies(Object.values(left), Object.values(right), depth)
+  )
+}
+
+function arePlainCopies(left: readonly unknown[], right: readonly unknown[], depth: number): boolean {
+  for (let at = 0; at < left.length; at++) if (!isPlainCopy(left[at], right[at], depth + 1)) return false
+  return left.length === right.length
+}
+
+function hasSameBytes(left: Uint8Array, right: Uint8Array): boolean {
+  for (let at = 0; at < left.length; at++) if (left[at] !== right[at]) return false
+  return left.length === right.length
 }
 
 /** Returns the likely cause, given both traces from their first differing event on. */

@@ -92,8 +92,7 @@ export async function explore<M>(
     },
     violation: (outcome) => ('error' in outcome ? reasonOf(outcome.error) : undefined),
     repeats: (outcome, index) => index % twiceEvery === 0 || 'error' in outcome,
-    diverges: ({ trace: first }, { trace: second }) =>
-      first.hash() === second.hash() ? undefined : firstDifference(first.events(), second.events()),
+    diverges: (first, second) => firstDifference(first.trace.events(), second.trace.events()),
     trim: ({ plan, outcome }) => ({
       ...plan,
       durationMs: Math.min(plan.durationMs, Math.max(1, Math.ceil(outcome.nowMs))),
