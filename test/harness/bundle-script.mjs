@@ -24,9 +24,20 @@ async function withOwnMeta({ path }) {
   return { contents: `const ownMeta = { ...${paths}, resolve: ${resolve} }\n${code}` }
 }
 
+/** The commands of this book, but not those of an earlier release, share the node programs that they compile. */
+function withSharedPrograms({ importer }) {
+  const isOurs = importer.startsWith(join(import.meta.dirname, '../../solutions'))
+  return isOurs ? { path: join(import.meta.dirname, 'bundled-node.ts') } : undefined
+}
+
+function setup({ onLoad, onResolve }) {
+  onLoad({ filter: /\.ts$/ }, withOwnMeta)
+  onResolve({ filter: /^#operations\/deployment\/bundle\.node$/ }, withSharedPrograms)
+}
+
 await build({
   ...{ ...TARGET, platform: 'node', bundle: true, splitting: true, packages: 'external', logLevel: 'error' },
   ...{ entryPoints: { script }, outdir, outExtension: { '.js': '.mjs' } },
-  plugins: [{ name: 'own import.meta', setup: ({ onLoad }) => onLoad({ filter: /\.ts$/ }, withOwnMeta) }],
+  plugins: [{ name: 'test bundle', setup }],
 })
 writeFileSync(join(outdir, 'start.mjs'), `process.argv[1] = ${JSON.stringify(script)}\nawait import('./script.mjs')\n`)

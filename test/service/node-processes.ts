@@ -6,16 +6,13 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { vi } from 'vitest'
 import { formatAddress } from '#networking/transport'
-import { nodeProgram } from '#operations/deployment/bundle.node'
 import { type Member, membersAt } from '#operations/local-cluster/options'
+import { nodeProgram } from '../harness/bundled-node.ts'
 import { argumentsToRun } from '../harness/bundled-script.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 import { freePort } from './cluster-command.ts'
 
 const root = join(import.meta.dirname, '../..')
-
-/** Bundled once for all tests of a thread. */
-const NODE_PROGRAM = nodeProgram(join(root, 'solutions/10-production/main.node.ts'))
 
 /**
  * Repeats requests to a node until their assertions hold. Use it only for state that the process announces with no
@@ -110,7 +107,7 @@ export class NodeProcesses {
   /** Returns the path of the bundled node program, which starts several times as fast as its sources do with tsx. */
   #bundle(): string {
     const file = join(this.#folder, 'node.mjs')
-    if (!existsSync(file)) writeFileSync(file, NODE_PROGRAM)
+    if (!existsSync(file)) writeFileSync(file, nodeProgram())
     return file
   }
 

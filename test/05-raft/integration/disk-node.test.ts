@@ -10,6 +10,7 @@ import { NodeDisk } from '#raft/disk/disk.node'
 import { FsyncStrategy } from '#raft/disk/fsync.node'
 import { SimulatedDisk } from '#raft/simulated/disk'
 import { Wal } from '#raft/wal'
+import { argumentsToRun } from '../../harness/bundled-script.ts'
 import { CrashingDisk, filesOf, historyOf, runHistory, statesOf } from '../fixtures/wal-history.ts'
 
 const KILLS = 5
@@ -204,7 +205,7 @@ test('a process that is killed while writing loses nothing that it acknowledged'
 /** Starts a writer process, and kills it after `count` acknowledgements. Returns the last acknowledged index. */
 async function killedAfter(count: number): Promise<number> {
   const script = join(import.meta.dirname, '../wal-writer.ts')
-  const child = spawn(process.execPath, ['--import', 'tsx', script, parent], { stdio: ['ignore', 'pipe', 'inherit'] })
+  const child = spawn(process.execPath, [...argumentsToRun(script), parent], { stdio: ['ignore', 'pipe', 'inherit'] })
   let [lineCount, last] = [0, 0]
   for await (const line of createInterface({ input: child.stdout })) {
     lineCount += 1

@@ -1,7 +1,7 @@
 /** Provides the node's program as the single JavaScript bundle that `npm run kv` starts. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { nodeProgram } from '#operations/deployment/bundle.node'
+import { nodeProgram } from '../../harness/bundled-node.ts'
 
 /** A text replacement. `from` must occur exactly once in the bundle. */
 export interface Change {

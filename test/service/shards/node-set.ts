@@ -1,10 +1,10 @@
 /** Sharded nodes as processes without a supervisor, so that a killed node stays down until the test restarts it. */
 import { EventEmitter, once } from 'node:events'
 import { rm } from 'node:fs/promises'
-import { nodeProgram } from '#operations/deployment/bundle.node'
 import { nodeArgv } from '#operations/local-cluster/node-argv.node'
 import { type Member, membersAt, NODE_NAMES } from '#operations/local-cluster/options'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
+import { nodeProgram } from '../../harness/bundled-node.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { freePort } from '../cluster-command.ts'
 

@@ -10,6 +10,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { openDataDirectory } from '#key-value-service/process/data-directory.node'
 import { pidOfHolder } from '#key-value-service/process/data-directory-lock.node'
 import { processIdentity } from '#key-value-service/process/data-directory-process.node'
+import { argumentsToRun } from '../../../harness/bundled-script.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 
 const STARTERS = 3
@@ -34,7 +35,7 @@ class Holder {
 
   constructor() {
     const script = join(import.meta.dirname, '../lock-holder.ts')
-    this.#child = spawn(process.execPath, ['--import', 'tsx', script], { stdio: ['pipe', 'pipe', 'inherit'] })
+    this.#child = spawn(process.execPath, argumentsToRun(script), { stdio: ['pipe', 'pipe', 'inherit'] })
     this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]()
     holders.push(this)
   }

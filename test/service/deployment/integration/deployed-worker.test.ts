@@ -17,6 +17,7 @@ import { membersAt } from '#operations/local-cluster/options'
 import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { loadEventWorker } from '#streams-and-shards/workers/event-worker.node'
+import { bundleProgram } from '../../../harness/bundled-node.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { freePort } from '../../cluster-command.ts'
 
@@ -71,7 +72,7 @@ test.each([[[]], [['--shards=4', '--copies=3']]])(
   'with the flags %j, an order is billed, although its producer may not read the bill',
   async (flags) => {
     const folder = join(temporaryFolder('deployed-worker'), 'blue')
-    await init([folder, ...HOSTS, `--worker=${BILLING}`, ...flags])
+    await init([folder, ...HOSTS, `--worker=${BILLING}`, ...flags], bundleProgram)
     const port = await freePort()
     await runHere(folder, port)
     const operator = join(folder, 'operator')
@@ -107,8 +108,8 @@ test.each([[[]], [['--shards=4', '--copies=3']]])(
 
 test('a node that is added later inherits the settings, and different ones are rejected', async () => {
   const folder = join(temporaryFolder('deployed-worker'), 'blue')
-  await init([folder, ...HOSTS, '--shards=4', '--copies=3', `--worker=${BILLING}`])
-  await init([folder, '10.0.0.4'])
+  await init([folder, ...HOSTS, '--shards=4', '--copies=3', `--worker=${BILLING}`], bundleProgram)
+  await init([folder, '10.0.0.4'], bundleProgram)
   const received = { shards: '4', copies: '3', worker: 'worker.mjs' }
   for (const id of ['a', 'd']) expect(await settingsOf(folder, id)).toMatchObject(received)
   expect(await loadEventWorker(join(folder, 'd/worker.mjs'))).toMatchObject({ group: 'billing' })
@@ -118,7 +119,7 @@ test('a node that is added later inherits the settings, and different ones are r
 
 test('a pod’s Secret includes the worker', async () => {
   const folder = join(temporaryFolder('deployed-worker'), 'blue')
-  await init([folder, 'quorum-0.quorum-peers', `--worker=${BILLING}`])
+  await init([folder, 'quorum-0.quorum-peers', `--worker=${BILLING}`], bundleProgram)
   await printManifests([folder, 'registry.example/quorum:1'])
   const { items } = JSON.parse(String(vi.mocked(console.log).mock.lastCall))
   const worker = await readFile(join(folder, 'a/worker.mjs'), 'utf8')
@@ -136,19 +137,19 @@ test('an upgrade bundles the worker’s current source', async () => {
       `const group: string = '${group}'
       export const worker = { group, log: 'orders', partitions: 4, decide: () => {}, keyOf: () => '' }`,
     )
-  await init([folder, '10.0.0.1'])
+  await init([folder, '10.0.0.1'], bundleProgram)
   expect(await settingsOf(folder, 'a')).not.toHaveProperty('worker')
   await write('first')
-  await upgrade([folder, `--worker=${source}`])
+  await upgrade([folder, `--worker=${source}`], bundleProgram)
   expect(await settingsOf(folder, 'a')).toMatchObject({ id: 'a', worker: 'worker.mjs' })
   await write('second')
-  await upgrade([folder])
+  await upgrade([folder], bundleProgram)
   expect(await loadEventWorker(join(folder, 'a/worker.mjs'))).toMatchObject({ group: 'second' })
 }, 60_000)
 
 test('a node without a compiler explains how to deploy a TypeScript worker', async () => {
   const folder = join(temporaryFolder('deployed-worker'), 'blue')
-  await init([folder, '127.0.0.1'])
+  await init([folder, '127.0.0.1'], bundleProgram)
   const file = join(folder, 'a/billing.ts')
   await copyFile(BILLING, file)
   const ended = promisify(execFile)(process.execPath, [join(folder, 'a/node.mjs'), '--worker', file])

@@ -9,6 +9,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { EXIT } from '#key-value-service/process/exit-codes'
 import { connectAdminClient } from '#operations/admin/endpoint.node'
 import { init } from '#operations/deployment/init.node'
+import { bundleProgram } from '../../../harness/bundled-node.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { onlyOnLinux } from '../../../harness/windows.ts'
 import { freePort } from '../../cluster-command.ts'
@@ -41,7 +42,7 @@ class Machine {
       await machine.stop()
       rmSync(machine.root, { recursive: true })
     })
-    await init([join(machine.root, 'blue'), '127.0.0.2', '--port', String(await freePort(1))])
+    await init([join(machine.root, 'blue'), '127.0.0.2', '--port', String(await freePort(1))], bundleProgram)
     return machine
   }
 

@@ -12,6 +12,7 @@ import { connectAdminClient } from '#operations/admin/endpoint.node'
 import { init } from '#operations/deployment/init.node'
 import { printManifests } from '#operations/deployment/kubernetes.node'
 import { formatEtcdAddresses } from '#production/etcd/endpoints'
+import { bundleProgram } from '../../../harness/bundled-node.ts'
 import { onlyOnLinux } from '../../../harness/windows.ts'
 import { freePort } from '../../cluster-command.ts'
 import { captureOutput, newFolder } from '../../deployment/cluster-folders.ts'
@@ -28,7 +29,7 @@ afterAll(() => etcd?.[Symbol.asyncDispose]())
 async function initOn(server: SecureEtcd, hosts: readonly string[]): Promise<string> {
   const folder = newFolder()
   const flags = ['--etcd', formatEtcdAddresses(server.servers.addresses), '--etcd-as', server.folderOf('blue')]
-  await init([folder, ...hosts, '--port', `${await freePort(2)}`, '--engine', 'etcd', ...flags])
+  await init([folder, ...hosts, '--port', `${await freePort(2)}`, '--engine', 'etcd', ...flags], bundleProgram)
   return folder
 }
 

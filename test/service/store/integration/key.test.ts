@@ -1,3 +1,4 @@
+import { deepStrictEqual } from 'node:assert'
 import { describe, expect, it } from 'vitest'
 import type { Answer, Step } from '#key-value-service/operation'
 import { Store } from '#key-value-service/store'
@@ -21,7 +22,7 @@ describe('a binary string', () => {
       const bytes = Uint8Array.from({ length }, () => byteOf(nonAsciiShare))
       const text = toBinaryString(bytes)
       expect(text).toBe(Array.from(bytes, characterOf).join(''))
-      expect(fromBinaryString(text)).toEqual(bytes)
+      deepStrictEqual(fromBinaryString(text), bytes) // `toEqual` takes seconds for this many bytes
     }
   })
 

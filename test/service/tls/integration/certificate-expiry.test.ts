@@ -7,6 +7,7 @@ import { Agent, fetch } from 'undici'
 import { expect, onTestFinished, test } from 'vitest'
 import { saveSigned, sign } from '#operations/deployment/certificate-authority.node'
 import { init } from '#operations/deployment/init.node'
+import { bundleProgram } from '../../../harness/bundled-node.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { freePort } from '../../cluster-command.ts'
 import { CA, issue, LEAF } from '../external-ca.ts'
@@ -18,7 +19,7 @@ const POLLING = { timeout: 30_000, interval: 200 }
 async function deploy() {
   const folder = join(temporaryFolder('expiry'), 'blue')
   const port = await freePort(1)
-  await init([folder, '127.0.0.1', `--port=${port}`])
+  await init([folder, '127.0.0.1', `--port=${port}`], bundleProgram)
   const read = (path: string) => readFileSync(join(folder, path), 'utf8')
   const dispatcher = new Agent({ connect: { rejectUnauthorized: false } }) // as the probes of Kubernetes do
   onTestFinished(() => dispatcher.destroy())

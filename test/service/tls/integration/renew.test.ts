@@ -12,6 +12,7 @@ import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { renew } from '#operations/rollout/renew.node'
 import { restartAll } from '#operations/rollout/restart.node'
 import { nameOf, parseCertificates } from '#production/tls/certificate-files.node'
+import { bundleProgram } from '../../../harness/bundled-node.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 import { freePort } from '../../cluster-command.ts'
@@ -42,7 +43,7 @@ test('an upgrade and a CA rotation reach all nodes, and no client gets an error 
   vi.spyOn(console, 'log').mockImplementation((line) => lines.push(stripVTControlCharacters(String(line))))
   onTestFinished(() => void vi.restoreAllMocks())
   const folder = join(temporaryFolder('renew'), 'blue')
-  await init([folder, ...HOSTS, `--port=${await freePort()}`])
+  await init([folder, ...HOSTS, `--port=${await freePort()}`], bundleProgram)
   vi.stubEnv('QUORUM_RELEASE', 'one')
   onTestFinished(() => void vi.unstubAllEnvs())
   await Promise.all(['a', 'b', 'c'].map((id) => run(folder, id)))

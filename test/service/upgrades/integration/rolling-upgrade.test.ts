@@ -24,8 +24,7 @@ const POLLING = { timeout: 60_000, interval: 100 }
 
 /** Runs a `kv` command of the book in this folder, and returns its output. */
 async function kv(book: string, ...args: readonly string[]): Promise<string> {
-  const script = 'chapters/commands/kv.ts'
-  const command = book === root ? argumentsToRun(join(root, script)) : ['chapters/commands/launch.mjs', script]
+  const command = argumentsToRun(join(book, 'chapters/commands/kv.ts'))
   return (await promisify(execFile)(process.execPath, [...command, ...args], { cwd: book })).stdout
 }
 
