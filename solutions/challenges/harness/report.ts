@@ -17,7 +17,7 @@ export interface Failure extends Pick<Violation, 'rule' | 'seen'> {
   readonly command: string
   /** The page that teaches the missing idea. */
   readonly lesson: string | undefined
-  /** The run as JSON Lines, and the name under which `/replay?run=NAME` finds it. */
+  /** The run as JSON Lines, and the name under which `/replay?run=NAME` finds it. Reading `lines` can take seconds. */
   readonly replay: { readonly name: string; readonly lines: string }
 }
 
@@ -61,9 +61,14 @@ export function failureOf(result: RunResult, trace: Trace, context: FailureConte
     text: `at ${formatMs(fault.atMs)} ${describe(fault)}`,
   }))
   const { seed, hosts, durationMs } = scenario
-  const events = replayEventsOf(trace, result.history.operations, result.violation)
-  const lines = replayLines(events, { check, rule, seen, command, seed, hosts, durationMs, faults })
-  return { rule, seen, seed, text, command, lesson, replay: { name, lines } }
+  const replay = {
+    name,
+    get lines(): string {
+      const events = replayEventsOf(trace, result.history.operations, result.violation)
+      return replayLines(events, { check, rule, seen, command, seed, hosts, durationMs, faults })
+    },
+  }
+  return { rule, seen, seed, text, command, lesson, replay }
 }
 
 function describeRun({ scenario, history }: RunResult, { found, search }: FailureContext): string {
