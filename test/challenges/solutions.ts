@@ -20,7 +20,10 @@ export type WrongSolution = {
   readonly report: RegExp
   /** One of the level's seeds that fails. It is tried before the others, to save time. */
   readonly seed?: number
-  /** False saves the time of shrinking, if the report matches without it. */
+  /**
+   * Whether to shrink the failure and build its replay, which takes most of the time. Set it if `report` describes the
+   * shrunk run. By default, only a challenge's first wrong solution is shrunk.
+   */
   readonly shrinks?: boolean
 } & (
   | { readonly design: string; readonly edits: readonly (readonly [text: string, replacement: string])[] }
@@ -79,7 +82,7 @@ export function testChecker(
         : editedDesign(`${folder}/${each.design}.ts`, each.edits))
       for (const earlier of levels.slice(0, level - 1))
         expect(textOf(await runLevel(challenge, earlier, solution, { seed: 1 })), `level ${earlier}`).toBe('passed')
-      expect(await reportOf(challenge, solution, each)).toMatch(each.report)
+      expect(await reportOf(challenge, solution, { shrinks: each === wrong[0], ...each })).toMatch(each.report)
     },
     TIMEOUT_MS,
   )
@@ -91,11 +94,17 @@ export async function reportOf(
   solution: NodeProgram,
   { level, seed, report, shrinks = true }: Pick<WrongSolution, 'level' | 'seed' | 'report' | 'shrinks'>,
 ): Promise<string> {
+  const run = async (only?: number): Promise<string> => {
+    const result = await runLevel(challenge, level, solution, { seed: only, shrinks })
+    if (shrinks && result.failure !== undefined)
+      expect(result.failure.replay.lines, 'the replay').toContain('"kind":"broken"')
+    return textOf(result)
+  }
   if (seed !== undefined && seed <= levelOf(challenge, level).seeds) {
-    const text = textOf(await runLevel(challenge, level, solution, { seed, shrinks }))
+    const text = await run(seed)
     if (report.test(text)) return text
   }
-  return textOf(await runLevel(challenge, level, solution, { shrinks }))
+  return run()
 }
 
 /** Returns the first of a level's seeds for each entry in its lists of tactics. */

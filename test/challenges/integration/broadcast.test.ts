@@ -10,6 +10,7 @@ testChecker(broadcast, [
     name: 'shares its set through a module',
     level: 1,
     report: /missing on n\d[\s\S]*2 nodes, 0 faults/,
+    shrinks: true,
     source: program(`${SILENT}; node.on('read', () => ({ messages: [...known] }))`, 'const known = new Set()'),
   },
   {
@@ -25,9 +26,10 @@ testChecker(broadcast, [
     name: 'forwards in a circle',
     level: 1,
     report: /do not flood the network/,
+    shrinks: true, // for the replay of a flood
     source: FORWARD_ONCE.replace('if (known.has(message)) return', '').replace('if (peer !== from) ', ''),
   },
-  { name: 'never retries', level: 2, report: /missing on n\d[\s\S]*1 fault/, source: FORWARD_ONCE },
+  { name: 'never retries', level: 2, report: /missing on n\d[\s\S]*1 fault/, shrinks: true, source: FORWARD_ONCE },
   {
     name: 'waits for all peers before it answers',
     level: 2,

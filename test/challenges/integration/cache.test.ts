@@ -67,6 +67,7 @@ testChecker(
       name: 'expires by the wall clock',
       level: 3,
       report: /stale[\s\S]*wall clock of n\d jumps/,
+      shrinks: true,
       design: 'expiry',
       edits: [
         ['node.clock.now() - cached', 'Date.now() - cached'],

@@ -85,7 +85,7 @@ const WRONG: readonly WrongSolution[] = [
   {
     name: 'gives up with a definite error after its client has timed out',
     level: 2,
-    seed: 91,
+    seed: 25,
     report: /error 11/,
     design: 'list-per-key',
     edits: [['RpcError(ErrorCode.timeout', 'RpcError(ErrorCode.temporarilyUnavailable']],
@@ -115,9 +115,4 @@ const WRONG: readonly WrongSolution[] = [
   },
 ]
 
-// Shrinking takes most of the time, so only the first failure is shrunk.
-testChecker(
-  kafka,
-  WRONG.map((each, index) => ({ ...each, shrinks: index === 0 })),
-  { 'list-per-key': [1, 2, 3, 4] },
-)
+testChecker(kafka, WRONG, { 'list-per-key': [1, 2, 3, 4] })

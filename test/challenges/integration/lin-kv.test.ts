@@ -122,9 +122,4 @@ const WRONG: readonly WrongSolution[] = [
   },
 ]
 
-// Shrinking takes most of the time, so only the first failure is shrunk.
-testChecker(
-  linKv,
-  WRONG.map((each, index) => ({ ...each, shrinks: index === 0 })),
-  { caspaxos: [1, 2, 3, 4, 5, 7] },
-)
+testChecker(linKv, WRONG, { caspaxos: [1, 2, 3, 4, 5, 7] })

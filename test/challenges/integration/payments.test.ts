@@ -55,6 +55,7 @@ testChecker(payments, [
     name: 'records no intent before it charges',
     level: 3,
     report: /charged twice[\s\S]*crashes/,
+    shrinks: true,
     design: 'single-owner',
     edits: [["await store({ order, amount, state: 'doubtful' })", '']],
   },

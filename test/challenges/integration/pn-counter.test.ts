@@ -48,6 +48,7 @@ testChecker(pnCounter, [
     name: 'gossips a subtotal before it is synced',
     level: 3,
     report: /at the end[\s\S]*the crash undid its unsynced writes/,
+    shrinks: true,
     design: 'state-gossip',
     edits: [['await node.disk.sync()', 'merge({ [node.id]: subtotal }); await node.disk.sync()']],
   },

@@ -140,9 +140,4 @@ test('a lock that is never released is reported as a stuck node, in a shrunk run
   expect(await reportOf(txnListAppend, await solutionOf(source), { level: 2, seed: 1, report })).toMatch(report)
 })
 
-// Shrinking takes most of the time, so only the first failure is shrunk.
-testChecker(
-  txnListAppend,
-  WRONG.map((each, index) => ({ ...each, shrinks: index === 0 })),
-  { intents: [1, 2, 3, 4] },
-)
+testChecker(txnListAppend, WRONG, { intents: [1, 2, 3, 4] })

@@ -33,7 +33,6 @@ testChecker(
       level: 3,
       seed: 36,
       report: /no ID is issued twice/,
-      shrinks: false,
       design: 'blocks',
       edits: [
         ['BLOCK_SIZE = 1_000', 'BLOCK_SIZE = 500\nlet blocks = 0'],
@@ -44,6 +43,7 @@ testChecker(
       name: 'tells its starts apart by the wall clock',
       level: 3,
       report: /twice[\s\S]*jumps \d+ ms back/,
+      shrinks: true,
       source: program(
         `let next = 0; const boot = Date.now(); node.on('generate', () => ({ id: [node.id, boot, next++] }))`,
       ),
@@ -60,12 +60,14 @@ testChecker(
       name: 'counts in memory',
       level: 3,
       report: /and again at[\s\S]*1 fault/,
+      shrinks: true,
       source: program(`let next = 0; node.on('generate', () => ({ id: [node.id, next++] }))`),
     },
     {
       name: 'trusts the wall clock',
       level: 3,
       report: /no ID is issued twice[\s\S]*wall clock of n\d jumps \d+ ms back/,
+      shrinks: true,
       source: program(`let last = 0, count = 0
         node.on('generate', () => { const now = Date.now(); count = now === last ? count + 1 : 0; last = now; return { id: [now, node.id, count] } })`),
     },
@@ -80,6 +82,7 @@ testChecker(
       name: 'lets only the first request of a block wait for its sync',
       level: 3,
       report: /no ID is issued twice[\s\S]*the crash undid its unsynced writes to \["reserved"\]/,
+      shrinks: true,
       design: 'blocks',
       edits: [['await synced', 'if (count % BLOCK_SIZE === 0) await synced']],
     },
