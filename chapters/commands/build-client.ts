@@ -42,15 +42,19 @@ const { createRequire } = real.getBuiltinModule?.('node:module') ?? require('nod
 module.exports = createRequire(__filename)('./simulator.cjs')
 `
 
+/** Keeps `import()` out of the simulator's bundle, which tsx would otherwise rewrite and give a source map at every start. */
+const IMPORTER = 'module.exports = (specifier) => import(specifier)\n'
+
 /** Replaces `folder` with the bundles and the declarations. It always compiles the solutions, never a reader's files. */
 export function buildClient(root: string, folder: string): void {
   const simulator = bundle(root, 'chapters/sim.ts', 'cjs')
-    .replace(REDIS_STORE, './redis/store.js')
-    .replace(`import("${SQL_PARSER}")`, 'import("./postgres/parser.cjs")')
+    .replace(`import("${REDIS_STORE}")`, 'require("./import.cjs")("./redis/store.js")')
+    .replace(`import("${SQL_PARSER}")`, 'require("./import.cjs")("./postgres/parser.cjs")')
   const files = new Map<string, string | Uint8Array>([
     ['client.js', bundle(root, 'chapters/client.ts')],
     ['simulator.cjs', simulator],
     ['sim.cjs', SIM_LOADER],
+    ['import.cjs', IMPORTER],
     ['sim.js', "import sim from './sim.cjs'\nexport const { fetchWithRetries, simulate, SimulationFailure } = sim\n"],
     ...redisEngine(root),
     ...sqlParser(root),
