@@ -20,6 +20,28 @@ export function loadEsbuild(): typeof Esbuild {
   return createRequire(import.meta.url)('esbuild') // an import would put it into a bundle of this module
 }
 
+/** Remembers the JavaScript of the latest program, because a save changes few of its files. */
+class Transpiler {
+  readonly #latest = new Map<string, { readonly source: Buffer; readonly result: Esbuild.TransformResult }>()
+  #folder: string | undefined
+
+  async transpile(folder: string, name: string): Promise<Esbuild.TransformResult> {
+    if (folder !== this.#folder) this.#latest.clear()
+    this.#folder = folder
+    const sourcefile = resolve(folder, name)
+    const [source, latest] = [readFileSync(sourcefile), this.#latest.get(sourcefile)]
+    if (latest?.source.equals(source)) return latest.result
+    const result = await loadEsbuild().transform(source, {
+      ...{ ...COMMON, sourcefile, sourcemap: true, loader: /\.[cm]?js$/.test(sourcefile) ? 'js' : 'ts' },
+      ...(sourcefile.endsWith('.cts') && { format: 'cjs' }),
+    })
+    this.#latest.set(sourcefile, { source, result })
+    return result
+  }
+}
+
+const transpiler = new Transpiler()
+
 /**
  * Verifies an entry file and its imports, and compiles them for a worker. The simulator runs each as a module of its own
  * under its real path, so `import.meta` and stack traces are as in Node. Use a new `output` folder for each version.
@@ -56,11 +78,7 @@ async function compileFile(
   name: string,
   found: Esbuild.Metafile['inputs'][string]['imports'],
 ): Promise<Precompiled> {
-  const sourcefile = resolve(folder, name)
-  const { code, map } = await loadEsbuild().transform(readFileSync(sourcefile), {
-    ...{ ...COMMON, sourcefile, sourcemap: true, loader: /\.[cm]?js$/.test(name) ? 'js' : 'ts' },
-    ...(name.endsWith('.cts') && { format: 'cjs' }),
-  })
+  const { code, map } = await transpiler.transpile(folder, name)
   const own = found.filter(({ external, path }) => !external && !isBuiltin(path))
   const imports = Object.fromEntries(own.map(({ path, original = path }) => [original, resolve(folder, path)]))
   return { code, map, imports }

@@ -15,13 +15,16 @@ const FRAMES_MAX = 3
 const STDERR_LENGTH_MAX = 4_000
 /**
  * A larger young generation halves the time of the checks that move megabytes. The workers keep all cores busy, so
- * threads for the garbage collector would only add work.
+ * threads for the garbage collector would only add work. Each simulated process has its own copy of the program's classes,
+ * so V8 optimizes the same functions repeatedly, and deep inlining costs more than it saves.
  */
 const NODE_FLAGS = [
   '--min-semi-space-size=32',
   '--max-semi-space-size=32',
   '--single-threaded-gc',
+  '--initial-old-space-size=256',
   '--max-old-space-size=2048',
+  '--max-inlined-bytecode-size-cumulative=100',
 ]
 /** A program in an endless loop keeps its worker from reading `CANCEL`. */
 const CANCEL_MS_MAX = 500
