@@ -1,11 +1,12 @@
 /** Ends the demo of chapters 1 to 7 with a few lines of that stage of minikv at work. */
 import { execFile } from 'node:child_process'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { fileURLToPath } from 'node:url'
 import { checkStep } from '#minikv-checks/check.node'
+import { compileProgram } from '#minikv-checks/harness/compile.node'
+import { WORKER_FILE, writeWorkers } from '#minikv-checks/workers/bundle.node'
 import { adviceToStart, findSite, type Site } from '../site-address.ts'
 import { isOptional, type Step } from './find-step.ts'
 import { MINE, writeFiles } from './folder.ts'
@@ -33,8 +34,7 @@ export async function stageDemo(
   try {
     const folder = isMine ? realpathSync(join(root, MINE)) : join(scratch, 'source')
     if (!isMine) writeFiles(folder, programAfter(root, step.id))
-    mkdirSync(join(scratch, 'data'))
-    const lines = await playScene(root, [String(stage), folder], join(scratch, 'data'))
+    const lines = await playScene(stage, folder, scratch)
     const title = isMine ? `Your minikv at stage ${stage}` : `Our minikv after stage ${stage}`
     const why = wantsMine && !isMine ? ` (you haven't passed ${step.id} yet)` : ''
     const invitation = isMine ? [] : invitationTo(stage, site)
@@ -59,15 +59,17 @@ async function passes(root: string, step: Step): Promise<boolean> {
   return (await checkStep({ folder: join(root, MINE), step: step.id })).passed
 }
 
-function playScene(root: string, args: readonly string[], cwd: string): Promise<string> {
-  const tsx = pathToFileURL(createRequire(join(root, 'package.json')).resolve('tsx')).href
-  const links = process.execArgv.filter((flag) => flag.startsWith('--preserve-symlinks'))
-  const script = join(root, 'chapters/commands/minikv/scene-process.ts')
-  const env = { ...process.env, NODE_OPTIONS: '', TSX_TSCONFIG_PATH: join(root, 'tsconfig.json') }
+async function playScene(stage: number, folder: string, scratch: string): Promise<string> {
+  const unfinished = (reason: string) => `The scene did not finish. ${reason}`
+  const program = await compileProgram(folder, 'main.ts', join(scratch, 'program'))
+  if ('failure' in program) return unfinished(program.failure.text)
+  await writeWorkers(scratch, fileURLToPath(new URL('scene-process.ts', import.meta.url)))
+  const options = { cwd: join(scratch, 'data'), env: { ...process.env, NODE_OPTIONS: '' }, timeout: TIMEOUT_MS }
+  mkdirSync(options.cwd)
+  const args = [join(scratch, WORKER_FILE), String(stage), folder, program.file]
   return new Promise((resolve) => {
-    const options = { cwd, env, timeout: TIMEOUT_MS }
-    execFile(process.execPath, [...links, '--import', tsx, script, ...args], options, (error, stdout, stderr) =>
-      resolve(error === null ? stdout : `The scene did not finish. ${stderr || error.message}`),
+    execFile(process.execPath, args, options, (error, stdout, stderr) =>
+      resolve(error === null ? stdout : unfinished(stderr || error.message)),
     )
   })
 }
