@@ -2,7 +2,10 @@
 import { afterAll } from 'vitest'
 import { type CheckOptions, checkStep, type StepReport, Workers } from '#minikv-checks/check.node'
 
-/** Returns a `checkStep` for tests that run one after another. Call it outside a test. */
+/**
+ * Returns a `checkStep` for tests that run one after another. Call it outside a test. By default, `skipsShrinking`
+ * implies `skipsRepeating`.
+ */
 export function checkStepInWarmWorker(): (options: CheckOptions) => Promise<StepReport> {
   let workers: Workers | undefined
   let isReusable = false
@@ -15,7 +18,7 @@ export function checkStepInWarmWorker(): (options: CheckOptions) => Promise<Step
     }
     const used = workers
     isReusable = false
-    const report = await checkStep({ ...options, keepsWorkers: true }, used)
+    const report = await checkStep({ skipsRepeating: options.skipsShrinking, ...options, keepsWorkers: true }, used)
     if (used === workers) isReusable = true
     return report
   }

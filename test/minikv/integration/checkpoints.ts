@@ -1,15 +1,14 @@
 /** Our code for each checkpoint passes its checks and all earlier ones, and the code before it does not. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { type CheckOptions, isCheckOf } from '#minikv-checks/report'
 import { findStep, spanOf } from '../../../chapters/commands/minikv/find-step.ts'
-import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { formatFailure } from '../../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
 import { CHECKPOINTS, type Step } from '../../../chapters/commands/minikv/steps.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
 /**
@@ -29,16 +28,7 @@ export function testCheckpoints(...parts: readonly (number | string)[]): void {
   const isSelected = ({ stage, stepId }: Step) => parts.includes(stage) || parts.includes(stepId)
   const checkpoints = CHECKPOINTS.filter(isSelected)
   const checkStep = checkStepInWarmWorker()
-  const shared = mkdtempSync(join(tmpdir(), 'minikv-test-'))
-  afterAll(() => rmSync(shared, { recursive: true }))
-
-  /** All versions have the same folder, so the worker keeps its optimized code for the files that don't change. */
-  const folderWith = (files: ReadonlyMap<string, string>) => {
-    const folder = join(shared, 'program')
-    rmSync(folder, { recursive: true, force: true })
-    writeFiles(folder, files)
-    return folder
-  }
+  const folderWith = programFolder()
 
   test('the checks name exactly the checkpoints of the book', async () => {
     const { checks } = await checkStep({ folder: folderWith(new Map()), step: CHECKPOINTS.at(-1)?.id ?? '' }) // names every check, and runs none

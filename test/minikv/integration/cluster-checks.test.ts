@@ -1,28 +1,16 @@
-/** The checks of stages 5 and 6 on our program after 6c, with the mistakes that are hardest to expose or other timeouts. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { expect, test } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
 const checkStep = checkStepInWarmWorker()
+const folderWith = programFolder()
 
 /** By default the copy doesn't publish its state, so the checks have to find the mistake from outside. */
 function copyWith(file: string, text: string, replacement: string, { publishes = false } = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  writeFiles(folder, programAfter(root, '6c'))
-  const replace = (name: string, before: string, after: string) => {
-    const source = readFileSync(join(folder, name), 'utf8')
-    expect(source.split(before), `${name} contains ${before} once`).toHaveLength(2)
-    writeFileSync(join(folder, name), source.replace(before, after))
-  }
-  replace(file, text, replacement)
-  if (!publishes) replace('inspection.ts', 'inspection.hasSubscribers', 'false')
-  return folder
+  const silence: readonly Edit[] = publishes ? [] : [['inspection.ts', 'inspection.hasSubscribers', 'false']]
+  return folderWith(programAfter(root, '6c'), [[file, text, replacement], ...silence])
 }
 
 const STALE = '!election.acceptTerm(this, term)'

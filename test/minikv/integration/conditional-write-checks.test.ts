@@ -1,14 +1,8 @@
-/** The checks of step 7e on our program with designs that look right. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { expect, test } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
-
-type Edit = readonly [file: string, text: string, replacement: string]
 
 interface Mistake {
   readonly mistake: string
@@ -19,6 +13,7 @@ interface Mistake {
 }
 
 const checkStep = checkStepInWarmWorker()
+const folderWith = programFolder()
 
 /** Replaces what a node does with a lone `SET … NX`. The code has `command`, `execute`, `peek`, `reserved` and `NIL`. */
 function handleWith(code: string): readonly Edit[] {
@@ -107,15 +102,7 @@ const MISTAKES: readonly Mistake[] = [
 ]
 
 test.for(MISTAKES)('step 7e fails a node that $mistake', async ({ names, edits, says }) => {
-  const files = new Map(programAfter(root, '7e'))
-  for (const [file, text, replacement] of edits) {
-    const parts = files.get(file)?.split(text) ?? []
-    expect(parts, `${file} contains ${text} once`).toHaveLength(2)
-    files.set(file, parts.join(replacement))
-  }
-  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  writeFiles(folder, files)
+  const folder = folderWith(programAfter(root, '7e'), edits)
   const { checks } = await checkStep({ folder, step: '7e', only: true, names, skipsShrinking: true })
   const text = checks.find(({ state }) => state === 'failed')?.failure?.text.replaceAll(/\s+/g, ' ')
   expect(text).toMatch(/^Broken promise: a free seat goes to one buyer/)

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { CheckOptions } from '#minikv-checks/report'
-import { tasksOf } from '#minikv-checks/tasks/tasks'
+import { checkNameOf, tasksOf } from '#minikv-checks/tasks/tasks'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
 import { readersFiles } from '../../../chapters/commands/minikv/core/ownership.ts'
 import { restore, solve } from '../../../chapters/commands/minikv/core/solve.ts'
@@ -22,6 +22,10 @@ const NOTE = '// a line of the reader\n'
 const ANNOUNCED_TYPE_ERRORS = ['5a.6/election.ts', '5b.4/follower.ts', '5b.7/election.ts']
 
 const checkStep = checkStepInWarmWorker()
+
+function withoutNotes(folder: string): ReadonlyMap<string, string> {
+  return new Map([...readSources(folder)].map(([name, text]) => [name, text.replace(NOTE, '')]))
+}
 
 /** Compiles the programs in the subfolders in one run. */
 function filesWithTypeErrors(folder: string): readonly string[] {
@@ -52,7 +56,7 @@ test("each task fails until it is solved, and next rewrites none of the reader's
     if (files.length === 0) continue
 
     const check = (options: Partial<CheckOptions>) =>
-      checkStep({ folder, step: id, only: true, isCore: true, skipsShrinking: true, ...options })
+      checkStep({ folder, step: id, only: true, isCore: true, skipsShrinking: true, skipsRepeating: false, ...options })
     solve(root)
     for (const file of files) {
       restore(root, file)
@@ -62,14 +66,15 @@ test("each task fails until it is solved, and next rewrites none of the reader's
       solve(root, file)
       edit(root, file, (bytes) => NOTE + bytes)
     }
-    const report = await check({ seed: 1 })
+    // `checkpoints.ts` runs the scenarios on this very program, which leaves the direct checks.
+    expect(withoutNotes(folder), id).toEqual(programAfter(book, id))
+    const report = await check({ selects: ({ name }) => tasksOf(id).map(checkNameOf).includes(name) })
     expect(
       report.checks.flatMap(({ failure }) => failure?.text ?? []),
       id,
     ).toEqual([])
     saveResults(root, report, fingerprintOfMine(root))
   }
-  const finished = [...readSources(folder)].map(([name, text]) => [name, text.replace(NOTE, '')] as const)
-  expect(new Map(finished)).toEqual(programAfter(book, FINISHING_STEP.id))
+  expect(withoutNotes(folder)).toEqual(programAfter(book, FINISHING_STEP.id))
   expect(filesWithTypeErrors(join(root, 'supplied'))).toEqual(ANNOUNCED_TYPE_ERRORS)
 })

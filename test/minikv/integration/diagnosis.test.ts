@@ -1,34 +1,25 @@
 /** A failed check of a cluster leads to its cause: each test plants a mistake in our program, and reads the report. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { isBefore } from '#minikv-checks/step-order'
 import { openShortRun } from '../../../.vitepress/theme/replay/run.ts'
-import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
-type Edit = readonly [file: string, text: string, replacement: string]
-
 const checkStep = checkStepInWarmWorker()
+const folderWith = programFolder()
 
 const PUBLISHES_NOTHING: Edit = ['inspection.ts', "channel('minikv')", "channel('elsewhere')"]
 const COMMITS_TOO_FAR: Edit = ['follower.ts', 'append.commitIndex, index)', 'append.commitIndex, log.lastIndex)']
 
 async function failureOf(step: string, names: RegExp, ...edits: readonly Edit[]) {
-  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const files = new Map(programAfter(root, step))
-  for (const [file, text, replacement] of edits) {
-    expect(files.get(file)?.split(text), `${file} contains ${text} once`).toHaveLength(2)
-    files.set(file, files.get(file)?.replace(text, replacement) ?? '')
-  }
-  writeFiles(join(folder, 'program'), files)
+  const folder = folderWith(programAfter(root, step), edits)
   const only = isBefore(step, '7a') // a mistake in stage 7 may fail an earlier check
-  const { checks } = await checkStep({ folder: join(folder, 'program'), step, only, names, replayFolder: folder })
+  const { checks } = await checkStep({ folder, step, only, names, replayFolder: join(folder, 'replays') })
   const failure = checks.find(({ state }) => state === 'failed')?.failure ?? expect.unreachable('every check passed')
   const lines = failure.text.split('\n')
   expect(lines.length).toBeLessThanOrEqual(16)

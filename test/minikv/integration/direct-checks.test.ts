@@ -32,7 +32,8 @@ async function checkAlone(step: string, file: string, text: string, position = s
 }
 
 function checkWith(position: string, file: string, text: string, step = position) {
-  return check([...programAfter(root, position), [file, text]], { step, position, only: true, skipsShrinking: true })
+  const options = { step, position, only: true, skipsShrinking: true, skipsRepeating: false }
+  return check([...programAfter(root, position), [file, text]], options)
 }
 
 function unwrapped(text = ''): string {

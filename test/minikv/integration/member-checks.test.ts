@@ -1,14 +1,8 @@
-/** The checks of steps 7b to 7d on our program with the mistakes that are hardest to expose. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { expect, test } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
-
-type Edit = readonly [file: string, text: string, replacement: string]
 
 interface Mistake {
   readonly mistake: string
@@ -21,6 +15,7 @@ interface Mistake {
 }
 
 const checkStep = checkStepInWarmWorker()
+const folderWith = programFolder()
 
 /** The checks have to find each mistake from outside. */
 const PUBLISH_NOTHING: Edit = ['inspection.ts', 'inspection.hasSubscribers', 'false']
@@ -144,15 +139,7 @@ const MISTAKES: readonly Mistake[] = [
 ]
 
 test.for(MISTAKES)('checkpoint $step fails a node that $mistake', async ({ step, names, seed, edits, promise }) => {
-  const files = new Map(programAfter(root, '7d.7'))
-  for (const [file, text, replacement] of [...edits, PUBLISH_NOTHING]) {
-    const parts = files.get(file)?.split(text) ?? []
-    expect(parts, `${file} contains ${text} once`).toHaveLength(2)
-    files.set(file, parts.join(replacement))
-  }
-  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  writeFiles(folder, files)
+  const folder = folderWith(programAfter(root, '7d.7'), [...edits, PUBLISH_NOTHING])
   const pinned = process.env.ANY_SEED ? undefined : seed
   const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
   const failure = checks.find(({ state }) => state === 'failed')?.failure

@@ -1,15 +1,12 @@
-/** Mistakes that no client sees in these runs, and that a rule reports in their turn. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { LESSONS } from '#minikv-checks/harness/lessons'
-import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
 const checkStep = checkStepInWarmWorker()
+const folderWith = programFolder()
 
 test.for([
   {
@@ -54,13 +51,7 @@ test.for([
   },
 ])('checkpoint $step reports a node that $mistake', { timeout: 120_000 }, async ({ step, edit, report, lesson }) => {
   const [file = '', text = '', replacement = ''] = edit
-  const files = new Map(programAfter(root, step))
-  const parts = files.get(file)?.split(text) ?? []
-  expect(parts, `${file} contains ${text} once`).toHaveLength(2)
-  files.set(file, parts.join(replacement))
-  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  writeFiles(folder, files)
+  const folder = folderWith(programAfter(root, step), [[file, text, replacement]])
   const { checks } = await checkStep({ folder, step, only: true, skipsShrinking: true })
   const failure = checks.find(({ state }) => state === 'failed')?.failure?.text ?? ''
   expect(failure.replaceAll('\n', ' ')).toMatch(report)

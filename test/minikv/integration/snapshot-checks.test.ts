@@ -1,34 +1,24 @@
-/** The checks of steps 7a and 7b on our program with mistakes that only a well-timed fault exposes. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { isBefore } from '#minikv-checks/step-order'
-import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
 const checkStep = checkStepInWarmWorker()
+const folderWith = programFolder()
 
 /** The copy doesn't publish its state, so the checks have to find the mistake from outside. */
 function copyWith(step: string, file: string, text: string, replacement: string) {
-  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const files = new Map(programAfter(root, step))
-  const replace = (name: string, before: string, after: string) => {
-    const parts = files.get(name)?.split(before)
-    expect(parts, `${name} contains ${before} once`).toHaveLength(2)
-    files.set(name, parts?.join(after) ?? '')
-  }
-  replace(file, text, replacement)
-  replace('inspection.ts', 'inspection.hasSubscribers', 'false')
+  const edits: Edit[] = [
+    [file, text, replacement],
+    ['inspection.ts', 'inspection.hasSubscribers', 'false'],
+  ]
   // It would crash at a gap in the log, before a client could see the loss.
-  if (!isBefore(step, '7a.5')) replace('raft-state.ts', 'upgradeRequests(this)', '')
+  if (!isBefore(step, '7a.5')) edits.push(['raft-state.ts', 'upgradeRequests(this)', ''])
   // If two snapshots overlap, this call fails for the later one, and so happens to prevent the damage.
-  if (text.includes('compactor.finish')) replace('log.ts', 'await fs.chmod(draft, mode)', '')
-  writeFiles(folder, files)
-  return folder
+  if (text.includes('compactor.finish')) edits.push(['log.ts', 'await fs.chmod(draft, mode)', ''])
+  return folderWith(programAfter(root, step), edits)
 }
 
 /** Each has a seed of its check that exposes it. If a change moves that seed, `ANY_SEED=1` names the new one. */

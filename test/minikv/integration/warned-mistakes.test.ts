@@ -1,14 +1,8 @@
-/** Mistakes that only one variant of one check exposes. A page warns of most of them. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { expect, test } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
-
-type Edit = readonly [file: string, text: string, replacement: string]
 
 interface Mistake {
   readonly mistake: string
@@ -25,6 +19,7 @@ interface Mistake {
 }
 
 const checkStep = checkStepInWarmWorker()
+const folderWith = programFolder()
 
 function insertBefore(file: string, text: string, code: string): Edit {
   return [file, text, `${code}\n${text}`]
@@ -321,19 +316,12 @@ const MISTAKES: readonly Mistake[] = [
 
 test.for(MISTAKES)('a program at $step fails if it $mistake', { timeout: 120_000 }, async (mistake) => {
   const { step, checkpoint = step, names, seed, edits, says } = mistake
-  const files = new Map(programAfter(root, step))
+  const files = programAfter(root, step)
   // The checks have to find each mistake from outside.
   const silence: readonly Edit[] = files.has('inspection.ts')
     ? [['inspection.ts', 'inspection.hasSubscribers', 'false']]
     : []
-  for (const [file, text, replacement] of [...edits, ...silence]) {
-    const parts = files.get(file)?.split(text) ?? []
-    expect(parts, `${file} contains ${text} once`).toHaveLength(2)
-    files.set(file, parts.join(replacement))
-  }
-  const folder = mkdtempSync(join(tmpdir(), 'minikv-test-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  writeFiles(folder, files)
+  const folder = folderWith(files, [...edits, ...silence])
   const pinned = process.env.ANY_SEED ? undefined : seed
   const { checks } = await checkStep({
     folder,
