@@ -189,7 +189,9 @@ export class Cluster {
   unblock(some: Nodes, others: Nodes): void {
     const isBlocked = (from: string, to: string) =>
       !this.network.isOpen(from, to) && !(some.includes(from) && others.includes(to))
-    this.network.set(isBlocked, `messages from ${list(some)} to ${list(others)} arrive again`)
+    const [senders, receivers] = [list(some), list(others)]
+    const route = senders === receivers ? `between ${senders}` : `from ${senders} to ${receivers}`
+    this.network.set(isBlocked, `messages ${route} arrive again`)
   }
 
   heal(): void {
