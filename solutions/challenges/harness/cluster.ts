@@ -24,8 +24,6 @@ export interface NodeRuntime {
   evidence?(node: string): string
   /** How long a node may take to answer `init`, in the run's time. */
   readonly initTimeoutMs: number
-  /** Whether the nodes wait for nothing outside the simulation. */
-  readonly isSimulated?: boolean
 }
 
 /** A run may send this many messages, and this many characters in them, for each of its seconds. */
@@ -215,7 +213,6 @@ export function simulatedNodes(program: NodeProgram): NodeRuntime {
     start: (host, cluster) => cluster.runProgram(host, program),
     advance: (_cluster, untilMs) => untilMs,
     initTimeoutMs: 60_000,
-    isSimulated: true,
   }
 }
 

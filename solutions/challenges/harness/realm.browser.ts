@@ -16,8 +16,3 @@ export function catchRejections(report: (reason: unknown) => void): () => void {
   globalThis.addEventListener('unhandledrejection', listener, true)
   return () => globalThis.removeEventListener('unhandledrejection', listener, true)
 }
-
-/** Does nothing, because a browser runs one macrotask in each turn of its event loop. */
-export function batchMacrotasks(): () => void {
-  return () => {}
-}

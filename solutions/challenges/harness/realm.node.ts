@@ -1,7 +1,5 @@
 /** What the harness needs from Node itself. `realm.browser` is its counterpart. */
 
-export { batchMacrotasks } from '#message-passing/macrotask.node'
-
 /** The platform's own `Date`. */
 export const RealDate: DateConstructor = Date
 

@@ -10,7 +10,7 @@ import { Cluster, NO_ERRORS_RULE, type NodeRuntime } from '#challenges/harness/c
 import { type Fault, FaultInjector } from '#challenges/harness/faults'
 import { checkBudget, measure } from '#challenges/harness/figures'
 import type { Plan, PlannedRequest } from '#challenges/harness/plan'
-import { batchMacrotasks, catchRejections } from '#challenges/harness/realm'
+import { catchRejections } from '#challenges/harness/realm'
 import { SERVICES } from '#challenges/harness/services'
 import type { Figures, RunSettings } from '#challenges/harness/settings'
 import {
@@ -144,7 +144,6 @@ class Run {
     const { runtime, settings, onTime } = this.#test
     const stopCatching = catchRejections((error) => cluster.failWith('a promise that no code awaits', error))
     const restoreStacks = hasStacks ? undefined : omitStacks()
-    const stopBatching = runtime.isSimulated ? batchMacrotasks() : undefined
     try {
       await simulation.run(0)
       while (!this.#isFinished && cluster.violation === undefined && this.#harnessError === undefined) {
@@ -159,7 +158,6 @@ class Run {
     } finally {
       stopCatching()
       restoreStacks?.()
-      stopBatching?.()
     }
     if (this.#harnessError !== undefined) throw this.#harnessError.error
     onTime?.(simulation.nowMs, true)
