@@ -33,13 +33,19 @@ type Marker = Pick<SourceLine, 'addedBy' | 'removedBy'>
 const LISTING = String.raw`(starter|\d\S+)(?: (?!until\b)([a-z][a-z0-9-]*))?`
 const MARKER = new RegExp(`^//> ${LISTING}(?: until ${LISTING})?$`)
 
+/** The last text of each path, with its lines. Every listing on a page reads the whole source. */
+const parsed = new Map<string, { readonly text: string; readonly lines: readonly SourceLine[] }>()
+
 /** Returns the lines of each file, by the file's name in the program. */
 export function readSource(root: string): ReadonlyMap<string, readonly SourceLine[]> {
   const names = readdirSync(join(root, SOURCE)).filter((name) => /^[\w-]+\.ts\.txt$/.test(name))
   return new Map(
     names.sort().map((name) => {
       const path = `${SOURCE}/${name}`
-      return [name.replace(/\.txt$/, ''), parseSource(readText(join(root, path)), path)]
+      const [text, known] = [readText(join(root, path)), parsed.get(path)]
+      const lines = known?.text === text ? known.lines : parseSource(text, path)
+      parsed.set(path, { text, lines })
+      return [name.replace(/\.txt$/, ''), lines]
     }),
   )
 }
