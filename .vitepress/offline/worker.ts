@@ -116,5 +116,6 @@ async function pageFor(request: Request): Promise<Response> {
 
 async function cached(address: string): Promise<Response | undefined> {
   const cache = await caches.open(name)
-  return (await cache.match(address, { ignoreSearch: true })) ?? caches.match(address)
+  // With the option `ignoreSearch`, Chromium would read every entry of the cache.
+  return (await cache.match(address.replace(/\?.*/, ''))) ?? caches.match(address)
 }

@@ -4,7 +4,11 @@ import { fileURLToPath } from 'node:url'
 import type { AxeResults, RunOptions } from 'axe-core'
 import type { Page } from 'playwright-core'
 
-const source = readFileSync(fileURLToPath(import.meta.resolve('axe-core/axe.min.js')), 'utf8')
+/** Only an `!important` style can break this rule. By default, axe measures every token of highlighted code for it. */
+const SPACING_RULE = { id: 'avoid-inline-spacing', selector: '[style*="!"]' }
+
+const source = `${readFileSync(fileURLToPath(import.meta.resolve('axe-core/axe.min.js')), 'utf8')}
+axe.configure(${JSON.stringify({ rules: [SPACING_RULE] })})`
 
 /** The only rules whose outcome depends on colours. */
 export const colourRules: readonly string[] = ['color-contrast', 'link-in-text-block']
@@ -33,7 +37,12 @@ export async function violations(
 ): Promise<readonly string[]> {
   if (!(await page.evaluate("'axe' in window || (window.loadAxe?.(), 'axe' in window)"))) await page.evaluate(source)
   const disabled = Object.fromEntries(except.map((rule) => [rule, { enabled: false }]))
-  const options: RunOptions = { resultTypes: ['violations'], rules: disabled, ...(rules && { runOnly: [...rules] }) }
+  const options: RunOptions = {
+    resultTypes: ['violations'],
+    selectors: false,
+    rules: disabled,
+    ...(rules && { runOnly: [...rules] }),
+  }
   const found = await page.evaluate<Pick<AxeResults, 'violations'>>(
     `axe.run(${JSON.stringify(within) ?? 'document'}, ${JSON.stringify(options)}).then(({ violations }) => ({ violations }))`,
   )

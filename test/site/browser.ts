@@ -11,6 +11,10 @@ const flags = [
   '--disable-background-networking',
   '--disable-component-update',
   '--disable-sync',
+  // Each helper process costs CPU time at its start, and for every frame or request.
+  '--disable-software-rasterizer',
+  '--in-process-gpu',
+  '--enable-features=NetworkServiceInProcess2,CDPScreenshotNewSurface', // replaces Playwright's list, which has the second
 ]
 
 /**
@@ -19,8 +23,11 @@ const flags = [
  */
 const HEADLESS_SHELL = '/usr/bin/chromium-headless-shell'
 
+/** In a test, no page lives long enough for V8's top-tier compiler to pay off, and no core is free to collect garbage. */
+export const JS_FLAGS = '--js-flags=--no-opt,--single-threaded-gc,--min-semi-space-size=16'
+
 /** For tests that load many pages and compute little. Each page is gone before its optimized code would pay off. */
-export const WITHOUT_OPTIMIZER: readonly string[] = ['--js-flags=--no-maglev,--no-opt']
+export const WITHOUT_OPTIMIZER: readonly string[] = [`${JS_FLAGS},--no-maglev`]
 
 /** Launches the Chromium that `CHROMIUM` names, or else Debian's headless shell, or else `/usr/bin/chromium`. */
 export function launchBrowser(moreFlags: readonly string[] = []): Promise<Browser> {
@@ -41,7 +48,11 @@ export interface WatchedPage {
 export async function watchedPage(browser: Browser, options: BrowserContextOptions = {}): Promise<WatchedPage> {
   const defaults: BrowserContextOptions = { viewport: { width: 1280, height: 900 }, serviceWorkers: 'block' } // each service worker would download the whole book
   const context = await browser.newContext({ ...defaults, ...options })
-  const page = await context.newPage()
+  return watch(await context.newPage(), options)
+}
+
+/** Records a page's errors and requests from now on. `options` are those of its context. */
+export function watch(page: Page, options: BrowserContextOptions = {}): WatchedPage {
   page.setDefaultNavigationTimeout(120_000) // npm start compiles a page on its first request
   const complaints: string[] = []
   const requests: string[] = []
@@ -65,8 +76,9 @@ export async function watchedPage(browser: Browser, options: BrowserContextOptio
 /** Opens a URL, and waits until the app has mounted, its requests have finished, and the browser is idle. */
 export async function settle(page: Page, url: string): Promise<void> {
   await page.goto(url)
-  await page.waitForFunction(() => '__vue_app__' in (document.querySelector('#app') ?? {}))
   await page.waitForLoadState('networkidle')
+  const isMounted = () => '__vue_app__' in (document.querySelector('#app') ?? {})
+  if (!(await page.evaluate(isMounted))) await page.waitForFunction(isMounted) // which first injects a large script
   await page.evaluate(() => new Promise((resolve) => requestIdleCallback(resolve)))
 }
 

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import type { TestProject } from 'vitest/node'
+import { V8_FLAGS } from '../harness/v8-flags.ts'
 import { copyFigurePage, copyProject, type ProjectCopy } from './project-copy.ts'
 import { serveFolder } from './static-server.ts'
 
@@ -52,6 +53,15 @@ export async function buildSites(folder: string): Promise<readonly [site: string
 async function build(makeCopy: () => ProjectCopy, folder: string, ...flags: readonly string[]): Promise<void> {
   if (existsSync(join(folder, 'hashmap.json'))) return // VitePress writes it after the pages
   const { root, remove } = makeCopy()
-  const args = [launcher, 'node_modules/vitepress/bin/vitepress.js', 'build', root, '--outDir', folder, ...flags]
+  const args = [
+    ...V8_FLAGS,
+    launcher,
+    'node_modules/vitepress/bin/vitepress.js',
+    'build',
+    root,
+    '--outDir',
+    folder,
+    ...flags,
+  ]
   await promisify(execFile)(process.execPath, args, { cwd: root, env: { ...process.env, VITEST: '' } }).finally(remove)
 }

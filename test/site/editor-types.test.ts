@@ -1,11 +1,11 @@
 /** Tests the editor's TypeScript support on a published site. */
-import type { BrowserContextOptions, Page } from 'playwright-core'
+import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { violations } from './axe.ts'
 import type { WatchedPage } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
-import { isInEditor, openEditor } from './typist.ts'
+import { isInEditor, loadTypes, openEditor } from './typist.ts'
 
 const CHANNEL = '/01-message-passing/1.1-channel.html'
 const ELECTION = '/05-raft/5.1-election.html'
@@ -148,37 +148,11 @@ test(
   TIMEOUT_MS,
 )
 
-test(
-  'the service worker caches TypeScript only after its first use, and then serves it offline',
-  async () => {
-    const { page } = await openExercise(CHANNEL, { serviceWorkers: 'allow' })
-    const cachedUrls = () =>
-      page.evaluate(async () => {
-        await navigator.serviceWorker.ready
-        const [name = ''] = await caches.keys()
-        return (await (await caches.open(name)).keys()).map(({ url }) => url).join('\n')
-      })
-    expect(await cachedUrls()).not.toContain('/assets/editor/')
-    await loadTypes(page)
-    await expect.poll(cachedUrls, { timeout: 120_000 }).toContain('deferred-files-requested')
-    await page.context().setOffline(true)
-    await page.goto(book.site.address + ELECTION)
-    await openEditor(page)
-    await loadTypes(page)
-  },
-  2 * TIMEOUT_MS,
-)
-
-async function openExercise(path: string, options?: BrowserContextOptions): Promise<WatchedPage> {
-  const watched = await book.open(options)
+async function openExercise(path: string): Promise<WatchedPage> {
+  const watched = await book.open()
   await watched.page.goto(book.site.address + path)
   await openEditor(watched.page)
   return watched
-}
-
-async function loadTypes(page: Page): Promise<void> {
-  await page.locator('.cm-content').focus()
-  await page.getByText('No type errors').waitFor({ timeout: 120_000 })
 }
 
 async function press(page: Page, ...keys: readonly string[]): Promise<void> {

@@ -4,7 +4,7 @@
  */
 import type { Browser, BrowserContextOptions } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
-import { launchBrowser, type WatchedPage, watchedPage } from './browser.ts'
+import { JS_FLAGS, launchBrowser, type WatchedPage, watchedPage } from './browser.ts'
 
 /** Replaces the script of the language server's worker with an empty one. */
 const WITHOUT_TYPES = `window.Worker = class extends Worker {
@@ -35,7 +35,7 @@ export interface InBrowser<Of> {
 /** Registers the hooks that start and close the browser and the site that `start` returns. */
 export function inBrowser<Of extends Site>(start: () => Promise<Of> | Of, flags?: readonly string[]): InBrowser<Of> {
   const site = suiteResource(start)
-  const browser = suiteResource(() => launchBrowser(flags)) // closed before the site, which waits for open connections
+  const browser = suiteResource(() => launchBrowser(flags ?? [JS_FLAGS])) // closed before the site, which waits for open connections
   const opened: WatchedPage[] = []
   afterEach(async () => {
     const pages = opened.splice(0)

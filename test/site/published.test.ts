@@ -273,17 +273,6 @@ test('the editor and the checks work when browser storage is disabled', async ()
   expect(complaints.splice(0), 'VitePress reads the colour scheme from storage twice').toHaveLength(2)
 }, 120_000)
 
-test('pages and the editor load offline after the first visit', async () => {
-  const { page, complaints } = await book.open({ serviceWorkers: 'allow' })
-  await page.goto(book.site.address + path)
-  await page.evaluate(async () => (await navigator.serviceWorker.ready).active?.state)
-  await page.context().setOffline(true)
-  await page.goto(`${book.site.address}/05-raft/5.1-election.html`)
-  await page.getByRole('heading', { name: 'Leader election' }).waitFor()
-  await openEditor(page)
-  expect(complaints).toEqual([])
-}, 120_000)
-
 test('a page that stays open across a release can still load its own assets', async () => {
   const { page } = await book.open({ serviceWorkers: 'allow' })
   const former = `${book.site.address}/assets/editor.before.js`

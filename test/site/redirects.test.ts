@@ -1,4 +1,4 @@
-/** Released URLs lead to their content in a browser: on a static host under a base path, and offline. */
+/** Released URLs lead to their content in a browser, on a static host under a base path. */
 import { describe, expect, test } from 'vitest'
 import { redirectFor } from '../../.vitepress/redirects.ts'
 import { releasedPages } from '../released/urls.ts'
@@ -44,14 +44,6 @@ describe('on a static host', () => {
     await page.evaluate(() => location.assign('#coming-from-rust'))
     await page.waitForURL(`${book.site.address}/rust.html#_5-raft`)
   })
-
-  test('the redirects work offline', async () => {
-    const { page } = await book.open({ serviceWorkers: 'allow' })
-    await page.goto(`${book.site.address}/glossary.html`)
-    await page.evaluate(async () => (await navigator.serviceWorker.ready).active?.state)
-    await page.context().setOffline(true)
-    await followExamples(page, book.site.address)
-  }, 120_000)
 
   test('without scripts, a moved page links to its new URL', async () => {
     const { page } = await book.open({ javaScriptEnabled: false })

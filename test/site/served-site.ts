@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ephemeralPort } from '../harness/ephemeral-ports.ts'
+import { V8_FLAGS } from '../harness/v8-flags.ts'
 import { copyProject } from './project-copy.ts'
 
 export interface ServedSite {
@@ -29,7 +30,11 @@ export async function serveSite({ words = [], prepare }: ServeOptions = {}): Pro
   const port = await ephemeralPort()
   const started = ['chapters/commands/launch.mjs', '.vitepress/start.mjs', ...words, '--port', `${port}`]
   const env: NodeJS.ProcessEnv = { ...process.env, VITEST: '', NODE_ENV: '' }
-  const server = spawn(process.execPath, started, { cwd: copy.root, env, stdio: ['ignore', 'pipe', 'pipe'] })
+  const server = spawn(process.execPath, [...V8_FLAGS, ...started], {
+    cwd: copy.root,
+    env,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
   await opened(server)
   return {
     address: `http://127.0.0.1:${port}`,

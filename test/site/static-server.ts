@@ -30,6 +30,8 @@ export async function serveFolder(folder: string, base = ''): Promise<StaticServ
     const requested = join(folder, path.endsWith('/') ? `${path}index.html` : path)
     const found = requested.startsWith(folder) && existsSync(requested) && statSync(requested).isFile()
     const file = found ? requested : join(folder, '404.html')
+    // These names have a hash. The browser then keeps the scripts' compiled code for the next page or worker.
+    if (found && /^\/assets\/.*\.js$/.test(path)) response.setHeader('cache-control', 'max-age=3600')
     response.writeHead(found ? 200 : 404, { 'content-type': types[extname(file)] ?? 'application/octet-stream' })
     response.end(readFileSync(file))
   })

@@ -10,6 +10,12 @@ export async function openEditor(page: Page): Promise<void> {
   await firstLine.waitFor({ timeout: 120_000 }) // the dev server compiles the editor on first use
 }
 
+/** Focuses the editor, and waits until TypeScript has found no error in its file. */
+export async function loadTypes(page: Page): Promise<void> {
+  await page.locator('.cm-content').focus()
+  await page.getByText('No type errors').waitFor({ timeout: 120_000 })
+}
+
 /** Presses Tab until the editor has the focus. */
 export async function tabToEditor(page: Page): Promise<void> {
   await page.locator('.cm-content').waitFor()

@@ -1,6 +1,7 @@
 /**
  * Opens each page of the built site twice: narrow in light mode, and wide in dark mode, which then switches to light.
- * Each visit records everything that the tests in `pages.test.ts` check.
+ * Each visit records everything that the tests in `pages.test.ts` check. It uses no locator and no `waitForFunction`,
+ * for which Playwright would inject a large script into every page.
  */
 import { availableParallelism } from 'node:os'
 import type { Browser, Page } from 'playwright-core'
@@ -84,8 +85,8 @@ async function visit(
     icon: document.querySelector<HTMLLinkElement>('link[rel~=icon]')?.href ?? 'none',
   }))
   await page.evaluate(pruneContents)
-  await page.locator('details').evaluateAll((all) => {
-    for (const fold of all) fold.setAttribute('open', '')
+  await page.evaluate(() => {
+    for (const fold of document.querySelectorAll('details')) fold.setAttribute('open', '')
   })
   const axe = await checkAccessibility(page, appearance, checked)
   return { appearance, complaints: watched.complaints.splice(0), requests, axe, ...seen, shift, ids: new Set(seen.ids) }
@@ -159,9 +160,12 @@ function labelKinds(): readonly string[] {
 /** Changes the system's colour scheme, and waits until all colour transitions have finished. */
 async function changeScheme(page: Page, scheme: ColourScheme): Promise<void> {
   await page.emulateMedia({ colorScheme: scheme })
-  await page.waitForFunction((dark) => document.documentElement.classList.contains('dark') === dark, scheme === 'dark')
-  await page.evaluate(async () => {
+  await page.evaluate(async (isDark) => {
+    for (let frames = 0; document.documentElement.classList.contains('dark') !== isDark; frames++) {
+      if (frames > 1_000) throw new Error(`${location.pathname} does not follow the system's colour scheme`)
+      await new Promise(requestAnimationFrame)
+    }
     const timed = document.getAnimations().filter(({ timeline }) => timeline === document.timeline) // scroll-driven animations never finish
     await Promise.allSettled(timed.map((animation) => animation.finished))
-  })
+  }, scheme === 'dark')
 }
