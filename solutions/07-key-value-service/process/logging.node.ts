@@ -14,7 +14,7 @@ export function logWriter({ id, logsJson }: Pick<NodeConfig, 'id' | 'logsJson'>)
     if (record.level !== 'error') process.stdout.write(`${line}\n`)
     // When a supervisor reports that the node has exited, it quotes the node's standard error. So a supervised node in
     // text mode writes only the message, without the time and level.
-    else process.stderr.write(`${process.connected && !logsJson ? body : line}\n`)
+    else process.stderr.write(`${process.send && process.connected && !logsJson ? body : line}\n`)
   }
 }
 

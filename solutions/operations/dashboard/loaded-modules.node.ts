@@ -20,7 +20,7 @@ const NON_NODE_PARTS = ['client', 'checker']
 /** Returns the exercise modules in use, in book order. */
 export function loadedModules(
   conditions: readonly string[] = conditionsOfProcess(),
-  isSupervised = process.connected ?? false,
+  isSupervised = process.send !== undefined && process.connected,
 ): readonly LoadedModule[] {
   const others = isSupervised ? NON_NODE_PARTS : [...NON_NODE_PARTS, 'cli']
   return WRITTEN_MODULES.filter(({ parts }) => parts.some((part) => !others.includes(part))).map(
