@@ -22,7 +22,6 @@ const NODE_FLAGS = [
   '--min-semi-space-size=32',
   '--max-semi-space-size=32',
   '--single-threaded-gc',
-  '--initial-old-space-size=256',
   '--max-old-space-size=2048',
   '--max-inlined-bytecode-size-cumulative=100',
 ]
