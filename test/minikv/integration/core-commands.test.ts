@@ -16,6 +16,7 @@ import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { startAt } from '../../../chapters/commands/minikv/start.ts'
 import { readProgress } from '../../../chapters/commands/progress.ts'
 import { root as book } from '../../../chapters/commands/root.ts'
+import { argumentsToRun } from '../../harness/bundled-script.ts'
 import { edit, lostLines, readerAt, readFolder, savePass, startedAt } from '../core-reader.ts'
 
 afterEach(() => void vi.restoreAllMocks())
@@ -132,17 +133,11 @@ describe('next', () => {
   })
 
   test('finishes after a kill at any rename, although the dead process has left its lock', async () => {
-    const script = `import fs from 'node:fs'
-      import { syncBuiltinESMExports } from 'node:module'
-      import { next } from './chapters/commands/minikv/core/next.ts'
-      let [rename, left] = [fs.renameSync, Number(process.argv[2])]
-      fs.renameSync = (from, to) => (left-- === 0 ? process.kill(process.pid, 'SIGKILL') : rename(from, to))
-      syncBuiltinESMExports()
-      await next(process.argv[1])`
+    const script = argumentsToRun(join(import.meta.dirname, 'killed-next.ts'))
     const results = []
     for (let isKilled = true; isKilled; ) {
       const root = await readerBefore2b()
-      const args: string[] = ['--import=tsx', '--input-type=module', '-e', script, root, String(results.length)]
+      const args: string[] = [...script, root, String(results.length)]
       const { status, stderr } = spawnSync(process.execPath, args, { cwd: book, encoding: 'utf8' })
       expect(stderr).not.toContain('Error')
       isKilled = status !== 0
