@@ -1,3 +1,4 @@
+/** The checks of stages 5 and 6 on our program after 6c, with the mistakes that are hardest to expose or other timeouts. */
 import { expect, test } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'

@@ -1,3 +1,4 @@
+/** The checks of step 7e on our program with designs that look right. */
 import { expect, test } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'

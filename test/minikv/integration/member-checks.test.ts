@@ -1,3 +1,4 @@
+/** The checks of steps 7b to 7d on our program with the mistakes that are hardest to expose. */
 import { expect, test } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'

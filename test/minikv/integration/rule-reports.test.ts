@@ -1,3 +1,4 @@
+/** Mistakes that no client sees in these runs, and that a rule reports in their turn. */
 import { expect, test } from 'vitest'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'

@@ -1,3 +1,4 @@
+/** The checks of steps 7a and 7b on our program with mistakes that only a well-timed fault exposes. */
 import { expect, test } from 'vitest'
 import { isBefore } from '#minikv-checks/step-order'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'

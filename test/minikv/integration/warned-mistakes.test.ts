@@ -1,3 +1,4 @@
+/** Mistakes that only one variant of one check exposes. A page warns of most of them. */
 import { expect, test } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
