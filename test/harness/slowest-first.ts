@@ -14,6 +14,7 @@ const SLOWEST = [
   'test/service/tls/integration/',
   'test/site/pages',
   'test/site/checks-in-page',
+  'test/site/playground.',
   'test/site/published',
   'test/site/minikv-editor',
   'test/site/challenges',
@@ -23,7 +24,7 @@ const SLOWEST = [
   'test/site/panel',
   'test/site/reading',
   'test/site/start',
-  'test/site/playground',
+  'test/site/offline',
 ]
 
 export class SlowestFirst extends PageOrder {

@@ -171,7 +171,10 @@ test('the dev server provides type errors, check sources and each check’s cons
   const { page } = await local.open()
   await openExercise(page)
   local.site.write(file, solution.replace('this.#closed = true', broken))
-  await page.locator('.checks-failed .checks-output', { hasText: 'in close' }).first().waitFor({ timeout: 120_000 })
+  await expect
+    .poll(() => page.locator('.checks').textContent(), { timeout: 120_000, interval: 500 })
+    .toContain('in close')
+  await page.locator('.checks-failed .checks-output', { hasText: 'in close' }).first().waitFor()
   await page.locator('.cm-content').focus()
   await page.getByRole('button', { name: '1 type error' }).click({ timeout: 120_000 })
   await page.getByText("Property 'length' does not exist on type 'Queue<T>'.").waitFor()
