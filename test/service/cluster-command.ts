@@ -117,9 +117,19 @@ const BLOCKS = Array.from({ length: 6_000 / BLOCK_PORTS }, (_, at) => 20_000 + a
   [MINIKV_PEER_OFFSET, HTTP_PORT_OFFSET].every((offset) => port % (2 * offset) < offset),
 )
 
-/** A thread keeps its latest reservations, and its first one, because a torture run's first cluster outlives the others. */
 const RESERVATIONS_MAX = 5
-const reservations: Server[] = []
+
+/** A thread keeps its latest reservations, and its first one, because a torture run's first cluster outlives the others. */
+class Reservations {
+  readonly #listeners: Server[] = []
+
+  keep(listener: Server): void {
+    this.#listeners.push(listener.unref())
+    if (this.#listeners.length > RESERVATIONS_MAX) this.#listeners.splice(1, 1)[0]?.close()
+  }
+}
+
+const reservations = new Reservations()
 
 /**
  * Returns a value for `--port` at which the ports of all nodes are free, for the service or for minikv. It reserves them,
@@ -137,7 +147,7 @@ export async function freePort(nodeCount = 3): Promise<number> {
       forPeers.port,
     ])
     if ((await Promise.all(needed.map(isFree))).every(Boolean)) {
-      if (reservations.push(reservation.unref()) > RESERVATIONS_MAX) reservations.splice(1, 1)[0]?.close()
+      reservations.keep(reservation)
       return port
     }
     reservation.close()

@@ -33,8 +33,19 @@ type Marker = Pick<SourceLine, 'addedBy' | 'removedBy'>
 const LISTING = String.raw`(starter|\d\S+)(?: (?!until\b)([a-z][a-z0-9-]*))?`
 const MARKER = new RegExp(`^//> ${LISTING}(?: until ${LISTING})?$`)
 
-/** The last text of each path, with its lines. Every listing on a page reads the whole source. */
-const parsed = new Map<string, { readonly text: string; readonly lines: readonly SourceLine[] }>()
+/** Remembers the lines of each path's latest text, because every listing on a page reads the whole source. */
+class ParseCache {
+  readonly #latest = new Map<string, { readonly text: string; readonly lines: readonly SourceLine[] }>()
+
+  parse(text: string, path: string): readonly SourceLine[] {
+    const known = this.#latest.get(path)
+    const lines = known?.text === text ? known.lines : parseSource(text, path)
+    this.#latest.set(path, { text, lines })
+    return lines
+  }
+}
+
+const cache = new ParseCache()
 
 /** Returns the lines of each file, by the file's name in the program. */
 export function readSource(root: string): ReadonlyMap<string, readonly SourceLine[]> {
@@ -42,10 +53,7 @@ export function readSource(root: string): ReadonlyMap<string, readonly SourceLin
   return new Map(
     names.sort().map((name) => {
       const path = `${SOURCE}/${name}`
-      const [text, known] = [readText(join(root, path)), parsed.get(path)]
-      const lines = known?.text === text ? known.lines : parseSource(text, path)
-      parsed.set(path, { text, lines })
-      return [name.replace(/\.txt$/, ''), lines]
+      return [name.replace(/\.txt$/, ''), cache.parse(readText(join(root, path)), path)]
     }),
   )
 }
