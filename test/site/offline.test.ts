@@ -16,7 +16,7 @@ test('pages, the editor and redirects work offline after the first visit, and Ty
   await openEditor(first)
   expect(await cachedUrls(first)).not.toContain('/assets/editor/')
 
-  // The worker doesn't control the tab of the first visit, whose request for TypeScript must reach it all the same.
+  // The worker doesn't control the tab of the first visit, whose request for TypeScript must reach it anyway.
   const { page: second, complaints } = watch(await first.context().newPage())
   await disconnect(second)
   await second.goto(`${address}/05-raft/5.1-election.html`)
