@@ -17,4 +17,8 @@ export interface Task {
   readonly clauses: readonly Clause[]
   /** Who calls this code, and which given names it needs, in inline Markdown. */
   readonly context: string
+  /** The release that added the task, if later than 0.8.0. A reader who was already there gets the task solved. */
+  readonly since?: string
+  /** Whether `next ID` may pass the task on its way, and supply our solution. */
+  readonly isSkippable?: boolean
 }
