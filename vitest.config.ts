@@ -51,6 +51,7 @@ const forAuthors: ViteUserConfig = {
     maxWorkers: '100%', // the book's tests often wait for other processes
     globalSetup: 'test/harness/shared-builds.ts',
     sequence: { sequencer: SlowestFirst },
+    tags: [{ name: 'exhaustive', description: 'Slow tests that the gate and the tiers leave out.' }],
     update: 'none',
     watch: false,
     provide: { seed: seedOfEnvironment() },
