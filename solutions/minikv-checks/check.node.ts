@@ -7,7 +7,7 @@ import { type Job, SEEDS_PER_JOB } from '#minikv-checks/harness/job'
 import type { Entry } from '#minikv-checks/harness/manifest'
 import { type CheckOptions, type CheckReport, type Failure, isCheckOf, type StepReport } from '#minikv-checks/report'
 import { compareIds, isBefore, stepOf } from '#minikv-checks/step-order'
-import { checkNameOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
+import { checkNameOf, type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { writeWorkers } from '#minikv-checks/workers/bundle.node'
 import type { Listed } from '#minikv-checks/workers/messages'
 import { filterFor, hasPart, selectNames } from '#minikv-checks/workers/names'
@@ -60,7 +60,10 @@ export function checkStep(options: CheckOptions, workers: Workers = new Workers(
  * report of each checkpoint before that. It is one run, so the workers stay warm, and none waits for a checkpoint's end.
  */
 export function checkOnwards(
-  options: Pick<CheckOptions, 'folder' | 'step' | 'isCore' | 'position' | 'keepsWorkers' | 'signal' | 'onResult'>,
+  options: Pick<
+    CheckOptions,
+    'folder' | 'step' | 'isCore' | 'position' | 'release' | 'keepsWorkers' | 'signal' | 'onResult'
+  >,
   onPassed: (report: StepReport) => void,
   workers: Workers = new Workers(),
 ): Promise<void> {
@@ -140,8 +143,8 @@ async function withProgram<T>(
       compileProgram(folder, 'channel.ts', join(output, 'channel')),
     ])
     signal?.throwIfAborted()
-    const { isCore, position = options.step } = options
-    const listed = [...(await workers.ready()), ...(isCore ? directChecks(position) : [])]
+    const { isCore, position = options.step, release } = options
+    const listed = [...(await workers.ready()), ...(isCore ? directChecks(position, release) : [])]
     signal?.throwIfAborted()
     const core = isCore && 'file' in main ? new Core(folder, main.file, position) : undefined
     return await use({ folder, listed, core, programs: { 'main.ts': main, 'channel.ts': channel } })
@@ -155,8 +158,8 @@ async function withProgram<T>(
 }
 
 /** They follow their checkpoint's scenarios, whose failures show why a rule matters. */
-function directChecks(position: string): readonly Listed[] {
-  return tasksUpTo(position).map((direct) => {
+function directChecks(position: string, release: TaskRelease | undefined): readonly Listed[] {
+  return tasksUpTo(position, release).map((direct) => {
     const { checkpoint } = direct
     const step = stepOf(checkpoint)
     return {

@@ -1,4 +1,5 @@
 /** What `checkStep` takes and returns. A report is plain JSON. */
+import type { TaskRelease } from '#minikv-checks/tasks/tasks'
 
 /** A line of the program. `file` is relative to the program's folder, with `/` between folders. */
 export interface Place {
@@ -69,6 +70,8 @@ export interface CheckOptions {
   readonly isCore?: boolean | undefined
   /** With `isCore`: the checkpoint whose given files the folder has. Default: `step`. */
   readonly position?: string | undefined
+  /** With `isCore`: the release whose tasks the folder has. Default: the latest. */
+  readonly release?: TaskRelease | undefined
   /** Runs each check with only this seed. */
   readonly seed?: number | undefined
   /** Runs each random check with at least this many seeds. */

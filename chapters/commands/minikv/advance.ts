@@ -9,7 +9,7 @@ import {
   type Workers,
 } from '#minikv-checks/check.node'
 import { isBefore } from '#minikv-checks/step-order'
-import { isCore, readPosition } from './core/position.ts'
+import { checkOptionsOf, readPosition } from './core/position.ts'
 import { findStep, type Step, spanOf, stepAfter } from './find-step.ts'
 import { MINE } from './folder.ts'
 import { fingerprintOfMine, firstUnverified, recordReport } from './passes.ts'
@@ -53,8 +53,7 @@ export async function advance(
   const options = {
     folder: join(root, MINE),
     step: first.id,
-    isCore: isCore(position),
-    position: position?.checkpoint.id,
+    ...checkOptionsOf(position),
     keepsWorkers: workers !== undefined,
     onResult,
   }

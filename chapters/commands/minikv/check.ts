@@ -5,7 +5,7 @@ import type { CheckReport, Workers } from '#minikv-checks/check.node'
 import { advance, record } from './advance.ts'
 import { checkAndPrint, isPartial, type PrintOptions, type Selection } from './check-once.ts'
 import { notesOnCheck } from './core/command.ts'
-import { isCore, readPosition } from './core/position.ts'
+import { checkOptionsOf, readPosition } from './core/position.ts'
 import { isOptional, LAST_STEP, type Step, stepAfter } from './find-step.ts'
 import { fingerprintOfMine, stepToCheck } from './passes.ts'
 import { formatObstacle, type Verdict } from './print.ts'
@@ -37,7 +37,7 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
   const { step: named, isOurs, isAdvancing = named === undefined, onVerdict, ...rest } = request
   const step = named ?? (isOurs ? LAST_STEP : stepToCheck(root))
   const position = isOurs ? undefined : readPosition(root)
-  const options = { ...rest, isCore: isCore(position) && !isOptional(step), position: position?.checkpoint.id }
+  const options = { ...rest, ...checkOptionsOf(position), ...(isOptional(step) && { isCore: false }) }
   const files = fingerprintOfMine(root)
   const isUsual = !isOurs && !isPartial(options) && options.seeds === undefined
   const onOwnPassed = (own: Verdict) => {

@@ -15,9 +15,19 @@ export function tasksOf(checkpoint: string): readonly Task[] {
   return TASKS.filter((task) => task.checkpoint === checkpoint)
 }
 
-/** Returns the tasks that a reader at this checkpoint has been given. */
-export function tasksUpTo(position: string): readonly Task[] {
-  return TASKS.filter(({ checkpoint }) => hasReached(position, checkpoint))
+/** The releases that added tasks, oldest first. */
+export const TASK_RELEASES = ['0.8.0', '0.9.0'] as const
+
+/** A release that added tasks. */
+export type TaskRelease = (typeof TASK_RELEASES)[number]
+
+/** The last release that added tasks. */
+export const LATEST_TASK_RELEASE = TASK_RELEASES.at(-1) as TaskRelease
+
+/** Returns the tasks that a reader at this checkpoint has been given by that release. */
+export function tasksUpTo(position: string, release: TaskRelease = LATEST_TASK_RELEASE): readonly Task[] {
+  const later: readonly unknown[] = TASK_RELEASES.slice(TASK_RELEASES.indexOf(release) + 1)
+  return TASKS.filter(({ checkpoint, since }) => hasReached(position, checkpoint) && !later.includes(since))
 }
 
 /** Returns where `text` declares the task's first name, or else its first line. The text may have syntax errors. */

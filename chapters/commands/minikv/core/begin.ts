@@ -1,31 +1,43 @@
 /** Decides whether a folder without a position can get one. */
 import { join } from 'node:path'
 import { isBefore } from '#minikv-checks/step-order'
-import { TASKS } from '#minikv-checks/tasks/tasks'
+import { LATEST_TASK_RELEASE, TASK_RELEASES, TASKS, type TaskRelease } from '#minikv-checks/tasks/tasks'
 import { readProgress } from '../../progress.ts'
 import { findStep, isWritten, recordOf, type Step } from '../find-step.ts'
 import { MINE, readSources } from '../folder.ts'
-import { currentStep, isAtStartOf, isUnstarted, unfinishedOfMine } from '../passes.ts'
+import { currentStep, fingerprintOfMine, isAtStartOf, isUnstarted, unfinishedOfMine } from '../passes.ts'
 import { fingerprintsOf } from './given.ts'
 import { keyOfTask } from './ownership.ts'
-import { POSITION, type Position, readPosition } from './position.ts'
+import { POSITION, type Position, readPosition, withNewTasksSolved } from './position.ts'
+import releasedStarts from './released-starts.json' with { type: 'json' }
+
+/** For each earlier release and checkpoint, the fingerprint of the program that `start` wrote. */
+const RELEASED_STARTS: Partial<Record<TaskRelease, Readonly<Record<string, string>>>> = releasedStarts
 
 /** Returns the checkpoint at which `next` would begin, if the folder is the untouched starter or result of `start`. */
 export function beginningOf(root: string): Step | undefined {
   if (readPosition(root) !== undefined) return undefined
   const step = currentStep(root)
-  return isUnstarted(root) || isAtStartOf(root, step) ? step : undefined
+  return releaseOfStart(root, step) === undefined ? undefined : step
+}
+
+function releaseOfStart(root: string, step: Step): TaskRelease | undefined {
+  if (isUnstarted(root) || isAtStartOf(root, step)) return LATEST_TASK_RELEASE
+  const files = fingerprintOfMine(root)
+  return TASK_RELEASES.find((release) => RELEASED_STARTS[release]?.[step.id] === files)
 }
 
 /** Returns the position of such a folder, whose checkpoint is yet to be supplied. Throws for any other folder. */
 export function firstPosition(root: string): Position {
-  const checkpoint = beginningOf(root)
-  if (checkpoint === undefined) throw notWritingTheCore(root)
+  const checkpoint = currentStep(root)
+  const release = releaseOfStart(root, checkpoint)
+  if (release === undefined) throw notWritingTheCore(root)
   const progress = readProgress(root)
   const solved = TASKS.filter(
     (task) => isBefore(task.checkpoint, checkpoint.id) && !isWritten(recordOf(progress, findStep(task.checkpoint))),
   ).map(keyOfTask)
-  return { checkpoint, given: fingerprintsOf(readSources(join(root, MINE))), solved, atStart: {}, isIncomplete: true }
+  const given = fingerprintsOf(readSources(join(root, MINE)))
+  return withNewTasksSolved({ checkpoint, release, given, solved, atStart: {}, isIncomplete: true })
 }
 
 /** Returns the position, or throws an error that says how to get one. */

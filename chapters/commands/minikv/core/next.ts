@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import type { Workers } from '#minikv-checks/check.node'
 import { isCheckOf, type StepReport } from '#minikv-checks/report'
+import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { checkpointsOf, isOptional, type Step, spanOf, stepAfter } from '../find-step.ts'
 import { MINE } from '../folder.ts'
 import { fingerprintOfMine, recordArrival, recordReport } from '../passes.ts'
@@ -9,13 +10,14 @@ import { readResult, saveResults } from '../results.ts'
 import { CHECKPOINTS } from '../steps.ts'
 import { firstPosition } from './begin.ts'
 import { withLock } from './lock.ts'
-import { isPlumbing } from './ownership.ts'
-import { isCore, type Position, readPosition } from './position.ts'
+import { isPlumbing, keyOfTask } from './ownership.ts'
+import { checkOptionsOf, type Position, readPosition, withSolved } from './position.ts'
+import { skippableFrom } from './skipping.ts'
 import { supply } from './supply.ts'
 
 /** The options of `next`. */
 export interface NextOptions {
-  /** Where to go, past checkpoints without a task. With the current checkpoint, only its given files are restored. */
+  /** Where to go, past given code and skippable tasks. With the current checkpoint, only its given files are restored. */
   readonly target?: Step | undefined
   readonly signal?: AbortSignal | undefined
   /** They keep running afterwards. */
@@ -52,14 +54,17 @@ export async function next(root: string, options: NextOptions = {}): Promise<Nex
   }
   const { found, target, position } = withLock(root, () => {
     const found = readPosition(root) ?? firstPosition(root)
-    const target = chooseTarget(found, options.target)
+    const target = chooseTarget(root, found, options.target)
     return { found, target, position: supplyFrom(found, found.checkpoint) }
   })
   const { checkpoint } = position
   if (target === checkpoint) return { checkpoint, hasMoved: found.isIncomplete === true, given: [...given] }
 
   const files = fingerprintOfMine(root)
-  const failed = isPlumbing(checkpoint) ? undefined : await findFailure(root, position, files, options)
+  const skippable = options.target === undefined ? [] : skippableFrom(root, position)
+  const skipped = skippable.filter((each) => target !== undefined && spanOf(each).first < spanOf(target).first)
+  const isGiven = isPlumbing(checkpoint) || skipped.includes(checkpoint)
+  const failed = isGiven ? undefined : await findFailure(root, position, files, options)
   if (failed !== undefined) return { checkpoint, hasMoved: false, given: [...given], failed }
   if (target === undefined) return { checkpoint, hasMoved: false, given: [...given] }
   withLock(root, () => {
@@ -67,13 +72,18 @@ export async function next(root: string, options: NextOptions = {}): Promise<Nex
     if (now?.checkpoint !== checkpoint || fingerprintOfMine(root) !== files)
       throw new Error(`${MINE}/ changed while step ${checkpoint.id} was being checked, so this command stopped.`)
     const previous = CHECKPOINTS[spanOf(target).first - 1] ?? checkpoint
-    supplyFrom(isOptional(target) ? supplyFrom(now, previous) : now, target) // step 7e itself brings no files
+    const tasks = skipped.flatMap(({ id }) => tasksOf(id))
+    const from = withSolved(now, tasks)
+    supplyFrom(isOptional(target) ? supplyFrom(from, previous) : from, target) // step 7e itself brings no files
+    for (const task of tasks)
+      options.onNotice?.(`You skipped the task of ${task.checkpoint}, so ${task.file} has our solution to it.`)
   })
   return { checkpoint: target, hasMoved: true, given: [...given] }
 }
 
 /** Returns `undefined` if there is no further checkpoint. */
-function chooseTarget({ checkpoint, isIncomplete }: Position, named: Step | undefined): Step | undefined {
+function chooseTarget(root: string, position: Position, named: Step | undefined): Step | undefined {
+  const { checkpoint, isIncomplete, solved } = position
   if (named === undefined) return isIncomplete ? checkpoint : stepAfter(checkpoint)
   const [target = named] = checkpointsOf(named)
   const [from, to] = [spanOf(checkpoint).first, spanOf(target).first]
@@ -82,10 +92,15 @@ function chooseTarget({ checkpoint, isIncomplete }: Position, named: Step | unde
     throw new Error(
       `You are at ${checkpoint.id}, past ${target.id}, so nothing was changed. To go back, run\n${start}.`,
     )
-  const skipped = CHECKPOINTS.slice(isIncomplete ? from : from + 1, to).find((each) => !isPlumbing(each))
-  if (skipped === undefined) return target
+  const isAhead = isIncomplete && !tasksOf(checkpoint.id).some((task) => solved.includes(keyOfTask(task)))
+  const withTask = CHECKPOINTS.slice(isAhead ? from : from + 1, to).filter((each) => !isPlumbing(each))
+  const skippable = skippableFrom(root, position)
+  const obstacle = withTask.find((each) => !skippable.includes(each))
+  if (obstacle === undefined) return target
+  const own = tasksOf(obstacle.id).find(({ isSkippable }) => isSkippable)
+  const reason = own === undefined ? '' : `, and our solution would replace your ${own.file}`
   throw new Error(
-    `The task of ${skipped.id} comes before ${target.id}, so nothing was changed.\nRun npm run minikv next ${skipped.id} to go there. To skip it, run\n${start}.`,
+    `The task of ${obstacle.id} comes before ${target.id}${reason}, so nothing was changed.\nRun npm run minikv next ${withTask[0]?.id} to go to your next task. To skip ahead, run\n${start}.`,
   )
 }
 
@@ -105,7 +120,7 @@ async function findFailure(
   const folders = { folder: join(root, MINE), replayFolder: join(root, '.data/replays') }
   const keepsWorkers = workers !== undefined
   const report = await checkStep(
-    { ...folders, step, only: true, isCore: isCore(position), keepsWorkers, signal },
+    { ...folders, step, only: true, ...checkOptionsOf(position), keepsWorkers, signal },
     workers,
   )
   signal?.throwIfAborted()

@@ -1,10 +1,14 @@
 /** The position of a reader who writes the core: a file in their folder that says what `next` has supplied. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { CheckOptions } from '#minikv-checks/report'
+import type { Task } from '#minikv-checks/tasks/task'
+import { TASK_RELEASES, TASKS, type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { encodingError, withLineFeeds } from '../../text-file.ts'
 import { isOptional } from '../find-step.ts'
 import { MINE } from '../folder.ts'
 import { CHECKPOINTS, type Step } from '../steps.ts'
+import { keyOfTask } from './ownership.ts'
 
 /** The file, relative to the root. Git doesn't ignore it, so the position travels with the program. */
 export const POSITION = `${MINE}/.checkpoint.json`
@@ -15,9 +19,11 @@ const VERSION = 1
 export interface Position {
   /** The last checkpoint that was supplied. The file has its ID. */
   readonly checkpoint: Step
+  /** The release whose tasks the folder has. Files from 0.8.0 lack this field. */
+  readonly release: TaskRelease
   /** The fingerprint of each given file as it was supplied, which tells the reader's edit from an update of the book. */
   readonly given: Readonly<Record<string, string>>
-  /** The tasks whose code came from `start` or `solve`, such as `2b record.ts`. */
+  /** The tasks whose code is ours, such as `2b record.ts`. */
   readonly solved: readonly string[]
   /** The text that each file of the checkpoint's tasks had when the checkpoint began. */
   readonly atStart: Readonly<Record<string, string>>
@@ -31,15 +37,63 @@ export function readPosition(root: string): Position | undefined {
   const bytes = readFileSync(join(root, POSITION))
   const wrongEncoding = encodingError(POSITION, bytes)
   if (wrongEncoding !== undefined) throw new Error(wrongEncoding)
-  const { version, checkpoint: id, given = {}, solved = [], atStart = {}, isIncomplete } = parse(bytes.toString())
+  const fields = parse(root, bytes.toString())
+  const { version, checkpoint: id, given = {}, solved = [], atStart = {}, isIncomplete } = fields
   if (typeof version === 'number' && version > VERSION)
     throw new Error(`${POSITION} has version ${version}, which needs a newer book. Run npm run update`)
-  if (version !== VERSION) throw damaged(`its version is ${JSON.stringify(version)}`)
+  if (version !== VERSION) throw damaged(root, `its version is ${JSON.stringify(version)}`)
   const checkpoint = CHECKPOINTS.find((each) => each.id === id)
-  if (checkpoint === undefined) throw damaged(`minikv has no checkpoint ${JSON.stringify(id)}`)
-  if (!isTextByFile(given) || !isTextByFile(atStart)) throw damaged('"given" and "atStart" must map file names to text')
-  if (!Array.isArray(solved)) throw damaged('"solved" must be an array')
-  return { checkpoint, given, solved, atStart, ...(isIncomplete === true && { isIncomplete }) }
+  if (checkpoint === undefined) throw damaged(root, `minikv has no checkpoint ${JSON.stringify(id)}`)
+  if (!isTextByFile(given) || !isTextByFile(atStart))
+    throw damaged(root, '"given" and "atStart" must map file names to text')
+  if (!Array.isArray(solved)) throw damaged(root, '"solved" must be an array')
+  const release = TASK_RELEASES.find((each) => each === (fields.release ?? TASK_RELEASES[0]))
+  if (release === undefined)
+    throw damaged(
+      root,
+      `its release is ${JSON.stringify(fields.release)}. If that is newer than the book, run npm run update`,
+    )
+  return withNewTasksSolved({
+    checkpoint,
+    release,
+    given,
+    solved,
+    atStart,
+    ...(isIncomplete === true && { isIncomplete }),
+  })
+}
+
+/** Returns the tasks whose files the folder has. */
+export function tasksIn({ checkpoint, release }: Position): readonly Task[] {
+  return tasksUpTo(checkpoint.id, release)
+}
+
+/** Returns the tasks that later releases have added at or before the position. `next` supplies them solved. */
+export function newTasksBehind(position: Position): readonly Task[] {
+  const known = tasksIn(position)
+  return tasksUpTo(position.checkpoint.id).filter((task) => !known.includes(task))
+}
+
+/** Counts these tasks as solved by us. */
+export function withSolved(position: Position, tasks: readonly Task[]): Position {
+  return { ...position, solved: [...new Set([...position.solved, ...tasks.map(keyOfTask)])] }
+}
+
+/** Until the file of a new task arrives, given code does its work. */
+export function withNewTasksSolved(position: Position): Position {
+  return withSolved(position, newTasksBehind(position))
+}
+
+/** Returns the options that select the direct checks for a folder with this position. */
+export function checkOptionsOf(position: Position | undefined): Pick<CheckOptions, 'isCore' | 'position' | 'release'> {
+  return { isCore: isCore(position), position: position?.checkpoint.id, release: position?.release }
+}
+
+/** Returns an example of the file for this folder, into which the reader puts their own checkpoint. */
+export function repairText(root: string): string {
+  const present = TASKS.filter(({ file }) => existsSync(join(root, MINE, file)))
+  const release = TASK_RELEASES.findLast((each) => present.some(({ since }) => since === each)) ?? TASK_RELEASES[0]
+  return `{ "version": ${VERSION}, "checkpoint": "5b.2", "release": "${release}" }`
 }
 
 /** Returns the text of the file. */
@@ -52,11 +106,11 @@ export function isCore(position: Position | undefined): boolean {
   return position !== undefined && !isOptional(position.checkpoint)
 }
 
-function parse(text: string): Readonly<Record<string, unknown>> {
+function parse(root: string, text: string): Readonly<Record<string, unknown>> {
   try {
     return { ...JSON.parse(withLineFeeds(text)) }
   } catch (error) {
-    throw damaged(Object(error).message)
+    throw damaged(root, Object(error).message)
   }
 }
 
@@ -65,7 +119,7 @@ function isTextByFile(value: unknown): value is Readonly<Record<string, string>>
   return Object.entries(value).every(([name, text]) => /^[\w-]+\.\w+$/.test(name) && typeof text === 'string')
 }
 
-function damaged(reason: string): Error {
-  const remedy = `Restore it, or replace its text with this, using your own checkpoint:\n{ "version": ${VERSION}, "checkpoint": "5b.2" }`
+function damaged(root: string, reason: string): Error {
+  const remedy = `Restore it, or replace its text with this, using your own checkpoint:\n${repairText(root)}`
   return new Error(`${POSITION} is damaged: ${reason}.\n${remedy}`)
 }

@@ -1,15 +1,16 @@
 /** Brings the reader's folder to a checkpoint: it replaces the given files, and adds stubs to the reader's. */
 import { isUtf8 } from 'node:buffer'
-import { tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
+import { LATEST_TASK_RELEASE, tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { fingerprint } from '../../fingerprint.ts'
 import { encodingError, withLineFeeds } from '../../text-file.ts'
 import { isOptional, requiredStepAfter, type Step } from '../find-step.ts'
 import { type Files, MINE } from '../folder.ts'
-import { programAfter } from '../program.ts'
+import { programAfter, programBefore } from '../program.ts'
 import { ChangeSet } from './change-set.ts'
 import { fingerprintsOf, givenFiles } from './given.ts'
 import { readersFiles } from './ownership.ts'
-import type { Position } from './position.ts'
+import { newTasksBehind, type Position } from './position.ts'
+import { owedSolution } from './skipping.ts'
 import { stubOf, withStubs } from './stub.ts'
 
 /** What `supply` has done. */
@@ -26,7 +27,7 @@ export function supply(root: string, from: Position, checkpoint: Step): Supplied
   const changes = new ChangeSet(root)
   const { solved } = from
   if (isOptional(checkpoint)) {
-    const position = { checkpoint, given: {}, solved, atStart: {} }
+    const position = { checkpoint, release: from.release, given: {}, solved, atStart: {} }
     changes.commit(position)
     return { position, given: [], notices: [] }
   }
@@ -39,7 +40,11 @@ export function supply(root: string, from: Position, checkpoint: Step): Supplied
     const solution = ours.get(file)
     if (solution === undefined) continue
     const isCurrent = tasksOf(checkpoint.id).some((task) => task.file === file)
-    if (changes.bytesOf(file) === undefined) {
+    const owed = owedSolution(root, changes, from, checkpoint, file)
+    if (owed !== undefined) {
+      if (owed !== changes.textOf(file)) changes.set(file, owed)
+      if (isCurrent) atStart[file] ??= programBefore(root, checkpoint.id).get(file) ?? stubOf(file, solution)
+    } else if (changes.bytesOf(file) === undefined) {
       const stub = stubOf(file, solution)
       changes.set(file, stub)
       if (isCurrent) atStart[file] ??= stub
@@ -54,9 +59,17 @@ export function supply(root: string, from: Position, checkpoint: Step): Supplied
       }
     }
   }
-  const position = { checkpoint, given: fingerprintsOf(files), solved, atStart }
+  const position = { checkpoint, release: LATEST_TASK_RELEASE, given: fingerprintsOf(files), solved, atStart }
   changes.commit(position, { ...position, given: { ...position.given, ...from.given }, isIncomplete: true })
-  return { position, given, notices }
+  return { position, given, notices: [...notices, ...describeNewTasks(from)] }
+}
+
+function describeNewTasks(from: Position): readonly string[] {
+  const tasks = newTasksBehind(from).map(({ checkpoint, file }) => `${checkpoint} (${file})`)
+  if (tasks.length === 0) return []
+  return [
+    `The book has new tasks at checkpoints that you have already reached: ${tasks.join(', ')}. You have been given our solutions, so there is nothing to catch up on.`,
+  ]
 }
 
 function replaceGiven(
