@@ -45,6 +45,8 @@ export interface CheckReport {
   readonly failure?: Failure
   /** What an optional check has found. Such a check counts as passed. */
   readonly warning?: string
+  /** What a reader who writes the core has printed: the first lines if the check passed, and the last if it failed. */
+  readonly output?: string
 }
 
 /** Whether a check is one of a step's or a checkpoint's own. */

@@ -41,3 +41,13 @@ function partsOf(id: string): { readonly stage: number; readonly letter: number;
 function reject(id: string): never {
   throw new RangeError(`minikv has no step "${id}"; its steps are ${STEP_IDS.join(', ')}`)
 }
+
+/** Returns what a message calls this ID: `checkpoint 1b.1`, or `step 2b`. */
+export function labelOf(id: string): string {
+  return `${id.includes('.') ? 'checkpoint' : 'step'} ${id}`
+}
+
+/** Like `labelOf`, for the beginning of a sentence. */
+export function capitalLabelOf(id: string): string {
+  return labelOf(id).replace(/^./, (letter) => letter.toUpperCase())
+}

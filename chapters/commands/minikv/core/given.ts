@@ -1,9 +1,11 @@
 /** The files that a reader who writes the core gets from us. */
+import { join } from 'node:path'
 import { hasReached } from '#minikv-checks/step-order'
 import type { Task } from '#minikv-checks/tasks/task'
 import { tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { fingerprint } from '../../fingerprint.ts'
-import type { Files } from '../folder.ts'
+import { requiredStepAfter } from '../find-step.ts'
+import { type Files, MINE, readSources } from '../folder.ts'
 import { programAfter } from '../program.ts'
 import type { Step } from '../steps.ts'
 import { readersFiles } from './ownership.ts'
@@ -33,6 +35,25 @@ export function adviceOnGivenFiles(root: string): readonly string[] {
   } catch (error) {
     return [Object(error).message]
   }
+}
+
+/** Returns the given source files that were edited or deleted since they were supplied. */
+export function changedGivenFiles(root: string, position: Position): readonly string[] {
+  if (!isCore(position) || position.isIncomplete) return []
+  const found = fingerprintsOf(readSources(join(root, MINE)))
+  return Object.keys(position.given).filter((name) => name !== CONTRACTS && found[name] !== position.given[name])
+}
+
+/** Returns the line to show with a failure that a changed given file may have caused. */
+export function adviceOnChangedFiles(root: string, position: Position): string | undefined {
+  const changed = changedGivenFiles(root, position)
+  if (changed.length === 0) return undefined
+  // At the route's end, `next` keeps an edited file, so the reader needs all names.
+  const isKept = requiredStepAfter(position.checkpoint) === undefined
+  const names = isKept || changed.length <= 3 ? changed.join(', ') : `${changed[0]} and ${changed.length - 1} more`
+  const [problem, them] = changed.length === 1 ? [`file ${names} has`, 'it'] : [`files ${names} have`, 'them']
+  const first = isKept ? `, move ${them} out of the folder, and run` : ':'
+  return `Given ${problem} changed. To restore ${them}${first} npm run minikv next ${position.checkpoint.id}`
 }
 
 /** Whether the book has changed a given file since it was supplied, or `next` was interrupted. */
