@@ -1,5 +1,7 @@
 /** Resolves the names by which `check`, `learn` and `npm test` select the reader's work. */
+
 import { join } from 'node:path'
+import { labelOf } from '#minikv-checks/step-order'
 import { CommandLineError } from './command-line.ts'
 import { type Chapter, type Exercise, findChapter } from './exercises.ts'
 import { readPosition } from './minikv/core/position.ts'
@@ -48,7 +50,7 @@ export function adviceOnStage(root: string, chapter: number, command: string): r
     const supplied = readPosition(root)?.checkpoint
     // No check of the stage can pass before `next` has supplied its files.
     if (supplied !== undefined && supplied.stage < chapter)
-      return [`Your minikv is at step ${supplied.id}. To continue, run ${command} minikv`]
+      return [`Your minikv is at ${labelOf(supplied.id)}. To continue, run ${command} minikv`]
   } catch (error) {
     return [Object(error).message] // the chapter's exercises don't need the position
   }

@@ -1,9 +1,11 @@
 /** Runs a step's checks and prints their results. Exported projects get a bundle of this module. */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import pc from 'picocolors'
 import { type CheckOptions, type CheckReport, checkStep, debugStep, type Workers } from '#minikv-checks/check.node'
 import { isCheckOf } from '#minikv-checks/report'
+import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { CommandLineError, type ParsedArguments } from '../command-line.ts'
 import type { TypeCheck, TypeDiagnostic } from '../exercise-runner/report.ts'
@@ -60,7 +62,7 @@ export async function checkAndPrint(step: Step, subject: Subject, given: PrintOp
   const only = (rest.filter ?? inspectPort) !== undefined
   const options = { ...rest, only, step: step.id, folder: join(root, subject.folder) }
   const written = rest.isCore ? tasksOf(step.id).map(({ file }) => file) : ['main.ts']
-  console.log(pc.bold(`Step ${step.id}: ${step.title} (${subject.folder}/${written.join(', ')})`))
+  console.log(pc.bold(`${capitalLabelOf(step.id)}: ${step.title} (${subject.folder}/${written.join(', ')})`))
   const types = checkTypes(subject, given)
   const own: CheckReport[] = []
   let queue: Promise<readonly TypeDiagnostic[]> | undefined
@@ -85,7 +87,7 @@ export async function checkAndPrint(step: Step, subject: Subject, given: PrintOp
   const onEarlier = () =>
     enqueue((typeErrors) => {
       if (rest.selects !== undefined) return
-      console.log(`${pc.green(`The checks of step ${step.id} pass.`)} ${pc.dim('Checking the earlier steps…')}`)
+      console.log(`${pc.green(`The checks of ${labelOf(step.id)} pass.`)} ${pc.dim('Checking the earlier steps…')}`)
       onOwnPassed?.({ step: step.id, passed: true, checks: own, typeErrors })
     })
   const keepsWorkers = workers !== undefined

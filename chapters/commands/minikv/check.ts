@@ -1,7 +1,9 @@
 /** `npm run minikv check` checks the reader's program once, and records the result. */
+
 import { join } from 'node:path'
 import pc from 'picocolors'
 import type { CheckReport, Workers } from '#minikv-checks/check.node'
+import { capitalLabelOf } from '#minikv-checks/step-order'
 import { advance, record } from './advance.ts'
 import { checkAndPrint, isPartial, type PrintOptions, type Selection } from './check-once.ts'
 import { notesOnCheck } from './core/command.ts'
@@ -58,7 +60,7 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
   }
   if (!report.passed) return false
   const { signal, workers } = options
-  const onPassed = ({ id }: Step) => console.log(pc.green(`Step ${id} passes too.`))
+  const onPassed = ({ id }: Step) => console.log(pc.green(`${capitalLabelOf(id)} passes too.`))
   const onResult = (result: CheckReport) => {
     if (result.state === 'failed' && !signal.aborted) console.log(formatObstacle(result))
   }

@@ -3,6 +3,7 @@
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import pc from 'picocolors'
+import { labelOf } from '#minikv-checks/step-order'
 import { oneLine } from '#sim/report/message'
 import { backupFor } from '../backup.ts'
 import { wrap } from '../wrap.ts'
@@ -46,7 +47,7 @@ export function compareWithOurs(root: string, step: Step): string {
     changes.length + lists.length === 0
       ? 'Your program is the same.'
       : wrap(`This step changes our ${changed.join(', ')}.`, COLUMNS)
-  const report = [...changes, ...lists, ...notes, `Our code after step ${step.id} is in ${place}/.`, verdict]
+  const report = [...changes, ...lists, ...notes, `Our code after ${labelOf(step.id)} is in ${place}/.`, verdict]
   const advice = changes.length + lists.length === 0 ? [] : adviceForEarlierRelease(root, step)
   return [...report, ...(advice.length === 0 ? [] : ['', ...advice])].join('\n')
 }

@@ -1,6 +1,8 @@
 /** Formats the results of minikv's checks for a terminal. Exported projects get a bundle of this module. */
+
 import { basename } from 'node:path'
 import { type CheckReport, isCheckOf, rerunFlags, type StepReport } from '#minikv-checks/report'
+import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import type { TypeDiagnostic } from '../exercise-runner/report.ts'
 import { forShell } from '../for-shell.ts'
 import { fitOnScreen, type Screen } from '../screen.ts'
@@ -42,7 +44,7 @@ export function formatPass({ name, warning }: CheckReport): string {
 export function formatSuccess({ step, checks }: StepReport): string {
   const earlier = checks.filter((check) => !isCheckOf(check, step)).length
   const own = checks.length - earlier
-  return `Step ${step} passes: ${count(own, 'check')}${earlier === 0 ? '' : `, and ${earlier} of the earlier steps`}.`
+  return `${capitalLabelOf(step)} passes: ${count(own, 'check')}${earlier === 0 ? '' : `, and ${earlier} of the earlier steps`}.`
 }
 
 /**
@@ -53,7 +55,7 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
   const failed = report.checks.find(({ state }) => state === 'failed')
   const types = remindOfTypeErrors(report)
   if (failed === undefined) {
-    const partial = `Step ${report.step} passes this partial run: ${count(report.checks.length, 'check')}.`
+    const partial = `${capitalLabelOf(report.step)} passes this partial run: ${count(report.checks.length, 'check')}.`
     return [isPartial ? partial : formatSuccess(report), ...types].join('\n')
   }
   const { place, replayFile, isUnwritten, text = '' } = failed.failure ?? {}
@@ -86,7 +88,7 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
 /** Returns the summary of an earlier step's check that fails while the current step does too. */
 export function formatRegression({ name, step, checkpoint = step, failure }: CheckReport, subject: Subject): string {
   return [
-    `Step ${checkpoint}, an earlier step, fails too:`,
+    `The earlier ${labelOf(checkpoint)} fails too:`,
     wrap(`✗ ${name}`, COLUMNS),
     `rerun:  ${forShell(subject.command(checkpoint, rerunFlags(failure)))}`,
   ].join('\n')
@@ -94,7 +96,7 @@ export function formatRegression({ name, step, checkpoint = step, failure }: Che
 
 /** Returns the lines that name the check which stops the checkpoint after those that pass. */
 export function formatObstacle({ name, step, checkpoint = step }: CheckReport): string {
-  return wrap(`Step ${checkpoint} does not pass yet. It stops at this check:\n  ${name}`, COLUMNS)
+  return wrap(`${capitalLabelOf(checkpoint)} does not pass yet. It stops at this check:\n  ${name}`, COLUMNS)
 }
 
 /** Completes the link to the lesson, of which a check knows only the path. The longest leave no room for `Read`. */
@@ -107,10 +109,12 @@ function withAddress(line: string, site: Site | undefined): string {
 
 function summarize({ step, checks }: StepReport, failed: CheckReport): string {
   const id = failed.checkpoint ?? failed.step
-  if (!isCheckOf(failed, step)) return `Step ${id}, an earlier step, fails.`
+  if (!isCheckOf(failed, step)) return `The earlier ${labelOf(id)} fails.`
   const own = checks.filter((check) => isCheckOf(check, step))
   const passed = own.filter(({ state }) => state === 'passed').length
-  return own.length === 1 ? `Step ${id} fails.` : `Step ${id} fails at check ${passed + 1} of ${own.length}.`
+  return own.length === 1
+    ? `${capitalLabelOf(id)} fails.`
+    : `${capitalLabelOf(id)} fails check ${passed + 1} of ${own.length}.`
 }
 
 /** The list of passed checks may have scrolled the errors out of view. */

@@ -1,8 +1,10 @@
 /** Runs the earlier checks while the current checkpoint fails, because its failure may hide a regression. */
+
 import { join } from 'node:path'
 import pc from 'picocolors'
 import { type CheckOptions, type CheckReport, checkStep, type Workers } from '#minikv-checks/check.node'
 import { isCheckOf } from '#minikv-checks/report'
+import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import { checkNameOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { readProgress } from '../progress.ts'
 import type { PrintOptions } from './check-once.ts'
@@ -43,11 +45,13 @@ export async function checkEarlier(verdict: Verdict, subject: Subject, given: Pr
   if (failed?.failure?.isUnwritten) return verdict
   // The step's given files may need its task even in an earlier check. A broken earlier rule would name its own task.
   if (failed?.failure?.task?.checkpoint === step) {
-    console.log(`Step ${failed.checkpoint ?? failed.step} also needs this task now, so finish the task first.`)
+    console.log(
+      `${capitalLabelOf(failed.checkpoint ?? failed.step)} also needs this task now, so finish the task first.`,
+    )
     return verdict
   }
   if (failed !== undefined) console.log(pc.red(formatRegression(failed, subject)))
-  else if (!process.stdout.isTTY) console.log(`The earlier steps pass. Only step ${step} is unfinished.`)
+  else if (!process.stdout.isTTY) console.log(`The earlier steps pass. Only ${labelOf(step)} is unfinished.`)
   return { ...verdict, checks: [...verdict.checks.filter((check) => isCheckOf(check, step)), ...checks] }
 }
 

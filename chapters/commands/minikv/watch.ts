@@ -1,9 +1,11 @@
 /** `npm run minikv` checks the reader's program on every save. */
+
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import pc from 'picocolors'
 import { Workers } from '#minikv-checks/check.node'
+import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import { findSite, invitationToRead } from '../site-address.ts'
 import { wrap } from '../wrap.ts'
 import { check } from './check.ts'
@@ -118,13 +120,13 @@ class Session {
       this.#ahead = following && { recorded, step: following }
       if (following === undefined) return
       if (supplied === undefined) console.log(`${announce(root, following)}\nYou can begin it now.`)
-      else console.log(`To continue to step ${following.id} without waiting, ${howToMove}`)
+      else console.log(`To continue to ${labelOf(following.id)} without waiting, ${howToMove}`)
     }
     const request = { isOurs: false, signal, workers: this.#workers, reminders }
     if (this.#named !== undefined) {
       if (await check(root, { ...request, step: this.#named })) this.#named = undefined
     } else if (!this.#hasSaved && isUnstarted(root)) {
-      console.log(pc.bold(`Step ${step.id}: ${step.title} (${MINE}/main.ts)`))
+      console.log(pc.bold(`${capitalLabelOf(step.id)}: ${step.title} (${MINE}/main.ts)`))
       console.log(`${invitationToRead(root, pathOf(step))}\nTo begin, ${howToMove}`)
     } else if (!this.#hasSaved && isAtRest(root)) console.log(whatFollows(root, stepAfter(stepToCheck(root))))
     else await check(root, { ...request, step, isAdvancing: true, onOwnPassed })
@@ -148,9 +150,9 @@ class Session {
         signal: this.#signal,
         workers: this.#workers,
         onNotice: (notice) => notices.push(notice),
-        onChecking: ({ id }) => console.log(pc.dim(`Checking step ${id} first…`)),
+        onChecking: ({ id }) => console.log(pc.dim(`Checking ${labelOf(id)} first…`)),
       })
-      if (failed !== undefined) notices.push(`You stay at step ${checkpoint.id} until its checks pass.`)
+      if (failed !== undefined) notices.push(`You stay at ${labelOf(checkpoint.id)} until its checks pass.`)
       else
         notices.push(
           ...adviceOnTour(this.#root, this.#supplied, checkpoint),

@@ -1,7 +1,9 @@
 /** Checks the reader's current checkpoint for `bridge.ts`. Prints what `npm run learn` prints, and sends the results. */
+
 import { watch } from 'node:fs'
 import { join } from 'node:path'
 import { isCheckOf } from '#minikv-checks/report'
+import { labelOf } from '#minikv-checks/step-order'
 import { runMain } from '../command-line.ts'
 import type { CheckResult } from '../exercise-runner/report.ts'
 import { readBook } from '../exercises.ts'
@@ -52,7 +54,7 @@ async function checkCheckpoint(step: Step, { pattern, seed, isWatching }: Minikv
       (each) => each.state === 'failed' && !each.failure?.isUnwritten && !isCheckOf(each, verdict.step),
     )
     regression =
-      earlier && `Step ${earlier.checkpoint ?? earlier.step}, an earlier step of minikv, fails:\n✗ ${earlier.name}`
+      earlier && `The earlier ${labelOf(earlier.checkpoint ?? earlier.step)} of minikv fails:\n✗ ${earlier.name}`
     checks = verdict.checks.map(({ name, state, failure }) => ({
       name,
       state,

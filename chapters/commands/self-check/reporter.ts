@@ -1,7 +1,9 @@
 /** Vitest's default reporter, with the book's reports in place of its lists of errors. One bug fails many checks. */
+
 import pc from 'picocolors'
 import type { RunnerTask, RunnerTestFile, UserConsoleLog } from 'vitest'
 import { DefaultReporter, type TestModule, type Vitest } from 'vitest/node'
+import { labelOf } from '#minikv-checks/step-order'
 import { headingOf, renderReport } from '../exercise-runner/print.ts'
 import { forShell } from '../for-shell.ts'
 import { findStep, pathOf } from '../minikv/find-step.ts'
@@ -121,7 +123,7 @@ export class SelfCheckReporter extends DefaultReporter {
     const step = findStep('1a.1')
     const [heading, page] =
       first === undefined
-        ? [`step ${step.id}: ${step.title} (${MINE}/main.ts)`, pathOf(step)]
+        ? [`${labelOf(step.id)}: ${step.title} (${MINE}/main.ts)`, pathOf(step)]
         : [`exercise ${headingOf(first)}`, first.page.replace(/^docs|\.md$/g, '')]
     const start = `Vitest checks the work that you have begun, and found none.\n\nStart with ${heading}`
     const command = first === undefined ? ['To begin, run npm run minikv next'] : []

@@ -13,7 +13,7 @@ test('an earlier check that needs the current task is no regression, unless an e
   const options = { root, isCore: true, filter: 'a snapshot replaces the', seed: 1, skipsShrinking: true }
   const run = () => checkEarlier({ step: '7b.2', passed: false, checks: [] }, subjectOf(root, false), options)
   expect((await run()).checks).toEqual([])
-  expect(log).toHaveBeenLastCalledWith(expect.stringContaining('Step 7b.1 also needs this task'))
+  expect(log).toHaveBeenLastCalledWith(expect.stringContaining('Checkpoint 7b.1 also needs this task'))
   edit(root, 'snapshot-receiver.ts', (text) => text.replaceAll('accepted: true', 'accepted: false'))
   expect((await run()).checks).toMatchObject([{ checkpoint: '7b.1', state: 'failed' }])
 }, 180_000)
@@ -40,5 +40,5 @@ test('an unwritten stub is no regression, and hides none in an earlier task', as
 test('the advice on a stage names no step whose files are yet to be supplied', async () => {
   const root = await readerAt('1b.1')
   expect(adviceOnStage(root, 1, 'npm run check').join()).toMatch(/npm run check 1b\.1$/)
-  expect(adviceOnStage(root, 2, 'npm run check').join()).toMatch(/at step 1b\.1.*npm run check minikv$/)
+  expect(adviceOnStage(root, 2, 'npm run check').join()).toMatch(/at checkpoint 1b\.1.*npm run check minikv$/)
 })

@@ -42,7 +42,7 @@ test("an update refreshes a given file while the task fails, and another style's
 
   expect(await runNext(newer, undefined, signal)).toBe(1)
   expect(output).toMatch(
-    /Refreshed: standalone\.ts\n.*place: +chapters\/minikv\/supervisor\.ts.*You stay at step 4a\.1/s,
+    /Refreshed: standalone\.ts\n.*place: +chapters\/minikv\/supervisor\.ts.*You stay at checkpoint 4a\.1/s,
   )
   const refreshed = { 'standalone.ts': expect.stringContaining('#inbox'), '.checkpoint.json': expect.any(String) }
   expect(readFolder(newer)).toEqual({ ...readFolder(older), ...refreshed })
@@ -57,7 +57,7 @@ test('neither a check nor an export goes beyond the position, although the code 
   writeFiles(join(root, MINE), otherCoreAt('1b.1'))
   expect((await lastPassingStep(root, signal))?.id).toBe('1a')
   expect(await check(root, { step: undefined, isOurs: false, signal })).toBe(true)
-  expect(output).toMatch(/Next is step 1b\.2.*To begin it, run npm run minikv next\n$/s)
+  expect(output).toMatch(/Next is checkpoint 1b\.2.*To begin it, run npm run minikv next\n$/s)
   expect(readProgress(root)['minikv-1b.2']).toBeUndefined()
 })
 
@@ -78,12 +78,12 @@ test("the watcher's keys begin, stay at an unwritten task, solve it after a ques
     return vi.waitFor(() => expect(output).toMatch(pattern), { timeout: 120_000 })
   }
   await press('n', /place: +chapters\/minikv\/channel\.ts:\d+\n.*n next/)
-  expect(output).not.toMatch(/✗|earlier step/)
-  await press('n', /You stay at step 1b\.1/)
+  expect(output).not.toMatch(/✗|earlier (?:step|checkpoint)/)
+  await press('n', /You stay at checkpoint 1b\.1/)
   await press('s', /Press s again/)
   expect(readFolder(root)['channel.ts']).toContain('TODO')
-  await press('s', /now has our code.*The checks of step 1b\.1 pass/s)
-  await press('n', /Step 1b\.2: .*\nrerun: .*\nRead \S+#step-1b-2/s)
+  await press('s', /now has our code.*The checks of checkpoint 1b\.1 pass/s)
+  await press('n', /Checkpoint 1b\.2: .*\nrerun: .*\nRead \S+#step-1b-2/s)
   stdin.write('q')
   await watching
   expect(stdin.setRawMode.mock.calls).toEqual([[true], [false]])

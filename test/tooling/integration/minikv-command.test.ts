@@ -98,7 +98,7 @@ test('the watcher checks a save, recognises the solved steps, and names the next
   await next(/place: +chapters\/minikv\/main\.ts:1\n/)
   writeMine(programAfter(book, '1b'))
   await next(
-    /Step 1a\.1 passes.*\n(?:Step .* passes too\.\n)+Step 2a\.1 does not pass yet.*\n(?: +\S.*\n)+\nNext is step 2a\.1.*\nRead http:\S+\/02-serialization\/minikv#step-2a-1[\s\S]*begins chapter 2.*\n.*01-message-passing\/tour/,
+    /Checkpoint 1a\.1 passes.*\n(?:Checkpoint .* passes too\.\n)+Checkpoint 2a\.1 does not pass yet.*\n(?: +\S.*\n)+\nNext is checkpoint 2a\.1.*\nRead http:\S+\/02-serialization\/minikv#step-2a-1[\s\S]*begins chapter 2.*\n.*01-message-passing\/tour/,
   )
   expect(readResult(clone.root, '1b.2')?.checks[0]?.state).toBe('passed')
 })
@@ -111,7 +111,7 @@ test('a failing checkpoint is followed by the earliest regression, whose pass is
   clone.edit(`${MINE}/store.ts`, '? 1n : 0n', '? 0n : 0n')
   expect(minikv('check', '1a.3').stdout, 'a named checkpoint').not.toContain('earlier')
   expect(minikv('check').stdout).toMatch(
-    /Step 1a\.3 fails.*Step 1a\.2, an earlier step, fails too:\n✗ .*check 1a\.2 -- -t/s,
+    /Checkpoint 1a\.3 fails.*The earlier checkpoint 1a\.2 fails too:\n✗ .*check 1a\.2 -- -t/s,
   )
   expect(states()).toEqual(['passed', 'failed', 'failed'])
   writeMine(program)
@@ -127,15 +127,15 @@ test('the watcher goes back to a checkpoint that is started again while the earl
   const log = vi.spyOn(console, 'log').mockImplementation((line: string) => {
     const text = stripVTControlCharacters(line)
     if (text.endsWith('You can begin it now.')) startAt(clone.root, findStep('3a.1'))
-    if (/^Step \S+:/.test(text) && headings.push(text.split(':', 1).join()) === 2) quit.abort()
+    if (/^Checkpoint \S+:/.test(text) && headings.push(text.split(':', 1).join()) === 2) quit.abort()
   })
   onTestFinished(() => log.mockRestore())
   await watch(clone.root, quit.signal)
-  expect(headings).toEqual(['Step 3a.1', 'Step 3a.1'])
+  expect(headings).toEqual(['Checkpoint 3a.1', 'Checkpoint 3a.1'])
 })
 
 test.each([
-  ['6c', /service is complete.*minikv export.*Next is step 7a\.1.*\/minikv#step-7a-1.*npm run learn 7\.1/s],
+  ['6c', /service is complete.*minikv export.*Next is checkpoint 7a\.1.*\/minikv#step-7a-1.*npm run learn 7\.1/s],
   ['7d', /passes every step.*minikv export.*\/minikv-end\n.*npm run learn 7\.1/s],
 ])('after step %s, npm run learn says how to continue', async (id, pattern) => {
   writeMine(programAfter(book, id))
@@ -156,7 +156,7 @@ test.each([
 
 test('npm run learn begins with minikv, and changes to an exercise that the reader saves', async () => {
   const { next } = start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts'])
-  await next(/Step 1a\.1: .*npm run learn 1\.1/s)
+  await next(/Checkpoint 1a\.1: .*npm run learn 1\.1/s)
   const file = 'chapters/01-message-passing/task-group.ts'
   const stub = clone.read(file)
   onTestFinished(() => clone.write(file, stub))

@@ -58,7 +58,7 @@ const stateOf = (key: string) => readProgress(clone.root)[key]?.state
 describe('npx vitest', { timeout: 300_000 }, () => {
   test('says where to start if nothing is begun, and counts nothing as passed', () => {
     const run = type('npx vitest run')
-    expect(run).toEqual(exits(0, /Start with step 1a\.1: .*chapters\/minikv\/main\.ts/))
+    expect(run).toEqual(exits(0, /Start with checkpoint 1a\.1: .*chapters\/minikv\/main\.ts/))
     expect(run.output).not.toContain('passed')
     expect(run.output.split('\n').length).toBeLessThan(24)
     expect(existsSync(join(clone.root, progressFile))).toBe(false)
@@ -76,13 +76,13 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     await next(/✓ 3\.1 .*PASS/s)
     expect(stateOf('3.1')).toBe('passed')
     clone.write(`${MINE}/main.ts`, 'console.log("hello")')
-    await next(/Step 1a\.1 fails.*Passing: 3\.1\nUnfinished: minikv.*Tests failed/s)
+    await next(/Checkpoint 1a\.1 fails.*Passing: 3\.1\nUnfinished: minikv.*Tests failed/s)
     writeFiles(join(clone.root, MINE), programAfter(clone.root, '1a.1'))
-    await next(/Next is step 1a\.2.*PASS/s)
+    await next(/Next is checkpoint 1a\.2.*PASS/s)
     expect(stateOf('minikv-1a.1')).toBe('passed')
     writeFiles(join(clone.root, MINE), programAfter(clone.root, '1a.2'))
-    await next(/Step 1a\.2 passes: .* of the earlier steps.*PASS/s)
-    expect(type('npx vitest run minikv'), 'without an edit').toEqual(exits(0, /Step 1a\.2 passes.*Next is/s))
+    await next(/Checkpoint 1a\.2 passes: .* of the earlier steps.*PASS/s)
+    expect(type('npx vitest run minikv'), 'without an edit').toEqual(exits(0, /Checkpoint 1a\.2 passes.*Next is/s))
   })
 
   test('watches a new test of the reader’s, whose import turns to their file once they begin it', async () => {
@@ -105,7 +105,7 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     writeFiles(join(clone.root, MINE), programAfter(clone.root, '6c'))
     storeOutcome(clone.root, 'minikv-7b.1', { state: 'failed', passed: 0, failed: 1 }, console.warn)
     const next = watch()
-    await next(/Step 7b\.1 fails.*whether the earlier steps still pass/s)
+    await next(/Checkpoint 7b\.1 fails.*whether the earlier steps still pass/s)
     writeEncodeFrame(WITH_BUFFER)
     await next(/a save cancelled.*Passing: 3\.1\nUnfinished: minikv/s)
     clone.write(`${MINE}/main.ts`, `${clone.read(`${MINE}/main.ts`)}\n`)
@@ -131,7 +131,7 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     writeEncodeFrame('for (;;);')
     const run = type('npx vitest run test/03-networking')
     expect(run).toEqual(exits(1, /infinite loop.*Not begun: 3\.2, .*npm run check 3a/s))
-    expect(run.output).not.toContain('Step 1a.1')
+    expect(run.output).not.toContain('Checkpoint 1a.1')
   })
 
   test('records no pass for one file of checks, or with -t', () => {
@@ -153,7 +153,7 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     clone.write(`${MINE}/main.ts`, 'console.log("hello")')
     renameSync(join(clone.root, MINE), join(clone.root, 'elsewhere'))
     symlinkSync(join(clone.root, 'elsewhere'), join(clone.root, MINE), 'junction')
-    expect(type('npx vitest run')).toEqual(exits(1, /Step 1a\.1 fails/))
+    expect(type('npx vitest run')).toEqual(exits(1, /Checkpoint 1a\.1 fails/))
   })
 
   test('reports a damaged position of minikv without failing a chapter', () => {
@@ -186,7 +186,7 @@ test.for([
     1,
     /^3\.1 .*\(chapters\/03-networking\/lines\.ts, framing\.ts\)\n\n.*\n +3\.1a is not written/,
   ],
-  ['npm run --silent check 1a.1', 1, /^Step 1a\.1: .*\(chapters\/minikv\/main\.ts\)\n/],
+  ['npm run --silent check 1a.1', 1, /^Checkpoint 1a\.1: .*\(chapters\/minikv\/main\.ts\)\n/],
   [
     'npm run --silent check 2',
     1,
