@@ -6,11 +6,12 @@ import { sharedBuild } from '../harness/shared-builds.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 /** The commit of the last release. */
-export const LAST_RELEASE = '20aec6e5'
+export const LAST_RELEASE = '8acd3f70'
 
 /** The commits of all releases, newest first. */
 export const RELEASES = [
   LAST_RELEASE,
+  '20aec6e5',
   '10cce884',
   '362ccabd',
   '91947f0b',

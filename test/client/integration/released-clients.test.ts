@@ -24,6 +24,7 @@ const CLIENT_RELEASES = [
   { version: '0.5.0', commit: '362ccabd', application: 'hotel' },
   { version: '0.6.0', commit: '10cce884', application: 'ferry' },
   { version: '0.7.0', commit: '20aec6e5', application: 'auction' },
+  { version: '0.8.0', commit: '8acd3f70', application: 'parking' },
 ]
 /** The other tests read what a release has stored, so they run for every release. */
 const APPLICATIONS = sampleOfReleases(CLIENT_RELEASES.toReversed()).map(({ application }) => application)

@@ -1,5 +1,4 @@
 /** A reader goes from the starter to step 7e with `next` and `solve`. `checkpoints.ts` runs our code with all seeds. */
-import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { CheckOptions } from '#minikv-checks/report'
@@ -16,25 +15,14 @@ import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { root as book } from '../../../chapters/commands/root.ts'
 import { edit, lostLines, readFolder, startedAt } from '../core-reader.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
+import { ANNOUNCED_TYPE_ERRORS, filesWithTypeErrors } from './type-errors.ts'
 
 const NOTE = '// a line of the reader\n'
-/** A message gains a required field at these tasks, which tell the reader to expect the type error. */
-const ANNOUNCED_TYPE_ERRORS = ['5a.6/election.ts', '5b.4/follower.ts', '5b.7/election.ts']
 
 const checkStep = checkStepInWarmWorker()
 
 function withoutNotes(folder: string): ReadonlyMap<string, string> {
   return new Map([...readSources(folder)].map(([name, text]) => [name, text.replace(NOTE, '')]))
-}
-
-/** Compiles the programs in the subfolders in one run. */
-function filesWithTypeErrors(folder: string): readonly string[] {
-  const compilerOptions = { typeRoots: [join(book, 'node_modules/@types')] }
-  const settings = { extends: join(book, 'tsconfig.json'), compilerOptions, include: ['*/*.ts'] }
-  writeFiles(folder, new Map([['tsconfig.json', JSON.stringify(settings)]]))
-  const command = [join(book, 'node_modules/typescript-7/bin/tsc'), '--pretty', 'false']
-  const { stdout } = spawnSync(process.execPath, command, { cwd: folder, encoding: 'utf8' })
-  return [...new Set(stdout.match(/^[^\s(]+/gm))]
 }
 
 test("each task fails until it is solved, and next rewrites none of the reader's text", {

@@ -1,0 +1,55 @@
+/**
+ * The folders of a reader who writes minikv's core, as each release made them. They come from the git history, so no
+ * rename in today's files can reach them.
+ */
+import { execFileSync } from 'node:child_process'
+import { cpSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { sharedBuild } from '../harness/shared-builds.ts'
+import { extractRelease, RELEASES, sharedRelease } from './checkout.ts'
+
+/** The releases from 0.8.0 on, which was the first with tasks. */
+export const CORE_RELEASES: readonly string[] = RELEASES.slice(0, RELEASES.indexOf('8acd3f70') + 1)
+
+/** Runs in the release, with its own commands. */
+const WALK = `
+import { cpSync, existsSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { tasksOf } from '#minikv-checks/tasks/tasks'
+import { next } from './chapters/commands/minikv/core/next.ts'
+import { solve } from './chapters/commands/minikv/core/solve.ts'
+import { startAt } from './chapters/commands/minikv/start.ts'
+import { CHECKPOINTS } from './chapters/commands/minikv/steps.ts'
+
+const STATE = ['chapters/minikv', '.progress.json']
+const keep = (state, id) => {
+  for (const path of STATE.filter(existsSync)) cpSync(path, join(process.argv[2], state, id, path), { recursive: true })
+}
+for (const checkpoint of CHECKPOINTS) {
+  for (const path of STATE) rmSync(path, { recursive: true, force: true })
+  startAt(process.cwd(), checkpoint)
+  keep('started', checkpoint.id)
+  await next(process.cwd())
+  keep('begun', checkpoint.id)
+  if (tasksOf(checkpoint.id).length > 0) solve(process.cwd())
+  keep('solved', checkpoint.id)
+}
+`
+
+/**
+ * Returns a folder with `started/ID`, `begun/ID` and `solved/ID` for each checkpoint: the reader's part of the book after
+ * `start`, `next` and `solve`. `other-core/` has the release's second set of answers. No test may change these files.
+ */
+export function releasedReaders(commit: string): string | undefined {
+  if (sharedRelease(commit) === undefined) return undefined
+  return sharedBuild(`readers-${commit}`, (folder) => {
+    const release = extractRelease(commit, ['docs', 'test/minikv/other-core']) as string
+    try {
+      writeFileSync(join(release, 'walk.ts'), WALK)
+      execFileSync(process.execPath, ['--import', 'tsx', 'walk.ts', folder], { cwd: release })
+      cpSync(join(release, 'test/minikv/other-core'), join(folder, 'other-core'), { recursive: true })
+    } finally {
+      rmSync(release, { recursive: true })
+    }
+  })
+}
