@@ -10,7 +10,7 @@ import { importsOf } from './imports.ts'
 import type { Files, Rule, Violation } from './rule.ts'
 import { lineOf, type Tree } from './tree.ts'
 
-const runner = /^(?:test|it|describe|suite|bench)$/
+const runner = /^(?:test|it|describe|suite|bench|gateRuns)$/
 const partial = /^(?:only|skip|todo|fails|skipIf|runIf)$/
 
 /** Exercise checks, which must also run in the browser. */

@@ -53,14 +53,20 @@ describe('the seat map', { timeout: 180_000 }, () => {
     expect(await ben.locator('b').count()).toBe(0)
   })
 
-  test.each(['light', 'dark'] as const)('fits a phone, and is accessible, in the %s theme', async (colorScheme) => {
-    const page = await open({ colorScheme, viewport: { width: 390, height: 844 } })
-    await expectText(page, 'sources', 'Running on')
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390)
-    expect(await violations(page)).toEqual([])
-  })
+  test.each(['light', 'dark'] as const)(
+    'fits a phone, and is accessible, in the %s theme',
+    { tags: 'exhaustive' },
+    async (colorScheme) => {
+      const page = await open({ colorScheme, viewport: { width: 390, height: 844 } })
+      await expectText(page, 'sources', 'Running on')
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390)
+      expect(await violations(page)).toEqual([])
+    },
+  )
 
-  test('says when it is out of date, and its tally agrees after a crowd has met kills and a slow bank', async () => {
+  test('says when it is out of date, and its tally agrees after a crowd has met kills and a slow bank', {
+    tags: 'exhaustive',
+  }, async () => {
     const page = await open()
     await press(page, 'Send in a crowd')
     await expectMoreTickets(2)
@@ -91,7 +97,7 @@ describe('the seat map', { timeout: 180_000 }, () => {
     expect(await sold()).toBe(0)
   })
 
-  test('resumes an order whose reply a reload has cut off, and keeps the ticket', async () => {
+  test('resumes an order whose reply a reload has cut off, and keeps the ticket', { tags: 'exhaustive' }, async () => {
     const page = await open()
     let isFirst = true
     const sent = new Promise((resolve) =>
@@ -110,7 +116,9 @@ describe('the seat map', { timeout: 180_000 }, () => {
     await expectText(page, 'reply', 'You already have seat C5.')
   })
 
-  test('shows why the gateway refuses it, and buys nothing for an evening that it has not seen', async () => {
+  test('shows why the gateway refuses it, and buys nothing for an evening that it has not seen', {
+    tags: 'exhaustive',
+  }, async () => {
     const page = await open()
     await page.route('**/status', (route) => route.fulfill({ status: 403, json: { message: 'Wrong host.' } }))
     await expectText(page, 'freshness', 'status 403. Wrong host.')
@@ -119,7 +127,7 @@ describe('the seat map', { timeout: 180_000 }, () => {
     await expectText(page, 'reply', 'not on sale any more')
   })
 
-  test('marks the seats that GET and then SET sells twice', async () => {
+  test('marks the seats that GET and then SET sells twice', { tags: 'exhaustive' }, async () => {
     const naive = await startBoxOffice([...BOX_OFFICE, '--naive'])
     onTestFinished(() => naive.stop())
     const page = await open({}, naive.address)

@@ -1,4 +1,5 @@
 /** Browser tests for the outage pages: each test causes the outage and then fixes it, as a reader would. */
+// @module-tag exhaustive
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { builtSite } from './built-sites.ts'

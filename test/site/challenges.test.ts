@@ -48,7 +48,10 @@ test('a solution passes, is counted in the index and the header, and can be expo
   await summaryIs(other, 'Not started')
 }, 240_000)
 
-test('a failure opens its replay over the editor, and both keep their state', async () => {
+test('a failure opens its replay over the editor, and both keep their state', {
+  tags: 'exhaustive',
+  timeout: 240_000,
+}, async () => {
   const { page } = await book.openWithoutTypes()
   await openChallenge(page, book.site.address, 'echo')
   await paste(page, solutionWith("node.on('echo', () => ({ echo: '<b>wrong</b>' }))"))
@@ -67,9 +70,12 @@ test('a failure opens its replay over the editor, and both keep their state', as
   expect(await page.locator('.checks-problem').innerText()).toContain('<b>wrong</b>')
   await page.getByRole('button', { name: 'Run from here' }).click()
   await page.locator('.levels summary', { hasText: 'Level 2' }).waitFor()
-}, 240_000)
+})
 
-test('a failure links to the lesson that teaches the missing idea', async () => {
+test('a failure links to the lesson that teaches the missing idea', {
+  tags: 'exhaustive',
+  timeout: 240_000,
+}, async () => {
   const { page } = await book.openWithoutTypes()
   await openChallenge(page, book.site.address, 'unique-ids')
   await paste(page, solutionWith("let n = 0\nnode.on('generate', () => ({ id: node.id + ':' + n++ }))"))
@@ -77,9 +83,12 @@ test('a failure links to the lesson that teaches the missing idea', async () => 
   const title = (await link.textContent({ timeout: 120_000 }))?.replace(/^Read [\d.]+ /, '') ?? ''
   await link.click()
   await page.locator('h1', { hasText: title }).waitFor()
-}, 240_000)
+})
 
-test('an endless loop, a flood and other mistakes each end with an error, and the code stays', async () => {
+test('an endless loop, a flood and other mistakes each end with an error, and the code stays', {
+  tags: 'exhaustive',
+  timeout: 240_000,
+}, async () => {
   const { page } = await book.openWithoutTypes()
   await openChallenge(page, book.site.address, 'echo')
   await paste(page, solutionWith("node.on('echo', () => { while (true) {} })"))
@@ -97,9 +106,9 @@ test('an endless loop, a flood and other mistakes each end with an error, and th
   await problemIs(page, 'a solution is a single file')
   await paste(page, design('echo/direct'))
   await summaryIs(page, ALL_PASS)
-}, 240_000)
+})
 
-test('a solution may import any module of the book', async () => {
+test('a solution may import any module of the book', { tags: 'exhaustive', timeout: 240_000 }, async () => {
   const { page } = await book.openWithoutTypes()
   await openChallenge(page, book.site.address, 'echo')
   const imports = "import * as crdt from '#eventual-consistency/crdt'\n"
@@ -108,9 +117,12 @@ test('a solution may import any module of the book', async () => {
     imports + solutionWith("if (Object.keys(crdt).length > 1) node.on('echo', ({ echo }) => ({ echo }))"),
   )
   await summaryIs(page, ALL_PASS)
-}, 240_000)
+})
 
-test('a budget is plotted beside the reference designs, with the figures that Node computes', async () => {
+test('a budget is plotted beside the reference designs, with the figures that Node computes', {
+  tags: 'exhaustive',
+  timeout: 300_000,
+}, async () => {
   const level = broadcast.levels.findIndex(({ budget }) => budget !== undefined) + 1
   const { paths } = readDesigns(root, 'broadcast')
   const star = await loadSolutionFile(root, 'solutions/challenges/designs/broadcast/star.ts')
@@ -129,9 +141,11 @@ test('a budget is plotted beside the reference designs, with the figures that No
     expect(cells.map((cell) => cell.trim())).toEqual(expected)
   }
   expect(await violations(page, { within: '.levels' })).toEqual([])
-}, 300_000)
+})
 
-test('a challenge’s page downloads the harness only when the levels run, and the search finds the page', async () => {
+test('a challenge’s page downloads the harness only when the levels run, and the search finds the page', {
+  tags: 'exhaustive',
+}, async () => {
   const { page, requests } = await book.open()
   await openChallenge(page, book.site.address, 'broadcast')
   await page.waitForLoadState('networkidle')

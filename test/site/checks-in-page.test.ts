@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import type { checkInPage } from '../../.vitepress/theme/checks/check-in-page.ts'
 import type { CheckReport } from '../../chapters/commands/exercise-runner/report.ts'
 import { findExercise, readBook, runsInBrowser } from '../../chapters/commands/exercises.ts'
+import { exhaustiveUnless, gateRuns } from '../harness/exhaustive.ts'
 import { builtFigures } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 
@@ -20,13 +21,22 @@ beforeAll(() => {
   solution = readFileSync(join(root, 'solutions/01-message-passing/channel.ts'), 'utf8')
 })
 
-describe('the checks of each exercise', () => {
-  test.each(book.filter(({ exercises }) => exercises.length > 0))(
+describe.for([
+  ['the first exercise', 0, 1],
+  ['the other exercises', 1, undefined],
+] as const)('the checks of %s', ([, start, end]) => {
+  const chapters = book.map(({ title, exercises }) => ({
+    title,
+    exercises: exercises.filter(runsInBrowser).slice(start, end),
+  }))
+
+  test.each(chapters.filter(({ exercises }) => exercises.length > 0))(
     'in $title report the unwritten parts of the stub, and pass on the solution',
+    { ...exhaustiveUnless(start === 0), timeout: 900_000 },
     async ({ exercises }) => {
       const { page } = await site.open() // the exercises share its downloads, as when a reader follows the links
       await page.goto(site.site.address)
-      for (const { number, modules } of exercises.filter(runsInBrowser)) {
+      for (const { number, modules } of exercises) {
         const stub = await check(page, number, textsOf(number, 'mine'))
         expect.soft(stub.state, number).toBe('failed')
         const unwritten = failedIn(stub).map(({ failure = '' }) => failure)
@@ -41,12 +51,14 @@ describe('the checks of each exercise', () => {
         expect.soft(finished, number).toMatchObject({ state: 'passed', tested: modules.map(({ mine }) => mine) })
       }
     },
-    900_000,
   )
 })
 
 describe('errors are reported as in the terminal', () => {
-  test('an infinite loop is stopped, even a loop of promises, and the next run succeeds', async () => {
+  test('an infinite loop is stopped, even a loop of promises, and the next run succeeds', {
+    tags: 'exhaustive',
+    timeout: 120_000,
+  }, async () => {
     const { page } = await site.open()
     await page.goto(site.site.address)
     for (const endless of ['for (;;);', 'const again = () => Promise.resolve().then(again); void again()']) {
@@ -56,9 +68,11 @@ describe('errors are reported as in the terminal', () => {
       expect(report.checks.at(-1)?.failure).toContain('without yielding: look for an infinite loop')
     }
     expect(await check(page, '1.1', { [channel]: solution })).toMatchObject({ state: 'passed' })
-  }, 120_000)
+  })
 
-  test('the watchdog waits for a late message, but stops a promise that never settles', async () => {
+  test('the watchdog waits for a late message, but stops a promise that never settles', {
+    tags: 'exhaustive',
+  }, async () => {
     const { page } = await site.open()
     await page.goto(site.site.address)
     const moreChecks = `
@@ -74,7 +88,7 @@ describe('errors are reported as in the terminal', () => {
     expect(checks.find(({ name }) => name === 'never settles')?.failure).toContain('a promise never settles')
   })
 
-  test.each([
+  gateRuns().each([
     ['const answer = = 42', 'Unexpected token'],
     ['let twice = 1; let twice = 2', "Identifier 'twice' has already been declared"],
   ])('a syntax error names its line: %s', async (line, reason) => {

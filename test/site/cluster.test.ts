@@ -32,7 +32,7 @@ async function open(options: BrowserContextOptions = {}, path = '/cluster.html')
   return page
 }
 
-describe('before any interaction', () => {
+describe('before any interaction', { tags: 'exhaustive' }, () => {
   test.each([390, 1280])('the figure shows a static picture and a caption without scripts, at %d px', async (width) => {
     const { page } = await book.open({ javaScriptEnabled: false, viewport: { width, height: 900 } })
     await page.goto(`${book.site.address}/cluster.html`)
@@ -93,7 +93,7 @@ describe('by mouse', () => {
     await expect.poll(() => cuts(page)).toBe(0)
   })
 
-  test('a click or a key drops a message, and a link preserves the drop', async () => {
+  test('a click or a key drops a message, and a link preserves the drop', { tags: 'exhaustive' }, async () => {
     const page = await open()
     await press(page, 'A normal start')
     await press(page, 'Pause')
@@ -114,7 +114,7 @@ describe('by mouse', () => {
     await expect.poll(() => lost.count()).toBe(2)
   })
 
-  test('a short line, or a line outside the circle, creates no partition', async () => {
+  test('a short line, or a line outside the circle, creates no partition', { tags: 'exhaustive' }, async () => {
     const page = await open()
     await withLeader(page)
     await draw(page, [0.2, 0.5], [0.22, 0.5])
@@ -125,7 +125,7 @@ describe('by mouse', () => {
     expect(await page.locator('.cluster-time line').count()).toBe(1) // the crash is the only action
   })
 
-  test('each preset starts playing, and its button is marked as pressed', async () => {
+  test('each preset starts playing, and its button is marked as pressed', { tags: 'exhaustive' }, async () => {
     const page = await open()
     const names = await page.getByRole('group', { name: 'Scenarios' }).getByRole('button').allTextContents()
     expect(names.length).toBeGreaterThanOrEqual(6)
@@ -145,7 +145,7 @@ describe('by mouse', () => {
     expect(seen.join()).toContain('the vote is split')
   })
 
-  test('the timeline hides everything after the time shown', async () => {
+  test('the timeline hides everything after the time shown', { tags: 'exhaustive' }, async () => {
     const page = await open()
     await press(page, 'A stale leader')
     await press(page, 'Pause')
@@ -164,7 +164,9 @@ describe('by mouse', () => {
     expect([await actionMarks.count(), await leaderTerms.count()]).toEqual([0, 0])
   })
 
-  test('changing the number of servers, the seed or the loss rate reruns the cluster', async () => {
+  test('changing the number of servers, the seed or the loss rate reruns the cluster', {
+    tags: 'exhaustive',
+  }, async () => {
     const page = await open()
     await withLeader(page)
     await press(page, 'Add a server')
@@ -180,7 +182,9 @@ describe('by mouse', () => {
     await expect.poll(() => page.getByText('40 % of messages are lost').count()).toBe(1)
   })
 
-  test('a planted mistake ends the run with a banner that names the violated invariant', async () => {
+  test('a planted mistake ends the run with a banner that names the violated invariant', {
+    tags: 'exhaustive',
+  }, async () => {
     const page = await open()
     await page.getByLabel('planted mistake').selectOption('two-votes')
     await page.getByLabel('Speed').selectOption('4')
@@ -201,7 +205,7 @@ describe('by mouse', () => {
   })
 })
 
-describe('by touch', () => {
+describe('by touch', { tags: 'exhaustive' }, () => {
   test('a finger draws a line without scrolling the page', async () => {
     const page = await open({ hasTouch: true, viewport: { width: 390, height: 900 } })
     await withLeader(page)
@@ -217,7 +221,7 @@ describe('by touch', () => {
   })
 })
 
-describe('by keyboard alone', () => {
+describe('by keyboard alone', { tags: 'exhaustive' }, () => {
   test('every action on a server has a shortcut', async () => {
     const page = await open({ reducedMotion: 'reduce' })
     const leader = await withLeader(page)
@@ -270,13 +274,13 @@ describe('a link', () => {
     await expect.poll(() => picture(page)).toBe(before)
   })
 
-  test('that is invalid shows an error message', async () => {
+  test('that is invalid shows an error message', { tags: 'exhaustive' }, async () => {
     const page = await open({}, '/cluster.html?cluster=five-servers#a-cluster-to-break')
     expect(await page.getByRole('alert').textContent()).toContain("This link can't be opened")
   })
 })
 
-describe('accessibility', () => {
+describe('accessibility', { tags: 'exhaustive' }, () => {
   test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
     for (const path of ['/cluster.html', '/cluster-home.html']) {
       const page = await open({ colorScheme }, path)
@@ -320,7 +324,9 @@ describe('on the home page', () => {
     await expect.poll(() => classesOf(page, leader)).toContain('is-up')
   })
 
-  test('the introduction is skipped with reduced motion, and stops when the reader interacts', async () => {
+  test('the introduction is skipped with reduced motion, and stops when the reader interacts', {
+    tags: 'exhaustive',
+  }, async () => {
     const reduced = await open({ reducedMotion: 'reduce' }, '/cluster-home.html')
     expect(await sentence(reduced)).toBe('Click b, the leader, to stop it.')
     const still = await picture(reduced)
@@ -334,7 +340,7 @@ describe('on the home page', () => {
     expect(await picture(page)).toBe(paused)
   })
 
-  test('without scripts, the picture shows the state after the election', async () => {
+  test('without scripts, the picture shows the state after the election', { tags: 'exhaustive' }, async () => {
     const { page } = await book.open({ javaScriptEnabled: false })
     await page.goto(`${book.site.address}/cluster-home.html`)
     const pictures = page.locator('svg.cluster').filter({ visible: true })

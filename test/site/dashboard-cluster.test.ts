@@ -67,7 +67,9 @@ function forgetFailedRequests(complaints: string[]): void {
   expect(complaints.splice(0).filter((text) => !isExpected(text))).toEqual([])
 }
 
-test('the README’s dashboard shows the new leader without a reload when its own node is killed', async () => {
+test('the README’s dashboard shows the new leader without a reload when its own node is killed', {
+  tags: 'exhaustive',
+}, async () => {
   const { page, complaints, requests, cluster, url } = await openCluster(() => [])
   await makeLeader(page, 'a')
   await page.getByText('Reading from a').waitFor()
@@ -90,7 +92,9 @@ test('the README’s dashboard shows the new leader without a reload when its ow
   forgetFailedRequests(complaints)
 })
 
-test('after a switch, the page resumes its first node, cuts a link by a click on its line, and switches again', async (context) => {
+test('after a switch, the page resumes its first node, cuts a link by a click on its line, and switches again', {
+  tags: 'exhaustive',
+}, async (context) => {
   notOnWindows(context, 'has no signal that pauses a process')
   const { page, complaints } = await openCluster(() => ['--playground'])
   const card = await selectNode(page, 'a')
@@ -121,7 +125,7 @@ test('after a switch, the page resumes its first node, cuts a link by a click on
   forgetFailedRequests(complaints)
 })
 
-test('the shard map follows the moves to a node that joins', async () => {
+test('the shard map follows the moves to a node that joins', { tags: 'exhaustive' }, async () => {
   const { page, kv } = await openCluster(() => ['--shards=8'])
   await page.getByText('No shard is moving.').waitFor()
   // A step of a move can be shorter than the interval at which a locator checks the page, so record every text.

@@ -6,6 +6,7 @@ import { json } from '#key-value-service/http/message'
 import { syncHandler } from '#key-value-service/http/route'
 import { processIdentity } from '#key-value-service/process/data-directory-process.node'
 import type { NodeObservation, Overview, Report } from '#operations/dashboard/report'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { notOnWindows } from '../harness/windows.ts'
 import { violations } from './axe.ts'
 import { peers, startNodes } from './dashboard-nodes.ts'
@@ -35,7 +36,7 @@ async function fakeNodes(page: Page, ids: readonly string[], changes: (id: strin
   await page.route('**/dashboard/cluster', (route) => route.fulfill({ json: { ...overview, nodes } }))
 }
 
-test.each(['light', 'dark'] as const)(
+gateRuns().each(['light', 'dark'] as const)(
   'the dashboard fits on a phone and passes the accessibility checks in %s mode',
   async (colorScheme) => {
     const { page } = await dashboard.open({ colorScheme, viewport: { width: 390, height: 800 } })
@@ -75,7 +76,7 @@ test('a node can be disconnected and reconnected by keyboard', async () => {
   await card.getByText('leader', { exact: true }).waitFor()
 })
 
-test('an unresponsive node is marked as such, and can’t be made the leader', async () => {
+test('an unresponsive node is marked as such, and can’t be made the leader', { tags: 'exhaustive' }, async () => {
   const { page } = await dashboard.open()
   await page.goto(dashboard.site.address)
   const card = await selectNode(page, 'b')
@@ -83,23 +84,26 @@ test('an unresponsive node is marked as such, and can’t be made the leader', a
   expect(await card.getByRole('button', { name: 'Make leader' }).isDisabled()).toBe(true)
 })
 
-test.each([1, 3, 4, 5, 6, 7])('with %i nodes on a phone, nothing covers a node or a link’s button', async (count) => {
-  const { page } = await dashboard.open({ viewport: { width: 390, height: 1_200 } })
-  await fakeNodes(page, [...'abcdefg'.slice(0, count)])
-  await page.goto(dashboard.site.address)
-  await page.getByRole('button', { name: 'Node a, leader, term 3' }).waitFor()
-  const buttons = page.locator('#diagram button')
-  expect(await buttons.count()).toBe(count + (count * (count - 1)) / 2)
-  const covered = await buttons.evaluateAll((all) =>
-    all.flatMap((button) => {
-      const { left, top, width, height } = button.getBoundingClientRect()
-      const points = [0.2, 0.8].flatMap((x) => [0.2, 0.8].map((y) => [left + x * width, top + y * height] as const))
-      const isVisible = points.every(([x, y]) => button.contains(document.elementFromPoint(x, y)))
-      return isVisible && left >= 0 && left + width <= innerWidth ? [] : [button.ariaLabel]
-    }),
-  )
-  expect(covered).toEqual([])
-})
+gateRuns().each([1, 3, 4, 5, 6, 7])(
+  'with %i nodes on a phone, nothing covers a node or a link’s button',
+  async (count) => {
+    const { page } = await dashboard.open({ viewport: { width: 390, height: 1_200 } })
+    await fakeNodes(page, [...'abcdefg'.slice(0, count)])
+    await page.goto(dashboard.site.address)
+    await page.getByRole('button', { name: 'Node a, leader, term 3' }).waitFor()
+    const buttons = page.locator('#diagram button')
+    expect(await buttons.count()).toBe(count + (count * (count - 1)) / 2)
+    const covered = await buttons.evaluateAll((all) =>
+      all.flatMap((button) => {
+        const { left, top, width, height } = button.getBoundingClientRect()
+        const points = [0.2, 0.8].flatMap((x) => [0.2, 0.8].map((y) => [left + x * width, top + y * height] as const))
+        const isVisible = points.every(([x, y]) => button.contains(document.elementFromPoint(x, y)))
+        return isVisible && left >= 0 && left + width <= innerWidth ? [] : [button.ariaLabel]
+      }),
+    )
+    expect(covered).toEqual([])
+  },
+)
 
 test('the shard map shows leaders, followers and moves, and Make leader is hidden', async () => {
   const { page } = await dashboard.open({ viewport: { width: 390, height: 800 } })
@@ -138,7 +142,9 @@ test('the shard map shows leaders, followers and moves, and Make leader is hidde
   expect(await violations(page)).toEqual([])
 })
 
-test('nodes on an external store are drawn around it, without links to each other', async () => {
+test('nodes on an external store are drawn around it, without links to each other', {
+  tags: 'exhaustive',
+}, async () => {
   const { page } = await dashboard.open()
   await fakeNodes(page, ['a', 'b', 'c'], () => ({ role: 'follower', leader: 'etcd' }))
   await page.goto(dashboard.site.address)
@@ -146,7 +152,7 @@ test('nodes on an external store are drawn around it, without links to each othe
   expect(await page.getByRole('button', { name: /link|Make leader/ }).count()).toBe(0)
 })
 
-test('a link between two nodes can be cut and restored by keyboard', async () => {
+test('a link between two nodes can be cut and restored by keyboard', { tags: 'exhaustive' }, async () => {
   const { page } = await dashboard.open()
   await page.goto(dashboard.site.address)
   await page.getByRole('button', { name: 'Node c,' }).focus()
@@ -161,7 +167,7 @@ test('a link between two nodes can be cut and restored by keyboard', async () =>
   await page.getByText('a – c was restored').waitFor()
 })
 
-test('Fill disk fills a node’s disk, and the page reports for how long', async () => {
+test('Fill disk fills a node’s disk, and the page reports for how long', { tags: 'exhaustive' }, async () => {
   const { page } = await dashboard.open()
   await page.goto(dashboard.site.address)
   const card = await selectNode(page, 'c')
@@ -169,7 +175,7 @@ test('Fill disk fills a node’s disk, and the page reports for how long', async
   await page.getByText('c has a full disk for five seconds').waitFor()
 })
 
-test('charts and events survive a reload, and appear on another node’s page', async () => {
+test('charts and events survive a reload, and appear on another node’s page', { tags: 'exhaustive' }, async () => {
   const { page } = await dashboard.open()
   const seenAt = async (address: string) => {
     await page.goto('about:blank') // otherwise the next response could belong to the previous page
@@ -209,7 +215,7 @@ test('the load counts acknowledged and found writes, continues on another node�
   expect(await count('lost')).toBe(1)
 })
 
-test('the button beside the load kills the leader', async () => {
+test('the button beside the load kills the leader', { tags: 'exhaustive' }, async () => {
   const { address, close } = await startNodes(['a', 'b', 'c'], new Map())
   onTestFinished(close)
   const { page } = await dashboard.open()
@@ -224,7 +230,9 @@ test('the button beside the load kills the leader', async () => {
   await expect.poll(() => requests).toEqual([{ node: 'a', act: 'kill' }])
 })
 
-test('a write without a response is reported as having an unknown outcome, and is retried', async () => {
+test('a write without a response is reported as having an unknown outcome, and is retried', {
+  tags: 'exhaustive',
+}, async () => {
   const { page, complaints } = await dashboard.open()
   await page.goto(dashboard.site.address)
   await page.route('**/keys/load*', (route) => route.fulfill({ status: 504, json: { applied: 'unknown' } }))
@@ -236,7 +244,9 @@ test('a write without a response is reported as having an unknown outcome, and i
   expect(complaints.splice(0).every((text) => text.includes('504'))).toBe(true)
 })
 
-test('a paused node can be resumed from the page of a node that has never been in contact with it', async (context) => {
+test('a paused node can be resumed from the page of a node that has never been in contact with it', {
+  tags: 'exhaustive',
+}, async (context) => {
   notOnWindows(context, 'has no signal that pauses a process')
   const child = spawn(process.execPath, ['--eval', 'setTimeout(() => {}, 60_000)'])
   onTestFinished(() => void child.kill('SIGKILL'))

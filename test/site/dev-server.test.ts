@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { readProgress } from '../../chapters/commands/progress.ts'
 import { resetChallenge } from '../../chapters/commands/reset.ts'
 import { starterOf } from '../../chapters/commands/starters.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from './challenge-page.ts'
 import { inBrowser } from './in-browser.ts'
 import { followExamples } from './redirect-examples.ts'
@@ -24,7 +25,9 @@ test('a page says that it is being compiled, until its text replaces the notice'
   expect(await notice.count()).toBe(0)
 })
 
-test('the search reports a failed download, retries when it reopens, and then keeps the index', async () => {
+test('the search reports a failed download, retries when it reopens, and then keeps the index', {
+  tags: 'exhaustive',
+}, async () => {
   const { page, complaints, requests } = await local.open()
   await page.route('**/@search-index.json', (route) => route.fulfill({ status: 503 }), { times: 1 })
   await page.goto(`${local.site.address}/editor.html`)
@@ -41,7 +44,7 @@ test('the search reports a failed download, retries when it reopens, and then ke
   expect(complaints.splice(0)).toEqual([expect.stringContaining('503')])
 })
 
-test('Enter opens the first result when the search index arrives later', async () => {
+test('Enter opens the first result when the search index arrives later', { tags: 'exhaustive' }, async () => {
   const { page } = await local.open()
   const held = new Promise<Route>((resolve) => void page.route('**/@search-index.json', resolve))
   await page.goto(`${local.site.address}/editor.html`)
@@ -52,7 +55,7 @@ test('Enter opens the first result when the search index arrives later', async (
   await expect.poll(() => page.url()).toContain('/1.1-')
 })
 
-test.each(['.html', ''])(
+gateRuns().each(['.html', ''])(
   'moved pages and sections redirect, with the extension "%s"',
   async (extension) => {
     const { page } = await local.open()
@@ -61,7 +64,7 @@ test.each(['.html', ''])(
   240_000,
 )
 
-test.each([
+gateRuns().each([
   ['an invariant violation', '', /channel invariant is violated: the buffer holds 5 messages, and its capacity is 4/],
   ['an error', "throw new Error('1.1a is yours to write')", /stopped at .* s\. 1\.1a is yours to write/],
   ['an infinite loop', 'while (this.#buffer.size >= this.capacity) {}', /it ran for 3 s without yielding/],
@@ -82,14 +85,14 @@ test.each([
   complaints.length = 0 // the browser also logs a syntax error
 })
 
-test('a planted mistake can be enabled on the local site', async () => {
+test('a planted mistake can be enabled on the local site', { tags: 'exhaustive', timeout: 120_000 }, async () => {
   const { page } = await local.open()
   await page.goto(`${local.site.address}/05-raft/`)
   await page.getByText('see which guarantee breaks').scrollIntoViewIfNeeded() // the figure is below it
   await page.getByLabel('planted mistake').selectOption('two-votes')
   await page.locator('svg.cluster').scrollIntoViewIfNeeded() // it plays only while visible
   await expect.poll(() => page.locator('.cluster-broken').count(), { timeout: 30_000 }).toBe(1)
-}, 120_000)
+})
 
 test('the levels follow saves from the page and from another editor, until the challenge is reset', async () => {
   const { site } = local

@@ -33,7 +33,9 @@ test('the vote survives a crash that is dragged past the sync, and the arrow key
   expect(await violations(page, { within: '.figure.disk' })).toEqual([])
 })
 
-test('a link restores the figure’s state, and a copied link contains later changes', async () => {
+test('a link restores the figure’s state, and a copied link contains later changes', {
+  tags: 'exhaustive',
+}, async () => {
   const { page } = await book.open()
   await page.goto(`${book.site.address}/reads.html?disk=entry.answer-written.crash-21.sync-10.power`)
   const figure = page.locator('.figure.disk')

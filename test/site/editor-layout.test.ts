@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
 import { expect, test } from 'vitest'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
@@ -13,7 +14,7 @@ const solution = readFileSync(join(import.meta.dirname, '../../solutions/01-mess
 
 const book = inBrowser(builtSite)
 
-test.each([390, 1280])(
+gateRuns().each([390, 1280])(
   'at %i pixels the editor opens at part a, although it is not first in the file',
   async (width) => {
     const page = await openExercise('/09-streams-and-shards/9.3-once.html', width)
@@ -24,7 +25,9 @@ test.each([390, 1280])(
   },
 )
 
-test('on a wide screen the editor is beside the text, until the reader moves it back', async () => {
+test('on a wide screen the editor is beside the text, until the reader moves it back', {
+  tags: 'exhaustive',
+}, async () => {
   const page = await openExercise(CHANNEL)
   const isBesideText = async () => {
     const [text, editor] = [await page.locator('#your-turn').boundingBox(), await page.locator('.editor').boundingBox()]
@@ -41,7 +44,7 @@ test('on a wide screen the editor is beside the text, until the reader moves it 
   expect(await isBesideText()).toBe(false)
 })
 
-test.each([
+gateRuns().each([
   [1280, false],
   [390, true],
 ])('at %i pixels, a doc comment is reflowed: %s', async (width, isReflowed) => {
@@ -50,7 +53,10 @@ test.each([
   await expect.poll(async () => (await line.textContent())?.endsWith('waiting.')).toBe(isReflowed)
 })
 
-test('a failure links to its line and to its check, and shows that check’s console output', async () => {
+test('a failure links to its line and to its check, and shows that check’s console output', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   const page = await openExercise(CHANNEL)
   const failing = 'for (let line = 0; line < 150; line++) console.log("in close", line)\n    throw new Error("planted")'
   const text = solution
@@ -71,9 +77,9 @@ test('a failure links to its line and to its check, and shows that check’s con
     .first()
     .click()
   await page.locator('.cm-focused .cm-activeLine', { hasText: 'throw new Error("planted")' }).waitFor()
-}, 180_000)
+})
 
-test('the task and the checks of a published page mention no command', async () => {
+test('the task and the checks of a published page mention no command', { tags: 'exhaustive' }, async () => {
   const page = await openExercise(CHANNEL)
   const text = (await page.locator('.prose').innerText()).split(/^(?:Your turn|Hints and solution)\b/m)[1]
   expect(text).toContain('The checks run in your browser')

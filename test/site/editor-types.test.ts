@@ -13,28 +13,27 @@ const TIMEOUT_MS = 180_000
 
 const book = inBrowser(builtSite)
 
-test(
-  'TypeScript loads at the first focus, and reports an error that was typed in the meantime',
-  async () => {
-    const { page, requests } = await openExercise(CHANNEL)
-    await page.waitForLoadState('networkidle')
-    expect(requests.filter((url) => /assets\/editor\/|typescript/.test(url))).toEqual([])
-    let release = () => {}
-    const released = new Promise<void>((resolve) => {
-      release = resolve
-    })
-    await page.context().route('**/assets/editor/book.*', (route) => released.then(() => route.continue()))
-    await page.locator('.cm-content').focus()
-    await page.keyboard.type('const oops: number = "text"\n')
-    await page.locator('.cm-line', { hasText: 'const oops: number = "text"' }).waitFor()
-    await page.getByText('Loading types…').waitFor()
-    release()
-    await page.getByRole('button', { name: '1 type error' }).waitFor({ timeout: 120_000 })
-    await page.locator('.cm-lintRange-error', { hasText: 'oops' }).hover()
-    await page.getByText("Type 'string' is not assignable to type 'number'.").waitFor()
-  },
-  TIMEOUT_MS,
-)
+test('TypeScript loads at the first focus, and reports an error that was typed in the meantime', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const { page, requests } = await openExercise(CHANNEL)
+  await page.waitForLoadState('networkidle')
+  expect(requests.filter((url) => /assets\/editor\/|typescript/.test(url))).toEqual([])
+  let release = () => {}
+  const released = new Promise<void>((resolve) => {
+    release = resolve
+  })
+  await page.context().route('**/assets/editor/book.*', (route) => released.then(() => route.continue()))
+  await page.locator('.cm-content').focus()
+  await page.keyboard.type('const oops: number = "text"\n')
+  await page.locator('.cm-line', { hasText: 'const oops: number = "text"' }).waitFor()
+  await page.getByText('Loading types…').waitFor()
+  release()
+  await page.getByRole('button', { name: '1 type error' }).waitFor({ timeout: 120_000 })
+  await page.locator('.cm-lintRange-error', { hasText: 'oops' }).hover()
+  await page.getByText("Type 'string' is not assignable to type 'number'.").waitFor()
+})
 
 test(
   'completion, signature help and hover show the doc comments of given modules',
@@ -60,59 +59,56 @@ test(
   TIMEOUT_MS,
 )
 
-test(
-  'Enter after a name that is typed in full starts a new line',
-  async () => {
-    const { page } = await openExercise(CHANNEL)
-    await loadTypes(page)
-    await press(page, 'Enter', 'ArrowUp')
-    await page.keyboard.type('this.capacity')
-    await page.locator('.cm-completionInfo', { hasText: 'capacity: number' }).waitFor()
-    await page.keyboard.press('Enter')
-    expect((await page.locator('.cm-activeLine').textContent())?.trim()).toBe('')
-  },
-  TIMEOUT_MS,
-)
+test('Enter after a name that is typed in full starts a new line', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const { page } = await openExercise(CHANNEL)
+  await loadTypes(page)
+  await press(page, 'Enter', 'ArrowUp')
+  await page.keyboard.type('this.capacity')
+  await page.locator('.cm-completionInfo', { hasText: 'capacity: number' }).waitFor()
+  await page.keyboard.press('Enter')
+  expect((await page.locator('.cm-activeLine').textContent())?.trim()).toBe('')
+})
 
-test(
-  'go to definition opens another exercise’s module read-only, without its solution',
-  async () => {
-    const { page } = await openExercise(ELECTION)
-    await loadTypes(page)
-    await page.keyboard.press('Control+End')
-    await page.keyboard.insertText("import { lastTermOf } from '#raft/log'\nvoid lastTermOf")
-    await press(page, 'Escape', 'ArrowLeft', 'F12')
-    const source = page.locator('.editor-source')
-    await source.locator('.cm-activeLine', { hasText: 'export function lastTermOf' }).waitFor()
-    await page.keyboard.type('typed')
-    expect(await source.textContent()).not.toContain('typed')
-    await page.keyboard.press('Control+End')
-    await source.getByText('/* hidden: the solution of 5.2').first().waitFor()
-    expect(await violations(page, { within: '.editor' })).toEqual([])
-    await page.keyboard.press('Escape')
-    await expect.poll(() => source.count()).toBe(0)
-    await expect.poll(() => isInEditor(page)).toBe(true)
-  },
-  TIMEOUT_MS,
-)
+test('go to definition opens another exercise’s module read-only, without its solution', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const { page } = await openExercise(ELECTION)
+  await loadTypes(page)
+  await page.keyboard.press('Control+End')
+  await page.keyboard.insertText("import { lastTermOf } from '#raft/log'\nvoid lastTermOf")
+  await press(page, 'Escape', 'ArrowLeft', 'F12')
+  const source = page.locator('.editor-source')
+  await source.locator('.cm-activeLine', { hasText: 'export function lastTermOf' }).waitFor()
+  await page.keyboard.type('typed')
+  expect(await source.textContent()).not.toContain('typed')
+  await page.keyboard.press('Control+End')
+  await source.getByText('/* hidden: the solution of 5.2').first().waitFor()
+  expect(await violations(page, { within: '.editor' })).toEqual([])
+  await page.keyboard.press('Escape')
+  await expect.poll(() => source.count()).toBe(0)
+  await expect.poll(() => isInEditor(page)).toBe(true)
+})
 
-test(
-  'one of the reader’s files sees the edits to the other, and go to definition switches tabs',
-  async () => {
-    const { page } = await openExercise(ELECTION)
-    await loadTypes(page)
-    await page.keyboard.press('Control+End')
-    await page.keyboard.insertText('export const mine = 1')
-    await page.getByRole('tab', { name: 'election.ts' }).click()
-    await page.locator('.cm-content').press('Control+End')
-    await page.keyboard.insertText("import { mine } from '#raft/terms'\nconst text: string = mine")
-    await page.getByRole('button', { name: '1 type error' }).waitFor()
-    await press(page, 'Escape', 'ArrowLeft', 'F12')
-    await page.getByRole('tab', { name: 'terms.ts', selected: true }).waitFor()
-    await page.locator('.cm-activeLine', { hasText: 'export const mine' }).waitFor()
-  },
-  TIMEOUT_MS,
-)
+test('one of the reader’s files sees the edits to the other, and go to definition switches tabs', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const { page } = await openExercise(ELECTION)
+  await loadTypes(page)
+  await page.keyboard.press('Control+End')
+  await page.keyboard.insertText('export const mine = 1')
+  await page.getByRole('tab', { name: 'election.ts' }).click()
+  await page.locator('.cm-content').press('Control+End')
+  await page.keyboard.insertText("import { mine } from '#raft/terms'\nconst text: string = mine")
+  await page.getByRole('button', { name: '1 type error' }).waitFor()
+  await press(page, 'Escape', 'ArrowLeft', 'F12')
+  await page.getByRole('tab', { name: 'terms.ts', selected: true }).waitFor()
+  await page.locator('.cm-activeLine', { hasText: 'export const mine' }).waitFor()
+})
 
 test(
   'HTML in a doc comment or an error message stays text',
@@ -130,23 +126,22 @@ test(
   TIMEOUT_MS,
 )
 
-test(
-  'if TypeScript cannot be downloaded, the editor and the checks work, and a retry loads it',
-  async () => {
-    const { page, complaints } = await openExercise(CHANNEL)
-    await page.context().route('**/assets/editor/**', (route) => route.abort())
-    await page.locator('.cm-content').focus()
-    const retry = page.getByRole('button', { name: 'Types did not load. Retry' })
-    await retry.waitFor()
-    await page.keyboard.type('// mine\n')
-    await page.locator('.checks header strong', { hasText: /checks pass$/ }).waitFor({ timeout: 120_000 })
-    await page.context().unroute('**/assets/editor/**')
-    await retry.click()
-    await page.getByText('No type errors').waitFor({ timeout: 120_000 })
-    expect(complaints.splice(0).filter((complaint) => !complaint.includes('/assets/editor/'))).toEqual([])
-  },
-  TIMEOUT_MS,
-)
+test('if TypeScript cannot be downloaded, the editor and the checks work, and a retry loads it', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const { page, complaints } = await openExercise(CHANNEL)
+  await page.context().route('**/assets/editor/**', (route) => route.abort())
+  await page.locator('.cm-content').focus()
+  const retry = page.getByRole('button', { name: 'Types did not load. Retry' })
+  await retry.waitFor()
+  await page.keyboard.type('// mine\n')
+  await page.locator('.checks header strong', { hasText: /checks pass$/ }).waitFor({ timeout: 120_000 })
+  await page.context().unroute('**/assets/editor/**')
+  await retry.click()
+  await page.getByText('No type errors').waitFor({ timeout: 120_000 })
+  expect(complaints.splice(0).filter((complaint) => !complaint.includes('/assets/editor/'))).toEqual([])
+})
 
 async function openExercise(path: string): Promise<WatchedPage> {
   const watched = await book.open()

@@ -130,7 +130,10 @@ test('a deleted text can be restored after a reload', async () => {
   await expect.poll(() => local.site.read(file), { timeout: 30_000 }).toBe(work)
 }, 240_000)
 
-test('a passing save restarts the figure on the new code, and keeps the page, the focus and the undo history', async () => {
+test('a passing save restarts the figure on the new code, and keeps the page, the focus and the undo history', {
+  tags: 'exhaustive',
+  timeout: 400_000,
+}, async () => {
   local.site.write(file, `${solution}console.info('first') // `)
   const { page } = await local.openWithoutTypes()
   const printed: string[] = []
@@ -148,9 +151,12 @@ test('a passing save restarts the figure on the new code, and keeps the page, th
   expect(await isInEditor(page)).toBe(true)
   await page.keyboard.press('Control+z')
   await expect.poll(() => local.site.read(file)).not.toContain('second in')
-}, 400_000)
+})
 
-test('a figure without a worker runs each new version that passes', async () => {
+test('a figure without a worker runs each new version that passes', {
+  tags: 'exhaustive',
+  timeout: 400_000,
+}, async () => {
   const { page } = await local.open()
   const printed: string[] = []
   page.on('console', (message) => printed.push(message.text()))
@@ -163,9 +169,12 @@ test('a figure without a worker runs each new version that passes', async () => 
     }
     await expect.poll(() => printed, { timeout: 120_000 }).toContain(version)
   }
-}, 400_000)
+})
 
-test('the dev server provides type errors, check sources and each check’s console output', async () => {
+test('the dev server provides type errors, check sources and each check’s console output', {
+  tags: 'exhaustive',
+  timeout: 400_000,
+}, async () => {
   const broken = 'this.#closed = true\n    console.log("in close")\n    if (this.#buffer.length !== 0) return'
   local.site.write(file, stub)
   const { page } = await local.open()
@@ -181,7 +190,7 @@ test('the dev server provides type errors, check sources and each check’s cons
   await page.getByRole('button', { name: 'Show the check’s source' }).first().click()
   const title = (await page.locator('.checks-failed summary').first().textContent())?.split(': ').at(-1) ?? ''
   await page.locator('.editor-source .cm-activeLine', { hasText: title }).waitFor()
-}, 400_000)
+})
 
 async function openExercise(page: Page): Promise<void> {
   await page.goto(local.site.address + path)

@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { root } from '../../chapters/commands/root.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
@@ -21,7 +22,7 @@ const paths = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8
   .map((name) => `/${name.replaceAll('\\', '/').replace(/\.md$/, '.html')}`)
   .sort()
 
-test.each([
+gateRuns().each([
   ['on a phone, where each must also fit and be legible', { viewport: phone, hasTouch: true, isMobile: true }],
   ['on a wide screen', { viewport: { width: 1280, height: 800 } }],
 ])(
@@ -46,7 +47,7 @@ test.each([
   120_000,
 )
 
-test('a click draws no focus outline', async () => {
+test('a click draws no focus outline', { tags: 'exhaustive' }, async () => {
   const { page } = await book.open()
   await page.goto(`${book.site.address}/05-raft/5.1-election.html`)
   const server = page.locator('.cluster-wide [data-server="b"]')

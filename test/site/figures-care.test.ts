@@ -1,4 +1,5 @@
 /** Browser tests for the channel figure's resource use and accessibility. */
+// @module-tag exhaustive
 import type { BrowserContextOptions, Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
 import { violations } from './axe.ts'

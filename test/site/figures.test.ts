@@ -36,7 +36,7 @@ describe('the channel figure', () => {
     }
   })
 
-  test('loads its code only when it comes near the viewport', async () => {
+  test('loads its code only when it comes near the viewport', { tags: 'exhaustive' }, async () => {
     const { page, requests: loaded } = await openPage(book)
     await page.goto(book.site.address, { waitUntil: 'networkidle' })
     expect(loaded.filter((url) => /ChannelFigure|worker/.test(url))).toEqual([])
@@ -45,7 +45,7 @@ describe('the channel figure', () => {
     expect(loaded.filter((url) => /ChannelFigure|worker/.test(url))).toHaveLength(2)
   })
 
-  test('loads after client-side navigation', async () => {
+  test('loads after client-side navigation', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await page.evaluate(() => history.pushState(null, '', '/other.html'))
     await page.goto(book.site.address)
@@ -68,7 +68,7 @@ describe('the channel figure', () => {
     expect(await seconds(page)).toBe(paused)
   })
 
-  test('adds and removes tasks', async () => {
+  test('adds and removes tasks', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await button(page, 'More producers').click()
     await expect.poll(() => page.getByRole('button', { name: /^Producer [A-E]/ }).count()).toBe(3)
@@ -77,7 +77,7 @@ describe('the channel figure', () => {
     await expect.poll(() => page.getByRole('button', { name: /^Consumer \d/ }).count()).toBe(1)
   })
 
-  test('reruns the minute with a different capacity', async () => {
+  test('reruns the minute with a different capacity', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await page.getByRole('slider', { name: 'Capacity' }).fill('3')
     await expect.poll(() => page.locator('.channel-label').textContent()).toMatch(/^buffer \d of 3$/)
@@ -86,7 +86,7 @@ describe('the channel figure', () => {
     await expect.poll(() => page.locator('.channel-label').textContent()).toBe('no buffer')
   })
 
-  test('cancels a waiting send when its message is clicked', async () => {
+  test('cancels a waiting send when its message is clicked', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await button(page, 'Faster producers').click()
     await button(page, 'Pause').click()
@@ -98,7 +98,7 @@ describe('the channel figure', () => {
     await expect.poll(() => page.locator('.channel-message.is-lost').textContent()).toBe(label)
   })
 
-  test('closes the channel, and rejects the waiting sends', async () => {
+  test('closes the channel, and rejects the waiting sends', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await button(page, 'Close').click()
     await scrub(page, 30_000)
@@ -108,7 +108,7 @@ describe('the channel figure', () => {
     await expect.poll(() => button(page, 'Close').isEnabled()).toBe(true)
   })
 
-  test('shows the same picture after scrubbing away and back', async () => {
+  test('shows the same picture after scrubbing away and back', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     const moments = [12_300, 4_000, 33_000, 700]
     const pictures: string[] = []
@@ -123,7 +123,7 @@ describe('the channel figure', () => {
     }
   })
 
-  test('keeps the part of the run before an action unchanged', async () => {
+  test('keeps the part of the run before an action unchanged', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await scrub(page, 4_000)
     const early = await picture(page)
@@ -135,7 +135,7 @@ describe('the channel figure', () => {
 })
 
 describe('the channel figure, by keyboard alone', () => {
-  test('plays, pauses and steps both ways', async () => {
+  test('plays, pauses and steps both ways', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await page.locator('.figure').focus()
     await page.keyboard.press('Space')
@@ -167,7 +167,7 @@ describe('the channel figure, by keyboard alone', () => {
     await expect.poll(() => page.locator('.figure-sentence').textContent()).toContain('Closed')
   })
 
-  test('cancels the send of a focused producer', async () => {
+  test('cancels the send of a focused producer', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await page
       .getByRole('button', { name: /is waiting to send/ })
@@ -177,7 +177,7 @@ describe('the channel figure, by keyboard alone', () => {
     await expect.poll(() => page.locator('.channel-message.is-lost').count()).toBe(1)
   })
 
-  test('moves a slider without stepping through time', async () => {
+  test('moves a slider without stepping through time', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await page.getByRole('slider', { name: 'Capacity' }).focus()
     await page.keyboard.press('ArrowRight')

@@ -8,7 +8,7 @@ import { inBrowser } from './in-browser.ts'
 const book = inBrowser(builtFigures)
 
 describe('the formats figure', () => {
-  test('shows one value in three formats, and no buttons, without scripts', async () => {
+  test('shows one value in three formats, and no buttons, without scripts', { tags: 'exhaustive' }, async () => {
     for (const width of [390, 1280]) {
       const { page } = await book.open({ javaScriptEnabled: false, viewport: { width, height: 900 } })
       await page.goto(`${book.site.address}/formats.html`)
@@ -18,7 +18,7 @@ describe('the formats figure', () => {
     }
   })
 
-  test('loads its code only when it comes near the viewport', async () => {
+  test('loads its code only when it comes near the viewport', { tags: 'exhaustive' }, async () => {
     const { page, requests } = await book.open()
     await page.goto(`${book.site.address}/formats.html`, { waitUntil: 'networkidle' })
     const own = () => requests.filter((url) => url.includes('FormatsFigure'))
@@ -27,7 +27,7 @@ describe('the formats figure', () => {
     await expect.poll(own).toHaveLength(1)
   })
 
-  test('highlights a field’s bytes in all formats on hover', async () => {
+  test('highlights a field’s bytes in all formats on hover', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(book)
     await field(page, 'ttlMs').hover()
     const lit = () =>
@@ -57,7 +57,7 @@ describe('the formats figure', () => {
     expect(await status(page, 1)).toBe('')
   })
 
-  test('marks where decoding failed', async () => {
+  test('marks where decoding failed', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(book)
     await byte(page, 'JSON', 0).click()
     await press(page, 'Flip bit 0')
@@ -69,7 +69,7 @@ describe('the formats figure', () => {
     expect(await page.locator('.formats-end.is-fault').count()).toBe(1)
   })
 
-  test('encodes a new value, which discards the byte edits', async () => {
+  test('encodes a new value, which discards the byte edits', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(book)
     await byte(page, 'Compact', 4).click()
     await press(page, 'Flip bit 4')
@@ -80,7 +80,7 @@ describe('the formats figure', () => {
     expect(await page.getByRole('button', { name: 'Restore the bytes' }).isDisabled()).toBe(true)
   })
 
-  test('names the field that doesn’t match the schema', async () => {
+  test('names the field that doesn’t match the schema', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(book)
     await field(page, 'ttlMs').fill('-1')
     expect(await sentence(page)).toBe(
@@ -97,7 +97,9 @@ describe('the formats figure', () => {
     expect(await sentence(page)).toContain('28 in the compact format')
   })
 
-  test('reports a field that is too long to display, and keeps the previous bytes', async () => {
+  test('reports a field that is too long to display, and keeps the previous bytes', {
+    tags: 'exhaustive',
+  }, async () => {
     const page = await openFigure(book)
     await field(page, 'key').fill('x'.repeat(100))
     expect(await sentence(page)).toContain('123 in the compact format')
@@ -110,7 +112,7 @@ describe('the formats figure', () => {
     expect(await page.locator('.formats-cell').count()).toBeLessThan(600)
   })
 
-  test('treats -0 as 0, as the schema does', async () => {
+  test('treats -0 as 0, as the schema does', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(book)
     await field(page, 'session').fill('-0')
     expect(await sentence(page)).toContain('One value takes')
@@ -118,7 +120,7 @@ describe('the formats figure', () => {
   })
 })
 
-describe('the layout and accessibility of the formats figure', () => {
+describe('the layout and accessibility of the formats figure', { tags: 'exhaustive' }, () => {
   test.each([390, 720, 1280])('rejected bytes cause no layout shift, at %i pixels', async (width) => {
     const page = await openFigure(book, { viewport: { width, height: 900 } })
     const before = await places(page)

@@ -1,4 +1,5 @@
 /** Browser tests for the formats figure, by keyboard alone. */
+// @module-tag exhaustive
 import { describe, expect, test } from 'vitest'
 import { builtFigures } from './built-sites.ts'
 import { byte, field, focused, openFigure, sentence, status } from './formats-reader.ts'

@@ -40,7 +40,7 @@ test('moving an operation by mouse or keyboard updates whether the history is li
   expect(await violations(page, { within: '.figure' })).toEqual([])
 })
 
-test('an operation can be dragged by touch', async () => {
+test('an operation can be dragged by touch', { tags: 'exhaustive' }, async () => {
   const { page } = await book.open({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true })
   const { figure, sentence } = await openFigure(page)
   const finger = await page.context().newCDPSession(page)
@@ -59,7 +59,7 @@ test('an operation can be dragged by touch', async () => {
     .toContain('An order exists')
 })
 
-test('a history can be shared as a link', async () => {
+test('a history can be shared as a link', { tags: 'exhaustive' }, async () => {
   const { page } = await book.open({ reducedMotion: 'reduce' })
   const { figure, sentence } = await openFigure(page, '?history=open.ada-set-shut-80-never.eve-get-open-490-700')
   await expect.poll(sentence).toContain('Ada’s write hasn’t taken effect yet')

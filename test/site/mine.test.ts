@@ -28,7 +28,9 @@ test('the modules of a passed exercise are the reader’s, all others the refere
   expect(oneshot).toContain('chapters/01-message-passing/channel.ts')
 })
 
-test('a file that was changed after its checks waits for them, and a figure keeps the text that passed', async () => {
+test('a file that was changed after its checks waits for them, and a figure keeps the text that passed', {
+  tags: 'exhaustive',
+}, async () => {
   const incarnation = await imported('solutions/04-actors/incarnation.ts')
   expect(incarnation).toContain('solutions/01-message-passing/task-group.ts')
   expect(incarnation).not.toContain('chapters/01-message-passing/task-group.ts')
@@ -41,14 +43,17 @@ test('a file that was changed after its checks waits for them, and a figure keep
   expect(await imported(file)).toBe(text)
 })
 
-test('the page names the exercises whose modules are the reader’s', async () => {
+test('the page names the exercises whose modules are the reader’s', { tags: 'exhaustive' }, async () => {
   const { page } = await local.open()
   await page.goto(local.site.address)
   await page.getByText('your modules: 1.1', { exact: true }).waitFor()
   await page.locator('.figure').getByText('runs your code from 1.1').waitFor()
 })
 
-test('the text below a figure stays in place when the figure loads', async () => {
+test('the text below a figure stays in place when the figure loads', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const { page } = await local.open()
   // The figure of 1.1 would grow by an error message, because the reader's channel in this project is only a stub.
   await page.goto(`${local.site.address}/02-serialization/2.4-formats.html`)
@@ -60,7 +65,7 @@ test('the text below a figure stays in place when the figure loads', async () =>
   const after = await figure.boundingBox()
   expect(before?.height).toBeGreaterThan(400)
   expect(Math.abs((after?.height ?? 0) - (before?.height ?? 0))).toBeLessThan(30)
-}, 120_000)
+})
 
 /** A file of the project as the dev server hands it to a page. */
 async function imported(file: string): Promise<string> {

@@ -35,7 +35,7 @@ test('dragging the end of the pause updates the latencies of both groups', async
   expect(await sentence(page), 'the drag has ended').toContain('paused for 3 s')
 })
 
-test('keys and sliders change the pause and the number of parts per page', async () => {
+test('keys and sliders change the pause and the number of parts per page', { tags: 'exhaustive' }, async () => {
   const page = await openFigure()
   await expect
     .poll(async () => {
@@ -85,7 +85,11 @@ test('a slow put can be diagnosed by mouse or keyboard, and the next one can be 
   ])
 })
 
-test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
-  const page = await openFigure(colorScheme)
-  expect(await violations(page, { within: '.figure' })).toEqual([])
-})
+test.each(['light', 'dark'] as const)(
+  'axe reports no violations in %s',
+  { tags: 'exhaustive' },
+  async (colorScheme) => {
+    const page = await openFigure(colorScheme)
+    expect(await violations(page, { within: '.figure' })).toEqual([])
+  },
+)

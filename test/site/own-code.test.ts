@@ -1,6 +1,7 @@
 /** On the published site, figures run the reader's code once its checks pass, and the reference if that code fails. */
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { builtFigures } from './built-sites.ts'
 import { recorded } from './figure-reader.ts'
 import { inBrowser } from './in-browser.ts'
@@ -31,7 +32,7 @@ test('the channel figure runs the reader’s channel, and says so', async () => 
   expect(await well.locator('.figure-trouble').count()).toBe(0)
 })
 
-test('an infinite loop is terminated, and the figure falls back to the reference', async () => {
+test('an infinite loop is terminated, and the figure falls back to the reference', { tags: 'exhaustive' }, async () => {
   const page = await openWith(['1.1'], (text) => text.replace(room, 'while (this.#buffer.size >= this.capacity) {}'))
   await page.goto(`${site.site.address}/other.html`)
   await page
@@ -42,7 +43,7 @@ test('an infinite loop is terminated, and the figure falls back to the reference
   await expect.poll(() => page.getByText('runs your code').count()).toBe(0)
 })
 
-test('a figure runs the reader’s code when a slider moves', async () => {
+test('a figure runs the reader’s code when a slider moves', { tags: 'exhaustive' }, async () => {
   const page = await openWith(['8.1', '8.2'])
   await page.goto(`${site.site.address}/observability.html`)
   const pause = figure(page, 'Drag the pause')
@@ -53,7 +54,7 @@ test('a figure runs the reader’s code when a slider moves', async () => {
   await pause.getByText('The server paused for 3 s.').waitFor()
 })
 
-test('a figure runs the reader’s code when a checkbox changes', async () => {
+test('a figure runs the reader’s code when a checkbox changes', { tags: 'exhaustive' }, async () => {
   const page = await openWith(['10.1'])
   await page.goto(`${site.site.address}/production.html`)
   const stranger = figure(page, 'A stranger impersonates c')
@@ -64,7 +65,7 @@ test('a figure runs the reader’s code when a checkbox changes', async () => {
   expect(await stranger.locator('.figure-trouble').count()).toBe(0)
 })
 
-test.each([
+gateRuns().each([
   ['9.1', 'streams-and-shards', 'Workers and partitions', 'Add a worker', 'dan has joined'],
   ['9.1', 'streams-and-shards', 'Shards on nodes', 'Add a node', 'have to move'],
   ['10.4', 'production', 'A new release', 'Deploy release 2', 'Release 2 is rolling out'],

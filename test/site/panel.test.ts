@@ -48,7 +48,10 @@ describe('the panel', () => {
     expect(await page.locator('.layers .layer-standing').last().textContent()).toMatch(/^1 of \d+ done$/)
   }, 180_000)
 
-  test('reports an infinite loop, and recovers at the next save', async () => {
+  test('reports an infinite loop, and recovers at the next save', {
+    tags: 'exhaustive',
+    timeout: 180_000,
+  }, async () => {
     const { page } = await local.open()
     await page.goto(local.site.address + path)
     local.site.write(file, solution.replace('this.#closed = true', 'for (;;);'))
@@ -60,9 +63,12 @@ describe('the panel', () => {
     expect(await page.locator('.checks-tested').textContent()).toContain('The other checks did not run.')
     local.site.write(file, solution)
     await summaryIs(page, /^All \d+ checks pass$/)
-  }, 180_000)
+  })
 
-  test('names the file of a syntax error, and the command that restores a deleted file', async () => {
+  test('names the file of a syntax error, and the command that restores a deleted file', {
+    tags: 'exhaustive',
+    timeout: 180_000,
+  }, async () => {
     const { page } = await local.open()
     await page.goto(local.site.address + path)
     local.site.write(file, `${solution}\nconst answer = = 42\n`)
@@ -71,7 +77,7 @@ describe('the panel', () => {
     await page.locator('.checks-problem', { hasText: 'npm run reset 1.1' }).waitFor()
     local.site.write(file, solution)
     await summaryIs(page, /^All \d+ checks pass$/)
-  }, 180_000)
+  })
 })
 
 test('a forged message from a page cannot start a run, write a file or change the state', async () => {
@@ -90,7 +96,10 @@ test('a forged message from a page cannot start a run, write a file or change th
   expect(Object.keys(JSON.parse(local.site.read('.progress.json')).exercises)).toEqual(['1.1'])
 }, 180_000)
 
-test('the home page offers the exercise that was started last, then the next one, and a step after work on minikv', async () => {
+test('the home page offers the exercise that was started last, then the next one, and a step after work on minikv', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   const { page } = await local.open()
   await page.goto(local.site.address)
   const progress = (exercises: object) => local.site.write('.progress.json', JSON.stringify({ version: 1, exercises }))
@@ -105,7 +114,7 @@ test('the home page offers the exercise that was started last, then the next one
     .poll(() => page.locator('.bar-progress').textContent())
     .toBe(`3 of ${CHECKPOINTS.filter((step) => !isOptional(step)).length} checkpointsContinue with step 1b.1`)
   expect(await offer.getAttribute('href')).toBe('/01-message-passing/minikv.html#step-1b-1')
-}, 180_000)
+})
 
 async function summaryIs(page: Page, text: string | RegExp): Promise<void> {
   await page.locator('.checks strong').filter({ hasText: text }).waitFor({ timeout: 120_000 }) // a run is slow on a busy machine

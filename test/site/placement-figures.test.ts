@@ -41,7 +41,9 @@ test('workers can be added and removed, and spread moves fewer evenings than mod
   await expect.poll(names).toEqual(['ben', 'cleo', 'dan'])
 })
 
-test('an order is drawn overtaking an earlier one, which stays in the slow worker’s queue', async () => {
+test('an order is drawn overtaking an earlier one, which stays in the slow worker’s queue', {
+  tags: 'exhaustive',
+}, async () => {
   const { figure, caption } = await openFigure('workers')
   await pressFirst(figure, 'Add a worker')
   await figure.locator('.traffic-tokens .is-warning').first().waitFor()
@@ -49,7 +51,9 @@ test('an order is drawn overtaking an earlier one, which stays in the slow worke
   expect(await caption()).toMatch(/Order \w+ overtook \w+, which was still waiting at ada/)
 })
 
-test('tokens move without shifting the layout, and stop while the figure is paused', async () => {
+test('tokens move without shifting the layout, and stop while the figure is paused', {
+  tags: 'exhaustive',
+}, async () => {
   const { page, figure } = await openFigure('workers')
   const tokens = () => figure.locator('.traffic-tokens').innerHTML()
   const whileLoading = await layoutShift(page) // the browser may have painted a half-parsed page
@@ -67,7 +71,7 @@ test('tokens move without shifting the layout, and stop while the figure is paus
   expect(await tokens()).toBe(paused)
 })
 
-test('with reduced motion, the traffic starts paused, and tokens don’t glide', async () => {
+test('with reduced motion, the traffic starts paused, and tokens don’t glide', { tags: 'exhaustive' }, async () => {
   const { page } = await book.open({ reducedMotion: 'reduce' })
   await page.goto(`${book.site.address}/streams-and-shards.html`)
   const figure = page.locator('.figure.workers')
@@ -106,7 +110,7 @@ test.each([
   ['shards', 'light'],
   ['workers', 'dark'],
   ['shards', 'dark'],
-] as const)('axe reports no violations in %s, %s', async (name, colorScheme) => {
+] as const)('axe reports no violations in %s, %s', { tags: 'exhaustive' }, async (name, colorScheme) => {
   const { page } = await openFigure(name, colorScheme)
   expect(await violations(page, { within: `.figure.${name}` })).toEqual([])
 })

@@ -5,6 +5,7 @@ import type { BrowserContextOptions } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { findStep } from '../../chapters/commands/minikv/find-step.ts'
 import { startAt } from '../../chapters/commands/minikv/start.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
 import { adoptProgram, PlaygroundReader } from './playground-reader.ts'
@@ -65,7 +66,10 @@ test('an unsynced write is lost at a power failure, and survives the same failur
   expect(await playground.console()).toContain('"Ada"')
 }, 180_000)
 
-test('a failed check opens in the playground, also after a reload, and ends well after the fix', async () => {
+test('a failed check opens in the playground, also after a reload, and ends well after the fix', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   adoptProgram(local.site.root, 'other-design')
   const fix = plant(MAIN, 'fs.fsyncSync(descriptor)', '')
   const { page } = await open('disk', 'A power failure')
@@ -76,9 +80,12 @@ test('a failed check opens in the playground, also after a reload, and ends well
   await page.locator('.playground-flag').waitFor(RUN)
   fix()
   await new PlaygroundReader(page, 'a check’s run').frame.getByText('no broken promise was found').waitFor(RUN)
-}, 180_000)
+})
 
-test('a command is split by keyboard, text stays text, and a syntax error lasts until the next save', async () => {
+test('a command is split by keyboard, text stays text, and a syntax error lasts until the next save', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   adoptProgram(local.site.root, 'other-design')
   const phone = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' } as const
   const { page, playground } = await open('chunks', 'A command in pieces', phone)
@@ -97,7 +104,7 @@ test('a command is split by keyboard, text stays text, and a syntax error lasts 
   await playground.frame.locator('.playground-failure', { hasText: 'main.ts:9' }).waitFor(RUN)
   fix()
   await expect.poll(async () => (await playground.console()).at(-1), RUN).toBe('"<b>bold</b>"')
-}, 180_000)
+})
 
 test('the reader cuts off their leader, and watches its log being repaired', async () => {
   adoptProgram(local.site.root, 'other-raft')
@@ -128,7 +135,10 @@ test('the reader cuts off their leader, and watches its log being repaired', asy
   expect(await playground.text('.clock-time')).toBe(time)
 }, 180_000)
 
-test('a planted bug breaks a rule at its moment, and after the fix is saved, the same run ends well', async () => {
+test('a planted bug breaks a rule at its moment, and after the fix is saved, the same run ends well', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   adoptProgram(local.site.root, 'other-raft')
   const fix = plant(MAIN, 'termAt(at + 1) !== entry.term', 'at >= state.log.length')
   const { playground } = await open('cluster', 'A log that needs repair')
@@ -147,9 +157,9 @@ test('a planted bug breaks a rule at its moment, and after the fix is saved, the
   expect(await playground.text('.clock-time')).toBe(time)
   await playground.frame.getByRole('slider', { name: 'Time' }).press('End')
   expect(new Set(await playground.logs()).size).toBe(1)
-}, 180_000)
+})
 
-test.for(PLAYGROUND_PAGES)(
+gateRuns().for(PLAYGROUND_PAGES)(
   'each playground of %s shows what its text says',
   { timeout: 180_000 },
   async ([path, tags]) => {
@@ -158,7 +168,10 @@ test.for(PLAYGROUND_PAGES)(
   },
 )
 
-test('a playground whose checkpoint is still to come offers our program, and a wrong prediction is explained', async () => {
+test('a playground whose checkpoint is still to come offers our program, and a wrong prediction is explained', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   startAt(local.site.root, findStep('7d.4'))
   const { page } = await local.open({ viewport: { width: 390, height: 844 }, reducedMotion: 'reduce' })
   await page.goto(`${local.site.address}/07-key-value-service/minikv-members.html`)
@@ -174,4 +187,4 @@ test('a playground whose checkpoint is still to come offers our program, and a w
   await new PlaygroundReader(page, 'A member is removed').reach()
   expect(await violations(page, { within: '.prediction' })).toEqual([])
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
-}, 180_000)
+})

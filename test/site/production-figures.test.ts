@@ -45,7 +45,9 @@ test('encryption alone lets the stranger vote, and the identity check keeps it o
   expect(await encrypt?.isChecked(), 'the identity check enables encryption').toBe(true)
 })
 
-test('the stranger’s handshake plays message by message, and its hello is rejected when it arrives', async () => {
+test('the stranger’s handshake plays message by message, and its hello is rejected when it arrives', {
+  tags: 'exhaustive',
+}, async () => {
   const { page, figure, caption } = await openFigure('stranger')
   await pressFirst(figure, 'Step back')
   await figure.focus()
@@ -60,7 +62,7 @@ test('the stranger’s handshake plays message by message, and its hello is reje
   await figure.getByRole('listitem').filter({ hasText: 'hello: I am c' }).locator('.is-rejected').waitFor()
 })
 
-test('requests are drawn failing in a rollout without health checks', async () => {
+test('requests are drawn failing in a rollout without health checks', { tags: 'exhaustive' }, async () => {
   const { figure, caption } = await openFigure('rollout')
   await pressFirst(figure, 'Deploy release 2')
   await figure.getByRole('checkbox', { name: 'check health' }).click()
@@ -86,7 +88,9 @@ test('a good release reaches all nodes, and a faulty one halts the rollout', asy
   await expect.poll(() => figure.locator('.traffic-node').last().textContent()).toContain('broken')
 })
 
-test('a faulty file crashes all nodes, or only the first if the rollout is checked', async () => {
+test('a faulty file crashes all nodes, or only the first if the rollout is checked', {
+  tags: 'exhaustive',
+}, async () => {
   const { page, figure, caption } = await openFigure('rollout', 'light', 'outages')
   await pressFirst(figure, 'Send file 2, with a bug')
   await expect.poll(caption).toContain('5 nodes crash')
@@ -105,7 +109,7 @@ test.each([
   ['rollout', 'light'],
   ['stranger', 'dark'],
   ['rollout', 'dark'],
-] as const)('axe reports no violations in %s, %s', async (name, colorScheme) => {
+] as const)('axe reports no violations in %s, %s', { tags: 'exhaustive' }, async (name, colorScheme) => {
   const { page } = await openFigure(name, colorScheme)
   expect(await violations(page, { within: `.figure.${name}` })).toEqual([])
 })

@@ -17,7 +17,9 @@ const solution = finished('01-message-passing/channel.ts')
 
 const book = inBrowser(builtSite)
 
-test('the editor loads when Tab reaches its place, and can undo without a further download', async () => {
+test('the editor loads when Tab reaches its place, and can undo without a further download', {
+  tags: 'exhaustive',
+}, async () => {
   const { page, requests } = await book.open()
   await settle(page, `${book.site.address}/01-message-passing/1.2-select.html`)
   expect(requests.filter((url) => url.includes('ExerciseWorkspace'))).toEqual([])
@@ -43,7 +45,7 @@ test('a task of minikv has its hint, its solution and its commands, and no edito
   expect(await page.locator('.minikv-checkpoint').count()).toBe(0)
 })
 
-test('an exercise that needs Node has no editor, and says how to run its checks', async () => {
+test('an exercise that needs Node has no editor, and says how to run its checks', { tags: 'exhaustive' }, async () => {
   const { page } = await book.open()
   await settle(page, `${book.site.address}/03-networking/3.7-undici.html`)
   expect(await page.locator('.your-turn').textContent()).toMatch(/These checks need Node.*npm run check 3\.7/s)
@@ -85,7 +87,7 @@ test('a solution to 1.1 passes, survives a reload, and can be exported and impor
   await other.page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ }).waitFor()
 }, 240_000)
 
-test('a chapter’s overview shows stored progress without a hydration mismatch', async () => {
+test('a chapter’s overview shows stored progress without a hydration mismatch', { tags: 'exhaustive' }, async () => {
   const { page, complaints } = await book.open()
   const key = `quorum progress ${new URL(book.site.address).pathname}/`
   const progress = JSON.stringify({ '1.1': { state: 'passed', passed: 30, failed: 0 } })
@@ -95,7 +97,7 @@ test('a chapter’s overview shows stored progress without a hydration mismatch'
   expect(complaints).toEqual([])
 })
 
-test('an editor shortcut does not open the site’s search', async () => {
+test('an editor shortcut does not open the site’s search', { tags: 'exhaustive', timeout: 120_000 }, async () => {
   const { page } = await book.openWithoutTypes()
   await page.goto(book.site.address + path)
   await openEditor(page)
@@ -109,7 +111,7 @@ test('an editor shortcut does not open the site’s search', async () => {
   await page.keyboard.press('Control+Shift+K') // deletes the line
   await line.waitFor({ state: 'detached' })
   expect(await search.count()).toBe(0)
-}, 120_000)
+})
 
 test('a replaced text is listed as an earlier version, and can be restored or deleted', async () => {
   const { page } = await book.openWithoutTypes()
@@ -164,7 +166,10 @@ test('work stored without a version history opens, survives undo, and can be res
   await expect.poll(() => content.textContent()).toBe('// the work of a whole evening')
 }, 120_000)
 
-test('both files of exercise 5.1 can be solved with only the keyboard', async () => {
+test('both files of exercise 5.1 can be solved with only the keyboard', {
+  tags: 'exhaustive',
+  timeout: 240_000,
+}, async () => {
   const { page } = await book.open()
   await page.goto(`${book.site.address}/05-raft/5.1-election.html`)
   await openEditor(page)
@@ -176,9 +181,11 @@ test('both files of exercise 5.1 can be solved with only the keyboard', async ()
   await page.keyboard.insertText(finished('05-raft/core/election.ts')) // each pause in typing would start the checks
   const done = page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ })
   await done.waitFor({ timeout: 120_000 }) // these checks simulate whole clusters
-}, 240_000)
+})
 
-test('a replay file that is chosen before the page’s script has loaded still opens', async () => {
+test('a replay file that is chosen before the page’s script has loaded still opens', {
+  tags: 'exhaustive',
+}, async () => {
   const { page } = await book.open()
   const held = new Promise<Route>((resolve) => void page.route('**/app.*.js', resolve))
   await page.goto(`${book.site.address}/replay.html`, { waitUntil: 'commit' })
@@ -188,7 +195,9 @@ test('a replay file that is chosen before the page’s script has loaded still o
   await expect.poll(() => page.locator('.figure-title').textContent()).toBe('early')
 })
 
-test('the checks start again after a reload, but code that crashed its tab waits for an edit', async () => {
+test('the checks start again after a reload, but code that crashed its tab waits for an edit', {
+  tags: 'exhaustive',
+}, async () => {
   const { page } = await book.openWithoutTypes()
   await page.goto(book.site.address + path)
   await openEditor(page)
@@ -254,7 +263,10 @@ test('when storage is full, the editor says so, and the text survives a reload',
   await limit()
 }, 120_000)
 
-test('the editor and the checks work when browser storage is disabled', async () => {
+test('the editor and the checks work when browser storage is disabled', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const { page, complaints } = await book.open()
   await page.addInitScript(() => {
     const refuse = () => {
@@ -271,9 +283,12 @@ test('the editor and the checks work when browser storage is disabled', async ()
   await page.keyboard.type(' // mine')
   await page.locator('.checks header strong', { hasText: /checks pass$/ }).waitFor()
   expect(complaints.splice(0), 'VitePress reads the colour scheme from storage twice').toHaveLength(2)
-}, 120_000)
+})
 
-test('a page that stays open across a release can still load its own assets', async () => {
+test('a page that stays open across a release can still load its own assets', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const { page } = await book.open({ serviceWorkers: 'allow' })
   const former = `${book.site.address}/assets/editor.before.js`
   const cacheNames = ['first', 'second'].map((release) => `quorum ${book.site.address}/ ${release}`)
@@ -290,4 +305,4 @@ test('a page that stays open across a release can still load its own assets', as
   expect(await page.evaluate(async (url) => (await fetch(url)).text(), former)).toBe(cacheNames[1])
   const kept = () => page.evaluate(() => caches.keys())
   await expect.poll(kept, { message: 'only two releases are cached' }).not.toContain(cacheNames[0])
-}, 120_000)
+})

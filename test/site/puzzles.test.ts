@@ -12,7 +12,10 @@ const book = inBrowser(builtSite)
 /** The height of the fixed navigation bar. */
 const BAR_PX = 60
 
-test('every puzzle can be won, with its goal, picture, moves and their results on one screen', async () => {
+test('every puzzle can be won, with its goal, picture, moves and their results on one screen', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const { page } = await book.open({ viewport: { width: 1280, height: 800 }, reducedMotion: 'reduce' })
   await page.goto(`${book.site.address}/puzzles.html`)
   for (const { id } of CATALOG) {
@@ -21,7 +24,7 @@ test('every puzzle can be won, with its goal, picture, moves and their results o
     await playMoves(puzzle, PUZZLES[id].flawed.solution)
     expect(await puzzle.locator('.puzzle-verdict').textContent(), id).toContain('You broke it.')
   }
-}, 120_000)
+})
 
 test('by keyboard, a wrong rule becomes the next puzzle, and the right one is remembered', async () => {
   const { page } = await book.open({ colorScheme: 'dark', reducedMotion: 'reduce' })
@@ -52,7 +55,9 @@ test('by keyboard, a wrong rule becomes the next puzzle, and the right one is re
     .toEqual(['The wrong winner'])
 })
 
-test('on a phone, hints lead from a detour to the goal, and undo takes a move back', async () => {
+test('on a phone, hints lead from a detour to the goal, and undo takes a move back', {
+  tags: 'exhaustive',
+}, async () => {
   const { page } = await book.open({
     viewport: { width: 390, height: 844 },
     hasTouch: true,
@@ -74,7 +79,9 @@ test('on a phone, hints lead from a detour to the goal, and undo takes a move ba
   expect(await violations(page, { within: '#puzzle-two-leaders' })).toEqual([])
 })
 
-test('a copied link opens the same position, and a malformed one says what is wrong', async () => {
+test('a copied link opens the same position, and a malformed one says what is wrong', {
+  tags: 'exhaustive',
+}, async () => {
   const { page } = await book.open({ reducedMotion: 'reduce' })
   await page.goto(`${book.site.address}/puzzles.html`)
   const puzzle = await reachPuzzle(page, 'restart')
@@ -89,7 +96,7 @@ test('a copied link opens the same position, and a malformed one says what is wr
   expect(await other.locator('#puzzle-restart').getByRole('alert').textContent()).toContain('“<b>” is not a move')
 })
 
-test('a page loads a puzzle’s code only when that puzzle is near', async () => {
+test('a page loads a puzzle’s code only when that puzzle is near', { tags: 'exhaustive' }, async () => {
   const { page, requests } = await book.open()
   const loaded = () => requests.filter((url) => /\/Puzzle\.|virtual_puzzle/.test(url))
   await settle(page, `${book.site.address}/05-raft/minikv-election.html`)

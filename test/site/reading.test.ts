@@ -31,7 +31,7 @@ describe('the search', () => {
     expect(requests.every((url) => url.startsWith(book.site.address))).toBe(true)
   })
 
-  test('reports that nothing matches, and closes with Escape', async () => {
+  test('reports that nothing matches, and closes with Escape', { tags: 'exhaustive' }, async () => {
     const { page } = await book.open()
     await page.goto(`${book.site.address}/glossary.html`, { waitUntil: 'networkidle' })
     await page.getByRole('button', { name: 'Search' }).click()
@@ -64,7 +64,9 @@ test('a reader who pastes each edit of a checkpoint where its bar says gets our 
   expect(await listings.locator('button.copy').count()).toBe(0)
 })
 
-test('a link to a section inside a closed fold opens that fold, and scrolls to the section', async () => {
+test('a link to a section inside a closed fold opens that fold, and scrolls to the section', {
+  tags: 'exhaustive',
+}, async () => {
   const { page } = await book.open()
   await settle(page, `${book.site.address}/replay.html`)
   await page.locator('.prose a[href$="#publish-state"]').first().click()
@@ -106,14 +108,14 @@ describe('with scripts disabled', () => {
     expect(await page.locator('a[rel=next]').isVisible()).toBe(true)
   })
 
-  test('the answers of a quiz are in a collapsed block below it', async () => {
+  test('the answers of a quiz are in a collapsed block below it', { tags: 'exhaustive' }, async () => {
     const { page } = await book.open(options)
     await page.goto(book.site.address + exercise)
     await page.locator('.quiz-still > summary').click()
     expect(await page.locator('.quiz-still').textContent()).toContain('Right.')
   })
 
-  test('the table of contents is above the text on a narrow screen', async () => {
+  test('the table of contents is above the text on a narrow screen', { tags: 'exhaustive' }, async () => {
     const { page } = await book.open({ ...options, viewport: { width: 390, height: 844 } })
     await page.goto(book.site.address + exercise)
     expect(await page.locator('#rail').isVisible()).toBe(true)
@@ -140,7 +142,9 @@ test('on a narrow screen the table of contents opens and closes by keyboard, and
   await rail.waitFor({ state: 'hidden' })
 })
 
-test('the contents link the design notes by title, expand only the current chapter, and show no Markdown', async () => {
+test('the contents link the design notes by title, expand only the current chapter, and show no Markdown', {
+  tags: 'exhaustive',
+}, async () => {
   const { page } = await book.open()
   await page.goto(book.site.address)
   expect(await page.locator('.design-notes a').count()).toBe(12)
@@ -153,7 +157,7 @@ test('the contents link the design notes by title, expand only the current chapt
   expect(await page.locator('#rail').textContent()).not.toContain('`')
 })
 
-describe('program output', () => {
+describe('program output', { tags: 'exhaustive' }, () => {
   const pages = ['/01-message-passing/', '/02-serialization/2.5-evolution.html', '/05-raft/tour.html']
 
   test.each([390, 1280])(
@@ -198,7 +202,7 @@ describe('program output', () => {
   })
 })
 
-test('code reaches both edges of a phone, and the page is no wider', async () => {
+test('code reaches both edges of a phone, and the page is no wider', { tags: 'exhaustive' }, async () => {
   const { page } = await book.open({ viewport: { width: 390, height: 844 } })
   await page.goto(book.site.address + exercise)
   const edges = await page
@@ -246,7 +250,7 @@ test('in print, the navigation is hidden and no line of code is cut off', async 
   expect((await page.pdf()).length).toBeGreaterThan(10_000)
 })
 
-test('print uses the light colours, even in dark mode', async () => {
+test('print uses the light colours, even in dark mode', { tags: 'exhaustive' }, async () => {
   const { page } = await book.open({ colorScheme: 'light' })
   await page.goto(book.site.address + exercise, { waitUntil: 'networkidle' })
   await page.emulateMedia({ media: 'print' })

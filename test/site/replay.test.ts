@@ -49,20 +49,20 @@ const press = (page: Page, name: string) => page.getByRole('button', { name, exa
 const trouble = (page: Page) => page.getByRole('alert').textContent()
 
 describe('the replay page', () => {
-  test('starts with an example, at its first fault, beside collapsed chapters', async () => {
+  test('starts with an example, at its first fault, beside collapsed chapters', { tags: 'exhaustive' }, async () => {
     const page = await open()
     expect(await page.locator('.figure-title').textContent()).toBe('An example')
     expect(await sentence(page)).toContain('server is paused')
     expect(await page.locator('.rail-pages').count()).toBe(0)
   })
 
-  test('shows at least twelve rows at 1440 × 900, without scrolling', async () => {
+  test('shows at least twelve rows at 1440 × 900, without scrolling', { tags: 'exhaustive' }, async () => {
     const page = await open('?run=5.2-no-two-leaders', { viewport: { width: 1440, height: 900 } })
     await page.locator('.replay-rule').waitFor()
     expect((await page.locator('.replay-list').boundingBox())?.y).toBeLessThan(900 - 12 * 24)
   })
 
-  test('lists the runs of failed checks, and shows the selected one', async () => {
+  test('lists the runs of failed checks, and shows the selected one', { tags: 'exhaustive' }, async () => {
     const page = await open()
     const list = page.getByLabel('Runs of failed checks')
     await expect.poll(() => list.locator('option').count()).toBe(5)
@@ -72,7 +72,7 @@ describe('the replay page', () => {
     expect(await page.locator('.replay-again code').textContent()).toBe('npm run check 5.2 -- --seed 11')
   })
 
-  test('opens the shrunk run that exploration finds for a faulty lock', async () => {
+  test('opens the shrunk run that exploration finds for a faulty lock', { tags: 'exhaustive' }, async () => {
     const link = { latencyMs: uniform(5, 20) }
     const failure = await explore<string>({ hosts: [3, 5], durationMs: 2_000, link, faults: { pause: 2 } }, leasedLock)
     if (failure?.kind !== 'broken') throw new Error('exploration found no violation in the leased lock')
@@ -99,7 +99,7 @@ describe('the replay page', () => {
     expect(await shown(page)).toBe('400 of 400')
   })
 
-  test('shows each host’s state, and jumps to a clicked event', async () => {
+  test('shows each host’s state, and jumps to a clicked event', { tags: 'exhaustive' }, async () => {
     const page = await open('?run=5.2-no-two-leaders')
     await expect.poll(() => shown(page)).toBe('400 of 400')
     await page.getByRole('slider', { name: 'Event' }).fill('2')
@@ -108,7 +108,7 @@ describe('the replay page', () => {
     expect(await shown(page)).toBe('2 of 400')
   })
 
-  test('filters by host and by type', async () => {
+  test('filters by host and by type', { tags: 'exhaustive' }, async () => {
     const page = await open()
     await page.getByText('Hosts: all').click()
     await page.getByRole('checkbox', { name: 'server' }).check()
@@ -119,7 +119,7 @@ describe('the replay page', () => {
     )
   })
 
-  test('can be navigated by keyboard alone', async () => {
+  test('can be navigated by keyboard alone', { tags: 'exhaustive' }, async () => {
     const page = await open('?run=5.2-no-two-leaders')
     await expect.poll(() => shown(page)).toBe('400 of 400')
     await page.locator('.figure').focus()
@@ -166,7 +166,7 @@ test('the replay of a Raft run shows the cluster at the cursor’s event', async
   expect(await page.locator('.cluster-server[role=button]').count()).toBe(0) // a replay is read-only
 })
 
-test('the replay of a non-Raft run neither shows nor loads the cluster picture', async () => {
+test('the replay of a non-Raft run neither shows nor loads the cluster picture', { tags: 'exhaustive' }, async () => {
   const { page, requests } = await openWatched('?run=5.2-no-two-leaders')
   await expect.poll(() => page.locator('.figure-title').textContent()).toBe('5.2-no-two-leaders')
   expect(await page.locator('svg.cluster').count()).toBe(0)
@@ -185,7 +185,7 @@ describe('a file', () => {
     expect(await shown(page)).toBe('1 of 50')
   })
 
-  test('can be dropped onto the picture', async () => {
+  test('can be dropped onto the picture', { tags: 'exhaustive' }, async () => {
     const page = await open()
     const transfer = await page.evaluateHandle((text) => {
       const dropped = new DataTransfer()
@@ -196,7 +196,9 @@ describe('a file', () => {
     await expect.poll(() => page.locator('.figure-title').textContent()).toBe('dropped')
   })
 
-  test('that is truncated, unsupported or missing gives an error message, and the current run stays', async () => {
+  test('that is truncated, unsupported or missing gives an error message, and the current run stays', {
+    tags: 'exhaustive',
+  }, async () => {
     const page = await open('?run=cut-off')
     await expect.poll(() => trouble(page)).toMatch(/cut-off can't be opened: .*truncated/)
     await page.getByLabel('Runs of failed checks').selectOption('of-tomorrow.jsonl')
@@ -210,7 +212,7 @@ describe('a file', () => {
   })
 })
 
-describe('a run of 100,000 events', () => {
+describe('a run of 100,000 events', { tags: 'exhaustive' }, () => {
   test('is parsed without blocking the page, and only its visible part is drawn', async () => {
     const page = await open()
     await page.evaluate(() => {
@@ -235,7 +237,7 @@ describe('a run of 100,000 events', () => {
   }, 60_000)
 })
 
-describe('accessibility', () => {
+describe('accessibility', { tags: 'exhaustive' }, () => {
   test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
     for (const width of [390, 1280]) {
       const page = await open('?run=5.2-no-two-leaders', { colorScheme, viewport: { width, height: 900 } })

@@ -27,11 +27,15 @@ test('the layers figure reruns both orders when a setting changes', async () => 
   await expect.poll(() => sentence(page)).toBe('No call fails, and the order makes no difference.')
 })
 
-test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
-  const { page } = await book.open({ colorScheme })
-  await page.goto(`${book.site.address}/resilience.html`)
-  expect(await violations(page, { within: '.figure' })).toEqual([])
-})
+test.each(['light', 'dark'] as const)(
+  'axe reports no violations in %s',
+  { tags: 'exhaustive' },
+  async (colorScheme) => {
+    const { page } = await book.open({ colorScheme })
+    await page.goto(`${book.site.address}/resilience.html`)
+    expect(await violations(page, { within: '.figure' })).toEqual([])
+  },
+)
 
 test('the overload figure recovers with a policy, or with less load', async () => {
   const { page } = await book.open()

@@ -1,11 +1,12 @@
 /** The table of contents and the links at the foot of each page, as a reader follows them through chapters 1 to 7. */
 import type { Page } from 'playwright-core'
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { readContents } from '../../.vitepress/navigation.ts'
 import { allPages } from '../../.vitepress/theme/contents.ts'
 import { isOnRoute } from '../../.vitepress/theme/page-links.ts'
 import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import { root } from '../../chapters/commands/root.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { settle, WITHOUT_OPTIMIZER } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
@@ -23,7 +24,7 @@ async function follow(page: Page, kind: 'next' | 'exercises'): Promise<string> {
   return book.site.pathOf(page.url())?.replace('.html', '') ?? page.url()
 }
 
-describe.each([390, 1280])('at %i pixels', (width) => {
+gateRuns('1280').describe.each([390, 1280])('at %i pixels', (width) => {
   const options = { viewport: { width, height: 800 } }
 
   test('Next leads from the first page through seven chapters to the conclusion', async () => {
@@ -33,7 +34,10 @@ describe.each([390, 1280])('at %i pixels', (width) => {
     expect(await follow(page, 'next')).toBe('/end')
   }, 180_000)
 
-  test('Next leads from the first exercise to each opening, which offers its stage and then its exercises', async () => {
+  test('Next leads from the first exercise to each opening, which offers its stage and then its exercises', {
+    tags: 'exhaustive',
+    timeout: 180_000,
+  }, async () => {
     const { page } = await book.open(options)
     await settle(page, `${book.site.address}/01-message-passing/`)
     for (const { number, pages } of contents.chapters.slice(0, 7)) {
@@ -45,7 +49,7 @@ describe.each([390, 1280])('at %i pixels', (width) => {
       for (const { link } of others.filter(({ way }) => way !== 'side')) expect(await follow(page, 'next')).toBe(link)
       expect(await follow(page, 'next')).toBe(contents.chapters[number]?.pages[0]?.link)
     }
-  }, 180_000)
+  })
 })
 
 test('on the first page, the contents show chapters 1 to 7 without scrolling, at 1,366 × 768', async () => {

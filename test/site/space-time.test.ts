@@ -37,7 +37,7 @@ async function dragEnd(page: Page, description: string, byX: number, byY: number
   await page.mouse.up()
 }
 
-describe('the built figures', () => {
+describe('the built figures', { tags: 'exhaustive' }, () => {
   test.each([390, 1280])('show a static picture and a caption without scripts, at %d pixels', async (width) => {
     const { page } = await book.open({ javaScriptEnabled: false, viewport: { width, height: 900 } })
     await page.goto(`${builtFigures().address}/space-time.html`)
@@ -67,7 +67,7 @@ describe('the built figures', () => {
 })
 
 describe('the logical clocks figure', () => {
-  test('starts with a causal chain between two events, and describes it', async () => {
+  test('starts with a causal chain between two events, and describes it', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(clocksPath)
     expect(await sentence(page)).toMatch(
       /^“ada sends ‘note’ to grace” happened before “alan receives ‘fix’ from grace”/,
@@ -88,13 +88,13 @@ describe('the logical clocks figure', () => {
     await expect.poll(() => arrival(page, 'note, ada to grace')).toBe(before)
   })
 
-  test('keeps an arrival after its send, however far it is dragged', async () => {
+  test('keeps an arrival after its send, however far it is dragged', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(clocksPath)
     await dragEnd(page, 'ada receives ‘lunch?’ from alan', -500, 0)
     await expect.poll(() => arrival(page, 'lunch?, alan to ada')).toBe(50)
   })
 
-  test('is dragged vertically on a phone', async () => {
+  test('is dragged vertically on a phone', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(clocksPath, { viewport: { width: 390, height: 1000 } })
     expect(await page.locator('svg.space-time').getAttribute('class')).toContain('space-time-narrow')
     const before = await arrival(page, 'lunch?, alan to ada')
@@ -103,7 +103,7 @@ describe('the logical clocks figure', () => {
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
   })
 
-  test('follows a finger without scrolling the page', async () => {
+  test('follows a finger without scrolling the page', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(clocksPath, { hasTouch: true, viewport: { width: 390, height: 1000 } })
     const before = await arrival(page, 'lunch?, alan to ada')
     const box = await event(page, 'ada receives ‘lunch?’ from alan').locator('.st-point').boundingBox()
@@ -120,7 +120,7 @@ describe('the logical clocks figure', () => {
     expect(await page.evaluate(() => window.scrollY)).toBe(scrolled)
   })
 
-  test('says which of two events happened first, or that they are concurrent', async () => {
+  test('says which of two events happened first, or that they are concurrent', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(clocksPath)
     await event(page, 'grace makes tea').click()
     expect(await page.locator('.st-legend').count()).toBe(1)
@@ -132,7 +132,7 @@ describe('the logical clocks figure', () => {
     expect(await page.locator('.st-stroke').count()).toBe(0)
   })
 
-  test('makes two events concurrent when the message between them comes too late', async () => {
+  test('makes two events concurrent when the message between them comes too late', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(clocksPath)
     await page.locator('.figure').focus()
     await page.keyboard.press('Escape')
@@ -143,7 +143,7 @@ describe('the logical clocks figure', () => {
     await expect.poll(() => sentence(page)).toContain('are concurrent')
   })
 
-  test('shows the timestamps of each kind of clock', async () => {
+  test('shows the timestamps of each kind of clock', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(clocksPath)
     const label = () => event(page, 'alan receives ‘fix’ from grace').locator('text').textContent()
     expect(await label()).toBe('4')
@@ -154,15 +154,19 @@ describe('the logical clocks figure', () => {
     expect(await page.locator('.st-clock-sentence').textContent()).toContain('Hybrid clocks agree')
   })
 
-  test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
-    for (const path of [clocksPath, faultsPath]) {
-      const page = await openFigure(path, { colorScheme })
-      expect(await violations(page, { within: '.figure' }), path).toEqual([])
-    }
-  })
+  test.each(['light', 'dark'] as const)(
+    'axe reports no violations in %s',
+    { tags: 'exhaustive' },
+    async (colorScheme) => {
+      for (const path of [clocksPath, faultsPath]) {
+        const page = await openFigure(path, { colorScheme })
+        expect(await violations(page, { within: '.figure' }), path).toEqual([])
+      }
+    },
+  )
 })
 
-describe('the logical clocks figure, by keyboard alone', () => {
+describe('the logical clocks figure, by keyboard alone', { tags: 'exhaustive' }, () => {
   test('moves the arrival of the focused arrow', async () => {
     const page = await openFigure(clocksPath)
     const name = 'note, ada to alan'
@@ -195,7 +199,7 @@ describe('the faults figure', () => {
   const counted = async (page: Page) => Number(await page.locator('.figure-counters dd').last().textContent())
   const scrub = (page: Page, toMs: number) => page.getByRole('slider', { name: 'Time' }).fill(`${toMs}`)
 
-  test('shows a run in which one request is counted twice', async () => {
+  test('shows a run in which one request is counted twice', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(faultsPath)
     expect(await sentence(page)).toContain('One request was counted twice')
     expect(await page.locator('.st-arrow.is-lost').count()).toBe(2)
@@ -217,7 +221,7 @@ describe('the faults figure', () => {
     expect(await counted(page)).toBe(before)
   })
 
-  test('holds replies until they are released', async () => {
+  test('holds replies until they are released', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(faultsPath)
     await press(page, 'A reliable network')
     await press(page, 'Pause')
@@ -232,7 +236,7 @@ describe('the faults figure', () => {
     expect((await counted(page)) - (await told(page))).toBeGreaterThan(1)
   })
 
-  test('reruns with a different seed or loss rate', async () => {
+  test('reruns with a different seed or loss rate', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(faultsPath)
     const picture = () =>
       page.locator('.st-head').evaluateAll((all) => all.map((head) => head.getAttribute('d')).join(' '))
@@ -245,7 +249,7 @@ describe('the faults figure', () => {
     await expect.poll(() => page.locator('.st-arrow.is-lost').count()).toBe(0)
   })
 
-  test('plays, steps and crashes by keyboard', async () => {
+  test('plays, steps and crashes by keyboard', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(faultsPath, { reducedMotion: 'reduce' })
     const time = async () => Number.parseInt((await page.locator('.clock-time').textContent()) ?? '', 10)
     await page.locator('.figure').focus()

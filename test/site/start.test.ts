@@ -71,7 +71,7 @@ test('a new reader sells a seat twice, fixes the rule, attacks it, and continues
   await page.waitForURL(/5\.1-election/)
 }, 120_000)
 
-test('Tab stops at a figure that has not loaded, and continues to its editor', async () => {
+test('Tab stops at a figure that has not loaded, and continues to its editor', { tags: 'exhaustive' }, async () => {
   const { page } = await book.open({ reducedMotion: 'reduce' })
   await settle(page, `${book.site.address}/`)
   const held = new Promise<Route>((resolve) => void page.route('**/RuleFigure*', resolve))

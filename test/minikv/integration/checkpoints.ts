@@ -38,14 +38,19 @@ export function testCheckpoints(...parts: readonly (number | string)[]): void {
   })
 
   describe.for(checkpoints.map(({ id }) => id))('checkpoint %s', { timeout: 900_000 }, (id) => {
-    test('our code passes its checks and all earlier ones', async () => {
-      const folder = folderWith(programAfter(root, id))
-      for (const options of runsFor(findStep(id))) {
-        const { checks } = await checkStep({ folder, ...options, requiresAims: true })
-        expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
-        expect(checks.flatMap(({ warning }) => warning ?? [])).toEqual([])
-        expect(isCheckOf(checks[0] ?? expect.unreachable(), options.step)).toBe(true)
-      }
+    const expectToPass = async (options: Omit<CheckOptions, 'folder'>) => {
+      const { checks } = await checkStep({ folder: folderWith(programAfter(root, id)), ...options, requiresAims: true })
+      expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
+      expect(checks.flatMap(({ warning }) => warning ?? [])).toEqual([])
+      expect(isCheckOf(checks[0] ?? expect.unreachable(), options.step)).toBe(true)
+    }
+
+    // The finished program also runs all earlier checks.
+    test('our code passes with one seed', () =>
+      expectToPass({ step: id, only: id !== CHECKPOINTS.at(-1)?.id, seed: 1 }))
+
+    test('our code passes its checks and all earlier ones', { tags: 'exhaustive' }, async () => {
+      for (const options of runsFor(findStep(id))) await expectToPass(options)
     })
 
     test('the code before it fails one of its checks', async () => {

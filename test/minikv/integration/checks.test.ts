@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { checkStep } from '#minikv-checks/check.node'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
 const checkInWarmWorker = checkStepInWarmWorker()
@@ -29,7 +30,9 @@ async function failureOf(options: Parameters<typeof checkStep>[0]) {
   return failure
 }
 
-test('a store with synchronous calls, snapshots and group commit passes steps 1a to 4b', async () => {
+test('a store with synchronous calls, snapshots and group commit passes steps 1a to 4b', {
+  tags: 'exhaustive',
+}, async () => {
   const { passed, checks } = await checkStep({ folder: original, step: '4b' })
   expect(checks.filter(({ state }) => state !== 'passed')).toEqual([])
   expect([...new Set(checks.map(({ step }) => step))]).toEqual(['4b', '1a', '1b', '2a', '2b', '3a', '3b', '4a'])
@@ -37,7 +40,9 @@ test('a store with synchronous calls, snapshots and group commit passes steps 1a
   expect(checks.flatMap(({ warning }) => warning ?? [])).toEqual([expect.stringMatching(/ioredis gives up.*HELLO/s)])
 })
 
-test('a store with a synchronous log, which records each start and exits at once on damage, passes steps 1a to 4b', async () => {
+test('a store with a synchronous log, which records each start and exits at once on damage, passes steps 1a to 4b', {
+  tags: 'exhaustive',
+}, async () => {
   let folder = original
   for (const [text, replacement] of [
     ['const LIMIT =', "import { append, replay } from './log.ts'\nconst LIMIT ="],
@@ -51,7 +56,7 @@ test('a store with a synchronous log, which records each start and exits at once
   expect(passed).toBe(true)
 })
 
-test.for([
+gateRuns('has no checksum', 'decodes a chunk', 'syncs for each', 'changes its data').for([
   ['2a', 'empties a damaged file', 'process.exitCode = 1', 'fs.truncateSync(file); process.exit(1)', 'has changed'],
   ['3b', 'syncs for each chunk', 'setImmediate(flush)', 'flush()', 'from 50 clients'],
   ['3b', 'collects writes only until a microtask', 'setImmediate(flush)', 'queueMicrotask(flush)', 'from 50 clients'],
@@ -79,7 +84,7 @@ test.for([
   expect(failure.text).toContain(promise)
 })
 
-test.for([
+gateRuns('a syntax error', 'an exception').for([
   ['a synchronous loop', 'for (;;) Math.sqrt(2)', 'endless loop'],
   ['a loop of microtasks', 'void (async () => { for (;;) await null })()', 'endless loop'],
   ['an exception', 'setTimeout(() => JSON.parse("{"))', 'crashed: SyntaxError'],

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -67,17 +68,20 @@ const MISTAKES = [
   ['6c', 'exits without draining', /rolling restart/, 1, 'server.ts', '[closed,', '[null,'],
 ] as const
 
-test.for(MISTAKES)('step %s fails a node that %s', async ([step, , names, seed, file, text, replacement]) => {
-  const folder = copyWith(file, text, replacement)
-  const pinned = process.env.ANY_SEED ? undefined : seed
-  const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
-  const failure = checks.find(({ state }) => state === 'failed')?.failure
-  expect.soft(failure?.seed).toBe(seed)
-  expect(failure?.text).toMatch(
-    /^Broken promise: (a term has|an acknowledged|the cluster behaves|a command applies|a follower retries|a node that stops)/,
-  )
-  expect(failure?.text.split('\n').length).toBeLessThanOrEqual(16)
-})
+gateRuns('5a', 'truncates', '5c', '5d', '6a', '6b', '6c').for(MISTAKES)(
+  'step %s fails a node that %s',
+  async ([step, , names, seed, file, text, replacement]) => {
+    const folder = copyWith(file, text, replacement)
+    const pinned = process.env.ANY_SEED ? undefined : seed
+    const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
+    const failure = checks.find(({ state }) => state === 'failed')?.failure
+    expect.soft(failure?.seed).toBe(seed)
+    expect(failure?.text).toMatch(
+      /^Broken promise: (a term has|an acknowledged|the cluster behaves|a command applies|a follower retries|a node that stops)/,
+    )
+    expect(failure?.text.split('\n').length).toBeLessThanOrEqual(16)
+  },
+)
 
 // Our leader has one append in flight, so too few late answers exist in this check for a client to see the damage.
 test('step 5b fails a node that counts an answer of an earlier term, by its published state', async () => {
@@ -93,13 +97,16 @@ test('step 5b fails a node that counts an answer of an earlier term, by its publ
   expect(checks[0]?.failure?.text).toMatch(/^Broken promise: a leader's match index/)
 })
 
-test('a node with a much longer election timeout passes step 5a', async () => {
+test('a node with a much longer election timeout passes step 5a', { tags: 'exhaustive' }, async () => {
   const folder = copyWith('election.ts', 'ELECTION_TIMEOUT_MS * (', '1_000 * (')
   const { checks } = await checkStep({ folder, step: '5a', only: true })
   expect(checks.filter(({ state }) => state !== 'passed')).toEqual([])
 })
 
-test('the search of step 5c fails a node that compares only the lengths of logs, and its seed repeats that', async () => {
+test('the search of step 5c fails a node that compares only the lengths of logs, and its seed repeats that', {
+  tags: 'exhaustive',
+  timeout: 300_000,
+}, async () => {
   const folder = copyWith('election.ts', COMPARE_LOGS, 'false')
   const options = { folder, step: '5c', only: true, names: /hits the last recovery/ } as const
   const failureOf = async (seed?: number) =>
@@ -108,4 +115,4 @@ test('the search of step 5c fails a node that compares only the lengths of logs,
   expect(failure?.text).toMatch(/^Broken promise: (an acknowledged|the cluster behaves)/)
   expect(failure?.seed, 'a run that follows others').toBeGreaterThan(1)
   expect((await failureOf(failure?.seed))?.text).toBe(failure?.text)
-}, 300_000)
+})

@@ -7,6 +7,7 @@ import type { Sim } from 'quorum/sim'
 import { expect, test } from 'vitest'
 import { isOtherCluster } from '#minikv/cluster-id'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { onceInClient } from '../../harness/simulate-once.ts'
 import { sharedRelease } from '../../released/checkout.ts'
 import { passingRun } from '../../sim/single-run.ts'
@@ -30,7 +31,7 @@ async function ask(host: string, line: string): Promise<string> {
   return String(await once(socket, 'data')).trim()
 }
 
-test.for([
+gateRuns().for([
   ['both new nodes', []],
   ['one of two new nodes', ['--join']],
 ] as const)('a cluster keeps its data and its members if %s lacked --join', SLOW, ([, flagsOfC]) =>
@@ -54,7 +55,10 @@ test.for([
   ),
 )
 
-test('two nodes that lacked --join can be added, if the operator follows the advice', SLOW, async () => {
+test('two nodes that lacked --join can be added, if the operator follows the advice', {
+  ...SLOW,
+  tags: 'exhaustive',
+}, async () => {
   const timeline = await passingRun((sim) => {
     start(sim, root, 'a', 'a')
     const strays = ['b', 'c'].map((id) => ({ id, args: start(sim, root, id, 'abc') }))
@@ -79,7 +83,7 @@ test('a log without a cluster ID accepts only a cluster whose first members it k
   expect(['a,b,c', 'a,d,e', undefined].filter((id) => isOtherCluster(id, membership))).toEqual(['a,d,e'])
 })
 
-test.for(['ac', 'bd'])(
+gateRuns().for(['ac', 'bd'])(
   'each node can replace the one before it, if %s run release 0.6.0',
   SLOW,
   async (old, context) => {

@@ -1,7 +1,8 @@
 /** The checks of step 7e on our program with designs that look right. */
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -102,7 +103,7 @@ const MISTAKES: readonly Mistake[] = [
   },
 ]
 
-test.for(MISTAKES)('step 7e fails a node that $mistake', async ({ names, edits, says }) => {
+gateRuns().for(MISTAKES)('step 7e fails a node that $mistake', async ({ names, edits, says }) => {
   const folder = folderWith(programAfter(root, '7e'), edits)
   const { checks } = await checkStep({ folder, step: '7e', only: true, names, skipsShrinking: true })
   const text = checks.find(({ state }) => state === 'failed')?.failure?.text.replaceAll(/\s+/g, ' ')

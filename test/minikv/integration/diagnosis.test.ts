@@ -7,6 +7,7 @@ import { isBefore } from '#minikv-checks/step-order'
 import { openShortRun } from '../../../.vitepress/theme/replay/run.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -40,14 +41,18 @@ test('a broken rule is reported in its turn, and the replay opens there', async 
   ).toEqual([])
 })
 
-test('without published state, a false NOTDONE is named, and the replay opens at the wrong reply', async () => {
+test('without published state, a false NOTDONE is named, and the replay opens at the wrong reply', {
+  tags: 'exhaustive',
+}, async () => {
   const alwaysNotDone: Edit = ['retry.ts', "'UNCERTAIN'", "'NOTDONE'"]
   const { prose, opening } = await failureOf('6b', /no NOTDONE/, alwaysNotDone, PUBLISHES_NOTHING)
   expect(prose).toMatch(/It fits if INCR n at \w took effect, which got NOTDONE/)
   expect(opening).toMatchObject({ cited: expect.stringContaining('GET n → "1"') })
 })
 
-test('a command that hangs is listed and cited with the others that are unanswered', async () => {
+test('a command that hangs is listed and cited with the others that are unanswered', {
+  tags: 'exhaustive',
+}, async () => {
   const { prose, replay } = await failureOf('6a', /true reply/, [
     'request.ts',
     'DEADLINE_MS = 4_000',
@@ -61,7 +66,7 @@ const CLEARS_VOTE = "case 'append': this.state.setTerm(term, null)"
 const HALF_PARSED =
   "if (input.length > 0) setImmediate(() => JSON.parse(input.toString('latin1', 13)))\n} catch (error) {"
 
-test.for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
+gateRuns().for<readonly [string, string, RegExp, readonly Edit[], RegExp, string]>([
   [
     'a malformed state',
     '5a',

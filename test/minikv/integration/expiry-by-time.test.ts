@@ -1,4 +1,5 @@
 /** Checkpoint 7a.5 on a design without sessions: a patch makes the IDs of 0.5.0's minikv expire by the times in its log. */
+// @module-tag exhaustive
 import { execFileSync } from 'node:child_process'
 import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

@@ -21,7 +21,9 @@ async function failureOf(step: string, file: string, text: string, replacement: 
   return checks.find(({ state }) => state === 'failed')?.failure?.text.replace(/\s+/g, ' ')
 }
 
-test('a leader whose previousIndex is one too high fails with the rejections that it keeps getting', async () => {
+test('a leader whose previousIndex is one too high fails with the rejections that it keeps getting', {
+  tags: 'exhaustive',
+}, async () => {
   const failure = await failureOf(
     '5b.5',
     'progress.ts',
@@ -38,6 +40,6 @@ test('a leader that sends two appends for each reply fails within a simulated se
   expect(failure).toMatch(/do not flood each other .* messages \(.* KB\) in \d{1,3} ms/)
 })
 
-test('a heartbeat every millisecond is not a flood', async () => {
+test('a heartbeat every millisecond is not a flood', { tags: 'exhaustive' }, async () => {
   expect(await failureOf('5b.4', 'raft.ts', 'HEARTBEAT_MS = 100', 'HEARTBEAT_MS = 1')).toBeUndefined()
 })

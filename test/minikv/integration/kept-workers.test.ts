@@ -22,7 +22,9 @@ async function check(code: string, options: Partial<CheckOptions> = {}): Promise
   return checks.find(({ state }) => state === 'failed')?.failure?.text
 }
 
-test('kept workers check each new version of a program, also after an endless loop', async () => {
+test('kept workers check each new version of a program, also after an endless loop', {
+  tags: 'exhaustive',
+}, async () => {
   expect(await check('throw new Error("first version")')).toContain('first version')
   expect(await check('')).toBeUndefined()
   expect(await check('for (;;);')).toContain('endless loop')
@@ -36,7 +38,7 @@ test('a signal cancels the jobs of kept workers, which then check the next versi
   expect(await check('throw new Error("next version")')).toContain('next version')
 })
 
-test('kept workers recover if their temporary folder is deleted', async () => {
+test('kept workers recover if their temporary folder is deleted', { tags: 'exhaustive' }, async () => {
   expect(await check('')).toBeUndefined()
   rmSync(workers.scratch, { recursive: true })
   expect(await check('')).toBeUndefined()

@@ -15,6 +15,7 @@ import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { SOURCE } from '../../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { storeOutcome } from '../../../chapters/commands/progress.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 const book = join(import.meta.dirname, '../../..')
@@ -83,14 +84,14 @@ test('without progress, it runs each check once up to the first failure, and the
   expect([second.step, await checksOf(second.jobs)]).toEqual(['1b', failing])
 })
 
-test('it finds the steps that the program passes beyond its records', async () => {
+test('it finds the steps that the program passes beyond its records', { tags: 'exhaustive' }, async () => {
   writeFiles(join(root, MINE), programAfter(book, '1b'))
   recordPassesUpTo('1a')
   const { step, jobs } = await search()
   expect([step, await checksOf(jobs)]).toEqual(['1b', [...(await checksIn('1b')), (await checksIn('2a'))[0]]])
 })
 
-test.for([
+gateRuns().for([
   ['1a', '1a'],
   ['1a.2', undefined],
 ] as const)('it does not trust the records of other code, if the program is back at %s', async ([id, expected]) => {
@@ -101,13 +102,16 @@ test.for([
   expect((await search()).step).toBe(expected)
 })
 
-test.for([{}, { release: '0.6.1' }])("it does not trust the passes of another release's checks: %o", async (origin) => {
-  writeFiles(join(root, MINE), programAfter(book, '1a'))
-  const outcome = { state: 'passed', passed: 1, failed: 0, files: fingerprintOfMine(root), ...origin } as const
-  for (const key of PROGRESS_KEYS) storeOutcome(root, key, outcome, console.warn)
-  expect((await search()).step).toBe('1a')
-  expect((await search()).lines[1]).toBe('This code has already passed the steps up to 1a.3.')
-})
+gateRuns().for([{}, { release: '0.6.1' }])(
+  "it does not trust the passes of another release's checks: %o",
+  async (origin) => {
+    writeFiles(join(root, MINE), programAfter(book, '1a'))
+    const outcome = { state: 'passed', passed: 1, failed: 0, files: fingerprintOfMine(root), ...origin } as const
+    for (const key of PROGRESS_KEYS) storeOutcome(root, key, outcome, console.warn)
+    expect((await search()).step).toBe('1a')
+    expect((await search()).lines[1]).toBe('This code has already passed the steps up to 1a.3.')
+  },
+)
 
 test('it runs no check of a program that has passed them all', async () => {
   writeFiles(join(root, MINE), programAfter(book, LAST_STEP.id))
@@ -115,7 +119,7 @@ test('it runs no check of a program that has passed them all', async () => {
   expect(await search()).toMatchObject({ step: LAST_STEP.id, jobs: [] })
 })
 
-test('after Ctrl+C, it continues with the next checkpoint', async () => {
+test('after Ctrl+C, it continues with the next checkpoint', { tags: 'exhaustive' }, async () => {
   writeFiles(join(root, MINE), programAfter(book, '1a'))
   const controller = new AbortController()
   const interrupt = (line: string) => line.includes('1a.2 passes') && controller.abort(new Error('interrupted'))

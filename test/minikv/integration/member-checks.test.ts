@@ -1,7 +1,8 @@
 /** The checks of steps 7b to 7d on our program with the mistakes that are hardest to expose. */
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -139,11 +140,14 @@ const MISTAKES: readonly Mistake[] = [
   },
 ]
 
-test.for(MISTAKES)('checkpoint $step fails a node that $mistake', async ({ step, names, seed, edits, promise }) => {
-  const folder = folderWith(programAfter(root, '7d.7'), [...edits, PUBLISH_NOTHING])
-  const pinned = process.env.ANY_SEED ? undefined : seed
-  const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
-  const failure = checks.find(({ state }) => state === 'failed')?.failure
-  expect.soft(failure?.seed).toBe(seed)
-  expect(failure?.text.split('\n')[0]).toBe(`Broken promise: ${promise}.`)
-})
+gateRuns('7c.1', '7d.3').for(MISTAKES)(
+  'checkpoint $step fails a node that $mistake',
+  async ({ step, names, seed, edits, promise }) => {
+    const folder = folderWith(programAfter(root, '7d.7'), [...edits, PUBLISH_NOTHING])
+    const pinned = process.env.ANY_SEED ? undefined : seed
+    const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
+    const failure = checks.find(({ state }) => state === 'failed')?.failure
+    expect.soft(failure?.seed).toBe(seed)
+    expect(failure?.text.split('\n')[0]).toBe(`Broken promise: ${promise}.`)
+  },
+)

@@ -1,10 +1,11 @@
 /** Given code relies only on the clauses, so other files that keep them make a correct program too. */
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { stageOf } from '#minikv-checks/step-order'
 import { isOptional } from '../../../chapters/commands/minikv/find-step.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { otherCoreAt } from '../other-core/files.ts'
 import { coreChecker } from './core-programs.ts'
 
@@ -12,7 +13,7 @@ const check = coreChecker()
 const ends = new Map(CHECKPOINTS.filter((each) => !isOptional(each)).map(({ stage, id }) => [stage, id]))
 
 /** It runs the stage's own checks with one seed. `MINIKV_SEEDS=all` runs all checks so far, with every seed. */
-test.for([...ends])(
+gateRuns('2b', '3b', '4b', '5d').for([...ends])(
   "the second set of the reader's files passes stage %i",
   { timeout: 900_000 },
   async ([stage, step]) => {

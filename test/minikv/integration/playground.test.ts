@@ -15,6 +15,7 @@ import { runRequest } from '../../../chapters/commands/minikv/playground.ts'
 import { formatEnding } from '../../../chapters/commands/minikv/print.ts'
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { type PlaygroundSite, startPlaygroundSite } from '../playground-site.ts'
 
 let site: PlaygroundSite
@@ -75,7 +76,7 @@ describe('the route', () => {
 })
 
 describe('a program', () => {
-  test.for([
+  gateRuns().for([
     ["doesn't compile", 'const = 1', /^The program cannot be loaded.*at main\.ts:1/s],
     ['loops', '\nfor (;;);', /^The program is in an endless loop.*at main\.ts:2/s],
     ['never waits', 'const spin = () => setImmediate(spin)\nspin()', /^Broken promise: the program waits when/],
@@ -103,7 +104,9 @@ describe('a program', () => {
     expect(run.states.map(({ condition }) => condition)).toEqual(['up', 'down', 'up'])
   })
 
-  test("that prints only an exception's message before it exits is shown the place", async () => {
+  test("that prints only an exception's message before it exits is shown the place", {
+    tags: 'exhaustive',
+  }, async () => {
     saveMain('try {\n  null.length\n} catch (error) {\n  console.error(error.message)\n  process.exit(1)\n}')
     const { lines } = await runOf({ step: '1a', program: 'mine' })
     expect(lines.map(({ text }) => text).join('\n')).toMatch(/Cannot read properties of null.*main\.ts:2/)
@@ -117,7 +120,7 @@ describe('a program', () => {
     expect(lines[0]?.text).toBe(`${'<b> '.padEnd(LIMITS.lineLength - 1, 'x')}…`)
   })
 
-  test('that elects no leader gets a notice that the situation was not reached', async () => {
+  test('that elects no leader gets a notice that the situation was not reached', { tags: 'exhaustive' }, async () => {
     saveMain(
       "import { createServer } from 'node:net'\ncreateServer((socket) => socket.on('error', () => {})).listen(6401)",
     )
@@ -129,7 +132,9 @@ describe('a program', () => {
   })
 })
 
-test('a run that takes too long is stopped, a withdrawn one is skipped, and a closed playground starts none', async () => {
+test('a run that takes too long is stopped, a withdrawn one is skipped, and a closed playground starts none', {
+  tags: 'exhaustive',
+}, async () => {
   const playground = new Playground(1)
   onTestFinished(() => playground.close())
   const play = { request: { step: '6c', program: 'ours', untilMs: LIMITS.durationMs } } as const
@@ -139,7 +144,9 @@ test('a run that takes too long is stopped, a withdrawn one is skipped, and a cl
   await expect(runRequest(root, playground, play)).rejects.toThrow('the playground is closed')
 })
 
-test('a run that is withdrawn while its program blocks does not hold up the next one', async () => {
+test('a run that is withdrawn while its program blocks does not hold up the next one', {
+  tags: 'exhaustive',
+}, async () => {
   const playground = new Playground(2 ** 30)
   onTestFinished(() => playground.close())
   const play = { request: { ...PING, program: 'mine' } } as const
@@ -173,7 +180,9 @@ describe('a single program', () => {
     expect((await demo('2a', 'power-failure')).flags).toEqual([])
   })
 
-  test('loses a write that it has not acknowledged, if the power fails during the sync', async () => {
+  test('loses a write that it has not acknowledged, if the power fails during the sync', {
+    tags: 'exhaustive',
+  }, async () => {
     const faults = [
       { kind: 'power-failure', afterMs: 5 },
       { kind: 'restart', afterMs: 50 },
@@ -183,13 +192,13 @@ describe('a single program', () => {
     expect([replies(run), run.flags]).toEqual([['(nil)'], []])
   })
 
-  test('finds a flipped bit, and may then exit', async () => {
+  test('finds a flipped bit, and may then exit', { tags: 'exhaustive' }, async () => {
     const run = await demo('2a', 'flipped-bit')
     expect(run.files.at(-1)?.files[0]?.bytes).toContain('"101"')
     expect([run.states.at(-1)?.condition, run.flags]).toEqual(['down', []])
   })
 
-  test('without checksums is flagged for serving a flipped bit', async () => {
+  test('without checksums is flagged for serving a flipped bit', { tags: 'exhaustive' }, async () => {
     const { flags } = await demo('2a.2', 'flipped-bit', 'before')
     expect(flags).toMatchObject([{ seen: expect.stringMatching(/^GET balance returned "101"/) }])
   })
@@ -220,7 +229,7 @@ describe('a cluster', () => {
     typed('GET x', 9_000),
   ]
 
-  test('is the same before an action, with and without it', async () => {
+  test('is the same before an action, with and without it', { tags: 'exhaustive' }, async () => {
     const upTo = (count: number) =>
       runOf({ step: '6c', situation: 'replication', untilMs: 10_000, actions: ACTIONS.slice(0, count) })
     const whole = await upTo(ACTIONS.length)
@@ -251,12 +260,12 @@ describe('a cluster', () => {
     expect(later.find(({ isVote }) => isVote)).toMatchObject({ term: expect.any(Number) })
   })
 
-  test('is flagged for forgetting at a restart only from step 5c on', async () => {
+  test('is flagged for forgetting at a restart only from step 5c on', { tags: 'exhaustive' }, async () => {
     expect((await demo('5b', 'restart-all')).flags).toEqual([])
     expect((await demo('5c', 'restart-all', 'before')).flags).not.toEqual([])
   })
 
-  test.for([
+  gateRuns().for([
     ['5b.3', 'cut-off-leader', /behaves like one store/],
     ['5b.7', 'stale-candidate', /as recent as its own|has every committed entry/],
   ] as const)('without the rule of %s is flagged in the situation %s', async ([step, situation, promise]) => {
@@ -266,14 +275,14 @@ describe('a cluster', () => {
     expect((await demo(step, situation)).flags).toEqual([])
   })
 
-  test('shows the published state that breaks a rule at the time of its flag', async () => {
+  test('shows the published state that breaks a rule at the time of its flag', { tags: 'exhaustive' }, async () => {
     const { flags, states } = await demo('5b.7', 'stale-candidate', 'before')
     const state = states.findLast(({ atMs }) => atMs <= (flags[0]?.atMs ?? 0))
     expect(state).toMatchObject({ atMs: flags[0]?.atMs, term: 2, votedFor: expect.any(String), firstIndex: 1 })
     expect(flags[0]?.lesson).toMatch(/#rule-recent-log$/)
   })
 
-  test('answers both commands of the situation "retry" only with retries', async () => {
+  test('answers both commands of the situation "retry" only with retries', { tags: 'exhaustive' }, async () => {
     expect(replies(await demo('6b', 'retry')).at(-1)).toBe('"2"')
     expect(replies(await demo('6b', 'retry', 'before'))).toContainEqual(expect.stringMatching(/UNCERTAIN/))
   })
@@ -289,7 +298,7 @@ describe('in stage 7, a cluster', () => {
     site.save(files)
   }
 
-  test('applies a retry twice, until its snapshots have the IDs', async () => {
+  test('applies a retry twice, until its snapshots have the IDs', { tags: 'exhaustive' }, async () => {
     const before = await demo('7a.4', 'snapshot-retry', 'before')
     expect(before.flags).toMatchObject([{ seen: expect.stringMatching(/^GET n returned "2"/) }])
     expect((await demo('7a.4', 'snapshot-retry')).flags).toEqual([])
@@ -303,13 +312,13 @@ describe('in stage 7, a cluster', () => {
     expect(last?.snapshotIndex).toBeGreaterThan(down?.commitIndex ?? Infinity)
   })
 
-  test('replaces a lost node', async () => {
+  test('replaces a lost node', { tags: 'exhaustive' }, async () => {
     const { states } = await demo('7d.5', 'replace-node')
     const members = states.filter(({ node }) => node === 'd').map((state) => state.members?.join(''))
     expect([members.find((each) => each !== undefined), members.at(-1)]).toEqual(['', 'abd'])
   })
 
-  test('elects another leader after the first has removed itself', async () => {
+  test('elects another leader after the first has removed itself', { tags: 'exhaustive' }, async () => {
     const run = await demo('7d.7', 'remove-leader')
     const [first, ...later] = new Set(run.states.filter(({ role }) => role === 'leader').map(({ node }) => node))
     expect([replies(run), later.length]).toEqual([['OK', 'OK', 'OK'], 1])
@@ -318,20 +327,20 @@ describe('in stage 7, a cluster', () => {
     )
   })
 
-  test('is flagged if a node exits after a removal', async () => {
+  test('is flagged if a node exits after a removal', { tags: 'exhaustive' }, async () => {
     const files = new Map(programAfter(root, '7d.7'))
     const exits = 'if (this.#state.memberIds.length < 3) process.exit(1)\n$&'
     site.save(files.set('replica.ts', files.get('replica.ts')?.replace('this.#context.onStatus(', exits) ?? ''))
     expect((await demo('7d.7', 'remove-member', 'mine')).flags[0]?.promise).toBe('the program keeps running')
   })
 
-  test('is asked to publish logStart, and not accused of dropping entries', async () => {
+  test('is asked to publish logStart, and not accused of dropping entries', { tags: 'exhaustive' }, async () => {
     saveWithout('7a.3', 'logStart')
     const { flags } = await demo('7a.3', 'snapshot', 'mine')
     expect(flags).toMatchObject([{ promise: 'the published state says where the log starts' }])
   })
 
-  test('is asked to publish members, and not accused of committing too early', async () => {
+  test('is asked to publish members, and not accused of committing too early', { tags: 'exhaustive' }, async () => {
     saveWithout('7d.5', 'members')
     const actions = [...SITUATIONS['replace-node'].demo, { kind: 'kill', node: 'follower', afterMs: 3_000 } as const]
     const run = await runOf({
@@ -345,7 +354,7 @@ describe('in stage 7, a cluster', () => {
 })
 
 describe('our program', () => {
-  test.for(Object.entries(SITUATIONS))(
+  gateRuns().for(Object.entries(SITUATIONS))(
     'reaches the situation %s, and breaks no promise',
     async ([situation, { mode, demo }]) => {
       const ids = Object.keys(SITUATIONS)
@@ -356,12 +365,12 @@ describe('our program', () => {
     },
   )
 
-  test.for([...playgroundsOfPages(root)])('can be recorded as %s', async ([, { request }]) => {
+  gateRuns().for([...playgroundsOfPages(root)])('can be recorded as %s', async ([, { request }]) => {
     expect((await runOf(request)).notices).toEqual([])
   })
 })
 
-test.for(['2b', '5c'])(
+gateRuns().for(['2b', '5c'])(
   'a failed check of step %s fails in the same way, and passes on the fixed program',
   async (step) => {
     site.save(programBefore(root, step))

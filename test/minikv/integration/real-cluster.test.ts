@@ -36,7 +36,7 @@ test('no acknowledged write is lost while all nodes are replaced, and some are k
   expect(output()).toMatch(/the leader, is removed.*back from [d-g], [d-g] and [d-g].*Nothing was lost in 3 random/s)
 })
 
-test('Ctrl+C ends a replacement without an error, and deletes its folder', async (context) => {
+test('Ctrl+C ends a replacement without an error, and deletes its folder', { tags: 'exhaustive' }, async (context) => {
   notOnWindows(context, 'has no signals')
   const { child, closed, output, leftOver } = replace()
   await vi.waitUntil(() => output().endsWith('is the leader.\n'), 60_000)

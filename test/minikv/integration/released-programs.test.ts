@@ -1,10 +1,11 @@
 /** A reader who typed in a release's minikv still passes that release's steps with today's checks. */
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { sharedRelease } from '../../released/checkout.ts'
-import { sampleOfReleases } from '../../released/sample.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
+/** Newest first. */
 const PROGRAMS = [
   { version: '0.7.0', commit: '20aec6e5', step: '7e' },
   { version: '0.6.0', commit: '10cce884', step: '7e' },
@@ -15,7 +16,7 @@ const PROGRAMS = [
 const checkStep = checkStepInWarmWorker()
 const seed = process.env.MINIKV_SEEDS === 'all' ? undefined : 1
 
-test.for(sampleOfReleases(PROGRAMS))(
+gateRuns().for(PROGRAMS)(
   'the finished minikv of $version passes step $step and all earlier ones',
   { timeout: 900_000 },
   async ({ version, commit, step }, context) => {

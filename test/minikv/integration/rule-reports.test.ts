@@ -1,15 +1,16 @@
 /** Mistakes that no client sees in these runs, and that a rule reports in their turn. */
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
 const checkStep = checkStepInWarmWorker()
 const folderWith = programFolder()
 
-test.for([
+gateRuns().for([
   {
     mistake: 'saves no vote with its snapshot',
     step: '7a.3',

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { type CheckOptions, checkStep, Workers } from '#minikv-checks/check.node'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 
 const original = (name: string) => readFileSync(join(import.meta.dirname, '../other-design', name), 'utf8')
 const FIRST_CHECK = { step: '1a', only: true, filter: 'value of the last SET', seed: 1 }
@@ -47,7 +48,7 @@ test('CommonJS, JSON, files beside main.ts, import.meta and much logging work as
   expect(await check(code, files)).toBeUndefined()
 })
 
-test.for<[string, Files]>([
+gateRuns().for<[string, Files]>([
   ['a variable that another module changes', { 'a.ts': 'export let value = 0\nexport const update = () => value++' }],
   [
     'a variable that is exported through a third module',
@@ -135,7 +136,7 @@ test('fetch reaches its server in every run, with a new pool for each process', 
   expect(await check(code, {}, { step: '1a', only: true, seed: 1 })).toBeUndefined()
 })
 
-test.for<[string, string, Files, string, string | undefined]>([
+gateRuns().for<[string, string, Files, string, string | undefined]>([
   [
     'a missing export of Node',
     "import { exists } from 'node:fs/promises'; export const use = () => exists",

@@ -1,8 +1,9 @@
 /** The checks of steps 7a and 7b on our program with mistakes that only a well-timed fault exposes. */
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { isBefore } from '#minikv-checks/step-order'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -64,16 +65,20 @@ const MISTAKES = [
   ['7b.1', 'keeps its old keys', /follower's keys/, 1, 'state-machine.ts', 'this.store = new Store()', ''],
 ] as const
 
-test.for(MISTAKES)('checkpoint %s fails a program that %s', { timeout: 120_000 }, async (mistake) => {
-  const [step, , names, seed, file, text, replacement] = mistake
-  const options = { folder: copyWith(step, file, text, replacement), step, only: true, names, skipsShrinking: true }
-  const { checks } = await checkStep({ ...options, ...(!process.env.ANY_SEED && { seed }) })
-  const failure = checks.find(({ state }) => state === 'failed')?.failure
-  expect.soft(failure?.seed).toBe(seed)
-  expect(failure?.text.replaceAll('\n', ' ')).toContain('No order of the commands explains that.')
-})
+gateRuns('7a.2', 'keeps its old keys').for(MISTAKES)(
+  'checkpoint %s fails a program that %s',
+  { timeout: 120_000 },
+  async (mistake) => {
+    const [step, , names, seed, file, text, replacement] = mistake
+    const options = { folder: copyWith(step, file, text, replacement), step, only: true, names, skipsShrinking: true }
+    const { checks } = await checkStep({ ...options, ...(!process.env.ANY_SEED && { seed }) })
+    const failure = checks.find(({ state }) => state === 'failed')?.failure
+    expect.soft(failure?.seed).toBe(seed)
+    expect(failure?.text.replaceAll('\n', ' ')).toContain('No order of the commands explains that.')
+  },
+)
 
-test.for([
+gateRuns().for([
   [
     '7a.2',
     /failed write or sync/,

@@ -90,7 +90,7 @@ describe('npm run box-office', { timeout: 120_000 }, () => {
     expect((await once(viewer, 'close'))[0]).toBe(1009)
   })
 
-  test('names a busy port, and suggests another', () => {
+  test('names a busy port, and suggests another', { tags: 'exhaustive' }, () => {
     const { port } = new URL(boxOffice.address)
     const { status, stderr } = spawnSync(process.execPath, [...BOX_OFFICE, '--port', port], { encoding: 'utf8' })
     expect(stderr).toContain(`Port ${port} is in use`)
@@ -114,7 +114,7 @@ describe('npm run box-office', { timeout: 120_000 }, () => {
     await expect.poll(boxOffice.status, PATIENCE).toMatchObject({ tally: { tickets: tickets + 2 } })
   })
 
-  test('shows a paused shop as not answering, until it continues', async (context) => {
+  test('shows a paused shop as not answering, until it continues', { tags: 'exhaustive' }, async (context) => {
     if (process.platform === 'win32') context.skip('Windows has no SIGSTOP')
     const shop = async () => (await boxOffice.status()).shops[0]
     const pid = Number((await shop())?.pid)
@@ -137,7 +137,10 @@ describe('npm run box-office', { timeout: 120_000 }, () => {
   })
 })
 
-test('400 customers who retry all get a final reply, and the tally agrees', { timeout: 180_000 }, async () => {
+test('400 customers who retry all get a final reply, and the tally agrees', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   const rushed = await startBoxOffice()
   onTestFinished(() => rushed.stop())
   const buy = async (index: number): Promise<number> => {
@@ -158,7 +161,10 @@ test('400 customers who retry all get a final reply, and the tally agrees', { ti
   await expect.poll(rushed.status, PATIENCE).toMatchObject({ tally })
 })
 
-test('with mine, the box office runs the parts that pass, and says which', { timeout: 300_000 }, async () => {
+test('with mine, the box office runs the parts that pass, and says which', {
+  tags: 'exhaustive',
+  timeout: 300_000,
+}, async () => {
   const { root, remove } = copyProject()
   onTestFinished(remove)
   const solution = readFileSync(join(root, 'solutions/07-key-value-service/purchase.node.ts'), 'utf8')

@@ -2,8 +2,9 @@
 import { spawnSync } from 'node:child_process'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 const CONFIG = { test: { projects: [{ test: { name: 'site', globals: true, pool: 'threads' } }] } }
@@ -13,7 +14,7 @@ fs.writeFileSync('seen', '')
 `
 const FLAKY = "test('flaky', () => expect(isFirst).toBe(false))"
 
-test.for([
+gateRuns('passes in t', 'fails twice').for([
   ['a test that passes in the repeat', 0, ''],
   ['a test that fails twice', 1, "test('broken', () => expect.fail())"],
   ['a failed test that the repeat skips', 1, "test('skipped', ({ skip }) => (isFirst ? expect.fail() : skip()))"],

@@ -7,6 +7,7 @@ import { checkTypes } from '../../../chapters/commands/exercise-runner/type-erro
 import { findExercise, readBook } from '../../../chapters/commands/exercises.ts'
 import { progressFile } from '../../../chapters/commands/progress.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const mine = 'chapters/01-message-passing/channel.ts'
@@ -53,7 +54,9 @@ describe('npm run check', { timeout: 120_000 }, () => {
     expect(JSON.parse(clone.read(progressFile)).exercises['1.1'].state).toBe('passed')
   })
 
-  test('shows the output of a failed check before that of a passing one, and says what it has cut', () => {
+  test('shows the output of a failed check before that of a passing one, and says what it has cut', {
+    tags: 'exhaustive',
+  }, () => {
     clone.edit(mine, 'this.#closed = true', 'console.log("closing", this.#buffer)')
     clone.edit(
       mine,
@@ -66,7 +69,7 @@ describe('npm run check', { timeout: 120_000 }, () => {
     expect(check('1.1', '-t', 'sending').stdout).toMatch(/ 99\n +… cut after 100 lines\n/)
   })
 
-  test('with -t runs only the matching check, and does not record progress', () => {
+  test('with -t runs only the matching check, and does not record progress', { tags: 'exhaustive' }, () => {
     clone.edit(mine, 'this.#closed = true', 'for (;;);')
     const { status, stdout } = check('1.1', '-t', 'Sending: a channel (of')
     expect(stdout).toContain('1 check passed')
@@ -75,7 +78,7 @@ describe('npm run check', { timeout: 120_000 }, () => {
     expect(existsSync(join(clone.root, progressFile))).toBe(false)
   })
 
-  test.each([
+  gateRuns().each([
     [['1.1', '-t', 'no such name'], 'no check of exercise 1.1 has "no such name" in its name'],
     [['1', '-t', 'closing'], '-t needs a single exercise, such as 1.1'],
     [['README.md', '--inspect'], 'README.md does not belong to an exercise'],
@@ -104,12 +107,12 @@ describe('mine', { timeout: 120_000 }, () => {
     expect(stdout).not.toContain('yours')
   })
 
-  test('is not dropped silently by a command that ignores it', () => {
+  test('is not dropped silently by a command that ignores it', { tags: 'exhaustive' }, () => {
     expect(run('kv', 'mine', 'init').stderr).toContain('init writes a program with the reference, not your code')
   })
 })
 
-describe('the type check', { timeout: 120_000 }, () => {
+describe('the type check', { tags: 'exhaustive', timeout: 120_000 }, () => {
   const exercise = findExercise(readBook(clone.root), '1.1')
 
   test('covers the reader’s helper files, but not the files of other exercises', async () => {

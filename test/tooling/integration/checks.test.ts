@@ -80,7 +80,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     )
   })
 
-  test('points a failed assertion to the function of the exercise that ran last', async () => {
+  test('points a failed assertion to the function of the exercise that ran last', { tags: 'exhaustive' }, async () => {
     clone.edit(mine, 'this.#buffer.add(value)\n    return true', 'return false')
     clone.write(mine, `// Zoë’s 🎭\n${clone.read(mine)}`)
     const report = await run()
@@ -89,7 +89,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(renderReport(exercise, report)).toContain(`ran last: ${mine}:${line}, in trySend`)
   })
 
-  test('picks up an edit to a helper file that the reader’s file imports', async () => {
+  test('picks up an edit to a helper file that the reader’s file imports', { tags: 'exhaustive' }, async () => {
     const helper = 'chapters/01-message-passing/help.ts'
     clone.write(helper, 'export const answer = true\n')
     clone.edit(mine, 'this.#buffer.add(value)\n    return true', 'this.#buffer.add(value)\n    return answer')
@@ -109,7 +109,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect((await report).files).toBe(ran)
   })
 
-  test('truncates a line that contains a value of several megabytes', () => {
+  test('truncates a line that contains a value of several megabytes', { tags: 'exhaustive' }, () => {
     const message = `expected '${'a'.repeat(4_000_000)}' to be '1'\nthe next line`
     const [first, ...rest] = describeError(onDisk(clone.root), exercise, { name: 'AssertionError', message }).split(
       '\n',
@@ -118,7 +118,9 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(rest).toEqual(['the next line'])
   })
 
-  test('shows a failed check’s input, calls or last steps, and values of up to 100 characters', async () => {
+  test('shows a failed check’s input, calls or last steps, and values of up to 100 characters', {
+    tags: 'exhaustive',
+  }, async () => {
     const file = 'test/01-message-passing/1.1-small.test.ts'
     const failing = `import { Steps, showOnFailure } from '../harness/input.ts'
       import { traced } from '../harness/traced.ts'
@@ -176,14 +178,14 @@ describe('the check runner', { timeout: 120_000 }, () => {
     )
   })
 
-  test('reports the location of a top-level exception', async () => {
+  test('reports the location of a top-level exception', { tags: 'exhaustive' }, async () => {
     clone.edit(mine, 'export class Channel<', 'JSON.parse("{")\nexport class Channel<')
     const report = await run()
     expect(report.state).toBe('broken')
     expect(report.problem).toMatch(/^SyntaxError: .*\n {2}at chapters\/01-message-passing\/channel\.ts:\d+/)
   })
 
-  test('stops an infinite loop, and names the check', async () => {
+  test('stops an infinite loop, and names the check', { tags: 'exhaustive' }, async () => {
     clone.edit(mine, 'this.#closed = true', 'for (;;) console.log("again")')
     const report = await run()
     expect(report).toMatchObject({ state: 'broken', hung: true })
@@ -196,11 +198,11 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(states, 'earlier checks keep their results').toEqual(['passed', 'passed', 'failed'])
   })
 
-  test('runs again after an infinite loop', async () => {
+  test('runs again after an infinite loop', { tags: 'exhaustive' }, async () => {
     expect((await run()).state).toBe('passed')
   })
 
-  test('locates the function that was reached, if two share a part', async () => {
+  test('locates the function that was reached, if two share a part', { tags: 'exhaustive' }, async () => {
     const withdrawn = 'return () => receiver.leave()'
     clone.edit(mine, 'return new SendOperation(this, this.#senders, value)', "throw unimplemented('1.1c', 'Send it.')")
     clone.edit(mine, withdrawn, "throw unimplemented(\n '1.1c',\n 'Let a receiver wait; it\\'s hers.')")
@@ -212,7 +214,9 @@ describe('the check runner', { timeout: 120_000 }, () => {
     )
   })
 
-  test('reports an uncaught exception and its location with the check that failed', async () => {
+  test('reports an uncaught exception and its location with the check that failed', {
+    tags: 'exhaustive',
+  }, async () => {
     clone.edit(mine, 'this.#closed = true', 'queueMicrotask(() => {\n throw new TypeError("lost its way")\n })')
     clone.edit(mine, 'receiver.completion.complete(CLOSED)', 'receiver.completion.fail("no")')
     const failure = (await run()).checks[2]?.failure
@@ -220,7 +224,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(failure).toContain(`\n\nThere was also an uncaught exception: TypeError: lost its way\n  at ${mine}:${line}`)
   })
 
-  test('abbreviates repeated failures, and counts the omitted ones', async () => {
+  test('abbreviates repeated failures, and counts the omitted ones', { tags: 'exhaustive' }, async () => {
     const failure = (reason: string) => ({ name: `rule ${reason}`, state: 'failed' as const, failure: reason })
     const values = "expected 'refused: b' to be 1"
     const reasons = ['a: 1', values, 'a: 1', values, 'c', 'd', 'e', 'f']
@@ -243,7 +247,9 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(shown).toContain(`\n\n${checks}\n  `)
   })
 
-  test('shows the first simulated failure in full, however many failures precede it', async () => {
+  test('shows the first simulated failure in full, however many failures precede it', {
+    tags: 'exhaustive',
+  }, async () => {
     const failure = (reason: string) => ({ name: `rule ${reason}`, state: 'failed' as const, failure: reason })
     const world = (reason: string) => ({ ...failure(reason), broken: { seed: 1, events: 70 } })
     const checks = [...['a', 'b', 'c', 'd', 'e'].map(failure), world('two leaders'), world('three leaders')]
@@ -253,13 +259,13 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(shown).toContain('(2 failures are not shown in full')
   })
 
-  test('passes correct code that is slow, as all code is on a busy machine', async () => {
+  test('passes correct code that is slow, as all code is on a busy machine', { tags: 'exhaustive' }, async () => {
     const slow = 'for (const startMs = performance.now(); performance.now() - startMs < 2_100; );'
     clone.edit(mine, 'this.#closed = true', `this.#closed = true; ${slow}`)
     expect(await run()).toMatchObject({ state: 'passed' })
   })
 
-  test('stops an asynchronous infinite loop, and reports its CPU time', async () => {
+  test('stops an asynchronous infinite loop, and reports its CPU time', { tags: 'exhaustive' }, async () => {
     const endless = 'for (;;) await new Promise((resolve) => setImmediate(resolve))'
     clone.edit(mine, 'receiver.completion.complete(CLOSED)', `void (async () => { ${endless} })()`)
     const report = await run()
@@ -279,7 +285,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(report.checks[2]?.failure).toContain(`Look in ${mine}`)
   })
 
-  test('reports an unhandled rejection from an unimplemented part as that part', async () => {
+  test('reports an unhandled rejection from an unimplemented part as that part', { tags: 'exhaustive' }, async () => {
     clone.edit(mine, 'this.#closed = true', "this.#closed = true; void Promise.reject(unimplemented('1.1d', 'Close.'))")
     clone.write(mine, `import { unimplemented } from '#unimplemented'\n${clone.read(mine)}`)
     const file = 'test/01-message-passing/1.1-small.test.ts'
@@ -289,7 +295,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(report.checks[2]?.failure).toMatch(/^1\.1d is not written yet: Close\.\n {2}at /)
   })
 
-  test('reports an unhandled rejection', async () => {
+  test('reports an unhandled rejection', { tags: 'exhaustive' }, async () => {
     clone.edit(mine, 'this.#closed = true', 'this.#closed = true; void Promise.reject(new Error("lost"))')
     const report = await run()
     expect(report.state).not.toBe('passed')
@@ -305,7 +311,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     })
   })
 
-  test('says how to restore a deleted file', async () => {
+  test('says how to restore a deleted file', { tags: 'exhaustive' }, async () => {
     rmSync(join(clone.root, mine))
     const problem = `${mine} is missing; npm run reset 1.1 restores it`
     expect(await run()).toMatchObject({ state: 'broken', problem })

@@ -79,7 +79,7 @@ describe('argument parsing for demos', () => {
   })
 })
 
-test('a deadlocked demo is stopped, however slow the machine is', async () => {
+test('a deadlocked demo is stopped, however slow the machine is', { tags: 'exhaustive' }, async () => {
   const stopped = new VirtualClock() // replaces the real clock, and never advances
   await expect(keepPace(new VirtualClock(), stopped, () => false)).rejects.toThrow('the demo is stuck')
 })

@@ -13,6 +13,7 @@ import { text } from 'node:stream/consumers'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const mine = 'chapters/01-message-passing/channel.ts'
@@ -79,7 +80,7 @@ async function attach(url: string) {
   }
 }
 
-test.for(['Debug the open exercise', 'Debug one check of the open exercise'])(
+gateRuns().for(['Debug the open exercise', 'Debug one check of the open exercise'])(
   '"%s" stops at a breakpoint in the reader’s file, and a pause does not fail the check',
   { timeout: 120_000 },
   async (name) => {
@@ -140,7 +141,7 @@ test.for(['Debug the open exercise', 'Debug one check of the open exercise'])(
 
 const SLIP = "  if (line.startsWith('SET ')) console.log('no')"
 
-test.for([
+gateRuns().for([
   ['Debug minikv', 'a wrong reply', SLIP],
   ['Debug one check of minikv', 'an endless loop', "  while (line.startsWith('SET ')) line = line.trim()"],
 ] as const)('"%s" stops in the reader’s file in a run with %s', { timeout: 180_000 }, async ([name, , slip]) => {
@@ -185,7 +186,7 @@ test.for([
   expect((await closed)[0]).not.toBe(0)
 })
 
-test('a debugger port that is in use is reported', { timeout: 120_000 }, async () => {
+test('a debugger port that is in use is reported', { tags: 'exhaustive', timeout: 120_000 }, async () => {
   const server = createServer().listen(0, '127.0.0.1')
   onTestFinished(() => void server.close())
   await once(server, 'listening')
@@ -195,7 +196,7 @@ test('a debugger port that is in use is reported', { timeout: 120_000 }, async (
   expect(await closed).toEqual([1, null])
 })
 
-test('go to definition leads from a check to the reader’s file', { timeout: 120_000 }, async () => {
+test('go to definition leads from a check to the reader’s file', { tags: 'exhaustive', timeout: 120_000 }, async () => {
   const tsserver = join(root, 'node_modules/typescript/lib/tsserver.js')
   const server = spawn(process.execPath, [tsserver, '--disableAutomaticTypingAcquisition'])
   onTestFinished(() => void server.kill())

@@ -21,7 +21,9 @@ test('the file prints the demo once, and reads its flags', () => {
   expect(run(DEMO, '--crashes', '100').stdout).toContain('12 of 12 coordinators crashed')
 })
 
-test('an edited copy runs its own code, and an impossible scene ends without a stack trace', () => {
+test('an edited copy runs its own code, and an impossible scene ends without a stack trace', {
+  tags: 'exhaustive',
+}, () => {
   const copy = 'chapters/11-transactions/my-demo.ts'
   clone.write(copy, clone.read(DEMO).replace('acquire(1_000,', 'acquire(9_000,'))
   const stderr = "\nThe scene can't finish: ben did not get the lock within 5 seconds.\n"

@@ -68,14 +68,14 @@ describe('the checks of an exercise', () => {
     expect(await runner.check(exercise)).toMatchObject({ state: 'passed' })
   })
 
-  test('warn about invalid UTF-8 when a check fails', async () => {
+  test('warn about invalid UTF-8 when a check fails', { tags: 'exhaustive' }, async () => {
     save(Buffer.from(`// Grüße\n${stub}`, 'latin1'))
     const report = await runner.check(exercise)
     expect(report.state).toBe('failed')
     expect(report.problem).toMatch(new RegExp(`^${mine}, line 1, has a character that isn't UTF-8`))
   })
 
-  test('report invalid UTF-8 that prevents the file from loading', async () => {
+  test('report invalid UTF-8 that prevents the file from loading', { tags: 'exhaustive' }, async () => {
     save(Buffer.from(`${stub}\nconst grüße = 1\n`, 'latin1'))
     const report = await runner.check(exercise)
     expect(report.state).toBe('broken')

@@ -9,6 +9,7 @@ import { Project } from '../../../.vitepress/theme/editor/typescript/project.ts'
 import { type ExerciseModule, findExercise, readBook, runsInBrowser } from '../../../chapters/commands/exercises.ts'
 import { taggedParts } from '../../../chapters/commands/stub.ts'
 import { readText } from '../../../chapters/commands/text-file.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const book = readBookSources(root)
@@ -28,7 +29,10 @@ test('the sources that the editor downloads contain no exercise’s solution', (
   }
 })
 
-test('the editor reports no error in any reference solution, but finds a planted one', () => {
+test('the editor reports no error in any reference solution, but finds a planted one', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, () => {
   const stubs = modules.map(solvedFile)
   const project = new Project(ts, { library: readLibrary(root), book, stubs })
   const errorsIn = (path: string) => diagnostics(project, `/${path}`).map(({ message }) => `${path}: ${message}`)
@@ -37,9 +41,9 @@ test('the editor reports no error in any reference solution, but finds a planted
   const path = 'chapters/01-message-passing/select.ts'
   project.update(`/${path}`, "import { Queue } from '#message-passing/queue'\nconst size: string = new Queue().size")
   expect(errorsIn(path)).toEqual([`${path}: Type 'number' is not assignable to type 'string'.`])
-}, 120_000)
+})
 
-test.each([
+gateRuns().each([
   ['3.8', "import { WebSocketServer as Type } from 'ws'"],
   ['3.7', "import { Pool as Type } from 'undici'"],
   ['7.6', "import { Redis as Type } from 'ioredis'"],

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const script = `import { Channel } from '#message-passing/channel'
@@ -39,13 +40,16 @@ function run(name: string, words: readonly string[], env: NodeJS.ProcessEnv = {}
   }
 }
 
-test.each(['C#', 'why?', '100%', 'a%20b', 'a*b', '"a"', 'a$&b', 'Übung [1] (2)'])('a script runs in %s', (name) => {
-  expect(run(name, ['chapters/script.ts', 'one', 'two'])).toEqual({
-    status: 0,
-    stdout: 'true one,two true\n',
-    stderr: '',
-  })
-})
+gateRuns().each(['C#', 'why?', '100%', 'a%20b', 'a*b', '"a"', 'a$&b', 'Übung [1] (2)'])(
+  'a script runs in %s',
+  (name) => {
+    expect(run(name, ['chapters/script.ts', 'one', 'two'])).toEqual({
+      status: 0,
+      stdout: 'true one,two true\n',
+      stderr: '',
+    })
+  },
+)
 
 test('the launcher reuses the symlink for a folder', () => {
   rmSync(links, { recursive: true })
@@ -54,11 +58,14 @@ test('the launcher reuses the symlink for a folder', () => {
   expect(readdirSync(links).filter((name) => name.startsWith('quorum-'))).toHaveLength(1)
 })
 
-test('checks run on the reader’s files in a folder with special characters', () => {
+test('checks run on the reader’s files in a folder with special characters', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, () => {
   const { stdout, status } = run('C# und "TS?" (100%)', ['test/check.ts', '1.6'])
   expect(stdout).toMatch(/ \d+ of \d+ checks passed in [\d.]+ s, on chapters\/01-message-passing\/lamport-clock\.ts/)
   expect(status).toBe(1)
-}, 120_000)
+})
 
 test('if no symlink can be created, the error names the folder to rename', () => {
   const message = `The book's tools can't handle a path with # in it: rename the folder ${join(parent, 'C#')}`

@@ -17,6 +17,7 @@ import { stageDemo } from '../../../chapters/commands/minikv/stage-demo.ts'
 import { startAt } from '../../../chapters/commands/minikv/start.ts'
 import { watch } from '../../../chapters/commands/minikv/watch.ts'
 import { readProgress, storeOutcome } from '../../../chapters/commands/progress.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
@@ -79,7 +80,7 @@ test('a failed check exits with 1, fits a screen, and ends with the command that
   expect(lines.filter((line) => line.length > 80)).toEqual([])
 })
 
-test('-t runs one check, shows type errors without failing, and records no pass', () => {
+test('-t runs one check, shows type errors without failing, and records no pass', { tags: 'exhaustive' }, () => {
   const program = programAfter(book, '1a')
   writeMine(program.set('main.ts', `export const count: number = 'one'\n${program.get('main.ts')}`))
   const { status, stdout } = minikv('check', '1a', '-t', 'LAST set')
@@ -103,7 +104,9 @@ test('the watcher checks a save, recognises the solved steps, and names the next
   expect(readResult(clone.root, '1b.2')?.checks[0]?.state).toBe('passed')
 })
 
-test('a failing checkpoint is followed by the earliest regression, whose pass is revoked until it is fixed', () => {
+test('a failing checkpoint is followed by the earliest regression, whose pass is revoked until it is fixed', {
+  tags: 'exhaustive',
+}, () => {
   const program = programAfter(book, '1a.2')
   const states = () => ['1a.1', '1a.2', '1a.3'].map((id) => readProgress(clone.root)[`minikv-${id}`]?.state)
   writeMine(program)
@@ -119,7 +122,9 @@ test('a failing checkpoint is followed by the earliest regression, whose pass is
   expect(states()).toEqual(['passed', 'passed', 'failed'])
 })
 
-test('the watcher goes back to a checkpoint that is started again while the earlier steps are checked', async () => {
+test('the watcher goes back to a checkpoint that is started again while the earlier steps are checked', {
+  tags: 'exhaustive',
+}, async () => {
   startAt(clone.root, findStep('3a.1'))
   writeMine(programAfter(book, '3a.1'))
   const quit = new AbortController()
@@ -134,7 +139,7 @@ test('the watcher goes back to a checkpoint that is started again while the earl
   expect(headings).toEqual(['Checkpoint 3a.1', 'Checkpoint 3a.1'])
 })
 
-test.each([
+gateRuns().each([
   ['6c', /service is complete.*minikv export.*Next is checkpoint 7a\.1.*\/minikv#step-7a-1.*npm run learn 7\.1/s],
   ['7d', /passes every step.*minikv export.*\/minikv-end\n.*npm run learn 7\.1/s],
 ])('after step %s, npm run learn says how to continue', async (id, pattern) => {
@@ -144,7 +149,7 @@ test.each([
   await start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts']).next(pattern)
 })
 
-test.each([
+gateRuns().each([
   ['7d', /is finished.*Step 7e is optional.*minikv-seat.*npm run minikv check 7e/s],
   ['7e', /passes every step\. .*minikv export/s],
 ])('after step %s, npm run learn treats the program as finished', async (id, pattern) => {
@@ -154,7 +159,9 @@ test.each([
   await start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts']).next(pattern)
 })
 
-test('npm run learn begins with minikv, and changes to an exercise that the reader saves', async () => {
+test('npm run learn begins with minikv, and changes to an exercise that the reader saves', {
+  tags: 'exhaustive',
+}, async () => {
   const { next } = start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts'])
   await next(/Checkpoint 1a\.1: .*npm run learn 1\.1/s)
   const file = 'chapters/01-message-passing/task-group.ts'
@@ -179,7 +186,7 @@ test('npm run reset minikv keeps the files that the reader has added', () => {
   expect(readdirSync(join(clone.root, MINE))).toEqual(['main.ts'])
 })
 
-test('a cluster reports a taken port, and a program that cannot form one', async () => {
+test('a cluster reports a taken port, and a program that cannot form one', { tags: 'exhaustive' }, async () => {
   const port = await freePort()
   const server = createServer().listen(port + 1, '127.0.0.1')
   await once(server, 'listening')
@@ -190,7 +197,9 @@ test('a cluster reports a taken port, and a program that cannot form one', async
   expect([early.status, early.stderr]).toEqual([1, expect.stringContaining('A cluster needs step 5a')])
 })
 
-test('replace and bench name the step that an earlier program lacks, and leave nothing behind', () => {
+test('replace and bench name the step that an earlier program lacks, and leave nothing behind', {
+  tags: 'exhaustive',
+}, () => {
   const temporary = temporaryFolder('nodes')
   onTestFinished(() => rmSync(temporary, { recursive: true }))
   writeMine(new Map([['main.ts', 'console.error("unknown flag \\x1b[2J")\nprocess.exit(2)']]))
@@ -275,7 +284,7 @@ test('an exported project runs its checks and a cluster with only the packages t
   await npm.next(/(?:(?:exited with code|was killed by)[\s\S]*){3}/)
 })
 
-test.each([
+gateRuns().each([
   [1, /INCR sold +\(integer\) 1\n +INCR seat:12 +\(error\) ERR/],
   [2, /power fails.*\n +GET seat:12 +"ada"/],
   [3, /SET seat:12 ada +OK\n.*\n +GET seat:12 +"ada"/],
@@ -286,17 +295,17 @@ test.each([
   expect(await stageDemo(book, stage, false)).toMatch(pattern)
 })
 
-test('the demo of Raft offers Raft in a weekend', async () => {
+test('the demo of Raft offers Raft in a weekend', { tags: 'exhaustive' }, async () => {
   expect(await stageDemo(book, 5, false)).toMatch(/in a weekend: http:\S+\/weekend$/m)
 })
 
-test('the demo of the last stage ends with a node that has replaced a lost one', async () => {
+test('the demo of the last stage ends with a node that has replaced a lost one', { tags: 'exhaustive' }, async () => {
   const demo = await stageDemo(book, 7, false, { origin: 'http://127.0.0.1:5173', isRunning: true })
   expect(demo).toMatch(/MEMBER ADD \S+ +OK\n.*\n +INCR sold +\(integer\) 101/)
   await expect(`${demo}\n`).toMatchFileSnapshot('../../minikv/golden/stage-7.txt')
 })
 
-test('with mine, a demo runs the reader’s minikv only if it passes the stage', async () => {
+test('with mine, a demo runs the reader’s minikv only if it passes the stage', { tags: 'exhaustive' }, async () => {
   expect(await stageDemo(clone.root, 1, true)).toMatch(/^Our minikv .*you haven't passed 1b/)
   writeMine(programAfter(book, '1b'))
   expect(await stageDemo(clone.root, 1, true)).toMatch(/^Your minikv [\s\S]*"ada"/)

@@ -100,7 +100,7 @@ describe('the installed package', { timeout: 120_000 }, () => {
     expect([status, String(stderr)]).toEqual([1, expect.stringContaining('Run npm pack with that URL')])
   })
 
-  test('runs a demo', () => {
+  test('runs a demo', { tags: 'exhaustive' }, () => {
     const { status, stdout } = quorum('chapter', '5', '--seed', '4')
     expect(stdout).toMatch(/becomes leader in term \d/)
     expect(status).toBe(0)
@@ -130,7 +130,7 @@ describe('the installed package', { timeout: 120_000 }, () => {
     expect(quorum('kv', 'status', ...port).stderr).toContain('start the nodes with quorum kv')
   })
 
-  test('runs the box office', async () => {
+  test('runs the box office', { tags: 'exhaustive' }, async () => {
     const { address, stop } = await startBoxOffice([program, 'box-office'], folder)
     onTestFinished(() => stop())
     expect(await (await fetch(`${address}/main.js`)).text()).toContain('SeatMap')

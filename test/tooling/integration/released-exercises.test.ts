@@ -3,11 +3,12 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import ts from 'typescript'
-import { afterAll, describe, expect, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { readBook } from '../../../chapters/commands/exercises.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { functionsOf } from '../../../chapters/update/functions.ts'
 import { type EditedFile, migrateBodies, type Stubs } from '../../../chapters/update/migrate-bodies.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { MutantWorker } from '../../harness/mutant-worker.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 import { RELEASES, sharedRelease } from '../../released/checkout.ts'
@@ -81,7 +82,7 @@ async function expectToPass(files: ReadonlyMap<string, string>): Promise<void> {
   }
 }
 
-describe.each(RELEASES.slice(0, 2))('exercises of the release %s', { timeout: 900_000 }, (commit) => {
+gateRuns().describe.each(RELEASES.slice(0, 2))('exercises of the release %s', { timeout: 900_000 }, (commit) => {
   const release = sharedRelease(commit)
 
   test('compile and pass the current checks as they are, if they are finished', async (context) => {

@@ -44,7 +44,9 @@ test('a failed simulated check prints the command that reproduces it, and saves 
   expect(read.ok && read.events.at(-1)?.kind).toBe('broken')
 })
 
-test('in one warm process, the failing seed reproduces the failure and an earlier seed passes', async () => {
+test('in one warm process, the failing seed reproduces the failure and an earlier seed passes', {
+  tags: 'exhaustive',
+}, async () => {
   const failureOf = async (seed?: number) => (await runner.check(exercise, { seed })).checks[0]?.failure
   const report = await failureOf()
   const seed = Number(/--seed (\d+)/.exec(report ?? '')?.[1])

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 import { progressFile } from '../../../chapters/commands/progress.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const demo = `import { Channel } from '#message-passing/channel'
@@ -48,7 +49,7 @@ describe('the scripts of the book', () => {
     expect(stdout).toMatch(/^ +10 {2}Production /m)
   })
 
-  test('npm run chapter counts the checkpoints of minikv, within 80 columns', () => {
+  test('npm run chapter counts the checkpoints of minikv, within 80 columns', { tags: 'exhaustive' }, () => {
     passed('minikv-5a.1', 'minikv-5a.2')
     const { stdout } = run('chapters/commands/run.ts')
     expect(stdout).toMatch(/ 5 {2}Raft +0 of \d+ exercises done, 2 of \d+ minikv checkpoints$/m)
@@ -62,7 +63,7 @@ describe('the scripts of the book', () => {
     expect(status).toBe(0)
   })
 
-  test('--help names the demo’s own flags', () => {
+  test('--help names the demo’s own flags', { tags: 'exhaustive' }, () => {
     expect(run('chapters/commands/run.ts', '1', '--help').stdout).toMatch(/--seed +.*\n +--capacity +how much/)
   })
 
@@ -76,7 +77,7 @@ describe('the scripts of the book', () => {
     ['chapters/commands/reset.ts', ['1.1', '9.9'], 'there is no exercise 9.9; there are 1.1'],
     ['chapters/commands/reset.ts', ['1.1', '--all'], 'npm run reset has no flag --all; valid flags: --help'],
   ]
-  test.each(wrong)('%s %j exits with a one-line usage error', (script, args, message) => {
+  gateRuns().each(wrong)('%s %j exits with a one-line usage error', (script, args, message) => {
     const { status, stderr } = run(script, ...args)
     expect(stderr).toContain(message)
     expect(stderr.trim().split('\n')).toHaveLength(1)
@@ -106,13 +107,13 @@ describe('the scripts of the book', () => {
     expect(stdout).toContain('npm run check 1.3 shows what is left')
   })
 
-  test('mine suggests an exercise of its own chapter before an earlier one', () => {
+  test('mine suggests an exercise of its own chapter before an earlier one', { tags: 'exhaustive' }, () => {
     omitScene()
     passed('2.1')
     expect(run('chapters/commands/run.ts', '2', 'mine').stdout).toContain('npm run check 2.2 shows what is left')
   })
 
-  test('mine stays in the commands that a demo suggests', () => {
+  test('mine stays in the commands that a demo suggests', { tags: 'exhaustive' }, () => {
     omitScene()
     passed()
     const tips = [
@@ -129,7 +130,7 @@ describe('the scripts of the book', () => {
     expect(stdout).toContain('          npm run check 1.1                    your turn\n')
   })
 
-  test('mine without a finished exercise runs the reference', () => {
+  test('mine without a finished exercise runs the reference', { tags: 'exhaustive' }, () => {
     passed()
     const { status, stdout } = run('chapters/commands/run.ts', '1', 'mine')
     expect(stdout).not.toContain('yours ')
@@ -137,7 +138,7 @@ describe('the scripts of the book', () => {
     expect(status).toBe(0)
   })
 
-  test('an unimplemented part ends the demo with a one-line message', () => {
+  test('an unimplemented part ends the demo with a one-line message', { tags: 'exhaustive' }, () => {
     run('chapters/commands/reset.ts', '1.1')
     passed('1.1')
     const { status, stderr } = run('chapters/commands/run.ts', '1', 'mine')
@@ -147,7 +148,7 @@ describe('the scripts of the book', () => {
     expect(status).toBe(1)
   })
 
-  test('a file in an unsupported encoding ends the demo with instructions', () => {
+  test('a file in an unsupported encoding ends the demo with instructions', { tags: 'exhaustive' }, () => {
     passed('1.1')
     const file = 'chapters/01-message-passing/channel.ts'
     writeFileSync(join(clone.root, file), Buffer.from(`\uFEFF${clone.read(file)}`, 'utf16le'))

@@ -7,6 +7,7 @@ import { MINE, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { fingerprintOfMine } from '../../../chapters/commands/minikv/passes.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { fingerprintsOf, progressFile, storeOutcome } from '../../../chapters/commands/progress.ts'
+import { exhaustiveUnless } from '../../harness/exhaustive.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const CHAPTER = 'chapters/02-serialization'
@@ -22,6 +23,8 @@ type State = 'untouched' | 'wrong' | 'right' | 'regressed'
 interface Way {
   readonly args: readonly string[]
   readonly cwd?: string
+  /** The state in which the gate tries this way. */
+  readonly inGate?: State
   /** The text of a test file of the reader's. */
   readonly ownTest?: string
   /** The exit code and the output if nothing is begun. */
@@ -29,16 +32,21 @@ interface Way {
 }
 
 const EXERCISE_WAYS: readonly Way[] = [
-  { args: ['run', 'test/02-serialization'], untouched: [0, NONE_BEGUN] },
-  { args: ['run', '2.1-zigzag.test.ts'], untouched: [1, /To begin it, edit .*varint\.ts.*--project reference/s] },
+  { args: ['run', 'test/02-serialization'], inGate: 'right', untouched: [0, NONE_BEGUN] },
+  {
+    args: ['run', '2.1-zigzag.test.ts'],
+    inGate: 'untouched',
+    untouched: [1, /To begin it, edit .*varint\.ts.*--project reference/s],
+  },
   { args: ['run', 'varint.ts'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
-  { args: ['run', 'my-sign'], untouched: [1, /No test files found/] },
-  { args: ['run', '-t', 'Varints zigzag'], untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'my-sign'], inGate: 'wrong', untouched: [1, /No test files found/] },
+  { args: ['run', '-t', 'Varints zigzag'], inGate: 'wrong', untouched: [0, NONE_BEGUN] },
   { args: ['run', '-u'], untouched: [0, NONE_BEGUN] },
-  { args: ['run', '--changed'], untouched: [0, OURS] },
-  { args: ['related', 'varint.ts', '--run'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
+  { args: ['run', '--changed'], inGate: 'regressed', untouched: [0, OURS] },
+  { args: ['related', 'varint.ts', '--run'], inGate: 'wrong', cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   {
     args: ['run', `${MINE}/own.test.ts`],
+    inGate: 'wrong',
     ownTest: `import { expect, test } from 'vitest'
       import { zigzag } from '#serialization/varint'
       test('zigzag maps -1 to 1', () => expect(zigzag(-1n)).toBe(1n))`,
@@ -47,9 +55,9 @@ const EXERCISE_WAYS: readonly Way[] = [
 ]
 
 const MINIKV_WAYS: readonly Way[] = [
-  { args: ['run'], untouched: [0, NONE_BEGUN] },
-  { args: ['run', 'main.ts'], cwd: MINE, untouched: [0, NONE_BEGUN] },
-  { args: ['run', '-t', 'DEL'], untouched: [0, NONE_BEGUN] },
+  { args: ['run'], inGate: 'regressed', untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'main.ts'], inGate: 'right', cwd: MINE, untouched: [0, NONE_BEGUN] },
+  { args: ['run', '-t', 'DEL'], inGate: 'wrong', untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], untouched: [0, OURS] },
 ]
 
@@ -105,21 +113,22 @@ describe.for([
   { work: 'minikv', ways: MINIKV_WAYS, write: writeMinikv, failure: /✗ .*DEL/ },
 ])('$work', ({ ways, write, failure }) => {
   describe.for(['untouched', 'wrong', 'right', 'regressed'] as const)('that is %s', (state) => {
-    test.for(ways.map((way) => [way.args.join(' '), way] as const))('vitest %s', ([, way]) => {
-      if (state !== 'untouched') write(state)
-      if (way.ownTest !== undefined) clone.write(`${MINE}/own.test.ts`, way.ownTest)
-      const args = [join(clone.root, 'node_modules/vitest/vitest.mjs'), ...way.args]
-      const cwd = join(clone.root, way.cwd ?? '')
-      const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' })
-      const output = stdout + stderr
-      const expected = {
-        untouched: way.untouched,
-        wrong: [1, failure],
-        right: [0, /Tests +\d+ passed/],
-        regressed: [1, failure],
-      } as const
-      expect([status, output]).toEqual([expected[state][0], expect.stringMatching(expected[state][1])])
-      if (state !== 'untouched') expect(output).not.toMatch(OURS)
-    })
+    for (const way of ways)
+      test(`vitest ${way.args.join(' ')}`, exhaustiveUnless(way.inGate === state), () => {
+        if (state !== 'untouched') write(state)
+        if (way.ownTest !== undefined) clone.write(`${MINE}/own.test.ts`, way.ownTest)
+        const args = [join(clone.root, 'node_modules/vitest/vitest.mjs'), ...way.args]
+        const cwd = join(clone.root, way.cwd ?? '')
+        const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' })
+        const output = stdout + stderr
+        const expected = {
+          untouched: way.untouched,
+          wrong: [1, failure],
+          right: [0, /Tests +\d+ passed/],
+          regressed: [1, failure],
+        } as const
+        expect([status, output]).toEqual([expected[state][0], expect.stringMatching(expected[state][1])])
+        if (state !== 'untouched') expect(output).not.toMatch(OURS)
+      })
   })
 })

@@ -7,6 +7,7 @@ import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vi
 import { MINE, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { progressFile, readProgress, storeOutcome } from '../../../chapters/commands/progress.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const FRAMING = 'chapters/03-networking/framing.ts'
@@ -85,7 +86,9 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     expect(type('npx vitest run minikv'), 'without an edit').toEqual(exits(0, /Checkpoint 1a\.2 passes.*Next is/s))
   })
 
-  test('watches a new test of the reader’s, whose import turns to their file once they begin it', async () => {
+  test('watches a new test of the reader’s, whose import turns to their file once they begin it', {
+    tags: 'exhaustive',
+  }, async () => {
     const next = watch()
     await next(/Waiting for you to save/)
     clone.write(
@@ -101,7 +104,9 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     await next(/Passing: .*my\.test\.ts[\s\S]*PASS/)
   })
 
-  test('cancels minikv’s earlier checks when the reader saves an exercise or a test', async () => {
+  test('cancels minikv’s earlier checks when the reader saves an exercise or a test', {
+    tags: 'exhaustive',
+  }, async () => {
     writeFiles(join(clone.root, MINE), programAfter(clone.root, '6c'))
     storeOutcome(clone.root, 'minikv-7b.1', { state: 'failed', passed: 0, failed: 1 }, console.warn)
     const next = watch()
@@ -114,19 +119,19 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     await next(/a save cancelled.*Passing: [^\n]*my\.test\.ts/s)
   })
 
-  test.for(['verbose', 'minimal'])('shows the reader’s output with the reporter %s', (reporter) => {
+  gateRuns().for(['verbose', 'minimal'])('shows the reader’s output with the reporter %s', (reporter) => {
     writeEncodeFrame("console.log('my', 'output')\nreturn payload")
     expect(type(`npx vitest run 3.1-framing.test --reporter ${reporter}`)).toEqual(exits(1, /✗ .*\n +my output/))
   })
 
-  test('answers --inspect-brk with the command that debugs the same checks', () => {
+  test('answers --inspect-brk with the command that debugs the same checks', { tags: 'exhaustive' }, () => {
     writeEncodeFrame(WITH_BUFFER)
     expect(type('npx vitest run -t limit --inspect-brk=127.0.0.1:9341')).toEqual(
       exits(0, /npm run check 3\.1 -- -t limit --inspect-port 9341/),
     )
   })
 
-  test('selects by a chapter’s folder, and ends an endless loop', () => {
+  test('selects by a chapter’s folder, and ends an endless loop', { tags: 'exhaustive' }, () => {
     clone.write(`${MINE}/main.ts`, 'console.log("hello")')
     writeEncodeFrame('for (;;);')
     const run = type('npx vitest run test/03-networking')
@@ -134,7 +139,7 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     expect(run.output).not.toContain('Checkpoint 1a.1')
   })
 
-  test('records no pass for one file of checks, or with -t', () => {
+  test('records no pass for one file of checks, or with -t', { tags: 'exhaustive' }, () => {
     writeEncodeFrame(WITH_BUFFER)
     expect(type('npx vitest run test/03-networking/3.1-framing.test.ts')).toEqual(
       exits(0, /Only the selected checks ran.*Tests +\d+ passed/s),
@@ -144,24 +149,24 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     expect(stateOf('3.1')).toBeUndefined()
   })
 
-  test('says so if -t selects nothing', () => {
+  test('says so if -t selects nothing', { tags: 'exhaustive' }, () => {
     writeEncodeFrame(WITH_BUFFER)
     expect(type('npx vitest run -t LIMIT')).toEqual(exits(0, /No check of your work matches \/LIMIT\//))
   })
 
-  test('checks a minikv whose folder is a symlink', () => {
+  test('checks a minikv whose folder is a symlink', { tags: 'exhaustive' }, () => {
     clone.write(`${MINE}/main.ts`, 'console.log("hello")')
     renameSync(join(clone.root, MINE), join(clone.root, 'elsewhere'))
     symlinkSync(join(clone.root, 'elsewhere'), join(clone.root, MINE), 'junction')
     expect(type('npx vitest run')).toEqual(exits(1, /Checkpoint 1a\.1 fails/))
   })
 
-  test('reports a damaged position of minikv without failing a chapter', () => {
+  test('reports a damaged position of minikv without failing a chapter', { tags: 'exhaustive' }, () => {
     clone.write(`${MINE}/.checkpoint.json`, '<<<<<<< HEAD')
     expect(type('npx vitest run test/03-networking')).toEqual(exits(0, /Start with exercise 3\.1.*json is damaged/s))
   })
 
-  test('keeps the reader’s place if the run ends early', () => {
+  test('keeps the reader’s place if the run ends early', { tags: 'exhaustive' }, () => {
     clone.write('chapters/03-networking/deadline.ts', '(')
     writeEncodeFrame('return payload')
     storeOutcome(clone.root, '3.4', { state: 'failed', passed: 0, failed: 1 }, console.warn)
@@ -169,18 +174,18 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     expect(Object.keys(readProgress(clone.root))).toEqual(['3.1', '3.4'])
   })
 
-  test('fails if the file has a syntax error, whatever -t selects', () => {
+  test('fails if the file has a syntax error, whatever -t selects', { tags: 'exhaustive' }, () => {
     writeEncodeFrame('return (')
     expect(type('npx vitest run -t limit')).toEqual(exits(1, /syntax error/))
   })
 
-  test('runs the authors’ projects by name, also together', () => {
+  test('runs the authors’ projects by name, also together', { tags: 'exhaustive' }, () => {
     const command = 'npx vitest run --project reference --project mine-3.1 3.1-framing.test'
     expect(type(command)).toEqual(exits(1, /Test Files +1 failed \| 1 passed/))
   })
 })
 
-test.for([
+gateRuns().for([
   [
     'npm test --silent 3.1a',
     1,

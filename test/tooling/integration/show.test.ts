@@ -15,7 +15,7 @@ function showIn(cwd: string, ...programs: readonly string[]) {
   return spawnSync(process.execPath, args, { cwd, encoding: 'utf8' })
 }
 
-test('the programs that the coverage page names exist, and print output', () => {
+test('the programs that the coverage page names exist, and print output', { tags: 'exhaustive' }, () => {
   const page = readFileSync(join(root, 'docs/coverage.md'), 'utf8')
   const programs = [...page.matchAll(/test\/show\.ts ([a-z -]+)`/g)].flatMap(([, names = '']) => names.split(' '))
   expect(programs.length).toBeGreaterThan(0)

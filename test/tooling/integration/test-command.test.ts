@@ -45,7 +45,10 @@ test('a failed test is reported without colour codes in a pipe, even under CI', 
   expect(status).toBe(1)
 }, 120_000)
 
-test('a change of hundreds of tests starts no command that is too long for Windows', () => {
+test('a change of hundreds of tests starts no command that is too long for Windows', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, () => {
   const git = (...args: string[]) => execFileSync('git', args, { cwd: clone.root })
   const limit = "if (JSON.stringify(args).length > 32_767) throw new Error('ENAMETOOLONG')"
   clone.edit(
@@ -62,4 +65,4 @@ test('a change of hundreds of tests starts no command that is too long for Windo
   const { stdout, stderr, status } = run('--changed')
   expect(stdout + stderr).toContain('✓ test/smoke (1 of 1 files)')
   expect(status).toBe(0)
-}, 120_000)
+})
