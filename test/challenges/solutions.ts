@@ -7,6 +7,7 @@ import { loadSolutionFile } from '#challenges/harness/files.node'
 import { type LevelResult, levelOf, runLevel } from '#challenges/harness/level'
 import type { RunSettings } from '#challenges/harness/settings'
 import type { NodeProgram } from '#challenges/node'
+import { gateRuns } from '../harness/exhaustive.ts'
 
 const root = join(import.meta.dirname, '../..')
 const TIMEOUT_MS = 300_000
@@ -59,8 +60,15 @@ export function testChecker(
   })
 
   const cases = designs.flatMap((design) => (passes[design] ?? levels).map((level) => [design, level] as const))
+  test.each(levels)('a design passes the first seed of level %i', { timeout: TIMEOUT_MS }, async (level) => {
+    const [design] = cases.findLast(([, passed]) => passed === level) ?? []
+    const solution = await loadSolutionFile(root, `${folder}/${design}.ts`)
+    expect(textOf(await runLevel(challenge, level, solution, { seed: 1 }))).toBe('passed')
+  })
+
   test.each(cases)(
     'the design %s passes level %i',
+    { tags: 'exhaustive', timeout: TIMEOUT_MS },
     async (design, level) => {
       const solution = await loadSolutionFile(root, `${folder}/${design}.ts`)
       const { adversary } = levelOf(challenge, level)
@@ -71,10 +79,9 @@ export function testChecker(
       const scopes = !isMain ? sample : adversary?.hasSearch ? [...sample, { search: 1 }] : [{}]
       for (const scope of scopes) expect(textOf(await runLevel(challenge, level, solution, scope))).toBe('passed')
     },
-    TIMEOUT_MS,
   )
 
-  test.each(wrong.map((each) => [each.name, each.level, each] as const))(
+  gateRuns().each(wrong.map((each) => [each.name, each.level, each] as const))(
     'a solution that %s fails level %i',
     async (_name, level, each) => {
       const solution = await ('source' in each

@@ -68,5 +68,5 @@ export const shortFunctions: Rule = {
 }
 
 function isGroupOfTests(node: ts.Node): boolean {
-  return ts.isCallExpression(node.parent) && /^describe\b/.test(node.parent.expression.getText())
+  return ts.isCallExpression(node.parent) && /^(?:gateRuns\(.*\)\.)?describe\b/.test(node.parent.expression.getText())
 }

@@ -2,6 +2,7 @@
  * `tsx test/released/own-tests.ts [VITEST FLAGS]` runs the last two releases' own tests of `quorum/client`, `quorum/sim`
  * and the commands against the current code. It skips a test that is identical to a current one or to a newer
  * release's, and whatever `excluded-tests.json` lists. If `REPORT` names a file, it gets a JSON report of the tests that ran.
+ * `SUITE=gate` selects only the last release, and `SUITE=exhaustive` only the one before it.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, existsSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -16,7 +17,6 @@ import aliases from './aliases.json' with { type: 'json' }
 import { extractRelease, LAST_RELEASE, RELEASES } from './checkout.ts'
 import excluded from './excluded-tests.json' with { type: 'json' }
 import { fingerprintsOf, skippingSeen } from './repeated-tests.ts'
-import { sampleOf } from './sample.ts'
 
 /** The folders of `test/` that come from the release, with their fixtures. The rest is part of what the tests run. */
 const FOLDERS = ['challenges', 'client', 'minikv', 'service', 'sim', 'tooling'].map((folder) => `test/${folder}`)
@@ -35,9 +35,6 @@ const PUBLIC_TESTS = [
 
 /** These tests run earlier releases themselves, and their current versions cover more of those. */
 const TESTS_OF_RELEASES = /\/released-[^/]+$/
-
-/** An ordinary run of CI takes one in this many files from the release before the last. */
-const SAMPLE_PERIOD = 4
 
 /** For each commit and reason, the excluded files, and the excluded tests as `file > name`. */
 const EXCLUDED: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = excluded
@@ -84,10 +81,14 @@ interface Outcome {
   readonly results: readonly JsonTestResult[]
 }
 
+function isSelected(commit: string): boolean {
+  return [undefined, 'all', commit === LAST_RELEASE ? 'gate' : 'exhaustive'].includes(process.env.SUITE)
+}
+
 /** Runs the release's tests. `seen` has the fingerprints of the tests that need not run again. */
 function runTests(commit: string, release: string, seen: Set<string>): Outcome {
   const exclusions = Object.values(EXCLUDED[commit] ?? {}).flat()
-  const changedFiles: string[] = []
+  const files: string[] = []
   const tests = publicTestsOf(release)
   if (tests.length === 0) throw new Error(`the release ${commit} has no public tests`)
   for (const [file, text] of tests) {
@@ -95,10 +96,10 @@ function runTests(commit: string, release: string, seen: Set<string>): Outcome {
     for (const fingerprint of fingerprintsOf(text)) seen.add(fingerprint)
     if (changed === undefined || exclusions.includes(file)) continue
     writeFileSync(join(release, file), changed)
-    changedFiles.push(file)
+    files.push(file)
   }
-  const files = commit === LAST_RELEASE ? changedFiles : sampleOf(changedFiles, SAMPLE_PERIOD)
-  console.log(`Release ${commit}: running ${files.length} of ${changedFiles.length} files with changed tests`)
+  if (!isSelected(commit)) return { passed: true, results: [] }
+  console.log(`Release ${commit}: running ${files.length} files with changed tests`)
   if (files.length === 0) return { passed: true, results: [] }
   const names = exclusions.flatMap((entry) => entry.split(' > ')[1]?.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&') ?? [])
   const filter = names.length === 0 ? [] : ['--testNamePattern', `^(?!.*(?:${names.join('|')})$)`]

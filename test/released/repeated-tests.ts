@@ -21,8 +21,10 @@ export function fingerprintsOf(text: string): readonly string[] {
 export function skippingSeen(text: string, seen: ReadonlySet<string>): string | undefined {
   if (fingerprintsOf(text).every((fingerprint) => seen.has(fingerprint))) return undefined
   const repeated = testsIn(parse(text).statements, [], '').filter(({ fingerprint }) => seen.has(fingerprint))
-  const starts = repeated.map(({ statement }) => statement.getStart() + statement.getText().search(/[.(]/))
-  return [0, ...starts].map((start, index) => text.slice(start, starts[index])).join('.skip')
+  return repeated.reduceRight((rest, { statement }) => {
+    const [before, after] = [rest.slice(0, statement.getStart()), rest.slice(statement.getStart())]
+    return before + (after.startsWith('gateRuns') ? `if (false) ${after}` : after.replace(/[.(]/, '.skip$&'))
+  }, text)
 }
 
 function parse(text: string): ts.SourceFile {
@@ -31,15 +33,23 @@ function parse(text: string): ts.SourceFile {
 
 function testsIn(statements: readonly ts.Statement[], outer: readonly ts.Statement[], headings: string): Test[] {
   const isSetUp = (each: ts.Statement) =>
-    !ts.isImportDeclaration(each) && !/^(?:test|describe)[.(]/.test(each.getText())
+    !ts.isImportDeclaration(each) && !/^(?:test|describe|gateRuns)[.(]/.test(each.getText())
   const setUp = [...outer, ...statements.filter(isSetUp)]
   return statements.flatMap((statement) => {
     if (isSetUp(statement) || !ts.isExpressionStatement(statement)) return []
-    const text = statement.getText()
-    if (text.startsWith('test')) return [{ statement, fingerprint: withSetUp(headings + text, setUp) }]
-    const { body } = (statement.expression as ts.CallExpression).arguments.at(-1) as ts.ArrowFunction // of `describe`
-    if (body === undefined || !ts.isBlock(body)) return [{ statement, fingerprint: withSetUp(text, setUp) }]
-    return testsIn(body.statements, setUp, headings + text.slice(0, body.getStart() - statement.getStart()))
+    const {
+      expression,
+      arguments: [name, ...rest],
+    } = statement.expression as ts.CallExpression // it isn't set-up
+    const callee = expression
+      .getText()
+      .replace(/^gateRuns\(.*?\)\s*\.(describe\.)?(?=each|for)/s, (_, suite = 'test.') => suite)
+    const heading = `${headings}${callee} ${name?.getText()} `
+    // Tags and timeouts don't change what a test demands.
+    const callback = rest.find(ts.isArrowFunction) ?? rest.findLast(ts.isCallExpression)
+    const body = callback && ts.isArrowFunction(callback) ? callback.body : undefined
+    if (callee.startsWith('describe') && body && ts.isBlock(body)) return testsIn(body.statements, setUp, heading)
+    return [{ statement, fingerprint: withSetUp(heading + (callback ?? statement).getText(), setUp) }]
   })
 }
 
@@ -52,9 +62,16 @@ function withSetUp(text: string, setUp: readonly ts.Statement[]): string {
   return withSetUp([text, ...used.map((statement) => statement.getText())].join('\n'), rest)
 }
 
-/** The file may have moved to another depth. Up to 0.7.0, a test that couldn't run annotated itself instead of skipping. */
+/**
+ * The file may have moved to another depth, and the formatter may have broken its lines elsewhere. Up to 0.7.0, a test
+ * that couldn't run annotated itself instead of skipping.
+ */
 function normalised(text: string): string {
-  return text.replaceAll(/(?:\.\.\/)+/g, '').replaceAll(/void \(await context\.annotate(\(.*\))\)/g, 'context.skip$1')
+  return text
+    .replaceAll(/(?:\.\.\/)+/g, '')
+    .replaceAll(/void \(await context\.annotate(\(.*\))\)/g, 'context.skip$1')
+    .replaceAll(/,?\s+(?=[)\]}])|(?<=[([{])\s+|\n\s*(?=\.)/g, '')
+    .replaceAll(/\n\s*/g, ' ')
 }
 
 function namesOf(statement: ts.Statement): readonly string[] | undefined {

@@ -1,6 +1,6 @@
 /**
- * `npm run campaign 5 -- --seeds 100 [--only text] [--save]` runs every simulated check of a chapter with at least that
- * many seeds, and reports the simulated hours, events, faults and invariant violations. Checks with real processes
+ * `npm run campaign 5 -- --seeds 100 [--only text] [--save]` runs every simulated check of a chapter with that many
+ * seeds, or a multiple of it, and reports the simulated hours, events, faults and violations. Checks with real processes
  * inject faults for that many seconds instead. `--only` selects the checks whose name matches. `--save` writes the
  * results to `test/soak/results/`.
  */
@@ -87,6 +87,7 @@ async function runChecks(root: string, files: readonly string[], only?: string):
       include: [...files],
       reporters: [reporter],
       setupFiles: ['test/soak/meter.ts', 'chapters/commands/exercise-runner/replays.ts'],
+      strictTags: false, // `vitest.config.ts` defines them
       pool: 'forks',
       maxWorkers: availableParallelism(),
       testTimeout: CHECK_TIME_MS_MAX,

@@ -43,3 +43,14 @@ test('a test does not run again if it now skips where it annotated itself', () =
   const seen = new Set(fingerprintsOf(leaving('context.skip(NO_ETCD)')))
   expect(skippingSeen(leaving('void (await context.annotate(NO_ETCD))'), seen)).toBeUndefined()
 })
+
+test('a test does not run again if only its options, its rows in the gate and its line breaks have changed', () => {
+  const before = "describe.for([1])('a', () => {\ntest.each([1, 2])(\n'reads',\n() => read(\n1,\n2,\n),\n5)\n})"
+  const after = `gateRuns().describe.for([1])('a', () => {
+    gateRuns('2').each([1, 2])('reads', { timeout: 5 }, () => read(1, 2))
+  })`
+  expect(fingerprintsOf(after)).toEqual(fingerprintsOf(before))
+  expect(fingerprintsOf(after.replace('(1, 2)', '(1, 3)'))).not.toEqual(fingerprintsOf(before))
+  const withNew = `${after}\ntest('new', run)`
+  expect(skippingSeen(withNew, new Set(fingerprintsOf(before)))).toContain("if (false) gateRuns('2')")
+})

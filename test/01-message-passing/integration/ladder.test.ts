@@ -16,11 +16,12 @@ test('echo: every request gets a reply despite loss, delay, duplication and paus
     echo,
   ))
 
-test('unique IDs: IDs are distinct and need no waiting, despite partitions and crashes', () =>
+test('unique IDs: IDs are distinct and need no waiting, despite partitions and crashes', { tags: 'exhaustive' }, () =>
   simulated<string>(
     { hosts: 3, durationMs: 2_000, link, faults: { partition: 2, 'one-way partition': 1, crash: 2 }, seeds: 50 },
     (simulation, hosts) => void uniqueIds(simulation, hosts),
-  ))
+  ),
+)
 
 describe('broadcast', () => {
   const hosts = Array.from({ length: 25 }, (_, index) => `n${index + 1}`)
@@ -44,14 +45,16 @@ describe('broadcast', () => {
     expect(latenciesMs.at(-1)).toBeLessThan(600)
   })
 
-  test('with batching needs fewer than 20 messages per value, and the median stays below 400 ms', async () => {
+  test('with batching needs fewer than 20 messages per value, and the median stays below 400 ms', {
+    tags: 'exhaustive',
+  }, async () => {
     const { messages, medianMs, latenciesMs } = await measure(50)
     expect(messages).toBeLessThan(20)
     expect(medianMs).toBeLessThan(400)
     expect(latenciesMs.at(-1)).toBeLessThan(600)
   })
 
-  test('eventually reaches every host despite partitions and loss', () =>
+  test('eventually reaches every host despite partitions and loss', { tags: 'exhaustive' }, () =>
     simulated<Gossip>(
       { hosts: [3, 7], durationMs: 12_000, link, faults: { partition: 2, loss: 2, hold: 1 }, seeds: 50 },
       (simulation, chosen) => {
@@ -61,7 +64,8 @@ describe('broadcast', () => {
           return count === spread.given || `${spread.given - count} of ${spread.given} values are missing somewhere`
         })
       },
-    ))
+    ),
+  )
 })
 
 test('counter: under all faults, every host eventually reads the sum, and never more', () =>

@@ -28,6 +28,7 @@ test('an input with a false length or count, or one long part, allocates at most
 })
 
 test('an input with an invalid last byte allocates at most twice the factor that was measured for its schema', {
+  tags: 'exhaustive',
   timeout: 150_000,
 }, () => {
   const costs = costsOf('late')

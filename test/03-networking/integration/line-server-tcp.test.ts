@@ -107,7 +107,10 @@ describe('on a real socket', () => {
     await close()
   })
 
-  test('thousands of connections, most of them aborted, leave nothing in memory', { timeout: 120_000 }, async () => {
+  test('thousands of connections, most of them aborted, leave nothing in memory', {
+    tags: 'exhaustive',
+    timeout: 120_000,
+  }, async () => {
     const { clients, conversations, connect, close } = await serve()
     const junk = Uint8Array.from({ length: 300 }, (_, index) => (index * 89) % 256)
     const disconnects: readonly ((socket: Socket) => void)[] = [

@@ -1,8 +1,9 @@
 /** Connections between simulated hosts, with random network and machine faults. */
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { exponential } from '#message-passing/distributions'
 import type { FaultKind } from '#message-passing/simulation/fault'
 import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { simulated } from '../../harness/simulated.ts'
 import { TransportWorkload } from '../fixtures/transport-workload.ts'
 
@@ -19,7 +20,7 @@ const networks: Readonly<Record<string, Partial<Record<FaultKind, number>>>> = {
   'has all of these faults': { loss: 1, duplication: 1, delay: 1, hold: 1, partition: 1, crash: 2, pause: 1, drift: 1 },
 }
 
-test.each(Object.entries(networks))(
+gateRuns().each(Object.entries(networks))(
   'the bytes that arrive are the bytes that were sent, on a network that %s',
   async (_, faults) => {
     let lost = 0

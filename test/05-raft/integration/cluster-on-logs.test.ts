@@ -1,4 +1,5 @@
 /** A cluster whose servers use the write-ahead log, on disks that lose or tear unsynced data. */
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { exponential } from '#message-passing/distributions'
 import type { Simulation } from '#message-passing/simulation'

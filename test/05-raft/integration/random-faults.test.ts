@@ -37,18 +37,17 @@ const world = {
   },
 }
 
-test(
-  'three to seven servers keep every invariant under all faults at once, and agree after the faults end',
-  async () => {
-    let committed = 0
-    await simulated<Message>(world, async (simulation, hosts) => {
-      const cluster = new Cluster(simulation, hosts)
-      committed += await runAndRecover(simulation, cluster)
-    })
-    expect(committed, 'entries committed in all runs').toBeGreaterThan(SEEDS * 10)
-  },
-  TIMEOUT_MS,
-)
+test('three to seven servers keep every invariant under all faults at once, and agree after the faults end', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  let committed = 0
+  await simulated<Message>(world, async (simulation, hosts) => {
+    const cluster = new Cluster(simulation, hosts)
+    committed += await runAndRecover(simulation, cluster)
+  })
+  expect(committed, 'entries committed in all runs').toBeGreaterThan(SEEDS * 10)
+})
 
 test(
   'the invariants also hold with a write-ahead log, torn records and failed syncs',

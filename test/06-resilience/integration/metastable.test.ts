@@ -28,33 +28,31 @@ test(
   TEST_MS_MAX,
 )
 
-test(
-  'a service with enough capacity for the retries recovers by itself',
-  async () => {
-    const setup = { ...NO_POLICY, callsPerSecond: 12 } // three attempts each are 36 calls per second, of 50 possible
-    expect(recoveryOf(setup, await runOverload(setup))).toBeLessThan(10)
-  },
-  TEST_MS_MAX,
-)
+test('a service with enough capacity for the retries recovers by itself', {
+  tags: 'exhaustive',
+  timeout: TEST_MS_MAX,
+}, async () => {
+  const setup = { ...NO_POLICY, callsPerSecond: 12 } // three attempts each are 36 calls per second, of 50 possible
+  expect(recoveryOf(setup, await runOverload(setup))).toBeLessThan(10)
+})
 
-test(
-  'the recovery time under each policy matches the golden file',
-  async () => {
-    const lines: string[] = ['                                  time to full recovery']
-    const ways: readonly (readonly [string, Partial<OverloadSetup>])[] = [
-      ['no policy', {}],
-      ['the service drops expired calls', { deadlines: true }],
-      ['one retry per ten calls', { budget: true }],
-      ['circuit breaker', { breaker: true }],
-      ['at most 15 calls wait', { shedding: true }],
-      ['all four', { deadlines: true, budget: true, breaker: true, shedding: true }],
-    ]
-    for (const [name, policies] of ways) {
-      const setup = { ...NO_POLICY, ...policies }
-      const recovery = recoveryOf(setup, await runOverload(setup))
-      lines.push(`${name.padEnd(34)}${recovery === undefined ? 'never' : `${recovery} s`}`)
-    }
-    await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('../golden/metastable.txt')
-  },
-  TEST_MS_MAX,
-)
+test('the recovery time under each policy matches the golden file', {
+  tags: 'exhaustive',
+  timeout: TEST_MS_MAX,
+}, async () => {
+  const lines: string[] = ['                                  time to full recovery']
+  const ways: readonly (readonly [string, Partial<OverloadSetup>])[] = [
+    ['no policy', {}],
+    ['the service drops expired calls', { deadlines: true }],
+    ['one retry per ten calls', { budget: true }],
+    ['circuit breaker', { breaker: true }],
+    ['at most 15 calls wait', { shedding: true }],
+    ['all four', { deadlines: true, budget: true, breaker: true, shedding: true }],
+  ]
+  for (const [name, policies] of ways) {
+    const setup = { ...NO_POLICY, ...policies }
+    const recovery = recoveryOf(setup, await runOverload(setup))
+    lines.push(`${name.padEnd(34)}${recovery === undefined ? 'never' : `${recovery} s`}`)
+  }
+  await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('../golden/metastable.txt')
+})

@@ -16,15 +16,14 @@ test(
   TIMEOUT_MS,
 )
 
-test(
-  'duplicate orders are billed once with another seed too',
-  async () => {
-    const options = { partitions: '1', twice: '100' }
-    const output = await outputOf(({ clock, print }) => demo({ clock, print, seed: 2, options }))
-    expect(output).toMatch(/(\d+) of \1 orders are billed\n.* \1 orders were written twice, and each was billed once/)
-  },
-  TIMEOUT_MS,
-)
+test('duplicate orders are billed once with another seed too', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const options = { partitions: '1', twice: '100' }
+  const output = await outputOf(({ clock, print }) => demo({ clock, print, seed: 2, options }))
+  expect(output).toMatch(/(\d+) of \1 orders are billed\n.* \1 orders were written twice, and each was billed once/)
+})
 
 test.each([{ partitions: '0' }, { twice: '101' }, { engine: 'kafka' }])(
   'the demo rejects %o and reports the value',
@@ -35,7 +34,9 @@ test.each([{ partitions: '0' }, { twice: '101' }, { engine: 'kafka' }])(
   },
 )
 
-test('after the suggested edit of the demo, a retry with a new ID is billed again', async () => {
+test('after the suggested edit of the demo, a retry with a new ID is billed again', {
+  tags: 'exhaustive',
+}, async () => {
   const scene = await editedScene('09-streams-and-shards')
   expect(scene).toMatch(/some bills are wrong/)
   await expect(scene).toMatchFileSnapshot('../golden/demo-edited.txt')

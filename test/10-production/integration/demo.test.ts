@@ -18,25 +18,24 @@ test(
 
 test.each([2, 3])(
   'no customer gets an error, and every ticket is counted, with seed %d',
+  { tags: 'exhaustive', timeout: TIMEOUT_MS },
   async (seed) => {
     const output = await outputOf(({ clock, print }) => demo({ clock, print, seed, options: { customers: '30' } }))
     expect(output).toMatch(/ (\d+) tickets sold, with 0 errors; .*\n.*the stored count is \1\n/)
     expect(output).toContain('release 2')
     expect(output).toContain('a closes the connection')
   },
-  TIMEOUT_MS,
 )
 
-test(
-  'replacing the CA in one step stops the rollout at the first node, without customer errors',
-  async () => {
-    const output = await outputOf(({ clock, print }) => demo({ clock, print, seed: 1, options: { steps: '1' } }))
-    expect(output).toMatch(/the rollout stops: . has trust in the new CA/)
-    expect(output).toContain('with 0 errors')
-    expect(output).not.toContain('release 2')
-  },
-  TIMEOUT_MS,
-)
+test('replacing the CA in one step stops the rollout at the first node, without customer errors', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const output = await outputOf(({ clock, print }) => demo({ clock, print, seed: 1, options: { steps: '1' } }))
+  expect(output).toMatch(/the rollout stops: . has trust in the new CA/)
+  expect(output).toContain('with 0 errors')
+  expect(output).not.toContain('release 2')
+})
 
 test.each([{ customers: '0' }, { steps: '2' }])('the demo rejects %o and reports the value', async (options) => {
   const print = () => expect.fail('the demo started despite the invalid option')
@@ -46,7 +45,7 @@ test.each([{ customers: '0' }, { steps: '2' }])('the demo rejects %o and reports
   )
 })
 
-test('after the suggested edit of the demo, a node accepts the old certificate', async () => {
+test('after the suggested edit of the demo, a node accepts the old certificate', { tags: 'exhaustive' }, async () => {
   const scene = await editedScene('10-production')
   expect(scene).toMatch(/a accepts the connection/)
   await expect(scene).toMatchFileSnapshot('../golden/demo-edited.txt')

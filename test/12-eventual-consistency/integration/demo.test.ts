@@ -30,7 +30,9 @@ test.each([{ keys: '0' }, { engine: 'riak' }])('the demo rejects %o and reports 
   await expect(run).rejects.toThrow(`not ${Object.values(options)[0]}`)
 })
 
-test('after the suggested edit of the demo, the minority side fails to change the cart', async () => {
+test('after the suggested edit of the demo, the minority side fails to change the cart', {
+  tags: 'exhaustive',
+}, async () => {
   const scene = await editedScene('12-eventual-consistency')
   expect(scene).toMatch(/fails/)
   await expect(scene).toMatchFileSnapshot('../golden/demo-edited.txt')

@@ -28,21 +28,20 @@ test(
   TIMEOUT_MS,
 )
 
-test(
-  'gossip detects a crash with about two messages per node and period',
-  async ({ task }) => {
-    const tally = newTally()
-    const rows = []
-    for (const size of SIZES) {
-      const { simulation, measurements } = await measureDetection(size)
-      expect(measurements['messages per period'] / size).toBeLessThan(3)
-      tally.seeds += 1
-      tally.simulatedMs += simulation.nowMs
-      tally.events += simulation.happened
-      rows.push(measurements)
-    }
-    task.meta.tally = { ...tally, faults: { crashes: SIZES.length } }
-    task.meta.measurements = rows
-  },
-  TIMEOUT_MS,
-)
+test('gossip detects a crash with about two messages per node and period', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async ({ task }) => {
+  const tally = newTally()
+  const rows = []
+  for (const size of SIZES) {
+    const { simulation, measurements } = await measureDetection(size)
+    expect(measurements['messages per period'] / size).toBeLessThan(3)
+    tally.seeds += 1
+    tally.simulatedMs += simulation.nowMs
+    tally.events += simulation.happened
+    rows.push(measurements)
+  }
+  task.meta.tally = { ...tally, faults: { crashes: SIZES.length } }
+  task.meta.measurements = rows
+})

@@ -10,6 +10,7 @@ import { SimulationWithStragglers } from '#challenges/harness/stragglers'
 import { linKv } from '#challenges/levels/lin-kv'
 import type { Node } from '#challenges/node'
 import { echoWorkload } from '#challenges/workloads/echo'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { seedForEachTactic } from '../solutions.ts'
 
 const levels = CHALLENGES.flatMap((challenge) =>
@@ -25,7 +26,7 @@ function chatter(node: Node): void {
   })
 }
 
-test.each(levels)(
+gateRuns().each(levels)(
   'in %s, level %i, the adversary uses only the faults that the page describes',
   async (name, _number, level) => {
     const seeds = seedForEachTactic(level)
@@ -64,7 +65,7 @@ test.each(levels)(
   },
 )
 
-test.each([...new Set(levels.flatMap(([, , { adversary }]) => (adversary ? tacticsOf(adversary) : [])))])(
+gateRuns().each([...new Set(levels.flatMap(([, , { adversary }]) => (adversary ? tacticsOf(adversary) : [])))])(
   'the recorded plan of the tactic "%s" repeats its history',
   async (tactic) => {
     const settings = { ...levelOf(linKv, 3), durationMs: 3_000, rate: 10 }

@@ -1,7 +1,8 @@
 /** Tests that the default seeds of `lin-kv` find Raft's classic mistakes, from nothing but what the clients see. */
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { runLevel } from '#challenges/harness/level'
 import { linKv } from '#challenges/levels/lin-kv'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { editedDesign, reportOf } from '../solutions.ts'
 
 const RAFT = 'test/challenges/plain-raft.txt'
@@ -51,11 +52,14 @@ const MISTAKES: Mistake[] = [
   ['forgets a term in which it did not vote', 7, 68, ['batch.length = 0\n    save()', 'batch.length = 0']],
 ]
 
-test.each(MISTAKES)('a Raft that %s fails level %i', async (_name, level, seed, ...edits) => {
-  const report = /^the operations on each key are linearizable/
-  expect(await reportOf(linKv, await editedDesign(RAFT, edits), { level, seed, report, shrinks: false })).toMatch(
-    report,
-  )
-  const { failure } = await runLevel(linKv, level, await editedDesign(RAFT, []), { seed })
-  expect(failure?.text, 'the same run without the mistake').toBeUndefined()
-})
+gateRuns('votes for a shorter').each(MISTAKES)(
+  'a Raft that %s fails level %i',
+  async (_name, level, seed, ...edits) => {
+    const report = /^the operations on each key are linearizable/
+    expect(await reportOf(linKv, await editedDesign(RAFT, edits), { level, seed, report, shrinks: false })).toMatch(
+      report,
+    )
+    const { failure } = await runLevel(linKv, level, await editedDesign(RAFT, []), { seed })
+    expect(failure?.text, 'the same run without the mistake').toBeUndefined()
+  },
+)

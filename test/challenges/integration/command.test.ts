@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest'
 import { testProcesses } from '#challenges/processes/test.node'
 import { echoWorkload } from '#challenges/workloads/echo'
 import { PROCESS_DEFAULTS } from '../../../chapters/commands/challenge/arguments.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { program } from '../solutions.ts'
 
@@ -48,7 +49,9 @@ describe('in the simulator', TIMEOUT, () => {
     })
   })
 
-  test('--thorough finds a bug that the usual seeds miss, and a pass shows the log', async () => {
+  test('--thorough finds a bug that the usual seeds miss, and a pass shows the log', {
+    tags: 'exhaustive',
+  }, async () => {
     const rare = program(
       `console.log('up'); const lies = Math.random() < 0.05; node.on('echo', ({ echo }) => ({ echo: lies || echo }))`,
     )
@@ -59,13 +62,15 @@ describe('in the simulator', TIMEOUT, () => {
     })
   })
 
-  test('a replay’s command names the file, and the page to read keeps its anchor', async () => {
+  test('a replay’s command names the file, and the page to read keeps its anchor', { tags: 'exhaustive' }, async () => {
     const { output } = await start(['echo', '--file', 'a.ts', '--level', '1'], { 'a.ts': program('') }).result
     expect(output).toMatch(/read: +http:\S+\/challenges\/reference#errors\n/)
     expect(readFileSync(join(root, '.data/replays/echo-level-1.jsonl'), 'utf8')).toMatch(/--seed 1 --file .*a\.ts/)
   })
 
-  test('--search is rejected for a level without one, with the levels that have one', async () => {
+  test('--search is rejected for a level without one, with the levels that have one', {
+    tags: 'exhaustive',
+  }, async () => {
     const { result } = start(['lin-kv', '--level', '1', '--search', '1'])
     expect(await result).toEqual({ code: 2, output: expect.stringContaining('choose from the levels 2, 3, 7') })
   })
@@ -83,13 +88,13 @@ describe('in the simulator', TIMEOUT, () => {
     expect(await result).toEqual({ code: 1, output: expect.stringMatching(/a.ts: it is saved as UTF-16/) })
   })
 
-  test('an endless loop ends with its place', async () => {
+  test('an endless loop ends with its place', { tags: 'exhaustive' }, async () => {
     const { result } = start(['echo', '--file', 'a.ts'], { 'a.ts': program(`node.on('echo', () => {\nfor (;;) {} })`) })
     expect(await result).toEqual({ code: 1, output: expect.stringMatching(/endless loop.*\n.*a\.ts:5/) })
   })
 })
 
-test.each([
+gateRuns().each([
   [['brodcast'], 'there is no challenge "brodcast"'],
   [['echo', '--level', '3'], '--level must be an integer from 1 to 2, not "3"'],
   [['echo', '--rate', '3'], '--rate needs --bin'],
@@ -125,7 +130,7 @@ describe('as processes', TIMEOUT, () => {
     expect(read('latency.svg')).toContain(`ok: ${history.length}`)
   })
 
-  test('a TypeScript solution keeps its disk through kills', async () => {
+  test('a TypeScript solution keeps its disk through kills', { tags: 'exhaustive' }, async () => {
     const bin = `node "${join(root, 'chapters/commands/challenge-node.mjs')}" "${join(root, 'solutions/challenges/designs/unique-ids/blocks.ts')}"`
     const flags = [
       '--node-count',
@@ -145,7 +150,7 @@ describe('as processes', TIMEOUT, () => {
     })
   })
 
-  test.each([
+  gateRuns().each([
     ['answers wrongly', script(`reply({ type: 'echo_ok', echo: '\\u001b[2J' })`), /and returned "\\u001b\[2J"/],
     ['prints a log line', script(`console.log('got it')`), /printed "got it", which is not JSON/],
     ['exits', script(`console.error('out of seats'); process.exit(3)`), /exited with code 3\n.*\n\s+out of seats/],
@@ -168,7 +173,7 @@ describe('as processes', TIMEOUT, () => {
     expect(await result).toEqual({ code: 1, output: expect.stringMatching(report) })
   })
 
-  test('a program that never answers init fails with its standard error', async () => {
+  test('a program that never answers init fails with its standard error', { tags: 'exhaustive' }, async () => {
     const command = `node -e "console.error('waiting'); setInterval(() => {}, 1000)"`
     const test = {
       name: 'echo',
@@ -182,7 +187,7 @@ describe('as processes', TIMEOUT, () => {
     expect(failure?.text).toMatch(/n0 did not answer within 3000 ms[\s\S]*waiting/)
   })
 
-  test.each(['SIGINT', 'SIGKILL'] as const)('no process outlives %s', async (signal) => {
+  gateRuns().each(['SIGINT', 'SIGKILL'] as const)('no process outlives %s', async (signal) => {
     const stubborn = `require('fs').writeFileSync(process.pid + '.pid', ''); process.on('SIGTERM', () => {}); setInterval(() => {}, 1000)`
     const { child, folder, result } = start(
       ['echo', '--bin', 'node node.cjs; true', '--node-count', '2', '--time-limit', '60'],

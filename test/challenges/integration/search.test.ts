@@ -6,28 +6,35 @@ import { levelOf, runLevel } from '#challenges/harness/level'
 import { type RecordedRun, runPlan } from '#challenges/harness/run'
 import { kafka } from '#challenges/levels/kafka'
 import { linKv } from '#challenges/levels/lin-kv'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { editedDesign } from '../solutions.ts'
 
 const PAXOS = 'test/challenges/multi-paxos.txt'
 const CORFU = 'test/challenges/corfu.txt'
 
-test("a Paxos whose accept doesn't raise its promise fails, and the report's command names the search", async () => {
+test("a Paxos whose accept doesn't raise its promise fails, and the report's command names the search", {
+  tags: 'exhaustive',
+  timeout: 300_000,
+}, async () => {
   const solution = await editedDesign(PAXOS, [['promise(b) // the prepare may have been missed', '']])
   const { failure } = await runLevel(linKv, 7, solution, { search: 1, shrinks: false })
   expect(failure?.text).toMatch(/linearizable.*A run of search 1 fails/s)
   expect(failure?.command).toBe('npm run challenge lin-kv -- --level 7 --search 1')
-}, 300_000)
+})
 
-test("a log that fills a hole with a plain write fails a level after the level's seeds", async () => {
+test("a log that fills a hole with a plain write fails a level after the level's seeds", {
+  tags: 'exhaustive',
+  timeout: 300_000,
+}, async () => {
   const solution = await editedDesign(CORFU, [['put(slot, [])', "kv({ type: 'write', key: slot, value: [] })"]])
   const oneSeed = { ...kafka, levels: kafka.levels.map((level) => ({ ...level, seeds: 1 })) }
   const { failure, runs } = await runLevel(oneSeed, 2, solution, { shrinks: false })
   expect(failure?.command).toContain('--search 1')
   const again = await runLevel(kafka, 2, solution, { search: 1, shrinks: false })
   expect([again.failure?.text, again.runs]).toEqual([failure?.text, runs - 1])
-}, 300_000)
+})
 
-test.each([2, 3])(
+gateRuns().each([2, 3])(
   'in level %i, its runs stay within the fault model, and repeat without it',
   async (number) => {
     const settings = { ...levelOf(kafka, number), durationMs: 3_000 }

@@ -125,7 +125,10 @@ const WRONG: readonly WrongSolution[] = [
   },
 ]
 
-test('a lock that is never released is reported as a stuck node, in a shrunk run', { timeout: 300_000 }, async () => {
+test('a lock that is never released is reported as a stuck node, in a shrunk run', {
+  tags: 'exhaustive',
+  timeout: 300_000,
+}, async () => {
   const source = program(`const kv = (body) => node.rpc('lin-kv', body, 200)
     const lock = { type: 'cas', key: 'lock', from: 0, to: 1, create_if_not_exists: true }
     node.on('txn', async ({ txn }) => {

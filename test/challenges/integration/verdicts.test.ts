@@ -4,12 +4,13 @@ import { runLevel } from '#challenges/harness/level'
 import { THOROUGH_SEED_MIN } from '#challenges/harness/plan'
 import { payments } from '#challenges/levels/payments'
 import { uniqueIds } from '#challenges/levels/unique-ids'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { editedDesign, program, solutionOf } from '../solutions.ts'
 
 const DESIGNS = 'solutions/challenges/designs'
 const INTENT = "await store({ order, amount, state: 'doubtful' })"
 
-test.each([
+gateRuns().each([
   ['is not synced', INTENT.replace('await ', ''), true],
   ['is never made', '', false],
 ])('a report tells whether a sync is missing, for a write that %s', async (_name, replacement, isSyncMissing) => {
@@ -19,12 +20,14 @@ test.each([
   expect(failure?.lesson).toContain(isSyncMissing ? 'persistence' : 'session')
 })
 
-test("a failure that needs no fault does not suggest the lesson on the level's faults", async () => {
+test("a failure that needs no fault does not suggest the lesson on the level's faults", {
+  tags: 'exhaustive',
+}, async () => {
   const { failure } = await runLevel(uniqueIds, 3, await solutionOf(program("node.on('generate', () => ({ id: 1 }))")))
   expect(failure).toMatchObject({ rule: 'no ID is issued twice', lesson: undefined })
 })
 
-test('every seed checks the budget, except for those of --thorough', async () => {
+test('every seed checks the budget, except for those of --thorough', { tags: 'exhaustive' }, async () => {
   const solution = await editedDesign(`${DESIGNS}/unique-ids/blocks.ts`, [['SIZE = 1_000', 'SIZE = 2']])
   const ordinary = await runLevel(uniqueIds, 5, solution, { seed: THOROUGH_SEED_MIN - 1 })
   expect(ordinary.failure?.rule).toBe('the run stays within its budget')

@@ -1,4 +1,5 @@
 /** Runs the bank workload through `quorum/client` on real processes, while coordinators and nodes are killed. */
+// @module-tag exhaustive
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'

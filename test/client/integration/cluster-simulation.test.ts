@@ -1,11 +1,12 @@
 /** The client library's transactions under random faults, in virtual time. A failure names its seed. */
 
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import type { ClusterTransactions } from '#client/transactions/transactions'
 import { hasCode } from '#client/translate-error'
 import { sleep } from '#message-passing/clock'
 import { CommitUnknown, TransactionAborted } from '#transactions/errors'
 import type { Transaction } from '#transactions/transaction'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { MemoryCluster, SHARDS } from '../memory-cluster.ts'
 
 const SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 25) }, (_, index) => index + 1)
@@ -66,25 +67,28 @@ async function runBank(
   return outcomes
 }
 
-test.each(SEEDS)('reported outcomes hold while shards fill and garbage is collected, with seed %i', async (seed) => {
-  const cluster = new MemoryCluster(seed)
-  const { random, full } = cluster
-  const scenario = async () => {
-    const outcomes = await runBank(cluster, 20, (bank) => {
-      cluster.faultRate = 0.02
-      cluster.hasHeadroom = random.chance(0.5)
-      full.clear()
-      for (let shard = 0; shard < SHARDS; shard++) if (random.chance(0.15)) full.add(shard)
-      return random.chance(0.3) ? bank.collectGarbage() : sleep(cluster.clock, 50)
-    })
-    const final = await cluster.transactions().begin()
-    for (const [receipt, isPaid] of outcomes) expect((await final.get(receipt)) !== undefined, receipt).toBe(isPaid)
-    expect([...outcomes.values()]).toContain(true)
-  }
-  await cluster.finish(scenario())
-})
+gateRuns('1', '2').each(SEEDS)(
+  'reported outcomes hold while shards fill and garbage is collected, with seed %i',
+  async (seed) => {
+    const cluster = new MemoryCluster(seed)
+    const { random, full } = cluster
+    const scenario = async () => {
+      const outcomes = await runBank(cluster, 20, (bank) => {
+        cluster.faultRate = 0.02
+        cluster.hasHeadroom = random.chance(0.5)
+        full.clear()
+        for (let shard = 0; shard < SHARDS; shard++) if (random.chance(0.15)) full.add(shard)
+        return random.chance(0.3) ? bank.collectGarbage() : sleep(cluster.clock, 50)
+      })
+      const final = await cluster.transactions().begin()
+      for (const [receipt, isPaid] of outcomes) expect((await final.get(receipt)) !== undefined, receipt).toBe(isPaid)
+      expect([...outcomes.values()]).toContain(true)
+    }
+    await cluster.finish(scenario())
+  },
+)
 
-test.each(SEEDS)('the total holds while backups under load are restored, with seed %i', async (seed) => {
+gateRuns('1', '2').each(SEEDS)('the total holds while backups under load are restored, with seed %i', async (seed) => {
   const cluster = new MemoryCluster(seed)
   const running = runBank(cluster, 5_000, async () => {
     cluster.faultRate = 0.005
@@ -96,10 +100,13 @@ test.each(SEEDS)('the total holds while backups under load are restored, with se
   await cluster.finish(running)
 })
 
-test.each([1, 200])('200 increments of one key succeed with the default settings, from %i clients', async (count) => {
-  const cluster = new MemoryCluster()
-  const banks = Array.from({ length: count }, () => cluster.transactions())
-  const increment = async (each: Transaction) => each.set('n', String(Number((await each.get('n')) ?? 0) + 1))
-  const all = Promise.all(Array.from({ length: 200 }, (_, index) => banks[index % count]?.run(increment)))
-  expect(await cluster.finish(all.then(() => cluster.transactions().run((each) => each.get('n'))))).toBe('200')
-})
+gateRuns().each([1, 200])(
+  '200 increments of one key succeed with the default settings, from %i clients',
+  async (count) => {
+    const cluster = new MemoryCluster()
+    const banks = Array.from({ length: count }, () => cluster.transactions())
+    const increment = async (each: Transaction) => each.set('n', String(Number((await each.get('n')) ?? 0) + 1))
+    const all = Promise.all(Array.from({ length: 200 }, (_, index) => banks[index % count]?.run(increment)))
+    expect(await cluster.finish(all.then(() => cluster.transactions().run((each) => each.get('n'))))).toBe('200')
+  },
+)

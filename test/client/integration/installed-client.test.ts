@@ -4,6 +4,7 @@ import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, wri
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { formatAddress } from '#networking/transport'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { askUntil, NodeProcesses, type Program, untilPrinted } from '../../service/node-processes.ts'
 import { packedClient } from '../packed-client.ts'
@@ -86,15 +87,18 @@ describe('an application with the installed client', { timeout: 180_000 }, () =>
     expect([await readme.exitCode, readme.output]).toEqual([0, 'readme:12 ada\nreport number 1n\n'])
   })
 
-  test.each(['typescript', 'typescript-7'] as const)("is type-checked by %s, without Node's types", (compiler) => {
-    mkdirSync(join(folder, compiler))
-    writeFileSync(join(folder, compiler, 'consumer.ts'), CONSUMER)
-    const compilerOptions = { module: 'nodenext', target: 'es2022', strict: true, types: [], noEmit: true }
-    writeFileSync(join(folder, compiler, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
-    expect(tsc(compiler, '-p', compiler)).toMatch(
-      /^\S*consumer.ts\(6,\d+\): error TS2322: Type 'number' is not assignable .*\n$/,
-    )
-  })
+  gateRuns('typescript-7').each(['typescript', 'typescript-7'] as const)(
+    "is type-checked by %s, without Node's types",
+    (compiler) => {
+      mkdirSync(join(folder, compiler))
+      writeFileSync(join(folder, compiler, 'consumer.ts'), CONSUMER)
+      const compilerOptions = { module: 'nodenext', target: 'es2022', strict: true, types: [], noEmit: true }
+      writeFileSync(join(folder, compiler, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
+      expect(tsc(compiler, '-p', compiler)).toMatch(
+        /^\S*consumer.ts\(6,\d+\): error TS2322: Type 'number' is not assignable .*\n$/,
+      )
+    },
+  )
 
   test("runs the handbook's example twice, and exits by itself", async () => {
     for (const first of ['Ada has bought seat 12', 'Ada is too late']) {
@@ -106,7 +110,9 @@ describe('an application with the installed client', { timeout: 180_000 }, () =>
     }
   })
 
-  test('sells each seat of the box office once, although the leader is killed during the sale', async () => {
+  test('sells each seat of the box office once, although the leader is killed during the sale', {
+    tags: 'exhaustive',
+  }, async () => {
     const offices = [start('box-office'), start('box-office')]
     for (const office of offices) await untilPrinted(office, '\n')
     const urls = offices.map(({ output }) => /http:\S+/.exec(output)?.[0] ?? expect.fail(output))

@@ -307,7 +307,10 @@ test('a user needs permission only on the keys of their own locks and sagas', LI
   expect(seat.effects).toBe(0)
 })
 
-test('after a restore of a backup that was taken under load, tokens rise and sagas resume', LIMIT, async () => {
+test('after a restore of a backup that was taken under load, tokens rise and sagas resume', {
+  ...LIMIT,
+  tags: 'exhaustive',
+}, async () => {
   const [lost, file] = [await startNode('--shards', '2'), join(folder, 'backup')]
   onTestFinished(() => lost.close())
   const kv = await open({ nodes: [addressOf(lost)] })
@@ -346,7 +349,7 @@ test('after a restore of a backup that was taken under load, tokens rise and sag
   expect([await saga(kv, 'order', [seat, stepThat(async () => {})]), seat.effects]).toEqual(['completed', 1])
 })
 
-test('locks and sagas carry on while their shards move', LIMIT, async () => {
+test('locks and sagas carry on while their shards move', { ...LIMIT, tags: 'exhaustive' }, async () => {
   const cluster = await NodeSet.start({ nodeCount: 2, shards: 2, copies: 1 })
   onTestFinished(() => cluster.stop())
   await cluster.untilReady()
@@ -362,7 +365,7 @@ test('locks and sagas carry on while their shards move', LIMIT, async () => {
   await useEverything(kv, '{a}', () => useEverything(kv, '{b}', move)) // the tags are in different shards
 })
 
-test('locks and sagas work on etcd', LIMIT, async (context) => {
+test('locks and sagas work on etcd', { ...LIMIT, tags: 'exhaustive' }, async (context) => {
   await using servers = await EtcdServers.start()
   if (servers === undefined) return context.skip(NO_ETCD)
   const node = await startNode('--engine', 'etcd', '--etcd', servers.addresses.map(formatAddress).join())

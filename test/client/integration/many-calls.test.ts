@@ -10,7 +10,7 @@ import { HttpClient, textOf } from '../../service/http/http-client.ts'
 
 const notFound = { status: 404, headers: {}, body: new TextEncoder().encode('{}') }
 
-test('operations retry until their deadline, however many there are', async () => {
+test('operations retry until their deadline, however many there are', { tags: 'exhaustive' }, async () => {
   const clock = new VirtualClock()
   const ask: SendRequest = async (node) => {
     if (clock.now() > 1_000) return notFound
@@ -53,7 +53,7 @@ test('a client can start more concurrent writes than a session stores responses'
   expect(sessions).toHaveLength(1)
 })
 
-test('a write without a response blocks no later write, however many follow', async () => {
+test('a write without a response blocks no later write, however many follow', { tags: 'exhaustive' }, async () => {
   const { clock, sessions, set } = createWriter()
   const stuck = set('stuck').catch((error: RpcError) => error.mayHaveHappened)
   const writes = Promise.all(Array.from({ length: 2_000 }, () => set('x')))
@@ -64,7 +64,7 @@ test('a write without a response blocks no later write, however many follow', as
   expect(await stuck).toBe(true)
 })
 
-test('writes that are rejected for a while do not block other writes', async () => {
+test('writes that are rejected for a while do not block other writes', { tags: 'exhaustive' }, async () => {
   const { clock, refused, set } = createWriter()
   refused.add('/keys/missing')
   const missing = Promise.all(Array.from({ length: 500 }, () => set('missing')))

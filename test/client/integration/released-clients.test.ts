@@ -11,9 +11,9 @@ import { Participant } from '#transactions/simulated/participant'
 import * as quorum from '../../../chapters/client.ts'
 import { bundle } from '../../../chapters/commands/build-client.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { exhaustiveUnless } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { sharedRelease } from '../../released/checkout.ts'
-import { sampleOfReleases } from '../../released/sample.ts'
 import { NodeProcesses } from '../../service/node-processes.ts'
 
 const CLIENT_RELEASES = [
@@ -26,8 +26,6 @@ const CLIENT_RELEASES = [
   { version: '0.7.0', commit: '20aec6e5', application: 'auction' },
   { version: '0.8.0', commit: '8acd3f70', application: 'parking' },
 ]
-/** The other tests read what a release has stored, so they run for every release. */
-const APPLICATIONS = sampleOfReleases(CLIENT_RELEASES.toReversed()).map(({ application }) => application)
 const folder = temporaryFolder('released-clients')
 const libraries = new Map<string, typeof quorum>()
 let node: NodeProcesses
@@ -93,14 +91,15 @@ describe.each(CLIENT_RELEASES)('release $version', { timeout: 180_000 }, ({ vers
       await body(old, await open(old), await open(quorum))
     }
 
-  if (APPLICATIONS.includes(application))
-    test(
-      "has an application that prints the same with today's client",
-      withRelease(async () => {
-        const expected = await outputOf(application, version)
-        expect(await outputOf(application, 'today')).toBe(expected)
-      }),
-    )
+  // The other tests read what a release has stored, so the gate runs them for every release.
+  test(
+    "has an application that prints the same with today's client",
+    exhaustiveUnless(version === CLIENT_RELEASES.at(-1)?.version),
+    withRelease(async () => {
+      const expected = await outputOf(application, version)
+      expect(await outputOf(application, 'today')).toBe(expected)
+    }),
+  )
 
   test(
     "shares transactions with today's client, and reads what it wrote",

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, listSagas, type StepDefinition, saga } from 'quorum/client'
 import { type Sim, simulate } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { CALM, failureOf, inClient } from '../../sim/support.ts'
 
 const open = () => connect({ nodes: ['db-1:8380', 'db-2:8380', 'db-3:8380'] })
@@ -36,7 +37,7 @@ describe('a saga', { timeout: 60_000 }, () => {
     expect((await failureOf(options, crashingShop(false))).invariant).toBe('the order is paid')
   })
 
-  test.each([
+  gateRuns().each([
     [800, 800],
     [25_000, 1_500],
   ])('whose client closes during a step of %i ms passes on as soon as that step ends', async (stepMs, closeMs) => {
@@ -56,7 +57,9 @@ describe('a saga', { timeout: 60_000 }, () => {
     expect(seen.repeated - seen.ended).toSatisfy((ms: number) => ms > 0 && ms < 400)
   })
 
-  test('whose step outlasts a close by 30 s rejects, which only a function that awaits it has to handle', async () => {
+  test('whose step outlasts a close by 30 s rejects, which only a function that awaits it has to handle', {
+    tags: 'exhaustive',
+  }, async () => {
     const hanging = stepsThat(() => new Promise(() => {}))
     const code = await inClient(async () => {
       const kv = await open()
@@ -71,7 +74,7 @@ describe('a saga', { timeout: 60_000 }, () => {
     expect(code).toBe('CLOSED')
   })
 
-  test.each(['crash', 'partition', 'pause'] as const)(
+  gateRuns().each(['crash', 'partition', 'pause'] as const)(
     'keeps its runner through a long %s of the store',
     async (fault) => {
       await simulate({ ...CALM, seeds: 4 }, (sim) => {

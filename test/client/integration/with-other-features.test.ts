@@ -111,7 +111,10 @@ async function backUpFlushAndRestore(flags: readonly string[]): Promise<void> {
   await expect.poll(() => collector.collectGarbage(), { timeout: 30_000 }).toMatchObject({ removed: 1 })
 }
 
-describe('the bank keeps its total through backups under load, FLUSHALL and restores', { timeout: 180_000 }, () => {
+describe('the bank keeps its total through backups under load, FLUSHALL and restores', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, () => {
   test('with four shards', () => backUpFlushAndRestore(SHARDED))
 
   test('on etcd', async (context) => {
@@ -122,7 +125,7 @@ describe('the bank keeps its total through backups under load, FLUSHALL and rest
 })
 
 describe('transactions', { timeout: 180_000 }, () => {
-  test('keep the total while the store fills, and free space by deleting', async () => {
+  test('keep the total while the store fills, and free space by deleting', { tags: 'exhaustive' }, async () => {
     const { kv } = await startNode(['--max-memory', '1mb'])
     const bank = quorum.transactions(kv, { lockTimeoutMs: 500 })
     await openAccounts(bank, ACCOUNTS)
@@ -162,7 +165,9 @@ describe('transactions', { timeout: 180_000 }, () => {
     await write()
   })
 
-  test('can write again after collectGarbage, when old versions have filled the store', async () => {
+  test('can write again after collectGarbage, when old versions have filled the store', {
+    tags: 'exhaustive',
+  }, async () => {
     const { kv } = await startNode(['--max-memory', '1mb'])
     const pages = quorum.transactions(kv, { retentionMs: 0 })
     const write = (count: number) => pages.run((each) => each.set(`page:${count % 6}`, 'x'.repeat(30_000)))
@@ -202,7 +207,7 @@ describe('transactions', { timeout: 180_000 }, () => {
     expect(await quorum.transactions(kv).run((each) => each.get('ada'))).toBe('another application')
   })
 
-  test('finish a commit during close, and 200 concurrent increments', async () => {
+  test('finish a commit during close, and 200 concurrent increments', { tags: 'exhaustive' }, async () => {
     const { kv, connect } = await startNode([])
     const leaving = await connect()
     let closed: Promise<void> | undefined

@@ -15,6 +15,7 @@ import { type Input, RUN_MS, type Setup, serverNames } from '../../../.vitepress
 import { simulate } from '../../../.vitepress/theme/figures/cluster/simulate.ts'
 import { withAction } from '../../../.vitepress/theme/figures/inputs.ts'
 import { enoughBetween, enoughFor } from '../../generated/cluster-frames.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { isSettled, leadersOf, run } from '../cluster/runs.ts'
 import { MUST_SHOW } from '../cluster/situations.ts'
 
@@ -148,7 +149,7 @@ describe('an enabled planted mistake', () => {
     'one-step': ['majorities of consecutive configurations overlap', 710, { id: 'a', terms: [1, 1, 1] }],
   }
 
-  test.each(MISTAKES)(
+  gateRuns().each(MISTAKES)(
     '$id violates an invariant in its preset, which passes without the mistake',
     async ({ id, situation }) => {
       const { setup, inputs, stillMs } = situation

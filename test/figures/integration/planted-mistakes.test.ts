@@ -48,13 +48,13 @@ test('if a mistake’s text is missing, its worker reports the file, and other m
   expect(await loaded('serve', twoVotes.replace('two-votes', 'any-log'))).toContain('cluster.worker.ts?mistake=any-log')
 })
 
-test('an unparsable list of mistakes is reported by the worker too', async () => {
+test('an unparsable list of mistakes is reported by the worker too', { tags: 'exhaustive' }, async () => {
   bench.write('test/mutants/05-raft/5.1-election.ts', 'export const mutants = [')
   const answer = JSON.stringify(answerOf(await loaded('serve', twoVotes)))
   expect(answer).toContain('This mistake can’t be planted: ')
 })
 
-test('a build fails instead, because its author would not see the message', async () => {
+test('a build fails instead, because its author would not see the message', { tags: 'exhaustive' }, async () => {
   bench.edit(election, ...gone)
   expect(await loaded('build', twoVotes)).toContain('cluster.worker.ts?mistake=two-votes')
   const reason = `its text occurs 0 times in ${election}`

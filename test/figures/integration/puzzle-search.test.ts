@@ -1,11 +1,12 @@
 /** The numbers of moves that the puzzles state, verified by trying every sequence. */
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { CATALOG } from '../../../.vitepress/theme/puzzles/catalog.ts'
 import { formatMoves, parseMoves } from '../../../.vitepress/theme/puzzles/engine/moves.ts'
 import { finish, search } from '../../../.vitepress/theme/puzzles/engine/search.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { gamesOf } from '../puzzle-games.ts'
 
-test.each(CATALOG.map(({ id }) => id))(
+gateRuns().each(CATALOG.map(({ id }) => id))(
   '%s: no attack is shorter than its solution, and the right rule stops every attack of that length',
   async (id) => {
     const { wrong, right } = await gamesOf(id)

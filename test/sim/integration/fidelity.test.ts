@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { simulate } from 'quorum/sim'
-import { describe, expect, test } from 'vitest'
+import { describe, expect } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { DIFFERENT, MODULES, PRELUDE, SAME } from '../fidelity-programs.ts'
 import { application, CALM } from '../support.ts'
 
@@ -29,13 +30,13 @@ const script = (body: string) => ({ 'main.cjs': `${PRELUDE}\nvoid (async () => {
 describe('the simulator', { timeout }, () => {
   const scripts = Object.entries(SAME).map(([name, body]) => [name, script(body)] as const)
 
-  test.each([...scripts, ...Object.entries(MODULES)])('agrees with Node: %s', async (_, files) => {
+  gateRuns().each([...scripts, ...Object.entries(MODULES)])('agrees with Node: %s', async (_, files) => {
     const { real, simulated } = await runBoth(files)
     expect(real).not.toEqual([])
     expect(simulated).toEqual(real)
   })
 
-  test.each(Object.entries(DIFFERENT))('differs from Node as documented: %s', async (_, [body, expected]) => {
+  gateRuns().each(Object.entries(DIFFERENT))('differs from Node as documented: %s', async (_, [body, expected]) => {
     const { real, simulated } = await runBoth(script(body))
     expect(simulated).toEqual([expected])
     expect(real).not.toEqual(simulated)

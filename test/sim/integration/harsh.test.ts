@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { fetchWithRetries, type Setup, type SimulateOptions, simulate } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { application, CALM, failureOf, inClient } from '../support.ts'
 
 const serve = (handle: http.RequestListener) => () => http.createServer(handle).listen(80)
@@ -80,7 +81,7 @@ const retrying =
   }
 
 describe('the option harsh', { timeout: 120_000 }, () => {
-  test.each<[string, RegExp, SimulateOptions['faults'], (isFixed: boolean) => Setup]>([
+  gateRuns().each<[string, RegExp, SimulateOptions['faults'], (isFixed: boolean) => Setup]>([
     ['a reply that never comes', /is stuck.*is lost, and its connection drops all packets/s, ['lost-reply'], polling],
     [
       'a power failure before a reply',

@@ -88,7 +88,9 @@ describe('an application with the installed package', { timeout: 180_000 }, () =
     expect(node([file], { SIM_SEED }).output).toBe(output)
   })
 
-  test("finds a bug on PostgreSQL with the guide's test, and repeats the seed in a new process", () => {
+  test("finds a bug on PostgreSQL with the guide's test, and repeats the seed in a new process", {
+    tags: 'exhaustive',
+  }, () => {
     const page = readFileSync(join(root, 'docs/sim-guide.md'), 'utf8')
     mkdirSync(join(folder, 'src'))
     writeFileSync(join(folder, 'src/server.js'), SHOP)
@@ -100,7 +102,7 @@ describe('an application with the installed package', { timeout: 180_000 }, () =
     expect(node(['shop.sim.mjs'], { SIM_SEED })).toEqual({ status: 1, output })
   })
 
-  test('passes the example once the bug is fixed, and exits by itself', () => {
+  test('passes the example once the bug is fixed, and exits by itself', { tags: 'exhaustive' }, () => {
     expect(node(['fixed.js'])).toEqual({ status: 0, output: expect.stringMatching(/^quorum\/sim: \d+ runs passed$/m) })
   })
 

@@ -2,10 +2,11 @@
 import { spawnSync } from 'node:child_process'
 import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { root } from '../../../chapters/commands/root.ts'
 import { readText } from '../../../chapters/commands/text-file.ts'
 import { installClient } from '../../client/packed-client.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { type BuggyService, formatEdits, POSTGRES_SERVICES, SERVICES } from '../lesson-fixes.ts'
 
 const FOLDER = 'chapters/examples/services'
@@ -40,7 +41,7 @@ function run(name: string, { fix = [], migration }: Partial<BuggyService>, ...ar
   return { cwd, ...spawnSync(process.execPath, command, { cwd, env, encoding: 'utf8', timeout }) }
 }
 
-describe.each([...SERVICES, ...POSTGRES_SERVICES])('the service $name', (service) => {
+gateRuns('seats').describe.each([...SERVICES, ...POSTGRES_SERVICES])('the service $name', (service) => {
   const { name, invariant, evidence, fix, migration } = service
   const seeds = FIXED_SEEDS ?? (SERVICES.includes(service) ? '15' : '8')
 

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { simulate } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { BOX_OFFICE, boxOffice, WITHOUT_IDEMPOTENCE } from '../box-office.ts'
 import { LIBRARIES } from '../libraries.ts'
 import { failureOf } from '../support.ts'
@@ -11,7 +12,7 @@ const seeds = Number(process.env.SIM_SEEDS ?? 4)
 const options = { seeds, quiet: true, allow: ['shared-modules'] } as const
 
 describe('an unchanged library', { timeout: 60_000 + seeds * 2_000 }, () => {
-  test.each(Object.entries(LIBRARIES))(
+  gateRuns('express', 'undici', "'ws'", "'pg'", 'ioredis', 'quorum/client').each(Object.entries(LIBRARIES))(
     'gives the right answers under faults, twice in the same way: %s',
     async (_, setup) => {
       await expect(simulate({ ...options, settleMs: 0 }, setup)).resolves.toMatchObject({ warnings: [] })
@@ -36,7 +37,7 @@ describe('the box office', { timeout: 60_000 + seeds * 2_000 }, () => {
     await expect(simulate(options, boxOffice(BOX_OFFICE))).resolves.toMatchObject({ warnings: [] })
   })
 
-  test('fails if it tells a buyer who retries that their own seat is sold', async () => {
+  test('fails if it tells a buyer who retries that their own seat is sold', { tags: 'exhaustive' }, async () => {
     const failure = await failureOf({ seeds: 100 }, boxOffice(WITHOUT_IDEMPOTENCE))
     expect(failure.invariant).toBe('the list of seats matches what the buyers were told')
     expect(failure.faults).not.toEqual([])

@@ -1,3 +1,4 @@
+// @module-tag exhaustive
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 

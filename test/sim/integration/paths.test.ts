@@ -2,7 +2,8 @@
 import { execFileSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { onlyOnLinux } from '../../harness/windows.ts'
 import { makePathCalls } from '../random-path-calls.ts'
 import { inProcess } from '../single-run.ts'
@@ -10,7 +11,7 @@ import { application } from '../support.ts'
 
 const SEEDS = Number(process.env.PATH_SEEDS ?? 40)
 
-test.for([
+gateRuns('simulated').for([
   ['the real disk', true],
   ['a simulated disk', false],
 ] as const)('random calls on %s report the same paths as in Node', async ([, isReal], context) => {

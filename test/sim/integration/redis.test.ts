@@ -5,6 +5,7 @@ import { Queue, QueueEvents, Worker } from 'bullmq'
 import { Redis } from 'ioredis'
 import type { Sim } from 'quorum/sim'
 import { afterAll, describe, expect, test } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { RedisServer } from '../../service/redis/redis-server.ts'
 import { CASES, converse } from '../redis-cases.ts'
 import { playOnServer, playOnStore } from '../redis-comparison.ts'
@@ -37,28 +38,32 @@ function reportOf(program: (redis: Redis) => unknown) {
   })
 }
 
-describe.each([2, 3])('with RESP%i, sim.redis answers as redis-server does', { timeout: 60_000 }, (protocol) => {
-  test.for(Object.entries(CASES))('%s', async ([, dialogue], context) => {
-    if (real === undefined) return context.skip('redis-server is not installed')
-    const expected = await converse('127.0.0.1', real.port, protocol, dialogue)
-    expect(await withRedis(() => converse('cache', 6379, protocol, dialogue))).toEqual(expected)
-  })
+gateRuns('3').describe.each([2, 3])(
+  'with RESP%i, sim.redis answers as redis-server does',
+  { timeout: 60_000 },
+  (protocol) => {
+    test.for(Object.entries(CASES))('%s', async ([, dialogue], context) => {
+      if (real === undefined) return context.skip('redis-server is not installed')
+      const expected = await converse('127.0.0.1', real.port, protocol, dialogue)
+      expect(await withRedis(() => converse('cache', 6379, protocol, dialogue))).toEqual(expected)
+    })
 
-  test('generated commands, transactions and scripts', async (context) => {
-    if (real === undefined) return context.skip('redis-server is not installed')
-    const cases = generateCases(SEED + protocol, CASE_COUNT)
-    const [actual, expected] = [
-      await playOnStore(protocol)(cases),
-      await (await playOnServer(real.port, protocol))(cases),
-    ]
-    const compared = cases
-      .map((commands, at) => ({ commands, actual: actual[at] ?? [], expected: expected[at] ?? [] }))
-      .filter(({ actual }) => !REJECTION.test(actual.join()))
-    const withCodesOnly = (replies: string[]) => replies.join().replace(/<(\S+) [^>]*>/g, '<$1>')
-    expect(compared.filter((each) => withCodesOnly(each.actual) !== withCodesOnly(each.expected))).toEqual([])
-    expect(compared.length).toBeGreaterThan(0.95 * CASE_COUNT)
-  })
-})
+    test('generated commands, transactions and scripts', { tags: 'exhaustive' }, async (context) => {
+      if (real === undefined) return context.skip('redis-server is not installed')
+      const cases = generateCases(SEED + protocol, CASE_COUNT)
+      const [actual, expected] = [
+        await playOnStore(protocol)(cases),
+        await (await playOnServer(real.port, protocol))(cases),
+      ]
+      const compared = cases
+        .map((commands, at) => ({ commands, actual: actual[at] ?? [], expected: expected[at] ?? [] }))
+        .filter(({ actual }) => !REJECTION.test(actual.join()))
+      const withCodesOnly = (replies: string[]) => replies.join().replace(/<(\S+) [^>]*>/g, '<$1>')
+      expect(compared.filter((each) => withCodesOnly(each.actual) !== withCodesOnly(each.expected))).toEqual([])
+      expect(compared.length).toBeGreaterThan(0.95 * CASE_COUNT)
+    })
+  },
+)
 
 describe('sim.redis', { timeout: 60_000 }, () => {
   test('keeps data and deadlines through a crash, and forgets scripts, subscribers and blocked clients', async () => {
@@ -134,13 +139,13 @@ describe('sim.redis', { timeout: 60_000 }, () => {
     expect(await withRedis(() => open('rediss://shop:secret@cache:6379/3').ping())).toBe('PONG')
   })
 
-  test('stops a script that never ends', async () => {
+  test('stops a script that never ends', { tags: 'exhaustive' }, async () => {
     expect(await withRedis((redis) => redis.eval('while true do end', 0).catch(String))).toMatch(/Script killed/)
     const long = "local n = 0 for i = 1, 150000 do n = n + #string.format('%d:%s', i, 'a') end return n"
     expect(await withRedis((redis) => redis.eval(long, 0))).toBe(1_088_895)
   })
 
-  test.each([
+  gateRuns().each([
     ['JSON.GET', 'cart'],
     ['CLIENT', 'TRACKING', 'ON'],
     ['FUNCTION', 'LOAD', "#!lua name=shop\nlocal function one() return 1 end redis.register_function('one', one)"],
@@ -170,7 +175,7 @@ describe('sim.redis', { timeout: 60_000 }, () => {
     expect(message).toContain('ada sent formatting -1 with %x, which the simulated store does not support')
   })
 
-  test("runs BullMQ's delayed jobs in order, and its retries on simulated time", async () => {
+  test("runs BullMQ's delayed jobs in order, and its retries on simulated time", { tags: 'exhaustive' }, async () => {
     const names = [...'abcdefghijkl']
     const seen = await withRedis(async (connection, sim) => {
       const done: string[] = []

@@ -8,6 +8,7 @@ import pg from 'pg'
 import { type Setup, simulate } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
 import { formatSummary } from '#sim/report/summary'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { application, CALM, failureOf } from '../support.ts'
 
 const entryOf = (source: string) => join(application({ 'main.js': source }), 'main.js')
@@ -56,7 +57,7 @@ describe('a summary', { timeout: 60_000 }, () => {
     }
   const BROKEN = ['insert into orders values (2)', 'insert into orders (seat, buyer) values (3, 4)']
 
-  test.each<[string, string[], string[]]>([
+  gateRuns().each<[string, string[], string[]]>([
     ['a missing column, next to a write that works', BROKEN, ['INSERT orders from shop succeeded in no run.*"buyer"']],
     ['a constraint that refuses every write', ['insert into orders values (1)'], ['23505']],
     ['a constraint that refuses one write', ['insert into orders values (1)', 'update orders set seat = 1'], []],
@@ -67,7 +68,7 @@ describe('a summary', { timeout: 60_000 }, () => {
     expect(summary.warnings).toEqual(warnings.map((warning) => expect.stringMatching(warning)))
   })
 
-  test('is refused under harsh if the schema rules out a write', async () => {
+  test('is refused under harsh if the schema rules out a write', { tags: 'exhaustive' }, async () => {
     const options = { ...CALM, harsh: true }
     expect(await failureOf(options, hiding(...BROKEN))).toMatchObject({ invariant: 'INSERT orders succeeds in db' })
     expect((await simulate({ ...options, allow: ['unreached-hosts'] }, hiding(...BROKEN))).warnings).toEqual([])

@@ -10,6 +10,7 @@ import { RESTORE_MARKER } from '#operations/backup/backup-contents.node'
 import { restoreBackup } from '#operations/backup/restore.node'
 import { changeCodec, fieldsCodec } from '#streams-and-shards/stream/format'
 import { STREAM, stream } from '#streams-and-shards/stream/value'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 import { type Interceptor, OperatedCluster } from '../../operated-cluster.ts'
@@ -76,8 +77,8 @@ function cutAfter(count: number, pattern = /./): Interceptor {
   }
 }
 
-describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards) => {
-  test.each([...'abc'])('restore and backup succeed right after %s crashed', async (id) => {
+gateRuns().describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards) => {
+  gateRuns().each([...'abc'])('restore and backup succeed right after %s crashed', async (id) => {
     const cluster = await OperatedCluster.start(shards)
     cluster.simulation.crash(id)
     await restore(cluster)
@@ -98,7 +99,9 @@ describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards) => {
     expect(await cluster.run((requests) => requests.get('/keys'))).toMatchObject({ keys: [] })
   })
 
-  test('a restore that is interrupted after any write is finished by a second run', async () => {
+  test('a restore that is interrupted after any write is finished by a second run', {
+    tags: 'exhaustive',
+  }, async () => {
     let interruptions = 0
     for (let isDone = false; !isDone; interruptions++) {
       const cluster = await OperatedCluster.start(shards)
@@ -127,7 +130,7 @@ describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards) => {
   })
 })
 
-test.each([3, 1])('a rejected restore ends no session in an empty shard, with %i replicas', async (copies) => {
+gateRuns().each([3, 1])('a rejected restore ends no session in an empty shard, with %i replicas', async (copies) => {
   const cluster = await OperatedCluster.start(4, 'abc', copies)
   await put(cluster, 'a')
   await cluster.run(async (requests) => {
@@ -139,13 +142,13 @@ test.each([3, 1])('a rejected restore ends no session in an empty shard, with %i
   })
 })
 
-test('both fail while one shard has no replica that runs', async () => {
+test('both fail while one shard has no replica that runs', { tags: 'exhaustive', timeout: 60_000 }, async () => {
   const cluster = await OperatedCluster.start(3, 'abc', 1)
   cluster.simulation.crash('c')
   await expect(backUp(cluster)).rejects.toThrow(/no running node has shard \d/)
   await expect(restore(cluster)).rejects.toThrow('some shards have no running node')
   expect(readdirSync(folder)).toEqual(['source'])
-}, 60_000)
+})
 
 describe('a backup file', () => {
   /** Responds with the first half of a backup, and then calls `end`. */
@@ -154,7 +157,7 @@ describe('a backup file', () => {
     return async () => new Response(new ReadableStream({ start, pull: end }))
   }
 
-  test.each<[string, Parameters<typeof half>[0], string]>([
+  gateRuns().each<[string, Parameters<typeof half>[0], string]>([
     ['breaks off', (body) => body.error(new Error('terminated')), 'stopped sending its response: terminated'],
     ['stalls', () => {}, 'no data for 30 s'],
     ['ends early', (body) => body.close(), 'truncated'],

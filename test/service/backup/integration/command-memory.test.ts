@@ -50,7 +50,7 @@ function emptyCluster(onSet: (count: number) => unknown) {
   return { ask }
 }
 
-test('neither command’s memory grows with the data', { timeout: 60_000 }, async () => {
+test('neither command’s memory grows with the data', { tags: 'exhaustive', timeout: 60_000 }, async () => {
   const [file, pieces, before] = [join(folder, 'backup'), encodeBackup(chunksOf(KEYS)), liveBytes()]
   const grownBytes: number[] = []
   const measure = (count: number) => count === KEYS && grownBytes.push(liveBytes() - before)

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { saveBackup } from '#operations/backup/backup.node'
 import { restoreBackup } from '#operations/backup/restore.node'
 import { changeCodec, fieldsCodec } from '#streams-and-shards/stream/format'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { OperatedCluster } from '../../operated-cluster.ts'
 import { readBackup } from '../read-backup.ts'
@@ -54,7 +55,7 @@ async function expectRestorable(full: OperatedCluster, empty: OperatedCluster): 
   expect(await write(empty, [set('{a}more', 1)]), 'the quota still applies').toBe(false)
 }
 
-test.each([1, 2])('a full cluster with %i shards and a stream restores, with a warning', async (shards) => {
+gateRuns().each([1, 2])('a full cluster with %i shards and a stream restores, with a warning', async (shards) => {
   const full = await start(shards)
   const fields = fieldsCodec.encode([Buffer.from('seat'), new Uint8Array(1_000)])
   const changeBase64 = Buffer.from(changeCodec.encode({ kind: 'append', fields, isNew: true })).toString('base64')
@@ -64,7 +65,10 @@ test.each([1, 2])('a full cluster with %i shards and a stream restores, with a w
   expect(console.error).toHaveBeenCalledWith(expect.stringContaining("fills the cluster's storage quota"))
 })
 
-test('a store restores although a large write took it beyond its headroom', { timeout: 60_000 }, async () => {
+test('a store restores although a large write took it beyond its headroom', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const full = await start(1)
   for (let key = 0; key < 52; key++) await write(full, [set(`later:${key}`, 200_000)], HEADROOM)
   expect(await write(full, [set('first', 900_000)], HEADROOM)).toBe(true)
@@ -72,7 +76,10 @@ test('a store restores although a large write took it beyond its headroom', { ti
   await expectRestorable(full, await start(1))
 })
 
-test('a store restores although TTLs took it beyond its headroom', { timeout: 60_000 }, async () => {
+test('a store restores although TTLs took it beyond its headroom', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const full = await start(1)
   const keys = Array.from({ length: 1_000 }, (_, key) => `key:${key}`)
   for (const part of [keys.slice(0, 500), keys.slice(500)])
@@ -90,7 +97,10 @@ test('a store restores although TTLs took it beyond its headroom', { timeout: 60
   await expectRestorable(full, await start(1))
 })
 
-test('a backup that no such cluster could have held is rejected before any write', { timeout: 60_000 }, async () => {
+test('a backup that no such cluster could have held is rejected before any write', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const [large, small] = [await start(1, 0), await start(1)]
   for (let key = 0; key < 13; key++) await write(large, [set(`${key}`, 900_000)])
   await backUp(large)

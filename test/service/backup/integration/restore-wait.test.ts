@@ -1,7 +1,8 @@
 /** A restore that waits for a key that raced with `FLUSHALL`, while nodes fail and at the storage quota. */
-import { beforeEach, describe, expect, test, vi } from 'vitest'
+import { beforeEach, expect, test, vi } from 'vitest'
 import { saveBackup } from '#operations/backup/backup.node'
 import { restoreBackup } from '#operations/backup/restore.node'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { captureOutput, newFolder } from '../../deployment/cluster-folders.ts'
 import { type Interceptor, OperatedCluster } from '../../operated-cluster.ts'
 
@@ -56,8 +57,8 @@ async function backUpFullCluster(shards: number): Promise<OperatedCluster> {
   return cluster
 }
 
-describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards) => {
-  test.each([...'abc'])('a restore waits for an announcement although %s crashes meanwhile', async (id) => {
+gateRuns().describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards) => {
+  gateRuns().each([...'abc'])('a restore waits for an announcement although %s crashes meanwhile', async (id) => {
     const cluster = await OperatedCluster.start(shards)
     await restoreDuringCrash(cluster, id, shards === 1 ? 30_000 : 5_000) // shards are slower to simulate
     expect(await keysOf(cluster)).toEqual(['a', 'b'])
@@ -79,7 +80,7 @@ describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards) => {
     expect(await keysOf(cluster)).toEqual(await keysOf(old))
   })
 
-  test.each([1, 2, 3])('a full backup restores if a key races with POST /restore number %i', async (number) => {
+  gateRuns().each([1, 2, 3])('a full backup restores if a key races with POST /restore number %i', async (number) => {
     const [old, cluster] = [await backUpFullCluster(shards), await startWithQuota(shards)]
     let count = 0
     await restore(cluster, async (request, send) => {

@@ -82,7 +82,10 @@ test('a running cluster reports its status and changes, and its backup restores 
   expect(await (await nodes.ask('/keys/last')).text()).toBe('last')
 }, 120_000)
 
-test('a restore stops if another client writes one of its keys, and does not overwrite that key', async () => {
+test('a restore stops if another client writes one of its keys, and does not overwrite that key', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const store = new Store()
   for (const key of ['mine', 'yours']) store.apply(1, { kind: 'set', key: fromText(key), value: fromText('of before') })
   const file = join(directory, 'backup')
@@ -98,4 +101,4 @@ test('a restore stops if another client writes one of its keys, and does not ove
   expect(await (await ask('/keys/yours')).text()).toBe('newer')
   const { keys } = (await (await ask('/keys')).json()) as { readonly keys: readonly unknown[] } // the route's response type
   expect(keys, 'no key of the backup was written').toHaveLength(1)
-}, 120_000)
+})

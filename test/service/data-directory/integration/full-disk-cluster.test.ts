@@ -1,4 +1,5 @@
 /** A cluster of real processes, one of which runs out of disk space. */
+// @module-tag exhaustive
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

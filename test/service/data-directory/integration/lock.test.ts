@@ -11,6 +11,7 @@ import { openDataDirectory } from '#key-value-service/process/data-directory.nod
 import { pidOfHolder } from '#key-value-service/process/data-directory-lock.node'
 import { processIdentity } from '#key-value-service/process/data-directory-process.node'
 import { argumentsToRun } from '../../../harness/bundled-script.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 
 const STARTERS = 3
@@ -76,7 +77,7 @@ test('a second process learns which process holds the directory, and gets it onc
   expect((await readdir(parent)).toSorted()).toEqual(['cluster.json', 'log'])
 })
 
-test.for<[how: string, nameOf: () => Promise<string>]>([
+gateRuns().for<[how: string, nameOf: () => Promise<string>]>([
   ['another program has reused its pid', async () => `${process.ppid}-1-00000000`],
   ['the new process has reused its pid', async () => `${process.pid}-1-00000000`],
   ['the machine has rebooted since', async () => `${await processIdentity(process.ppid)}`.replace(/.$/, 'x')],

@@ -18,6 +18,7 @@ import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { loadEventWorker } from '#streams-and-shards/workers/event-worker.node'
 import { bundleProgram } from '../../../harness/bundled-node.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { freePort } from '../../cluster-command.ts'
 
@@ -68,7 +69,7 @@ async function runHere(folder: string, port: number): Promise<void> {
   await Promise.all(running)
 }
 
-test.each([[[]], [['--shards=4', '--copies=3']]])(
+gateRuns().each([[[]], [['--shards=4', '--copies=3']]])(
   'with the flags %j, an order is billed, although its producer may not read the bill',
   async (flags) => {
     const folder = join(temporaryFolder('deployed-worker'), 'blue')
@@ -106,7 +107,10 @@ test.each([[[]], [['--shards=4', '--copies=3']]])(
   90_000,
 )
 
-test('a node that is added later inherits the settings, and different ones are rejected', async () => {
+test('a node that is added later inherits the settings, and different ones are rejected', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const folder = join(temporaryFolder('deployed-worker'), 'blue')
   await init([folder, ...HOSTS, '--shards=4', '--copies=3', `--worker=${BILLING}`], bundleProgram)
   await init([folder, '10.0.0.4'], bundleProgram)
@@ -115,9 +119,9 @@ test('a node that is added later inherits the settings, and different ones are r
   expect(await loadEventWorker(join(folder, 'd/worker.mjs'))).toMatchObject({ group: 'billing' })
   await expect(init([folder, '10.0.0.5', '--shards=5'])).rejects.toThrow('--shards 5 differs from')
   await expect(init([folder, '10.0.0.5', '--worker=other.ts'])).rejects.toThrow('--worker other.ts" gives this worker')
-}, 60_000)
+})
 
-test('a pod’s Secret includes the worker', async () => {
+test('a pod’s Secret includes the worker', { tags: 'exhaustive', timeout: 60_000 }, async () => {
   const folder = join(temporaryFolder('deployed-worker'), 'blue')
   await init([folder, 'quorum-0.quorum-peers', `--worker=${BILLING}`], bundleProgram)
   await printManifests([folder, 'registry.example/quorum:1'])
@@ -126,9 +130,9 @@ test('a pod’s Secret includes the worker', async () => {
   expect(items).toContainEqual(
     expect.objectContaining({ kind: 'Secret', stringData: expect.objectContaining({ 'worker.mjs': worker }) }),
   )
-}, 60_000)
+})
 
-test('an upgrade bundles the worker’s current source', async () => {
+test('an upgrade bundles the worker’s current source', { tags: 'exhaustive', timeout: 60_000 }, async () => {
   const place = temporaryFolder('deployed-worker')
   const [folder, source] = [join(place, 'blue'), join(place, 'billing.ts')]
   const write = (group: string) =>
@@ -145,9 +149,12 @@ test('an upgrade bundles the worker’s current source', async () => {
   await write('second')
   await upgrade([folder], bundleProgram)
   expect(await loadEventWorker(join(folder, 'a/worker.mjs'))).toMatchObject({ group: 'second' })
-}, 60_000)
+})
 
-test('a node without a compiler explains how to deploy a TypeScript worker', async () => {
+test('a node without a compiler explains how to deploy a TypeScript worker', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const folder = join(temporaryFolder('deployed-worker'), 'blue')
   await init([folder, '127.0.0.1'], bundleProgram)
   const file = join(folder, 'a/billing.ts')
@@ -155,4 +162,4 @@ test('a node without a compiler explains how to deploy a TypeScript worker', asy
   const ended = promisify(execFile)(process.execPath, [join(folder, 'a/node.mjs'), '--worker', file])
   const line = `--worker ${file} can't be loaded: no TypeScript compiler is installed here. In the project's folder, "`
   await expect(ended).rejects.toMatchObject({ code: 2, stderr: expect.stringContaining(line) })
-}, 60_000)
+})

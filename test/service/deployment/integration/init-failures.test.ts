@@ -8,6 +8,7 @@ import { init } from '#operations/deployment/init.node'
 import { upgrade } from '#operations/deployment/upgrade.node'
 import { digestOf } from '#production/auth/token.node'
 import { readFiles, verifyFiles } from '#production/tls/certificate-files.node'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import {
   captureOutput,
   contentsOf,
@@ -52,7 +53,7 @@ async function expectOneCluster(place: string, ids: readonly string[]): Promise<
 describe('init', SLOW, () => {
   const addHost = (word = '10.0.0.4') => init([folder, word], programOf('one'))
 
-  test.each(['authority', 'operator/token', 'operator'])('changes nothing if %s is missing', async (path) => {
+  gateRuns().each(['authority', 'operator/token', 'operator'])('changes nothing if %s is missing', async (path) => {
     rmSync(join(folder, path), { recursive: true })
     await expectNoChange(addHost, 'is missing')
   })
@@ -67,7 +68,7 @@ describe('init', SLOW, () => {
     await expectNoChange(addHost, 'expired at')
   })
 
-  test.each(['operator', 'Authority', 'next-authority'])('rejects the node name %s', async (name) => {
+  gateRuns().each(['operator', 'Authority', 'next-authority'])('rejects the node name %s', async (name) => {
     folder = newFolder()
     await expectNoChange(() => addHost(`${name}=10.0.0.4`), `cannot name a node "${name}"`)
   })
@@ -96,7 +97,7 @@ describe('init', SLOW, () => {
     expect(readFileSync(join(folder, 'operator/nodes'), 'utf8')).toBe('a=gateway:1,c=gateway:3,d=10.0.0.4:8380\n')
   })
 
-  test('creates the cluster from every point of interruption', async () => {
+  test('creates the cluster from every point of interruption', { tags: 'exhaustive' }, async () => {
     folder = newFolder()
     const interruptions = await interruptionsOf(folder, output, () => init([folder, ...HOSTS], programOf('one')))
     const printed = output.splice(0).join('\n')
@@ -109,7 +110,7 @@ describe('init', SLOW, () => {
     }
   })
 
-  test('adds a host and prints the join command from every point of interruption', async () => {
+  test('adds a host and prints the join command from every point of interruption', { tags: 'exhaustive' }, async () => {
     const interruptions = await interruptionsOf(folder, output, addHost)
     expect(interruptions.length).toBeGreaterThan(5)
     for (const { folder: copy } of interruptions) {
@@ -135,7 +136,9 @@ describe('upgrade', SLOW, () => {
     expect(output).toEqual(HOSTS.map((host) => expect.stringContaining(`is already up to date: copy it to ${host}`)))
   })
 
-  test('completes from every point of interruption, and never leaves a partial program', async () => {
+  test('completes from every point of interruption, and never leaves a partial program', {
+    tags: 'exhaustive',
+  }, async () => {
     const interruptions = await interruptionsOf(folder, output, () => upgrade([folder], programOf('two')))
     expect(interruptions.length).toBeGreaterThan(5)
     for (const { folder: copy } of interruptions) {

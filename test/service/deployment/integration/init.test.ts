@@ -42,7 +42,10 @@ test('a node that is added later gets the shared host names in its certificate, 
   expect(hosts).toEqual(['10.0.0.2', 'localhost', '127.0.0.1', '::1', 'quorum', 'kv.example'])
 })
 
-test('a node that is added during a CA rotation starts at the current step', async () => {
+test('a node that is added during a CA rotation starts at the current step', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   await init([folder, '10.0.0.1'], bundleProgram)
   const certificates = await FolderCertificates.open(folder)
   certificates.rotateTo(await createAuthority('blue'))
@@ -53,4 +56,4 @@ test('a node that is added during a CA rotation starts at the current step', asy
     const files = await readFiles(join(folder, name))
     expect(await verifyFiles(name, files, { cluster: 'blue', from: name })).toMatchObject(trust)
   }
-}, 60_000)
+})

@@ -117,7 +117,10 @@ test('a new node starts under the unit with its credentials, and stops on SIGTER
   expect(await machine.stop()).toBe(EXIT.stopped)
 }, 120_000)
 
-test('a node that was started by hand keeps its data under systemd, and never starts without it', async (context) => {
+test('a node that was started by hand keeps its data under systemd, and never starts without it', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async (context) => {
   onlyOnLinux(context, 'routes 127.0.0.2 without configuration')
   const machine = await Machine.create()
   const nodes = await connectAdminClient({ as: join(machine.root, 'blue/operator') })
@@ -143,7 +146,7 @@ test('a node that was started by hand keeps its data under systemd, and never st
   await machine.startUnit()
   expect(await (await nodes.ask('/keys/greeting')).text()).toBe('hello')
   expect(existsSync(join(machine.root, 'opt/quorum/data')), 'no stale copy remains').toBe(false)
-}, 120_000)
+})
 
 test("under any umask, the service's user can read the program and the settings, and not the key", async (context) => {
   onlyOnLinux(context, 'has a umask')

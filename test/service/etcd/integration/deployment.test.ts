@@ -1,6 +1,7 @@
 /**
  * `kv init --engine etcd`: the host folders that it writes work under the systemd unit, in the image and in Kubernetes.
  */
+// @module-tag exhaustive
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'

@@ -3,6 +3,7 @@
  * virtual clock, so lifetimes are a few seconds, and the tests run concurrently. `.ci/etcd` runs them for several
  * releases.
  */
+// @module-tag exhaustive
 import { on } from 'node:events'
 import { describe, type TestContext, test } from 'vitest'
 import { fromBinaryString } from '#key-value-service/store/binary-string'

@@ -1,4 +1,5 @@
 /** Checks with chapter 7's linearizability checker what the clients of two nodes see while etcd's leader is killed. */
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { type Completion, History } from '#key-value-service/checker/history'
 import type { KeyInput, KeyOutput } from '#key-value-service/checker/history-model'

@@ -139,7 +139,10 @@ describe('the stored format', () => {
   })
 })
 
-test('commands report names, values and replies that exceed a limit', async () => {
+test('commands report names, values and replies that exceed a limit', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const ask = new HashNode().connect()
   const [name, value] = ['n'.repeat(FIELD_NAME_BYTES_MAX), 'v'.repeat(FIELD_VALUE_BYTES_MAX)]
   for (const command of ['HSET h a 1', 'HSETNX h', 'HINCRBY h'])
@@ -152,9 +155,12 @@ test('commands report names, values and replies that exceed a limit', async () =
   expect(await ask('HKEYS h')).toMatch(/^\*8\|/)
   expect(await ask('MULTI', ...Array(31).fill('HKEYS none'))).not.toContain('-ERR')
   expect(await ask('HKEYS none')).toContain('-ERR')
-}, 60_000)
+})
 
-test('a full hash rejects new fields, and its operations cost about as much as those of a small hash', () => {
+test('a full hash rejects new fields, and its operations cost about as much as those of a small hash', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, () => {
   const filled = (size: number) => {
     const hash = new Hash()
     for (const name of fieldNames(size)) hash.set(name, '1')
@@ -184,4 +190,4 @@ test('a full hash rejects new fields, and its operations cost about as much as t
   }
   const baseline = cpuTimeOf(small)
   expect(Math.min(cpuTimeOf(full), cpuTimeOf(full))).toBeLessThan(10 * baseline)
-}, 60_000)
+})

@@ -62,7 +62,10 @@ test('with shards and users, health reports a full shard and a node that cannot 
   expect((await nodes.fetch('a', '/ready')).status).toBe(503)
 }, 120_000)
 
-test('on etcd, health reports a full database and a lost majority', async (context) => {
+test('on etcd, health reports a full database and a lost majority', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async (context) => {
   await using servers = await EtcdServers.start(2, ['--quota-backend-bytes=1000000'])
   if (servers === undefined) return context.skip(NO_ETCD)
   const { nodes, problems } = await setUp(['a'])
@@ -81,4 +84,4 @@ test('on etcd, health reports a full database and a lost majority', async (conte
 
   await servers.kill('m1')
   expect((await nodes.fetch('a', '/ready')).status).toBe(503)
-}, 120_000)
+})

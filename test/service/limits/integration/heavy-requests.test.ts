@@ -1,4 +1,5 @@
 /** No legal request takes a node down. `test/bench/heavy-requests.ts` runs the same requests at full scale. */
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { onlyOnLinux } from '../../../harness/windows.ts'
 import { LimitedNodes, sizingRule } from '../heavy-requests/limited-nodes.ts'

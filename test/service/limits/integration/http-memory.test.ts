@@ -69,7 +69,10 @@ test('a large transaction waits while the turn of the event loop is used up, and
   expect(JSON.parse(await (await large).text()).answers).toHaveLength(1_000)
 })
 
-test('watchers that stop reading are disconnected, and a watcher that reads receives a long update whole', async () => {
+test('watchers that stop reading are disconnected, and a watcher that reads receives a long update whole', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const stalled = await Promise.all([openWatch(), openWatch()])
   for (const socket of stalled) socket.pause()
   const reading = await openWatch()
@@ -84,4 +87,4 @@ test('watchers that stop reading are disconnected, and a watcher that reads rece
   expect(update.changes.filter(({ value }: { value: string }) => value === LONG)).toHaveLength(20)
   expect(memory.evictions).toBe(2)
   for (const socket of [...stalled, reading]) socket.terminate()
-}, 60_000)
+})

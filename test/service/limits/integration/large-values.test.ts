@@ -63,7 +63,7 @@ describe('RENAME', () => {
     expect(usageOf(cluster)).toEqual([0, 0, 0])
   })
 
-  test('moves a stream with its pending entries, and a long string', async () => {
+  test('moves a stream with its pending entries, and a long string', { tags: 'exhaustive' }, async () => {
     const cluster = await start()
     const long: Change = { kind: 'set', key: fromBinaryString('long'), value: new Uint8Array(100_000) }
     await cluster.update(long)
@@ -107,14 +107,14 @@ describe('consumers of a full store', () => {
     expect(await askCluster(cluster, read)).toMatch(/^\*1\|\*2\|\$1\|s\|\*2\d\d\d\|/)
   })
 
-  test('cannot pass the headroom by claiming entries under a longer name', async () => {
+  test('cannot pass the headroom by claiming entries under a longer name', { tags: 'exhaustive' }, async () => {
     const cluster = await fullCluster()
     await askCluster(cluster, 'XREADGROUP GROUP g ada STREAMS s >')
     await askCluster(cluster, `XAUTOCLAIM s g ${name.repeat(10)} 0 0 COUNT 10000 JUSTID`)
     for (const used of usageOf(cluster)) expect(used).toBeLessThan(USAGE_MAX + 20_000)
   })
 
-  test('count the same on a replica that loads a snapshot', async () => {
+  test('count the same on a replica that loads a snapshot', { tags: 'exhaustive' }, async () => {
     const cluster = await fullCluster()
     await askCluster(
       cluster,
@@ -138,7 +138,7 @@ test('XREADGROUP leaves later streams for the next call once it has used its wor
   expect(await askCluster(cluster, 'XREADGROUP GROUP g ada COUNT 1 STREAMS s t 0 0')).toMatch(/^\*2\|/)
 })
 
-test('a transaction stops delivering entries once it has used its work budget', async () => {
+test('a transaction stops delivering entries once it has used its work budget', { tags: 'exhaustive' }, async () => {
   const cluster = await start()
   await askCluster(cluster, 'XGROUP CREATE s g 0 MKSTREAM')
   await cluster.update(appends(30_000))

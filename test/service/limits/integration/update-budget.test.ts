@@ -9,6 +9,7 @@ import { SAVED_BYTES_MAX, SavedResponses } from '#key-value-service/store/saved-
 import type { ValueType } from '#key-value-service/store/value-type'
 import type { Clock } from '#message-passing/clock'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { ConfiguredCluster, NODES } from '../../configured-cluster.ts'
 
 /** The version that release 0.1.0 announces. */
@@ -77,40 +78,43 @@ async function start(version?: number) {
   return { cluster, looks, counts }
 }
 
-describe.each([undefined, OLD])('the queries of a transaction, if one node announces version %s', (version) => {
-  test('run only on the node that owes the reply, and not in a replay', async () => {
-    const { cluster, looks, counts } = await start(version)
-    expect(resultsOf(await cluster.update(transaction(look(32), count(0), look(32)), 'b'))).toEqual(times(3, 'value'))
-    await cluster.restart('b')
-    expect(looks).toEqual({ a: 0, b: 2, c: 0 })
-    expect(await counts()).toEqual(times(3, '2'))
-  })
+gateRuns().describe.each([undefined, OLD])(
+  'the queries of a transaction, if one node announces version %s',
+  (version) => {
+    test('run only on the node that owes the reply, and not in a replay', async () => {
+      const { cluster, looks, counts } = await start(version)
+      expect(resultsOf(await cluster.update(transaction(look(32), count(0), look(32)), 'b'))).toEqual(times(3, 'value'))
+      await cluster.restart('b')
+      expect(looks).toEqual({ a: 0, b: 2, c: 0 })
+      expect(await counts()).toEqual(times(3, '2'))
+    })
 
-  test('stop when their results are too large, and the changes still take effect', async () => {
-    const { cluster, looks, counts } = await start(version)
-    const results = resultsOf(await cluster.update(transaction(...times(100, look(4_096)), count(0))))
-    expect(results).toEqual([...times(7, 'value'), ...times(93, 'reply too large'), 'value'])
-    expect(looks.a).toBe(7)
-    expect(await counts()).toEqual(times(3, '2'))
-  })
+    test('stop when their results are too large, and the changes still take effect', async () => {
+      const { cluster, looks, counts } = await start(version)
+      const results = resultsOf(await cluster.update(transaction(...times(100, look(4_096)), count(0))))
+      expect(results).toEqual([...times(7, 'value'), ...times(93, 'reply too large'), 'value'])
+      expect(looks.a).toBe(7)
+      expect(await counts()).toEqual(times(3, '2'))
+    })
 
-  test('leave the same saved response on every node', async () => {
-    const { cluster } = await start(version)
-    const opened = await cluster.update({ kind: 'openSession' })
-    const session = opened?.kind === 'number' ? Number(opened.number) : 0
-    const writes = [
-      transaction(look(32)),
-      transaction(look(32), look(32), look(0)),
-      transaction(...times(20, look(4_096))),
-    ]
-    for (const [at, write] of writes.entries()) {
-      const first = await cluster.update(inSession(session, at + 1, write))
-      expect(resultsOf(first)[0]).toBe('value')
-      for (const id of NODES)
-        expect(await cluster.update(inSession(session, at + 1, write), id), id).toEqual(at === 0 ? first : NOT_KEPT)
-    }
-  })
-})
+    test('leave the same saved response on every node', async () => {
+      const { cluster } = await start(version)
+      const opened = await cluster.update({ kind: 'openSession' })
+      const session = opened?.kind === 'number' ? Number(opened.number) : 0
+      const writes = [
+        transaction(look(32)),
+        transaction(look(32), look(32), look(0)),
+        transaction(...times(20, look(4_096))),
+      ]
+      for (const [at, write] of writes.entries()) {
+        const first = await cluster.update(inSession(session, at + 1, write))
+        expect(resultsOf(first)[0]).toBe('value')
+        for (const id of NODES)
+          expect(await cluster.update(inSession(session, at + 1, write), id), id).toEqual(at === 0 ? first : NOT_KEPT)
+      }
+    })
+  },
+)
 
 test('every replica refuses the same costly changes, but only after the last node is upgraded', async () => {
   const { cluster, counts } = await start(OLD)
@@ -123,7 +127,7 @@ test('every replica refuses the same costly changes, but only after the last nod
   expect(await counts()).toEqual(times(3, '8'))
 })
 
-test('costly updates that share an entry are applied in order, in separate turns', async () => {
+test('costly updates that share an entry are applied in order, in separate turns', { tags: 'exhaustive' }, async () => {
   const { cluster, counts } = await start()
   const { adapt } = cluster.service
   let clock: Clock | undefined
@@ -173,17 +177,20 @@ describe('saved responses', () => {
   }
   const FITTING = Math.floor(SAVED_BYTES_MAX / 60_400)
 
-  test.each([false, true])('over the limit, the largest session loses its own (after a snapshot: %s)', (isReloaded) => {
-    const { send, reload } = storeWithSessions(2)
-    send(2, 1)
-    for (let serial = 1; serial < FITTING; serial++) send(1, serial)
-    expect(send(1, 1).kind).toBe('transaction')
-    if (isReloaded) reload()
-    for (let serial = FITTING; serial < FITTING + 3; serial++) send(1, serial)
-    expect([send(1, 1), send(2, 1).kind]).toEqual([NOT_KEPT, 'transaction'])
-  })
+  gateRuns().each([false, true])(
+    'over the limit, the largest session loses its own (after a snapshot: %s)',
+    (isReloaded) => {
+      const { send, reload } = storeWithSessions(2)
+      send(2, 1)
+      for (let serial = 1; serial < FITTING; serial++) send(1, serial)
+      expect(send(1, 1).kind).toBe('transaction')
+      if (isReloaded) reload()
+      for (let serial = FITTING; serial < FITTING + 3; serial++) send(1, serial)
+      expect([send(1, 1), send(2, 1).kind]).toEqual([NOT_KEPT, 'transaction'])
+    },
+  )
 
-  test('acknowledged responses and expired sessions do not count', () => {
+  test('acknowledged responses and expired sessions do not count', { tags: 'exhaustive' }, () => {
     const { store, send } = storeWithSessions(1)
     for (let serial = 1; serial < 2 * FITTING; serial++) send(1, serial, read, Math.max(1, serial - 400))
     expect(send(1, 2 * FITTING - 400).kind).toBe('transaction')
@@ -192,7 +199,9 @@ describe('saved responses', () => {
     expect(send(2, 1).kind).toBe('transaction')
   })
 
-  test('a session that holds only small responses is closed, so that no retry runs twice', () => {
+  test('a session that holds only small responses is closed, so that no retry runs twice', {
+    tags: 'exhaustive',
+  }, () => {
     const sessions = Math.ceil(SAVED_BYTES_MAX / (144 * 1_024))
     const { store, send } = storeWithSessions(sessions)
     for (let session = 1; session <= sessions; session++)
@@ -201,7 +210,7 @@ describe('saved responses', () => {
     expect(store.sessions.capture()).toHaveLength(sessions - 1)
   })
 
-  test('a replica enforces the limit', async () => {
+  test('a replica enforces the limit', { tags: 'exhaustive' }, async () => {
     const { cluster } = await start()
     const opened = await cluster.update({ kind: 'openSession' })
     const session = opened?.kind === 'number' ? Number(opened.number) : 0

@@ -6,6 +6,7 @@ import { constant, exponential } from '#message-passing/distributions'
 import { Simulation } from '#message-passing/simulation'
 import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
 import { SimulatedService } from '../../../07-key-value-service/fixtures/simulated-service.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { simulated } from '../../../harness/simulated.ts'
 import { AppendHistory, finalValue } from '../../simulation/append-history.ts'
 
@@ -43,7 +44,7 @@ test('a cluster bootstraps when its last server starts, in any order and even mi
   expect(service.running.filter(({ status }) => status.role === 'leader')).toHaveLength(1)
 })
 
-test.each(HOSTS)('after losing its directory, %s is rejected as soon as another member is up', async (id) => {
+gateRuns().each(HOSTS)('after losing its directory, %s is rejected as soon as another member is up', async (id) => {
   const { service, lose, start, running, simulation, pass } = emptyWorld()
   await pass(5_000)
   const others = HOSTS.filter((other) => other !== id)
@@ -125,6 +126,7 @@ const LOSS_MS = 150
 
 test(
   'lost directories never create a second cluster or lose an acknowledged write',
+  { tags: 'exhaustive', timeout: 60_000 * SEEDS },
   () =>
     simulated<Segment>(world, async (simulation, hosts) => {
       const service = new SimulatedService(simulation, hosts)
@@ -175,5 +177,4 @@ test(
       await simulation.run(simulation.nowMs + 1_000)
       expect(history.faults(await final)).toEqual([])
     }),
-  60_000 * SEEDS,
 )

@@ -67,7 +67,9 @@ test('a node whose port is in use is not added, and a node that has lost its dis
   expect(await readdir(join(parent, 'data', 'd'))).toEqual(['removed'])
 }, 180_000) // it starts a cluster several times
 
-test('the error for a node that runs in another terminal names its process, not only the port', async () => {
+test('the error for a node that runs in another terminal names its process, not only the port', {
+  tags: 'exhaustive',
+}, async () => {
   const prepared = await prepareCluster(join(parent, 'data'), 3, new VirtualClock())
   await prepared.close()
   await writeFile(join(parent, 'data/a/log/1.wal'), 'an entry') // so the cluster exists, and could run without c

@@ -6,6 +6,7 @@ import { Simulation } from '#message-passing/simulation'
 import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
 import type { MembersChange } from '#raft/core/configuration'
 import { SimulatedService } from '../../../07-key-value-service/fixtures/simulated-service.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { simulated } from '../../../harness/simulated.ts'
 import { AppendHistory, finalValue } from '../../simulation/append-history.ts'
 
@@ -73,7 +74,7 @@ const world = {
   link: { latencyMs: exponential(2) },
 }
 
-test.each([
+gateRuns('snapshot').each([
   ['from the log', undefined],
   ['from a snapshot, because the log was compacted', 500],
 ])(

@@ -1,6 +1,7 @@
 /** `remove-node` with nodes down, interrupted, and run twice. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { RemovalRejected, removeMember } from '#operations/membership/remove-member.node'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { type Interceptor, OperatedCluster } from '../../operated-cluster.ts'
 
 beforeEach(() => void vi.spyOn(process.stderr, 'write').mockReturnValue(true)) // progress
@@ -21,14 +22,17 @@ async function expectUnchanged(cluster: OperatedCluster, restarted: string): Pro
   expect(await cluster.members()).toBe(cluster.ids.join(''))
 }
 
-describe.each([1, 4])('remove-node with %i shards', { timeout: 60_000 }, (shards) => {
-  test.each([...'abc'])('removes %s right after it crashed, and reports a repeated removal as such', async (id) => {
-    const cluster = await OperatedCluster.start(shards)
-    cluster.simulation.crash(id)
-    expect(await remove(cluster, id)).toBe(`${id} was removed from the cluster`)
-    expect(await remove(cluster, id)).toBe(`${id} was removed earlier`)
-    expect(await cluster.members()).toBe('abc'.replace(id, ''))
-  })
+gateRuns().describe.each([1, 4])('remove-node with %i shards', { timeout: 60_000 }, (shards) => {
+  gateRuns().each([...'abc'])(
+    'removes %s right after it crashed, and reports a repeated removal as such',
+    async (id) => {
+      const cluster = await OperatedCluster.start(shards)
+      cluster.simulation.crash(id)
+      expect(await remove(cluster, id)).toBe(`${id} was removed from the cluster`)
+      expect(await remove(cluster, id)).toBe(`${id} was removed earlier`)
+      expect(await cluster.members()).toBe('abc'.replace(id, ''))
+    },
+  )
 
   test('rejects an unknown name, and a removal that would cost the majority', async () => {
     const cluster = await OperatedCluster.start(shards)
@@ -70,7 +74,7 @@ describe.each([1, 4])('remove-node with %i shards', { timeout: 60_000 }, (shards
 })
 
 describe('remove-node, when shards have to move', { timeout: 60_000 }, () => {
-  test('names the shard that has no majority left, and changes nothing', async () => {
+  test('names the shard that has no majority left, and changes nothing', { tags: 'exhaustive' }, async () => {
     const cluster = await OperatedCluster.start(3, 'abc', 1)
     await crash(cluster, 'c')
     await expect(remove(cluster, 'c')).rejects.toThrow(
@@ -79,14 +83,16 @@ describe('remove-node, when shards have to move', { timeout: 60_000 }, () => {
     await expectUnchanged(cluster, 'c')
   })
 
-  test('rejects the removal of a live node whose shards would move to a dead one', async () => {
+  test('rejects the removal of a live node whose shards would move to a dead one', { tags: 'exhaustive' }, async () => {
     const cluster = await OperatedCluster.start(4, 'abcd')
     await crash(cluster, 'd')
     await expect(remove(cluster, 'a')).rejects.toThrow('shards of a must move to nodes that are down (d)')
     await expectUnchanged(cluster, 'd')
   })
 
-  test('removes two dead nodes, although the shard of the first is planned for the second', async () => {
+  test('removes two dead nodes, although the shard of the first is planned for the second', {
+    tags: 'exhaustive',
+  }, async () => {
     const cluster = await OperatedCluster.start(2, 'abcdef')
     await crash(cluster, 'cd')
     await expect(remove(cluster, 'c')).rejects.toThrow(/^c is still a member: .*nodes that are down \(d\)/)

@@ -1,4 +1,5 @@
 /** A removed node exits by itself, but first answers or passes on the request that removed it. */
+// @module-tag exhaustive
 import { expect, onTestFinished, test } from 'vitest'
 import { askUntil, NodeProcesses } from '../../node-processes.ts'
 

@@ -1,4 +1,5 @@
 /** Nodes restart from a snapshot that records membership changes. */
+// @module-tag exhaustive
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

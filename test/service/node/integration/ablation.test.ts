@@ -1,13 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { ABLATIONS, NO_SYNCS } from '../../../bench/key-value/ablation.ts'
 import { programIn } from '../../../bench/key-value/program.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 
 const variants = [...ABLATIONS, { instead: 'no syncs', changes: NO_SYNCS }]
 
-test.each(variants)('the benchmark can build the program with $instead', ({ changes }) => {
+gateRuns().each(variants)('the benchmark can build the program with $instead', ({ changes }) => {
   const folder = mkdtempSync(join(tmpdir(), 'quorum-ideas-'))
   try {
     expect(programIn(folder, changes)).toContain(folder)

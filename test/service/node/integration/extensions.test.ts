@@ -1,4 +1,5 @@
 /** Node programs with other lists of extensions. */
+// @module-tag exhaustive
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'

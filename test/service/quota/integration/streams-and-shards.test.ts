@@ -14,6 +14,7 @@ import { Random } from '#message-passing/random'
 import { changeCodec, type StreamChange } from '#streams-and-shards/stream/format'
 import { STREAM, stream } from '#streams-and-shards/stream/value'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { ClusterCommand, freePort } from '../../cluster-command.ts'
 
 const key = fromText('orders')
@@ -61,15 +62,18 @@ function randomChange(random: Random): StreamChange {
   return (random.chance(0.5) && choices[random.integer(0, choices.length)]) || append(random.integer(0, 400))
 }
 
-test.each([1, 2, 3])('a replica that loads a snapshot counts the same bytes for a stream (seed %i)', async (seed) => {
-  const [random, store] = [new Random(seed), new Store({ stream })]
-  for (let count = 1; count <= 4_000; count++) {
-    store.apply(1, stepOf(randomChange(random)))
-    if (count % 500 === 0) expect(usedBytesOf(await copyOf(store)), `after ${count} changes`).toBe(usedBytesOf(store))
-  }
-  store.apply(1, { kind: 'delete', keys: [key] })
-  expect(usedBytesOf(store)).toBe(0)
-})
+gateRuns().each([1, 2, 3])(
+  'a replica that loads a snapshot counts the same bytes for a stream (seed %i)',
+  async (seed) => {
+    const [random, store] = [new Random(seed), new Store({ stream })]
+    for (let count = 1; count <= 4_000; count++) {
+      store.apply(1, stepOf(randomChange(random)))
+      if (count % 500 === 0) expect(usedBytesOf(await copyOf(store)), `after ${count} changes`).toBe(usedBytesOf(store))
+    }
+    store.apply(1, { kind: 'delete', keys: [key] })
+    expect(usedBytesOf(store)).toBe(0)
+  },
+)
 
 test('a stream fills the store, and consumers can still drain and trim it', () => {
   const store = new Store({ stream })

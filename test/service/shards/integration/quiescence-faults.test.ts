@@ -6,6 +6,7 @@ import { exponential } from '#message-passing/distributions'
 import type { Simulation } from '#message-passing/simulation'
 import type { Segment } from '#networking/transport/segment'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { simulated } from '../../../harness/simulated.ts'
 import { ObservedShards, RELEASED } from '../observed-shards.ts'
 import { ShardedWorld } from '../sharded-world.ts'
@@ -42,7 +43,7 @@ async function medianFailoverMs(fault: Fault, isQuiescent: boolean): Promise<num
   return times.sort((one, other) => one - other)[FAILOVERS / 2] ?? Number.NaN
 }
 
-test.each(Object.entries(FAULTS))(
+gateRuns().each(Object.entries(FAULTS))(
   'a quiescent shard is as fast as an awake one to replace a leader that %s',
   async (_, fault) => {
     const [quiescent, awake] = [await medianFailoverMs(fault, true), await medianFailoverMs(fault, false)]
@@ -83,6 +84,7 @@ function useRarely(simulation: Simulation<Segment>, world: ShardedWorld, hosts: 
 
 test.each([false, true])(
   'rarely used shards lose no write, serve no stale read, and quiesce once the faults end (leases: %s)',
+  { tags: 'exhaustive', timeout: SCALE * 60_000 },
   (leases) =>
     simulated<Segment>(
       {
@@ -121,5 +123,4 @@ test.each([false, true])(
         }
       },
     ),
-  SCALE * 60_000,
 )

@@ -1,6 +1,7 @@
 /** Idle shards stop their heartbeats, and wake for whatever needs them. */
 import { expect, test } from 'vitest'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { NODES, ObservedShards, RELEASED, SETTLE_MS } from '../observed-shards.ts'
 
 const KEY = fromText('seat')
@@ -8,14 +9,17 @@ const set = (value: string) => ({ kind: 'set', key: KEY, value: fromText(value) 
 const found = (value: string) => ({ kind: 'value', value: fromText(value) })
 const DONE = { kind: 'done' }
 
-test.each([1, 40])('idle shards take no Raft steps and keep their leaders, with links of %i ms', async (latencyMs) => {
-  const cluster = await ObservedShards.start({ latencyMs })
-  await cluster.pass(SETTLE_MS)
-  const { roles } = cluster
-  expect(roles.leader).not.toBe('')
-  expect(await cluster.stepsIn(5_000)).toBe(0)
-  expect(cluster.roles).toEqual(roles)
-})
+gateRuns().each([1, 40])(
+  'idle shards take no Raft steps and keep their leaders, with links of %i ms',
+  async (latencyMs) => {
+    const cluster = await ObservedShards.start({ latencyMs })
+    await cluster.pass(SETTLE_MS)
+    const { roles } = cluster
+    expect(roles.leader).not.toBe('')
+    expect(await cluster.stepsIn(5_000)).toBe(0)
+    expect(cluster.roles).toEqual(roles)
+  },
+)
 
 test('a quiescent shard serves a write or a read at any node without delay, and then quiesces again', async () => {
   const cluster = await ObservedShards.start()
@@ -71,17 +75,20 @@ test('a shard stays awake while a follower is down, and quiesces once that follo
   expect(await cluster.stepsIn(1_000)).toBe(0)
 })
 
-test.each([200, 1_000, 5_000])('a follower that was paused for %i ms does not depose the leader', async (pauseMs) => {
-  const cluster = await ObservedShards.start()
-  const { roles } = cluster
-  const [follower = ''] = roles.followers
-  cluster.simulation.pause(follower)
-  await cluster.pass(pauseMs)
-  cluster.simulation.resume(follower)
-  await cluster.pass(SETTLE_MS)
-  expect(cluster.roles).toEqual(roles)
-  expect(await cluster.stepsIn(1_000)).toBe(0)
-})
+gateRuns().each([200, 1_000, 5_000])(
+  'a follower that was paused for %i ms does not depose the leader',
+  async (pauseMs) => {
+    const cluster = await ObservedShards.start()
+    const { roles } = cluster
+    const [follower = ''] = roles.followers
+    cluster.simulation.pause(follower)
+    await cluster.pass(pauseMs)
+    cluster.simulation.resume(follower)
+    await cluster.pass(SETTLE_MS)
+    expect(cluster.roles).toEqual(roles)
+    expect(await cluster.stepsIn(1_000)).toBe(0)
+  },
+)
 
 test('a quiescent leader that loses contact with the majority steps down after the maximum election timeout', async () => {
   const cluster = await ObservedShards.start()
@@ -93,43 +100,49 @@ test('a quiescent leader that loses contact with the majority steps down after t
   expect(cluster.replicaOn(leader)?.status.role).toBe('follower')
 })
 
-test.each([false, true])('a quiescent leader that was replaced serves no stale read (leases: %s)', async (leases) => {
-  const cluster = await ObservedShards.start({ override: () => ({ leases }) })
-  const { leader, followers } = cluster.roles
-  await cluster.update(leader, set('old'))
-  expect(await cluster.read(leader, KEY)).toEqual(found('old'))
-  await cluster.pass(1_500)
-  cluster.simulation.pause(leader)
-  cluster.simulation.network.partition([leader], followers)
-  await cluster.pass(1_500)
-  expect(await cluster.update(followers[0] ?? '', set('new'))).toEqual(DONE)
-  expect(cluster.replicaOn(leader)?.status.role, 'it has not noticed').toBe('leader')
-  cluster.simulation.resume(leader)
-  expect(await cluster.read(leader, KEY, 1_500)).toMatchObject({ kind: 'not done' })
-})
+gateRuns('true').each([false, true])(
+  'a quiescent leader that was replaced serves no stale read (leases: %s)',
+  async (leases) => {
+    const cluster = await ObservedShards.start({ override: () => ({ leases }) })
+    const { leader, followers } = cluster.roles
+    await cluster.update(leader, set('old'))
+    expect(await cluster.read(leader, KEY)).toEqual(found('old'))
+    await cluster.pass(1_500)
+    cluster.simulation.pause(leader)
+    cluster.simulation.network.partition([leader], followers)
+    await cluster.pass(1_500)
+    expect(await cluster.update(followers[0] ?? '', set('new'))).toEqual(DONE)
+    expect(cluster.replicaOn(leader)?.status.role, 'it has not noticed').toBe('leader')
+    cluster.simulation.resume(leader)
+    expect(await cluster.read(leader, KEY, 1_500)).toMatchObject({ kind: 'not done' })
+  },
+)
 
-test.each(NODES)('shards stay awake and connected until %s, which runs the last release, is upgraded', async (old) => {
-  let isUpgraded = false
-  let connects = 0
-  const cluster = await ObservedShards.start({
-    override: ({ id, transport }) => ({
-      ...(id.startsWith(old) && !isUpgraded && RELEASED),
-      transport: {
-        listen: (...given) => transport.listen(...given),
-        connect: (...given) => {
-          connects += 1
-          return transport.connect(...given)
+gateRuns().each(NODES)(
+  'shards stay awake and connected until %s, which runs the last release, is upgraded',
+  async (old) => {
+    let isUpgraded = false
+    let connects = 0
+    const cluster = await ObservedShards.start({
+      override: ({ id, transport }) => ({
+        ...(id.startsWith(old) && !isUpgraded && RELEASED),
+        transport: {
+          listen: (...given) => transport.listen(...given),
+          connect: (...given) => {
+            connects += 1
+            return transport.connect(...given)
+          },
         },
-      },
-    }),
-  })
-  const before = { connects, roles: cluster.roles }
-  await cluster.pass(5_000)
-  expect(await cluster.stepsIn(200)).toBeGreaterThan(0)
-  expect({ connects, roles: cluster.roles }).toEqual(before)
-  isUpgraded = true
-  cluster.simulation.crash(old)
-  cluster.simulation.restart(old)
-  await cluster.pass(2 * SETTLE_MS)
-  expect(await cluster.stepsIn(1_000)).toBe(0)
-})
+      }),
+    })
+    const before = { connects, roles: cluster.roles }
+    await cluster.pass(5_000)
+    expect(await cluster.stepsIn(200)).toBeGreaterThan(0)
+    expect({ connects, roles: cluster.roles }).toEqual(before)
+    isUpgraded = true
+    cluster.simulation.crash(old)
+    cluster.simulation.restart(old)
+    await cluster.pass(2 * SETTLE_MS)
+    expect(await cluster.stepsIn(1_000)).toBe(0)
+  },
+)

@@ -60,7 +60,10 @@ test('a cluster client’s acknowledged increments apply exactly once, although 
   }
 }, 120_000)
 
-test('a blocked reader is redirected when its shard moves to another node', async () => {
+test('a blocked reader is redirected when its shard moves to another node', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const folder = temporaryFolder('moving')
   const port = await freePort(2)
   const start = (flags: readonly string[], words: readonly string[] = []) => {
@@ -85,9 +88,12 @@ test('a blocked reader is redirected when its shard moves to another node', asyn
   await addNode.says('b has caught up')
   expect(addNode.said[0], 'the warning comes before the node joins').toContain('a node no longer stores every key')
   await redirected
-}, 60_000)
+})
 
-test('MOVED writes an IPv6 address without brackets, as Redis does', async () => {
+test('MOVED writes an IPv6 address without brackets, as Redis does', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const nodes = await NodeSet.start({ nodeCount: 2, shards: 2, copies: 1, redisHost: '::1' })
   onTestFinished(() => nodes.stop())
   await nodes.untilReady()
@@ -96,4 +102,4 @@ test('MOVED writes an IPv6 address without brackets, as Redis does', async () =>
   onTestFinished(() => client.disconnect())
   // The key "a" is in slot 15495, which belongs to the second node.
   await expect(client.get('a')).rejects.toThrow(`MOVED 15495 ::1:${otherPort}`)
-}, 120_000)
+})

@@ -15,6 +15,7 @@ import { Leases } from '#streams-and-shards/workers/leases'
 import { retryingClient } from '#streams-and-shards/workers/retrying-client'
 import { ANSWER_MS, SimulatedService } from '../../../07-key-value-service/fixtures/simulated-service.ts'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 
 const SERVERS = ['a', 'b', 'c']
 const ELECTION_MS = 1_000
@@ -123,7 +124,7 @@ describe.each([
     expect(await exists()).toBe(expected)
   })
 
-  describe.each([
+  gateRuns('snapshot').describe.each([
     ['the log', undefined],
     ['a snapshot', 100],
   ])('restored from %s', (_, logBytesMin) => {

@@ -4,4 +4,10 @@ import { runSimulations } from '../play.ts'
 
 const SEEDS = Number(process.env.SEEDS ?? 50)
 
-test('under all actions and faults, clients see one history', () => runSimulations(SEEDS), SEEDS * 1_000 + 60_000)
+test('all features run together under faults, with two seeds', () => runSimulations(2))
+
+test(
+  'under all actions and faults, clients see one history',
+  { tags: 'exhaustive', timeout: SEEDS * 1_000 + 60_000 },
+  () => runSimulations(SEEDS),
+)

@@ -12,6 +12,7 @@ import { DEFAULT_OPTIONS } from '#raft/core/step-context'
 import { parseStartIndex } from '#raft/disk/generation-folder'
 import { Clients, expectLinearizable, randomOperation } from '../../../07-key-value-service/fixtures/service-clients.ts'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 
 const NODES = ['a', 'b', 'c']
 const SEEDS = Array.from({ length: 2 * Number(process.env.SEEDS ?? 1) }, (_, at) => at + 1)
@@ -59,7 +60,7 @@ function disk({ folders }: SimulatedService, id: string) {
   return { start, log, snapshot }
 }
 
-test.each([
+gateRuns().each([
   ['without snapshots', undefined],
   ['with snapshots', LOG_BYTES_MIN],
 ])(
@@ -81,7 +82,10 @@ test.each([
   60_000,
 )
 
-test('after hundreds of writes to one key, each server’s log and snapshot are small', async () => {
+test('after hundreds of writes to one key, each server’s log and snapshot are small', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   for (const seed of SEEDS) {
     const { world, service } = await startCluster(seed, LOG_BYTES_MIN)
     const client = new Clients(world, service, { count: 1, keys: 1, pauseMs: 0, choose: put })
@@ -95,7 +99,7 @@ test('after hundreds of writes to one key, each server’s log and snapshot are 
     }
     expectLinearizable(client.history)
   }
-}, 60_000)
+})
 
 test('a server that was partitioned during log compaction installs a snapshot, and serves clients from it', async () => {
   for (const seed of SEEDS) {
@@ -130,7 +134,10 @@ test('a server that was partitioned during log compaction installs a snapshot, a
   }
 }, 60_000)
 
-test('10,000 sessions with one write each take less than 200 bytes each, and nothing once they are closed', async () => {
+test('10,000 sessions with one write each take less than 200 bytes each, and nothing once they are closed', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const { world, service, leader } = await startCluster(1)
   const node = leader()
   const bytes = () => [...(node?.capture() ?? [])].reduce((sum, piece) => sum + piece.length, 0)
@@ -149,4 +156,4 @@ test('10,000 sessions with one write each take less than 200 bytes each, and not
   await world.run(world.nowMs + 500)
   expect(bytes(), 'bytes for one key and no sessions').toBeLessThan(100)
   for (const id of NODES) expect(service.node(id)?.status.appliedIndex).toBe(node?.status.appliedIndex)
-}, 60_000)
+})

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { type StoredValue, toBinaryString, valueIn } from '#key-value-service/store/binary-string'
 import { PackedKeys } from '#key-value-service/store/packed-keys'
 import { SegmentedKeyTable } from '#key-value-service/store/segmented-table'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { checkProperty } from '../../../harness/property.ts'
 
 const COUNT = 100_000
@@ -11,7 +12,7 @@ const COUNT = 100_000
 /** Generates one character for any byte value. */
 const byte = fc.nat(255).map((code) => String.fromCharCode(code))
 
-test.each([
+gateRuns().each([
   ['zero-padded numbers', (n: number) => `key:${String(n).padStart(9, '0')}`],
   ['numbers in the middle', (n: number) => `user:${n}:name`],
   ['a long common suffix', (n: number) => `${n}/${'x'.repeat(30)}`],

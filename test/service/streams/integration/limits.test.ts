@@ -38,7 +38,9 @@ test('a reply has at most 4 MiB of entries, and the next call continues after th
   expect([...node.service.capture()].length, 'a snapshot includes all entries').toBeGreaterThan(6)
 }, 60_000)
 
-test('XREADGROUP on many streams delivers only what fits in a reply, and the next call continues', async () => {
+test('XREADGROUP on many streams delivers only what fits in a reply, and the next call continues', {
+  tags: 'exhaustive',
+}, async () => {
   const read = (count: number) => {
     const keys = Array.from({ length: count }, (_, place) => `s${place}`)
     return ask(`XREADGROUP GROUP g ada STREAMS ${[...keys, ...keys.map(() => '>')].join(' ')}`)

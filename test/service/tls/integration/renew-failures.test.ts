@@ -6,6 +6,7 @@ import { createAuthority, parseCertificateHosts } from '#operations/deployment/c
 import { readAuthority, saveAuthority } from '#operations/deployment/cluster-folder.node'
 import { FolderCertificates } from '#operations/rollout/folder-certificates.node'
 import { nameOf, parseCertificates, readFiles, verifyFiles } from '#production/tls/certificate-files.node'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import {
   captureOutput,
   contentsOf,
@@ -57,7 +58,7 @@ function authoritiesIn(file: string): readonly string[] {
 }
 
 describe('renewing certificates', SLOW, () => {
-  test.each([2, -1, 200])('running nodes with %i days left get new certificates, once', async (days) => {
+  gateRuns().each([2, -1, 200])('running nodes with %i days left get new certificates, once', async (days) => {
     // the last case was issued by a machine whose clock was ahead, and is not valid yet
     await reissue(folder, await readAuthority(folder), { fromMs: Date.now() + (days - 90) * DAY_MS })
     const hosts = new FakeHosts(folder)
@@ -72,16 +73,19 @@ describe('renewing certificates', SLOW, () => {
     expect(output).toEqual([CONFIRMED])
   })
 
-  test.each(['c', 'a, b, c'])('with %s down, all files are written and those nodes are not confirmed', async (down) => {
-    const hosts = await hostsWithDaysLeft(2)
-    for (const id of down.split(', ')) hosts.down.add(id)
-    await hosts.renew()
-    await expectFreshFiles()
-    expect(output).toContain('c  is not responding: ECONNREFUSED')
-    expect(output.at(-1)).toContain(`Not confirmed: ${down}.`)
-  })
+  gateRuns().each(['c', 'a, b, c'])(
+    'with %s down, all files are written and those nodes are not confirmed',
+    async (down) => {
+      const hosts = await hostsWithDaysLeft(2)
+      for (const id of down.split(', ')) hosts.down.add(id)
+      await hosts.renew()
+      await expectFreshFiles()
+      expect(output).toContain('c  is not responding: ECONNREFUSED')
+      expect(output.at(-1)).toContain(`Not confirmed: ${down}.`)
+    },
+  )
 
-  test.each([2, -1])('the wait for a copy to a node with %i days left ends with an error', async (days) => {
+  gateRuns().each([2, -1])('the wait for a copy to a node with %i days left ends with an error', async (days) => {
     const hosts = await hostsWithDaysLeft(days)
     hosts.remote.add('b')
     await expect(hosts.renew()).rejects.toThrow('b did not load the new files within 5 minutes')
@@ -92,7 +96,7 @@ describe('renewing certificates', SLOW, () => {
     expect(output.at(-1)).toBe(CONFIRMED)
   })
 
-  test('an interrupted renewal is completed by the next run', async () => {
+  test('an interrupted renewal is completed by the next run', { tags: 'exhaustive' }, async () => {
     const hosts = await hostsWithDaysLeft(-1)
     const interruptions = await interruptionsOf(folder, output, () => hosts.renew())
     expect(interruptions.length).toBeGreaterThan(8)
@@ -132,7 +136,7 @@ describe('renewing certificates', SLOW, () => {
   })
 })
 
-describe.each([{}, ROTATE])('renew with the flags %j changes nothing', SLOW, (flags) => {
+gateRuns().describe.each([{}, ROTATE])('renew with the flags %j changes nothing', SLOW, (flags) => {
   test('if the cluster uses an external CA', async () => {
     await reissue(folder, await createAuthority('company'), { days: 30 })
     await expectNoChange(() => new FakeHosts(folder).renew(flags), /operator.ca\.pem does not contain the CA/)
@@ -161,7 +165,7 @@ describe.each([{}, ROTATE])('renew with the flags %j changes nothing', SLOW, (fl
 describe('rotating the CA', SLOW, () => {
   const RESULTS = ['Step 1 of 3 is done. Give', 'Step 2 of 3 is done. If clients', 'now contains the new CA']
 
-  test.each(['c', 'a, b, c'])('no step starts with %s down', async (down) => {
+  gateRuns().each(['c', 'a, b, c'])('no step starts with %s down', async (down) => {
     const hosts = new FakeHosts(folder)
     for (const step of [1, 2, 3]) {
       for (const id of down.split(', ')) hosts.down.add(id)
@@ -185,7 +189,7 @@ describe('rotating the CA', SLOW, () => {
     }
   })
 
-  test('each step resumes from every point of interruption with the same new CA', async () => {
+  test('each step resumes from every point of interruption with the same new CA', { tags: 'exhaustive' }, async () => {
     const hosts = new FakeHosts(folder)
     for (const [index, result] of RESULTS.entries()) {
       const interruptions = await interruptionsOf(folder, output, () => hosts.renew(ROTATE))
@@ -216,13 +220,16 @@ describe('rotating the CA', SLOW, () => {
     expect(output.at(-1)).toContain(RESULTS[1])
   })
 
-  test.each([1, 2, 3])('a rotation without a progress file repeats step %i, which it had reached', async (step) => {
-    const certificates = await FolderCertificates.open(folder)
-    certificates.rotateTo(await createAuthority('blue'))
-    await certificates.write([await certificates.operator(), ...(await certificates.nodes())], step)
-    await new FakeHosts(folder).renew(ROTATE)
-    expect(output.at(-1)).toContain(RESULTS[step - 1])
-  })
+  gateRuns().each([1, 2, 3])(
+    'a rotation without a progress file repeats step %i, which it had reached',
+    async (step) => {
+      const certificates = await FolderCertificates.open(folder)
+      certificates.rotateTo(await createAuthority('blue'))
+      await certificates.write([await certificates.operator(), ...(await certificates.nodes())], step)
+      await new FakeHosts(folder).renew(ROTATE)
+      expect(output.at(-1)).toContain(RESULTS[step - 1])
+    },
+  )
 
   test('a rotation without a progress file that stopped between its last two renames is finished', async () => {
     const next = await createAuthority('blue')
@@ -259,7 +266,7 @@ describe('a CA at the end of its life', SLOW, () => {
     expect(output).toContainEqual(expect.stringContaining('Warning: the CA expires at'))
   })
 
-  test('an expired CA is replaced in one step, from every point of interruption', async () => {
+  test('an expired CA is replaced in one step, from every point of interruption', { tags: 'exhaustive' }, async () => {
     const hosts = await hostsWithAuthorityDaysLeft(-1)
     await expectNoChange(() => hosts.renew(), /expired at .* --authority new/)
     const interruptions = await interruptionsOf(folder, output, () => hosts.renew(ROTATE))

@@ -11,6 +11,7 @@ import { connectClient } from '#key-value-service/client/client.node'
 import { Channel } from '#message-passing/channel'
 import type { ExplainedRequest } from '#observability/slow-log/slow-requests'
 import { otlpHttpExporter } from '#observability/tracing/otlp-exporter.node'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 import { ClusterCommand, freePort } from '../../cluster-command.ts'
 import { partialSuccessBody, type ReceivedSpan, spansIn } from '../otlp-collector.ts'
@@ -35,7 +36,7 @@ const LAYOUTS: readonly (readonly [string, readonly string[], number | undefined
   ['four shards', ['--shards', '4'], 1],
 ]
 
-test.for(LAYOUTS)(
+gateRuns().for(LAYOUTS)(
   'with %s, the trace of a slow put spans three processes',
   { timeout: 60_000 },
   async ([, flags, shard], context) => {

@@ -98,6 +98,7 @@ test('during a rolling upgrade, a new command is rejected until the last node su
 
 test(
   'despite faults during an upgrade, no older node receives a new command, and all nodes accept it afterwards',
+  { tags: 'exhaustive', timeout: 60_000 },
   () =>
     simulated<Segment>(
       {
@@ -133,7 +134,6 @@ test(
         for (const id of hosts) expect(await cluster.ask(id, addDecimal), id).toBe('value')
       },
     ),
-  60_000,
 )
 
 test('commands share log entries once all members support that, also after a leader change', async () => {

@@ -188,7 +188,9 @@ describe('restart', SLOW, () => {
       expect(output.at(-1)).toContain('c  was not restarted')
     }))
 
-  test('restarts each node once, wherever it is interrupted and however often it runs', async () => {
+  test('restarts each node once, wherever it is interrupted and however often it runs', {
+    tags: 'exhaustive',
+  }, async () => {
     let wasKilled = true
     for (let requestsMax = 0; wasKilled; requestsMax++)
       await simulate(async (cluster) => {

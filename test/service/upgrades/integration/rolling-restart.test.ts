@@ -42,7 +42,10 @@ async function watched(servers: Parameters<typeof watchKeys>[0]): Promise<readon
   return received
 }
 
-test('a rolling restart under load causes no client error, and a watch neither misses nor repeats a change', async () => {
+test('a rolling restart under load causes no client error, and a watch neither misses nor repeats a change', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   command = new ClusterCommand(join(directory, 'data'), port)
   await command.says('curl')
   const { leader } = command
@@ -62,7 +65,7 @@ test('a rolling restart under load causes no client error, and a watch neither m
   await nodes.ask('/keys/last', { method: 'PUT', body: '' })
   const received = await watching
   expect(received.map(({ revision }) => revision)).toEqual(received.map((_, place) => place + 2))
-}, 120_000)
+})
 
 test('a remote node is stopped by a request, which only the operator may send', async () => {
   const cluster = await ProtectedCluster.start(3)

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { Redis } from 'ioredis'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { readCredentials } from '#key-value-service/client/credentials.node'
 import { RealClock } from '#message-passing/clock.node'
 import { Supervisor } from '#operations/local-cluster/supervisor'
@@ -12,6 +12,7 @@ import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { root } from '../../../../chapters/commands/root.ts'
 import manifest from '../../../../package.json' with { type: 'json' }
 import { argumentsToRun } from '../../../harness/bundled-script.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 import { LAST_RELEASE, sharedRelease } from '../../../released/checkout.ts'
@@ -66,7 +67,7 @@ const UPGRADES = [
   { from: '0.2.0', commit: '79f1cb4d', shards: 4, consistent: null, mixed: 'false' },
 ]
 
-test.for(UPGRADES)(
+gateRuns('shards: 1', 'shards: 4').for(UPGRADES)(
   'a rolling upgrade from $from with $shards shards loses no write, and its backup restores',
   { timeout: 300_000 },
   async ({ commit, shards, consistent, mixed }, context) => {

@@ -42,9 +42,10 @@ test('a JetStream log keeps each partition in order, and can be read from any of
   await log.destroy()
 })
 
-test('a reader fails during an outage, and resumes after more failed reconnects than the client allows by default', async ({
-  skip,
-}) => {
+test('a reader fails during an outage, and resumes after more failed reconnects than the client allows by default', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async ({ skip }) => {
   await using server = await NatsServer.start('--jetstream')
   if (server === undefined) return skip('nats-server is not installed')
   const log = await JetStreamLog.open(server.address, 'orders', 1)
@@ -68,7 +69,7 @@ test('a reader fails during an outage, and resumes after more failed reconnects 
   expect(format(await readAll(log, 0, 1, first?.at))).toEqual(['till 2: after'])
   await log.close()
   await expect(log.read(0, '')).rejects.toThrow('is closed')
-}, 60_000)
+})
 
 test('messages without a sender and a serial are separate events', async ({ skip }) => {
   await using server = await NatsServer.start('--jetstream')

@@ -1,3 +1,4 @@
+// @module-tag exhaustive
 import { test } from 'vitest'
 import { sleep } from '#message-passing/clock'
 import type { Host } from '#message-passing/simulation/host'

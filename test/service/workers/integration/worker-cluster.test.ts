@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { createClient } from 'redis'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { ClusterCommand, freePort } from '../../cluster-command.ts'
 
 const ORDERS = 60
@@ -28,7 +29,7 @@ async function clientsOf(port: number, count: number) {
   return clients
 }
 
-test.each([
+gateRuns().each([
   [3, []],
   [5, ['--nodes', '5', '--shards', '4']],
 ])(

@@ -1,4 +1,5 @@
 /** The documented results of the functions and settings that `sim.postgres` replaces in its server. */
+// @module-tag exhaustive
 import { simulate } from 'quorum/sim'
 import { expect, test } from 'vitest'
 import { CALM } from '../../support.ts'

@@ -4,6 +4,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { basename } from 'node:path'
 import { simulate } from 'quorum/sim'
 import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { CALM } from '../../support.ts'
 import { connect, withDatabase } from '../support.ts'
 
@@ -33,13 +34,13 @@ const SCRIPTS = {
 } as const
 
 function testScripts(loader: string): void {
-  test.each(Object.entries(SCRIPTS))('loads a script with %s', async (_name, [script, expected]) => {
+  gateRuns().each(Object.entries(SCRIPTS))('loads a script with %s', async (_name, [script, expected]) => {
     const init = `create role app login; ${script} -- ${loader}, so that it is loaded again`
     expect(await withDatabase(init, async () => (await connect('postgres://app@db/db')).ask(STATE))).toBe(expected)
   })
 }
 
-describe('with psql, init', { timeout: 180_000 }, () => {
+describe('with psql, init', { tags: 'exhaustive', timeout: 180_000 }, () => {
   testScripts('psql')
 
   test("gives a host nothing from another host's databases, whatever their names", async () => {
@@ -93,7 +94,7 @@ describe('with psql, init', { timeout: 180_000 }, () => {
   })
 })
 
-describe('without psql, init', { timeout: 180_000 }, () => {
+describe('without psql, init', { tags: 'exhaustive', timeout: 180_000 }, () => {
   beforeAll(() => {
     const { existsSync } = fs
     const spy = vi

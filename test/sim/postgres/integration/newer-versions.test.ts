@@ -9,6 +9,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { CATALOG_SQL, formatTurn, TURN_FILE } from '#sim/postgres/catalog'
 import { findPrograms } from '#sim/postgres/programs.node'
 import { launch } from '#sim/postgres/server.node'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { CALM } from '../../support.ts'
 import { type Client, connect, withDatabase } from '../support.ts'
 
@@ -50,7 +51,10 @@ async function askCases(db: Client): Promise<string[]> {
   return results
 }
 
-test('the replacements validate input and make ordered UUIDs, on any version', { timeout: 180_000 }, async () => {
+test('the replacements validate input and make ordered UUIDs, on any version', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   const settings = ['listen_addresses=', 'port=5432', 'timezone=UTC', 'fsync=off']
   const { folder, stop } = await launch(findPrograms(process.env, process.platform), settings)
   onTestFinished(stop)
@@ -76,7 +80,7 @@ test("a run has exactly the functions of its server's version", { timeout: 180_0
   expect(results).toEqual(CASES.map(([since, , expected]) => (version >= since ? expected : UNDEFINED_FUNCTION)))
 })
 
-test.each([
+gateRuns().each([
   ['random_normal()', 16],
   ['random(1, 1000000000)', 17],
   ['uuidv4()', 18],
@@ -95,7 +99,10 @@ test.each([
   expect([...values]).toEqual(version >= since ? [expect.any(String), expect.any(String)] : [UNDEFINED_FUNCTION])
 })
 
-test('from version 17, COPY skips an invalid number, but no invalid date', { timeout: 180_000 }, async () => {
+test('from version 17, COPY skips an invalid number, but no invalid date', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   const { version, results } = await withDatabase('create table days (n int, day date)', async () => {
     const db = await connect()
     const copy = (row: string) => db.ask(`copy days from program 'echo ${row}' (format csv, on_error ignore)`)

@@ -9,6 +9,7 @@ import { setTimeout } from 'node:timers/promises'
 import postgres from 'postgres'
 import { simulate } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { CALM, failureOf } from '../../support.ts'
 import { connect, withDatabase } from '../support.ts'
 
@@ -39,7 +40,9 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(seen).toEqual(['2030-01-01 00:02:00+00', '2030-01-02,2029-12-31 23:59:59+00'])
   })
 
-  test("strings such as 'now' are simulated wherever they become a time, and are text elsewhere", async () => {
+  test("strings such as 'now' are simulated wherever they become a time, and are text elsewhere", {
+    tags: 'exhaustive',
+  }, async () => {
     const cases: [sql: string, expected: string, values?: string[]][] = [
       ['update orders set item = $1, at = $2 returning item, at = now()', 'today,t', ['today', 'NOW()']],
       [
@@ -73,7 +76,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(seen).toEqual(cases.map(([, expected]) => expected))
   })
 
-  test.each([
+  gateRuns().each([
     ['create table if not exists jobs (); create index if not exists by_id on orders (id)', ['error 23505']],
     ['create schema if not exists jobs', ['error 23505']],
     ['do $$ begin create type mood as enum (); exception when duplicate_object then end $$', ['error 23505']],
@@ -90,7 +93,9 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect({ errors: [...errors], warnings }).toEqual({ errors: expected, warnings: [] })
   })
 
-  test('an init script has the commands of psql, a running clock, and the settings of its database', async () => {
+  test('an init script has the commands of psql, a running clock, and the settings of its database', {
+    tags: 'exhaustive',
+  }, async () => {
     const init = String.raw`\set price 120
       create database shop; alter database shop set work_mem = '5MB'; alter database db set work_mem = '6MB';
       \connect shop
@@ -116,7 +121,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(values.size, 'six values for each of two seeds').toBe(12)
   })
 
-  test('timeouts from a role, the connection and SET expire on simulated time', async () => {
+  test('timeouts from a role, the connection and SET expire on simulated time', { tags: 'exhaustive' }, async () => {
     const seen = await withDatabase(INIT, async (sim) => {
       const timed = async (result: Promise<unknown>) => `${await result} at ${Math.round(sim.nowMs / 1_000)} s`
       const holder = await connect(undefined, { idle_in_transaction_session_timeout: 60_000 })
@@ -149,7 +154,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(seen).toEqual(['error ECONNRESET', 'kept', 'error 57P01'])
   })
 
-  test('a query can be cancelled between its statements', async () => {
+  test('a query can be cancelled between its statements', { tags: 'exhaustive' }, async () => {
     const seen = await withDatabase(INIT, async () => {
       const [victim, other] = [await connect(), await connect()]
       const pid = await victim.ask('select pg_backend_pid()')
@@ -181,7 +186,9 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(seen).toEqual(['sent', 'a\nb\n', 'a', 'b', '57014', 'error 57P01'])
   })
 
-  test('a notification for a LISTEN inside a function arrives without further statements', async () => {
+  test('a notification for a LISTEN inside a function arrives without further statements', {
+    tags: 'exhaustive',
+  }, async () => {
     const init = 'create procedure subscribe() language plpgsql as $$ begin listen news; end $$'
     const [{ payload }] = await withDatabase(init, async () => {
       const [listener, sender] = [await connect(), await connect()]
@@ -192,7 +199,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(payload).toBe('sent')
   })
 
-  test.each([
+  gateRuns().each([
     ['statements', ADD_JAM, []],
     ['statements with parameters', ADD_JAM.replaceAll(`'jam'`, () => '$1'), ['jam']],
     ['procedure calls', 'call add_jam()', []],
@@ -208,7 +215,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(invariant).toBe('one is added')
   })
 
-  test('a commit can fall between two statements of one query', async () => {
+  test('a commit can fall between two statements of one query', { tags: 'exhaustive' }, async () => {
     const seen = await withDatabase(INIT, async () => {
       const [reader, writer] = [await connect(), await connect()]
       await writer.query('begin; delete from orders')
@@ -218,7 +225,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(seen).toMatch(/^1; .*; 0$/)
   })
 
-  test('a session can terminate itself, which rolls its statement back', async () => {
+  test('a session can terminate itself, which rolls its statement back', { tags: 'exhaustive' }, async () => {
     const sql = 'delete from orders returning pg_terminate_backend(pg_backend_pid())'
     const seen = await withDatabase(INIT, async () => [
       await (await connect()).ask(sql),
@@ -227,7 +234,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(seen).toEqual(['error 57P01', '1'])
   })
 
-  test('the summary of a pass says what was not simulated', async () => {
+  test('the summary of a pass says what was not simulated', { tags: 'exhaustive' }, async () => {
     const init = `create table a (at date); create function stamp() returns trigger language plpgsql as $$
       begin perform pid from pg_locks; delete from a; return new; end $$;
       create trigger stamp before insert on a for each row execute function stamp()`
@@ -254,7 +261,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     `)
   })
 
-  test('a role that a run disables cannot log in, until the next run', async () => {
+  test('a role that a run disables cannot log in, until the next run', { tags: 'exhaustive' }, async () => {
     const refusal = await withDatabase('create role clerk login', async () => {
       await connect('postgres://clerk@db/db')
       await (await connect()).query('alter role clerk nologin')
@@ -263,7 +270,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(refusal).toContain('not permitted to log in')
   })
 
-  test('UUIDs differ between two hosts with the same init, and after setseed', async () => {
+  test('UUIDs differ between two hosts with the same init, and after setseed', { tags: 'exhaustive' }, async () => {
     const init = 'create role clerk; create table a as select gen_random_uuid()'
     await simulate(CALM, (sim) => {
       const hosts = ['db-1', 'db-2'].map((name) => sim.postgres(name, { init }))
@@ -278,7 +285,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     })
   })
 
-  test('a client that speaks another protocol gets an error', async () => {
+  test('a client that speaks another protocol gets an error', { tags: 'exhaustive' }, async () => {
     const send = () => text(connectSocket(5_432, 'db').end('GET / HTTP/1.1\r\n\r\n'))
     expect(await withDatabase(INIT, send)).toContain('invalid message length')
   })
@@ -320,7 +327,7 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     `)
   })
 
-  test.each([
+  gateRuns().each([
     ['select txid_current()', [], /runs first differ.*db used txid_current/s],
     ['select pg_blocking_pids(1)', [], /ada used pg_blocking_pids/],
     ['select pid from pg_stat_activity', [], /ada used the column pid/],
@@ -332,7 +339,9 @@ describe('in sim.postgres', { timeout: 180_000 }, () => {
     expect(message).toMatch(expected)
   })
 
-  test('an init function runs once, with any driver or a child process, and databases are separate', async () => {
+  test('an init function runs once, with any driver or a child process, and databases are separate', {
+    tags: 'exhaustive',
+  }, async () => {
     let calls = 0
     const init = async (url: string) => {
       calls += 1

@@ -31,11 +31,13 @@ describe('a service on PostgreSQL', { timeout: 120_000 }, () => {
     expect(message).toMatch(/the balance is 7.*\[LOST\]/s)
   })
 
-  test('passes once it is idempotent', async () => {
+  test('passes once it is idempotent', { tags: 'exhaustive' }, async () => {
     await expect(simulate({ seeds: 6, quiet: true }, replicasOf(WALLET))).resolves.toMatchObject({ warnings: [] })
   })
 
-  test("has a private server, which is removed when the test's process group is killed", async () => {
+  test("has a private server, which is removed when the test's process group is killed", {
+    tags: 'exhaustive',
+  }, async () => {
     const simulator = bundle(join(import.meta.dirname, '../../../..'), 'chapters/sim.ts', 'cjs')
     const cwd = application({ 'sim.cjs': simulator, 'test.js': HANGING_TEST })
     const child = spawn(process.execPath, ['test.js'], { cwd, detached: true, stdio: 'inherit' })

@@ -1,8 +1,9 @@
 /** The watchdog's clean-up when the server doesn't end with its test process. Shell scripts replace PostgreSQL. */
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { beforeEach, expect, onTestFinished, test } from 'vitest'
+import { beforeEach, expect, onTestFinished } from 'vitest'
 import { launch } from '#sim/postgres/server.node'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 
 beforeEach((context) => notOnWindows(context, 'has no sim.postgres'))
@@ -18,15 +19,18 @@ function programsOf(scripts: { initdb: string; postgres: string }): string {
 
 const READY = 'echo $PPID > "$2/watchdog"; echo ready to accept connections >&2'
 
-test.each(['initdb', 'postgres'])('if %s fails, its output is reported and the folder is deleted', async (program) => {
-  const programs = programsOf({ initdb: '', postgres: READY, [program]: 'echo "no space in $2" >&2; exit 1' })
-  const message = await launch(programs, []).then(({ stop }) => stop(), String)
-  const [, folder = ''] = /no space in (.*)/.exec(String(message)) ?? []
-  expect(folder).toContain('quorum-sim-')
-  await expect.poll(() => existsSync(folder), { timeout: 30_000 }).toBe(false)
-})
+gateRuns().each(['initdb', 'postgres'])(
+  'if %s fails, its output is reported and the folder is deleted',
+  async (program) => {
+    const programs = programsOf({ initdb: '', postgres: READY, [program]: 'echo "no space in $2" >&2; exit 1' })
+    const message = await launch(programs, []).then(({ stop }) => stop(), String)
+    const [, folder = ''] = /no space in (.*)/.exec(String(message)) ?? []
+    expect(folder).toContain('quorum-sim-')
+    await expect.poll(() => existsSync(folder), { timeout: 30_000 }).toBe(false)
+  },
+)
 
-test.each(['SIGHUP', 'SIGINT', 'SIGTERM'])('a watchdog that gets %s deletes the folder', async (signal) => {
+gateRuns().each(['SIGHUP', 'SIGINT', 'SIGTERM'])('a watchdog that gets %s deletes the folder', async (signal) => {
   const { folder, stop } = await launch(programsOf({ initdb: '', postgres: READY }), [])
   onTestFinished(stop)
   process.kill(Number.parseInt(readFileSync(join(folder, 'watchdog'), 'utf8'), 10), signal)
