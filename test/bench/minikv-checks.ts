@@ -41,7 +41,7 @@ export async function secondsInWatcher(copy: string, finished: Files): Promise<n
   try {
     for await (const line of createInterface({ input: watcher.stdout })) {
       if (savedMs !== undefined && line.startsWith('✗')) throw new Error(`our code fails: ${line}`)
-      if (savedMs !== undefined && /^(?:The checks of step|Step) \S+ pass/.test(line))
+      if (savedMs !== undefined && /^(?:The checks of \w+|Step|Checkpoint) \S+ pass/.test(line))
         return (performance.now() - savedMs) / 1_000
       // The reader types as soon as the failure appears, so the save may have to cancel the earlier checks.
       if (savedMs !== undefined || !/^(?:rerun:|Save a file)/.test(line)) continue

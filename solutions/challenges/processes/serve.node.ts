@@ -2,7 +2,6 @@
 import { randomInt } from 'node:crypto'
 import { appendFileSync, existsSync, fdatasync, openSync, readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
 import { type DiskWrite, openDisk } from '#challenges/harness/disk'
 import { MessagingNode, toJson } from '#challenges/harness/messaging'
@@ -14,12 +13,24 @@ import { Random } from '#message-passing/random'
 /** Serves messages until standard input ends. The first message must be `init`. */
 export async function serve(program: NodeProgram): Promise<void> {
   let node: MessagingNode | undefined
-  for await (const line of createInterface({ input: process.stdin })) {
+  for await (const line of inputLines()) {
     const message = parseEnvelope(line)
     if (typeof message === 'string') throw new Error(`a line of the input ${message}: ${line.slice(0, 200)}`)
     node ??= startNode(program, message.body)
     node.receive(message.src, message.body)
   }
+}
+
+/** In newer versions of Node, `node:readline` also ends a line at U+2028, which JSON allows inside a string. */
+async function* inputLines(): AsyncGenerator<string> {
+  let unfinished = ''
+  for await (const chunk of process.stdin.setEncoding('utf8')) {
+    const lines: string[] = chunk.split('\n')
+    lines[0] = unfinished + lines[0]
+    unfinished = lines.pop() ?? ''
+    yield* lines
+  }
+  if (unfinished !== '') yield unfinished
 }
 
 function startNode(program: NodeProgram, { type, node_id: id, node_ids: ids }: Body): MessagingNode {

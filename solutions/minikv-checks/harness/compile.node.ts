@@ -11,6 +11,8 @@ import type { Precompiled } from '#sim/process/compiler.node'
 import { oneLine } from '#sim/report/message'
 
 const COMMON = { platform: 'node', target: `node${process.versions.node}`, logLevel: 'silent' } as const
+/** The statement with which our prompt prints a reply, in any formatter's style. */
+const GIVEN_REPLY = /^\s*process\.stdout\.write\(\s*`.*`,\s*['"]latin1['"]/m
 
 /** The file that describes a compiled program to a worker, or why there is none. */
 export type Compiled = { readonly file: string } | { readonly failure: Failure }
@@ -69,8 +71,15 @@ export async function compileProgram(folder: string, entry: Entry, output: strin
   const source = join(folder, entry)
   const manifest: Manifest = { folder, modules, entry: entry === 'main.ts' ? source : writeImporter(source, output) }
   const file = join(output, 'program.json')
-  writeFileSync(file, JSON.stringify(manifest))
+  writeFileSync(file, JSON.stringify({ ...manifest, hasGivenPrompt: hasGivenPrompt(folder) } satisfies Manifest))
   return { file }
+}
+
+/** Only a reader who writes the core has a position. In step 7e, they may replace the prompt. */
+function hasGivenPrompt(folder: string): boolean {
+  const prompt = join(folder, 'prompt.ts')
+  if (!existsSync(join(folder, '.checkpoint.json')) || !existsSync(prompt)) return false
+  return GIVEN_REPLY.test(readFileSync(prompt, 'utf8'))
 }
 
 async function compileFile(

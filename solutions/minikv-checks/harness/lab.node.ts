@@ -1,5 +1,4 @@
 /** What a check works with during one run: the hosts, the clients, the faults and the verdict. */
-
 import { History } from '#key-value-service/checker/history'
 import type { Call } from '#minikv-checks/harness/call'
 import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
@@ -47,9 +46,9 @@ export class Lab {
     this.sim = sim
     this.world = world
     this.injector = injector
-    const { entry, folder } = programLoader.load(file)
-    const output = new OutputRecorder(world, folder)
-    this.#programs = new Map(hosts.map((name) => [name, new Program(this, name, entry, output)]))
+    const manifest = programLoader.load(file)
+    const output = new OutputRecorder(world, manifest)
+    this.#programs = new Map(hosts.map((name) => [name, new Program(this, name, manifest.entry, output)]))
     world.startProgram = (host, start) => this.program(host.name).onBoot(host, start)
     sim.always('the observers run', () => {
       for (const observe of this.#observers) observe()

@@ -11,4 +11,6 @@ export interface Manifest {
   /** The file that a process starts with. */
   readonly entry: string
   readonly modules: Readonly<Record<string, Precompiled>>
+  /** Whether the reader writes the core, and our prompt prints the replies. All other output is then for debugging. */
+  readonly hasGivenPrompt?: boolean | undefined
 }

@@ -1,7 +1,9 @@
 /** Adds what the programs of one run print and throw to its recording. */
 import { sep } from 'node:path'
 import { inspect, stripVTControlCharacters } from 'node:util'
+import { debugOutput } from '#minikv-checks/harness/debug-output.node'
 import { exceptionWatch, placesIn } from '#minikv-checks/harness/exceptions.node'
+import type { Manifest } from '#minikv-checks/harness/manifest'
 import { type Output, withPlaces } from '#minikv-checks/harness/output'
 import type { Place } from '#minikv-checks/report'
 import type { World } from '#sim/world.node'
@@ -24,26 +26,39 @@ interface Thrown {
 }
 
 export class OutputRecorder {
+  /** See `Manifest`. */
+  readonly hasGivenPrompt: boolean
   readonly #world: World
   readonly #folder: string
   readonly #thrown: Thrown[] = []
 
-  /** `folder` has the program's sources. */
-  constructor(world: World, folder: string) {
+  constructor(world: World, { folder, hasGivenPrompt = false }: Manifest) {
+    this.hasGivenPrompt = hasGivenPrompt
+    debugOutput.beginSection('run')
     this.#world = world
     this.#folder = folder
     exceptionWatch.listen((stack) => this.#onThrow(stack))
   }
 
+  /** Records a write of a reader who writes the core. */
+  debug(host: string, chunk: string | Uint8Array): void {
+    debugOutput.add(chunk, (bytes) => this.print(host, bytes, { isDebug: true }))
+  }
+
   /** Records one write to standard output or standard error. */
-  print(host: string, bytes: Buffer): void {
+  print(host: string, bytes: Buffer, mark: Pick<Output, 'isDebug'> = {}): Output | undefined {
     const rest = bytes.length > WRITE_BYTES_MAX ? `… (${bytes.length} bytes)` : ''
     const text = bytes.toString('utf8', 0, WRITE_BYTES_MAX).trimEnd() + rest
-    if (text === '') return
+    if (text === '') return undefined
     const quoted = this.#thrown.findLast((each) => each.host === host && text.includes(each.message))
     const printed = text.includes(this.#folder) ? placesIn(text, this.#folder) : []
     const places = printed.length > 0 ? printed : (quoted?.places ?? [])
-    this.#record(host, text, { origin: 'printed', places, isMistake: MISTAKE.test(quoted?.stack ?? text) })
+    return this.#record(host, text, {
+      ...mark,
+      origin: 'printed',
+      places,
+      isMistake: MISTAKE.test(quoted?.stack ?? text),
+    })
   }
 
   /** Records the exception that ends a process. */
@@ -74,13 +89,14 @@ export class OutputRecorder {
     if (MISTAKE.test(headline)) this.#record(host, headline, { origin: 'thrown', places, isMistake: true })
   }
 
-  #record(host: string, raw: string, details: Pick<Output, 'origin' | 'places' | 'isMistake'>): void {
+  #record(host: string, raw: string, details: Pick<Output, 'origin' | 'places' | 'isMistake'>): Output {
     const bare = stripVTControlCharacters(raw)
       .replace(FRAME, (frame) => (frame.endsWith(' {') ? ' {' : ''))
       .replaceAll(this.#folder + sep, '')
     const text = withPlaces(details.origin === 'thrown' ? `throws ${bare}` : bare, details.places)
     const entry: Output = { atMs: this.#world.nowMs, kind: 'log', host, text, bare, ...details }
     this.#world.recording.push(entry)
+    return entry
   }
 }
 

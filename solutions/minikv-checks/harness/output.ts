@@ -6,6 +6,10 @@ import { oneLine } from '#sim/report/message'
 const COLUMNS = 76
 const LINES_MAX = 3
 const PLACES_MAX = 3
+const SHOWN_COLUMNS_MAX = 200
+
+/** How many lines of debugging output a job reports. */
+export const SHOWN_LINES_MAX = 40
 
 /** An entry of the recording for something that the program printed or threw. */
 export interface Output {
@@ -23,6 +27,22 @@ export interface Output {
   readonly isMistake: boolean
   /** Whether the process then exited with an error. */
   readonly isFatal?: boolean
+  /** Set if a reader who writes the core has printed it. */
+  readonly isDebug?: true
+}
+
+/** Returns the first or the last lines of debugging output. In a cluster, each has its time and its node. */
+export function formatDebugOutput(outputs: readonly Output[], end: 'first' | 'last'): string | undefined {
+  const take = <T>(all: readonly T[], count: number) => (end === 'first' ? all.slice(0, count) : all.slice(-count))
+  const lines = take(outputs, SHOWN_LINES_MAX + 1).flatMap(({ host, atMs, text }) =>
+    text
+      .split(/\r?\n|[\u2028\u2029]/)
+      .map((line) => (host === 'minikv' ? line : `${Math.round(atMs)} ms  ${host}: ${line}`)),
+  )
+  if (lines.length === 0) return undefined
+  const shown = take(lines, SHOWN_LINES_MAX).map((line) => cut(oneLine(line.replaceAll('\t', '  ')), SHOWN_COLUMNS_MAX))
+  const gap = shown.length < lines.length ? ['…'] : []
+  return (end === 'first' ? [...shown, ...gap] : [...gap, ...shown]).join('\n')
 }
 
 /** Appends an exception's places to a text. */
@@ -105,6 +125,6 @@ function formatPlaces(places: readonly Place[], countMax = PLACES_MAX): string {
   return `at ${distinct.slice(0, countMax).join(', from ')}`
 }
 
-function cut(line: string): string {
-  return line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`
+function cut(line: string, columns = COLUMNS): string {
+  return line.length <= columns ? line : `${line.slice(0, columns - 1)}…`
 }

@@ -1,5 +1,6 @@
 /** The program under test on one simulated host: its starts and ends, its standard streams and its disk. */
 import { Readable, Writable } from 'node:stream'
+import { debugOutput, GIVEN_MESSAGE } from '#minikv-checks/harness/debug-output.node'
 import { emitterOf } from '#minikv-checks/harness/exceptions.node'
 import { ONLY_SIMULATED, READS_DESCRIPTOR } from '#minikv-checks/harness/limits'
 import { describeThrown, type OutputRecorder } from '#minikv-checks/harness/output-recorder.node'
@@ -156,9 +157,13 @@ export class Program {
     const life: Life = { host, stdout: '', stderr: '', exit: undefined, input }
     const isRead = () => stdin.readableFlowing === true || stdin.listenerCount('readable') > 0
     host.handles.add(() => isRead() && !stdin.readableEnded && !stdin.destroyed)
-    host.onOutput = (descriptor, chunk) => this.#onOutput(life, descriptor, Buffer.from(chunk))
+    if (this.#output.hasGivenPrompt) debugOutput.attach(host)
+    host.onOutput = (descriptor, chunk) => this.#onWrite(life, descriptor, chunk)
     const output = (fd: 1 | 2) => {
-      const stream = new Writable({ write: (chunk, _, done) => done(void host.onOutput?.(fd, chunk)) })
+      const stream = new Writable({
+        decodeStrings: false,
+        write: (chunk, encoding, done) => done(void this.#onWrite(life, fd, Buffer.from(chunk, encoding), encoding)),
+      })
       return Object.assign(stream, { fd })
     }
     const argv = [process.execPath, this.#entry, ...(this.#args ?? [])]
@@ -179,8 +184,19 @@ export class Program {
     return life
   }
 
-  #onOutput(life: Life, descriptor: 1 | 2, bytes: Buffer): void {
+  /** Separates debugging output from the rest. The given prompt's replies are its only writes in Latin-1. */
+  #onWrite(life: Life, descriptor: 1 | 2, chunk: string | Uint8Array, encoding?: string): void {
     if (life.host.os === undefined) return
+    const isGiven = descriptor === 1 ? encoding === 'latin1' : typeof chunk === 'string' && GIVEN_MESSAGE.test(chunk)
+    if (isGiven || !this.#output.hasGivenPrompt) this.#onOutput(life, descriptor, Buffer.from(chunk))
+    else {
+      this.#output.debug(this.name, chunk)
+      if (descriptor === 2 && life.stderr.length <= OUTPUT_BYTES_MAX)
+        life.stderr += Buffer.from(chunk).toString('latin1')
+    }
+  }
+
+  #onOutput(life: Life, descriptor: 1 | 2, bytes: Buffer): void {
     const stream = descriptor === 1 ? 'stdout' : 'stderr'
     // At the prompt, standard output has the replies, which the story already shows.
     const isReply = descriptor === 1 && this.#entry.endsWith('.ts') && !this.#args?.includes('--port')

@@ -178,10 +178,11 @@ export async function run(
   return { ...outcome, work, lab: used }
 }
 
-/** A timer is an event that is not recorded, and one event can record many writes. */
+/** A timer is an event that is not recorded, and one event can record many writes. Debugging must not change a report. */
 function workOf(recording: Outcome['recording'], events: number): number {
   const bytes = recording.reduce((sum, entry) => sum + (entry.kind === 'write' ? entry.bytes.length : 0), 0)
-  return Math.max(events, recording.length) + bytes / BYTES_PER_WORK
+  const entries = recording.reduce((sum, entry) => sum + Number(entry.kind !== 'log' || !('isDebug' in entry)), 0)
+  return Math.max(events, entries) + bytes / BYTES_PER_WORK
 }
 
 /** Returns the promise that a violation breaks. */

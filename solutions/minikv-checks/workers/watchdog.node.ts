@@ -5,7 +5,7 @@
 import { writeSync } from 'node:fs'
 import { Session } from 'node:inspector'
 import { workerData } from 'node:worker_threads'
-import { MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/workers/messages'
+import { jsonLine, MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/workers/messages'
 
 const WORK_MS_MAX = 1_500
 const GROWTH_BYTES_MAX = 2 ** 29
@@ -56,7 +56,7 @@ function sample(beats: number, isFinal: boolean): void {
     if (stack.length === 0 && !isFinal) return session.disconnect()
     const message: WorkerMessage = { kind: 'loop', seed: Atomics.load(pulse, 1), stack }
     try {
-      writeSync(MESSAGE_DESCRIPTOR, `\n${JSON.stringify(message)}\n`)
+      writeSync(MESSAGE_DESCRIPTOR, `\n${jsonLine(message)}`)
     } finally {
       process.kill(process.pid, 'SIGKILL') // even if no parent is left to read the message
     }

@@ -9,7 +9,7 @@ import type { Manifest } from '#minikv-checks/harness/manifest'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Played, PlayJob } from '#minikv-checks/playground/play-job'
 import type { Failure, Place } from '#minikv-checks/report'
-import { CANCEL, type Listed, type Position, type WorkerMessage } from '#minikv-checks/workers/messages'
+import { CANCEL, jsonLine, type Listed, type Position, type WorkerMessage } from '#minikv-checks/workers/messages'
 
 const FRAMES_MAX = 3
 const STDERR_LENGTH_MAX = 4_000
@@ -38,6 +38,7 @@ export class WorkerProcess {
   #ready: Promise<WorkerMessage | undefined> | undefined
   #job: Promise<unknown> | undefined
   #heapBytes = 0
+  #output: string | undefined
 
   /** `cwd` is an empty folder. The simulated disks take its place. */
   constructor(file: string, cwd: string) {
@@ -81,7 +82,8 @@ export class WorkerProcess {
 
   async #run(job: Job | DirectJob, onWaiting?: (url: string) => void): Promise<Failure | undefined> {
     this.#stderr = ''
-    this.#child.stdin.write(`${JSON.stringify(job)}\n`)
+    this.#output = undefined
+    this.#child.stdin.write(jsonLine(job))
     let message = await this.#next()
     if (message?.kind === 'waiting') {
       if (message.url === undefined)
@@ -98,9 +100,14 @@ export class WorkerProcess {
 
   /** Resolves with a run of the playground. */
   async play(job: PlayJob): Promise<Played> {
-    this.#child.stdin.write(`${JSON.stringify(job)}\n`)
+    this.#child.stdin.write(jsonLine(job))
     const message = await this.#next()
     return message?.kind === 'played' ? message.played : { failure: this.#describeEnd(message, job) }
+  }
+
+  /** The debugging output of the latest job. */
+  get output(): string | undefined {
+    return this.#output
   }
 
   get isRunning(): boolean {
@@ -125,8 +132,12 @@ export class WorkerProcess {
   }
 
   async #next(): Promise<WorkerMessage | undefined> {
-    for (let line = await this.#lines.next(); !line.done; line = await this.#lines.next())
-      if (line.value.startsWith('{"kind":')) return JSON.parse(line.value)
+    for (let line = await this.#lines.next(); !line.done; line = await this.#lines.next()) {
+      if (!line.value.startsWith('{"kind":')) continue
+      const message: WorkerMessage = JSON.parse(line.value)
+      if (message.kind === 'printed' || message.kind === 'done') this.#output = message.output
+      if (message.kind !== 'printed') return message
+    }
     await this.#closed
     return undefined
   }

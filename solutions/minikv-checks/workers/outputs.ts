@@ -1,0 +1,28 @@
+/** Chooses, of what a reader's code printed in the jobs of one `checkStep`, the output for each check's report. */
+import type { Failure } from '#minikv-checks/report'
+import type { Listed } from '#minikv-checks/workers/messages'
+
+type TaskName = NonNullable<Failure['task']>
+
+export class Outputs {
+  /** A direct check runs once, but may explain the failure of any other check. */
+  readonly #direct = new Map<string, { readonly text: string | undefined; readonly hasFailed: boolean }>()
+
+  addDirect(task: TaskName, text: string | undefined, hasFailed: boolean): void {
+    this.#direct.set(keyOf(task), { text, hasFailed })
+  }
+
+  /** `ofRun` is the output of a scenario's own job. */
+  of(check: Listed, ofRun: string | undefined, failure: Failure | undefined): string | undefined {
+    const task = failure?.task ?? check.direct
+    const direct = task && this.#direct.get(keyOf(task))
+    if (check.direct !== undefined) return direct?.text
+    if (!direct?.hasFailed || direct.text === undefined) return ofRun
+    const ofInput = `[for the input that fails the direct check]\n${direct.text}`
+    return ofRun === undefined ? ofInput : `[in the run that failed]\n${ofRun}\n${ofInput}`
+  }
+}
+
+function keyOf({ checkpoint, file }: TaskName): string {
+  return `${checkpoint} ${file}`
+}
