@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { jsonLine } from '#minikv-checks/workers/messages'
 import type { MinikvCommand, Outcome } from './minikv-state.ts'
 
 const STDERR_LENGTH_MAX = 2_000
@@ -70,6 +71,6 @@ export class Checker {
   }
 
   #send(request: CheckerRequest): void {
-    this.#child?.stdin?.write(`${JSON.stringify(request)}\n`)
+    this.#child?.stdin?.write(jsonLine(request))
   }
 }

@@ -1,6 +1,7 @@
 /**
  * `npm run check 1.1` runs the checks of one exercise on your files, `npm run check 1` those of a chapter, and `npm run
- * check 1a` those of a step of minikv. `npm run check` continues with the exercise that you last worked on.
+ * check 1a` those of a step of minikv. `npm run check` continues with the exercise that you last worked on, or with
+ * minikv if you have begun only that.
  */
 import { join } from 'node:path'
 import pc from 'picocolors'
@@ -31,7 +32,7 @@ npm run check 3.1a                run the checks of the exercise that has this p
 npm run check 3a.1                run the checks of this step or checkpoint of minikv
 npm run check minikv              run the checks of your current checkpoint
 npm run check FILE                run the checks of the exercise that this file belongs to
-npm run check                     continue with the exercise that you last worked on
+npm run check                     continue with the exercise that you last worked on, or else with minikv
 npm run check 1.1 -- -t NAME      run only the checks whose name contains NAME (also --name)
 npm run check 1.5 -- --seed 17    use only seed 17 in checks that run many seeds
 npm run check 1.1 -- --inspect    wait for a debugger on 127.0.0.1:9229, and run without time limits
@@ -134,6 +135,10 @@ function untouchedAmong(root: string, named: readonly Work[]): readonly Exercise
   return [...all].filter((each) => !byName.includes(each) && !isEdited(root, each))
 }
 
+function hasOnlyMinikv(root: string, book: readonly Chapter[]): boolean {
+  return !isUnstarted(root) && !book.some(({ exercises }) => exercises.some((each) => isEdited(root, each)))
+}
+
 /** Runs the command on the book in `root`, and returns the exit code. */
 export async function main(root: string, args: readonly string[]): Promise<number> {
   const { values, positionals } = readCommand(args, command)
@@ -147,7 +152,14 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
     inspectPort: inspectPortOf(values),
   }
   const book = readBook(root)
-  const named = positionals.map((name) => findWork(root, book, name))
+  const names = positionals.length === 0 && hasOnlyMinikv(root, book) ? ['minikv'] : positionals
+  const named = names.map((name) => findWork(root, book, name))
+  if (named.length === 0) {
+    const minikv = isUnstarted(root)
+      ? 'begin minikv, run npm run minikv next'
+      : 'check minikv, run npm run check minikv'
+    console.log(`Checking the exercises. To ${minikv}`)
+  }
   const runner = new CheckRunner(root, { onWaitingForDebugger: (url) => announceDebugger(url) })
   if (named[0]?.kind !== 'minikv') runner.prepare()
   const chosen = named.length > 0 ? chooseExercises(root, named) : await continuation(root, book, runner)
@@ -162,11 +174,10 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
   if (untouched.length > 0)
     console.log(wrap(`Exercises not begun: ${untouched.map(({ number }) => number).join(', ')}`))
   for (const work of named) if (work.kind === 'minikv') passed = (await checkStep(root, work.step, values)) && passed
-  if (named.length === 0) {
-    if (chosen.length === 0)
-      console.log('All exercises are finished. To run the checks of chapter 1 again, use npm run check 1.')
-    if (!isUnstarted(root)) console.log('To check your minikv, run npm run check minikv')
-  }
+  if (named.length === 0 && chosen.length === 0)
+    console.log('All exercises are finished. To run the checks of chapter 1 again, use npm run check 1.')
+  if (passed && due.length < chosen.length)
+    console.log('No check failed. The exit code is 1 only because those exercises are not begun.')
   return passed && due.length === chosen.length ? 0 : 1
 }
 

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import pc from 'picocolors'
 import type { TypeCheck, TypeDiagnostic } from './exercise-runner/report.ts'
+import { explainTypeError } from './explain-type-error.ts'
 import { readText } from './text-file.ts'
 
 const TIMEOUT_MS = 60_000
@@ -61,7 +62,7 @@ export function renderTypes({ errors, unavailable }: TypeCheck = { errors: [] })
 
 function diagnosticOf(root: string, [, file = '', line, column, message = '']: RegExpMatchArray): TypeDiagnostic {
   const source = readText(join(root, file)).split('\n')[Number(line) - 1] ?? ''
-  return { file, line: Number(line), column: Number(column), message, source: source.trim() }
+  return { file, line: Number(line), column: Number(column), message: explainTypeError(message), source: source.trim() }
 }
 
 /** Runs the compiler with the project's options, and returns its output. */

@@ -16,6 +16,7 @@ import {
 } from 'vitest/node'
 import { viteTransformOptions } from '../exercise-runner/settings.ts'
 import { subjectOf } from '../learn/subject.ts'
+import { isTestEntry } from '../minikv/folder.ts'
 import { readProgress } from '../progress.ts'
 import { lastWorkedOn } from '../recheck.ts'
 import { redirectDebugger } from './debugging.ts'
@@ -110,7 +111,7 @@ async function followChanges(
   config.related = [...paths, ...affected.map(({ file }) => normalizePath(join(root, file)))]
 }
 
-/** When the reader saves a file of their work, the watcher runs its checks and their own tests. */
+/** When the reader saves or deletes a file of their work, the watcher runs its checks and their own tests. */
 function followSaves(
   root: string,
   targets: readonly Target[],
@@ -129,7 +130,14 @@ function followSaves(
     const known = files.filter((each) => project.matchesTestGlob(normalizePath(join(root, each))))
     return [...known, ...findOwnTests(root)]
   }
-  project.vitest.config.watchTriggerPatterns = [{ pattern: /\.(?:[cm]?[jt]s|json)$/, testsToRun }]
+  const { vitest } = project
+  const pattern = /\.(?:[cm]?[jt]s|json)$/
+  vitest.config.watchTriggerPatterns = [{ pattern, testsToRun }]
+  // Vitest runs nothing after a deletion. Its own listener must come first, because it forgets a deleted test file.
+  vitest.vite.watcher.on('unlink', (path) => {
+    if (vitest.config.watch && pattern.test(path) && !isTestEntry(path) && testsToRun(path) !== undefined)
+      queueMicrotask(() => vitest.watcher.onFileChange(path))
+  })
 }
 
 /** The reader's latest work runs last, so that its report stays on the screen, and `learn` still continues with it. */

@@ -1,5 +1,6 @@
 /** What a direct check works with. It remembers the current call, which a failure then describes. */
 import { inspect } from 'node:util'
+import { debugOutput } from '#minikv-checks/harness/debug-output.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { describeThrown } from '#minikv-checks/harness/output-recorder.node'
 import type { Life } from '#minikv-checks/harness/program.node'
@@ -50,6 +51,7 @@ export class Probe {
 
   /** Begins a case. */
   begin(name: string, input: Text): void {
+    debugOutput.beginSection('case')
     this.name = name
     this.recordingStart = this.lab.world.recording.length
     this.#input = input

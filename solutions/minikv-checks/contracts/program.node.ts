@@ -9,7 +9,7 @@ export const PROBED_VERSION = 3
 
 /** Takes a result of `compileProgram`, and returns a file of the same kind. */
 export function writeProbedProgram(compiled: string): string {
-  const { folder, modules }: Manifest = JSON.parse(readFileSync(compiled, 'utf8'))
+  const { folder, modules, ...rest }: Manifest = JSON.parse(readFileSync(compiled, 'utf8'))
   const [entry, file] = [join(dirname(compiled), 'probed.mjs'), join(dirname(compiled), 'probed.json')]
   const url = JSON.stringify(`${pathToFileURL(folder).href}/`)
   writeFileSync(entry, `process.minikvImport = (file) => import(${url} + file)\nsetInterval(() => {}, 2 ** 30)\n`)
@@ -18,6 +18,6 @@ export function writeProbedProgram(compiled: string): string {
   const raised = format && {
     [path]: { ...format, code: format.code.replace(/(?<=VERSION = )\d+/, `${PROBED_VERSION}`) },
   }
-  writeFileSync(file, JSON.stringify({ folder, entry, modules: { ...modules, ...raised } } satisfies Manifest))
+  writeFileSync(file, JSON.stringify({ ...rest, folder, entry, modules: { ...modules, ...raised } } satisfies Manifest))
   return file
 }

@@ -94,11 +94,14 @@ export class Lab {
   }
 
   /** Fails unless `reply` is the expected one. Only the first word of an error is compared. */
-  expect(promise: string, command: Command, reply: string, expected: string): void {
+  expect(promise: string, command: Command, reply: string, expected: string, advice = ''): void {
     if (matches(reply, expected)) return
     const wanted = errorCode(expected) === undefined ? showReply(expected) : `${expected} …`
     const isAlike = showReply(reply) === wanted ? ' The bytes differ further on.' : ''
-    this.fail(promise, `${showCommand(command)} returned ${showReply(reply)}, but should return ${wanted}.${isAlike}`)
+    this.fail(
+      promise,
+      `${showCommand(command)} returned ${showReply(reply)}, but should return ${wanted}.${isAlike}${advice}`,
+    )
   }
 
   /**

@@ -17,7 +17,8 @@ export class Console {
   readonly #facts = new Map<Entry, Fact>()
   /** How much of the recording has been read. */
   #position = 0
-  #printedLines = 0
+  /** Each stream has its own limit, so that debugging output can't hide the replies at the prompt. */
+  readonly #printedLines = { stdout: 0, stderr: 0 }
   #commands = 0
 
   constructor(lab: Lab, nodes: readonly string[]) {
@@ -27,7 +28,7 @@ export class Console {
 
   /** Whether the program has printed more than a run keeps. */
   get isFlooded(): boolean {
-    return this.#printedLines > LIMITS.printedLines
+    return Math.max(...Object.values(this.#printedLines)) > LIMITS.printedLines
   }
 
   /** Returns the lines so far, or one more than the limit. */
@@ -78,7 +79,7 @@ export class Console {
     this.#lab.afterEachEvent(() => {
       const program = this.#lab.program()
       if (program.life !== life) [life, shown] = [program.life, 0]
-      if (life === undefined || life.stdout.length === shown || this.isFlooded) return
+      if (life === undefined || life.stdout.length === shown || this.#printedLines.stdout > LIMITS.printedLines) return
       const text = Buffer.from(life.stdout.slice(shown), 'latin1').toString()
       shown = life.stdout.length
       this.#catchUp()
@@ -113,9 +114,9 @@ export class Console {
   }
 
   #print(kind: 'stdout' | 'stderr', node: string, output: string, atMs: number): void {
-    if (this.isFlooded) return
+    if (this.#printedLines[kind] > LIMITS.printedLines) return
     for (const text of output.split(/\r?\n/, LIMITS.printedLines + 1))
-      if (++this.#printedLines <= LIMITS.printedLines) this.#push({ kind, node, text }, atMs)
+      if (++this.#printedLines[kind] <= LIMITS.printedLines) this.#push({ kind, node, text }, atMs)
   }
 
   #push(line: Omit<Line, 'atMs'>, atMs: number): void {

@@ -5,6 +5,7 @@ import { DIR, type Life } from '#minikv-checks/harness/program.node'
 import { type Command, isUnanswered, showBytes, showCommand, showReply } from '#minikv-checks/harness/reply'
 
 const REPLY_MS_MAX = 5_000
+const REPLY = /^(?:OK$|PONG$|["(])/
 const ONE_LINE_EACH = 'the program prints one line for each command'
 const ENDS_WITH_INPUT = 'the program exits with code 0 at the end of its input'
 
@@ -92,7 +93,8 @@ export class Prompt {
       const reply = await this.reply(command)
       if (isUnanswered(reply))
         program.failWithExit(ONE_LINE_EACH, `${showCommand(command)} got no reply.`, 'responding')
-      this.#lab.expect(promise, command, reply, expected.next(command))
+      const advice = REPLY.test(reply) ? '' : ' If that line is for debugging, print it with console.error.'
+      this.#lab.expect(promise, command, reply, expected.next(command), advice)
     }
     program.mayExit = mayExit
   }

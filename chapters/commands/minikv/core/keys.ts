@@ -1,5 +1,6 @@
 /** The keys of the watcher, for a reader who writes the core. */
 import pc from 'picocolors'
+import { readKeys } from '../../raw-input.ts'
 
 /** What a key asks for. */
 export type Action = 'next' | 'solve' | 'run' | 'quit'
@@ -22,6 +23,5 @@ export function listenForKeys(onAction: (action: Action) => void): (() => void) 
     if (hasAsked) console.log(pc.bold('Press s again to back up your code for this task, and replace it with ours.'))
     else if (action !== undefined) onAction(action)
   }
-  stdin.setRawMode(true).setEncoding('utf8').on('data', onData).resume()
-  return () => void stdin.off('data', onData).setRawMode(false).pause()
+  return readKeys(onData)
 }
