@@ -16,6 +16,7 @@ import { begin, type Effect, keys, type SessionEvent, type Step, step } from './
 import { subjectOf } from './learn/subject.ts'
 import { Watcher } from './learn/watcher.ts'
 import { readProgress, recordProgress } from './progress.ts'
+import { readKeys } from './raw-input.ts'
 import { finishedExercises, lastWorkedOn, Rechecker } from './recheck.ts'
 import { resetExercise } from './reset.ts'
 import { rowsOf, type Screen, terminalScreen } from './screen.ts'
@@ -54,6 +55,7 @@ class Terminal {
   readonly #quit: () => void
   readonly #advice: readonly string[]
   #step: Step
+  #stopKeys: (() => void) | undefined
   #quitting = false
 
   /** `quit` is called after the watcher and the runner have stopped. */
@@ -80,9 +82,7 @@ class Terminal {
     process.once('SIGINT', () => this.#perform({ kind: 'quit' }))
     process.once('SIGTERM', () => this.#perform({ kind: 'quit' }))
     if (!this.#interactive) return
-    process.stdin.setRawMode(true)
-    process.stdin.setEncoding('utf8').resume() // minikv's watcher may have paused it
-    process.stdin.on('data', (typed: string) => {
+    this.#stopKeys = readKeys((typed) => {
       const pressed = typed.startsWith('\u001B') ? [typed] : [...typed] // an arrow key sends three characters
       for (const key of pressed) this.#on({ kind: 'key', key: key === '\u0003' ? 'q' : key })
     })
@@ -167,7 +167,7 @@ class Terminal {
   #end(): void {
     this.#quitting = true
     this.#watcher.close()
-    if (this.#interactive) process.stdin.setRawMode(false)
+    this.#stopKeys?.()
     void this.#runner.close().then(this.#quit)
   }
 }

@@ -6,6 +6,8 @@ import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, stat
 import { join, resolve } from 'node:path'
 import { CommandLineError } from './command-line.ts'
 import { quoteForShell } from './for-shell.ts'
+import { MINE, writeFiles } from './minikv/folder.ts'
+import { programBefore } from './minikv/program.ts'
 
 /** Files to copy in addition to the `files` of package.json: those that npm always packs, and those of a clone. */
 const always = ['package.json', 'README.md', 'LICENSE', '.npmignore', 'package-lock.json']
@@ -42,6 +44,9 @@ export function scaffold(root: string, folder: string, names: readonly string[])
     for (const each of wanted.filter((file) => existsSync(join(root, file)))) {
       cpSync(join(root, each), join(target, each), { recursive: true })
     }
+    // The package has no minikv, because that folder holds the work of whoever packed it.
+    rmSync(join(target, MINE), { recursive: true, force: true })
+    writeFiles(join(target, MINE), programBefore(root, '1a'))
     for (const [packed, own] of Object.entries(renamed)) {
       if (existsSync(join(target, packed))) renameSync(join(target, packed), join(target, own))
     }

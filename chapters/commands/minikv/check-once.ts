@@ -1,5 +1,4 @@
 /** Runs a step's checks and prints their results. Exported projects get a bundle of this module. */
-
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import pc from 'picocolors'
@@ -14,7 +13,7 @@ import { rowsOf, terminalScreen } from '../screen.ts'
 import { renderTypes, typeCheck } from '../type-check.ts'
 import { wrap } from '../wrap.ts'
 import type { Step } from './find-step.ts'
-import { formatEnding, formatPass, type Subject, type Verdict } from './print.ts'
+import { formatEnding, formatOutput, formatPass, type Subject, type Verdict } from './print.ts'
 
 /** The flags of a check, in the format of Node's `parseArgs`. */
 export const CHECK_FLAGS = { seed: { type: 'string' }, seeds: { type: 'string' }, ...DEBUG_FLAGS } as const
@@ -82,7 +81,8 @@ export async function checkAndPrint(step: Step, subject: Subject, given: PrintOp
   const onResult = (check: CheckReport) => {
     if (!isCheckOf(check, step.id)) return
     own.push(check)
-    enqueue(() => check.state === 'passed' && console.log(colored(formatPass(check))))
+    const lines = [colored(formatPass(check)), ...formatOutput(check, only)]
+    enqueue(() => check.state === 'passed' && console.log(lines.join('\n')))
   }
   const onEarlier = () =>
     enqueue((typeErrors) => {
@@ -98,6 +98,8 @@ export async function checkAndPrint(step: Step, subject: Subject, given: PrintOp
   const below = report.checks.some(({ failure }) => failure && !failure.isUnwritten) ? reminders : []
   const reserved = rowsOf([...below, ''].join('\n'), { columns, rows }) // and one row for a note
   const screen = process.stdout.isTTY && rest.seed === undefined ? { columns, rows: rows - reserved } : undefined
+  for (const check of report.checks)
+    if (check.state === 'failed') for (const text of formatOutput(check)) console.log(text)
   const ending = formatEnding(verdict, subject, screen, isPartial(given))
   console.log(`\n${report.passed ? pc.green(ending) : colored(ending)}`)
   for (const line of below) console.log(pc.yellow(wrap(line)))
@@ -109,7 +111,11 @@ export async function checkAndPrint(step: Step, subject: Subject, given: PrintOp
   return verdict
 }
 
-async function checkTypes({ folder }: Subject, { root, compiler, signal }: PrintOptions): Promise<TypeCheck> {
+/** Returns the type errors of the program in `folder`. */
+export async function checkTypes(
+  { folder }: Pick<Subject, 'folder'>,
+  { root, compiler, signal }: PrintOptions,
+): Promise<TypeCheck> {
   const files = [`${folder}/main.ts`, `${folder}/channel.ts`].filter((file) => existsSync(join(root, file)))
   if (files.length === 0) return { errors: [] }
   return typeCheck(root, { files, own: `${folder}/`, signal, ...(compiler && { compiler }) })

@@ -1,5 +1,4 @@
 /** Formats the results of minikv's checks for a terminal. Exported projects get a bundle of this module. */
-
 import { basename } from 'node:path'
 import { type CheckReport, isCheckOf, rerunFlags, type StepReport } from '#minikv-checks/report'
 import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
@@ -27,6 +26,7 @@ export interface Subject {
 }
 
 const COLUMNS = 80
+const OUTPUT_LINES_MAX = 5
 /** The room that a failure's name and its 16 lines leave on a screen of 24, with the prompt. */
 const FOOTER_LINES = 5
 
@@ -38,6 +38,16 @@ export function formatFailure({ name, failure }: CheckReport): string {
 /** Returns the line for a check that has passed, or its warning. */
 export function formatPass({ name, warning }: CheckReport): string {
   return warning === undefined ? wrap(`✓ ${name}`, COLUMNS) : `! ${warning}`
+}
+
+/** Returns what the reader's code printed during a check, as one text or none. A pass gets only a few lines by default. */
+export function formatOutput({ output, state }: CheckReport, isWhole = state === 'failed'): readonly string[] {
+  if (output === undefined) return []
+  const lines = output.split('\n')
+  const isCut = !isWhole && lines.length > OUTPUT_LINES_MAX + 1
+  const shown = isCut ? [...lines.slice(0, OUTPUT_LINES_MAX), '… select this check with -t NAME to see more'] : lines
+  const heading = state === 'failed' ? '\nBefore the failure below, your code printed:' : '  Your code printed:'
+  return [[heading, ...shown.map((line) => `  │ ${line}`)].join('\n')]
 }
 
 /** Returns the line that ends a report in which everything has passed. */
@@ -82,7 +92,14 @@ export function formatEnding(report: Verdict, subject: Subject, screen?: Screen,
     .split('\n')
     .map((line) => withAddress(line, site))
   if (screen === undefined) return [head, ...body, footer].join('\n')
-  return fitOnScreen(screen, [head, body, footer], '    … the rerun command prints every line')
+  // A direct check's finding says what to change, so only the lines after it are cut.
+  const { finding } = failed.failure ?? {}
+  const kept = finding && text.startsWith(finding) ? body.indexOf('') + 1 + finding.split('\n').length : 0
+  return fitOnScreen(
+    screen,
+    [[head, ...body.slice(0, kept)].join('\n'), body.slice(kept), footer],
+    '    … the rerun command prints every line',
+  )
 }
 
 /** Returns the summary of an earlier step's check that fails while the current step does too. */

@@ -116,7 +116,8 @@ describe('a program', () => {
     saveMain(`setInterval(() => console.error('\\x1b[31m<b>\\x07' + 'x'.repeat(2000) + '\\n\\n\\n.'), 1)\n${ECHO}`)
     const { lines, notices } = await runOf({ ...PING, program: 'mine' })
     expect(notices).toEqual([expect.stringMatching(/printed more than 1000 lines/)])
-    expect(lines.filter(({ kind }) => kind === 'stderr' || kind === 'stdout')).toHaveLength(LIMITS.printedLines)
+    expect(lines.filter(({ kind }) => kind === 'stderr')).toHaveLength(LIMITS.printedLines)
+    expect(lines.filter(({ kind }) => kind === 'stdout')).toMatchObject([{ text: 'PONG' }])
     expect(lines[0]?.text).toBe(`${'<b> '.padEnd(LIMITS.lineLength - 1, 'x')}…`)
   })
 

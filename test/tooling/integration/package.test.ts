@@ -16,6 +16,7 @@ import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { isPristine } from '../../../chapters/commands/fingerprint.ts'
+import { programBefore } from '../../../chapters/commands/minikv/program.ts'
 import { startBoxOffice } from '../../07-key-value-service/fixtures/running-box-office.ts'
 import { freePort } from '../../service/cluster-command.ts'
 
@@ -156,6 +157,8 @@ describe('the installed package', { timeout: 120_000 }, () => {
     const book = join(folder, 'my-book')
     expect(isPristine(readFileSync(join(book, 'chapters/01-message-passing/channel.ts'), 'utf8'))).toBe(true)
     expect(readFileSync(join(book, '.gitignore'), 'utf8')).toBe(readFileSync(join(root, '.gitignore'), 'utf8'))
+    expect(existsSync(join(folder, 'node_modules/quorum/chapters/minikv')), "the packer's own work").toBe(false)
+    expect(readFileSync(join(book, 'chapters/minikv/main.ts'), 'utf8')).toBe(programBefore(root, '1a').get('main.ts'))
     expect(existsSync(join(book, 'dist'))).toBe(false)
     const lock = 'package-lock.json' // npm ci needs it
     expect(readFileSync(join(book, lock), 'utf8')).toBe(readFileSync(join(root, lock), 'utf8'))

@@ -195,8 +195,9 @@ gateRuns().for([
   [
     'npm run --silent check 2',
     1,
-    /^Stage 2 of minikv: 0 of .*\n.*minikv next\n.*npm run check 2a\n\nExercises not begun: 2\.1, .*\n$/,
+    /^Stage 2 of minikv: 0 of .*\n.*minikv next\n.*npm run check 2a\n\nExercises not begun: 2\.1, .*\nNo check failed.*\n$/,
   ],
+  ['npm run --silent check', 1, /^Checking the exercises\. To begin minikv, .*\n1\.1 /],
   ['npm test -- --watch', 1, /on every save, run npx vitest/],
   ['npm run chapter 5', 0, /becomes leader/],
 ] as const)('in a new copy, %s exits with %i', ([command, status, pattern]) => {

@@ -1,6 +1,7 @@
 /** Converts the results of TypeScript's language service to those of the Language Server Protocol (LSP). */
 import type ts from 'typescript'
 import type * as lsp from 'vscode-languageserver-protocol'
+import { explainTypeError } from '../../../../chapters/commands/explain-type-error.ts'
 import type { Project } from './project.ts'
 
 /** A position in a file of the project. */
@@ -34,7 +35,7 @@ export function diagnostics(project: Project, file: string): lsp.Diagnostic[] {
   return [...service.getSyntacticDiagnostics(file), ...service.getSemanticDiagnostics(file)].map(
     ({ start = 0, length = 0, messageText }) => ({
       range: rangeOf(project, file, { start, length }),
-      message: project.ts.flattenDiagnosticMessageText(messageText, '\n'),
+      message: explainTypeError(project.ts.flattenDiagnosticMessageText(messageText, '\n')),
     }),
   )
 }
