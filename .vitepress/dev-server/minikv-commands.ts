@@ -7,8 +7,10 @@ import { check } from '../../chapters/commands/minikv/check.ts'
 import { next } from '../../chapters/commands/minikv/core/next.ts'
 import { solve } from '../../chapters/commands/minikv/core/solve.ts'
 import { findStep, type Step } from '../../chapters/commands/minikv/find-step.ts'
+import { showHarm } from '../../chapters/commands/minikv/harm.ts'
 import { untilInterrupted } from '../../chapters/commands/minikv/interrupt.ts'
 import { currentStep } from '../../chapters/commands/minikv/passes.ts'
+import type { Verdict } from '../../chapters/commands/minikv/print.ts'
 import { startAt } from '../../chapters/commands/minikv/start.ts'
 import { root } from '../../chapters/commands/root.ts'
 import type { CheckerMessage, CheckerRequest } from './minikv-checker.ts'
@@ -20,14 +22,17 @@ interface Job {
   readonly file: string | undefined
   readonly signal: AbortSignal
   readonly workers: Workers
+  readonly onVerdict: (verdict: Verdict) => void
 }
 
 /** A command throws an error for the reader if it is rejected. */
 const COMMANDS: Readonly<Record<MinikvCommand, (job: Job, onNotice: (notice: string) => void) => Promise<unknown>>> = {
-  check: (job) => check(root, { ...job, isOurs: false, onOwnPassed: () => post('results') }),
-  async next({ step, ...options }, onNotice) {
+  check: (job) => check(root, { ...job, isOurs: false, skipsHarm: true, onOwnPassed: () => post('results') }),
+  async next({ step, onVerdict, ...options }, onNotice) {
     const { checkpoint, failed } = await next(root, { ...options, target: step, onNotice })
-    if (failed !== undefined) throw new Error(`You stay at step ${checkpoint.id} until its checks pass.`)
+    if (failed === undefined) return
+    onVerdict(failed)
+    throw new Error(`You stay at step ${checkpoint.id} until its checks pass.`)
   },
   async solve({ step, file }, onNotice) {
     const { id } = currentStep(root)
@@ -58,6 +63,14 @@ async function perform(command: MinikvCommand, job: Job): Promise<Outcome> {
   }
 }
 
+/** The page gets the outcome first, so that its verdict doesn't wait for the demonstrations. */
+async function respond(command: MinikvCommand, job: Omit<Job, 'onVerdict'>): Promise<void> {
+  const verdicts: Verdict[] = []
+  post(await perform(command, { ...job, onVerdict: (verdict) => void verdicts.push(verdict) }))
+  const verdict = verdicts.at(-1)
+  if (verdict !== undefined && (await showHarm(root, verdict, job)) !== verdict) post('results')
+}
+
 async function serve(): Promise<void> {
   const workers = new Workers()
   const lines = createInterface({ input: process.stdin, signal: untilInterrupted() })
@@ -70,7 +83,7 @@ async function serve(): Promise<void> {
     if (request === 'cancel') return
     latest = new AbortController()
     const job = { step: findStep(request.step), file: request.file, signal: latest.signal, workers }
-    jobs = jobs.then(() => perform(request.command, job)).then(post)
+    jobs = jobs.then(() => respond(request.command, job))
   })
   await once(lines, 'close')
   latest.abort()

@@ -125,7 +125,8 @@ export async function debugStep(
   }
 }
 
-async function withProgram<T>(
+/** Compiles the program, and calls `use` once the workers are ready. Then it ends them, unless `keepsWorkers` is set. */
+export async function withProgram<T>(
   options: CheckOptions,
   workers: Workers,
   use: (prepared: Prepared) => Promise<T>,

@@ -11,6 +11,8 @@ export interface Place {
 export interface Failure {
   /** The promise that broke, what was observed, and the events before it. It has no absolute path and no real time. */
   readonly text: string
+  /** A result of `findHarm`, which the commands add after the verdict. */
+  readonly harm?: Harm
   /** The option `seed` replays the failure. */
   readonly seed?: number
   /** The option `filter` selects only this check. */
@@ -28,6 +30,14 @@ export interface Failure {
   readonly task?: { readonly checkpoint: string; readonly file: string }
   /** Whether a function of `task` is still a stub. That is work to do, and neither a crash nor a regression. */
   readonly isUnwritten?: boolean
+}
+
+/** What a mistake did to a client in a demonstration. */
+export interface Harm {
+  /** The faults, the wrong reply and the broken promise, in a few lines. */
+  readonly text: string
+  /** The absolute path of the run's replay file, by whose name the playground repeats it. */
+  readonly replayFile?: string
 }
 
 /** Returns the flags that repeat only the run that failed. */

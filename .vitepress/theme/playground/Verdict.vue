@@ -3,14 +3,20 @@
 import { withBase } from 'vitepress'
 import { computed } from 'vue'
 import type { Flag } from '#minikv-checks/playground/protocol'
+import type { KeyEvent } from './key-events/run-queries.ts'
 import { formatTime } from './timeline.ts'
 import type { Answer } from './use-result.ts'
 
-const props = defineProps<{ answer: Answer; flag: Flag | undefined }>()
+const props = defineProps<{ answer: Answer; flag: Flag | undefined; keyEvents: readonly KeyEvent[]; nowMs: number }>()
 const emit = defineEmits<{ go: [atMs: number] }>()
 
 const first = computed(() => props.answer.run?.flags[0])
 const isAfterSave = computed(() => props.answer.isAfterSave && props.answer.program === 'mine' && !props.answer.failure)
+const next = computed(() => props.answer.run?.flags.find(({ atMs }) => atMs > props.nowMs))
+const wrongReply = computed(() => props.keyEvents.find(({ isWrong }) => isWrong))
+/** What is wrong with a run, although the step doesn't promise otherwise. Such a run is never confirmed in green. */
+const caveat = computed(() => props.answer.run?.caveat ?? (first.value ? undefined : wrongReply.value?.text))
+const hasSeenHarm = computed(() => props.flag !== undefined || (wrongReply.value?.atMs ?? Number.NaN) <= props.nowMs)
 </script>
 
 <template>
@@ -19,13 +25,26 @@ const isAfterSave = computed(() => props.answer.isAfterSave && props.answer.prog
     <button type="button" class="playground-time" title="Go to this moment" @click="emit('go', flag.atMs)">at {{ formatTime(flag.atMs) }}</button>
     <pre tabindex="0">{{ flag.seen }}</pre>
     <a v-if="flag.lesson" :href="withBase(flag.lesson)">Read why this matters</a>
+    <div v-if="first && first !== flag">
+      The first rule to break was that {{ first.promise }},
+      <button type="button" class="playground-time" title="Go to this moment" @click="emit('go', first.atMs)">at {{ formatTime(first.atMs) }}</button>.
+      <a v-if="first.lesson && !flag.lesson" :href="withBase(first.lesson)">Read why this matters</a>
+    </div>
   </div>
   <div role="status">
     <p v-if="first && !flag" class="playground-verdict is-broken">
       {{ isAfterSave ? 'Your saved code ran the same events again, and breaks a promise' : 'A promise breaks' }} later in this run.
       <button type="button" class="playground-time" @click="emit('go', first.atMs)">Go to {{ formatTime(first.atMs) }}</button>
     </p>
-    <p v-else-if="isAfterSave && !first" class="playground-verdict">Your saved code ran the same events again, and no broken promise was found.</p>
+    <p v-else-if="next" class="playground-verdict is-broken">
+      The run continues, and breaks the promise that {{ next.promise }}.
+      <button type="button" class="playground-time" @click="emit('go', next.atMs)">Go to {{ formatTime(next.atMs) }}</button>
+    </p>
+    <p v-else-if="isAfterSave && !first && !caveat" class="playground-verdict">Your saved code ran the same events again, and no broken promise was found.</p>
+    <p v-if="caveat && (hasSeenHarm || (isAfterSave && !first))" class="playground-verdict is-notice">
+      <template v-if="isAfterSave && !first">Your saved code ran the same events again. The run goes wrong in a way that this step doesn’t cover:</template>
+      {{ caveat }}
+    </p>
     <p v-for="notice in answer.run?.notices" :key="notice" class="playground-verdict is-notice">{{ notice }}</p>
   </div>
 </template>

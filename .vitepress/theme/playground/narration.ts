@@ -34,8 +34,9 @@ export function narrate({ lines, states, flags }: Pick<Run, 'lines' | 'states' |
     if (state.terms === undefined && before?.terms !== undefined) continue
     const deleted = Math.max(0, ...[...latest.values()].map(({ snapshotIndex = 0 }) => snapshotIndex))
     latest.set(state.node, state)
-    if (before === undefined && state.role !== 'leader') continue
-    const earlier = before ?? { ...state, role: 'follower' }
+    // A node begins as a follower without a vote, but may have acted by the time of its first state.
+    const { votedFor: _, ...withoutVote } = state
+    const earlier = before ?? { ...withoutVote, role: 'follower' }
     const sentences = [
       ...roleChanges(earlier, state),
       ...logChanges(earlier, state, deleted),
@@ -56,19 +57,19 @@ function roleChanges(before: NodeState, after: NodeState): readonly Sentence[] {
   const { node, role, term, votedFor } = after
   const isNewTerm = term !== undefined && term !== before.term
   const inTerm = term === undefined ? '' : ` in term ${term}`
-  if (role === 'leader' && (before.role !== role || isNewTerm))
-    return [{ text: `${node} becomes the leader${inTerm}`, tone: 'notable', isOutcome: true }]
-  if (role === 'candidate' && (before.role !== role || isNewTerm))
-    return [plain(`${node} becomes a candidate${inTerm}, and asks for votes`)]
-  const sentences: Sentence[] = []
   const hasVoted = votedFor !== undefined && votedFor !== node && (isNewTerm || votedFor !== before.votedFor)
+  const vote = hasVoted ? [plain(`${node} votes for ${votedFor}${inTerm}`)] : []
+  if (role === 'leader' && (before.role !== role || isNewTerm))
+    return [...vote, { text: `${node} becomes the leader${inTerm}`, tone: 'notable', isOutcome: true }]
+  if (role === 'candidate' && (before.role !== role || isNewTerm))
+    return [plain(`${node} becomes a candidate${inTerm}, and asks for votes`), ...vote]
+  const sentences: Sentence[] = []
   if (before.role === 'leader' && role !== 'leader')
     sentences.push(outcome(`${node} ${isNewTerm ? `learns of term ${term}, and ` : ''}stops leading`))
   else if (isPreCandidate(after) && role !== before.role) sentences.push(plain(`${node} asks for pre-votes${inTerm}`))
   else if (role !== undefined && role !== before.role) sentences.push(plain(`${node} is now a ${role}${inTerm}`))
   else if (isNewTerm && !hasVoted) sentences.push(plain(`${node} moves to term ${term}`))
-  if (hasVoted) sentences.push(plain(`${node} votes for ${votedFor}${inTerm}`))
-  return sentences
+  return [...sentences, ...vote]
 }
 
 /** `deleted` is the last entry that any node has replaced with a snapshot. A shorter log may need that snapshot. */

@@ -9,6 +9,7 @@ import { checkAndPrint, isPartial, type PrintOptions, type Selection } from './c
 import { notesOnCheck } from './core/command.ts'
 import { checkOptionsOf, readPosition } from './core/position.ts'
 import { isOptional, LAST_STEP, type Step, stepAfter } from './find-step.ts'
+import { showHarm } from './harm.ts'
 import { fingerprintOfMine, stepToCheck } from './passes.ts'
 import { formatObstacle, type Verdict } from './print.ts'
 import { checkEarlier, mayHideRegression, withoutNewPasses } from './regression.ts'
@@ -26,6 +27,8 @@ export interface CheckRequest extends Selection, Pick<PrintOptions, 'reminders'>
    */
   readonly isAdvancing?: boolean
   readonly isOurs: boolean
+  /** Leaves `showHarm` to the caller. */
+  readonly skipsHarm?: boolean
   readonly signal: AbortSignal
   readonly workers?: Workers | undefined
   /** Called when the step's own checks have passed, and those of earlier steps follow. */
@@ -36,7 +39,7 @@ export interface CheckRequest extends Selection, Pick<PrintOptions, 'reminders'>
 
 /** Checks a step once, prints the results, and returns whether it passed. */
 export async function check(root: string, request: CheckRequest): Promise<boolean> {
-  const { step: named, isOurs, isAdvancing = named === undefined, onVerdict, ...rest } = request
+  const { step: named, isOurs, isAdvancing = named === undefined, onVerdict, skipsHarm, ...rest } = request
   const step = named ?? (isOurs ? LAST_STEP : stepToCheck(root))
   const position = isOurs ? undefined : readPosition(root)
   const options = { ...rest, ...checkOptionsOf(position), ...(isOptional(step) && { isCore: false }) }
@@ -53,8 +56,9 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
   onVerdict?.(report)
   if (isOurs || (!isUsual && report.passed)) return report.passed
   record(root, report, files, isPartial(options))
+  const shown = skipsHarm || isPartial(options) ? report : await showHarm(root, report, options)
   if (isAdvancing && !isPartial(options) && mayHideRegression(report) && fingerprintOfMine(root) === files) {
-    const whole = await checkEarlier(report, subject, { ...options, root, replayFolder })
+    const whole = await checkEarlier(shown, subject, { ...options, root, replayFolder })
     onVerdict?.(whole)
     record(root, withoutNewPasses(root, whole), files)
   }

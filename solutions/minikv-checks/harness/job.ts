@@ -6,8 +6,9 @@ export const SEEDS_PER_JOB = 50
 
 /** Some seeds of one check. */
 export interface Job {
-  /** The check's index in the worker's list. */
+  /** The check's index in the worker's list, or with `isDemonstration` in `DEMONSTRATIONS`. */
   readonly index: number
+  readonly isDemonstration?: boolean
   readonly seeds: readonly number[]
   /** The file with the program's `Manifest`. */
   readonly file: string

@@ -71,7 +71,7 @@ export const LESSONS = {
 export type Lesson = (typeof LESSONS)[keyof typeof LESSONS]
 
 /** The checkpoint from which a program must keep a rule. Before it, the program may be simpler on purpose. */
-const TAUGHT_AT: Partial<Record<Lesson, Id>> = {
+export const TAUGHT_AT: Partial<Record<Lesson, Id>> = {
   [LESSONS.newerTerm]: '5a.5',
   [LESSONS.oneVote]: '5a.6',
   [LESSONS.majority]: '5a.6',

@@ -1,4 +1,5 @@
 /** Executes a run of the playground in the checks' worker. To the harness, it is one more check. */
+import { continuePastRules } from '#minikv-checks/demonstrations/past-rules.node'
 import { recordsOf, untaughtOf } from '#minikv-checks/diagnosis/describe-failure.node'
 import type { Check } from '#minikv-checks/harness/check'
 import { watchingExceptions } from '#minikv-checks/harness/exceptions.node'
@@ -61,9 +62,11 @@ async function playOnce(
   if (live === undefined) throw new Error(`the run did not begin: ${violation?.seen}`)
   const { world } = live.lab
   const ending = finished === undefined && violation !== undefined ? brokenOf(violation) : undefined
-  const rule = ending && untaught && repeat?.showsRule ? Broken.byTurn(untaught) : undefined
+  const isCause = repeat?.showsRule || untaught?.lesson === repeated?.lesson
+  const rule = ending && untaught && isCause ? Broken.byTurn(untaught) : undefined
   const { breaches, ...observed } = finished ?? live.result()
-  const last = [rule, ending].flatMap((broken) => (broken === undefined ? [] : breachOf(broken, world)))
+  const isNew = ({ promise }: Broken) => breaches.every(({ broken }) => broken.promise !== promise)
+  const last = [rule, ending].flatMap((broken) => (broken && isNew(broken) ? breachOf(broken, world) : []))
   const flags = flagsOf([...breaches, ...last], () => recordsOf(outcome), job)
   const ofCheck = repeated && { check: repeated.name, openMs: flags[0]?.atMs ?? observed.endMs }
   const flag = repeated === undefined ? flags.find(({ promise }) => promise === ending?.promise) : undefined
@@ -91,6 +94,8 @@ class LiveRun {
   readonly #console: Console
   readonly #observer: Observer
   readonly #notices: string[] = []
+  /** The first of Raft's rules that a repeated check broke, if any. */
+  readonly #rules: Breach[] = []
   #controls: Controls | undefined
   #openMs: number | undefined
   #readyMs: number | undefined
@@ -106,6 +111,7 @@ class LiveRun {
 
   repeat(check: Check, plan: unknown): Promise<void> {
     this.#console.followClients()
+    continuePastRules(this.lab, (rule) => this.#rules.push(breachOf(rule, this.lab.world)))
     return check.run(this.lab, plan)
   }
 
@@ -130,7 +136,8 @@ class LiveRun {
   result(): Observed {
     const { recording, nowMs, suspects } = this.lab.world
     const [mode, nodes] = [modeOf(this.#job.request.step), this.#nodes]
-    const breaches = this.#controls?.checker.finish() ?? []
+    const breaches = this.#controls?.checker.finish() ?? this.#rules
+    const caveat = this.#controls?.checker.caveat()
     const notices = [...this.#notices, limitNote([...suspects]).trim()].filter((notice) => notice !== '')
     const lines = this.#console.lines().map((line) => ({ ...line, text: withoutPaths(line.text, this.#job) }))
     if (this.#console.isFlooded)
@@ -154,6 +161,7 @@ class LiveRun {
       chunks: limited(mode === 'server' ? chunksOf(recording, this.lab.program().name) : [], LIMITS.chunks, 'chunks'),
       breaches,
       notices,
+      ...(caveat && { caveat }),
     }
   }
 

@@ -4,7 +4,9 @@
  */
 import { type Cluster, clusterIn, peerOf, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { list } from '#minikv-checks/cluster/network.node'
+import { firstViolation } from '#minikv-checks/harness/first-violation'
 import type { Lab } from '#minikv-checks/harness/lab.node'
+import { TAUGHT_AT } from '#minikv-checks/harness/lessons'
 import { isDataCommand } from '#minikv-checks/harness/model'
 import { bulkOf, type Command, errorCode, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
 import { Broken } from '#minikv-checks/harness/story'
@@ -29,12 +31,16 @@ export class PromiseChecker {
   #checksValues = false
   /** How many `MEMBER ADD` commands may have added a node that runs nowhere. The majority is then unknown. */
   #strangers = 0
+  /** Why a wrong reply gets no flag, as a sentence. */
+  #excuse: string | undefined
+  #hasUnknownCommand = false
 
   constructor(lab: Lab, step: string, nodes: readonly string[]) {
     this.#lab = lab
     this.#step = step
     this.#nodes = nodes
     this.#checksReplies = this.expectsReplies
+    if (!this.expectsReplies) this.#excuse = `Correct replies come with step ${COMMANDS_WORK_AT[modeOf(step)]}.`
     lab.record = (broken) => this.#flag(broken)
   }
 
@@ -54,11 +60,24 @@ export class PromiseChecker {
     return [...this.#flags.values()]
   }
 
+  /** Describes what went wrong without a flag, and names the step that repairs it. */
+  caveat(): string | undefined {
+    const isExcused = this.#excuse !== undefined && !this.#hasUnknownCommand && this.#flags.size === 0
+    const wrongReply = isExcused ? firstViolation(this.#lab.history.operations) : undefined
+    if (wrongReply !== undefined) return `${wrongReply.seen} ${this.#excuse}`
+    const untaught = clusterIn(this.#lab)?.inspector.untaught
+    return (
+      untaught &&
+      `${untaught.seen} Step ${TAUGHT_AT[untaught.lesson]} repairs that, with the rule that ${untaught.rule}.`
+    )
+  }
+
   /** Announces a fault that a program survives only from `step` on. */
   beforeFault(step: Id, fault: string): void {
     if (this.hasReached(step) || !this.#isChecking) return
     this.stopCheckingReplies()
     this.#isChecking = false
+    this.#excuse = `Step ${step} makes the program survive ${fault}.`
     this.#lab.note(`only step ${step} promises to survive ${fault}, so nothing is flagged from here on`)
   }
 
@@ -73,6 +92,9 @@ export class PromiseChecker {
     this.beforeDiskFault()
     this.stopCheckingReplies()
     this.#checksValues = wasChecking && this.hasReached('2a.2')
+    this.#excuse ??= this.hasReached('2a.2')
+      ? 'Only a damaged last record may be dropped, because it can look like a torn write.'
+      : 'Step 2a.2 makes the program detect damage.'
   }
 
   /** Follows the cluster's members. Call the result with the command's reply. */
@@ -91,7 +113,10 @@ export class PromiseChecker {
   afterReply(command: Command, reply: string): void {
     const [name = '', key] = command
     // A command that the reader has added to their program may change the data in any way.
-    if (isSuccess(reply) && !isDataCommand(command) && !/^(?:PING|INFO|MEMBER)$/i.test(name)) this.stopCheckingReplies()
+    if (isSuccess(reply) && !isDataCommand(command) && !/^(?:PING|INFO|MEMBER)$/i.test(name)) {
+      this.#hasUnknownCommand = true
+      this.stopCheckingReplies()
+    }
     const value = this.#checksValues && /^GET$/i.test(name) ? bulkOf(reply) : undefined
     const explains = ({ input }: { readonly input: Command }) =>
       input[1] === key && (input[2] === value || /^INCR$/i.test(input[0] ?? ''))

@@ -225,6 +225,8 @@ export interface Run {
   readonly flags: readonly Flag[]
   /** Sentences for the reader: why the situation wasn't reached, or which limit the run exceeded. */
   readonly notices: readonly string[]
+  /** Sentences about a wrong reply or a broken rule that has no flag, because the step doesn't promise to avoid it. */
+  readonly caveat?: string
   /** The name of the check that the run repeats. */
   readonly check?: string
 }

@@ -10,7 +10,8 @@ import { commands, Expectations, Prompt } from '#minikv-checks/single/prompt.nod
 import { KEYS, pick, randomCommands, several } from '#minikv-checks/single/workload'
 
 const SURVIVES = 'an acknowledged write survives a restart'
-const DETECTED = 'after damage, the program has all its data or refuses to start'
+/** The promise that a reply from a damaged log breaks. */
+export const DETECTED = 'after damage, the program has all its data or refuses to start'
 const UNTOUCHED = 'a program that refuses to start says why, and changes no damaged file'
 /** Of a longer file, the check damages the first bytes, and a sample of the others. */
 const POSITIONS_MAX = 72
@@ -91,6 +92,20 @@ export async function damageBytes(
   }
 }
 
+/** The check of 2a.2, which also demonstrates a mistake in the task of 2b. */
+export const DAMAGED_BYTE_CHECK: Check = simulated({
+  name: 'a damaged byte is detected, and nothing is erased',
+  plan: (_, seed) => 1 << ((seed + 1) % 8),
+  run: async (lab, mask) => {
+    const [prompt, expected] = [await Prompt.start(lab), new Expectations()]
+    await prompt.expect(SURVIVES, commands('SET a 1', 'INCR n', 'SET b 2'), expected)
+    const earlier = readFiles(lab)
+    await prompt.expect(SURVIVES, commands('SET c 3'), expected)
+    await prompt.end()
+    await damageBytes(lab, earlier, expected, mask)
+  },
+})
+
 /** The checks of step 2a. */
 export const LOG_CHECKS: readonly Check[] = inCheckpoints(
   [
@@ -139,18 +154,5 @@ export const LOG_CHECKS: readonly Check[] = inCheckpoints(
       smaller: sublists,
     }),
   ],
-  [
-    simulated({
-      name: 'a damaged byte is detected, and nothing is erased',
-      plan: (_, seed) => 1 << ((seed + 1) % 8),
-      run: async (lab, mask) => {
-        const [prompt, expected] = [await Prompt.start(lab), new Expectations()]
-        await prompt.expect(SURVIVES, commands('SET a 1', 'INCR n', 'SET b 2'), expected)
-        const earlier = readFiles(lab)
-        await prompt.expect(SURVIVES, commands('SET c 3'), expected)
-        await prompt.end()
-        await damageBytes(lab, earlier, expected, mask)
-      },
-    }),
-  ],
+  [DAMAGED_BYTE_CHECK],
 )

@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline'
 import { getHeapStatistics } from 'node:v8'
 import { Worker } from 'node:worker_threads'
 import { runDirectCheck } from '#minikv-checks/contracts/run.node'
+import { demonstrationNamed, runDemonstration } from '#minikv-checks/demonstrations/run.node'
 import { describeFailure } from '#minikv-checks/diagnosis/describe-failure.node'
 import type { DirectJob, Job } from '#minikv-checks/harness/job'
 import { runJob, type Session } from '#minikv-checks/harness/run-job.node'
@@ -52,7 +53,7 @@ async function awaitDebugger(port: number): Promise<void> {
 async function perform(session: Session, job: Job | DirectJob | PlayJob): Promise<WorkerMessage> {
   if ('request' in job) {
     const repeated = all.find(({ step, check }) => check.name === job.repeat?.name && stepOf(job.repeat.step) === step)
-    return { kind: 'played', played: await play(session, job, repeated?.check) }
+    return { kind: 'played', played: await play(session, job, repeated?.check ?? demonstrationNamed(job.repeat?.name)) }
   }
   if (job.inspect?.runs === 'all') await awaitDebugger(job.inspect.port)
   const failure = await ('task' in job ? runDirectCheck(session, job) : runListed(session, job)).catch((error) => {
@@ -63,6 +64,7 @@ async function perform(session: Session, job: Job | DirectJob | PlayJob): Promis
 }
 
 async function runListed(session: Session, job: Job): Promise<Failure | undefined> {
+  if (job.isDemonstration) return runDemonstration(session, job)
   const listed = all[job.index]
   if (listed === undefined) throw new RangeError(`there is no check number ${job.index}`)
   const { inspect } = job

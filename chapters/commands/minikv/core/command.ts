@@ -9,6 +9,7 @@ import { invitationToRead } from '../../site-address.ts'
 import { wrap } from '../../wrap.ts'
 import { isOptional, pathOf, type Step, spanOf } from '../find-step.ts'
 import { MINE, readSources } from '../folder.ts'
+import { showHarm } from '../harm.ts'
 import { formatEnding } from '../print.ts'
 import { CHECKPOINTS } from '../steps.ts'
 import { subjectOf } from '../subject.ts'
@@ -37,6 +38,7 @@ export async function runNext(root: string, target: Step | undefined, signal: Ab
     )
     const offer = isOptional(checkpoint) ? '' : ' To take our code, run npm run minikv solve'
     console.log([...arrived, '', ending, `You stay at step ${checkpoint.id}.${offer}`].join('\n'))
+    await showHarm(root, failed, { signal })
     return 1
   }
   if (!hasMoved && target === undefined) console.log(whatFollows(root, undefined))
