@@ -34,9 +34,9 @@ async function outgrowFollower(cluster: Cluster): Promise<void> {
   const [leader, behind] = await boot(cluster)
   for (let value = 1; value <= 12; value++) {
     await serve(cluster, 'SET', 'x', `${value}`)
+    if (value === 3 || value === 12) await cluster.lab.sleep(ROUND_MS) // so that the followers catch up
     if (value === 3) cluster.isolate(behind)
   }
-  await cluster.lab.sleep(ROUND_MS)
   cluster.split()
   await requireNoResult(cluster, NEEDS_MAJORITY, leader, ['SET', 'x', '13'])
 }
