@@ -36,6 +36,8 @@ npm run minikv bench           measures your service, ours and etcd (after 6c)
     -- --rounds N              takes the median of N rounds (default: 5)
 npm run minikv start STEP      backs up your code, and gives you ours from
                                before that step
+npm run minikv resume [NAME]   lists your backups; with NAME, backs up your
+                               code, and returns to that backup
 npm run minikv compare [STEP]  compares your code with ours after that step
 npm run minikv export FOLDER   writes your service as a project of its own,
                                or updates that project
@@ -86,6 +88,11 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
       const id = word('one step')
       if (id === undefined) throw new CommandLineError(`${name} needs a step, such as 2a`)
       console.log((await import('./minikv/start.ts')).startAt(root, findStep(id)))
+      return 0
+    }
+    case 'resume': {
+      const { runResume } = await import('./minikv/resume.ts')
+      runResume(root, word('one backup'))
       return 0
     }
     case 'compare': {

@@ -8,26 +8,10 @@ import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, w
 import { join, posix } from 'node:path'
 import type { CheckReport } from './exercise-runner/report.ts'
 import { fingerprint, isPristine } from './fingerprint.ts'
+import { matchFolder } from './minikv/folder-progress.ts'
+import { type ExerciseProgress, isProgress, type Progress } from './progress-record.ts'
 
-export interface ExerciseProgress {
-  readonly state: 'passed' | 'failed'
-  /** How many checks passed, and how many didn't. */
-  readonly passed: number
-  readonly failed: number
-  /** The fingerprint of the files that were checked. Records written by older versions lack it. */
-  readonly files?: string
-  /** The fingerprint of the reader's own modules that those files import, if there are any. */
-  readonly helpers?: string
-  /** For minikv: the version of the book whose checks ran. Records from before 0.7.0 lack it. */
-  readonly release?: string
-  /** For minikv: whether the book supplied this checkpoint's code. Records from before 0.8.0 lack it. */
-  readonly isGiven?: boolean
-  /** For a challenge, whose checks are its levels: the numbers of those that passed. */
-  readonly levels?: readonly number[]
-}
-
-/** The last outcome of everything that was checked, by exercise number or challenge name. The latest run comes last. */
-export type Progress = Readonly<Record<string, ExerciseProgress>>
+export type { ExerciseProgress, Progress }
 
 export const progressFile = '.progress.json'
 
@@ -43,11 +27,16 @@ const RETRIES_MAX = 20
  */
 const divided: Readonly<Record<string, string>> = { '5.4': '5.5' }
 
+/** Returns the progress to show and to act on: the stored records, with minikv's matched to the reader's folder. */
+export function readProgress(root: string, warn: (message: string) => void = console.warn): Progress {
+  return matchFolder(root, readStoredProgress(root, warn))
+}
+
 /**
  * Reads the progress file. Returns empty progress if the file is missing or unreadable, and calls `warn` in the latter
  * case.
  */
-export function readProgress(root: string, warn: (message: string) => void = console.warn): Progress {
+export function readStoredProgress(root: string, warn: (message: string) => void = console.warn): Progress {
   const path = join(root, progressFile)
   let text: string
   try {
@@ -102,7 +91,7 @@ export function storeOutcome(
   warn: (message: string) => void,
   { isLatest = true }: StoreOptions = {},
 ): void {
-  const before = readProgress(root, warn)
+  const before = readStoredProgress(root, warn)
   const { [key]: replaced, ...others } = before
   if (isLatest) write(root, { ...others, [key]: outcome }, warn)
   else write(root, replaced === undefined ? { [key]: outcome, ...before } : { ...before, [key]: outcome }, warn)
@@ -110,7 +99,7 @@ export function storeOutcome(
 
 /** Removes the records with these `keys`, and stores `records` as the latest, in one write. */
 export function replaceRecords(root: string, keys: readonly string[], records: Progress): void {
-  const before = Object.entries(readProgress(root))
+  const before = Object.entries(readStoredProgress(root))
   const kept = before.filter(([key]) => !keys.includes(key))
   if (kept.length < before.length || Object.keys(records).length > 0)
     write(root, { ...Object.fromEntries(kept), ...records }, console.warn)
@@ -158,7 +147,7 @@ export function fingerprintOf(texts: readonly string[]): string {
 
 /** Removes an exercise's record, for use when its files have been reset. */
 export function forgetProgress(root: string, exercise: string, warn: (message: string) => void = console.warn): void {
-  const { [exercise]: forgotten, ...others } = readProgress(root, warn)
+  const { [exercise]: forgotten, ...others } = readStoredProgress(root, warn)
   if (forgotten !== undefined) write(root, others, warn)
 }
 
@@ -200,16 +189,14 @@ export function renameWhenFree(from: string, to: string): void {
 
 /** Parses the progress file. Returns `undefined` if it is invalid. */
 function parse(text: string): Progress | undefined {
-  let value: unknown
+  let value: Readonly<Record<string, unknown>>
   try {
-    value = JSON.parse(text)
+    value = Object(JSON.parse(text))
   } catch {
     return undefined
   }
-  if (!isObject(value) || value.version !== version || !isObject(value.exercises)) return undefined
-  const entries = Object.entries(value.exercises)
-  if (!entries.every(([, exercise]) => isOutcome(exercise))) return undefined
-  return withParts(value.exercises as Progress, Array.isArray(value.divided) ? value.divided : []) // validated above
+  if (value.version !== version || !isProgress(value.exercises)) return undefined
+  return withParts(value.exercises, Array.isArray(value.divided) ? value.divided : [])
 }
 
 /**
@@ -224,19 +211,6 @@ function withParts(exercises: Progress, known: readonly unknown[]): Progress {
     return isWhole && exercises[part] === undefined ? [[part, outcome] as const, own] : [own]
   })
   return Object.fromEntries(entries)
-}
-
-function isOutcome(value: unknown): value is ExerciseProgress {
-  if (!isObject(value) || !isCount(value.passed) || !isCount(value.failed)) return false
-  return value.state === 'passed' || value.state === 'failed'
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
-
-function isCount(value: unknown): boolean {
-  return Number.isSafeInteger(value) && Number(value) >= 0
 }
 
 /** Renames a corrupt progress file, and returns a message that says what happened. */

@@ -4,12 +4,13 @@ import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { filesBelow } from '../../chapters/commands/files.ts'
 import { next } from '../../chapters/commands/minikv/core/next.ts'
-import { findStep } from '../../chapters/commands/minikv/find-step.ts'
+import { findStep, spanOf } from '../../chapters/commands/minikv/find-step.ts'
 import { MINE } from '../../chapters/commands/minikv/folder.ts'
-import { currentStep, fingerprintOfMine } from '../../chapters/commands/minikv/passes.ts'
+import { currentStep, fingerprintOfMine, recordReport } from '../../chapters/commands/minikv/passes.ts'
 import { saveResults } from '../../chapters/commands/minikv/results.ts'
 import { SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { startAt } from '../../chapters/commands/minikv/start.ts'
+import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import { root as book } from '../../chapters/commands/root.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
@@ -47,6 +48,15 @@ export function savePass(root: string): void {
   const { id, stepId } = currentStep(root)
   const checks = [{ step: stepId, checkpoint: id, name: 'it works', state: 'passed' } as const]
   saveResults(root, { step: id, passed: true, checks }, fingerprintOfMine(root))
+}
+
+/** Records a run in which the earlier checkpoints pass, and this one, by default the current one, has this result. */
+export function recordRun(root: string, state: 'passed' | 'failed', step: string = currentStep(root).id): void {
+  const checks = CHECKPOINTS.slice(0, spanOf(findStep(step)).last + 1).map(
+    ({ id, stepId }) =>
+      ({ step: stepId, checkpoint: id, name: 'it works', state: id === step ? state : 'passed' }) as const,
+  )
+  recordReport(root, { step, passed: state === 'passed', checks }, fingerprintOfMine(root))
 }
 
 /** Returns the lines of `before` that `after` doesn't have in the same order. */

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
 import { expect } from 'vitest'
-import { findStep, progressKeyOf } from '../../chapters/commands/minikv/find-step.ts'
+import { findStep, PROGRESS_KEYS, progressKeyOf, type Step } from '../../chapters/commands/minikv/find-step.ts'
 import { clearProgram, type Files, MINE, writeFiles } from '../../chapters/commands/minikv/folder.ts'
-import { recordStart } from '../../chapters/commands/minikv/passes.ts'
+import { recordsAtStart } from '../../chapters/commands/minikv/folder-progress.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
 import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
-import { storeOutcome } from '../../chapters/commands/progress.ts'
+import { replaceRecords, storeOutcome } from '../../chapters/commands/progress.ts'
 import { root as book } from '../../chapters/commands/root.ts'
 import { EXPERIMENTS, type Move, TAKE_OUTS, type Trial } from './playground-experiments.ts'
 import { PlaygroundReader } from './playground-reader.ts'
@@ -102,6 +102,10 @@ async function perform(playground: PlaygroundReader, move: Move): Promise<void> 
 function saveProgram({ root }: ServedSite, files: Files): void {
   clearProgram(join(root, MINE))
   writeFiles(join(root, MINE), files)
+}
+
+function recordStart(root: string, step: Step): void {
+  replaceRecords(root, PROGRESS_KEYS, recordsAtStart({}, step))
 }
 
 function recordPass({ root }: ServedSite, step: string): void {

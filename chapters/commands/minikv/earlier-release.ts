@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { readProgress } from '../progress.ts'
 import { wrap } from '../wrap.ts'
+import { bareLines } from './bare-code.ts'
 import { POSITION } from './core/position.ts'
 import { furthestStep, isOptional, type Step, spanOf, unfinishedStep } from './find-step.ts'
 import { type Files, MINE, readSources } from './folder.ts'
@@ -73,12 +74,6 @@ function absentFrom(program: readonly Line[], lines: readonly Line[]): readonly 
   return lines.filter(({ file, code }) => !joined.get(file)?.includes(code))
 }
 
-/** Leaves out comments, and the characters that formatters disagree on. */
 function linesOf(files: Files): readonly Line[] {
-  return [...files].flatMap(([file, text]) =>
-    text.split('\n').flatMap((line) => {
-      const code = line.replace(/^\s*\/?\*.*|\/\/.*/, '').replace(/[\s;,'"\\(){}|]/g, '')
-      return code === '' ? [] : [{ file, code }]
-    }),
-  )
+  return [...files].flatMap(([file, text]) => bareLines(text).map((code) => ({ file, code })))
 }

@@ -1,15 +1,19 @@
 /** `npm run minikv export FOLDER` writes the reader's service as a project that needs nothing from the book. */
+
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve, sep } from 'node:path'
 import { writeWorkers } from '#minikv-checks/check.node'
-import { hasReached } from '#minikv-checks/step-order'
+import { hasReached, labelOf } from '#minikv-checks/step-order'
 import { bundle, readManifest } from '../build-client.ts'
 import { forShell, quoteForShell } from '../for-shell.ts'
+import { readProgress } from '../progress.ts'
 import { readText } from '../text-file.ts'
 import { lastPassingStep } from './advance.ts'
-import { COMPLETING_STEP, type Step } from './find-step.ts'
+import { isPlumbing } from './core/ownership.ts'
+import { readPosition } from './core/position.ts'
+import { COMPLETING_STEP, isOptional, recordOf, type Step } from './find-step.ts'
 import { entriesOf, isTestEntry, MINE, writeFiles } from './folder.ts'
 import { exportedStepOf, isExported, refreshProject } from './refresh.ts'
 import { STEPS } from './steps.ts'
@@ -72,10 +76,15 @@ export async function exportMine(root: string, request: ExportRequest): Promise<
   if (`${target}${sep}`.startsWith(`${join(root, MINE)}${sep}`))
     throw new Error(`${name} is inside ${MINE}/: choose a folder outside the book, such as ../minikv`)
   const step = await lastPassingStep(root, signal)
+  const advice = adviceOnTask(root)
   if (step === undefined)
-    throw new Error(`${MINE}/ does not pass step 1a yet, so nothing was exported; run npm run minikv check 1a`)
+    throw new Error(
+      advice === undefined
+        ? `${MINE}/ does not pass step 1a yet, so nothing was exported; run npm run minikv check 1a`
+        : `${MINE}/ passes no whole step as it is now, so nothing was exported.\n${advice}`,
+    )
   requireUsable(target, name) // the checks took a while
-  if (!allowsDowngrade) requireNoDowngrade(target, name, step)
+  if (!allowsDowngrade) requireNoDowngrade(target, name, step, advice)
   const backup = await writeOrRefresh(root, step, target)
   const kept = backup === undefined ? '' : `The files that were replaced are in ${join(name, backup)}.\n`
   return `${kept}Your service is in ${name}, with the checks up to step ${step.id}. Next:
@@ -105,14 +114,24 @@ function requireUsable(target: string, name: string): void {
     throw new Error(`${name} is not empty: choose another folder`)
 }
 
-function requireNoDowngrade(target: string, name: string, step: Step): void {
+/** The given code calls the current task, so an unfinished one can fail the steps that had passed before it. */
+function adviceOnTask(root: string): string | undefined {
+  const checkpoint = readPosition(root)?.checkpoint
+  if (checkpoint === undefined || isOptional(checkpoint)) return undefined
+  const label = labelOf(checkpoint.id)
+  if (isPlumbing(checkpoint) || recordOf(readProgress(root), checkpoint)?.state === 'passed')
+    return `You are at ${label}. To see what comes next, run npm run minikv check`
+  return `First finish the task of ${label}, or run npm run minikv solve`
+}
+
+function requireNoDowngrade(target: string, name: string, step: Step, advice: string | undefined): void {
   const exported = exportedStepOf(target)
   if (exported === undefined || hasReached(step.id, exported)) return
   const failing = STEPS[STEPS.indexOf(step) + 1]
   const cause =
     failing === undefined
       ? `this version of the book ends at step ${step.id}.`
-      : `${MINE}/ fails step ${failing.id}. To see why, run\n  npm run minikv check ${failing.id}`
+      : `${MINE}/ fails step ${failing.id}.${advice ? `\n${advice}` : ` To see why, run\n  npm run minikv check ${failing.id}`}`
   throw new Error(
     forShell(`Nothing was exported, because that would take ${name} back to step ${step.id}.
 The project is at step ${exported}, but ${cause}

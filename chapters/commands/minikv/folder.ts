@@ -1,7 +1,6 @@
 /** Reads and writes the folder of a minikv program. */
-import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { backupFor } from '../backup.ts'
 import { fingerprint } from '../fingerprint.ts'
 import { readText } from '../text-file.ts'
 
@@ -66,12 +65,13 @@ export function writeFiles(folder: string, files: ReadonlyMap<string, string | U
   }
 }
 
-/** Copies the reader's whole folder to an unused path beside it, and returns that path. */
-export function backUpMine(root: string): string {
-  const backup = backupFor(root, MINE)
-  mkdirSync(join(root, backup)) // throws if another process has just taken the name
-  cpSync(realpathSync(join(root, MINE)), join(root, backup), { recursive: true, verbatimSymlinks: true })
-  return backup
+/** Returns the paths of the program's files of any type, at any depth. A symlink counts as a file. */
+export function programPaths(folder: string): readonly string[] {
+  const entries = readdirSync(folder, { withFileTypes: true }).filter(({ name }) => isProgramEntry(name))
+  return entries.flatMap((entry) => {
+    if (entry.isDirectory()) return programPaths(join(folder, entry.name)).map((path) => `${entry.name}/${path}`)
+    return entry.isFile() || entry.isSymbolicLink() ? [entry.name] : []
+  })
 }
 
 /** Removes the program from a folder, and leaves the hidden entries and the tests at its top. */

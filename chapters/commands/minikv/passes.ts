@@ -5,12 +5,11 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isCheckOf, type StepReport } from '#minikv-checks/report'
-import { tasksOf } from '#minikv-checks/tasks/tasks'
-import { type ExerciseProgress, readProgress, replaceRecords, storeOutcome } from '../progress.ts'
+import { type ExerciseProgress, readProgress, readStoredProgress, replaceRecords, storeOutcome } from '../progress.ts'
 import { root as book } from '../root.ts'
 import { readText } from '../text-file.ts'
-import { isPlumbing, keyOfTask } from './core/ownership.ts'
-import { POSITION, type Position, readPosition } from './core/position.ts'
+import { isSupplied, withOwnAnswers } from './core/authorship.ts'
+import { POSITION, readPosition } from './core/position.ts'
 import {
   COMPLETING_STEP,
   checkpointsOf,
@@ -27,8 +26,9 @@ import {
   unfinishedStep,
 } from './find-step.ts'
 import { fingerprintOfFiles, MINE, readSources } from './folder.ts'
+import { minikvRecords } from './folder-progress.ts'
 import { isStarter, programBefore } from './program.ts'
-import { CHECKPOINTS, STEPS } from './steps.ts'
+import { CHECKPOINTS } from './steps.ts'
 
 const RELEASE: string = JSON.parse(readText(join(book, 'package.json'))).version
 
@@ -71,7 +71,7 @@ function isPassOf(record: ExerciseProgress | undefined, files: string): boolean 
 
 /** Returns the checkpoint that the reader's program has to pass next, or `undefined` if the reader has finished. */
 export function unfinishedOfMine(root: string): Step | undefined {
-  const next = unfinishedStep(isUnstarted(root) ? {} : readProgress(root))
+  const next = unfinishedStep(readProgress(root))
   return next && (readPosition(root)?.checkpoint ?? next)
 }
 
@@ -79,7 +79,7 @@ export function unfinishedOfMine(root: string): Step | undefined {
 export function currentStep(root: string): Step {
   const position = readPosition(root)
   if (position !== undefined) return position.checkpoint
-  const progress = isUnstarted(root) ? {} : readProgress(root)
+  const progress = readProgress(root)
   return (unfinishedStep(progress) ?? furthestStep(progress)) as Step // without any record, the first one is unfinished
 }
 
@@ -108,8 +108,9 @@ export function recordReport(root: string, report: StepReport, files: string, is
   // For a reader who has finished, the optional step is not far ahead.
   const current = spanOf(position?.checkpoint ?? unfinishedStep(before) ?? LAST_STEP).first
   const last = Math.min(spanOf(findStep(report.step)).last, spanOf(position?.checkpoint ?? LAST_STEP).last)
+  const credited = position && withOwnAnswers(root, position)
   const isGiven = (checkpoint: Step) =>
-    position === undefined ? before[progressKeyOf(checkpoint)]?.isGiven : isSupplied(position, checkpoint)
+    credited === undefined ? before[progressKeyOf(checkpoint)]?.isGiven : isSupplied(credited, checkpoint)
   const store = (step: Step, isPassed: boolean) => {
     const checks = report.checks.filter((check) => isCheckOf(check, step.id))
     const passed = checks.filter(({ state }) => state === 'passed').length
@@ -140,53 +141,13 @@ export function recordReport(root: string, report: StepReport, files: string, is
 
 /** A pass that version 0.4.0 recorded for a whole step must outlive a failure of one of its checkpoints. */
 function copyPassToCheckpoints(root: string, step: Step): void {
-  const progress = readProgress(root)
+  const progress = readStoredProgress(root)
   if (progress[progressKeyOf(step)]?.state !== 'passed') return
   for (const key of checkpointsOf(step).map(progressKeyOf))
     if (!(key in progress)) storeOutcome(root, key, { state: 'passed', passed: 0, failed: 0 }, console.warn)
 }
 
-/** Puts the reader at the beginning of this step, with our code. Earlier checkpoints without a pass count as given. */
-export function recordStart(root: string, step: Step): void {
-  const [checkpoint = step] = checkpointsOf(step)
-  if (checkpoint === CHECKPOINTS[0]) replaceRecords(root, PROGRESS_KEYS, {})
-  else moveTo(root, checkpoint, (_, record) => (record?.state === 'passed' ? record : uncheckedPass(true)))
-}
-
-/** Records that `next` has left the checkpoint `from`, and supplied that of the position. */
-export function recordArrival(root: string, from: Step, position: Position): void {
-  moveTo(root, position.checkpoint, (earlier, record) => {
-    const isKept = record !== undefined && (record.state === 'passed' || spanOf(earlier).first < spanOf(from).first)
-    return isKept ? record : uncheckedPass(isSupplied(position, earlier))
-  })
-}
-
-/** Whether a checkpoint has no task, or one that the reader didn't write. */
-function isSupplied({ solved }: Position, checkpoint: Step): boolean {
-  return isPlumbing(checkpoint) || tasksOf(checkpoint.id).some((task) => solved.includes(keyOfTask(task)))
-}
-
-/** It has no fingerprint, so it doesn't count as verified. */
-function uncheckedPass(isGiven: boolean): ExerciseProgress {
-  return { state: 'passed', passed: 0, failed: 0, ...(isGiven && { isGiven }) }
-}
-
-/** Makes `checkpoint` the furthest record, and gives each earlier checkpoint the record that `update` returns. */
-function moveTo(
-  root: string,
-  checkpoint: Step,
-  update: (earlier: Step, record: ExerciseProgress | undefined) => ExerciseProgress,
-): void {
-  const progress = readProgress(root)
-  const records: Record<string, ExerciseProgress> = {}
-  for (const earlier of CHECKPOINTS.slice(0, spanOf(checkpoint).first))
-    records[progressKeyOf(earlier)] = update(earlier, recordOf(progress, earlier))
-  for (const step of STEPS) {
-    const [key, own] = [progressKeyOf(step), checkpointsOf(step).map((each) => records[progressKeyOf(each)])]
-    if (own.some((record) => record?.state !== 'passed')) continue
-    const before = progress[key]
-    records[key] ??= before?.state === 'passed' ? before : uncheckedPass(own.every((record) => record?.isGiven))
-  }
-  records[progressKeyOf(checkpoint)] = { state: 'failed', passed: 0, failed: 0 }
-  replaceRecords(root, PROGRESS_KEYS, records)
+/** Stores the folder's progress as the reader's latest work. It then also survives the deletion of the position. */
+export function recordFolder(root: string): void {
+  replaceRecords(root, PROGRESS_KEYS, minikvRecords(readProgress(root)))
 }

@@ -1,36 +1,27 @@
 /** `npm run minikv start 5b` replaces the reader's program with ours as it is before that step. */
-
-import { rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { labelOf } from '#minikv-checks/step-order'
 import { readProgress } from '../progress.ts'
 import { invitationToRead } from '../site-address.ts'
+import { firstPosition } from './core/begin.ts'
 import { withLock } from './core/lock.ts'
-import { POSITION } from './core/position.ts'
+import { supply } from './core/supply.ts'
 import { isOptional, isWritten, pathOf, recordOf, type Step, spanOf } from './find-step.ts'
-import { backUpMine, clearProgram, entriesOf, hasOnly, MINE, writeFiles } from './folder.ts'
-import { recordStart } from './passes.ts'
+import { MINE, writeFiles } from './folder.ts'
+import { recordsAtStart } from './folder-progress.ts'
+import { recordFolder } from './passes.ts'
 import { programBefore } from './program.ts'
 import { CHECKPOINTS } from './steps.ts'
+import { switchProgram } from './switch-program.ts'
 
 /** Backs up the reader's folder unless it holds none of their work, replaces it, and returns the report to print. */
-export function startAt(root: string, step: Step, onBackup?: (notice: string) => void): string {
-  return withLock(root, () => replaceProgram(root, step, onBackup))
-}
-
-function replaceProgram(root: string, step: Step, onBackup?: (notice: string) => void): string {
-  const folder = join(root, MINE)
-  const files = programBefore(root, step.id)
-  const hasWork = entriesOf(folder).length > 0 && !hasOnly(folder, files) && !hasOnly(folder, programBefore(root, '1a'))
-  const backup = hasWork ? `Your previous program is saved in ${backUpMine(root)}/.` : undefined
-  if (backup !== undefined) onBackup?.(backup)
+export function startAt(root: string, step: Step): string {
+  const notices: string[] = []
   const progress = describeProgress(root, step)
-  rmSync(join(root, POSITION), { force: true })
-  clearProgram(folder)
-  writeFiles(folder, files)
-  recordStart(root, step)
+  withLock(root, () => replaceProgram(root, step, (notice) => notices.push(notice)))
   return [
-    ...(backup === undefined ? [] : [backup]),
-    `${MINE}/ now has our code as it is before step ${step.id}.`,
+    ...notices,
+    ...(notices.length === 0 ? [] : ['To return to it, run npm run minikv resume']),
+    `${MINE}/ now has our code as it is before ${labelOf(step.id)}.`,
     ...progress,
     invitationToRead(root, pathOf(step)),
     ...(isOptional(step) ? [] : ['To write only the core, run npm run minikv next before you edit a file.']),
@@ -38,7 +29,23 @@ function replaceProgram(root: string, step: Step, onBackup?: (notice: string) =>
   ].join('\n')
 }
 
-/** Says what `recordStart` is about to do. */
+/** Does the work of `start` and then of `next`, and lets no other command come between them. */
+export function openTask(root: string, step: Step, onNotice?: (notice: string) => void): void {
+  withLock(root, () => {
+    replaceProgram(root, step, onNotice)
+    const position = firstPosition(root)
+    for (const notice of supply(root, position, position.checkpoint).notices) onNotice?.(notice)
+    recordFolder(root)
+  })
+}
+
+function replaceProgram(root: string, step: Step, onNotice?: (notice: string) => void): void {
+  const write = (folder: string) => writeFiles(folder, programBefore(root, step.id))
+  const progress = recordsAtStart(readProgress(root), step)
+  switchProgram(root, { command: `start ${step.id}`, write, progress }, onNotice)
+}
+
+/** Says what `recordsAtStart` is about to do. */
 function describeProgress(root: string, step: Step): readonly string[] {
   const progress = readProgress(root)
   const written = CHECKPOINTS.map((checkpoint) => isWritten(recordOf(progress, checkpoint)))

@@ -1,6 +1,6 @@
 /** Decides whether a folder without a position can get one. */
 import { join } from 'node:path'
-import { isBefore } from '#minikv-checks/step-order'
+import { capitalLabelOf, isBefore } from '#minikv-checks/step-order'
 import { LATEST_TASK_RELEASE, TASK_RELEASES, TASKS, type TaskRelease } from '#minikv-checks/tasks/tasks'
 import { readProgress } from '../../progress.ts'
 import { findStep, isWritten, recordOf, type Step } from '../find-step.ts'
@@ -8,7 +8,7 @@ import { MINE, readSources } from '../folder.ts'
 import { currentStep, fingerprintOfMine, isAtStartOf, isUnstarted, unfinishedOfMine } from '../passes.ts'
 import { fingerprintsOf } from './given.ts'
 import { keyOfTask } from './ownership.ts'
-import { POSITION, type Position, readPosition, withNewTasksSolved } from './position.ts'
+import { POSITION, type Position, readPosition, repairText, withNewTasksSolved } from './position.ts'
 import releasedStarts from './released-starts.json' with { type: 'json' }
 
 /** For each earlier release and checkpoint, the fingerprint of the program that `start` wrote. */
@@ -44,7 +44,9 @@ export function firstPosition(root: string): Position {
 export function requirePosition(root: string): Position {
   const position = readPosition(root) ?? firstPosition(root)
   if (position.isIncomplete)
-    throw new Error(`Step ${position.checkpoint.id} has not been supplied yet. First run npm run minikv next`)
+    throw new Error(
+      `${capitalLabelOf(position.checkpoint.id)} has not been supplied yet. First run npm run minikv next`,
+    )
   return position
 }
 
@@ -52,6 +54,10 @@ function notWritingTheCore(root: string): Error {
   const id = unfinishedOfMine(root)?.id ?? '1a'
   return new Error(`Nothing was changed. There is no ${POSITION}, so every
 file in that folder counts as yours, and ours may not fit them.
+
+If you were writing the core, that hidden file was lost, perhaps in a commit or
+a copy. Restore it, or recreate it with this text, using your own checkpoint:
+  ${repairText(root)}
 
 To keep writing everything, run npm run minikv
 

@@ -47,6 +47,13 @@ export class ChangeSet {
     return backup
   }
 
+  /** Like `backUp`, into one new folder whose name begins with `label`. The copies' suffix hides them from tools. */
+  backUpTogether(label: string, names: readonly string[]): string {
+    const folder = backupFor(this.#root, `${MINE}/${label}`)
+    for (const name of names) this.set(`${basename(folder)}/${name}.mine-backup`, this.bytesOf(name))
+    return folder
+  }
+
   /**
    * Writes a draft of every file before it renames the first, so a full disk changes nothing. The position is `interim`
    * from the first rename until the last.
@@ -60,7 +67,8 @@ export class ChangeSet {
     const steps = changes.map(([file, content], index) => {
       const named = join(folder, file)
       const path = content !== undefined && fs.existsSync(named) ? fs.realpathSync(named) : named // keep a symlink
-      return { file, content, path, draft: join(dirname(path), `.${file}.draft-${index}`) }
+      const draft = join(path === named ? folder : dirname(path), `.${basename(file)}.draft-${index}`)
+      return { file, content, path, draft }
     })
     let outcome = 'No file was changed.'
     try {
@@ -72,6 +80,7 @@ export class ChangeSet {
       }
       for (const [file] of this.#changes) this.#assertUnchanged(file)
       for (const { content, path, draft } of steps) {
+        fs.mkdirSync(dirname(path), { recursive: true })
         if (content === undefined) fs.rmSync(path, { force: true })
         else renameWhenFree(draft, path)
         outcome = 'Nothing is lost. Run the command again to finish.'

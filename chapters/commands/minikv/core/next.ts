@@ -1,13 +1,16 @@
 /** Moves a reader who writes the core to their next checkpoint. It prints nothing, because the site uses it too. */
+
 import { join } from 'node:path'
 import type { Workers } from '#minikv-checks/check.node'
 import { isCheckOf, type StepReport } from '#minikv-checks/report'
+import { labelOf } from '#minikv-checks/step-order'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { checkpointsOf, isOptional, type Step, spanOf, stepAfter } from '../find-step.ts'
 import { MINE } from '../folder.ts'
-import { fingerprintOfMine, recordArrival, recordReport } from '../passes.ts'
+import { fingerprintOfMine, recordFolder, recordReport } from '../passes.ts'
 import { readResult, saveResults } from '../results.ts'
 import { CHECKPOINTS } from '../steps.ts'
+import { withOwnAnswers } from './authorship.ts'
 import { firstPosition } from './begin.ts'
 import { withLock } from './lock.ts'
 import { isPlumbing, keyOfTask } from './ownership.ts'
@@ -49,7 +52,7 @@ export async function next(root: string, options: NextOptions = {}): Promise<Nex
     const supplied = supply(root, from, checkpoint)
     for (const name of supplied.given) given.add(name)
     for (const notice of supplied.notices) options.onNotice?.(notice)
-    if (from.isIncomplete || from.checkpoint !== checkpoint) recordArrival(root, from.checkpoint, supplied.position)
+    if (from.isIncomplete || from.checkpoint !== checkpoint) recordFolder(root)
     return supplied.position
   }
   const { found, target, position } = withLock(root, () => {
@@ -70,10 +73,10 @@ export async function next(root: string, options: NextOptions = {}): Promise<Nex
   withLock(root, () => {
     const now = readPosition(root)
     if (now?.checkpoint !== checkpoint || fingerprintOfMine(root) !== files)
-      throw new Error(`${MINE}/ changed while step ${checkpoint.id} was being checked, so this command stopped.`)
+      throw new Error(`${MINE}/ changed while ${labelOf(checkpoint.id)} was being checked, so this command stopped.`)
     const previous = CHECKPOINTS[spanOf(target).first - 1] ?? checkpoint
     const tasks = skipped.flatMap(({ id }) => tasksOf(id))
-    const from = withSolved(now, tasks)
+    const from = withSolved(isGiven ? now : withOwnAnswers(root, now), tasks)
     supplyFrom(isOptional(target) ? supplyFrom(from, previous) : from, target) // step 7e itself brings no files
     for (const task of tasks)
       options.onNotice?.(`You skipped the task of ${task.checkpoint}, so ${task.file} has our solution to it.`)

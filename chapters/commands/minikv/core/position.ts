@@ -10,8 +10,10 @@ import { MINE } from '../folder.ts'
 import { CHECKPOINTS, type Step } from '../steps.ts'
 import { keyOfTask } from './ownership.ts'
 
+const NAME = '.checkpoint.json'
+
 /** The file, relative to the root. Git doesn't ignore it, so the position travels with the program. */
-export const POSITION = `${MINE}/.checkpoint.json`
+export const POSITION = `${MINE}/${NAME}`
 
 const VERSION = 1
 
@@ -31,26 +33,38 @@ export interface Position {
   readonly isIncomplete?: boolean
 }
 
-/** Returns `undefined` for a reader who has not begun, or who writes everything. Throws if the file is damaged. */
-export function readPosition(root: string): Position | undefined {
-  if (!existsSync(join(root, POSITION))) return undefined
-  const bytes = readFileSync(join(root, POSITION))
-  const wrongEncoding = encodingError(POSITION, bytes)
+/**
+ * Returns `undefined` for a reader who has not begun, or who writes everything. Throws if the file is damaged.
+ * `folder` may be that of a backup.
+ */
+export function readPosition(root: string, folder: string = MINE): Position | undefined {
+  const file = `${folder}/${NAME}`
+  if (!existsSync(join(root, file))) return undefined
+  const bytes = readFileSync(join(root, file))
+  const wrongEncoding = encodingError(file, bytes)
   if (wrongEncoding !== undefined) throw new Error(wrongEncoding)
-  const fields = parse(root, bytes.toString())
+  const damaged = (reason: string) =>
+    new Error(
+      `${file} is damaged: ${reason}.\nRestore it, or replace its text with this, using your own checkpoint:\n${repairText(root, folder)}`,
+    )
+  const fields = parse(bytes.toString(), damaged)
+  if (typeof fields.unfinished === 'string') {
+    const remedy = folder === MINE ? `\nNothing is lost. To finish, run npm run minikv ${fields.unfinished}` : ''
+    throw new Error(
+      `${folder}/ may be incomplete, because the command that was replacing the program did not finish.${remedy}`,
+    )
+  }
   const { version, checkpoint: id, given = {}, solved = [], atStart = {}, isIncomplete } = fields
   if (typeof version === 'number' && version > VERSION)
-    throw new Error(`${POSITION} has version ${version}, which needs a newer book. Run npm run update`)
-  if (version !== VERSION) throw damaged(root, `its version is ${JSON.stringify(version)}`)
+    throw new Error(`${file} has version ${version}, which needs a newer book. Run npm run update`)
+  if (version !== VERSION) throw damaged(`its version is ${JSON.stringify(version)}`)
   const checkpoint = CHECKPOINTS.find((each) => each.id === id)
-  if (checkpoint === undefined) throw damaged(root, `minikv has no checkpoint ${JSON.stringify(id)}`)
-  if (!isTextByFile(given) || !isTextByFile(atStart))
-    throw damaged(root, '"given" and "atStart" must map file names to text')
-  if (!Array.isArray(solved)) throw damaged(root, '"solved" must be an array')
+  if (checkpoint === undefined) throw damaged(`minikv has no checkpoint ${JSON.stringify(id)}`)
+  if (!isTextByFile(given) || !isTextByFile(atStart)) throw damaged('"given" and "atStart" must map file names to text')
+  if (!Array.isArray(solved)) throw damaged('"solved" must be an array')
   const release = TASK_RELEASES.find((each) => each === (fields.release ?? TASK_RELEASES[0]))
   if (release === undefined)
     throw damaged(
-      root,
       `its release is ${JSON.stringify(fields.release)}. If that is newer than the book, run npm run update`,
     )
   return withNewTasksSolved({
@@ -90,8 +104,8 @@ export function checkOptionsOf(position: Position | undefined): Pick<CheckOption
 }
 
 /** Returns an example of the file for this folder, into which the reader puts their own checkpoint. */
-export function repairText(root: string): string {
-  const present = TASKS.filter(({ file }) => existsSync(join(root, MINE, file)))
+export function repairText(root: string, folder: string = MINE): string {
+  const present = TASKS.filter(({ file }) => existsSync(join(root, folder, file)))
   const release = TASK_RELEASES.findLast((each) => present.some(({ since }) => since === each)) ?? TASK_RELEASES[0]
   return `{ "version": ${VERSION}, "checkpoint": "5b.2", "release": "${release}" }`
 }
@@ -101,25 +115,25 @@ export function formatPosition({ checkpoint, ...rest }: Position): string {
   return `${JSON.stringify({ version: VERSION, checkpoint: checkpoint.id, ...rest }, undefined, 2)}\n`
 }
 
+/** Returns the text that the file has while this command, such as `start 5b`, replaces the whole program. */
+export function formatUnfinishedSwitch(command: string): string {
+  return `${JSON.stringify({ version: VERSION, unfinished: command })}\n`
+}
+
 /** Whether given code calls the reader's files, so that the tasks' contracts apply. In step 7e, nothing is given. */
 export function isCore(position: Position | undefined): boolean {
   return position !== undefined && !isOptional(position.checkpoint)
 }
 
-function parse(root: string, text: string): Readonly<Record<string, unknown>> {
+function parse(text: string, damaged: (reason: string) => Error): Readonly<Record<string, unknown>> {
   try {
     return { ...JSON.parse(withLineFeeds(text)) }
   } catch (error) {
-    throw damaged(root, Object(error).message)
+    throw damaged(Object(error).message)
   }
 }
 
 function isTextByFile(value: unknown): value is Readonly<Record<string, string>> {
   if (typeof value !== 'object' || value === null) return false
   return Object.entries(value).every(([name, text]) => /^[\w-]+\.\w+$/.test(name) && typeof text === 'string')
-}
-
-function damaged(root: string, reason: string): Error {
-  const remedy = `Restore it, or replace its text with this, using your own checkpoint:\n${repairText(root)}`
-  return new Error(`${POSITION} is damaged: ${reason}.\n${remedy}`)
 }

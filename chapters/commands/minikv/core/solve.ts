@@ -1,14 +1,16 @@
 /** Replaces one of the reader's files with our version. It prints nothing, because the site uses it too. */
+import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
-import { readProgress } from '../../progress.ts'
-import { isWritten, recordOf, type Step } from '../find-step.ts'
+import { readProgress, readStoredProgress } from '../../progress.ts'
+import { isWritten, recordOf } from '../find-step.ts'
 import { MINE } from '../folder.ts'
 import { programAfter } from '../program.ts'
+import { withOwnAnswers } from './authorship.ts'
 import { requirePosition } from './begin.ts'
 import { ChangeSet } from './change-set.ts'
 import { withLock } from './lock.ts'
-import { keyOfTask, readersFiles } from './ownership.ts'
-import { isCore } from './position.ts'
+import { keyOfTask } from './ownership.ts'
+import { isCore, newTasksBehind, type Position, tasksIn, withSolved } from './position.ts'
 import { stubOf } from './stub.ts'
 
 /** Backs up the named file, or those of the current tasks, and writes ours. Returns the sentences for the reader. */
@@ -17,17 +19,16 @@ export function solve(root: string, named?: string): readonly string[] {
     const position = requirePosition(root)
     const { checkpoint } = position
     if (!isCore(position))
-      throw new Error(`Step ${checkpoint.id} is yours to design. To see our code, run npm run minikv compare`)
-    const files = chooseFiles(checkpoint, named)
+      throw new Error(
+        `${capitalLabelOf(checkpoint.id)} is yours to design. To see our code, run npm run minikv compare`,
+      )
+    const files = chooseFiles(position, named)
     const changes = new ChangeSet(root)
     const ours = [...programAfter(root, checkpoint.id)].filter(([file]) => files.includes(file))
     const lines = ours.flatMap(([file, text]) =>
-      replace(changes, file, text, `our code for step ${checkpoint.id}`, stubOf(file, text)),
+      replace(changes, file, text, `our code for ${labelOf(checkpoint.id)}`, stubOf(file, text)),
     )
-    // A reader who takes our code after passing the task has still written it.
-    const tasks = isWritten(recordOf(readProgress(root), checkpoint)) ? [] : tasksOf(checkpoint.id)
-    const taken = tasks.filter(({ file }) => files.includes(file)).map(keyOfTask)
-    changes.commit({ ...position, solved: [...new Set([...position.solved, ...taken])] })
+    changes.commit(positionAfterSolving(root, position, files, changes))
     return lines
   })
 }
@@ -39,23 +40,46 @@ export function restore(root: string, file: string): readonly string[] {
     const { id } = position.checkpoint
     const task = tasksOf(id).find((each) => each.file === file)
     const text = task && position.atStart[file]
-    if (task === undefined || text === undefined) throw new Error(`Step ${id} has no task in ${file}.`)
+    if (task === undefined || text === undefined) throw new Error(`${capitalLabelOf(id)} has no task in ${file}.`)
     const changes = new ChangeSet(root)
-    const lines = replace(changes, file, text, `the text from the beginning of step ${id}`)
+    const lines = replace(changes, file, text, `the text from the beginning of ${labelOf(id)}`)
     changes.commit({ ...position, solved: position.solved.filter((key) => key !== keyOfTask(task)) })
     return lines
   })
 }
 
-function chooseFiles(checkpoint: Step, named: string | undefined): readonly string[] {
-  const own = readersFiles(checkpoint)
+/** A reader who takes our code after passing the task has still written it, unless they have discarded that attempt. */
+function positionAfterSolving(
+  root: string,
+  position: Position,
+  files: readonly string[],
+  changes: ChangeSet,
+): Position {
+  const { checkpoint, atStart } = position
+  if (isWritten(recordOf(readProgress(root), checkpoint))) return withOwnAnswers(root, position)
+  const hasPassed = isWritten(recordOf(readStoredProgress(root), checkpoint))
+  const isOwn = (file: string) => hasPassed && changes.textOf(file) !== atStart[file]
+  const taken = tasksOf(checkpoint.id).filter(({ file }) => files.includes(file) && !isOwn(file))
+  return withSolved(position, taken)
+}
+
+function chooseFiles(position: Position, named: string | undefined): readonly string[] {
+  const { checkpoint } = position
+  const own = [...new Set(tasksIn(position).map(({ file }) => file))]
   const name = named?.split(/[\\/]/).at(-1)
   const files =
     name === undefined
-      ? tasksOf(checkpoint.id).map(({ file }) => file)
+      ? tasksOf(checkpoint.id).flatMap(({ file }) => (own.includes(file) ? file : []))
       : own.filter((file) => file === name || file === `${name}.ts`)
   if (files.length > 0) return files
-  const problem = named === undefined ? `Step ${checkpoint.id} has no task` : `"${named}" is not one of your files`
+  if (
+    newTasksBehind(position).some((task) =>
+      name === undefined ? task.checkpoint === checkpoint.id : task.file === name,
+    )
+  )
+    throw new Error(`That task is new. To get it with our solution, run npm run minikv next ${checkpoint.id}`)
+  const problem =
+    named === undefined ? `${capitalLabelOf(checkpoint.id)} has no task` : `"${named}" is not one of your files`
   const advice = own.length === 0 ? 'No file is yours yet.' : `You can name ${own.join(', ')}.`
   throw new Error(`${problem}, so nothing was changed.\n${advice}`)
 }

@@ -1,13 +1,15 @@
 /** Brings the reader's folder to a checkpoint: it replaces the given files, and adds stubs to the reader's. */
+
 import { isUtf8 } from 'node:buffer'
 import { LATEST_TASK_RELEASE, tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { fingerprint } from '../../fingerprint.ts'
 import { encodingError, withLineFeeds } from '../../text-file.ts'
 import { isOptional, requiredStepAfter, type Step } from '../find-step.ts'
 import { type Files, MINE } from '../folder.ts'
-import { programAfter, programBefore } from '../program.ts'
+import { programAfter, programBefore, versionsOf } from '../program.ts'
+import { CHECKPOINTS } from '../steps.ts'
 import { ChangeSet } from './change-set.ts'
-import { fingerprintsOf, givenFiles } from './given.ts'
+import { CONTRACTS, fingerprintsOf, givenFiles } from './given.ts'
 import { readersFiles } from './ownership.ts'
 import { newTasksBehind, type Position } from './position.ts'
 import { owedSolution } from './skipping.ts'
@@ -33,7 +35,7 @@ export function supply(root: string, from: Position, checkpoint: Step): Supplied
   }
   const ours = programAfter(root, checkpoint.id)
   const files = givenFiles(ours, checkpoint)
-  const { given, notices } = replaceGiven(changes, files, from, checkpoint)
+  const { given, notices } = replaceGiven(root, changes, files, from, checkpoint)
   const atStart = from.checkpoint === checkpoint ? { ...from.atStart } : {}
   const isRepeat = from.checkpoint === checkpoint && !from.isIncomplete
   for (const file of readersFiles(checkpoint)) {
@@ -44,7 +46,7 @@ export function supply(root: string, from: Position, checkpoint: Step): Supplied
     if (owed !== undefined) {
       if (owed !== changes.textOf(file)) changes.set(file, owed)
       if (isCurrent) atStart[file] ??= programBefore(root, checkpoint.id).get(file) ?? stubOf(file, solution)
-    } else if (changes.bytesOf(file) === undefined) {
+    } else if (changes.bytesOf(file) === undefined || isLeftOver(root, changes, from, file)) {
       const stub = stubOf(file, solution)
       changes.set(file, stub)
       if (isCurrent) atStart[file] ??= stub
@@ -73,30 +75,55 @@ function describeNewTasks(from: Position): readonly string[] {
 }
 
 function replaceGiven(
+  root: string,
   changes: ChangeSet,
   files: Files,
   from: Position,
   checkpoint: Step,
 ): { readonly given: string[]; readonly notices: string[] } {
-  const given: string[] = []
-  const notices: string[] = []
+  const edited: string[] = []
+  const replaced: string[] = []
   const own = readersFiles(checkpoint)
   const isMoving = from.checkpoint !== checkpoint
+  const knowsGiven = isMoving || Object.keys(from.given).length > 0 // a position that was repaired by hand lists none
   // At the route's end, an edit is probably the beginning of step 7e.
   const keepsEdits = !isMoving && !from.isIncomplete && requiredStepAfter(checkpoint) === undefined
   for (const name of new Set([...files.keys(), ...Object.keys(from.given)])) {
     const [found, wanted] = [changes.textOf(name), files.get(name)]
     if (found === wanted || own.includes(name)) continue
-    if (found !== undefined && fingerprint(found) !== from.given[name]) {
-      if (isMoving && from.given[name] === undefined)
+    if (found !== undefined && fingerprint(found) !== from.given[name] && !isOurs(root, name, found)) {
+      if (knowsGiven && from.given[name] === undefined)
         throw new Error(`${checkpoint.id} needs the name ${MINE}/${name} for a given file. Rename yours first.`)
       if (keepsEdits && wanted !== undefined && fingerprint(wanted) === from.given[name]) continue
-      notices.push(`You had edited the given file ${name}. Your version is saved as ${changes.backUp(name)}`)
+      edited.push(name)
     }
-    changes.set(name, wanted)
-    if (wanted !== undefined) given.push(name)
+    replaced.push(name)
   }
-  return { given, notices }
+  const notices = backUpEdited(changes, edited)
+  for (const name of replaced) changes.set(name, files.get(name))
+  return { given: replaced.filter((name) => files.has(name)), notices }
+}
+
+/** Whether we supply this text at any checkpoint. A checkout of an earlier commit leaves such files behind. */
+function isOurs(root: string, name: string, text: string): boolean {
+  if (name === CONTRACTS) return CHECKPOINTS.some((each) => givenFiles(new Map(), each).get(name) === text)
+  return versionsOf(root, name).includes(text)
+}
+
+/** A formatter edits every given file at once, so several files share one folder and one notice. */
+function backUpEdited(changes: ChangeSet, names: readonly string[]): string[] {
+  if (names.length <= 1)
+    return names.map(
+      (name) => `You had edited the given file ${name}. Your version is saved as ${changes.backUp(name)}`,
+    )
+  const folder = changes.backUpTogether('given', names)
+  return [`You had edited or reformatted ${names.length} given files. Your versions are saved in ${folder}/`]
+}
+
+/** Whether the reader's file is yet to arrive, and the folder has only our solution from a discarded attempt. */
+function isLeftOver(root: string, changes: ChangeSet, from: Position, file: string): boolean {
+  const isArriving = !readersFiles(from.checkpoint).includes(file) && from.given[file] === undefined
+  return isArriving && isOurs(root, file, changes.textOf(file) ?? '')
 }
 
 /** Appends the stubs of the exports that arrive at this checkpoint, and returns the file's new text. */

@@ -1,0 +1,175 @@
+/** `start` and `resume` replace the whole program, and lose nothing. No check runs here. */
+import { execFile, spawnSync } from 'node:child_process'
+import fs from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { afterEach, expect, test, vi } from 'vitest'
+import { folderOfBackup, listBackups } from '../../../chapters/commands/minikv/backups.ts'
+import { next } from '../../../chapters/commands/minikv/core/next.ts'
+import { readPosition } from '../../../chapters/commands/minikv/core/position.ts'
+import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
+import { MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { currentStep, isVerified } from '../../../chapters/commands/minikv/passes.ts'
+import { resume, runResume } from '../../../chapters/commands/minikv/resume.ts'
+import { openTask, startAt } from '../../../chapters/commands/minikv/start.ts'
+import { readProgress, storeOutcome } from '../../../chapters/commands/progress.ts'
+import { root as book } from '../../../chapters/commands/root.ts'
+import { argumentsToRun } from '../../harness/bundled-script.ts'
+import { edit, readerAt, readFolder, recordRun, startedAt } from '../core-reader.ts'
+
+afterEach(() => void vi.restoreAllMocks())
+
+const FIRST = 'minikv.mine-backup'
+const SCRIPT = join(import.meta.dirname, 'killed-switch.ts')
+const add = (root: string, files: Record<string, string>) =>
+  writeFiles(join(root, MINE), new Map(Object.entries(files)))
+const stateOf = (root: string) => ({ files: readFolder(root), progress: readProgress(root) })
+
+/** The reader has passed their first task, and has then opened a later one. */
+async function strayingReader() {
+  const root = await readerAt('1b.1')
+  edit(root, 'channel.ts', () => '// caf\xe9\r\nexport class Channel {}\r\n')
+  add(root, { 'notes/plan.txt': 'mine' })
+  recordRun(root, 'passed')
+  const left = stateOf(root)
+  openTask(root, findStep('2a.1'))
+  edit(root, 'record.ts', () => 'second')
+  return { root, left, backup: join(root, folderOfBackup(FIRST)) }
+}
+
+test('resume restores the bytes, the position and the verified passes, and has a way back too', async () => {
+  const { root, left } = await strayingReader()
+  const second = stateOf(root)
+  expect(resume(root, `chapters/${FIRST}/`)?.id).toBe('1b.1')
+  expect([stateOf(root), isVerified(root, findStep('1b.1'))]).toEqual([left, true])
+  resume(root, FIRST)
+  expect(listBackups(root).map(({ checkpoint }) => checkpoint)).toEqual(['2a.1', '1b.1'])
+  resume(root, `${FIRST}-2`)
+  expect(stateOf(root)).toEqual(second)
+})
+
+test('a switch leaves hidden entries and tests at any depth, and the exercises’ records', () => {
+  const root = startedAt('1b.1')
+  const names = ['.git/HEAD', '.env', 'a.test.ts', 'tests/b.test.ts', 'lib/.git/HEAD']
+  const kept = (text: string) => Object.fromEntries(names.map((name) => [name, text]))
+  add(root, kept('older'))
+  startAt(root, findStep('2a'))
+  expect(readFolder(root)).toMatchObject(kept('older'))
+  add(root, kept('newer'))
+  storeOutcome(root, '1.1', { state: 'passed', passed: 1, failed: 0 }, expect.unreachable)
+  resume(root, FIRST)
+  expect(readFolder(root)).toMatchObject(kept('newer'))
+  expect(readProgress(root)['1.1']?.state).toBe('passed')
+})
+
+test('a switch keeps a folder that is a symlink, and restores the symlinks in it', () => {
+  const root = startedAt('1b.1')
+  fs.renameSync(join(root, MINE), join(root, 'elsewhere'))
+  fs.symlinkSync('../elsewhere', join(root, MINE))
+  fs.writeFileSync(join(root, 'shared.ts'), 'shared')
+  fs.symlinkSync('../shared.ts', join(root, MINE, 'link.ts'))
+  startAt(root, findStep('2a'))
+  resume(root, FIRST)
+  expect(fs.readlinkSync(join(root, 'elsewhere/link.ts'))).toBe('../shared.ts')
+  expect(fs.readFileSync(join(root, MINE, 'link.ts'), 'utf8')).toBe('shared')
+})
+
+test('a reader who writes everything gets their progress back, and no position', () => {
+  const root = startedAt('1b.1')
+  edit(root, 'main.ts', () => 'mine')
+  recordRun(root, 'passed')
+  const left = stateOf(root)
+  openTask(root, findStep('1a.2'))
+  expect([resume(root, FIRST)?.id, stateOf(root)]).toEqual(['1b.2', left])
+})
+
+test('a backup of 0.8.0 opens at its position, and an older one at an unknown checkpoint', async () => {
+  const { root, left, backup } = await strayingReader()
+  fs.rmSync(join(backup, '.backup.json'))
+  expect([resume(root, FIRST)?.id, readFolder(root)]).toEqual(['1b.1', left.files])
+  expect([readProgress(root)['minikv-1a']?.state, isVerified(root, findStep('1a'))]).toEqual(['passed', false])
+  fs.rmSync(join(backup, '.checkpoint.json'))
+  const log = vi.spyOn(console, 'log').mockReturnValue()
+  runResume(root, undefined)
+  expect(log.mock.lastCall?.[0]).toMatch(/^minikv\.mine-backup +unknown +\d+ \w+ \d{4}/m)
+  expect([resume(root, FIRST), readPosition(root), readProgress(root)]).toEqual([undefined, undefined, {}])
+})
+
+test.for<[string, string, string | Buffer | undefined, RegExp]>([
+  ['is missing', '', undefined, /no backup "minikv\.mine-backup"/],
+  ['is a file', '', 'text', /not a directory/],
+  ['has lost a file', 'channel.ts', undefined, /lost channel\.ts/],
+  ['has lost its position', '.checkpoint.json', undefined, /lost \.checkpoint\.json/],
+  ['has a damaged position', '.checkpoint.json', '{', /mine-backup\/\.checkpoint\.json is damaged/],
+  ['has a damaged manifest', '.backup.json', '{ "version": 1 }', /\.backup\.json can't be read.*delete/],
+  ['has a newer manifest', '.backup.json', '{ "version": 2 }', /version is 2/],
+  ['has a manifest in UTF-16', '.backup.json', Buffer.from('{}', 'utf16le'), /UTF-16/],
+])('resume changes nothing, and says why, if the backup %s', async ([, file, content, message]) => {
+  const { root, backup } = await strayingReader()
+  fs.rmSync(join(backup, file), { recursive: true })
+  if (content !== undefined) fs.writeFileSync(join(backup, file), content)
+  const before = [stateOf(root), listBackups(root)]
+  expect(() => resume(root, FIRST)).toThrow(message)
+  expect([stateOf(root), listBackups(root)]).toEqual(before)
+})
+
+test('resume accepts no folder that is not a backup', async () => {
+  const { root } = await strayingReader()
+  for (const name of ['', 'minikv', '../solutions', `${FIRST}/notes`])
+    expect(() => resume(root, name)).toThrow('There is no backup')
+})
+
+test('a full disk during the backup changes nothing, and a save during it is kept', async () => {
+  const { root } = await strayingReader()
+  const [before, copy] = [stateOf(root), fs.cpSync]
+  const afterCopying = (action: () => void) =>
+    vi.spyOn(fs, 'cpSync').mockImplementation((...args) => {
+      copy(...args)
+      action()
+    })
+  afterCopying(() => expect.fail('ENOSPC'))
+  expect(() => startAt(root, findStep('1a'))).toThrow('ENOSPC\nYour program was not changed')
+  expect([stateOf(root), fs.readdirSync(join(root, 'chapters'))]).toEqual([before, ['minikv', FIRST]])
+  afterCopying(() => add(root, { 'record.ts': 'newer' }))
+  expect(() => startAt(root, findStep('1a'))).toThrow('saved at the same moment')
+  expect(readFolder(root)).toEqual({ ...before.files, 'record.ts': 'newer' })
+})
+
+test('after a kill at any rename, the folder is whole or says how to finish, and both programs come back', async () => {
+  const script = argumentsToRun(SCRIPT)
+  let renames = 0
+  for (let isKilled = true; isKilled; renames++) {
+    const { root, left } = await strayingReader()
+    const [second, sources] = [stateOf(root), readSources(join(root, MINE))]
+    const args = [...script, root, FIRST, String(renames)]
+    const { status, stderr } = spawnSync(process.execPath, args, { cwd: book, encoding: 'utf8' })
+    expect(stderr).not.toContain('Error')
+    isKilled = status !== 0
+    if (readFolder(root)['.checkpoint.json']?.includes('"unfinished"'))
+      await expect(next(root)).rejects.toThrow(`To finish, run npm run minikv resume ${FIRST}`)
+    else if (currentStep(root).id === '2a.1') expect(readSources(join(root, MINE))).toEqual(sources)
+    else expect(readFolder(root)).toEqual(left.files)
+    resume(root, FIRST)
+    expect(stateOf(root)).toEqual(left)
+    resume(root, `${FIRST}-2`)
+    expect(stateOf(root)).toEqual(second)
+  }
+  expect(renames).toBeGreaterThan(8)
+}, 300_000)
+
+test('processes that switch at the same time each leave a whole program', async () => {
+  const { root } = await strayingReader()
+  const [second, script] = [stateOf(root), argumentsToRun(SCRIPT)]
+  const run = (target: string) => promisify(execFile)(process.execPath, [...script, root, target], { cwd: book })
+  await Promise.all([FIRST, '5a.4', '7d.7'].map(run))
+  const checkpoints = [currentStep(root).id, ...listBackups(root).map(({ checkpoint }) => checkpoint)]
+  expect(checkpoints.sort()).toEqual(['1b.1', '1b.1', '2a.1', '5a.4', '7d.7'])
+  resume(root, `${FIRST}-2`)
+  expect(stateOf(root)).toEqual(second)
+}, 120_000)
+
+test.for(['1a.1', '2b', '7e'])('opening %s equals start and next', async (id) => {
+  const root = startedAt('1b.1')
+  openTask(root, findStep(id))
+  expect(stateOf(root)).toEqual(stateOf(await readerAt(id)))
+})
