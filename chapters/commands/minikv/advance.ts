@@ -8,7 +8,7 @@ import {
   type StepReport,
   type Workers,
 } from '#minikv-checks/check.node'
-import { isBefore } from '#minikv-checks/step-order'
+import { capitalLabelOf, isBefore } from '#minikv-checks/step-order'
 import { checkOptionsOf, readPosition } from './core/position.ts'
 import { findStep, type Step, spanOf, stepAfter } from './find-step.ts'
 import { MINE } from './folder.ts'
@@ -79,7 +79,7 @@ export async function lastPassingStep(root: string, signal: AbortSignal, workers
     const failing = first && (await advanceVisibly(root, first, files, { signal, workers }))
     signal.throwIfAborted() // Ctrl+C also ends the workers, which looks like a failure
     if (fingerprintOfMine(root) === files) {
-      if (failing !== undefined) console.log(`Step ${failing.id} does not pass yet.`)
+      if (failing !== undefined) console.log(`${capitalLabelOf(failing.id)} does not pass yet.`)
       return STEPS.findLast(({ id }) => failing === undefined || isBefore(id, failing.stepId))
     }
     console.log(`${MINE}/ has changed, so the checks start again.`)
@@ -95,7 +95,8 @@ function advanceVisibly(
 ): Promise<Step | undefined> {
   const startMs = performance.now()
   let [current, passed] = [first, 0]
-  const status = () => `Step ${current.id}, check ${passed + 1}… ${Math.floor((performance.now() - startMs) / 1_000)} s`
+  const status = () =>
+    `${capitalLabelOf(current.id)}, check ${passed + 1}… ${Math.floor((performance.now() - startMs) / 1_000)} s`
   return withStatusLine(status, (print) => {
     const onResult = ({ state, failure }: CheckReport) => {
       if (state === 'passed') passed++
@@ -103,7 +104,7 @@ function advanceVisibly(
     }
     const onPassed = (checkpoint: Step) => {
       const position = `(${spanOf(checkpoint).first + 1} of ${CHECKPOINTS.length})`
-      print(`${pc.green(`Step ${checkpoint.id} passes.`)} ${pc.dim(position)}`)
+      print(`${pc.green(`${capitalLabelOf(checkpoint.id)} passes.`)} ${pc.dim(position)}`)
       current = stepAfter(checkpoint) ?? checkpoint
       passed = 0
     }

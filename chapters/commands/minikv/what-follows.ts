@@ -1,5 +1,6 @@
 /** Tells a reader whose program passes how to continue. */
 import pc from 'picocolors'
+import { labelOf } from '#minikv-checks/step-order'
 import { findSite, invitationToRead } from '../site-address.ts'
 import { readPosition } from './core/position.ts'
 import { COMPLETING_STEP, FINISHING_STEP, isOptional, pathOf, type Step, spanOf, stepAfter } from './find-step.ts'
@@ -13,7 +14,7 @@ const END_PAGE = '/07-key-value-service/minikv-end'
 export function whatFollows(root: string, next: Step | undefined): string {
   const supplied = readPosition(root)?.checkpoint
   if (supplied !== undefined && next !== stepAfter(supplied))
-    return `You are at step ${supplied.id}: ${pc.bold(supplied.title)}`
+    return `You are at ${labelOf(supplied.id)}: ${pc.bold(supplied.title)}`
   if (next === undefined) return `Your minikv passes every step. ${EXPORT}\n${invitationToRead(root, END_PAGE)}`
   if (isOptional(next)) {
     const offer = `Step ${next.id} is optional, and yours to design: ${pc.bold(next.title)}\n${invitationToRead(root, pathOf(next))}`
@@ -39,7 +40,7 @@ export function describeOptionalStep(root: string): string {
 
 /** Names the next checkpoint, and its page. */
 export function announce(root: string, next: Step): string {
-  const step = `Next is step ${next.id}: ${pc.bold(next.title)}\n${invitationToRead(root, pathOf(next))}`
+  const step = `Next is ${labelOf(next.id)}: ${pc.bold(next.title)}\n${invitationToRead(root, pathOf(next))}`
   return [step, ...adviceOnTour(root, CHECKPOINTS[spanOf(next).first - 1], next)].join('\n')
 }
 
@@ -47,5 +48,5 @@ export function announce(root: string, next: Step): string {
 export function adviceOnTour(root: string, from: Step | undefined, to: Step): readonly string[] {
   if (from === undefined || from.stage === to.stage) return []
   const tour = `${findSite(root).origin}/${from.page.split('/')[0]}/tour`
-  return [`This step begins chapter ${to.stage}. The tour of chapter ${from.stage} comes before it:`, `  ${tour}`]
+  return [`This checkpoint begins chapter ${to.stage}. The tour of chapter ${from.stage} comes before it:`, `  ${tour}`]
 }

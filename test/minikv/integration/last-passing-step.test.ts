@@ -77,8 +77,8 @@ test('without progress, it runs each check once up to the first failure, and the
   expect(new Set(first.jobs.map(({ file }) => dirname(dirname(file)))).size, 'compilations').toBe(1)
   expect(first.jobs.every((job) => job.skipsShrinking && job.skipsRepeating)).toBe(true)
   expect(first.lines.slice(1)).toEqual([
-    ...CHECKPOINTS.slice(0, 5).map(({ id }, at) => `Step ${id} passes. (${at + 1} of ${CHECKPOINTS.length})`),
-    'Step 2a.1 does not pass yet.',
+    ...CHECKPOINTS.slice(0, 5).map(({ id }, at) => `Checkpoint ${id} passes. (${at + 1} of ${CHECKPOINTS.length})`),
+    'Checkpoint 2a.1 does not pass yet.',
   ])
   const second = await search()
   expect([second.step, await checksOf(second.jobs)]).toEqual(['1b', failing])
@@ -133,5 +133,8 @@ test('a save during the checks starts them again, because the new code is what g
   const save = (line: string) => line.includes('1a.3 passes') && appendFileSync(join(root, MINE, 'main.ts'), 'const =')
   const { step, lines } = await search(save)
   expect(step).toBeUndefined()
-  expect(lines.slice(-2)).toEqual([`${MINE}/ has changed, so the checks start again.`, 'Step 1a.1 does not pass yet.'])
+  expect(lines.slice(-2)).toEqual([
+    `${MINE}/ has changed, so the checks start again.`,
+    'Checkpoint 1a.1 does not pass yet.',
+  ])
 })

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { progressFile } from '../../../chapters/commands/progress.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
@@ -50,6 +50,10 @@ describe('the scripts of the book', () => {
   })
 
   test('npm run chapter counts the checkpoints of minikv, within 80 columns', { tags: 'exhaustive' }, () => {
+    const main = 'chapters/minikv/main.ts'
+    const starter = clone.read(main)
+    onTestFinished(() => clone.write(main, starter))
+    clone.write(main, '// The starter has no progress.')
     passed('minikv-5a.1', 'minikv-5a.2')
     const { stdout } = run('chapters/commands/run.ts')
     expect(stdout).toMatch(/ 5 {2}Raft +0 of \d+ exercises done, 2 of \d+ minikv checkpoints$/m)
