@@ -29,6 +29,9 @@ const SAVE_MS_MAX = 200
 /** A page may also read the files that the reader has added beside a challenge's, because a solution imports them. */
 const BESIDE_CHALLENGES = /^chapters\/challenges(?:\/\w[\w.-]*)+\.ts$/
 
+/** A page may back up its text of a file that was the reader's until another tab replaced the program. */
+const IN_MINIKV = /^chapters\/minikv(?:\/\w[\w.-]*)+\.ts$/
+
 export function readerFiles(root: string): Plugin {
   return {
     name: 'quorum:reader-files',
@@ -48,7 +51,10 @@ export function filesMiddleware(root: string, named: ReadonlySet<string>): Conne
     const path = (request.url ?? '').split('?')[0] ?? ''
     if (!path.startsWith(fileAddress)) return next()
     const file = path.slice(fileAddress.length)
-    const isAllowed = named.has(file) || (request.method === 'GET' && BESIDE_CHALLENGES.test(file))
+    const isAllowed =
+      named.has(file) ||
+      (request.method === 'GET' && BESIDE_CHALLENGES.test(file)) ||
+      (request.method === 'POST' && IN_MINIKV.test(file))
     handle(request, () => (isAllowed ? new ReaderFile(root, file) : findMinikvFile(root, file)))
       .catch((error: unknown) => problem(error instanceof FileRefused ? 409 : 500, error))
       .then(([status, state]) => send(response, status, state))

@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto'
 import {
   accessSync,
+  chmodSync,
   constants,
   existsSync,
   lstatSync,
@@ -147,6 +148,7 @@ export function writeAtomically(path: string, bytes: string): void {
     if (before !== undefined && before.nlink > 1)
       throw Object.assign(new Error('the file has several hard links'), { code: 'EXDEV' })
     writeFileSync(temporary, bytes, { mode: before?.mode ?? 0o666 })
+    if (before !== undefined) chmodSync(temporary, before.mode) // the umask has cleared some bits
     renameSync(temporary, path)
   } catch (error) {
     rmSync(temporary, { force: true })

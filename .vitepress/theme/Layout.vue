@@ -8,6 +8,7 @@ import PageFooter from './components/PageFooter.vue'
 import PageHead from './components/PageHead.vue'
 import SiteHeader from './components/SiteHeader.vue'
 import { copyEdit } from './copy-edit.ts'
+import { guardStash } from './editor/stash.ts'
 import { useLive } from './live.ts'
 import NotFound from './NotFound.vue'
 import { registerServiceWorker } from './offline.ts'
@@ -27,6 +28,7 @@ useFoldedAnchors()
 
 onMounted(() => {
   live.recall()
+  guardStash()
   addEventListener('click', copyEdit)
   registerServiceWorker(site.value.base)
 })

@@ -11,7 +11,7 @@ export interface Continuation {
   readonly page: PageEntry
   /** Empty, or the anchor of a step with its `#`. */
   readonly hash: string
-  /** For example `'step 2a'`, `'5.1'` or `'broadcast'`. */
+  /** For example `'checkpoint 2a.1'`, `'5.1'` or `'broadcast'`. */
   readonly name: string
   readonly title: string
 }
@@ -33,7 +33,7 @@ export function continuationOf(
   progress: Progress,
   here?: PageEntry,
 ): Continuation | undefined {
-  const latestKey = Object.keys(progress).at(-1)
+  const latestKey = keysOf(order, progress).at(-1)
   if (latestKey === undefined) return undefined
   if (PROGRESS_KEYS.includes(latestKey)) return continuationOfRoute(order, progress, here)
   const latest = order.find((page) => keyOf(page) === latestKey)
@@ -49,7 +49,9 @@ export function continuationOf(
 export function tallyOf(order: readonly PageEntry[], progress: Progress): Tally | undefined {
   const exercises = order.flatMap(({ exercise }) => exercise ?? [])
   const challenges = order.flatMap(({ challenge }) => challenge ?? [])
-  const latest = Object.keys(progress).findLast((key) => [...PROGRESS_KEYS, ...exercises, ...challenges].includes(key))
+  const latest = keysOf(order, progress).findLast((key) =>
+    [...PROGRESS_KEYS, ...exercises, ...challenges].includes(key),
+  )
   if (latest === undefined) return undefined
   const count = (keys: readonly string[], unit: string): Tally => ({
     ...countPassed(keys.map((key) => progress[key])),
@@ -60,6 +62,20 @@ export function tallyOf(order: readonly PageEntry[], progress: Progress): Tally 
   const [chapter] = latest.split('.')
   const inChapter = exercises.filter((number) => number.startsWith(`${chapter}.`))
   return count(inChapter, `in chapter ${chapter}`)
+}
+
+/** Returns the reader's place on the route, if they have begun minikv and `continuationOf` leads elsewhere. */
+export function returnToRoute(order: readonly PageEntry[], progress: Progress): Continuation | undefined {
+  const isOfMinikv = keysOf(order, progress).map((key) => PROGRESS_KEYS.includes(key))
+  return isOfMinikv.includes(true) && !isOfMinikv.at(-1) ? continuationOfRoute(order, progress) : undefined
+}
+
+/** Returns the records' keys, oldest first. A reader of minikv doesn't leave the route by doing one of its lessons. */
+function keysOf(order: readonly PageEntry[], progress: Progress): readonly string[] {
+  const keys = Object.keys(progress)
+  if (!keys.some((key) => PROGRESS_KEYS.includes(key))) return keys
+  const lessons = order.filter(({ way }) => way === 'route').map(keyOf)
+  return keys.filter((key) => !lessons.includes(key))
 }
 
 function continuationOfRoute(
@@ -73,7 +89,8 @@ function continuationOfRoute(
   if (page === undefined) return undefined
   const isUnopened = stepsOn(page)[0] === step && recordOf(progress, step) === undefined
   const before = isUnopened ? pageBeforeStage(order, page, here) : undefined
-  if (before === undefined) return { page, hash: `#${anchorOf(step)}`, name: `step ${step.id}`, title: step.title }
+  if (before === undefined)
+    return { page, hash: `#${anchorOf(step)}`, name: `checkpoint ${step.id}`, title: step.title }
   const name = before.exercise ?? (isTour(before) ? 'the tour' : `chapter ${step.stage}`)
   return { page: before, hash: '', name, title: before.title }
 }

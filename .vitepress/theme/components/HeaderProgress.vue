@@ -4,14 +4,16 @@ import { withBase } from 'vitepress'
 import { computed } from 'vue'
 import { formatCount } from '../../../chapters/commands/chapter-progress.ts'
 import { pageUrl, usePageContext } from '../book.ts'
-import { continuationOf, tallyOf } from '../continuation.ts'
+import { continuationOf, returnToRoute, tallyOf } from '../continuation.ts'
 import { useLive } from '../live.ts'
+import ProgressRing from './ProgressRing.vue'
 
 const place = usePageContext()
 const live = useLive()
 
 const tally = computed(() => tallyOf(place.value.order, live.state.value.progress))
 const next = computed(() => continuationOf(place.value.order, live.state.value.progress, place.value.page))
+const back = computed(() => returnToRoute(place.value.order, live.state.value.progress))
 const whole = computed(() => tally.value && formatCount(tally.value, tally.value.unit))
 /** The bar has room for two numbers. */
 const count = computed(() => {
@@ -23,11 +25,9 @@ const label = computed(() => `${whole.value} done${next.value ? `. Continue with
 
 <template>
   <a v-if="tally" class="bar-button bar-progress" :href="withBase(next ? pageUrl(next.page.link) + next.hash : '/')" :title="label">
-    <svg viewBox="0 0 16 16" aria-hidden="true">
-      <circle cx="8" cy="8" r="6" />
-      <circle cx="8" cy="8" r="6" :pathLength="tally.total" :stroke-dasharray="`${tally.done} ${tally.total}`" transform="rotate(-90 8 8)" />
-    </svg>
+    <ProgressRing :count="tally" />
     <span class="bar-count">{{ count }}</span>
     <span v-if="next && next.page !== place.page" class="bar-continue">Continue with {{ next.name }}</span>
   </a>
+  <a v-if="back" class="bar-button bar-route" :href="withBase(pageUrl(back.page.link) + back.hash)" :title="`Continue with ${back.name}, ${back.title}`"><span>Back to </span>minikv</a>
 </template>

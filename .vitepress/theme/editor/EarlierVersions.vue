@@ -1,12 +1,13 @@
 <script setup lang="ts">
-/** Lists the earlier versions of a file, and lets the reader restore one. */
+/** Lists the earlier versions of a file, and lets the reader compare or restore one. */
 import { onMounted, shallowRef } from 'vue'
 import { plural } from '../plural.ts'
+import type { Comparison } from './comparison.ts'
 import type { Draft } from './draft.ts'
 import type { EarlierVersion, ReaderFiles } from './files.ts'
 
 const { files, draft } = defineProps<{ readonly files: ReaderFiles; readonly draft: Draft }>()
-const emit = defineEmits<(event: 'status', sentence: string) => void>()
+const emit = defineEmits<{ status: [sentence: string]; compare: [other: Comparison] }>()
 
 const name = draft.path.slice(draft.path.lastIndexOf('/') + 1)
 const versions = shallowRef<readonly EarlierVersion[]>()
@@ -52,6 +53,7 @@ onMounted(() => perform(undefined, ''))
     <ul class="editor-earlier">
       <li v-for="version in versions" :key="version.text">
         <span>{{ formatTime(version) }}<small>{{ formatSize(version) }}</small></span>
+        <button type="button" class="editor-action" :aria-label="`Compare with ${describe(version)}`" @click="emit('compare', { name: `the version of ${formatTime(version)}`, text: version.text })">Compare</button>
         <button type="button" class="editor-action" :aria-label="`Restore ${describe(version)}`" @click="perform(draft.replace(version.text), 'Restored. The text that it replaced is now an earlier version.')">Restore</button>
         <button v-if="files.forget" type="button" class="editor-action" :aria-label="`Delete ${describe(version)}`" @click="perform(files.forget(draft.path, version.text), 'Deleted.')">Delete</button>
       </li>

@@ -2,6 +2,7 @@
 /** The editor for an exercise's files, with its tabs, toolbar and save status. */
 import { computed, defineAsyncComponent, nextTick, ref, shallowRef, useId, watch } from 'vue'
 import type { StubFile } from '../../stub-files.ts'
+import type { Comparison } from './comparison.ts'
 import type { Draft } from './draft.ts'
 import FileTabs from './FileTabs.vue'
 import type { ReaderFiles } from './files.ts'
@@ -33,6 +34,7 @@ const {
   readonly tabCount?: number
 }>()
 
+const ComparisonView = defineAsyncComponent(() => import('./ComparisonView.vue'))
 const SourceView = defineAsyncComponent(() => import('./SourceView.vue'))
 
 const paths = stubs.map(({ path }) => path)
@@ -59,6 +61,33 @@ const tabs = computed(() =>
 
 /** The read-only sources that the reader has opened. The last one covers the reader's file. */
 const sources = shallowRef<readonly SourcePosition[]>([])
+
+/** A comparison covers the reader's file too, until that file changes or anything else is shown. */
+const comparison = shallowRef<Comparison>()
+const shownText = computed(() => draft()?.text ?? '')
+watch(
+  [sources, shownText],
+  () => {
+    comparison.value = undefined
+  },
+  { flush: 'sync' },
+)
+
+function compare(other: Comparison): void {
+  sources.value = []
+  comparison.value = other
+  root.value?.scrollIntoView({ block: 'nearest' })
+}
+
+/** Shows one of the reader's files, with the cursor where it was. */
+async function focusFile(path: string): Promise<void> {
+  sources.value = []
+  editor.show(paths.indexOf(path))
+  await nextTick()
+  editor.view.value?.focus()
+}
+
+defineExpose({ draft, compare, focusFile })
 
 async function open(target: SourcePosition): Promise<void> {
   const isOwnFile = paths.includes(target.path)
@@ -107,7 +136,8 @@ watch(
       </button>
     </header>
     <div class="editor-body">
-      <div :id="`${help}-field`" ref="parent" class="editor-field" :class="{ 'is-closed': !draft()?.isOpen || sources.length > 0 }" @focusin="load"></div>
+      <div :id="`${help}-field`" ref="parent" class="editor-field" :class="{ 'is-closed': !draft()?.isOpen || sources.length > 0 || comparison }" @focusin="load"></div>
+      <ComparisonView v-if="comparison" :mine="shownText" :other="comparison" @back="goBack" />
       <SourceView v-for="target in sources.slice(-1)" :key="`${sources.length} ${JSON.stringify(target)}`" :exercise="exercise" :assets="assets" :target="target" :session="session" @back="goBack" />
     </div>
     <p :id="help" class="visually-hidden">Tab indents. To leave the editor by keyboard, press Escape and then Tab. F1 describes the name at the cursor, F12 goes to its definition, and F8 goes to the next type error.</p>
@@ -122,7 +152,8 @@ watch(
       @compare="toggleComparison"
     >
       <template #start><TypeStatus :status="status" @next="showNextError" @retry="load" /></template>
-      <OwnFiles :files="files" :draft="opened" />
+      <OwnFiles :files="files" :draft="opened" @compare="compare" />
+      <slot name="footer"></slot>
     </SaveStatus>
   </section>
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The tabs that select one of an exercise's files. A single file is shown as a plain label. */
+/** The tabs that select one of an exercise's files. A single file has a plain button, which returns to it. */
 import { ref } from 'vue'
 
 const { paths, shown } = defineProps<{
@@ -26,7 +26,7 @@ function onArrowKey(event: KeyboardEvent): void {
 </script>
 
 <template>
-  <div v-if="paths.length === 1" class="editor-tabs"><span>{{ nameOf(paths[0] ?? '') }}</span></div>
+  <div v-if="paths.length === 1" class="editor-tabs"><button type="button" @click="emit('show', 0)">{{ nameOf(paths[0] ?? '') }}</button></div>
   <div v-else ref="list" class="editor-tabs" role="tablist" aria-label="Your files" @keydown="onArrowKey">
     <button
       v-for="(path, index) in paths"

@@ -7,14 +7,17 @@ import { useData } from 'vitepress'
 import { defineAsyncComponent, ref } from 'vue'
 import type { BookTheme } from '../../navigation.ts'
 import { BrowserFiles } from './browser-files.ts'
+import type { Comparison } from './comparison.ts'
 import type { Draft } from './draft.ts'
 import type { ReaderFiles } from './files.ts'
+import { useOutsideClick } from './use-outside-click.ts'
 
 const { files, draft } = defineProps<{
   readonly files: ReaderFiles
   /** The file that is shown. */
   readonly draft: Draft
 }>()
+const emit = defineEmits<{ compare: [other: Comparison] }>()
 
 const EarlierVersions = defineAsyncComponent(() => import('./EarlierVersions.vue'))
 
@@ -23,10 +26,16 @@ const input = ref<HTMLInputElement | null>(null)
 const menu = ref<HTMLDetailsElement | null>(null)
 const status = ref('')
 const isOpen = ref(false)
+useOutsideClick(menu, () => menu.value?.removeAttribute('open'))
 
 function close(): void {
   menu.value?.removeAttribute('open')
   menu.value?.querySelector('summary')?.focus()
+}
+
+function compare(other: Comparison): void {
+  close()
+  emit('compare', other)
 }
 
 async function perform(work: () => Promise<string>): Promise<void> {
@@ -57,7 +66,7 @@ const importChosen = (storage: BrowserFiles) =>
         <button type="button" class="editor-action" @click="input?.click()">Import files</button>
         <input ref="input" type="file" accept=".zip,.ts" multiple hidden aria-label="Files to import" @change="importChosen(files)" />
       </div>
-      <EarlierVersions v-if="isOpen && draft.isOpen" :files="files" :draft="draft" @status="(sentence) => (status = sentence)" />
+      <EarlierVersions v-if="isOpen && draft.isOpen" :files="files" :draft="draft" @compare="compare" @status="(sentence) => (status = sentence)" />
       <p role="status">{{ status }}</p>
     </div>
   </details>

@@ -25,6 +25,8 @@ export interface Unsaved {
   readonly text: string
   /** The stored version on which the text is based. */
   readonly seen: string
+  /** Whether the file's earlier versions have the text too. */
+  readonly isBackedUp?: boolean
 }
 
 /** Preserves unsaved texts across a reload. */
@@ -55,6 +57,8 @@ export class Draft {
   readonly #options: DraftOptions
   #text = ''
   #source: TextSource = 'storage'
+  /** Whether the reader has asked another writer to replace the file. */
+  #expectsReplacement = false
   /** The stored text, as of the last read or write. */
   #stored = ''
   #seen = MISSING
@@ -89,7 +93,7 @@ export class Draft {
     return this.#saveState.kind === 'saved' || this.#saveState.kind === 'typing'
   }
 
-  /** Stashes any unsaved text, and returns whether leaving the page would still lose it. */
+  /** Stashes any unsaved text, and returns whether a reload would still lose it. */
   get isAtRisk(): boolean {
     return this.isOpen && !this.#stash(this.#saveState.kind === 'conflict' ? UNDECIDED : this.#seen)
   }
@@ -107,6 +111,19 @@ export class Draft {
         await this.#save()
       } else if (state.text !== undefined) this.#setState({ kind: 'conflict', theirs: state.text })
     })
+  }
+
+  /** Saves the text for the last time. If that fails, as when another tab has replaced the file, it backs the text up. */
+  async close(): Promise<void> {
+    const { files, stash } = this.#options
+    void this.isAtRisk // stashes the text first, because the file's next editor may open at once
+    await this.save()
+    if (this.#text === this.#stored) return
+    const backup = await files.keep(this.path, this.#text).catch(() => undefined)
+    if (backup === undefined) return // the stash has the only copy
+    const stashed = stash.find(this.path)
+    if (stashed?.text === this.#text) stash.put(this.path, { ...stashed, isBackedUp: true })
+    files.onBackedUp?.(backup)
   }
 
   /** Records an edit by the reader, and schedules a save. */
@@ -158,6 +175,17 @@ export class Draft {
     return kept
   }
 
+  /** Runs a command that replaces the stored file. The new text counts as the reader's edit, so they can undo it. */
+  async replaceBy(command: () => Promise<void>): Promise<void> {
+    this.#expectsReplacement = true
+    try {
+      await command()
+      await this.refresh()
+    } finally {
+      this.#expectsReplacement = false
+    }
+  }
+
   /** Recreates a missing file from the editor's text, or from `text` if the editor is empty. */
   async restore(text: string): Promise<undefined> {
     this.#text ||= text
@@ -193,7 +221,7 @@ export class Draft {
       const why = state.problem ?? 'the file can’t be read'
       return this.#setState({ kind: 'closed', why, isMissing: state.version === MISSING })
     }
-    if (this.#text !== state.text) this.#source = 'storage'
+    if (this.#text !== state.text) this.#source = this.#expectsReplacement ? 'reader' : 'storage'
     this.#text = state.text
     this.#stored = state.text
     this.#setState({ kind: 'saved' })

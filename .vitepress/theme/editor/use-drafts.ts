@@ -2,8 +2,9 @@
 import { onBeforeUnmount, onMounted, type ShallowRef, shallowRef, triggerRef } from 'vue'
 import type { StubFile } from '../../stub-files.ts'
 import { BrowserFiles } from './browser-files.ts'
-import { Draft, type Unsaved, type UnsavedTextStore } from './draft.ts'
+import { Draft } from './draft.ts'
 import type { ReaderFiles } from './files.ts'
+import { BEFORE_LEAVING, stash } from './stash.ts'
 
 /** The delay between the last keystroke and the save. */
 const QUIET_MS = 300
@@ -30,7 +31,7 @@ export function useDrafts(files: ReaderFiles, exercise: string, stubs: readonly 
   const saveAll = () => {
     for (const draft of all.value) void draft.save()
   }
-  const leave = (event: BeforeUnloadEvent) => {
+  const leave = (event: Event) => {
     saveAll()
     const atRisk = all.value.filter((draft) => draft.isAtRisk) // `filter`, so that every draft is stashed
     if (atRisk.length > 0) event.preventDefault()
@@ -42,42 +43,18 @@ export function useDrafts(files: ReaderFiles, exercise: string, stubs: readonly 
   onMounted(() => {
     for (const draft of all.value) void draft.open()
     const unwatch = files.watch(exercise, refresh)
-    addEventListener('beforeunload', leave)
+    addEventListener(BEFORE_LEAVING, leave)
     document.addEventListener('visibilitychange', saveAll)
     end = () => {
       unwatch()
-      removeEventListener('beforeunload', leave)
+      removeEventListener(BEFORE_LEAVING, leave)
       document.removeEventListener('visibilitychange', saveAll)
     }
   })
   onBeforeUnmount(() => {
-    saveAll()
-    for (const draft of all.value) void draft.isAtRisk // stashes the text in case the save fails
+    for (const timer of timers.values()) clearTimeout(timer)
+    for (const draft of all.value) void draft.close()
     end()
   })
   return { all, saveAll }
-}
-
-/** Includes the base path, so that two copies of the book on one host use separate keys. */
-const STASH_KEY_PREFIX = `quorum unsaved ${import.meta.env.BASE_URL} `
-
-/** Uses session storage, so that a text cannot appear in another book that is later served on the same port. */
-const stash: UnsavedTextStore = {
-  find(path) {
-    try {
-      const found = sessionStorage.getItem(STASH_KEY_PREFIX + path)
-      return found === null ? undefined : (JSON.parse(found) as Unsaved) // what `put` wrote
-    } catch {
-      return undefined
-    }
-  },
-  put(path, unsaved) {
-    try {
-      if (unsaved === undefined) sessionStorage.removeItem(STASH_KEY_PREFIX + path)
-      else sessionStorage.setItem(STASH_KEY_PREFIX + path, JSON.stringify(unsaved))
-      return true
-    } catch {
-      return false // storage is full or disabled
-    }
-  },
 }
