@@ -3,21 +3,24 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { errorMessage } from '#message-passing/error-message'
 import { Workers } from '#minikv-checks/check.node'
+import { labelOf } from '#minikv-checks/step-order'
 import { check } from '../../chapters/commands/minikv/check.ts'
 import { next } from '../../chapters/commands/minikv/core/next.ts'
 import { solve } from '../../chapters/commands/minikv/core/solve.ts'
-import { findStep, type Step } from '../../chapters/commands/minikv/find-step.ts'
+import { findStep } from '../../chapters/commands/minikv/find-step.ts'
 import { showHarm } from '../../chapters/commands/minikv/harm.ts'
 import { untilInterrupted } from '../../chapters/commands/minikv/interrupt.ts'
 import { currentStep } from '../../chapters/commands/minikv/passes.ts'
 import type { Verdict } from '../../chapters/commands/minikv/print.ts'
-import { startAt } from '../../chapters/commands/minikv/start.ts'
+import { resume } from '../../chapters/commands/minikv/resume.ts'
+import { openTask } from '../../chapters/commands/minikv/start.ts'
 import { root } from '../../chapters/commands/root.ts'
 import type { CheckerMessage, CheckerRequest } from './minikv-checker.ts'
 import type { MinikvCommand, Outcome } from './minikv-state.ts'
 
 interface Job {
-  readonly step: Step
+  /** A checkpoint's ID, or for `resume` a backup's name. */
+  readonly step: string
   /** Limits `solve` to one file. */
   readonly file: string | undefined
   readonly signal: AbortSignal
@@ -27,22 +30,27 @@ interface Job {
 
 /** A command throws an error for the reader if it is rejected. */
 const COMMANDS: Readonly<Record<MinikvCommand, (job: Job, onNotice: (notice: string) => void) => Promise<unknown>>> = {
-  check: (job) => check(root, { ...job, isOurs: false, skipsHarm: true, onOwnPassed: () => post('results') }),
+  check: (job) =>
+    check(root, {
+      ...job,
+      step: findStep(job.step),
+      isOurs: false,
+      skipsHarm: true,
+      onOwnPassed: () => post('results'),
+    }),
   async next({ step, onVerdict, ...options }, onNotice) {
-    const { checkpoint, failed } = await next(root, { ...options, target: step, onNotice })
+    const { checkpoint, failed } = await next(root, { ...options, target: findStep(step), onNotice })
     if (failed === undefined) return
     onVerdict(failed)
-    throw new Error(`You stay at step ${checkpoint.id} until its checks pass.`)
+    throw new Error(`You stay at ${labelOf(checkpoint.id)} until its checks pass.`)
   },
   async solve({ step, file }, onNotice) {
     const { id } = currentStep(root)
-    if (id !== step.id) throw new Error(`You are at ${id} now, not at ${step.id}, so nothing was changed.`)
+    if (id !== step) throw new Error(`You are at ${id} now, not at ${step}, so nothing was changed.`)
     for (const notice of solve(root, file)) onNotice(notice)
   },
-  start(job, onNotice) {
-    startAt(root, job.step, onNotice)
-    return COMMANDS.next(job, onNotice)
-  },
+  start: async ({ step }, onNotice) => openTask(root, findStep(step), onNotice),
+  resume: async ({ step: name }, onNotice) => resume(root, name, onNotice),
 }
 
 function post(message: CheckerMessage): void {
@@ -82,7 +90,7 @@ async function serve(): Promise<void> {
     const request: CheckerRequest = JSON.parse(line)
     if (request === 'cancel') return
     latest = new AbortController()
-    const job = { step: findStep(request.step), file: request.file, signal: latest.signal, workers }
+    const job = { step: request.step, file: request.file, signal: latest.signal, workers }
     jobs = jobs.then(() => respond(request.command, job))
   })
   await once(lines, 'close')

@@ -3,11 +3,13 @@ import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseSync } from 'vite'
 import { errorMessage } from '#message-passing/error-message'
-import { tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
+import type { Task } from '#minikv-checks/tasks/task'
+import { listBackups } from '../../chapters/commands/minikv/backups.ts'
 import { beginningOf } from '../../chapters/commands/minikv/core/begin.ts'
-import { fingerprintsOf, isOutdated } from '../../chapters/commands/minikv/core/given.ts'
+import { adviceOnChangedFiles, fingerprintsOf, isOutdated } from '../../chapters/commands/minikv/core/given.ts'
 import { withLock } from '../../chapters/commands/minikv/core/lock.ts'
-import { isCore, POSITION, type Position, readPosition } from '../../chapters/commands/minikv/core/position.ts'
+import { isCore, POSITION, type Position, readPosition, tasksIn } from '../../chapters/commands/minikv/core/position.ts'
+import { skippableFrom } from '../../chapters/commands/minikv/core/skipping.ts'
 import { restore } from '../../chapters/commands/minikv/core/solve.ts'
 import { type Files, fingerprintOfFiles, MINE, readSources } from '../../chapters/commands/minikv/folder.ts'
 import { fingerprintOfMine } from '../../chapters/commands/minikv/passes.ts'
@@ -17,7 +19,7 @@ import type { CoreState, MinikvState } from './minikv-state.ts'
 import { ReaderFile } from './reader-file.ts'
 
 /** The program at one moment. */
-export interface ProgramState extends Pick<MinikvState, 'core' | 'beginsAt' | 'problem'> {
+export interface ProgramState extends Pick<MinikvState, 'core' | 'beginsAt' | 'skippable' | 'backups' | 'problem'> {
   /** The result of `versionOfProgram`. */
   readonly version: string
   /** The fingerprint that a result has if it is for this code. */
@@ -34,12 +36,13 @@ export function versionOfProgram(root: string, files: string = fingerprintOfMine
 export function readProgram(root: string): ProgramState {
   const sources = readSources(join(root, MINE))
   const files = fingerprintOfFiles(sources)
-  const program = { files, version: versionOfProgram(root, files) }
+  const program = { files, version: versionOfProgram(root, files), backups: listBackups(root) }
   try {
     const position = readPosition(root)
     if (position === undefined) return { ...program, beginsAt: beginningOf(root)?.id }
     if (position.isIncomplete) return { ...program, beginsAt: position.checkpoint.id } // `next` was interrupted
-    return { ...program, core: coreOf(root, position, sources) }
+    const skippable = skippableFrom(root, position).map(({ id }) => id)
+    return { ...program, core: coreOf(root, position, sources), skippable }
   } catch (error) {
     return { ...program, problem: errorMessage(error) }
   }
@@ -84,7 +87,7 @@ class MinikvFile extends ReaderFile {
 
 function coreOf(root: string, position: Position, sources: Files): CoreState {
   const own = ownFiles(position, sources)
-  const tasks = tasksOf(position.checkpoint.id).map(({ file, goal, names: [name] }) => ({
+  const tasks = currentTasks(position).map(({ file, goal, names: [name] }) => ({
     file,
     goal,
     name,
@@ -98,14 +101,19 @@ function coreOf(root: string, position: Position, sources: Files): CoreState {
     fingerprints: fingerprintsOf(sources),
     syntaxError: own.map((file) => findSyntaxError(file, sources.get(file) ?? '')).find(Boolean),
     isOutdated: isOutdated(root, position),
+    changedFiles: adviceOnChangedFiles(root, position),
   }
 }
 
+/** A folder of an earlier release lacks the tasks that were added since. */
+function currentTasks(position: Position): readonly Task[] {
+  return tasksIn(position).filter(({ checkpoint }) => checkpoint === position.checkpoint.id)
+}
+
 function ownFiles(position: Position, sources: Files): readonly string[] {
-  const { checkpoint } = position
   if (!isCore(position))
     return [...new Set(['main.ts', ...sources.keys()])].filter((name) => /^[\w./-]+\.ts$/.test(name))
-  return [...new Set([...tasksOf(checkpoint.id), ...tasksUpTo(checkpoint.id).toReversed()].map(({ file }) => file))]
+  return [...new Set([...currentTasks(position), ...tasksIn(position).toReversed()].map(({ file }) => file))]
 }
 
 function findSyntaxError(file: string, text: string): CoreState['syntaxError'] {

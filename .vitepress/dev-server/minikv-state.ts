@@ -1,5 +1,6 @@
 /** The reader's minikv and the results of its checks under `npm start`. Client and server share this module. */
 import type { Place } from '#minikv-checks/report'
+import type { Backup } from '../../chapters/commands/minikv/backups.ts'
 import type { StepResult } from '../../chapters/commands/minikv/results.ts'
 
 /** A step's latest results, and whether they are for the code that is in the folder now. */
@@ -14,6 +15,10 @@ export interface MinikvState {
   readonly core?: CoreState | undefined
   /** For an untouched program, the checkpoint at which its reader can begin to write the core. */
   readonly beginsAt?: string | undefined
+  /** The checkpoints whose tasks `next` would solve on its way to a later one. */
+  readonly skippable?: readonly string[] | undefined
+  /** The programs that the reader can resume, newest first. */
+  readonly backups?: readonly Backup[] | undefined
   /** Why the reader's checkpoint is unknown, or why the last save was not checked. */
   readonly problem?: string | undefined
 }
@@ -30,6 +35,8 @@ export interface CoreState {
   readonly syntaxError: (Place & { readonly message: string }) | undefined
   /** Whether an update of the book has changed a given file. */
   readonly isOutdated: boolean
+  /** A sentence that names the given files that differ from what was supplied, if any do. */
+  readonly changedFiles: string | undefined
 }
 
 /** A task of the reader's checkpoint. */
@@ -53,9 +60,9 @@ export const minikvEvents = {
 
 /**
  * What a page's buttons do. `next` goes to a step, `start` replaces the program first, and `solve` is rejected unless
- * the reader is at that step.
+ * the reader is at that step. `resume` takes a backup's name in place of a step.
  */
-export const MINIKV_COMMANDS = ['check', 'next', 'solve', 'start'] as const
+export const MINIKV_COMMANDS = ['check', 'next', 'solve', 'start', 'resume'] as const
 
 export type MinikvCommand = (typeof MINIKV_COMMANDS)[number]
 

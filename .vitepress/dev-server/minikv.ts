@@ -3,6 +3,7 @@
  * saves, and runs the commands of their buttons. For a reader who writes the core, it also checks every save.
  */
 import type { IncomingMessage } from 'node:http'
+import querystring from 'node:querystring'
 import type { Plugin } from 'vite'
 import { MINE } from '../../chapters/commands/minikv/folder.ts'
 import { hasHeartbeat } from '../../chapters/commands/minikv/heartbeat.ts'
@@ -76,9 +77,12 @@ export class MinikvRuns {
   async handle(request: IncomingMessage): Promise<readonly [status: number, text: string]> {
     if (!isSameOrigin(request)) return [403, 'only the book’s own pages may run minikv’s commands']
     if (request.method !== 'POST') return [405, 'the method must be POST']
-    const [step = '', name, file] = (request.url ?? '').slice(minikvAddress.length).split('/')
+    const [step = '', name, file] = (request.url ?? '')
+      .slice(minikvAddress.length)
+      .split('/')
+      .map((part) => querystring.unescape(part))
     const command = MINIKV_COMMANDS.find((each) => each === (name || 'check'))
-    if (!IDS.includes(step)) return [404, 'there is no such step']
+    if (command !== 'resume' && !IDS.includes(step)) return [404, 'there is no such checkpoint']
     if (command === undefined) return [404, `the command must be one of ${MINIKV_COMMANDS.join(', ')}`]
     if (this.#isChanging) return [409, 'Another command is changing your program. Try again when it has finished.']
     if (command === 'check') {
@@ -90,7 +94,7 @@ export class MinikvRuns {
     this.#isChanging = true
     const { isDone, text } = await this.#checker.run(command, step, file)
     this.#isChanging = false
-    this.#wasChecked = false // the command has cancelled any run
+    this.#program = { version: '', files: '' } // even with the same files, a run was cancelled, and the backups may differ
     this.follow()
     return [isDone ? 200 : 409, text]
   }
@@ -136,14 +140,14 @@ export class MinikvRuns {
 
   /** Starts the checks of the reader's checkpoint if they are due, unless a terminal's watcher runs them. */
   #refresh(): MinikvState {
-    const { core, beginsAt, problem = this.#problem } = this.#program
+    const { core, beginsAt, skippable, backups, problem = this.#problem } = this.#program
     const results = this.#readResults(core === undefined ? IDS : [core.checkpoint])
     const result = core && results[core.checkpoint]
     const hasVerdict = result?.isCurrent && !result.isUnfinished
     const due = hasVerdict || core?.syntaxError || this.#wasChecked ? undefined : core?.checkpoint
     const isIdle = this.#run === undefined && !this.#isChanging && !this.#isClosed
     if (due !== undefined && isIdle && !hasHeartbeat(this.#root)) void this.#check(due)
-    const state = { results, running: this.#run?.step ?? due, core, beginsAt, problem }
+    const state = { results, running: this.#run?.step ?? due, core, beginsAt, skippable, backups, problem }
     const text = JSON.stringify(state)
     if (text !== this.#published) this.#publish(state)
     this.#published = text

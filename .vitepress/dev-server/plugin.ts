@@ -11,8 +11,11 @@ import { isUnchecked, lastWorkedOn } from '../../chapters/commands/recheck.ts'
 import { readStarters } from '../../chapters/commands/starters.ts'
 import { LiveChecks } from './checks.ts'
 import { refuseOpenServer } from './loopback.ts'
+import { versionOfProgram } from './minikv-program.ts'
 import { ReaderModules } from './reader-modules.ts'
 import { type LiveState, liveEvents } from './state.ts'
+
+const PROGRAM_POLL_MS = 1_000
 
 export function liveChecks(root: string): Plugin[] {
   const modules = new ReaderModules(root)
@@ -28,6 +31,7 @@ export function liveChecks(root: string): Plugin[] {
       const end = new AbortController()
       const live = connect(root, server, { runner, modules, end: end.signal })
       const watcher = watch(root, server, live, exercises)
+      const poller = followMinikv(root, live)
       server.httpServer?.once('listening', () => {
         const { progress } = live.state
         const unchecked = exercises.filter((exercise) => isUnchecked(root, exercise, progress))
@@ -36,6 +40,7 @@ export function liveChecks(root: string): Plugin[] {
       server.httpServer?.once('close', () => {
         end.abort()
         watcher.close()
+        clearInterval(poller)
         void runner.close()
       })
     },
@@ -72,6 +77,16 @@ function connect(
   modules.follow(live.state)
   hot.on(liveEvents.ask, (_content, client) => client.send(liveEvents.state, withModules(live.state)))
   return live
+}
+
+/** minikv's progress follows its folder, which git can change without touching the progress file. */
+function followMinikv(root: string, live: LiveChecks): NodeJS.Timeout {
+  let seen = versionOfProgram(root)
+  return setInterval(() => {
+    const version = versionOfProgram(root)
+    if (version !== seen) live.progressChanged()
+    seen = version
+  }, PROGRAM_POLL_MS).unref()
 }
 
 /** Uses the watcher of `npm run learn`, because Vite's ignores everything under folders such as `node_modules`. */

@@ -1,5 +1,6 @@
 /** Finds how far a returning reader is, and where they continue. */
 
+import { labelOf } from '#minikv-checks/step-order'
 import { type Count, countPassed, minikvProgress } from '../../chapters/commands/chapter-progress.ts'
 import { anchorOf, PROGRESS_KEYS, pageOf, recordOf, unfinishedStep } from '../../chapters/commands/minikv/find-step.ts'
 import type { Progress } from '../../chapters/commands/progress.ts'
@@ -89,8 +90,7 @@ function continuationOfRoute(
   if (page === undefined) return undefined
   const isUnopened = stepsOn(page)[0] === step && recordOf(progress, step) === undefined
   const before = isUnopened ? pageBeforeStage(order, page, here) : undefined
-  if (before === undefined)
-    return { page, hash: `#${anchorOf(step)}`, name: `checkpoint ${step.id}`, title: step.title }
+  if (before === undefined) return { page, hash: `#${anchorOf(step)}`, name: labelOf(step.id), title: step.title }
   const name = before.exercise ?? (isTour(before) ? 'the tour' : `chapter ${step.stage}`)
   return { page: before, hash: '', name, title: before.title }
 }

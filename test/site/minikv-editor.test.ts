@@ -38,9 +38,9 @@ test('a reader starts the weekend, gives a wrong answer, reloads, fixes it and c
   await verdict(page, /Waiting for valid syntax/)
   expect(local.site.read(ELECTION)).toContain('const =')
   await replaceText(page, stub.replaceAll(/throw .*/g, 'for (;;);'))
-  await page.locator('.minikv-report', { hasText: 'endless loop' }).waitFor()
+  await page.locator('.minikv-report', { hasText: 'endless loop' }).first().waitFor()
   await replaceText(page, stub.replaceAll(/throw .*/g, "throw new Error('<b>wrong</b>')"))
-  await page.locator('.minikv-report', { hasText: '<b>wrong</b>' }).waitFor()
+  await page.locator('.minikv-report', { hasText: '<b>wrong</b>' }).first().waitFor()
 
   await page.reload()
   await shows(page, 'wrong')
@@ -58,7 +58,7 @@ test('a reader starts the weekend, gives a wrong answer, reloads, fixes it and c
     const { y = -1, height = 0 } = (await page.locator(selector).boundingBox()) ?? {}
     expect(y >= 0 && y + height <= 768, `${selector} is on the screen`).toBe(true)
   }
-  await press(page, 'Continue to 5a.5')
+  await press(page, 'Begin 5a.5')
   await verdict(page, /5a.5 (?:waits|fails)/)
   expect(await page.locator('.editor').count()).toBe(1)
 }, 240_000)
@@ -75,11 +75,13 @@ test('two tabs and another editor agree, and Start again undoes our solution', a
 
   local.site.write(ELECTION, `// from outside\n${solutionOf('5a.5')}`)
   await shows(page, 'from outside')
-  await press(other, 'Continue to 5a.6')
+  await press(other, 'Begin 5a.6')
   await verdict(page, /5a.6 (?:waits|fails)/)
   await press(page, 'Open a file')
   await press(page, 'raft.ts')
   await page.getByRole('textbox', { name: 'chapters/minikv/raft.ts, read-only' }).waitFor()
+  await press(page, 'election.ts')
+  await page.getByRole('textbox', { name: ELECTION, exact: true }).waitFor()
 }, 240_000)
 
 test('reading ahead, an outdated button, another origin and a save of a given file change nothing', async () => {
@@ -89,8 +91,10 @@ test('reading ahead, an outdated button, another origin and a save of a given fi
   const { address } = local.site
   const post = async (path: string, origin = address) =>
     (await fetch(`${address}/@minikv/${path}`, { method: 'POST', headers: { origin } })).status
-  for (const path of ['5a.5/solve', '5a.5/next', '5a.7/next']) expect(await post(path), path).toBe(409)
-  for (const path of ['5a.6/solve', '1a/start']) expect(await post(path, 'null'), path).toBe(403)
+  for (const path of ['5a.5/solve', '5a.5/next', '5a.7/next', 'missing/resume'])
+    expect(await post(path), path).toBe(409)
+  for (const path of ['5a.6/solve', '1a/start', 'minikv.mine-backup/resume'])
+    expect(await post(path, 'null'), path).toBe(403)
   for (const path of ['9z/next', '5a.6/reset']) expect(await post(path), path).toBe(404)
   for (const name of ['raft.ts', 'follower.ts', '.checkpoint.json']) {
     const request = { method: 'PUT', headers: { origin: address, 'if-match': 'none' }, body: '' }
@@ -111,4 +115,19 @@ test('at a checkpoint with several tasks, our solution replaces only the chosen 
   await page.locator('.minikv-notice', { hasText: 'commit.ts now has' }).waitFor()
   expect(local.site.read('chapters/minikv/commit.ts')).not.toContain('TODO')
   expect(local.site.read('chapters/minikv/follower.ts')).toContain('TODO')
+}, 120_000)
+
+test('at 1,366 × 768, the broken rule and the result are in view, and the code or the report can be enlarged', async () => {
+  const { page } = await open('/05-raft/minikv-repair.html')
+  await press(page, 'Start at 5b.4')
+  await press(page, 'Back up and replace my program')
+  await verdict(page, /5b.4 fails/)
+  await shows(page, 'acceptAppend')
+  const boxOf = async (selector: string) => (await page.locator(selector).boundingBox()) ?? { y: NaN, height: NaN }
+  const result = await boxOf('.minikv-violation dt:text("Actual") + dd')
+  expect(result.y + result.height).toBeLessThanOrEqual(768)
+  for (const [part, selector] of Object.entries({ code: '.editor', report: '.minikv-checks' })) {
+    await press(page, `Enlarge the ${part}`)
+    expect((await boxOf(selector)).height, part).toBeGreaterThan(480)
+  }
 }, 120_000)

@@ -109,10 +109,11 @@ test('the home page offers the exercise that was started last, then the next one
   await expect.poll(() => offer.textContent(), { timeout: 120_000 }).toMatch(/^Continue with 2\.1, /)
   progress({ '1.1': { state: 'failed', passed: 0, failed: 9 }, '2.1': { state: 'passed', passed: 4, failed: 0 } })
   await expect.poll(() => offer.textContent()).toMatch(/^Continue with 2\.6, /)
+  local.site.write('chapters/minikv/main.ts', '// The starter has no progress.\n')
   progress({ '2.1': { state: 'failed', passed: 3, failed: 1 }, 'minikv-1a': { state: 'passed', passed: 4, failed: 0 } })
   await expect
     .poll(() => page.locator('.bar-progress').textContent())
-    .toBe(`3 of ${CHECKPOINTS.filter((step) => !isOptional(step)).length} checkpointsContinue with step 1b.1`)
+    .toBe(`3 of ${CHECKPOINTS.filter((step) => !isOptional(step)).length} checkpointsContinue with checkpoint 1b.1`)
   expect(await offer.getAttribute('href')).toBe('/01-message-passing/minikv.html#step-1b-1')
 })
 

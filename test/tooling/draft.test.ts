@@ -226,6 +226,31 @@ describe('two writers', () => {
     expect((await files.read()).text).toBe('theirs, and more')
   })
 
+  test('an editor that closes during a conflict backs up its text', async () => {
+    const { files, draft } = await openWithConflict()
+    await draft.close()
+    expect(files.kept).toEqual(['mine'])
+    expect(stash.get(path)).toMatchObject({ text: 'mine', isBackedUp: true })
+    expect((await files.read()).text).toBe('theirs')
+  })
+
+  test('if that backup fails too, the stash has the only copy', async () => {
+    const { files, draft } = await openWithConflict()
+    files.failure = 'the server has ended'
+    await draft.close()
+    expect(stash.get(path)).toEqual({ text: 'mine', seen: 'undecided' })
+  })
+
+  test('only a replacement that the reader asked for counts as their edit', async () => {
+    const files = new MemoryFiles()
+    const { draft } = await open(files)
+    await draft.replaceBy(async () => files.write('ours'))
+    expect(draft).toMatchObject({ text: 'ours', source: 'reader' })
+    files.write('theirs')
+    await draft.refresh()
+    expect(draft).toMatchObject({ text: 'theirs', source: 'storage' })
+  })
+
   test('an unresolved conflict survives a reload', async () => {
     const { files, draft } = await openWithConflict()
     expect(draft.isAtRisk).toBe(false)

@@ -6,7 +6,7 @@ import { minutesOnRoute, RATES, readCosts } from '../../.vitepress/estimates.ts'
 import { linesOfCode } from '../../.vitepress/line-counts.ts'
 import { readContents } from '../../.vitepress/navigation.ts'
 import { allPages, pageLinksOf } from '../../.vitepress/theme/contents.ts'
-import { continuationOf, tallyOf } from '../../.vitepress/theme/continuation.ts'
+import { continuationOf, returnToRoute, tallyOf } from '../../.vitepress/theme/continuation.ts'
 import {
   isOnRoute,
   isStage,
@@ -147,13 +147,14 @@ const tallyOfSteps = (...steps: string[]) =>
 test.each([
   // Version 0.4.0 recorded only whole steps.
   ['minikv-1a minikv-1b', tallyOfSteps('1a', '1b'), 'the tour'],
-  ['minikv-1a minikv-1b minikv-2a.1!', tallyOfSteps('1a', '1b'), 'step 2a.1'],
-  ['5.1! minikv-1a minikv-1b!', tallyOfSteps('1a'), 'step 1b.1'],
+  ['minikv-1a minikv-1b minikv-2a.1!', tallyOfSteps('1a', '1b'), 'checkpoint 2a.1'],
+  ['5.1! minikv-1a minikv-1b!', tallyOfSteps('1a'), 'checkpoint 1b.1'],
+  ['minikv-1a 3.7!', tallyOfSteps('1a'), 'checkpoint 1b.1'],
   ['minikv-6c', tallyOfSteps('6c'), 'the tour'],
   ['minikv-7d', tallyOfSteps('7d'), 'the last page'],
   ['minikv-7d minikv-7e!', tallyOfSteps('7d'), 'step 7e'],
   ['minikv-7d minikv-7e', tallyOfSteps('7d'), 'the last page'],
-  ['minikv-1a.1 minikv-1a! minikv-1a.2!', `1 of ${REQUIRED} checkpoints`, 'step 1a.2'],
+  ['minikv-1a.1 minikv-1a! minikv-1a.2!', `1 of ${REQUIRED} checkpoints`, 'checkpoint 1a.2'],
   ['minikv-1a 1.1 5.1', '1 of 9 in chapter 5', '5.2'],
   ['1.1 echo', '1 of 9 challenges', 'unique-ids'],
 ])('after %s, the header says %s and continues with %s', (keys, count, name) => {
@@ -162,9 +163,18 @@ test.each([
   expect(continuationOf(order, progressOf(keys))?.name).toBe(name)
 })
 
+test.each([
+  ['minikv-1a 5.1', 'checkpoint 1b.1'],
+  ['minikv-1a echo', 'checkpoint 1b.1'],
+  ['5.1 minikv-1a', undefined],
+  ['5.1', undefined],
+])('after %s, the header’s second link leads back to %s', (keys, name) => {
+  expect(returnToRoute(order, progressOf(keys))?.name).toBe(name)
+})
+
 test('after a stage, Continue leads through its lessons, its tour and the next opening, and then stays', () => {
   let next = continuationOf(order, progressOf('minikv-3b'))
-  for (const name of ['3.7', '3.8', 'the tour', 'chapter 4', 'step 4a.1', 'step 4a.1']) {
+  for (const name of ['3.7', '3.8', 'the tour', 'chapter 4', 'checkpoint 4a.1', 'checkpoint 4a.1']) {
     expect(next?.name).toBe(name)
     next = continuationOf(order, progressOf('minikv-3b'), next?.page)
   }

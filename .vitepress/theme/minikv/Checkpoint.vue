@@ -17,8 +17,9 @@ import './minikv.css'
 
 const { step } = defineProps<{ readonly step: string }>()
 
-const { state } = useMinikv()
+const { state, rescued } = useMinikv()
 const panel = useTemplateRef<HTMLElement>('panel')
+const end = useTemplateRef<HTMLElement>('end')
 const { opened, open } = useOpenedCheck(panel)
 
 const position = computed(() => state.value?.core?.checkpoint ?? state.value?.beginsAt)
@@ -41,6 +42,12 @@ async function showPlayground(): Promise<void> {
   target?.scrollIntoView({ behavior: 'instant' })
 }
 
+/** Scrolls to the text after the panel, and moves the focus there. */
+function continueReading(): void {
+  end.value?.focus({ preventScroll: true })
+  end.value?.scrollIntoView()
+}
+
 /** The button that had the focus is gone. */
 function focusPanel(): void {
   panel.value?.focus({ preventScroll: true })
@@ -59,13 +66,17 @@ watch(
 
 <template>
   <div ref="panel" class="minikv-checkpoint" :data-step="step" tabindex="-1">
-    <Workspace v-if="state?.core?.checkpoint === step" :state="state" :core="state.core" @watch="open" @play="showPlayground" />
-    <OtherCheckpoint v-else-if="state && position" :step="step" :position="position" :state="state" @begin="focusPanel" />
-    <div v-else-if="state" class="your-turn"><Results :step="step" :state="state" @watch="open" /></div>
+    <Workspace v-if="state?.core?.checkpoint === step" :state="state" :core="state.core" @watch="open" @play="showPlayground" @continue="continueReading" />
+    <template v-else-if="state">
+      <div v-if="!position" class="your-turn"><Results :step="step" :state="state" @watch="open" /></div>
+      <OtherCheckpoint v-if="position || sections.withTask.includes(step)" :step="step" :state="state" @begin="focusPanel" />
+    </template>
+    <p v-if="rescued?.step === step" class="minikv-card checks-warning" role="alert">Your last edits here could not be saved to the program. They are in {{ rescued.backup }}, and among that file’s earlier versions.</p>
     <template v-if="opened">
       <MinikvPlayground :key="opened" :step="step" :check="opened" />
       <button type="button" class="minikv-button" @click="open()">Close the playground</button>
     </template>
     <MinikvPlayground v-else-if="addsPlayground" :step="step" />
+    <div ref="end" class="minikv-end" tabindex="-1"></div>
   </div>
 </template>

@@ -9,11 +9,14 @@ import Editor from '../editor/Editor.vue'
 import style from '../editor/editor.css?inline'
 import type { ReaderFiles } from '../editor/files.ts'
 import { MINIKV, type SourcePosition } from '../editor/source-files.ts'
+import { useOutsideClick } from '../editor/use-outside-click.ts'
 import { FOLDER, useMinikv } from './use-minikv.ts'
 
 const { core } = defineProps<{ readonly core: CoreState; readonly requested: SourcePosition | undefined }>()
 const emit = defineEmits<(event: 'open', target: SourcePosition) => void>()
 
+const minikv = useMinikv()
+const editor = useTemplateRef<InstanceType<typeof Editor>>('editor')
 const given = computed(() => Object.keys(core.fingerprints).filter((name) => !core.own.includes(name)))
 const groups = computed(() =>
   Object.entries({ 'Your files': core.own.toSorted(), 'Given, read-only': ['CONTRACTS.md', ...given.value] }),
@@ -30,6 +33,9 @@ const stubs = computed(() =>
 
 const files: ReaderFiles = {
   ...diskFiles,
+  onBackedUp(backup) {
+    minikv.rescued.value = { step: core.checkpoint, backup }
+  },
   watch: (_exercise, changed) =>
     watch(
       () => core.fingerprints,
@@ -47,14 +53,33 @@ async function saveEdits(): Promise<string | undefined> {
   await Promise.all(drafts.map((draft) => draft.save()))
   return drafts.find(({ isOpen, isStored }) => isOpen && !isStored)?.path
 }
-const minikv = useMinikv()
 minikv.saveEdits = saveEdits
 onBeforeUnmount(() => {
   if (minikv.saveEdits === saveEdits) minikv.saveEdits = undefined
 })
 
+/** Compares the file that is shown with ours. Rejects with a message for the reader. */
+async function compareWithOurs(): Promise<void> {
+  const draft = editor.value?.draft()
+  if (draft === undefined) return
+  const text = await minikv.fetchOurs(core.checkpoint, draft.path.slice(FOLDER.length))
+  if (editor.value?.draft() === draft) editor.value.compare({ name: 'ours', text })
+}
+
+/** Shows a file, and runs a command that replaces it, as one step of the undo history. */
+async function replaceBy(file: string, command: () => Promise<void>): Promise<void> {
+  await editor.value?.focusFile(FOLDER + file)
+  const draft = editor.value?.draft()
+  await (draft === undefined ? command() : draft.replaceBy(command))
+}
+
+defineExpose({ compareWithOurs, replaceBy })
+
 const menuButton = useTemplateRef<HTMLElement>('menuButton')
 const isMenuOpen = ref(false)
+useOutsideClick(useTemplateRef<HTMLElement>('menu'), () => {
+  isMenuOpen.value = false
+})
 function closeMenu(): void {
   isMenuOpen.value = false
   menuButton.value?.focus()
@@ -67,8 +92,8 @@ function openFile(name: string): void {
 
 <template>
   <component :is="'style'">{{ style }}</component>
-  <Editor :key="editorKey" :exercise="MINIKV" :files="files" :stubs="stubs" :requested="requested" :settled="settled" :tab-count="Math.max(1, core.tasks.length)" @pointerdown="isMenuOpen = false">
-    <div @keydown.esc="closeMenu" @pointerdown.stop>
+  <Editor ref="editor" :key="editorKey" :exercise="MINIKV" :files="files" :stubs="stubs" :requested="requested" :settled="settled" :tab-count="Math.max(1, core.tasks.length)">
+    <div ref="menu" @keydown.esc="closeMenu">
       <button ref="menuButton" type="button" class="editor-action" :aria-expanded="isMenuOpen" @click="isMenuOpen = !isMenuOpen">Open a file</button>
       <div v-if="isMenuOpen" class="minikv-files">
         <div v-for="[title, names] in groups" :key="title" role="group" :aria-label="title">
@@ -77,5 +102,6 @@ function openFile(name: string): void {
         </div>
       </div>
     </div>
+    <template #footer><slot></slot></template>
   </Editor>
 </template>

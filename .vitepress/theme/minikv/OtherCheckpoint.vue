@@ -1,57 +1,66 @@
 <script setup lang="ts">
-/** The panel of a checkpoint that the reader is not at. It begins that checkpoint, or leads back to the reader's. */
+/** The panel of a checkpoint that the reader is not at. It takes their program there, or else offers ours. */
 import { computed, ref, watch } from 'vue'
-import { isBefore } from '#minikv-checks/step-order'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
-import type { MinikvState } from '../../dev-server/minikv-state.ts'
-import { headlineOf } from './headline.ts'
+import type { MinikvState, Outcome } from '../../dev-server/minikv-state.ts'
+import Backups from './Backups.vue'
+import SwitchButton from './SwitchButton.vue'
 import { data as sections } from './sections.data.ts'
 import { FOLDER, linkToStep, useMinikv } from './use-minikv.ts'
+import { beginLabel, wayTo } from './way-to.ts'
 
-const { step, position, state } = defineProps<{
-  readonly step: string
-  /** The reader's checkpoint, or the one at which they can begin. */
-  readonly position: string
-  readonly state: MinikvState
-}>()
+const { step, state } = defineProps<{ readonly step: string; readonly state: MinikvState }>()
 const emit = defineEmits<(event: 'begin') => void>()
 
 const minikv = useMinikv()
+const way = computed(() => wayTo(step, state, sections.withTask))
 const isBeginning = ref(false)
 const rejection = ref('')
 watch(
-  () => position,
+  () => state.core?.checkpoint ?? state.beginsAt,
   () => {
     rejection.value = ''
   },
 )
 
-const isBehind = computed(() => isBefore(step, position))
-/** The first task that the reader has to finish before this checkpoint. */
-const openTask = computed(() => {
-  const hasPassed = state.core !== undefined && headlineOf(position, state).tone === 'passed'
-  return sections.withTask.find((id) => isBefore(id, step) && (id === position ? !hasPassed : isBefore(position, id)))
-})
+function onBegin(): void {
+  emit('begin')
+  history.replaceState(history.state, '', linkToStep(step)) // so that a reload returns to this checkpoint
+}
+
+function onEnded({ isDone, text }: Outcome): void {
+  isBeginning.value = false
+  rejection.value = isDone ? '' : text
+}
 
 async function begin(): Promise<void> {
   if (minikv.isBusy.value) return
-  emit('begin')
-  history.replaceState(history.state, '', linkToStep(step)) // so that a reload returns to this checkpoint
+  onBegin()
   isBeginning.value = true
-  const { isDone, text } = await minikv.change('next', step)
-  isBeginning.value = false
-  rejection.value = isDone ? '' : text
+  onEnded(await minikv.change('next', step))
 }
 </script>
 
 <template>
   <div class="minikv-card">
-    <p v-if="isBehind">Your program is past this checkpoint. You are at <a :href="linkToStep(position)">{{ position }} {{ findStep(position).title }}</a>.</p>
-    <p v-else-if="openTask">You are reading ahead. Your next task is <a :href="linkToStep(openTask)">{{ openTask }} {{ findStep(openTask).title }}</a>.</p>
+    <template v-if="way.kind === 'open'">
+      <button type="button" class="minikv-button" :class="{ 'is-main': way.skipped.length === 0 }" :aria-disabled="minikv.isBusy.value" @click="begin">{{ isBeginning ? `Beginning ${step}…` : beginLabel(step, way.skipped) }}</button>
+      <p>
+        This brings <code>{{ FOLDER }}</code> to this checkpoint{{ sections.withTask.includes(step) ? ', and opens your task in the editor' : '' }}.
+        <template v-if="way.skipped[0]">You get our solution for what you skip. To write it, go to <a :href="linkToStep(way.skipped[0])">{{ way.skipped[0] }}</a>.</template>
+        In a terminal: <code>npm run minikv next {{ step }}</code>
+      </p>
+    </template>
     <template v-else>
-      <button type="button" class="minikv-button is-main" :aria-disabled="minikv.isBusy.value" @click="begin">{{ isBeginning ? `Beginning ${step}…` : `Begin ${step}` }}</button>
-      <p>This brings <code>{{ FOLDER }}</code> to this checkpoint{{ sections.withTask.includes(step) ? ', and opens your task in the editor' : '' }}. In a terminal: <code>npm run minikv next {{ step }}</code></p>
+      <p>
+        <template v-if="way.kind === 'behind'">Your program is past this checkpoint. You are at <a :href="linkToStep(way.position)">{{ way.position }} {{ findStep(way.position).title }}</a>.</template>
+        <template v-else-if="way.kind === 'ahead'">You are reading ahead. Your next task is <a :href="linkToStep(way.nextTask)">{{ way.nextTask }} {{ findStep(way.nextTask).title }}</a>.</template>
+        <template v-else>You can also write only the core, in this page.</template>
+        <small>Starting here backs up your program, and supplies ours.</small>
+      </p>
+      <SwitchButton command="start" :target="step" :label="`Start ${way.kind === 'behind' ? 'again ' : ''}at ${step}`" :on-ended="onEnded" @begin="onBegin" />
     </template>
     <p v-if="rejection" class="checks-warning" role="alert">{{ rejection }}</p>
+    <Backups v-if="way.kind !== 'open' || !state.core" />
   </div>
 </template>

@@ -1,44 +1,64 @@
 <script setup lang="ts">
-/** The reader's checkpoint: the editor, the verdict, and the way to the next checkpoint. */
-import { useRouter } from 'vitepress'
-import { computed, defineAsyncComponent, nextTick, provide, ref, shallowRef, watch } from 'vue'
+/** The reader's checkpoint: the editor, the verdict, and help for a reader who is stuck. */
+import { computed, defineAsyncComponent, provide, ref, shallowRef, useTemplateRef, watch } from 'vue'
+import { errorMessage } from '#message-passing/error-message'
 import { modeOf } from '#minikv-checks/playground/protocol'
 import { findStep, isOptional, stepAfter } from '../../../chapters/commands/minikv/find-step.ts'
 import type { CoreState, MinikvState } from '../../dev-server/minikv-state.ts'
 import { openSourceKey } from '../components/failure-links.ts'
 import type { SourcePosition } from '../editor/source-files.ts'
+import Backups from './Backups.vue'
 import { headlineOf } from './headline.ts'
 import Results from './Results.vue'
+import SizeButtons from './SizeButtons.vue'
 import { data as sections } from './sections.data.ts'
-import { linkToStep, useMinikv } from './use-minikv.ts'
+import { useMinikv } from './use-minikv.ts'
 
 const { state, core } = defineProps<{ readonly state: MinikvState; readonly core: CoreState }>()
-const emit = defineEmits<{ watch: [replayFile: string]; play: [] }>()
+const emit = defineEmits<{ watch: [replayFile: string]; play: []; continue: [] }>()
 
 const step = findStep(core.checkpoint)
 const next = stepAfter(step)
-const isPlumbing = core.tasks.length === 0 && !isOptional(step)
+const isPlumbing = computed(() => core.tasks.length === 0 && !isOptional(step))
 const hasPlayground = sections.playgrounds[step.id] !== undefined
 const minikv = useMinikv()
 const { isBusy, notice } = minikv
-const router = useRouter()
+const editor = useTemplateRef<InstanceType<typeof MinikvEditor>>('editor')
+const enlarged = ref<'code' | 'report'>()
 const requested = shallowRef<SourcePosition>()
 const rejection = ref('')
 const tone = computed(() => headlineOf(step.id, state).tone)
-/** A playground in the text comes before the next checkpoint, so its button leads until it is pressed. */
-const isPlaygroundDue = ref(hasPlayground)
+const untouched = computed(() => core.tasks.filter(({ isUntouched }) => isUntouched))
 
 /** With several tasks, the reader may have finished some, so they choose the file to replace. */
 const isChoosingFile = ref(false)
 
 function useOurSolution(): void {
-  if (core.tasks.length === 1) void change('solve', step.id)
+  const [task] = core.tasks
+  if (task !== undefined && core.tasks.length === 1) void solve(task.file)
   else isChoosingFile.value = !isChoosingFile.value
 }
 
-function play(): void {
-  isPlaygroundDue.value = false
-  emit('play')
+async function solve(file: string): Promise<void> {
+  if (isBusy.value) return
+  isChoosingFile.value = false
+  if (editor.value === null) return change('solve', file)
+  await editor.value.replaceBy(file, () => change('solve', file))
+  if (rejection.value === '' && notice.value !== undefined)
+    notice.value = {
+      ...notice.value,
+      text: `To get your code back, undo in the editor (Ctrl+Z or Cmd+Z).\n${notice.value.text}`,
+    }
+}
+
+async function compareWithOurs(): Promise<void> {
+  rejection.value = ''
+  if (enlarged.value === 'report') enlarged.value = undefined
+  try {
+    await editor.value?.compareWithOurs()
+  } catch (error) {
+    rejection.value = errorMessage(error)
+  }
 }
 
 function showTask(file: string): void {
@@ -59,12 +79,9 @@ watch(
   { flush: 'sync' },
 )
 
-async function change(command: 'next' | 'solve', id: string, file?: string): Promise<void> {
-  isChoosingFile.value = false
-  const { isDone, text } = await minikv.change(command, id, file)
+async function change(command: 'next' | 'solve', file?: string): Promise<void> {
+  const { isDone, text } = await minikv.change(command, step.id, file)
   rejection.value = isDone ? '' : text
-  await nextTick()
-  if (isDone && id !== step.id) await router.go(linkToStep(id))
 }
 </script>
 
@@ -74,31 +91,38 @@ const MinikvEditor = defineAsyncComponent(() => import('./MinikvEditor.vue'))
 </script>
 
 <template>
-  <div class="your-turn minikv-workspace">
-    <div v-if="core.own.length > 0" class="editor-place"><MinikvEditor :core="core" :requested="requested" @open="open" /></div>
+  <div class="your-turn minikv-workspace" :data-enlarged="enlarged">
+    <div v-if="core.own.length > 0" class="editor-place">
+      <MinikvEditor ref="editor" :core="core" :requested="requested" @open="open"><SizeButtons v-model="enlarged" /></MinikvEditor>
+    </div>
     <Results :step="step.id" :state="state" @watch="emit('watch', $event)">
       <template #actions>
-        <button v-if="core.tasks.length > 0 && tone !== 'passed'" type="button" class="checks-link" title="Backs up your file, and replaces it with ours" :aria-disabled="isBusy" :aria-expanded="core.tasks.length > 1 ? isChoosingFile : undefined" @click="useOurSolution">Use our solution</button>
+        <button v-if="editor && !isPlumbing" type="button" class="checks-link" title="Shows how our file differs, and changes nothing" @click="compareWithOurs">Compare with ours</button>
+        <button v-if="core.tasks.length > 0 && tone !== 'passed'" type="button" class="checks-link" title="Backs up your file, and replaces all of it with ours. You can undo that." :aria-disabled="isBusy" :aria-expanded="core.tasks.length > 1 ? isChoosingFile : undefined" @click="useOurSolution">Use our solution</button>
       </template>
       <p v-if="isChoosingFile && tone !== 'passed'" class="minikv-onward">
-        <button v-for="{ file } in core.tasks" :key="file" type="button" class="minikv-button" :aria-disabled="isBusy" @click="change('solve', step.id, file)">Use our {{ file }}</button>
+        <button v-for="{ file } in core.tasks" :key="file" type="button" class="minikv-button" :aria-disabled="isBusy" @click="solve(file)">Use our {{ file }}</button>
       </p>
       <p v-if="rejection" class="checks-warning" role="alert">{{ rejection }}</p>
-      <p v-if="core.isOutdated" class="checks-warning">An update of the book has changed the given files. <button type="button" class="checks-link" :aria-disabled="isBusy" @click="change('next', step.id)">Refresh them</button></p>
+      <p v-if="core.isOutdated" class="checks-warning">An update of the book has changed the given files. <button type="button" class="checks-link" :aria-disabled="isBusy" @click="change('next')">Refresh them</button></p>
+      <p v-if="core.changedFiles && tone === 'failed'" class="checks-warning">{{ core.changedFiles }}</p>
       <template v-if="tone === 'passed' || (isPlumbing && tone !== 'failed')">
         <p v-if="isPlumbing">This checkpoint’s code is given, so you have nothing to write.</p>
         <p class="minikv-onward">
-          <button v-if="next?.page === step.page" type="button" class="minikv-button" :class="{ 'is-main': !isPlaygroundDue }" :aria-disabled="isBusy" @click="change('next', next.id)">Continue to {{ next.id }}</button>
-          <button v-if="hasPlayground || !isPlumbing" type="button" class="minikv-button" :class="{ 'is-main': isPlaygroundDue }" @click="play">{{ modeOf(step.id) === 'cluster' ? 'Watch your cluster' : 'Try your program' }}</button>
+          <button type="button" class="minikv-button is-main" @click="emit('continue')">Continue reading</button>
+          <button v-if="hasPlayground || !isPlumbing" type="button" class="minikv-button" @click="emit('play')">{{ modeOf(step.id) === 'cluster' ? 'Watch your cluster' : 'Try your program' }}</button>
         </p>
         <p v-if="next?.page !== step.page">That was this page’s last checkpoint. Read on, and follow <em>Next</em> at the end of the page.</p>
       </template>
-      <template v-else>
-        <p v-for="{ file, goal } in core.tasks.filter(({ isUntouched }) => isUntouched)" :key="file"><template v-if="core.tasks.length > 1"><code>{{ file }}</code>: </template><strong>{{ goal }}</strong> <button type="button" class="checks-link" @click="showTask(file)">Read the task</button></p>
-        <p v-if="tone === 'failed' && core.tasks.length > 0 && core.tasks.every(({ isUntouched }) => isUntouched)">You haven’t changed anything yet. This is the failure to fix:</p>
+      <p v-else-if="tone === 'failed' && untouched.length > 0 && untouched.length === core.tasks.length">You haven’t changed anything yet. This is the failure to fix:</p>
+      <template #after>
+        <p v-for="{ file, goal } in tone === 'passed' ? [] : untouched" :key="file"><template v-if="core.tasks.length > 1"><code>{{ file }}</code>: </template><strong>{{ goal }}</strong> <button type="button" class="checks-link" @click="showTask(file)">Read the task</button></p>
+        <p v-if="notice?.step === step.id && notice.text" class="minikv-notice" role="status">{{ notice.text }}</p>
       </template>
-      <p v-if="notice?.step === step.id && notice.text" class="minikv-notice" role="status">{{ notice.text }}</p>
     </Results>
   </div>
-  <p class="minikv-card minikv-pinned-note">You are at {{ step.id }}. Your code and its checks are on the right.</p>
+  <div class="minikv-card minikv-here">
+    <p class="minikv-pinned-note">You are at {{ step.id }}. Your code and its checks are on the right.</p>
+    <Backups />
+  </div>
 </template>

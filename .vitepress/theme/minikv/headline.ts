@@ -1,5 +1,6 @@
 /** The headline of a step's panel of results. */
 import { isCheckOf } from '#minikv-checks/report'
+import { capitalLabelOf } from '#minikv-checks/step-order'
 import type { MinikvState } from '../../dev-server/minikv-state.ts'
 
 export interface Headline {
@@ -13,13 +14,13 @@ export function headlineOf(step: string, { results, running, core }: MinikvState
   const result = results[step]
   const failed = result?.checks.find(({ state }) => state === 'failed')
   if (result?.isCurrent && result.isUnfinished)
-    return { tone: 'passed', text: `The checks of step ${step} pass; rechecking earlier steps` }
+    return { tone: 'passed', text: `${capitalLabelOf(step)} passes; rechecking earlier ones` }
   if (running === step) return { tone: 'running', text: 'Running' }
   if (core?.syntaxError) return { tone: 'fresh', text: 'Waiting for valid syntax' }
   if (result === undefined) return { tone: 'fresh', text: 'Not checked yet' }
   if (!result.isCurrent) return { tone: 'fresh', text: `${failed ? 'Failed' : 'Passed'} before your last change` }
-  if (failed === undefined) return { tone: 'passed', text: `Step ${step} passes` }
-  if (failed.failure?.isUnwritten) return { tone: 'begun', text: `Step ${step} waits for your code` }
+  if (failed === undefined) return { tone: 'passed', text: `${capitalLabelOf(step)} passes` }
+  if (failed.failure?.isUnwritten) return { tone: 'begun', text: `${capitalLabelOf(step)} waits for your code` }
   const id = failed.checkpoint ?? failed.step
-  return { tone: 'failed', text: isCheckOf(failed, step) ? `Step ${id} fails` : `Step ${id}, an earlier step, fails` }
+  return { tone: 'failed', text: `${capitalLabelOf(id)}${isCheckOf(failed, step) ? '' : ', an earlier one,'} fails` }
 }

@@ -23,6 +23,8 @@ export class MinikvClient {
   readonly isBusy: Ref<boolean> = ref(false)
   /** What the last such command has reported, such as the name of a backup. */
   readonly notice: ShallowRef<{ readonly step: string; readonly text: string } | undefined> = shallowRef()
+  /** The backup of edits that could not be saved before the editor of that step closed. */
+  readonly rescued: ShallowRef<{ readonly step: string; readonly backup: string } | undefined> = shallowRef()
   /** Set by the open editor. It saves all edits, and resolves with the path of a file that could not be saved. */
   saveEdits: (() => Promise<string | undefined>) | undefined
 
@@ -45,14 +47,23 @@ export class MinikvClient {
   async change(command: Exclude<MinikvCommand, 'check'>, step: string, file?: string): Promise<Outcome> {
     if (this.isBusy.value) return { isDone: false, text: '' }
     this.isBusy.value = true
-    const outcome = await this.#post([step, command, file ?? []].flat().join('/'))
+    const outcome = await this.#post([step, command, file ?? []].flat().map(encodeURIComponent).join('/'))
     if (outcome.isDone) await this.#nextState() // the state travels on another connection than the response
     this.isBusy.value = false
-    if (outcome.isDone) this.notice.value = { step, text: outcome.text }
+    if (outcome.isDone) this.notice.value = { step: this.state.value?.core?.checkpoint ?? step, text: outcome.text }
     return outcome
   }
 
+  /** Returns our version of a file after a checkpoint. Rejects with a message for the reader. */
+  async fetchOurs(step: string, file: string): Promise<string> {
+    const response = await fetch(withBase(`/minikv-files/${step}/${file}.txt`)).catch(() => undefined)
+    if (response === undefined) throw new Error(STOPPED)
+    if (!response.headers.get('content-type')?.startsWith('text/plain')) throw new Error(`Our program has no ${file}.`)
+    return response.text()
+  }
+
   #nextState(): Promise<void> {
+    if (this.state.value?.problem === STOPPED) return Promise.resolve()
     import.meta.hot?.send(minikvEvents.ask)
     return new Promise((resolve) => watch(this.state, () => resolve(), { once: true }))
   }

@@ -1,5 +1,6 @@
 /** The local site reads and writes only exercise files, only for its own pages, and never overwrites unseen changes. */
 import {
+  chmodSync,
   existsSync,
   linkSync,
   mkdirSync,
@@ -56,6 +57,12 @@ describe('a file', () => {
     writeFileSync(path, 'theirs\n')
     expect(box.replace(version, 'mine\n').text).toBe('theirs\n')
     expect(readFileSync(path, 'utf8')).toBe('theirs\n')
+  })
+
+  test('keeps the permissions that the umask would clear', () => {
+    chmodSync(path, 0o666)
+    write('mine\n')
+    expect(statSync(path).mode & 0o777).toBe(0o666)
   })
 
   test('keeps its hard links, and no temporary file is left', () => {

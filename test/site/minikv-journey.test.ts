@@ -1,0 +1,103 @@
+/** A reader strays from the route and returns, under `npm start`. The tests continue one another's work. */
+import type { Page } from 'playwright-core'
+import { expect, test } from 'vitest'
+import { readPosition } from '../../chapters/commands/minikv/core/position.ts'
+import { programAfter } from '../../chapters/commands/minikv/program.ts'
+import { root } from '../../chapters/commands/root.ts'
+import { violations } from './axe.ts'
+import { inBrowser } from './in-browser.ts'
+import { press, replaceText, verdict } from './minikv-writer.ts'
+import { serveSite } from './served-site.ts'
+
+const local = inBrowser(() => serveSite())
+const CHANNEL = 'chapters/minikv/channel.ts'
+const STAGE_1 = '/01-message-passing/minikv.html'
+const CONFIRM = 'Back up and replace my program'
+const answerTo = (id: string) => `export const author = 'me'\n${programAfter(root, id).get('channel.ts')}`
+const position = () => readPosition(local.site.root)?.checkpoint.id
+const headerSays = (page: Page, text: string) => page.locator('.bar-progress', { hasText: text }).waitFor()
+
+async function open(path: string): Promise<Page> {
+  const { page } = await local.open({ viewport: { width: 1366, height: 768 }, reducedMotion: 'reduce' })
+  page.setDefaultTimeout(90_000)
+  await page.goto(local.site.address + path)
+  return page
+}
+
+test('a reader writes two tasks of stage 1, tries the weekend, returns and continues', async () => {
+  const page = await open(STAGE_1)
+  for (const id of ['1b.1', '1b.2']) {
+    await press(page, `Begin ${id}`)
+    await verdict(page, RegExp(`${id} (?:waits|fails)`))
+    await replaceText(page, answerTo(id))
+    await verdict(page, RegExp(`${id} passes$`))
+    await press(page, 'Continue reading')
+    const after = await page.locator(`.minikv-checkpoint[data-step="${id}"] + *`).boundingBox()
+    expect(after?.y, 'the text after the panel is at the top').toSatisfy((y) => y > 50 && y < 200)
+    expect(position()).toBe(id)
+  }
+  await headerSays(page, '2 written, 3 given')
+
+  await page.goto(`${local.site.address}/weekend.html`)
+  await page.getByRole('button', { name: 'Start at 5a.4' }).dblclick()
+  await press(page, CONFIRM)
+  await page.getByText('You are set up').waitFor()
+  await page.locator('.rail-chapter', { hasText: 'Networking' }).getByText('given').waitFor()
+  await page.locator('.minikv-card a').click()
+  await verdict(page, /5a.4 waits/)
+  expect(local.site.read(CHANNEL)).not.toContain('author')
+
+  await page.locator('.minikv-here').getByText('Your backups (1)').click()
+  await press(page, 'Resume 1b.2')
+  expect(await violations(page, { within: '.minikv-here' })).toEqual([])
+  await press(page, CONFIRM)
+  await verdict(page, /1b.2 passes$/)
+  await headerSays(page, '2 written, 3 given')
+
+  await page.goto(`${local.site.address}/02-serialization/minikv.html`)
+  await press(page, 'Begin 2a.1')
+  await verdict(page, /2a.1/)
+  expect(local.site.read(CHANNEL)).toBe(answerTo('1b.2'))
+}, 240_000)
+
+test('a reader repeats a task, compares their attempt with ours, takes ours and undoes that', async () => {
+  const page = await open(STAGE_1)
+  await press(page, 'Start again at 1b.1')
+  await press(page, CONFIRM)
+  await verdict(page, /1b.1 waits/)
+  const attempt = `// <b>attempt</b>\n${local.site.read(CHANNEL)}`
+  const difference = page.locator('.cm-deletedLine', { hasText: '<b>attempt</b>' })
+  await replaceText(page, attempt)
+  await press(page, 'Compare with ours')
+  await difference.waitFor()
+  expect(await violations(page, { within: '.minikv-workspace' })).toEqual([])
+
+  await press(page, 'Use our solution')
+  await verdict(page, /1b.1 pass/)
+  await page.getByText('To get your code back').waitFor()
+  await page.keyboard.press('Control+z')
+  await verdict(page, /1b.1 waits/)
+  expect(local.site.read(CHANNEL)).toBe(attempt)
+
+  await page.locator('.editor-own summary').click()
+  await press(page, /^Compare with the version of/)
+  await difference.waitFor()
+  await page.locator('.editor-own summary').click()
+  await page.locator('h1').click()
+  expect(await page.locator('.editor-own[open]').count()).toBe(0)
+}, 120_000)
+
+test('a tab with unsaved text asks before it closes, and backs the text up when another tab switches', async () => {
+  const page = await open(STAGE_1)
+  await page.route('**/@files/**', (route) => (route.request().method() === 'PUT' ? route.abort() : route.continue()))
+  await replaceText(page, '// evening work')
+  await page.getByText('your code is not saved').waitFor()
+  const question = page.waitForEvent('dialog')
+  await page.close({ runBeforeUnload: true })
+  await (await question).dismiss()
+
+  const { address } = local.site
+  await fetch(`${address}/@minikv/1a.1/start`, { method: 'POST', headers: { origin: address } })
+  const notice = await page.getByText('Your last edits here').innerText()
+  expect(local.site.read(/chapters[^,]+/.exec(notice)?.[0] ?? '')).toBe('// evening work')
+}, 120_000)
