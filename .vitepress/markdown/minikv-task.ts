@@ -47,11 +47,11 @@ function markdownOf(task: Task, hint: string): string {
 function clausesReplacedBy({ checkpoint, file }: Task): readonly Clause[] {
   return TASKS.filter((task) => task.file === file)
     .flatMap(({ clauses }) => clauses)
-    .filter((clause) => typeof clause !== 'string' && clause.until === checkpoint)
+    .filter((clause) => clause.until === checkpoint)
 }
 
 function listOf(clauses: readonly Clause[]): string {
-  return clauses.map((clause) => `- ${typeof clause === 'string' ? clause : clause.text}`).join('\n')
+  return clauses.map((clause) => `- ${clause.text}`).join('\n')
 }
 
 /** The Markdown plugin. */

@@ -147,7 +147,7 @@ export async function withProgram<T>(
     const { isCore, position = options.step, release } = options
     const listed = [...(await workers.ready()), ...(isCore ? directChecks(position, release) : [])]
     signal?.throwIfAborted()
-    const core = isCore && 'file' in main ? new Core(folder, main.file, position) : undefined
+    const core = isCore && 'file' in main ? new Core(folder, main.file, position, release) : undefined
     return await use({ folder, listed, core, programs: { 'main.ts': main, 'channel.ts': channel } })
   } catch (error) {
     throw signal?.aborted ? signal.reason : error

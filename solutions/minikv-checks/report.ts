@@ -7,6 +7,24 @@ export interface Place {
   readonly line: number
 }
 
+/** What a direct check has found. Its texts are not wrapped, and may contain the program's own values. */
+export interface Violation {
+  /** Such as `acceptAppend in follower.ts`. */
+  readonly subject: string
+  /** The name of the broken clause. An exception or an endless loop may have none. */
+  readonly clause?: string
+  /** The clause's text, with code in backticks, or else the task's goal. */
+  readonly rule: string
+  /** Empty if it is unknown. */
+  readonly input: string
+  readonly actual: string
+  readonly expected: string
+  /** What would go wrong in a running service. */
+  readonly reason: string
+  /** The path and anchor of the text that explains the rule. */
+  readonly lesson: string
+}
+
 /** Why a check failed. */
 export interface Failure {
   /** The promise that broke, what was observed, and the events before it. It has no absolute path and no real time. */
@@ -22,8 +40,16 @@ export interface Failure {
   /** Whether the playground can repeat the run, by the name of `replayFile`. */
   readonly canPlay?: boolean
   readonly place?: Place
-  /** The part of `text` in which a direct check explains a scenario's failure. */
+  /** If the program caught an exception from `place`: the nearest lines of its stack, the innermost first. */
+  readonly stack?: readonly Place[]
+  /** The path and anchor of the paragraph to which a scenario's failure links. */
+  readonly lesson?: string
+  /** What the direct check of `task` has found, even if a scenario failed first. */
+  readonly violation?: Violation
+  /** `violation` as text. `text` begins with it. */
   readonly finding?: string
+  /** After a scenario's failure: the tasks in other files whose direct checks fail too. */
+  readonly otherTasks?: readonly NonNullable<Failure['task']>[]
   /** Whether the program did not compile, or imports what it may not. */
   readonly isLoadError?: boolean
   /** With `isCore`: the task whose rule broke, which may be an earlier one. `place` is then in its file. */

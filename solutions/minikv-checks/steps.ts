@@ -139,3 +139,16 @@ export const STEP_DECLARATIONS: Readonly<Record<StepId, StepDeclaration>> = DECL
 
 /** The steps, in order. */
 export const STEP_IDS = Object.keys(DECLARED) as readonly StepId[] // a constant has no other keys
+
+/** Each step's heading, followed by those of its checkpoints. */
+export const HEADINGS: readonly (Heading & { readonly id: string })[] = STEP_IDS.flatMap((id) => {
+  const { checkpoints = [], ...heading } = STEP_DECLARATIONS[id]
+  const own = checkpoints.map((each) => (typeof each === 'string' ? { title: each } : each))
+  return [{ id, ...heading }, ...own.map((each, at) => ({ id: `${id}.${at + 1}`, ...each }))]
+})
+
+/** Returns the page on which a step or checkpoint begins, in the form of `Heading.page`. */
+export function pageOf(id: string): string {
+  const at = HEADINGS.findIndex((each) => each.id === id)
+  return HEADINGS.slice(0, at + 1).findLast(({ page }) => page !== undefined)?.page ?? ''
+}

@@ -15,8 +15,7 @@ const supervisor = contractsOf<typeof Supervisor>('supervisor.ts')
 
 /** The checks of the mailbox, and of the loop that reads it. */
 export const ACTOR_CONTRACTS: readonly Contract[] = [
-  // The last clause is a permission.
-  channels('1b.1', async (probe, { Channel }, sends, takesAll, once, _unlimited) => {
+  channels('1b.1', async (probe, { Channel }, { sends, takesAll, once }) => {
     for (const messages of [[1], [1, 2, 3], [undefined, 0, [1]]]) {
       probe.begin('Channel.send', `sends of ${show(messages)}, two receives, and then send(9)`)
       const channel = new Channel<unknown>(10)
@@ -41,7 +40,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  channels('1b.2', async (probe, { Channel }, bounded, waitsForRoom, inOrder) => {
+  channels('1b.2', async (probe, { Channel }, { bounded, waitsForRoom, inOrder }) => {
     for (const [capacity, count] of product([1, 2], range(0, 5))) {
       probe.begin('Channel.send', `capacity ${capacity}; sends of ${show(range(1, count))}, and then trySend(8)`)
       const channel = new Channel<number>(capacity)
@@ -69,7 +68,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  supervisor('4a.1', async (probe, { supervise }, feeds, stopsFirst, skipsBatch, pauses, givesUp) => {
+  supervisor('4a.1', async (probe, { supervise }, { feeds, stopsFirst, skipsBatch, pauses, givesUp }) => {
     const cases = [
       ...subsets(BATCHES).map((failing) => ({ failing, fatal: '' })),
       ...['actor 1 starts', 'actor 1 stops', 'actor 2 starts'].map((fatal) => ({ failing: [1], fatal })),

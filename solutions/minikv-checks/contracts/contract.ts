@@ -1,19 +1,25 @@
 /** How the direct check of a task is declared. */
 import type { Probe, Text } from '#minikv-checks/contracts/probe.node'
 import type { Id } from '#minikv-checks/steps'
+import type { ClauseName } from '#minikv-checks/tasks/tasks'
 
-/** Fails with one clause, unless it holds or a later task has replaced it. `detail` is added to the call's result. */
-export type Demand = (holds: boolean, detail?: Text) => void
+/**
+ * Fails with one clause, unless it holds or a later task has replaced it. `expected` completes "It should" for the current
+ * input, as in `return 2, because…`. `seen` is added to what the code did.
+ */
+export type Demand = (holds: boolean, expected?: Text, seen?: Text) => void
 
 /** A task's direct check. It must also accept the solutions of all later tasks. */
-export interface Contract<Module = unknown> {
+export interface Contract<Module = unknown, Name extends string = string> {
   readonly checkpoint: Id
   readonly file: string
-  /** Runs in a simulated process that has imported the file. It gets one `Demand` for each clause, in their order. */
-  run(probe: Probe, module: Module, ...clauses: Demand[]): void | Promise<void>
+  /** Runs in a simulated process that has imported the file. It gets one `Demand` for each clause, by its name. */
+  run(probe: Probe, module: Module, demands: Readonly<Record<Name, Demand>>): void | Promise<void>
 }
 
 /** Returns a function that declares the checks of one file. */
-export function contractsOf<Module>(file: string): (checkpoint: Id, run: Contract<Module>['run']) => Contract {
+export function contractsOf<Module>(
+  file: string,
+): <At extends Id>(checkpoint: At, run: Contract<Module, ClauseName<At>>['run']) => Contract {
   return (checkpoint, run) => ({ checkpoint, file, run })
 }

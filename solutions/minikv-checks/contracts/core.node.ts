@@ -1,16 +1,18 @@
 /** Decides which direct checks run for a reader who writes the core, and leads each failure to one of their files. */
 import { writeProbedProgram } from '#minikv-checks/contracts/program.node'
-import { declarationOf, stubsOf } from '#minikv-checks/contracts/sources.node'
+import { declarationOf, misspellingOf, stubsOf } from '#minikv-checks/contracts/sources.node'
 import { suspectOf } from '#minikv-checks/contracts/suspects'
+import { describeViolation, GENERAL_FAULTS } from '#minikv-checks/contracts/violation'
 import type { DirectJob } from '#minikv-checks/harness/job'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
 import type { Task } from '#minikv-checks/tasks/task'
-import { tasksUpTo } from '#minikv-checks/tasks/tasks'
+import { type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
 
 /** Runs a direct check in a worker. */
 export type Runner = (job: DirectJob) => Promise<Failure | undefined>
 
+const SCENARIO_HEADING = 'The whole program also failed, in a separate run with other input:'
 const LIST = new Intl.ListFormat('en-GB')
 
 /** The direct checks of one version of a program. Each runs at most once. */
@@ -20,9 +22,9 @@ export class Core {
   readonly #results = new Map<Task, Promise<Failure | undefined>>()
 
   /** `compiled` is the result of `compileProgram` for `main.ts`. */
-  constructor(folder: string, compiled: string, position: string) {
+  constructor(folder: string, compiled: string, position: string, release?: TaskRelease) {
     this.#shared = { folder, position, file: writeProbedProgram(compiled) }
-    this.#tasks = tasksUpTo(position)
+    this.#tasks = tasksUpTo(position, release)
   }
 
   hasStub(task: Task): boolean {
@@ -37,11 +39,13 @@ export class Core {
   async check(task: Task, runner: Runner): Promise<Failure | undefined> {
     const earlier = this.#tasks.slice(0, this.#tasks.indexOf(task)).filter(({ file }) => file === task.file)
     const [failure] = await this.#failuresOf([task, ...earlier], runner)
+    if (failure === undefined || failure.isUnwritten) return failure
     // A finished function may call a later task's stub.
-    return (failure?.text.includes('TODO') && !failure.isUnwritten && (await this.#unwritten(runner))) || failure
+    const stubs = this.#tasks.flatMap((each) => (each.file === task.file ? stubsOf(this.#shared.folder, each) : []))
+    return (stubs.some(({ place }) => place.line === failure.place?.line) && (await this.#unwritten(runner))) || failure
   }
 
-  /** Adds to a scenario's failure what the direct checks find. If a stub is left, that task replaces the failure. */
+  /** Puts what the direct checks find before a scenario's failure. If a stub is left, that task replaces the failure. */
   async explain(failure: Failure, checkpoint: string, runner: Runner): Promise<Failure> {
     const unwritten = await this.#unwritten(runner)
     if (unwritten !== undefined) return unwritten
@@ -50,18 +54,21 @@ export class Core {
     const thrownAt = suspect?.place
     const inSameFile = found.find(({ place }) => place?.file === thrownAt?.file)
     const main = inSameFile ?? found[0]
-    const others = found.filter((each) => each !== main).map(({ task }) => `${task?.file} (task ${task?.checkpoint})`)
-    const also = others.length === 0 ? [] : wrap(`A rule is also broken in ${LIST.format(others)}.`)
-    const text = [failure.text, ...(main && main.text !== failure.text ? ['', main.text] : []), ...also].join('\n')
-    if (suspect === undefined || (main && !thrownAt))
-      return { ...failure, ...main, text, ...(main && { finding: main.text }) }
+    if (main !== undefined) {
+      const otherTasks = found.flatMap((each) => (each === main ? [] : (each.task ?? [])))
+      const others = otherTasks.map((task) => `${task.file} (task ${task.checkpoint})`)
+      const also = others.length === 0 ? [] : wrap(`A rule is also broken in ${LIST.format(others)}.`)
+      const text = [main.text, ...also, '', SCENARIO_HEADING, failure.text].join('\n')
+      return { ...failure, ...main, text, otherTasks, ...(inSameFile && thrownAt && { place: thrownAt }) }
+    }
+    if (suspect === undefined) return failure
 
     const { file, names } = suspect.task
-    const task = inSameFile?.task ?? { checkpoint: suspect.task.checkpoint, file }
-    if (thrownAt !== undefined) return { ...failure, text, task, place: thrownAt }
-    const advice = `Your files pass their direct checks, but those try only small inputs. Start with ${LIST.format(names)} in ${file}, from task ${task.checkpoint}.`
+    const task = { checkpoint: suspect.task.checkpoint, file }
+    if (thrownAt !== undefined) return { ...failure, task, place: thrownAt }
+    const advice = `Your files pass their direct checks, but those cannot try every input. Start with ${LIST.format(names)} in ${file}, from task ${task.checkpoint}.`
     const place = declarationOf(this.#shared.folder, file, names[0])
-    return { ...failure, task, place, text: [text, '', ...wrap(advice)].join('\n') }
+    return { ...failure, task, place, text: [failure.text, '', ...wrap(advice)].join('\n') }
   }
 
   async #unwritten(runner: Runner): Promise<Failure | undefined> {
@@ -88,7 +95,21 @@ export class Core {
     const stubs = stubsOf(this.#shared.folder, task)
     if (stubs[0] === undefined) {
       const place = failure.place?.file === file ? failure.place : declarationOf(this.#shared.folder, file, names[0])
-      return { text: failure.text, task: { checkpoint, file }, place }
+      if (failure.violation !== undefined) return { ...failure, place }
+      // The worker has ended, and with it the record of the input.
+      const actual = failure.text.replace(/\s+/g, ' ')
+      return { ...describeViolation(task, { ...GENERAL_FAULTS.neverReturns, input: '', actual }), place }
+    }
+    for (const { name } of stubs) {
+      const similar = misspellingOf(this.#shared.folder, file, name)
+      if (similar === undefined) continue
+      const misspelt = describeViolation(task, {
+        input: '',
+        actual: `it exports ${similar}, while ${name} is only a stub`,
+        expected: `have your code under the name ${name}: delete the stub, and correct the spelling of ${similar}`,
+        reason: `The given code calls only ${name}, so your code would never run.`,
+      })
+      return { ...misspelt, place: declarationOf(this.#shared.folder, file, similar) }
     }
     const missing = LIST.format(stubs.map(({ name }) => name))
     const text = `Task ${checkpoint}: ${goal}\nWrite ${missing} in ${file}, in place of the TODO. CONTRACTS.md has the rules.`

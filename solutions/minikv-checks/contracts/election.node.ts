@@ -85,10 +85,9 @@ function campaignTwice(node: FakeNode, kind: typeof ELECTION | typeof TRIAL, dem
 
 /** The checks of terms, votes and the timer. */
 export const ELECTION_CONTRACTS: readonly Contract[] = [
-  contract('5a.4', (probe, election, randomTimeout, asksPeers, restartsTimer) => {
-    const timeouts = probe.call('chooseTimeoutMs', '100 calls', () =>
-      range(1, 100).map(() => election.chooseTimeoutMs()),
-    )
+  contract('5a.4', (probe, election, { randomTimeout, asksPeers, restartsTimer }) => {
+    const timeouts =
+      probe.call('chooseTimeoutMs', '100 calls', () => range(1, 100).map(() => election.chooseTimeoutMs())) ?? []
     const [least, most] = [Math.min(...timeouts), Math.max(...timeouts)]
     const isSpread = new Set(timeouts).size >= 10 && most - least >= TIMEOUT_MS / 10
     const detail = `they range from ${Math.floor(least)} to ${Math.ceil(most)} ms, and the limits are ${TIMEOUT_MS} and ${2 * TIMEOUT_MS}`
@@ -102,7 +101,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('5a.5', (probe, election, dropsOlder, follows, ignoresOthers) => {
+  contract('5a.5', (probe, election, { dropsOlder, follows, ignoresOthers }) => {
     for (const [setup, term] of product(setupsAt(probe), range(TERM - 1, TERM + 2))) {
       const node = new FakeNode(probe, election, setup)
       const { returned, isUnchanged } = node.handle('acceptTerm', term)
@@ -112,7 +111,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('5a.6', (probe, election, oneVote, firstAsker, timer, majority, lateVotes) => {
+  contract('5a.6', (probe, election, { oneVote, firstAsker, timer, majority, lateVotes }) => {
     for (const [setup, isBehind] of product(setupsAt(probe), [false, true])) {
       const node = new FakeNode(probe, election, isBehind ? { ...setup, log: [1] } : setup)
       const effects = askForVote(node, 'b')
@@ -132,7 +131,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       lateVotes(new FakeNode(probe, election, setup).handle('onVote', 'b').isUnchanged)
   }),
 
-  contract('5a.7', (probe, election, follows, deposedWaits, othersDont) => {
+  contract('5a.7', (probe, election, { follows, deposedWaits, othersDont }) => {
     for (const setup of nonLeadersAt(probe)) {
       const node = new FakeNode(probe, election, setup)
       follows(node.handle('onHeartbeat', 'c').hasRestartedTimer && leaderOf(node) === 'c' && node.state.term === TERM)
@@ -147,7 +146,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('5b.7', (probe, election, saysEnd, recentLog) => {
+  contract('5b.7', (probe, election, { saysEnd, recentLog }) => {
     for (const log of ENDINGS) saysEnd(hasSentEnd(new FakeNode(probe, election, { log }).handle('startElection'), log))
     const voters = setupsAt(probe).filter(({ votedFor }) => votedFor === undefined)
     for (const [setup, log, other] of product(voters, ENDINGS, ENDINGS)) {
@@ -156,7 +155,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('7c.4', (probe, election, asksFirst, saysYes, changesNothing, countsApart) => {
+  contract('7c.4', (probe, election, { asksFirst, saysYes, changesNothing, countsApart }) => {
     for (const setup of nonLeadersAt(probe)) {
       const log = [1, 1]
       const node = new FakeNode(probe, election, { ...setup, log })
@@ -186,7 +185,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
     for (const [log, other] of product(ENDINGS, ENDINGS)) ask({ log }, other, isAsRecent(other, log))
   }),
 
-  contract('7d.7', (probe, election, onlyMembers, answersStrangers) => {
+  contract('7d.7', (probe, election, { onlyMembers, answersStrangers }) => {
     for (const [kind, ids] of product([ELECTION, TRIAL], ['bc', 'b', 'bcd', 'bcde', 'abc'])) {
       const node = new FakeNode(probe, election, { members: [...ids] })
       campaign(node, kind, node.peers, onlyMembers)

@@ -65,7 +65,7 @@ function hasOpenFile(after: number): boolean {
 
 /** The checks of appending to a file, and of replacing one. */
 export const FILE_CONTRACTS: readonly Contract[] = [
-  durable('2b', async (probe, { appendDurably }, survives, rejects) => {
+  durable('2b', async (probe, { appendDurably }, { survives, rejects }) => {
     const situations = { none: 'the disk works', short: 'the first write takes only one byte', ...FAULTS }
     for (const [fault, situation] of Object.entries(situations)) {
       probe.lab.program().disk.write(LOG, 'old ')
@@ -82,7 +82,7 @@ export const FILE_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  replace('7a.2', async (probe, { writeDraft, publishDraft }, holdsChunks, lazily, atomic, announces, rejects) => {
+  replace('7a.2', async (probe, { writeDraft, publishDraft }, { holdsChunks, lazily, atomic, announces, rejects }) => {
     const { disk } = probe.lab.program()
     const [log, draft] = [join(DIR, LOG), join(DIR, DRAFT)]
     const perform = async (call: () => Promise<void>, fails: boolean, works = rejects) => {

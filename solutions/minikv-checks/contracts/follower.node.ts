@@ -74,7 +74,7 @@ function provenCommit({ ownCommit, leaderCommit, agreed, previous, end }: Case):
 
 /** Each task admits more of the cases: first the appends in order, then gaps and copies, and then conflicts. */
 export const FOLLOWER_CONTRACTS: readonly Contract[] = [
-  contract('5b.3', (probe, follower, appends, namesEnd, commits) => {
+  contract('5b.3', (probe, follower, { appends, namesEnd, commits }) => {
     for (const each of cases()) {
       const { own, leader, agreed, previous, end } = each
       const isInOrder = agreed === own.length && previous === agreed
@@ -88,7 +88,7 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('5b.4', (probe, follower, ownIndex, rejectsGap, acceptsLate) => {
+  contract('5b.4', (probe, follower, { ownIndex, rejectsGap, acceptsLate }) => {
     for (const each of cases()) {
       const { own, ownCommit, leader, agreed, previous, end } = each
       if (agreed < own.length) continue
@@ -103,7 +103,7 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('5b.5', (probe, follower, matches, goesBack, keeps) => {
+  contract('5b.5', (probe, follower, { matches, goesBack, keeps }) => {
     for (const each of cases()) {
       const { own, leader, agreed, previous, end } = each
       const { log, reply } = deliver(probe, follower, each)
@@ -115,7 +115,7 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('5b.6', (probe, follower, commitsProven) => {
+  contract('5b.6', (probe, follower, { commitsProven }) => {
     for (const each of cases()) {
       const expected = provenCommit(each)
       commitsProven(deliver(probe, follower, each).log.commitIndex === expected, `that index should be ${expected}`)

@@ -53,7 +53,7 @@ function retainedBytes(object: object): number {
 /** The check of framing. */
 export const FRAMES_CONTRACT: Contract = contractsOf<typeof Framing>('frames.ts')(
   '3a.3',
-  (probe, { Frames }, anySplit, wholePieces, waits, counts) => {
+  (probe, { Frames }, { anySplit, wholePieces, waits, counts }) => {
     for (const [cuts, parser] of product(subsets(range(1, STREAM.length - 1)), PARSERS)) {
       const chunks = [0, ...cuts].map((start, at) => STREAM.slice(start, cuts[at]))
       probe.begin('Frames.push', () => `the chunks ${show(chunks)}`)

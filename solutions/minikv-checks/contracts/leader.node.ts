@@ -49,7 +49,7 @@ const TURNS = [...product([['add'], []], [Infinity, 1, 0]), [['add', 'startRound
 
 /** The checks of the indexes, the commit rule and reads. */
 export const LEADER_CONTRACTS: readonly Contract[] = [
-  indexes('5b.3', (probe, rules, assumes, highest) => {
+  indexes('5b.3', (probe, rules, { assumes, highest }) => {
     for (const last of range(0, LAST_INDEX)) {
       const initial = probe.call('initialIndexes', `lastIndex ${last}`, () => rules.initialIndexes(last))
       assumes(initial?.nextIndex === last + 1 && initial.matchIndex === 0)
@@ -63,7 +63,7 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  indexes('5b.4', (probe, rules, goesBack, skips) => {
+  indexes('5b.4', (probe, rules, { goesBack, skips }) => {
     // Only the states that the reader's own rule can reach are fair.
     for (const replies of sequences(product([false, true], range(0, LAST_INDEX)), 1, 3)) {
       const follower = rules.initialIndexes(LAST_INDEX)
@@ -78,7 +78,7 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  commit('5b.3', (probe, rules, median, commitsMajority) => {
+  commit('5b.3', (probe, rules, { median, commitsMajority }) => {
     for (const values of [...sequences([0, 9, 10], 1, 5), ...sequences([2.5, -Infinity, Infinity], 1, 3)]) {
       const input = () => show(values)
       const result = probe.call('reachedByMajority', input, () => rules.reachedByMajority([...values]))
@@ -87,11 +87,11 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
     checkCommits(probe, rules, [TERM, TERM, TERM], commitsMajority)
   }),
 
-  commit('5b.8', (probe, rules, ownTerm) => {
+  commit('5b.8', (probe, rules, { ownTerm }) => {
     for (const terms of LEADER_LOGS) checkCommits(probe, rules, terms, ownTerm)
   }),
 
-  reads('7c.1', (probe, { ReadQueue }, rises, laterRound, knowsCommits, promptly) => {
+  reads('7c.1', (probe, { ReadQueue }, { rises, laterRound, knowsCommits, promptly }) => {
     const terms = [1, TERM]
     for (const [turns, firstCommit] of product(sequences(TURNS, 1, 3), [terms.length, 0])) {
       probe.begin('ReadQueue.round', `a new queue, in term ${TERM}, and ${showLog(terms)}`)

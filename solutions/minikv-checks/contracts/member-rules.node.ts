@@ -31,7 +31,7 @@ function showLogged(logged: readonly LoggedMembership[]): string {
 
 /** The checks of the membership in force, and of the conditions for a change. */
 export const MEMBER_CONTRACTS: readonly Contract[] = [
-  contract('7d.3', (probe, rules, tracks, inForce) => {
+  contract('7d.3', (probe, rules, { tracks, inForce }) => {
     for (const [indexes, index] of product(subsets([2, 3, 5]), range(1, 6))) {
       const input = `the memberships ${showLogged(loggedAt(indexes))}, index ${index}`
       for (const membership of [undefined, membershipOf(['NEW'])]) {
@@ -49,7 +49,7 @@ export const MEMBER_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('7d.4', (probe, rules, waits, nothingElse) => {
+  contract('7d.4', (probe, rules, { waits, nothingElse }) => {
     for (const terms of LEADER_LOGS) {
       for (const [commitIndex, index] of product(range(0, terms.length), range(0, terms.length))) {
         const log = new FakeLog(terms, commitIndex)
@@ -61,7 +61,7 @@ export const MEMBER_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('7d.6', (probe, rules, joinsReady, canCommit) => {
+  contract('7d.6', (probe, rules, { joinsReady, canCommit }) => {
     for (const larger of ['ab', 'abc', 'abcd', 'abcde'].map((ids) => [...ids])) {
       const smaller = larger.slice(0, -1)
       const changes = [
@@ -80,7 +80,7 @@ export const MEMBER_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('7d.7', (probe, rules, onlyMembers, seesThrough) => {
+  contract('7d.7', (probe, rules, { onlyMembers, seesThrough }) => {
     const having = (standing: (typeof STANDINGS)[number]) =>
       membershipOf(standing === 'a member' ? ['b', 'a'] : ['b'], standing === 'removed' ? ['x', 'a'] : ['x'])
     for (const [latest, committed] of product(STANDINGS, STANDINGS)) {

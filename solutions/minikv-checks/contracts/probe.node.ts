@@ -15,7 +15,10 @@ export interface Watched<T> {
   error?: unknown
 }
 
-const EVENTS_SHOWN_MAX = 8
+/** How a report shows the result of a missing `return`. */
+export const NOTHING = 'nothing (undefined)'
+
+const EVENTS_SHOWN_MAX = 10
 
 export class Probe {
   readonly lab: Lab
@@ -26,6 +29,11 @@ export class Probe {
   name: string | undefined
   /** The length of the recording when the current case began. */
   recordingStart = 0
+  /** The latest exception or rejection of the current case. */
+  error: unknown
+  /** Whether `attempt` has caught `error`. The case then fails, even if all of its demands hold. */
+  hasThrown = false
+  #stopWaiting: (() => void) | undefined
   #input: Text = ''
   #events: Text[] = []
 
@@ -51,7 +59,9 @@ export class Probe {
 
   /** Begins a case. */
   begin(name: string, input: Text): void {
+    this.end()
     debugOutput.beginSection('case')
+    this.error = undefined
     this.name = name
     this.recordingStart = this.lab.world.recording.length
     this.#input = input
@@ -63,11 +73,34 @@ export class Probe {
     this.#events.push(event)
   }
 
-  /** Begins a case that consists of one synchronous call, and returns its value. */
-  call<T>(name: string, input: Text, run: () => T): T {
+  /** Ends the current case. Throws an exception that no demand has reported. */
+  end(): void {
+    if (this.hasThrown) throw this.error
+  }
+
+  /** Makes a synchronous call. After an exception, it returns undefined, so that a demand can say what was expected. */
+  attempt<T>(run: () => T): T | undefined {
+    this.end()
+    try {
+      return run()
+    } catch (error) {
+      this.noteThrown(error)
+      this.hasThrown = true
+      return undefined
+    }
+  }
+
+  /** Adds an exception to the result, unless it is there already. */
+  noteThrown(error: unknown): void {
+    if (error === undefined || error !== this.error) this.note(() => `it threw ${describeThrown(error)}`)
+    this.error = error
+  }
+
+  /** Begins a case that consists of one `attempt`, and returns its value. */
+  call<T>(name: string, input: Text, run: () => T, format: (value: T) => string = show): T | undefined {
     this.begin(name, input)
-    const value = run()
-    this.note(() => `returned ${show(value)}`)
+    const value = this.attempt(run)
+    if (!this.hasThrown) this.note(() => `it returned ${value === undefined ? NOTHING : format(value)}`)
     return value
   }
 
@@ -81,17 +114,26 @@ export class Probe {
       },
       (error) => {
         Object.assign(watched, { state: 'rejected', error })
+        this.error = error
         this.note(`${subject} rejected with ${describeThrown(error)}`)
       },
     )
     return Object.assign(watched, { done })
   }
 
-  /** Like `watch`, and waits for the end. */
+  /** Like `watch`, and waits for the end. A promise that never settles is returned as pending, and fails the check. */
   async outcome<T>(run: () => Promise<T>): Promise<Watched<T>> {
     const watched = this.watch(run)
-    await watched.done
+    await new Promise<void>((resolve) => {
+      this.#stopWaiting = resolve
+      void watched.done.then(resolve)
+    })
     return watched
+  }
+
+  /** Ends the wait of `outcome`, so that a demand can say what was expected. */
+  stopWaiting(): void {
+    this.life.host.schedule(0, () => this.#stopWaiting?.())
   }
 
   /** Waits in simulated time. With 0, all pending microtasks run. */
@@ -105,6 +147,7 @@ export function show(value: unknown): string {
   return inspect(value, { breakLength: Infinity, compact: true, depth: 3, maxArrayLength: 8, maxStringLength: 60 })
 }
 
-function textOf(text: Text): string {
+/** Formats a text that may have been delayed. */
+export function textOf(text: Text): string {
   return typeof text === 'string' ? text : text()
 }

@@ -54,8 +54,9 @@ class Decoder {
   /** Demands these values, or without them an exception. */
   expect(demand: Demand, input: string, bytes: Buffer, values?: readonly unknown[]): void {
     let result: ReturnType<typeof Records.decodeRecords>
+    this.#probe.begin(this.#name, input)
     try {
-      result = this.#probe.call(this.#name, input, () => this.#module[this.#name](bytes))
+      result = this.#module[this.#name](bytes)
     } catch (error) {
       demand(values === undefined, () => `threw ${describeThrown(error)}`)
       return
@@ -88,7 +89,7 @@ function andZeros(count: number): string {
 
 /** The checks of the format, of damage and of torn writes. */
 export const RECORD_CONTRACTS: readonly Contract[] = [
-  contract('2a.2', (probe, module, exactBytes, decodes, noticesDamage, versions) => {
+  contract('2a.2', (probe, module, { exactBytes, decodes, noticesDamage, versions }) => {
     for (const value of VALUES) {
       probe.begin('encodeRecord', `${show(value)}; ${WITH_VERSION}`)
       const [bytes, expected] = [module.encodeRecord(value), recordOf(value)]
@@ -106,7 +107,7 @@ export const RECORD_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('2b', (probe, module, dropsTail, noticesDamage) => {
+  contract('2b', (probe, module, { dropsTail, noticesDamage }) => {
     const decoder = new Decoder(probe, module, 'recoverRecords')
     for (const zeros of [0, 2, HEADER_BYTES, 100]) decoder.tryPrefixes(dropsTail, zeros)
     for (const zeros of [0, 100]) decoder.tryDamage(noticesDamage, zeros)

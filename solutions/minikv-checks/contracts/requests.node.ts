@@ -25,7 +25,7 @@ function newSession(): Session {
 
 /** The checks of a request's deadline, its admission and its copies. */
 export const REQUEST_CONTRACTS: readonly Contract[] = [
-  deadline('6a.1', async (probe, { withTimeout }, settles, clearsTimer, ignoresLate) => {
+  deadline('6a.1', async (probe, { withTimeout }, { settles, clearsTimer, ignoresLate }) => {
     const { handles, events } = probe.life.host
     const countTimers = () => [...handles].filter((isActive) => isActive()).length
     const error = new Error('the work failed')
@@ -51,7 +51,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  shedding('6a.2', async (probe, { LoadShedder }, admits, refuses, frees) => {
+  shedding('6a.2', async (probe, { LoadShedder }, { admits, refuses, frees }) => {
     const error = new Error('the request failed')
     for (const [limit, size, ending] of product([1, 2], [1, 3], ENDINGS)) {
       const commands = range(1, size).map((): Command => ({ name: 'INCR', key: 'n' }))
@@ -82,7 +82,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  deduplication('7a.5', (probe, { shouldApply }, once, refusesOld, remembers, deterministic) => {
+  deduplication('7a.5', (probe, { shouldApply }, { once, refusesOld, remembers, deterministic }) => {
     const decide = (session: Session, number: number, oldest: number) => {
       const before = { ...session, applied: new Set(session.applied) }
       const input = () => `the session ${show(before)}, number ${number}, and oldest ${oldest}`

@@ -91,7 +91,7 @@ function mean(values: readonly number[]): number {
 
 /** The checks of a write's retries, and of a read's. */
 export const RETRY_CONTRACTS: readonly Contract[] = [
-  contract('6b', async (probe, retry, promptly, retries, noCopies, oneDeadline) => {
+  contract('6b', async (probe, retry, { promptly, retries, noCopies, oneDeadline }) => {
     const { DEADLINE_MS } = await probe.load<typeof Requests>('request.ts')
     const waits: number[][] = []
     const cases = [
@@ -133,7 +133,7 @@ export const RETRY_CONTRACTS: readonly Contract[] = [
     retries(grows, `on average, the first wait took ${first} ms, and those from the third on ${later} ms`)
   }),
 
-  contract('7c.2', async (probe, retry, repeatsReads) => {
+  contract('7c.2', async (probe, retry, { repeatsReads }) => {
     for (const names of [['GET'], ['GET', 'GET']] as const) {
       const { attempts, endMs } = await submit(probe, retry, STABLE, Infinity, names)
       const times = [...attempts.map(({ atMs }) => atMs), endMs]

@@ -1,28 +1,32 @@
 /** Runs a task's direct check in a worker, and describes its failure. */
 import type { Demand } from '#minikv-checks/contracts/contract'
 import { CONTRACTS } from '#minikv-checks/contracts/contracts.node'
-import { Probe } from '#minikv-checks/contracts/probe.node'
-import { declarationOf } from '#minikv-checks/contracts/sources.node'
+import { Probe, textOf } from '#minikv-checks/contracts/probe.node'
+import { declarationOf, misspellingOf } from '#minikv-checks/contracts/sources.node'
+import { describeViolation, GENERAL_FAULTS, type Observation } from '#minikv-checks/contracts/violation'
 import { placesIn } from '#minikv-checks/harness/exceptions.node'
 import type { DirectJob } from '#minikv-checks/harness/job'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { lastOutput } from '#minikv-checks/harness/output'
 import { describeThrown } from '#minikv-checks/harness/output-recorder.node'
 import { brokenOf, run, type Session, withoutPaths } from '#minikv-checks/harness/run-job.node'
-import { Broken, wrap } from '#minikv-checks/harness/story'
+import { Broken } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
 import { hasReached } from '#minikv-checks/step-order'
 import type { Clause } from '#minikv-checks/tasks/task'
 
 /** In simulated time. The longest check takes about a third of it. */
 const DURATION_MS_MAX = 400_000
-const PARAGRAPH_LINES_MAX = 5
+
+/** The part of an observation that the probe doesn't have. */
+type Judgement = Pick<Observation, 'clause' | 'expected' | 'reason'>
 
 class DirectCheck {
   readonly #job: DirectJob
   #probe: Probe | undefined
   /** The first one counts, even if the reader's code catches the exception and continues. */
   #failure: Failure | undefined
+  #isStuck = false
 
   constructor(job: DirectJob) {
     this.#job = job
@@ -34,7 +38,7 @@ class DirectCheck {
     if (this.#failure !== undefined || violation === undefined) return this.#failure
     const { cause, message } = brokenOf(violation)
     this.#probe?.note(cause === undefined ? message : `nothing handled ${describeThrown(cause)}`)
-    return this.#describe(undefined, cause)
+    return this.#describe(GENERAL_FAULTS.throws, cause)
   }
 
   async #inSimulation(lab: Lab): Promise<void> {
@@ -48,58 +52,79 @@ class DirectCheck {
     let isDone = false
     life.host.schedule(0, async () => {
       try {
-        const demands = task.clauses.map((clause) => this.#demandOf(probe, clause))
-        await contract.run(probe, await probe.load(task.file), ...demands)
+        const module = await probe.load<Record<string, unknown>>(task.file)
+        const demands = task.clauses.map((clause) => [clause.name, this.#demandOf(probe, clause)])
+        this.#failure ??= this.#findMissingExport(module)
+        if (this.#failure === undefined) await contract.run(probe, module, Object.fromEntries(demands))
+        probe.end()
       } catch (error) {
-        if (!probe.result.includes(describeThrown(error))) probe.note(`threw ${describeThrown(error)}`)
-        this.#failure ??= this.#describe(undefined, error)
+        if (!probe.hasThrown) probe.noteThrown(error)
+        this.#failure ??= this.#describe(GENERAL_FAULTS.throws, probe.error)
       }
       isDone = true
     })
     if (await lab.until(() => isDone, DURATION_MS_MAX)) return
+    this.#isStuck = true
     probe.note('its promise never settled')
-    this.#failure ??= this.#describe()
+    const general = this.#describe(GENERAL_FAULTS.hangs)
+    probe.stopWaiting()
+    await lab.until(() => isDone, 1)
+    this.#failure ??= general
+  }
+
+  #findMissingExport(module: Record<string, unknown>): Failure | undefined {
+    const { folder, task } = this.#job
+    const name = task.names.map((each) => each.replace(/\..*/, '')).find((each) => module[each] === undefined)
+    if (name === undefined) return undefined
+    const similar = misspellingOf(folder, task.file, name)
+    const failure = describeViolation(task, {
+      input: '',
+      actual: `it does not export ${name}${similar === undefined ? '' : `, but it has ${similar}`}`,
+      expected: `export ${name}, with exactly that spelling`,
+      reason: 'The given code calls it by that name, and would throw a TypeError each time.',
+    })
+    return { ...failure, place: declarationOf(folder, task.file, similar ?? name) }
   }
 
   #demandOf(probe: Probe, clause: Clause): Demand {
-    if (typeof clause !== 'string' && hasReached(probe.position, clause.until)) return () => {}
-    const rule = (typeof clause === 'string' ? clause : clause.text).replaceAll('`', '')
-    return (holds, detail) => {
+    if (clause.until !== undefined && hasReached(probe.position, clause.until)) return () => {}
+    return (holds, expected = 'keep the rule', seen) => {
       if (holds) return
-      if (detail !== undefined) probe.note(detail)
-      this.#failure ??= this.#describe(rule)
-      const broken = new Broken(rule, '')
+      if (seen !== undefined && !probe.hasThrown) probe.note(seen)
+      const thrown = probe.hasThrown ? probe.error : undefined
+      this.#failure ??= this.#describe({ clause, expected: textOf(expected), reason: this.#reasonFor(clause) }, thrown)
+      const broken = new Broken(clause.text, '')
       probe.lab.record(broken)
       throw broken
     }
   }
 
-  #describe(rule?: string, error?: unknown): Failure {
+  /** A clause's reason is about a wrong result, and doesn't fit code that had no result at all. */
+  #reasonFor(clause: Clause): string {
+    if (this.#isStuck) return GENERAL_FAULTS.hangs.reason
+    return this.#probe?.hasThrown ? GENERAL_FAULTS.throws.reason : clause.reason
+  }
+
+  #describe(judgement: Judgement, thrown?: unknown): Failure {
     const { folder, task } = this.#job
-    const { checkpoint, file, names } = task
-    const { name, input, result, lab, recordingStart } = this.#probe ?? {}
+    const { file, names } = task
+    const { name, input = '', result = '', error, lab, recordingStart } = this.#probe ?? {}
     const clean = (text: string) => withoutPaths(text, this.#job)
-    const thrownAt = placesIn(String(Object(error).stack), folder).find((place) => place.file === file)
-    const subject = name === undefined ? file : `${name} in ${file}`
-    const paragraphs = [
-      rule ? `${subject} breaks a rule of task ${checkpoint}:` : `${subject} fails the check of task ${checkpoint}.`,
-      rule,
-      input && `Input: ${input}.`,
-      `Result: ${result?.replace(/\.$/, '') || 'nothing happened'}.`,
-      thrownAt && `    at ${file}:${thrownAt.line}`,
-    ]
-    const lines = paragraphs.flatMap((paragraph) => (paragraph ? shorten(wrap(clean(paragraph))) : []))
+    // A rejection may be one that the check has caused, so it counts only if the reader's code created the error.
+    const stack = thrown === undefined ? stackOf(error).split('\n', 2).join('\n') : stackOf(thrown)
+    const thrownAt = placesIn(stack, folder).find((place) => place.file === file)
+    const actual = clean(result) + (thrownAt === undefined ? '' : ` (thrown at ${file}:${thrownAt.line})`)
+    const failure = describeViolation(task, { ...judgement, name, input: clean(input), actual })
     return {
-      text: [...lines, ...lastOutput(lab?.world.recording.slice(recordingStart) ?? [], clean)].join('\n'),
+      ...failure,
+      text: [failure.text, ...lastOutput(lab?.world.recording.slice(recordingStart) ?? [], clean)].join('\n'),
       place: thrownAt ?? declarationOf(folder, file, name ?? names[0]),
-      task: { checkpoint, file },
     }
   }
 }
 
-/** A result ends with what went wrong. */
-function shorten(lines: readonly string[]): readonly string[] {
-  return lines.length <= PARAGRAPH_LINES_MAX ? lines : lines.toSpliced(1, lines.length - PARAGRAPH_LINES_MAX + 1, '…')
+function stackOf(error: unknown): string {
+  return String(Object(error).stack)
 }
 
 /** Resolves with the first broken clause, or with undefined if the task's file keeps them all. */

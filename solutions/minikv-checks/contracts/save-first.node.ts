@@ -90,7 +90,7 @@ async function handle(
 
 /** The checks of a single server's batch, and of a Raft node's turn. */
 export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
-  writeAhead('2a.1', async (probe, module, answers, logsFirst, oneAppend) => {
+  writeAhead('2a.1', async (probe, module, { answers, logsFirst, oneAppend }) => {
     for (const names of BATCHES) {
       const { requests, appends, applied } = await handle(probe, module, names, logsFirst, false)
       const all = requests.flatMap(({ commands }) => commands)
@@ -104,7 +104,7 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  writeAhead('4a.1', async (probe, module, tellsTruth, escalates) => {
+  writeAhead('4a.1', async (probe, module, { tellsTruth, escalates }) => {
     for (const names of BATCHES.filter((each) => each.flat().some((name) => name !== 'GET'))) {
       const { requests, hasRejected } = await handle(probe, module, names, escalates, true)
       for (const { commands, responses } of requests) {
@@ -119,7 +119,7 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  turn('5c', async (probe, { finishTurn }, savesFirst, runsAll, stops) => {
+  turn('5c', async (probe, { finishTurn }, { savesFirst, runsAll, stops }) => {
     for (const fails of [false, true]) {
       const calls: string[] = []
       let isSaved = false

@@ -61,7 +61,7 @@ function showPiece([index, offset, end]: Piece): string {
 }
 
 /** Returns a function that gives the next piece to one new receiver. */
-function receiverFor(probe: Probe, module: typeof Receiver): (log: FakeLog, piece: Piece) => SnapshotReply {
+function receiverFor(probe: Probe, module: typeof Receiver): (log: FakeLog, piece: Piece) => SnapshotReply | undefined {
   const receiver = new module.SnapshotReceiver()
   const pieces: Piece[] = []
   return (log, piece) => {
@@ -77,7 +77,7 @@ function receiverFor(probe: Probe, module: typeof Receiver): (log: FakeLog, piec
 
 /** The checks of a whole snapshot, and of its pieces in any order. */
 export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
-  contract('7b.1', (probe, { SnapshotReceiver }, installs, keepsLog, confirms) => {
+  contract('7b.1', (probe, { SnapshotReceiver }, { installs, keepsLog, confirms }) => {
     for (const [terms, index] of product(LOGS, range(1, LEADER.length))) {
       if (!canCoexist(terms, LEADER)) continue
       const agreed = agreementOf(terms, LEADER)
@@ -94,7 +94,7 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  contract('7b.2', (probe, module, assembles, counts, discards, needless) => {
+  contract('7b.2', (probe, module, { assembles, counts, discards, needless }) => {
     for (const pieces of sequences(PIECES, 1, 3)) {
       const [accept, log] = [receiverFor(probe, module), new FakeLog([])]
       let [current, count] = [0, 0]
@@ -111,7 +111,7 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
           break
         }
         const received = reply?.type === 'installReply' ? reply.received : Number.NaN
-        partial(allowed.includes(received) && reply.index === index && reply.accepted === offset <= count)
+        partial(allowed.includes(received) && reply?.index === index && reply.accepted === offset <= count)
         whole(received !== TOTALS[index])
         count = received
       }

@@ -26,6 +26,14 @@ export function stubsOf(folder: string, { checkpoint, file }: Task): readonly St
     })
 }
 
+/** Returns an export of the file that differs from `name` only in case, and by a typo in one place. */
+export function misspellingOf(folder: string, file: string, name: string): string | undefined {
+  const declarations = codeOf(folder, file).matchAll(/^export (?:async )?(?:function\*?|const|class) (\w+)/gm)
+  const variants = Array.from(name, (_, at) => `${name.slice(0, at)}.{0,3}${name.slice(at + 2)}`)
+  const similar = new RegExp(`^(?:${variants.join('|')})$`, 'i')
+  return Array.from(declarations, ([, each = '']) => each).find((each) => each !== name && similar.test(each))
+}
+
 /** Comments are left out. An editor may have removed the file since it was compiled. */
 function codeOf(folder: string, file: string): string {
   const text = existsSync(join(folder, file)) ? readFileSync(join(folder, file), 'utf8') : ''

@@ -42,21 +42,19 @@ const HOLDERS: Partial<Record<Lesson, readonly [checkpoint: Id, file?: string]>>
 }
 
 /** Goes by the stack, then by the paragraph to which the failure links, and then by the failed check's checkpoint. */
-export function suspectOf({ text, place }: Failure, checkpoint: string, tasks: readonly Task[]): Suspect | undefined {
+export function suspectOf(
+  { place, stack, lesson }: Failure,
+  checkpoint: string,
+  tasks: readonly Task[],
+): Suspect | undefined {
   if (place !== undefined) {
-    const stack = text.split('\n').find((line) => line.includes(`at ${place.file}:${place.line}`)) ?? ''
-    const callers = Array.from(stack.matchAll(/from (\S+):(\d+)/g), ([, file = '', line]) => ({
-      file,
-      line: Number(line),
-    }))
-    for (const frame of [place, ...callers]) {
+    for (const frame of stack ?? [place]) {
       const task = tasks.findLast(({ file }) => file === frame.file)
       if (task !== undefined) return { task, place: frame }
     }
     return undefined // the exception belongs to given code
   }
-  const lines = text.split('\n')
-  const [id, file] = Object.entries(HOLDERS).find(([lesson]) => lines.includes(`Read ${lesson}`))?.[1] ?? []
+  const [id, file] = Object.entries(HOLDERS).find(([each]) => each === lesson)?.[1] ?? []
   const holder = tasks.find((each) => each.checkpoint === id && each.file === (file ?? each.file))
   const task = holder ?? tasks.find((each) => each.checkpoint === checkpoint)
   return task && { task }

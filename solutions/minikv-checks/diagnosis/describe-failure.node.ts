@@ -10,7 +10,7 @@ import { placesIn } from '#minikv-checks/harness/exceptions.node'
 import type { Job } from '#minikv-checks/harness/job'
 import { isTaught } from '#minikv-checks/harness/lessons'
 import { limitNote } from '#minikv-checks/harness/limits'
-import { outputPlace } from '#minikv-checks/harness/output'
+import { outputStack } from '#minikv-checks/harness/output'
 import { brokenOf, type Result, type Shrunk, withoutPaths } from '#minikv-checks/harness/run-job.node'
 import { saveRun } from '#minikv-checks/harness/saved-run.node'
 import { Broken, tell } from '#minikv-checks/harness/story'
@@ -26,7 +26,8 @@ export function describeFailure(shrunk: Shrunk, check: Check, job: Job, id: stri
   const isCause = untaught !== undefined && symptom.cause === undefined && isTaught(untaught.lesson, job.target)
   const found = isCause ? Broken.byTurn(untaught) : symptom
   const [thrownAt] = placesIn(String(Object(found.cause).stack), job.folder)
-  const place = thrownAt ?? outputPlace(recording)
+  const stack = thrownAt === undefined ? outputStack(recording) : []
+  const place = thrownAt ?? stack[0]
   const at = thrownAt === undefined ? '' : `\n    at ${thrownAt.file}:${thrownAt.line}`
   const seen = withoutPaths(found.message, job) + at + limitNote(outcome.suspects)
   const broken = new Broken(found.promise, seen, found)
@@ -45,6 +46,8 @@ export function describeFailure(shrunk: Shrunk, check: Check, job: Job, id: stri
     ...(replayFile && { replayFile }),
     ...(canPlay && { canPlay }),
     ...(place && { place }),
+    ...(stack.length > 0 && { stack }),
+    ...(diagnosis.lesson && { lesson: diagnosis.lesson }),
   }
 }
 

@@ -52,7 +52,12 @@ export function withPlaces(text: string, places: readonly Place[]): string {
 
 /** Returns the place of the exception that most likely explains a failure, if the program caught one. */
 export function outputPlace(recording: readonly Entry[]): Place | undefined {
-  return mainException(reportable(recording))?.places[0]
+  return outputStack(recording)[0]
+}
+
+/** Returns the innermost places of that exception's stack. */
+export function outputStack(recording: readonly Entry[]): readonly Place[] {
+  return mainException(reportable(recording))?.places.slice(0, PLACES_MAX) ?? []
 }
 
 /**

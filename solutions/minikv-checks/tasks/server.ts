@@ -1,19 +1,36 @@
-/** The tasks on the channel, the log, the server and the path of a request. */
+/** The tasks of stages 1 to 4: the channel, the log, framing and the supervisor. */
 import type { Task } from '#minikv-checks/tasks/task'
 
 /** A checkpoint's tasks are in the order in which a reader does them. */
-export const SERVER_TASKS: readonly Task[] = [
+export const SERVER_TASKS = [
   {
     checkpoint: '1b.1',
     file: 'channel.ts',
     names: ['Channel.send', 'Channel.receive'],
     goal: 'Write a queue whose receiver sleeps until there is a message.',
     clauses: [
-      '`send` resolves once its message is in the buffer. Any value is a message, including `undefined`.',
-      '`receive` waits until there is a message, and then takes all buffered messages, in the order of sending. The channel never changes the returned array afterwards.',
-      'Each message is received once, and the channel uses no timers.',
       {
+        name: 'sends',
+        text: '`send` resolves once its message is in the buffer. Any value is a message, including `undefined`.',
+        reason:
+          "A client's command waits for its send, so a send that fails or never resolves leaves that client without a reply.",
+      },
+      {
+        name: 'takesAll',
+        text: '`receive` waits until there is a message, and then takes all buffered messages, in the order of sending. The channel never changes the returned array afterwards.',
+        reason:
+          "The store's owner executes exactly the array that it receives, so it would miss or reorder commands, handle them in needlessly small batches, or spin on empty ones.",
+      },
+      {
+        name: 'once',
+        text: 'Each message is received once, and the channel uses no timers.',
+        reason:
+          'A message that arrives twice is a command that runs twice, and one that is lost or waits for a timer keeps its client waiting.',
+      },
+      {
+        name: 'unlimited',
         text: 'The buffer needs no limit yet, so you can leave the constructor and `trySend` as they are.',
+        reason: 'The next task adds the limit, which keeps fast senders from filling the memory.',
         until: '1b.2',
       },
     ],
@@ -26,9 +43,25 @@ export const SERVER_TASKS: readonly Task[] = [
     names: ['Channel.constructor', 'Channel.trySend', 'Channel.send', 'Channel.receive'],
     goal: 'Limit the queue, and keep the waiting senders in order.',
     clauses: [
-      'The buffer holds at most `capacity` messages, so `receive` returns at least one, and at most `capacity`.',
-      '`trySend` adds its message and returns `true`, or returns `false` if the buffer is full. `send` waits for room instead.',
-      'Messages arrive in the order of the calls, so a new sender never overtakes a waiting one.',
+      {
+        name: 'bounded',
+        text: 'The buffer holds at most `capacity` messages, so `receive` returns at least one, and at most `capacity`.',
+        reason:
+          'Without the limit, fast clients make the queue and its batches grow until memory runs out, and a receiver that gets nothing answers no client.',
+      },
+      {
+        name: 'waitsForRoom',
+        text: '`trySend` adds its message and returns `true`, or returns `false` if the buffer is full. `send` waits for room instead.',
+        reason:
+          'Waiting is what slows a fast client down: a sender that continues too early can fill the memory, and one that is never woken hangs.',
+      },
+      {
+        name: 'inOrder',
+        text: 'Messages arrive in the order of the calls, so a new sender never overtakes a waiting one.',
+        reason:
+          'Commands would be lost or run out of order, so an older SET could overwrite a newer one, and a waiting client could starve.',
+        lesson: '#waiting-senders',
+      },
     ],
     context: 'The capacity is at least 1. More senders may be waiting than the buffer has places.',
   },
@@ -38,9 +71,24 @@ export const SERVER_TASKS: readonly Task[] = [
     names: ['handleBatch'],
     goal: 'Answer a batch of requests, so that a kill takes back nothing that a client has seen.',
     clauses: [
-      'Each request is answered once, with one reply for each of its commands. The commands take effect in their order in the batch.',
-      'A write reaches the store, or shows in any reply, only once the log has it. Replaying the log rebuilds the same store.',
-      'A whole batch costs at most one append, and no `GET` is logged. Treat every other command as a write.',
+      {
+        name: 'answers',
+        text: 'Each request is answered once, with one reply for each of its commands. The commands take effect in their order in the batch.',
+        reason:
+          "A client matches replies to commands by their order, so it would wait forever, get another command's reply, or read a value from the wrong moment.",
+      },
+      {
+        name: 'logsFirst',
+        text: 'A write reaches the store, or shows in any reply, only once the log has it. Replaying the log rebuilds the same store.',
+        reason:
+          'A restart rebuilds the store from the log alone, so a kill would take back a write that a client has already seen.',
+      },
+      {
+        name: 'oneAppend',
+        text: 'A whole batch costs at most one append, and no `GET` is logged. Treat every other command as a write.',
+        reason:
+          'No data is lost, but every append waits for the disk, so needless appends slow down all clients and make the log grow.',
+      },
     ],
     context:
       'The owner calls this with each batch from its mailbox, and awaits it. A request has `commands` and `respond(replies)`, and a command has a `name`, such as `GET`. `store.apply(command)` executes a command, and returns its reply. `log.append(commands)` resolves once the log has them all, and does nothing for an empty array.',
@@ -51,10 +99,30 @@ export const SERVER_TASKS: readonly Task[] = [
     names: ['encodeRecord', 'decodeRecords'],
     goal: 'Encode and decode records, so that no damaged byte goes unnoticed.',
     clauses: [
-      "A record has exactly these bytes: `VERSION` (1 byte), the payload's length in bytes (4), the payload's CRC-32 (4), the CRC-32 of those nine bytes (4), and the payload, which is the value's JSON in UTF-8. Numbers are unsigned and big-endian.",
-      '`decodeRecords` returns the values of all complete records, and as `length` the number of bytes that those records occupy. Input that ends within a header or a payload is not an error.',
-      'It throws if any byte of a complete record has changed. A damaged length never passes for an incomplete record.',
-      'It accepts every version from 1 to `VERSION`, and throws for any other.',
+      {
+        name: 'exactBytes',
+        text: "A record has exactly these bytes: `VERSION` (1 byte), the payload's length in bytes (4), the payload's CRC-32 (4), the CRC-32 of those nine bytes (4), and the payload, which is the value's JSON in UTF-8. Numbers are unsigned and big-endian.",
+        reason:
+          'Data files outlive the program that wrote them, and another version or node would reject these bytes as damaged.',
+      },
+      {
+        name: 'decodes',
+        text: '`decodeRecords` returns the values of all complete records, and as `length` the number of bytes that those records occupy. Input that ends within a header or a payload is not an error.',
+        reason:
+          'At each start, the server replays these values and cuts its log to this length, so it would lose acknowledged writes, or fail to start on a healthy log.',
+      },
+      {
+        name: 'noticesDamage',
+        text: 'It throws if any byte of a complete record has changed. A damaged length never passes for an incomplete record.',
+        reason:
+          'The server would start without a warning, and serve a wrong value or drop every acknowledged write after the damage.',
+      },
+      {
+        name: 'versions',
+        text: 'It accepts every version from 1 to `VERSION`, and throws for any other.',
+        reason:
+          'After an upgrade, the server must still read its old data, and an old server must not misread a newer format.',
+      },
     ],
     context:
       'The log calls both functions, and from stage 5 on, so do the connections between nodes. `VERSION` comes from `format.ts`, and rises in stage 7. An operator will read your errors, so say what is wrong, and at which byte.',
@@ -65,8 +133,18 @@ export const SERVER_TASKS: readonly Task[] = [
     names: ['appendDurably'],
     goal: 'Append bytes, so that a power failure cannot take them back.',
     clauses: [
-      'Once the promise resolves, all of the bytes are at the end of the file, and survive a power failure.',
-      'If the disk reports an error, the promise rejects, without a second attempt. The file stays open in either case.',
+      {
+        name: 'survives',
+        text: 'Once the promise resolves, all of the bytes are at the end of the file, and survive a power failure.',
+        reason:
+          "Clients get OK as soon as this resolves, so a power failure would erase an acknowledged write that was only in the operating system's cache.",
+      },
+      {
+        name: 'rejects',
+        text: 'If the disk reports an error, the promise rejects, without a second attempt. The file stays open in either case.',
+        reason:
+          'After a disk error, the bytes may be lost even if a second attempt succeeds, so clients would get OK for a lost write.',
+      },
     ],
     context:
       '`log.append` calls this once for each batch, and the clients get their replies as soon as it resolves. The file is open for appending. Its `appendFile(bytes)` writes all of the bytes, whereas its `write` may write only some.',
@@ -77,8 +155,20 @@ export const SERVER_TASKS: readonly Task[] = [
     names: ['recoverRecords'],
     goal: 'Tell a torn write from damage.',
     clauses: [
-      'A log may end with any prefix of a record, followed by any number of zeros. `recoverRecords` returns the complete records before that tail, and the number of bytes that they occupy.',
-      'It still throws for a damaged record, even if that is the last one.',
+      {
+        name: 'dropsTail',
+        text: 'A log may end with any prefix of a record, followed by any number of zeros. `recoverRecords` returns the complete records before that tail, and the number of bytes that they occupy.',
+        reason:
+          'A power failure leaves such a tail, so the server would refuse to start after an ordinary outage, or cut its log at the wrong byte.',
+        lesson: '#torn-writes',
+      },
+      {
+        name: 'noticesDamage',
+        text: '`recoverRecords` throws for a damaged record, even if that is the last one. The exception is damage that turns the end of the file into zeros, which looks like a torn write.',
+        reason:
+          'The log is cut to the length that you return, so treating damage as a torn write silently deletes acknowledged writes.',
+        lesson: '#torn-writes',
+      },
     ],
     context: '`Log.open` calls this with the whole file, and then cuts the file to the `length` that you return.',
   },
@@ -88,10 +178,30 @@ export const SERVER_TASKS: readonly Task[] = [
     names: ['Frames.length', 'Frames.push', 'Frames.takeLine', 'Frames.take'],
     goal: 'Hand out whole lines and whole words, wherever the chunks end.',
     clauses: [
-      'Each byte comes out once, unchanged and in order, however the stream was split into chunks.',
-      '`takeLine` returns the bytes up to and including the next `\\n`. `take` returns exactly `count` bytes, whatever they are.',
-      'If its piece has not arrived in full, either method returns `undefined`, and takes nothing.',
-      '`length` is the number of bytes that were pushed and not yet taken. Bytes that were taken do not accumulate in memory.',
+      {
+        name: 'anySplit',
+        text: 'Each byte comes out once, unchanged and in order, however the stream was split into chunks.',
+        reason:
+          'TCP may split a command at any byte, so valid commands would be corrupted now and then, and large values most often.',
+      },
+      {
+        name: 'wholePieces',
+        text: '`takeLine` returns the bytes up to and including the next `\\n`. `take` returns exactly `count` bytes, whatever they are.',
+        reason:
+          'The parser continues where the last piece ended, so a wrong or missing piece corrupts or stalls every later command on the connection.',
+      },
+      {
+        name: 'waits',
+        text: 'If its piece has not arrived in full, `takeLine` or `take` returns `undefined`, and takes nothing.',
+        reason:
+          'The rest of the piece is still on its way, so the parser would take half a command for a whole one, or lose its beginning.',
+      },
+      {
+        name: 'counts',
+        text: '`length` is the number of bytes that were pushed and not yet taken. Bytes that were taken do not accumulate in memory.',
+        reason:
+          "The server limits a connection's memory by this length, so it would reject valid commands, or let one long-lived connection fill the memory.",
+      },
     ],
     context:
       "Each connection's parser has its own `Frames`. It pushes each chunk, and then takes pieces until it gets `undefined`. The strings are `latin1`, so one character is one byte.",
@@ -102,11 +212,35 @@ export const SERVER_TASKS: readonly Task[] = [
     names: ['supervise'],
     goal: 'Keep an actor running, by replacing it whenever it fails.',
     clauses: [
-      'The first actor starts at once, without waiting for a message. It gets the batches from the mailbox in order, and one at a time.',
-      'An actor whose `handle` fails gets no further batch, and has finished stopping before its successor starts. The error is reported on standard error.',
-      'The failed batch is never handled again, because a part of it may have taken effect. No other message is lost.',
-      'Each restart includes a pause of about `RESTART_DELAY_MS`, so that a lasting failure cannot use all of the CPU. The successor then starts without waiting for a message.',
-      'If an actor cannot start or stop, `supervise` rejects, which ends the process. It never resolves.',
+      {
+        name: 'feeds',
+        text: 'The first actor starts at once, without waiting for a message. It gets the batches from the mailbox in order, and one at a time.',
+        reason:
+          'An actor recovers its state when it starts, and is safe only with one batch at a time, because overlapping batches interleave their writes to the log.',
+      },
+      {
+        name: 'stopsFirst',
+        text: 'An actor whose `handle` fails gets no further batch, and has finished stopping before its successor starts. The error is reported on standard error.',
+        reason:
+          'A failed actor may have left half a record, so it would corrupt the log if it continued or overlapped with its successor, and an unreported error hides the cause from the operator.',
+      },
+      {
+        name: 'skipsBatch',
+        text: 'A batch that has failed is never handled again, because a part of it may have taken effect. No other message is lost.',
+        reason: 'A repeated batch can apply an INCR twice, and a dropped one leaves its clients without a reply.',
+      },
+      {
+        name: 'pauses',
+        text: 'Each restart includes a pause of about `RESTART_DELAY_MS`, which is 100 ms, so that a lasting failure cannot use all of the CPU. The successor then starts without waiting for a message.',
+        reason:
+          'Without a pause, a full disk causes a busy loop of restarts, and without a prompt successor, the service stays down.',
+      },
+      {
+        name: 'givesUp',
+        text: 'If an actor cannot start or stop, `supervise` rejects, which ends the process. It never resolves.',
+        reason:
+          'A process without a working actor would look healthy while it answers no client, so nothing would restart it.',
+      },
     ],
     context:
       "`start()` recovers from the log, and resolves to a new actor, which has `handle(messages)` and `stop()`. `mailbox.receive()` is your channel's method, and `await sleep(ms)` pauses. From stage 5 on, this function also runs each Raft node.",
@@ -117,90 +251,21 @@ export const SERVER_TASKS: readonly Task[] = [
     names: ['handleBatch'],
     goal: 'When the log fails, tell the clients the truth.',
     clauses: [
-      'If `log.append` rejects, every command of the batch still gets a reply: an error that is true however much of the batch has reached the file.',
-      'The store then stays unchanged, and the failure reaches the supervisor, so that this owner never appends again.',
+      {
+        name: 'tellsTruth',
+        text: 'If `log.append` rejects, every command of the batch still gets a reply: an error that is true however much of the batch has reached the file.',
+        reason:
+          'A client without a reply waits forever, and one that is told that its write had no effect retries it, so an INCR that did reach the file counts twice.',
+        lesson: '#errors',
+      },
+      {
+        name: 'escalates',
+        text: 'If `log.append` rejects, the store stays unchanged, and the failure reaches the supervisor, so that this owner never appends again.',
+        reason:
+          'The file may end with half a record, so an owner that continues would append behind the damage, or serve values that a restart takes back.',
+      },
     ],
     context:
       '`errorReply(code, message)`, which you import from `./reply.ts`, creates an error reply. The code is `ERR`, `NOTDONE` or `UNCERTAIN`, and the message is one line.',
   },
-  {
-    checkpoint: '6a.1',
-    file: 'deadline.ts',
-    names: ['withTimeout'],
-    goal: 'Stop waiting for work that takes too long.',
-    clauses: [
-      'If `work` resolves or rejects within `ms` milliseconds, the returned promise does the same at once. Otherwise it resolves to `undefined` at that time.',
-      'No timer remains once the returned promise has settled.',
-      'Work that ends late has no effect here. Work that rejects, early or late, causes no unhandled rejection.',
-    ],
-    context:
-      "`ClusterNode` calls this with the promise of a request's replies, and may wait for the same promise several times. `ms` is at least 1.",
-  },
-  {
-    checkpoint: '6a.2',
-    file: 'load-shedder.ts',
-    names: ['LoadShedder.constructor', 'LoadShedder.admit'],
-    goal: 'Refuse the requests for which the node has no room.',
-    clauses: [
-      'While fewer than `limit` requests are in progress, `admit` starts the new one at once, and resolves or rejects as `run` does. A request counts as one, however many commands it has.',
-      'Any other request gets `NOTDONE` for each of its commands, without waiting, and never takes effect.',
-      'A place becomes free however its request ends.',
-    ],
-    context:
-      '`ClusterNode` passes every request through one `LoadShedder`, whose limit is 500. `run()` hands the request to the leader, and resolves to its replies. `errorReply(code, message)` creates an error reply.',
-  },
-  {
-    checkpoint: '6b',
-    file: 'retry.ts',
-    names: ['submit'],
-    goal: 'Get a request through a failover, without causing a retry storm.',
-    clauses: [
-      'The first attempt is made at once, every attempt sends the same request, and `submit` returns the replies as soon as they arrive.',
-      'If an attempt never left the node, or the route has changed since it left, another follows within `BACKOFF_MS_MAX`. The waits are partly random, and grow from about `BACKOFF_MS_MIN`.',
-      'A write that has left is not sent again while its route stays the same.',
-      'All attempts share one deadline, `DEADLINE_MS` after the call. Each command then gets `NOTDONE` if the request can never take effect, and otherwise `UNCERTAIN`.',
-    ],
-    context:
-      '`ClusterNode` calls this for each request that it admits. `connection.sendToLeader(request)` makes an attempt, and returns whether it left the node. `connection.route()` returns a string that changes whenever an attempt may have been lost. `waitForResult(ms)` resolves to the replies of any attempt so far, or to `undefined` after `ms`. You also need `request.commands`, `errorReply(code, message)`, and `performance.now()` for the time in milliseconds.',
-  },
-  {
-    checkpoint: '7a.2',
-    file: 'replace-file.ts',
-    names: ['writeDraft', 'publishDraft'],
-    goal: 'Replace a file, so that a power failure at any moment leaves one whole version.',
-    clauses: [
-      'Once `writeDraft` resolves, the file `draft` holds exactly the chunks, durably, even if a crash had left an older draft there. A new draft has the mode `0o600`, so that only its owner can read it.',
-      'It writes each chunk before it takes the next, because producing them all at once may block the process.',
-      'Throughout `publishDraft`, `path` names the whole old file or the whole draft. Once it resolves, no power failure can bring the old file back.',
-      '`onRenamed` is called as soon as `path` names the new file, even if a later step fails, and never otherwise.',
-      'Both functions reject if any step fails, and leave no file open.',
-    ],
-    context:
-      '`Log.replace` calls them in this order, with two paths in the same directory, and deletes the draft after a failure. `fs.writeFile(path, data, { mode, flush })` accepts an iterable as its data, and syncs the file if `flush` is `true`. `fs.rename(from, to)` renames a file, and `syncDirectory(directory)` syncs a directory.',
-  },
-  {
-    checkpoint: '7a.5',
-    file: 'deduplication.ts',
-    names: ['shouldApply'],
-    goal: 'Recognize every copy of a request, in bounded memory.',
-    clauses: [
-      '`shouldApply` returns `true` at most once for each number, however late a copy arrives.',
-      'It refuses a number below the highest `oldest` that any request of the session has carried, which it keeps in `session.oldest`. It accepts the first copy of every other request, in any order.',
-      '`session.applied` has every accepted number from `session.oldest` on. Lower numbers may stay for a while, but do not accumulate.',
-      'It depends only on its arguments, and remembers nothing outside those two fields, so that all nodes decide alike.',
-    ],
-    context:
-      "The state machine calls this for each committed request, in the order of the log, and skips the request if you return `false`. `number` is the request's own, and `oldest` is the lowest for which its session was waiting when it created the request.",
-  },
-  {
-    checkpoint: '7c.2',
-    file: 'retry.ts',
-    names: ['submit'],
-    goal: "Keep a read from timing out when the leader's answer is lost.",
-    clauses: [
-      "A request that only reads gets its result even if the leader's answer is lost while the route stays the same. Each such loss delays it by at most `BACKOFF_MS_MAX`.",
-    ],
-    context:
-      "`route()` covers only the way to the leader, and a read's index returns on another connection. `isReadOnly(request)`, which you import from `./request.ts`, tells a read from a write. The rule for writes stays as it is.",
-  },
-]
+] as const satisfies readonly Task[]

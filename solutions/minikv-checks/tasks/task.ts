@@ -1,8 +1,19 @@
 /** How a task is declared. The pages, the commands and the reader's CONTRACTS.md all show these texts. */
 import type { Id } from '#minikv-checks/steps'
 
-/** A guarantee in one or two sentences of inline Markdown. It holds for good, or `until` a later task replaces it. */
-export type Clause = string | { readonly text: string; readonly until: Id }
+/** One guarantee of a task. A failure quotes it alone, so its texts must not refer to the clauses around it. */
+export interface Clause {
+  /** Unique in its task. The direct check and the planted mistake use this name. */
+  readonly name: string
+  /** A few sentences of inline Markdown. */
+  readonly text: string
+  /** One sentence of plain text: what goes wrong in a running service without the guarantee. */
+  readonly reason: string
+  /** The unfolded text that explains it: `#anchor` on the task's page, or `/path#anchor`. Default: the task's section. */
+  readonly lesson?: string
+  /** The checkpoint whose task replaces it. By default, it holds for good. */
+  readonly until?: Id
+}
 
 /** What a reader who writes the core does in one file at one checkpoint. The file is theirs from its first task on. */
 export interface Task {

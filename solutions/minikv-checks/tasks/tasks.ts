@@ -1,14 +1,24 @@
 /** The tasks of a reader who writes minikv's core. Every file without a task is given. */
 import type { Place } from '#minikv-checks/report'
 import { compareIds, hasReached } from '#minikv-checks/step-order'
-import { RAFT_TASKS } from '#minikv-checks/tasks/raft'
+import { type Id, pageOf } from '#minikv-checks/steps'
+import { ELECTION_TASKS } from '#minikv-checks/tasks/election'
+import { REPLICATION_TASKS } from '#minikv-checks/tasks/replication'
+import { RESILIENCE_TASKS } from '#minikv-checks/tasks/resilience'
 import { SERVER_TASKS } from '#minikv-checks/tasks/server'
-import type { Task } from '#minikv-checks/tasks/task'
+import { SERVICE_TASKS } from '#minikv-checks/tasks/service'
+import type { Clause, Task } from '#minikv-checks/tasks/task'
+
+const DECLARED = [...SERVER_TASKS, ...ELECTION_TASKS, ...REPLICATION_TASKS, ...RESILIENCE_TASKS, ...SERVICE_TASKS]
+
+/** The names of the clauses of a checkpoint's tasks. */
+export type ClauseName<At extends Id> = Extract<
+  (typeof DECLARED)[number],
+  { checkpoint: At }
+>['clauses'][number]['name']
 
 /** All tasks, in the order of their checkpoints. */
-export const TASKS: readonly Task[] = [...SERVER_TASKS, ...RAFT_TASKS].sort((a, b) =>
-  compareIds(a.checkpoint, b.checkpoint),
-)
+export const TASKS: readonly Task[] = DECLARED.toSorted((a, b) => compareIds(a.checkpoint, b.checkpoint))
 
 /** Returns a checkpoint's tasks. One that only brings given code has none. */
 export function tasksOf(checkpoint: string): readonly Task[] {
@@ -40,6 +50,12 @@ export function placeOfTask({ file, names: [name] }: Pick<Task, 'file' | 'names'
   )
   const index = text.split('\n').findIndex((line) => declaration.test(line))
   return { file, line: Math.max(index, 0) + 1 }
+}
+
+/** Returns the path and anchor of the text that explains a clause, or else the task. */
+export function lessonOf({ checkpoint }: Task, clause?: Clause): string {
+  const lesson = clause?.lesson ?? `#step-${checkpoint.replace('.', '-')}`
+  return lesson.startsWith('#') ? `/${pageOf(checkpoint)}${lesson}` : lesson
 }
 
 /** Returns the name of a task's direct check. */

@@ -37,15 +37,14 @@ function checkWith(position: string, file: string, text: string, step = position
 }
 
 function unwrapped(text = ''): string {
-  return text.replaceAll('\n', ' ')
+  return text.replace(/\n */g, ' ')
 }
 
-test('each clause has a demand and a planted mistake', () => {
-  const clauses = new Map(TASKS.map((task) => [keyOfTask(task), task.clauses.length]))
-  expect(new Map(CONTRACTS.map(({ checkpoint, file, run }) => [`${checkpoint} ${file}`, run.length - 2]))).toEqual(
-    clauses,
+test('each task has a direct check, and each clause a planted mistake', () => {
+  expect(CONTRACTS.map(({ checkpoint, file }) => `${checkpoint} ${file}`).sort()).toEqual(TASKS.map(keyOfTask).sort())
+  expect(new Map(Object.entries(MISTAKES).map(([key, edits]) => [key, Object.keys(edits).sort()]))).toEqual(
+    new Map(TASKS.map((task) => [keyOfTask(task), task.clauses.map(({ name }) => name).sort()])),
   )
-  expect(new Map(Object.entries(MISTAKES).map(([key, edits]) => [key, edits.length]))).toEqual(clauses)
 })
 
 describe.for(TASKS)('task $checkpoint in $file', { timeout: 120_000 }, (task) => {
@@ -66,12 +65,12 @@ describe.for(TASKS)('task $checkpoint in $file', { timeout: 120_000 }, (task) =>
   }
 
   test('quotes the clause that a mistake breaks', async () => {
-    for (const [at, clause] of clauses.entries()) {
-      const edit = MISTAKES[keyOfTask(task)]?.[at]
+    for (const { name, text, reason } of clauses) {
+      const edit = MISTAKES[keyOfTask(task)]?.[name]
       if (!edit) continue
       const failure = await checkAlone(checkpoint, file, planted(file, edit))
-      const rule = (typeof clause === 'string' ? clause : clause.text).replaceAll('`', '')
-      expect.soft(unwrapped(failure?.text), edit.join(' → ')).toContain(`of task ${checkpoint}: ${rule} Input: `)
+      expect.soft(failure?.violation, edit.join(' → ')).toMatchObject({ clause: name, rule: text, reason })
+      expect.soft(unwrapped(failure?.text)).toMatch(/ Rule: .+ Input: .+ Actual: .+ Expected: .+ Why: .+ Read \//)
       expect.soft(failure).toMatchObject({ task: { checkpoint, file }, place: { file } })
     }
   })
@@ -106,8 +105,8 @@ describe('a report', { timeout: 120_000 }, () => {
   test("keeps the scenario's failure and its run, and adds the clause", async () => {
     const { failure } = (await checkWith('5b.6', 'follower.ts', ours('5b.5', 'follower.ts'))) ?? {}
     expect(failure).toMatchObject({ canPlay: true, task: { checkpoint: '5b.6' }, place: { file: 'follower.ts' } })
-    expect(failure?.text).toMatch(/^Broken promise/)
-    await expect(`${failure?.text.split('\n\n').at(-1)}\n`).toMatchFileSnapshot('../golden/direct-check.txt')
+    expect(failure?.text).toMatch(/^acceptAppend in follower.ts breaks a rule.*\nBroken promise/s)
+    await expect(`${failure?.finding}\n`).toMatchFileSnapshot('../golden/direct-check.txt')
   })
 
   test("names an earlier task's file and function", async () => {
@@ -140,7 +139,7 @@ describe('a report', { timeout: 120_000 }, () => {
   test('finds the clause behind an endless loop in given code', async () => {
     const text = planted('frames.ts', ['? Infinity', '? 0'])
     const { failure } = (await checkWith('3a.4', 'frames.ts', text)) ?? {}
-    expect(unwrapped(failure?.text)).toMatch(/endless loop.*Frames.takeLine in frames.ts breaks a rule/)
+    expect(unwrapped(failure?.text)).toMatch(/^Frames.takeLine in frames.ts breaks a rule.*endless loop/)
     expect(failure?.place?.file).toBe('frames.ts')
   })
 
@@ -152,10 +151,11 @@ describe('a report', { timeout: 120_000 }, () => {
 
   test('then goes by the stack, and by the lesson', () => {
     const tasks = tasksUpTo('5c')
-    const text = `Read ${LESSONS.ownTerm}\n    at raft-state.ts:9, from follower.ts:4, from raft.ts:7`
+    const failure = { text: '', lesson: LESSONS.ownTerm }
     const place = { file: 'raft-state.ts', line: 9 }
-    expect(suspectOf({ text, place }, '5c', tasks)?.place).toEqual({ file: 'follower.ts', line: 4 })
-    expect(suspectOf({ text }, '5c', tasks)?.task).toMatchObject({ checkpoint: '5b.8', file: 'commit.ts' })
+    const stack = [place, { file: 'follower.ts', line: 4 }, { file: 'raft.ts', line: 7 }]
+    expect(suspectOf({ ...failure, place, stack }, '5c', tasks)?.place).toEqual({ file: 'follower.ts', line: 4 })
+    expect(suspectOf(failure, '5c', tasks)?.task).toMatchObject({ checkpoint: '5b.8', file: 'commit.ts' })
   })
 
   test('has no direct check for a reader who writes everything', async () => {

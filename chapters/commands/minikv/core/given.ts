@@ -78,11 +78,8 @@ function formatContracts(checkpoint: Step): string {
 }
 
 function formatTask({ checkpoint, names, goal, clauses, context }: Task, current: Step): readonly string[] {
-  const holding = clauses.flatMap((clause) => {
-    if (typeof clause === 'string') return clause
-    return hasReached<string>(current.id, clause.until) ? [] : clause.text
-  })
+  const holding = clauses.filter(({ until }) => until === undefined || !hasReached<string>(current.id, until))
   const heading = `### ${checkpoint}: ${names.map((name) => `\`${name}\``).join(', ')}`
   if (holding.length === 0) return [heading, context]
-  return [heading, goal, holding.map((text) => `- ${text}`).join('\n'), context]
+  return [heading, goal, holding.map(({ text }) => `- ${text}`).join('\n'), context]
 }

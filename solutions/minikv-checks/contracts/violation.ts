@@ -1,0 +1,72 @@
+/** Puts the failure of a direct check into words. */
+import { wrap } from '#minikv-checks/harness/story'
+import type { Failure, Violation } from '#minikv-checks/report'
+import type { Clause, Task } from '#minikv-checks/tasks/task'
+import { lessonOf } from '#minikv-checks/tasks/tasks'
+
+/** What a check saw. `expected` completes "It should". */
+export interface Observation {
+  readonly name?: string | undefined
+  readonly input: string
+  readonly actual: string
+  readonly expected: string
+  readonly reason: string
+  readonly clause?: Clause
+}
+
+/** The ways to fail that belong to no particular clause. */
+export const GENERAL_FAULTS = {
+  throws: {
+    expected: 'handle this input without an exception, and leave the process running',
+    reason:
+      'The running service meets such input too, and an unexpected exception ends the connection, the actor or the whole process, so clients get no result.',
+  },
+  hangs: {
+    expected: 'resolve or reject its promise on every path',
+    reason: 'The given code awaits this promise, so the clients behind it would never get a reply.',
+  },
+  neverReturns: {
+    expected: 'return, so every loop needs a way to end or to wait',
+    reason: 'Node runs all of the service on one thread, so no client or peer would get another reply.',
+  },
+} as const
+
+/** The reader's values and error messages can have any length. */
+const FIELD_LENGTH_MAX = 700
+
+/** Returns a failure whose text consists of the violation. Without a clause, the task's goal is the rule. */
+export function describeViolation(task: Task, seen: Observation): Failure {
+  const { checkpoint, file, goal } = task
+  const { name, clause } = seen
+  const violation: Violation = {
+    subject: name === undefined ? file : `${name} in ${file}`,
+    ...(clause && { clause: clause.name }),
+    rule: clause?.text ?? goal,
+    input: seen.input && sentenceOf(seen.input),
+    actual: sentenceOf(seen.actual || 'nothing happened'),
+    expected: sentenceOf(`It should ${seen.expected}`),
+    reason: seen.reason,
+    lesson: lessonOf(task, clause),
+  }
+  const text = [
+    ...wrap(`${violation.subject} ${clause ? 'breaks a rule' : 'fails the check'} of task ${checkpoint}.`),
+    ...labelled('Rule', violation.rule.replaceAll('`', '')),
+    ...labelled('Input', violation.input),
+    ...labelled('Actual', violation.actual),
+    ...labelled('Expected', violation.expected),
+    ...labelled('Why', violation.reason),
+    `Read ${violation.lesson}`,
+  ].join('\n')
+  return { text, finding: text, violation, task: { checkpoint, file } }
+}
+
+function labelled(label: string, text: string): readonly string[] {
+  return text === '' ? [] : wrap(`${label}: ${text}`).map((line, at) => (at === 0 ? line : `  ${line}`))
+}
+
+/** A long text keeps its end, which says what went wrong. */
+function sentenceOf(text: string): string {
+  const half = FIELD_LENGTH_MAX / 2
+  const kept = text.length <= FIELD_LENGTH_MAX ? text : `${text.slice(0, half)} … ${text.slice(-half)}`
+  return `${kept.replace(/^(?:an?|the|it)(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replace(/\.$/, '')}.`
+}
