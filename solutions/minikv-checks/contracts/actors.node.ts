@@ -1,4 +1,5 @@
 /** The direct checks of `channel.ts` and `supervisor.ts`. Step 1b's own checks try many more orders of calls. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { Actor } from '#minikv/actor'
 import type * as Channels from '#minikv/channel'
@@ -6,9 +7,12 @@ import type * as Supervisor from '#minikv/supervisor'
 import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
 import { show } from '#minikv-checks/contracts/probe.node'
+import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 
 const RESTART_DELAY_MS = 100
 const BATCHES = [1, 2, 3]
+const MANY_BATCHES = range(1, 12)
+const LARGE_CAPACITY = 1_024
 
 const channels = contractsOf<typeof Channels>('channel.ts')
 const supervisor = contractsOf<typeof Supervisor>('supervisor.ts')
@@ -16,54 +20,100 @@ const supervisor = contractsOf<typeof Supervisor>('supervisor.ts')
 /** The checks of the mailbox, and of the loop that reads it. */
 export const ACTOR_CONTRACTS: readonly Contract[] = [
   channels('1b.1', async (probe, { Channel }, { sends, takesAll, once }) => {
-    for (const messages of [[1], [1, 2, 3], [undefined, 0, [1]]]) {
-      probe.begin('Channel.send', `sends of ${show(messages)}, two receives, and then send(9)`)
-      const channel = new Channel<unknown>(10)
+    for (const messages of [[1], [1, 2, 3], [undefined, 0, [1]], range(1, LARGE_CAPACITY)]) {
+      probe.begin('Channel.send', `one send for each of ${show(messages)}, then two receives in turn, and then send(9)`)
+      const channel = new Channel<unknown>(LARGE_CAPACITY)
       const sent = probe.watch(
         async () => void (await Promise.all(messages.map((each) => channel.send(each)))),
         'the sends',
       )
       await probe.sleep(0)
-      sends(sent.state === 'resolved', 'a send has not resolved')
+      sends(
+        sent.state === 'resolved',
+        'resolve each send at once, without waiting for a receiver',
+        'a send has not resolved',
+      )
       probe.name = 'Channel.receive'
       const first = probe.watch(() => channel.receive(), 'receive')
       await probe.sleep(0)
-      takesAll(isDeepStrictEqual(first.value, messages), `receive should return ${show(messages)} at once`)
+      takesAll(
+        isDeepStrictEqual(first.value, messages),
+        `resolve the first receive at once, to all buffered messages: ${show(messages)}`,
+        `that receive is ${first.state}`,
+      )
       const second = probe.watch(() => channel.receive(), 'the second receive')
       await probe.sleep(0)
-      once(!second.value?.length)
-      takesAll(second.state === 'pending')
+      once(!second.value?.length, 'remove the messages from the buffer when it returns them')
+      takesAll(second.state === 'pending', 'keep the second receive waiting, because the buffer is empty')
       probe.watch(() => channel.send(9), 'send(9)')
       await probe.sleep(0)
-      once(isDeepStrictEqual(second.value, [9]), 'the second receive should return [ 9 ] at once')
-      takesAll(isDeepStrictEqual(first.value, messages), 'the first array has changed')
+      once(
+        isDeepStrictEqual(second.value, [9]),
+        'let send(9) itself wake the waiting receive, without a timer, which then resolves to [ 9 ]',
+        `the second receive is ${second.state}`,
+      )
+      takesAll(
+        isDeepStrictEqual(first.value, messages),
+        'return an array that it no longer uses as its buffer',
+        'the first array has changed since it was returned',
+      )
     }
+    probe.begin('Channel.receive', "two channels, of which the first gets send('first'), and the second send('second')")
+    const [one, other] = [new Channel<string>(2), new Channel<string>(2)]
+    await one.send('first')
+    await other.send('second')
+    const { value } = await probe.outcome(() => other.receive())
+    takesAll(
+      isDeepStrictEqual(value, ['second']),
+      "resolve the second channel's receive to [ 'second' ], so each instance needs a buffer of its own",
+    )
   }),
 
   channels('1b.2', async (probe, { Channel }, { bounded, waitsForRoom, inOrder }) => {
-    for (const [capacity, count] of product([1, 2], range(0, 5))) {
-      probe.begin('Channel.send', `capacity ${capacity}; sends of ${show(range(1, count))}, and then trySend(8)`)
+    for (const [capacity, count] of [...product([1, 2], range(0, 5)), [200, 500] as const]) {
+      probe.begin(
+        'Channel.send',
+        `a channel of capacity ${capacity} gets ${spanOf(1, count, 'message', 'messages')} by send, and then trySend(${count + 1}). Receives follow, and send(${count + 2}) directly after the first of them`,
+      )
       const channel = new Channel<number>(capacity)
       const expected = range(1, count)
       const sent = expected.map((each) => probe.watch(() => channel.send(each), `send(${each})`))
       await probe.sleep(0)
-      waitsForRoom(sent.every(({ state }, at) => state === (at < capacity ? 'resolved' : 'pending')))
+      waitsForRoom(
+        sent.every(({ state }, at) => state === (at < capacity ? 'resolved' : 'pending')),
+        `resolve exactly ${countOf(Math.min(capacity, count), 'send')} before the first receive, and keep any later one waiting for room`,
+      )
       probe.name = 'Channel.trySend'
-      const isAdded = channel.trySend(8)
-      waitsForRoom(isAdded === count < capacity, `trySend returned ${isAdded}`)
-      expected.push(...(isAdded ? [8, 9] : [9]))
+      const isAdded = channel.trySend(count + 1)
+      waitsForRoom(
+        isAdded === count < capacity,
+        `return ${count < capacity} from trySend, because ${Math.min(count, capacity)} of the buffer's ${countOf(capacity, 'place')} ${Math.min(count, capacity) === 1 ? 'is' : 'are'} taken`,
+        `trySend returned ${isAdded}`,
+      )
+      expected.push(...(isAdded ? [count + 1, count + 2] : [count + 2]))
       probe.name = 'Channel.receive'
       for (let round = 0; expected.length > 0; round++) {
         const received = probe.watch(() => channel.receive(), 'receive')
-        if (round === 0) sent.push(probe.watch(() => channel.send(9), 'a later send(9)'))
+        if (round === 0) sent.push(probe.watch(() => channel.send(count + 2), `send(${count + 2})`))
         await probe.sleep(0)
         const { value: batch = [] } = received
-        bounded(batch.length >= 1 && batch.length <= capacity, `${show(expected)} had not been received`)
-        inOrder(isDeepStrictEqual(batch, expected.splice(0, batch.length)))
+        bounded(
+          batch.length >= 1 && batch.length <= capacity,
+          () =>
+            `resolve this receive to ${show(expected.slice(0, capacity))}: the oldest messages, and no more than the capacity`,
+          `the last receive is ${received.state}`,
+        )
+        const oldest = expected.splice(0, batch.length)
+        inOrder(
+          isDeepStrictEqual(batch, oldest),
+          () =>
+            `resolve this receive to ${show(oldest)}. When a receive makes room, the senders that have waited longest must get it before any other code runs`,
+        )
       }
       waitsForRoom(
         sent.every(({ state }) => state === 'resolved'),
-        'a send is still waiting',
+        'resolve a waiting send when its message enters the buffer',
+        'all messages were received, but a send is still waiting',
       )
     }
   }),
@@ -72,9 +122,11 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
     const cases = [
       ...subsets(BATCHES).map((failing) => ({ failing, fatal: '' })),
       ...['actor 1 starts', 'actor 1 stops', 'actor 2 starts'].map((fatal) => ({ failing: [1], fatal })),
+      { failing: MANY_BATCHES, fatal: '' },
     ]
     for (const { failing, fatal } of cases) {
-      const waiting = [...BATCHES]
+      const batches = failing === MANY_BATCHES ? MANY_BATCHES : BATCHES
+      const waiting = [...batches]
       const handled: number[] = []
       let [actors, stopped, idleSinceMs, pausedMs, isBusy] = [0, 0, 0, 0, false]
       const work = async (event: string, fails = event === fatal) => {
@@ -88,18 +140,34 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       }
       const start = async (): Promise<Actor<number>> => {
         const id = ++actors
-        givesUp(fatal === '' || id <= (fatal === 'actor 2 starts' ? 2 : 1), `actor ${id} starts`)
-        stopsFirst(stopped === id - 1, `actor ${id} starts before actor ${id - 1} has stopped`)
+        givesUp(
+          fatal === '' || id <= (fatal === 'actor 2 starts' ? 2 : 1),
+          'reject with the error of start() or stop(), and start no further actor',
+          `actor ${id} starts`,
+        )
+        stopsFirst(
+          stopped === id - 1,
+          "call the failed actor's stop(), and await it before it calls start() again",
+          `actor ${id} starts before actor ${id - 1} has stopped`,
+        )
         await work(`actor ${id} starts`)
         const isAboutRight = pausedMs >= RESTART_DELAY_MS / 2 && pausedMs <= 5 * RESTART_DELAY_MS
-        pauses(id === 1 || isAboutRight, `the pause was ${Math.round(pausedMs)} ms`)
+        pauses(
+          id === 1 || isAboutRight,
+          `await a pause of about ${RESTART_DELAY_MS} ms before every restart`,
+          `the pause was ${Math.round(pausedMs)} ms`,
+        )
         let hasFailed = false
         const handle = async (messages: number[]) => {
           const [batch = 0] = messages
-          const event = `actor ${id} handles ${show(messages)}`
-          feeds(!isBusy, `${event} while it is busy`)
-          stopsFirst(!hasFailed, event)
-          skipsBatch(batch === handled.push(batch), event)
+          const event = `actor ${id} handles ${messages.length === 1 ? `batch ${batch}` : show(messages)}`
+          feeds(!isBusy, 'await each call of the actor before it makes the next', `${event} while it is busy`)
+          stopsFirst(!hasFailed, 'stop the failed actor, and give the next batch to a new one from start()', event)
+          skipsBatch(
+            batch === handled.push(batch),
+            `hand over batch ${handled.length} next: each batch exactly once, even if it fails`,
+            event,
+          )
           hasFailed = failing.includes(batch)
           await work(event, hasFailed).finally(() => {
             pausedMs = 0
@@ -108,21 +176,42 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
         return { handle, stop: () => work(`actor ${id} stops`).then(() => void stopped++) }
       }
       const receive = async (): Promise<number[]> => {
-        if (waiting.length === BATCHES.length) await probe.sleep(20)
-        feeds(actors > 0, 'it waited for a message first')
+        if (waiting.length === batches.length) await probe.sleep(20)
+        feeds(actors > 0, 'call start() before it waits for the mailbox', 'it waited for a message first')
         return waiting.length > 0 ? waiting.splice(0, 1) : new Promise(() => {})
       }
       probe.life.stderr = ''
-      probe.begin('supervise', 'a mailbox with the batches [ 1 ], [ 2 ] and [ 3 ]')
+      probe.begin(
+        'supervise',
+        `a mailbox with ${batches.length} batches, and actors whose handle() rejects for ${failing.length === 0 ? 'none of them' : `batch ${listOf(failing)}`}${fatal && `. There is also an error when ${fatal}`}`,
+      )
       const running = probe.watch(() => supervise({ receive }, start), 'supervise')
-      await probe.sleep(30 * RESTART_DELAY_MS)
-      if (fatal === '' && running.state === 'rejected') throw running.error
-      givesUp(running.state === (fatal === '' ? 'pending' : 'rejected'), `its promise is ${running.state}`)
+      await probe.sleep(10 * batches.length * RESTART_DELAY_MS)
+      skipsBatch(
+        fatal !== '' || running.state !== 'rejected',
+        'catch every error of handle(), replace the actor, and continue with the next batch',
+      )
+      givesUp(
+        running.state === (fatal === '' ? 'pending' : 'rejected'),
+        fatal === ''
+          ? 'keep waiting for batches forever'
+          : 'reject with the error of start() or stop(), without catching it',
+        `its promise is ${running.state}`,
+      )
       if (fatal !== '') continue
-      skipsBatch(handled.length === BATCHES.length, 'then nothing happened')
-      pauses(actors > failing.length, 'no successor started')
+      skipsBatch(
+        handled.length === batches.length,
+        `continue with batch ${handled.length + 1}`,
+        'then nothing happened',
+      )
+      pauses(
+        actors > failing.length,
+        'start a successor after the pause, even if the mailbox is empty',
+        'no successor started',
+      )
       stopsFirst(
         failing.length === 0 || probe.life.stderr.includes('the disk is full'),
+        'print the error that it caught, with console.error',
         "standard error lacks the error's message",
       )
     }

@@ -1,8 +1,10 @@
 /** Decides which direct checks run for a reader who writes the core, and leads each failure to one of their files. */
+
 import { writeProbedProgram } from '#minikv-checks/contracts/program.node'
 import { declarationOf, misspellingOf, stubsOf } from '#minikv-checks/contracts/sources.node'
 import { suspectOf } from '#minikv-checks/contracts/suspects'
 import { describeViolation, GENERAL_FAULTS } from '#minikv-checks/contracts/violation'
+import { listOf } from '#minikv-checks/contracts/wording'
 import type { DirectJob } from '#minikv-checks/harness/job'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure } from '#minikv-checks/report'
@@ -13,7 +15,6 @@ import { type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
 export type Runner = (job: DirectJob) => Promise<Failure | undefined>
 
 const SCENARIO_HEADING = 'The whole program also failed, in a separate run with other input:'
-const LIST = new Intl.ListFormat('en-GB')
 
 /** The direct checks of one version of a program. Each runs at most once. */
 export class Core {
@@ -57,7 +58,7 @@ export class Core {
     if (main !== undefined) {
       const otherTasks = found.flatMap((each) => (each === main ? [] : (each.task ?? [])))
       const others = otherTasks.map((task) => `${task.file} (task ${task.checkpoint})`)
-      const also = others.length === 0 ? [] : wrap(`A rule is also broken in ${LIST.format(others)}.`)
+      const also = others.length === 0 ? [] : wrap(`A rule is also broken in ${listOf(others)}.`)
       const text = [main.text, ...also, '', SCENARIO_HEADING, failure.text].join('\n')
       return { ...failure, ...main, text, otherTasks, ...(inSameFile && thrownAt && { place: thrownAt }) }
     }
@@ -66,7 +67,7 @@ export class Core {
     const { file, names } = suspect.task
     const task = { checkpoint: suspect.task.checkpoint, file }
     if (thrownAt !== undefined) return { ...failure, task, place: thrownAt }
-    const advice = `Your files pass their direct checks, but those cannot try every input. Start with ${LIST.format(names)} in ${file}, from task ${task.checkpoint}.`
+    const advice = `Your files pass their direct checks, but those cannot try every input. Start with ${listOf(names)} in ${file}, from task ${task.checkpoint}.`
     const place = declarationOf(this.#shared.folder, file, names[0])
     return { ...failure, task, place, text: [failure.text, '', ...wrap(advice)].join('\n') }
   }
@@ -111,7 +112,7 @@ export class Core {
       })
       return { ...misspelt, place: declarationOf(this.#shared.folder, file, similar) }
     }
-    const missing = LIST.format(stubs.map(({ name }) => name))
+    const missing = listOf(stubs.map(({ name }) => name))
     const text = `Task ${checkpoint}: ${goal}\nWrite ${missing} in ${file}, in place of the TODO. CONTRACTS.md has the rules.`
     return { text: wrap(text).join('\n'), task: { checkpoint, file }, place: stubs[0].place, isUnwritten: true }
   }

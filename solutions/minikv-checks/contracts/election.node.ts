@@ -1,17 +1,21 @@
 /** The direct checks of `election.ts`. */
+
 import type * as Election from '#minikv/election'
 import type { Body, LogEnd } from '#minikv/messages'
 import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
-import { LOGS, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
+import { LOGS, longLog, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
 import { type Effects, FakeNode, type Setup } from '#minikv-checks/contracts/fake-node.node'
 import { product, range } from '#minikv-checks/contracts/inputs'
 import type { Probe } from '#minikv-checks/contracts/probe.node'
+import { countOf, listOf } from '#minikv-checks/contracts/wording'
 import { hasReached } from '#minikv-checks/step-order'
 
 const TIMEOUT_MS = 400
 const CLUSTERS = ['abc', 'a', 'ab', 'abcd', 'abcde'].map((ids) => [...ids])
 /** One log for each way in which a log can end. */
 const ENDINGS = LOGS.filter((terms) => terms.slice(0, -1).every((term) => term === 1))
+/** Pairs of logs to compare. In the last ones, a length has more digits than the other, or dwarfs the terms. */
+const LOG_PAIRS = [...product(ENDINGS, ENDINGS), ...product([longLog(9), longLog(0, 10)], [longLog(2_000)])]
 const ELECTION = { start: 'startElection', count: 'onVote' } as const
 const TRIAL = { start: 'startPreVote', count: 'onPreVote' } as const
 
@@ -40,6 +44,19 @@ function endOf(log: Terms): LogEnd {
 
 function isAsRecent(log: Terms, other: Terms): boolean {
   return (endOf(log).lastTerm - endOf(other).lastTerm || log.length - other.length) >= 0
+}
+
+/** Says why the sender's log is as recent as the receiver's, or why not. */
+function compareLogs(sender: Terms, receiver: Terms): string {
+  const [theirs, ours] = [endOf(sender), endOf(receiver)]
+  if (theirs.lastTerm !== ours.lastTerm)
+    return `b's log ends in ${theirs.lastTerm > ours.lastTerm ? 'a newer' : 'an older'} term than a's (${theirs.lastTerm} against ${ours.lastTerm}). The lengths count only if those terms are equal`
+  return `both logs end in the same term, and b's is ${theirs.lastIndex < ours.lastIndex ? 'shorter' : 'at least as long'} (${theirs.lastIndex} against ${ours.lastIndex})`
+}
+
+function expectEnd(log: Terms): string {
+  const { lastIndex, lastTerm } = endOf(log)
+  return `send lastIndex ${lastIndex} and lastTerm ${lastTerm}: the index and the term of its log's last entry, or 0 for an empty log`
 }
 
 function hasSent({ sent }: Effects, type: Body['type'], receivers: readonly string[], term = TERM): boolean {
@@ -71,8 +88,16 @@ function campaign(
     if (node.members.includes(voter)) agreed.push(voter)
     const hasMajority = agreed.length > node.members.length / 2
     const hasWon = kind === ELECTION ? effects.hasWon && node.role.name === 'leader' : node.state.term === term + 1
-    majority(hasWon === hasMajority, `${agreed.length} of the ${node.members.length} members have agreed this time`)
-    if (voter !== node.id) copies(node.handle(kind.count, voter).isUnchanged, `this was a copy of ${voter}'s answer`)
+    majority(hasWon === hasMajority, () => {
+      const action = kind === ELECTION ? 'call becomeLeader()' : 'start the election'
+      const { length } = node.members
+      return `${hasMajority ? `${action} now` : `not ${action} yet`}: a majority of ${countOf(length, 'member')} is ${Math.floor(length / 2) + 1}, and since the latest ${kind.start}, ${countOf(agreed.length, 'member has', 'members have')} agreed (${listOf(agreed)})${node.members.includes(node.id) ? ', counting the node itself' : ''}`
+    })
+    if (voter !== node.id)
+      copies(
+        node.handle(kind.count, voter).isUnchanged,
+        `change nothing, because this is a copy of ${voter}'s answer, which it has already counted`,
+      )
     if (hasMajority) return
   }
 }
@@ -86,18 +111,34 @@ function campaignTwice(node: FakeNode, kind: typeof ELECTION | typeof TRIAL, dem
 /** The checks of terms, votes and the timer. */
 export const ELECTION_CONTRACTS: readonly Contract[] = [
   contract('5a.4', (probe, election, { randomTimeout, asksPeers, restartsTimer }) => {
-    const timeouts =
-      probe.call('chooseTimeoutMs', '100 calls', () => range(1, 100).map(() => election.chooseTimeoutMs())) ?? []
+    const timeouts = range(1, 100).map(() => {
+      const timeoutMs = probe.call('chooseTimeoutMs', 'a node starts its timer', () => election.chooseTimeoutMs()) ?? 0
+      randomTimeout(
+        timeoutMs >= TIMEOUT_MS && timeoutMs <= 2 * TIMEOUT_MS,
+        `return a number of milliseconds from ${TIMEOUT_MS} to ${2 * TIMEOUT_MS}`,
+      )
+      return timeoutMs
+    })
+    probe.begin('chooseTimeoutMs', `${timeouts.length} calls`)
     const [least, most] = [Math.min(...timeouts), Math.max(...timeouts)]
-    const isSpread = new Set(timeouts).size >= 10 && most - least >= TIMEOUT_MS / 10
-    const detail = `they range from ${Math.floor(least)} to ${Math.ceil(most)} ms, and the limits are ${TIMEOUT_MS} and ${2 * TIMEOUT_MS}`
-    randomTimeout(least >= TIMEOUT_MS && most <= 2 * TIMEOUT_MS && isSpread, detail)
+    const distinct = new Set(timeouts).size
+    randomTimeout(
+      distinct >= 10 && most - least >= TIMEOUT_MS / 10,
+      `choose a new random number at every call, from all over the range of ${TIMEOUT_MS} to ${2 * TIMEOUT_MS} ms`,
+      `it returned only ${countOf(distinct, 'distinct value')}, from ${Math.round(least)} to ${Math.round(most)} ms`,
+    )
     for (const setup of nonLeadersAt(probe)) {
       const node = new FakeNode(probe, election, setup)
       const effects = node.handle('startElection')
-      asksPeers(node.role.name === 'candidate' && node.state.term === TERM + 1)
-      asksPeers(hasSent(effects, 'voteRequest', node.peers, TERM + 1))
-      restartsTimer(effects.hasRestartedTimer)
+      asksPeers(
+        node.role.name === 'candidate' && node.state.term === TERM + 1,
+        `make the node a candidate in term ${TERM + 1}`,
+      )
+      asksPeers(
+        hasSent(effects, 'voteRequest', node.peers, TERM + 1),
+        `enter term ${TERM + 1} first, and then send one voteRequest to each of its peers, b and c`,
+      )
+      restartsTimer(effects.hasRestartedTimer, 'call node.restartTimer()')
     }
   }),
 
@@ -105,9 +146,17 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
     for (const [setup, term] of product(setupsAt(probe), range(TERM - 1, TERM + 2))) {
       const node = new FakeNode(probe, election, setup)
       const { returned, isUnchanged } = node.handle('acceptTerm', term)
-      if (term <= TERM) ignoresOthers(isUnchanged)
-      dropsOlder(returned === term >= TERM && node.state.term === Math.max(term, TERM))
-      if (term > TERM) follows(node.role.name === 'follower')
+      if (term <= TERM)
+        ignoresOthers(
+          isUnchanged,
+          `leave the role, the term, the vote and the timer as they are, because term ${term} is not newer than ${TERM}`,
+        )
+      dropsOlder(
+        returned === term >= TERM && node.state.term === Math.max(term, TERM),
+        `${term > TERM ? 'move to' : 'stay in'} term ${Math.max(term, TERM)} and return ${term >= TERM}, because the message's term ${term} is ${term < TERM ? '' : 'not '}older than the node's`,
+      )
+      if (term > TERM)
+        follows(node.role.name === 'follower', `make the node a follower in term ${term}, whatever its role was`)
     }
   }),
 
@@ -116,42 +165,86 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       const node = new FakeNode(probe, election, isBehind ? { ...setup, log: [1] } : setup)
       const effects = askForVote(node, 'b')
       const hasVoted = hasSent(effects, 'vote', ['b'])
-      if (hasVoted) oneVote(setup.votedFor === undefined && node.state.votedFor === 'b' && node.state.term === TERM)
-      else firstAsker(setup.votedFor !== undefined || isBehind)
-      timer(hasVoted ? effects.hasRestartedTimer : effects.isUnchanged && effects.sent.length === 0)
+      if (hasVoted) {
+        oneVote(
+          setup.votedFor === undefined,
+          `refuse by sending nothing, because it has already voted for ${setup.votedFor} in this term`,
+        )
+        oneVote(
+          node.state.votedFor === 'b' && node.state.term === TERM,
+          `record its vote for b in state.votedFor, with setTerm, and stay in term ${TERM}`,
+        )
+        timer(effects.hasRestartedTimer, 'call node.restartTimer() when it grants its vote')
+      } else {
+        firstAsker(
+          setup.votedFor !== undefined || isBehind,
+          "send one { type: 'vote' } to b, because a votedFor of null means that it has not voted in this term",
+        )
+        timer(
+          effects.isUnchanged && effects.sent.length === 0,
+          'send nothing, and leave its timer, its vote and its role alone, because it does not grant this vote',
+        )
+      }
       node.handle('acceptTerm', TERM + 1)
-      oneVote(node.state.votedFor === null)
-      node.handle('startElection')
-      oneVote(node.state.votedFor === node.id)
+      oneVote(node.state.votedFor === null, `reset votedFor to null, because it has not voted in term ${TERM + 1}`)
+      const candidate = new FakeNode(probe, election, setup.role === 'leader' ? {} : setup)
+      candidate.handle('startElection')
+      oneVote(
+        candidate.state.votedFor === candidate.id,
+        'record its vote for itself in state.votedFor, with setTerm, so that it cannot also vote for a rival',
+      )
     }
     for (const members of CLUSTERS)
       campaign(new FakeNode(probe, election, { members }), ELECTION, members.slice(1), majority, lateVotes)
     campaignTwice(new FakeNode(probe, election, { members: [...'abcde'] }), ELECTION, majority)
     for (const setup of setupsAt(probe).filter(({ role }) => role !== 'candidate'))
-      lateVotes(new FakeNode(probe, election, setup).handle('onVote', 'b').isUnchanged)
+      lateVotes(
+        new FakeNode(probe, election, setup).handle('onVote', 'b').isUnchanged,
+        'ignore the vote, because the node is not a candidate',
+      )
   }),
 
   contract('5a.7', (probe, election, { follows, deposedWaits, othersDont }) => {
     for (const setup of nonLeadersAt(probe)) {
       const node = new FakeNode(probe, election, setup)
-      follows(node.handle('onHeartbeat', 'c').hasRestartedTimer && leaderOf(node) === 'c' && node.state.term === TERM)
-      follows(setup.votedFor === undefined || node.state.votedFor === setup.votedFor)
+      const { hasRestartedTimer } = node.handle('onHeartbeat', 'c')
+      follows(
+        leaderOf(node) === 'c' && node.state.term === TERM,
+        `set the role to { name: 'follower', leader: 'c' }, whatever it was, and stay in term ${TERM}`,
+      )
+      follows(hasRestartedTimer, 'call node.restartTimer() at every heartbeat')
+      follows(
+        setup.votedFor === undefined || node.state.votedFor === setup.votedFor,
+        `keep its vote for ${setup.votedFor}, because the term is the same. setTerm without a second argument erases the vote`,
+      )
     }
     for (const setup of setupsAt(probe)) {
       const node = new FakeNode(probe, election, setup)
       const { hasRestartedTimer } = node.handle('acceptTerm', TERM + 1)
-      follows(leaderOf(node) === undefined)
-      if (setup.role === 'leader') deposedWaits(hasRestartedTimer)
-      else othersDont(!hasRestartedTimer)
+      follows(
+        leaderOf(node) === undefined,
+        `set the role to { name: 'follower' }, because it doesn't know who leads term ${TERM + 1}`,
+      )
+      if (setup.role === 'leader')
+        deposedWaits(
+          hasRestartedTimer,
+          'call node.restartTimer(), because the node was the leader before this call changed its role',
+        )
+      else othersDont(!hasRestartedTimer, 'leave the timer running, because the node was not the leader')
     }
   }),
 
   contract('5b.7', (probe, election, { saysEnd, recentLog }) => {
-    for (const log of ENDINGS) saysEnd(hasSentEnd(new FakeNode(probe, election, { log }).handle('startElection'), log))
+    for (const log of ENDINGS)
+      saysEnd(hasSentEnd(new FakeNode(probe, election, { log }).handle('startElection'), log), expectEnd(log))
     const voters = setupsAt(probe).filter(({ votedFor }) => votedFor === undefined)
-    for (const [setup, log, other] of product(voters, ENDINGS, ENDINGS)) {
+    for (const [[log, other], setup] of product(LOG_PAIRS, voters)) {
       const effects = askForVote(new FakeNode(probe, election, { ...setup, log }), 'b', other)
-      recentLog(hasSent(effects, 'vote', ['b']) === isAsRecent(other, log))
+      const isRecent = isAsRecent(other, log)
+      recentLog(
+        hasSent(effects, 'vote', ['b']) === isRecent,
+        () => `${isRecent ? 'vote for' : 'refuse'} b, because ${compareLogs(other, log)}`,
+      )
     }
   }),
 
@@ -160,29 +253,60 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       const log = [1, 1]
       const node = new FakeNode(probe, election, { ...setup, log })
       const effects = node.handle('startPreVote')
-      asksFirst(hasSent(effects, 'preVoteRequest', node.peers) && hasSentEnd(effects, log) && effects.hasRestartedTimer)
-      asksFirst(node.role.name === 'precandidate' && node.state.votedFor === (setup.votedFor ?? null))
-      countsApart(node.handle('onVote', 'b').isUnchanged)
+      asksFirst(
+        hasSent(effects, 'preVoteRequest', node.peers),
+        `stay in term ${TERM}, and send one preVoteRequest to each of its peers, b and c`,
+      )
+      asksFirst(hasSentEnd(effects, log), expectEnd(log))
+      asksFirst(effects.hasRestartedTimer, 'call node.restartTimer(), so that the answers have time to arrive')
+      asksFirst(
+        node.role.name === 'precandidate' && node.state.votedFor === (setup.votedFor ?? null),
+        'make the node a precandidate, and leave votedFor as it was',
+      )
+      countsApart(node.handle('onVote', 'b').isUnchanged, 'ignore the vote, because only a candidate counts votes')
       const won = node.handle('onPreVote', 'b')
-      countsApart(!won.hasWon)
-      asksFirst(hasSent(won, 'voteRequest', node.peers, TERM + 1))
+      countsApart(!won.hasWon, 'call startElection and not becomeLeader, because no node has voted yet')
+      asksFirst(
+        hasSent(won, 'voteRequest', node.peers, TERM + 1),
+        "call startElection, because b's yes and the node's own are a majority of the 3 members",
+      )
     }
     for (const setup of setupsAt(probe).filter(({ role }) => role !== 'precandidate'))
-      countsApart(new FakeNode(probe, election, setup).handle('onPreVote', 'b').isUnchanged)
+      countsApart(
+        new FakeNode(probe, election, setup).handle('onPreVote', 'b').isUnchanged,
+        'ignore the answer, because the node is not a precandidate',
+      )
     for (const members of CLUSTERS)
       campaign(new FakeNode(probe, election, { members }), TRIAL, members.slice(1), asksFirst)
     campaignTwice(new FakeNode(probe, election, { members: [...'abcde'] }), TRIAL, countsApart)
 
-    const ask = (setup: Setup, log: Terms, isYes: boolean) => {
+    const ask = (setup: Setup, log: Terms, isYes: boolean, why: string) => {
       const request = { type: 'preVoteRequest', from: 'b', ...endOf(log) } as const
       const effects = new FakeNode(probe, election, setup).handle('onPreVoteRequest', request)
-      changesNothing(effects.isUnchanged)
-      saysYes(hasSent(effects, 'preVote', isYes ? ['b'] : []))
+      changesNothing(effects.isUnchanged, 'leave its role, its term, its vote and its timer as they are')
+      saysYes(
+        hasSent(effects, 'preVote', isYes ? ['b'] : []),
+        `send ${isYes ? "{ type: 'preVote' } to b" : 'nothing'}, because ${why}`,
+      )
     }
-    for (const setup of setupsAt(probe)) ask(setup, [], setup.role !== 'leader')
+    for (const setup of setupsAt(probe)) {
+      if (setup.role === 'leader') ask(setup, [], false, 'it is a working leader itself')
+      else
+        ask(
+          setup,
+          [],
+          true,
+          "leaderHeardAt is long ago, and b's log is as recent as its own. Its vote, and a leader that its role names, don't matter",
+        )
+    }
     for (const [setup, silenceMs] of product([{ leader: 'c' }, {}], [0, TIMEOUT_MS - 1, TIMEOUT_MS + 1]))
-      ask({ ...setup, silenceMs }, [], silenceMs > TIMEOUT_MS)
-    for (const [log, other] of product(ENDINGS, ENDINGS)) ask({ log }, other, isAsRecent(other, log))
+      ask(
+        { ...setup, silenceMs },
+        [],
+        silenceMs > TIMEOUT_MS,
+        `performance.now() is ${silenceMs > TIMEOUT_MS ? 'more' : 'less'} than ${TIMEOUT_MS} ms after node.leaderHeardAt`,
+      )
+    for (const [log, other] of LOG_PAIRS) ask({ log }, other, isAsRecent(other, log), compareLogs(other, log))
   }),
 
   contract('7d.7', (probe, election, { onlyMembers, answersStrangers }) => {
@@ -194,9 +318,12 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
     for (const members of [[...'abc'], [...'bc']]) {
       const node = new FakeNode(probe, election, { members })
       const trial = node.handle('onPreVoteRequest', { type: 'preVoteRequest', from: 'x', ...endOf([]) })
-      answersStrangers(hasSent(trial, 'preVote', ['x']))
-      answersStrangers(hasSent(askForVote(node, 'x'), 'vote', ['x']))
-      answersStrangers(node.handle('onHeartbeat', 'x').hasRestartedTimer && leaderOf(node) === 'x')
+      answersStrangers(hasSent(trial, 'preVote', ['x']), 'send a preVote to x, without looking at the members')
+      answersStrangers(hasSent(askForVote(node, 'x'), 'vote', ['x']), 'vote for x, without looking at the members')
+      answersStrangers(
+        node.handle('onHeartbeat', 'x').hasRestartedTimer && leaderOf(node) === 'x',
+        'follow x and restart its timer, without looking at the members',
+      )
     }
   }),
 ]

@@ -1,8 +1,10 @@
 /** Small Raft logs, in the form in which the reader's rules see them. */
+
 import type { Entry } from '#minikv/raft-state'
 import type { FollowerLog, LeaderLog, SnapshotLog } from '#minikv/raft-views'
 import type { Snapshot } from '#minikv/snapshot'
 import { sequences } from '#minikv-checks/contracts/inputs'
+import { spanOf } from '#minikv-checks/contracts/wording'
 
 /** A log, as the term of each entry. */
 export type Terms = readonly number[]
@@ -87,8 +89,23 @@ export function canCoexist(one: Terms, other: Terms): boolean {
   return one.every((term, at) => at < agreed || term !== other[at])
 }
 
+/** Describes consecutive entries, such as `entries 1 and 2 of term 1, entry 3 of term 3`. */
+export function showEntries(terms: Terms, firstIndex = 1): string {
+  const starts = terms.flatMap((term, at) => (at > 0 && term === terms[at - 1] ? [] : [at]))
+  const runs = starts.map((start, at) => {
+    const end = starts[at + 1] ?? terms.length
+    return `${spanOf(firstIndex + start, firstIndex + end - 1)} of term ${terms[start]}`
+  })
+  return runs.join(', ') || 'no entries'
+}
+
 /** Describes a log as a noun phrase. */
 export function showLog(terms: Terms, commitIndex?: number): string {
-  const log = terms.length === 0 ? 'an empty log' : `a log with the terms [${terms.join(' ')}]`
-  return commitIndex === undefined ? log : `${log} and commit index ${commitIndex}`
+  const log = terms.length === 0 ? 'an empty log' : `a log (${showEntries(terms)})`
+  return commitIndex === undefined ? log : `${log} with commit index ${commitIndex}`
+}
+
+/** Returns a long log, given the number of its entries in term 1, in term 2, and so on. */
+export function longLog(...counts: readonly number[]): Terms {
+  return counts.flatMap((count, at) => Array(count).fill(at + 1))
 }

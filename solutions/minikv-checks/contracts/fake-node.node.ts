@@ -1,12 +1,26 @@
 /** A node for the rules in `election.ts`, which records what each call does to it. */
+
 import type * as Election from '#minikv/election'
 import type { Body } from '#minikv/messages'
 import type { ElectionNode, Role } from '#minikv/raft-views'
 import { showLog, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
-import { type Probe, show } from '#minikv-checks/contracts/probe.node'
+import { NOTHING, type Probe, show } from '#minikv-checks/contracts/probe.node'
+import { listOf } from '#minikv-checks/contracts/wording'
 import { hasReached } from '#minikv-checks/step-order'
 
 type Handlers = Omit<typeof Election, 'chooseTimeoutMs'>
+
+/** What has happened when `Raft` calls each function. */
+const EVENTS: Readonly<Record<keyof Handlers, string>> = {
+  startElection: 'It is time to campaign',
+  startPreVote: 'Its timeout expires',
+  acceptTerm: 'A message arrives with a term',
+  onVoteRequest: 'A candidate asks for its vote',
+  onVote: 'A vote arrives',
+  onHeartbeat: "A leader's heartbeat arrives",
+  onPreVoteRequest: 'A precandidate asks whether it would get a vote',
+  onPreVote: 'A node says that it would vote for a',
+}
 
 /** How the node `a` begins. By default, it is a follower among three members, with its vote and an empty log. */
 export interface Setup {
@@ -79,11 +93,14 @@ export class FakeNode implements ElectionNode {
     const [before, effects] = [this.#describe(), noEffects()]
     this.#effects = effects
     const call = () => `${name}(node${argument === undefined ? '' : `, ${show(argument)}`})`
-    this.#probe.begin(name, () => `${call()}. Node a is ${before}${this.#circumstances()}`)
-    effects.returned = Reflect.apply(this.#handlers[name], undefined, [this, argument])
+    this.#probe.begin(name, () => `Node a is ${before}${this.#circumstances()}. ${EVENTS[name]}: ${call()}`)
+    effects.returned = this.#probe.attempt(() => Reflect.apply(this.#handlers[name], undefined, [this, argument]))
     const after = this.#describe()
     effects.isUnchanged = after === before && !effects.hasRestartedTimer && !effects.hasWon
-    this.#probe.note(() => `it is ${after === before ? 'still' : 'now'} ${after}; ${describeEffects(effects)}`)
+    if (this.#probe.hasThrown) return effects
+    this.#probe.note(() => `the node is ${after === before ? 'still' : 'now'} ${after}. It ${describeEffects(effects)}`)
+    if (name === 'acceptTerm')
+      this.#probe.note(() => `${name} returned ${effects.returned === undefined ? NOTHING : show(effects.returned)}`)
     return effects
   }
 
@@ -92,13 +109,13 @@ export class FakeNode implements ElectionNode {
     const leader = 'leader' in role && role.leader !== undefined ? ` of ${role.leader}` : ''
     const basics = `a ${role.name}${leader} in term ${state.term}`
     if (!hasReached(this.#probe.position, '5a.6')) return basics
-    return `${basics} (votedFor: ${state.votedFor}${'votes' in role ? `, votes: {${[...role.votes]}}` : ''})`
+    return `${basics} (votedFor: ${state.votedFor}${'votes' in role ? `, votes: ${listOf([...role.votes])}` : ''})`
   }
 
   #circumstances(): string {
     const { log, silenceMs = Infinity } = this.#setup
-    const silence = silenceMs === Infinity ? '' : `. Its leaderHeardAt is ${silenceMs} ms ago`
-    return `${log ? `, with ${showLog(log)}` : ''}${silence}. The members are ${this.members.join(', ')}`
+    const silence = silenceMs === Infinity ? '' : `. It last heard from a leader ${silenceMs} ms ago`
+    return `${log ? `, with ${showLog(log)}` : ''}${silence}. The ${this.members.length === 1 ? 'only member is' : 'members are'} ${listOf(this.members)}`
   }
 }
 
@@ -106,13 +123,12 @@ function noEffects(): Effects {
   return { sent: [], hasRestartedTimer: false, hasWon: false, isUnchanged: true }
 }
 
-function describeEffects({ returned, sent, hasRestartedTimer, hasWon }: Effects): string {
+function describeEffects({ sent, hasRestartedTimer, hasWon }: Effects): string {
   const texts = sent.map(({ body, term }) => `${show(body)} in term ${term}`)
   const receiversOf = (text: string) => sent.filter((_, at) => texts[at] === text).map(({ to }) => to)
-  return [
+  return listOf([
     `sent ${[...new Set(texts)].map((text) => `${text} to ${receiversOf(text).join(', ')}`).join(' and ') || 'nothing'}`,
-    hasRestartedTimer ? 'restarted its timer' : 'left its timer alone',
+    hasRestartedTimer ? 'restarted its timer' : 'did not restart its timer',
     ...(hasWon ? ['called becomeLeader'] : []),
-    ...(returned === undefined ? [] : [`returned ${show(returned)}`]),
-  ].join('; ')
+  ])
 }

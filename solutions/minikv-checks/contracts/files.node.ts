@@ -11,6 +11,13 @@ import { diskOf } from '#minikv-checks/single/disk-faults.node'
 const FAULTS = { writes: 'the first write fails', syncs: 'the first sync fails' } as const
 const [LOG, DRAFT] = ['data/log', 'data/draft']
 const CHUNKS = ['one ', 'two ', 'three']
+const PASS_ERROR_ON = 'reject with that error: await every step, and neither swallow the error nor try again'
+const WRITE_ALL = 'write() may take only some of the bytes, whereas appendFile() and writeFile() take all'
+const DRAFT_ADVICE: Readonly<Record<string, string>> = {
+  none: 'write all chunks, and then sync the file before it resolves',
+  older: "replace the older draft's whole contents",
+  short: WRITE_ALL,
+}
 const DRAFT_SITUATIONS = {
   none: 'there is no draft yet',
   older: 'an older draft exists',
@@ -30,7 +37,7 @@ function contentsOf({ lab }: Probe, path: string): string | undefined {
 function afterPowerFailure(probe: Probe, path: string): string | undefined {
   diskOf(probe.lab).losePower(true)
   const contents = contentsOf(probe, path)
-  probe.note(`after a power failure, ${path} holds ${show(contents)}`)
+  probe.note(`after a power failure, the ${path === LOG ? 'file' : 'draft'} holds ${show(contents)}`)
   return contents
 }
 
@@ -75,9 +82,13 @@ export const FILE_CONTRACTS: readonly Contract[] = [
       if (fault === 'short') shortenNextWrite(probe)
       probe.begin('appendDurably', `a file that holds 'old ', and the bytes 'new'; ${situation}`)
       const { state } = await probe.outcome(() => appendDurably(file, Buffer.from('new')))
-      if (fails) rejects(state === 'rejected')
-      else survives(state === 'resolved' && afterPowerFailure(probe, LOG) === 'old new')
-      rejects(file.fd >= 0, 'the file is closed')
+      if (fails) rejects(state === 'rejected', PASS_ERROR_ON)
+      else
+        survives(
+          state === 'resolved' && afterPowerFailure(probe, LOG) === 'old new',
+          `leave 'old new' on the disk: ${fault === 'short' ? WRITE_ALL : 'await the write, then await a sync of the file, and only then resolve'}`,
+        )
+      rejects(file.fd >= 0, 'leave the file open, because the log appends the next batch to it', 'the file is closed')
       await file.close()
     }
   }),
@@ -88,14 +99,18 @@ export const FILE_CONTRACTS: readonly Contract[] = [
     const perform = async (call: () => Promise<void>, fails: boolean, works = rejects) => {
       const descriptor = nextDescriptor()
       const { state } = await probe.outcome(call)
-      if (fails) rejects(state === 'rejected')
-      else works(state === 'resolved')
-      rejects(!hasOpenFile(descriptor), 'a file is still open')
+      if (fails) rejects(state === 'rejected', PASS_ERROR_ON)
+      else works(state === 'resolved', 'resolve, because the disk reports no failure here')
+      rejects(!hasOpenFile(descriptor), 'close every file that it opens, even if a step fails', 'a file is still open')
     }
     function* chunks(): Generator<Buffer> {
       for (const [at, chunk] of CHUNKS.entries()) {
         const written = contentsOf(probe, DRAFT) ?? ''
-        lazily(written.length >= at, `took chunk ${at + 1} while the draft held ${show(written)}`)
+        lazily(
+          written.length >= at,
+          'take one chunk at a time from the iterable, and await its write before it takes the next',
+          `it took chunk ${at + 1} while the draft held ${show(written)}`,
+        )
         yield Buffer.from(chunk)
       }
     }
@@ -110,9 +125,12 @@ export const FILE_CONTRACTS: readonly Contract[] = [
       await perform(() => writeDraft(draft, fails ? [Buffer.from('one')] : chunks()), fails, holdsChunks)
       if (fails) continue
       disk.write(LOG, 'old') // this syncs the directory: the draft's name need not be durable
-      holdsChunks(afterPowerFailure(probe, DRAFT) === CHUNKS.join(''))
+      holdsChunks(
+        afterPowerFailure(probe, DRAFT) === CHUNKS.join(''),
+        `leave exactly ${show(CHUNKS.join(''))} on the disk: ${DRAFT_ADVICE[fault]}`,
+      )
       const mode = fs.statSync(draft).mode & 0o777
-      holdsChunks(mode === 0o600, `its mode is 0o${mode.toString(8)}`)
+      holdsChunks(mode === 0o600, 'create the draft with the mode 0o600', `its mode is 0o${mode.toString(8)}`)
     }
 
     const syncsDirectories = process.platform !== 'win32'
@@ -129,22 +147,31 @@ export const FILE_CONTRACTS: readonly Contract[] = [
         isLate ||= seen.has('new') && calls === 0 && disk.pendingSyncs > 0
       })
       const onRenamed = () => {
-        probe.note('called onRenamed')
-        announces(++calls === 1 && contentsOf(probe, LOG) === 'new', `the file held ${show(contentsOf(probe, LOG))}`)
+        probe.note('it called onRenamed')
+        announces(
+          ++calls === 1 && contentsOf(probe, LOG) === 'new',
+          'call onRenamed once, and only after the rename has succeeded',
+          `the file held ${show(contentsOf(probe, LOG))}`,
+        )
       }
       await perform(() => publishDraft(draft, log, onRenamed), situation !== 'the disk works', atomic)
       stop()
       for (const contents of seen.add(contentsOf(probe, LOG)))
         atomic(
           contents === 'old' || contents === 'new',
+          'replace the file with a single rename, without deleting it or writing to it',
           `at one moment, the file was ${contents === undefined ? 'missing' : show(contents)}`,
         )
       announces(
         !isLate && calls === Number(seen.has('new')),
-        'onRenamed must be called once, directly after the rename',
+        'call onRenamed directly after the rename, before it syncs the directory',
+        calls === 0 ? 'it never called onRenamed' : 'a sync began before that call',
       )
       if (situation === 'the disk works')
-        atomic((syncsDirectories ? afterPowerFailure : contentsOf)(probe, LOG) === 'new')
+        atomic(
+          (syncsDirectories ? afterPowerFailure : contentsOf)(probe, LOG) === 'new',
+          "leave 'new' on the disk: await the rename, and then a sync of the directory that contains the file, because a rename changes the directory",
+        )
     }
   }),
 ]

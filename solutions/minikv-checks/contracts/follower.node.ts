@@ -1,4 +1,5 @@
 /** The direct checks of `follower.ts`: every append of a small log, at every small log. */
+
 import type * as Follower from '#minikv/follower'
 import type { AppendReply } from '#minikv/messages'
 import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
@@ -8,11 +9,14 @@ import {
   entriesOf,
   FakeLog,
   LOGS,
+  longLog,
+  showEntries,
   showLog,
   type Terms,
 } from '#minikv-checks/contracts/fake-log'
 import { product, range } from '#minikv-checks/contracts/inputs'
 import type { Probe } from '#minikv-checks/contracts/probe.node'
+import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 import { hasReached } from '#minikv-checks/step-order'
 
 /** An append with the leader's entries after `previous`, up to `end`. The logs are equal up to `agreed`. */
@@ -32,7 +36,6 @@ const LEADERS: readonly Terms[] = [
   [1, 3, 3],
   [1, 2, 2, 4],
 ]
-const MISPLACED = 'an entry is missing, or at another index'
 
 const contract = contractsOf<typeof Follower>('follower.ts')
 
@@ -46,6 +49,10 @@ function* cases(): Generator<Case> {
         for (const [ownCommit, leaderCommit] of commits)
           yield { own, ownCommit, leader, leaderCommit, agreed, previous, end }
   }
+  // A follower that was away for long: it lacks many entries, or has many of a deposed leader.
+  const leader = longLog(300, 0, 900)
+  for (const [own, previous] of product([longLog(300), longLog(300, 400)], [9, 300, 600]))
+    yield { own, ownCommit: 9, leader, leaderCommit: 1_000, agreed: 300, previous, end: leader.length }
 }
 
 function deliver(probe: Probe, follower: typeof Follower, each: Case): { log: FakeLog; reply: Partial<AppendReply> } {
@@ -57,19 +64,49 @@ function deliver(probe: Probe, follower: typeof Follower, each: Case): { log: Fa
     const fields = [
       ...(hasReached(probe.position, '5b.4') ? [`previousIndex ${previousIndex}`] : []),
       ...(hasReached(probe.position, '5b.5') ? [`previousTerm ${previousTerm}`] : []),
-      end === previousIndex ? 'no entries' : `entries of the terms [${leader.slice(previousIndex, end).join(' ')}]`,
+      `commitIndex ${commitIndex}`,
+      showEntries(leader.slice(previousIndex, end), previousIndex + 1),
     ]
-    return `${showLog(own, ownCommit)}; an append with ${fields.join(', ')}, and commitIndex ${commitIndex}`
+    const isLate = end < each.agreed && end > previousIndex
+    return `the follower has ${showLog(own, ownCommit)}. It gets ${isLate ? 'a late copy of ' : ''}an append with ${listOf(fields)}`
   }
   const reply = probe.call('acceptAppend', input, () =>
     follower.acceptAppend(log, { type: 'append', previousIndex, previousTerm, entries, commitIndex }),
   )
-  probe.note(() => `left ${log}`)
+  probe.note(() => `the follower now has ${log}`)
   return { log, reply: reply?.type === 'appendReply' ? reply : {} }
 }
 
 function provenCommit({ ownCommit, leaderCommit, agreed, previous, end }: Case): number {
   return previous > agreed ? ownCommit : Math.max(ownCommit, Math.min(leaderCommit, end))
+}
+
+function expectStored({ leader, previous, end }: Case, log: FakeLog): string {
+  const misplaced = log.entries.findIndex(({ request }, at) => request && request.oldest !== at)
+  const origin = (log.entries[misplaced]?.request?.oldest ?? 0) + 1
+  const remark = misplaced < 0 ? '' : ` (it put the leader's entry ${origin} at index ${misplaced + 1})`
+  if (end === previous) return `leave the log as it is, because the append has no entries${remark}`
+  return `end up with the leader's ${showEntries(leader.slice(previous, end), previous + 1)}, counting from index ${previous + 1} and replacing any entry of another term there${remark}`
+}
+
+function expectKept({ own, agreed, previous, end }: Case): string {
+  if (previous > agreed) return 'leave the log as it is, because it rejects this append'
+  return `keep ${spanOf(1, own.length)}, because nothing in the append conflicts with the log, even if the append ends earlier (at index ${end}). log.setEntry drops all later entries, so it must skip an entry that the log already has`
+}
+
+function expectAnswer({ own, agreed, previous }: Case): string {
+  const reply = `return an appendReply with accepted: ${previous <= agreed}`
+  if (previous === 0) return `${reply}, because an append with previousIndex 0 fits every log`
+  if (previous > own.length) return `${reply}, because the follower has no entry ${previous}`
+  const relation = previous <= agreed ? 'equals' : 'differs from'
+  return `${reply}, because the term of the follower's entry ${previous} ${relation} previousTerm`
+}
+
+function expectCommit(each: Case): string {
+  const { ownCommit, leaderCommit, agreed, previous, end } = each
+  if (previous > agreed) return `leave the commit index at ${ownCommit}, because a rejected append proves nothing`
+  const limit = `the lower of the leader's commitIndex (${leaderCommit}) and the index at which this append ends (${end})`
+  return `end with commit index ${provenCommit(each)}, by committing up to ${limit}`
 }
 
 /** Each task admits more of the cases: first the appends in order, then gaps and copies, and then conflicts. */
@@ -81,10 +118,15 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
       if (!isInOrder && !hasReached(probe.position, '5b.4')) continue
       if (previous > agreed || (agreed < own.length && !hasReached(probe.position, '5b.5'))) continue
       const { log, reply } = deliver(probe, follower, each)
-      if (isInOrder || reply.accepted) namesEnd(reply.index === end, `the append ends at ${end}`)
+      if (isInOrder || reply.accepted)
+        namesEnd(
+          reply.index === end,
+          () =>
+            `return an appendReply with index ${end}, where the append ends: it follows index ${previous}, and has ${countOf(end - previous, 'entry', 'entries')}`,
+        )
       if (!isInOrder) continue
-      appends(log.startsWith(leader, end) && log.lastIndex === end, MISPLACED)
-      commits(log.commitIndex === provenCommit(each))
+      appends(log.startsWith(leader, end) && log.lastIndex === end, () => expectStored(each, log))
+      commits(log.commitIndex === provenCommit(each), () => expectCommit(each))
     }
   }),
 
@@ -94,12 +136,23 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
       if (agreed < own.length) continue
       const { log, reply } = deliver(probe, follower, each)
       if (previous > own.length) {
-        rejectsGap(reply.accepted === false && reply.index === own.length)
-        rejectsGap(log.lastIndex === own.length && log.startsWith(own) && log.commitIndex === ownCommit)
+        rejectsGap(
+          reply.accepted === false && reply.index === own.length,
+          () =>
+            `return an appendReply with accepted: false and index ${own.length}, where its log ends, because it lacks entry ${previous}`,
+        )
+        rejectsGap(
+          log.lastIndex === own.length && log.startsWith(own) && log.commitIndex === ownCommit,
+          'reject the append before it stores or commits anything',
+        )
         continue
       }
-      ownIndex(log.startsWith(leader, Math.max(log.lastIndex, end)), MISPLACED)
-      acceptsLate(reply.accepted === true && log.lastIndex >= own.length)
+      acceptsLate(
+        reply.accepted === true,
+        'return an appendReply with accepted: true, because the log reaches previousIndex, so there is no gap',
+      )
+      ownIndex(log.startsWith(leader, Math.max(log.lastIndex, end)), () => expectStored(each, log))
+      acceptsLate(log.lastIndex >= own.length, () => expectKept(each))
     }
   }),
 
@@ -108,17 +161,22 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
       const { own, leader, agreed, previous, end } = each
       const { log, reply } = deliver(probe, follower, each)
       const { accepted, index = Number.NaN } = reply
-      matches(accepted === previous <= agreed)
-      if (accepted) matches(log.startsWith(leader, end))
-      else goesBack(Number.isInteger(index) && index >= 0 && index < previous)
-      if (!accepted || end <= agreed) keeps(log.startsWith(own))
+      matches(accepted === previous <= agreed, () => expectAnswer(each))
+      if (accepted) matches(log.startsWith(leader, end), () => expectStored(each, log))
+      else
+        goesBack(
+          Number.isInteger(index) && index >= 0 && index < previous,
+          () =>
+            `reject with an index of at least 0 and at most ${previous - 1}, so that the leader's next append begins earlier`,
+        )
+      if (!accepted || end <= agreed) keeps(log.startsWith(own), () => expectKept(each))
     }
   }),
 
   contract('5b.6', (probe, follower, { commitsProven }) => {
     for (const each of cases()) {
-      const expected = provenCommit(each)
-      commitsProven(deliver(probe, follower, each).log.commitIndex === expected, `that index should be ${expected}`)
+      const { log } = deliver(probe, follower, each)
+      commitsProven(log.commitIndex === provenCommit(each), () => expectCommit(each))
     }
   }),
 ]

@@ -1,9 +1,11 @@
 /** The direct check of `frames.ts`: every way to split a short stream. */
+
 import { Session } from 'node:inspector'
 import type * as Framing from '#minikv/frames'
 import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
 import { show } from '#minikv-checks/contracts/probe.node'
+import { countOf, listOf } from '#minikv-checks/contracts/wording'
 import { outsideHosts } from '#sim/host-process.node'
 
 const STREAM = 'a\r\n\n\xff\rb\n'
@@ -53,14 +55,23 @@ function retainedBytes(object: object): number {
 /** The check of framing. */
 export const FRAMES_CONTRACT: Contract = contractsOf<typeof Framing>('frames.ts')(
   '3a.3',
-  (probe, { Frames }, { anySplit, wholePieces, waits, counts }) => {
+  async (probe, { Frames }, { anySplit, wholePieces, waits, counts }) => {
     for (const [cuts, parser] of product(subsets(range(1, STREAM.length - 1)), PARSERS)) {
       const chunks = [0, ...cuts].map((start, at) => STREAM.slice(start, cuts[at]))
-      probe.begin('Frames.push', () => `the chunks ${show(chunks)}`)
+      probe.begin(
+        'Frames.push',
+        () =>
+          `a stream that arrives as ${countOf(chunks.length, 'chunk')}, ${listOf(chunks.map(show))}, and the calls below`,
+      )
       const [frames, wanted] = [new Frames(), [...parser]]
       let unread = ''
       const checkLength = (demand = counts) =>
-        demand(frames.length === unread.length, () => `length is ${show(frames.length)}, not ${unread.length}`)
+        demand(
+          frames.length === unread.length,
+          () =>
+            `have length ${unread.length}, because it should still hold ${show(unread)}, at one byte for each character`,
+          () => `length is ${show(frames.length)}`,
+        )
       for (const chunk of chunks) {
         probe.name = 'Frames.push'
         probe.note(() => `push(${show(chunk)})`)
@@ -73,25 +84,52 @@ export const FRAMES_CONTRACT: Contract = contractsOf<typeof Framing>('frames.ts'
           const taken = piece === 'line' ? frames.takeLine() : frames.take(piece)
           probe.note(() => `${piece === 'line' ? 'takeLine()' : `take(${piece})`} returned ${show(taken)}`)
           if (size > unread.length) {
-            waits(taken === undefined)
+            waits(
+              taken === undefined,
+              () =>
+                `return undefined from the last call, because the unread input ${show(unread)} has ${piece === 'line' ? 'no \\n yet' : `fewer than ${countOf(piece, 'byte')}`}`,
+            )
             checkLength(waits)
             break
           }
           const demand = cuts.length === 0 ? wholePieces : anySplit
-          demand(taken === unread.slice(0, size), () => `that should be ${show(unread.slice(0, size))}`)
+          demand(
+            taken === unread.slice(0, size),
+            () =>
+              `return ${show(unread.slice(0, size))} from the last call: the first ${piece === 'line' ? 'line, with its ending,' : countOf(piece, 'byte')} of the unread input ${show(unread)}`,
+          )
           unread = unread.slice(size)
           wanted.shift()
           checkLength()
         }
       }
     }
-    probe.begin('Frames.take', `${CHUNKS} chunks of ${CHUNK_BYTES} bytes, each taken before the next is pushed`)
-    const [frames, chunk] = [new Frames(), 'x'.repeat(CHUNK_BYTES)]
-    for (let pushed = 0; pushed < CHUNKS; pushed++) {
-      frames.push(chunk)
-      wholePieces(frames.take(CHUNK_BYTES) === chunk, `chunk ${pushed + 1} did not come back`)
+    // On a busy connection, a chunk seldom ends where a piece does, so the buffer is never empty.
+    const piece = `${'x'.repeat(CHUNK_BYTES - 1)}\n`
+    const chunk = `${piece.slice(1)}x`
+    for (const method of ['take', 'takeLine'] as const) {
+      await probe.sleep(0) // so that slow code is not taken for an endless loop
+      probe.begin(
+        `Frames.${method}`,
+        `${CHUNKS} chunks of ${CHUNK_BYTES} bytes. After each, ${method} takes all but the last byte`,
+      )
+      const frames = new Frames()
+      frames.push('x')
+      for (let pushed = 1; pushed <= CHUNKS; pushed++) {
+        frames.push(chunk)
+        const taken = method === 'take' ? frames.take(CHUNK_BYTES) : frames.takeLine()
+        wholePieces(
+          taken === piece,
+          `return the next ${CHUNK_BYTES} bytes`,
+          () => `call ${pushed} returned ${show(taken)}`,
+        )
+      }
+      const bytes = outsideHosts(() => retainedBytes(frames))
+      counts(
+        bytes < CHUNKS * CHUNK_BYTES,
+        'drop the bytes that were taken, even while some unread bytes remain',
+        `the object's fields still hold about ${bytes} bytes, of which 1 is unread`,
+      )
     }
-    const bytes = outsideHosts(() => retainedBytes(frames))
-    counts(bytes < CHUNKS * CHUNK_BYTES, `the object's fields still hold about ${bytes} bytes`)
   },
 )

@@ -1,15 +1,23 @@
 /** The direct checks of a leader's rules: `indexes.ts`, `commit.ts` and `read-queue.ts`. */
+
 import type * as Commit from '#minikv/commit'
 import type * as IndexRules from '#minikv/indexes'
 import type { Indexes } from '#minikv/raft-views'
 import type * as Reads from '#minikv/read-queue'
 import type { Read } from '#minikv/request'
 import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
-import { FakeLog, LEADER_LOGS, showLog, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
+import { FakeLog, LEADER_LOGS, longLog, showLog, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
+import { listOf } from '#minikv-checks/contracts/wording'
 
 const LAST_INDEX = 3
+/** Match indexes in a long log, with different numbers of digits. */
+const FAR_APART = [
+  [9, 1_000],
+  [200, 30],
+]
+const MANY_READS = 1_500
 
 const indexes = contractsOf<typeof IndexRules>('indexes.ts')
 const commit = contractsOf<typeof Commit>('commit.ts')
@@ -18,10 +26,14 @@ const reads = contractsOf<typeof Reads>('read-queue.ts')
 /** Returns the indexes from before the reply. */
 function reply(probe: Probe, rules: typeof IndexRules, follower: Indexes, accepted: boolean, index: number): Indexes {
   const before = { ...follower }
-  const kind = accepted ? 'confirmation' : 'rejection'
-  probe.begin('onAppendReply', () => `${show(before)}, and a ${kind} with index ${index}`)
-  rules.onAppendReply(follower, { type: 'appendReply', accepted, index })
-  probe.note(() => show(follower))
+  const kind = accepted ? 'confirms' : 'rejects'
+  probe.begin(
+    'onAppendReply',
+    () =>
+      `the leader has ${show(before)} for a follower, which ${kind} an append with the reply ${show({ accepted, index })}`,
+  )
+  probe.attempt(() => rules.onAppendReply(follower, { type: 'appendReply', accepted, index }))
+  probe.note(() => `the follower object now holds ${show(follower)}`)
   return before
 }
 
@@ -29,19 +41,49 @@ function majorityOf(values: readonly number[]): number {
   return Math.max(...values.filter((value) => values.filter((each) => each >= value).length > values.length / 2))
 }
 
-/** Tries all match indexes of up to three followers. */
-function checkCommits(probe: Probe, rules: typeof Commit, terms: Terms, demand: Demand): void {
-  for (const [followers, before] of product(sequences(range(0, terms.length), 0, 3), [0, 1])) {
+function explainMajority(values: readonly number[]): string {
+  const majority = Math.floor(values.length / 2) + 1
+  const sorted = values.toSorted((one, other) => other - one)
+  return `more than half of ${values.length} is ${majority}, and in descending numeric order (${sorted.join(', ')}), value number ${majority} is ${majorityOf(values)}`
+}
+
+/** Tries the followers' match indexes: by default, all of them for up to three followers, the usual two first. */
+function checkCommits(
+  probe: Probe,
+  rules: typeof Commit,
+  terms: Terms,
+  demand: Demand,
+  matchIndexes = [2, 0, 1, 3].flatMap((count) => sequences(range(0, terms.length), count)),
+): void {
+  for (const [followers, before] of product(matchIndexes, [0, 1])) {
     const all = [terms.length, ...followers]
     const [log, reached] = [new FakeLog(terms, before), majorityOf(all)]
-    probe.begin('advanceCommitIndex', () => `in term ${TERM}, ${showLog(terms, before)}; the indexes ${show(all)}`)
-    rules.advanceCommitIndex(log, [...all])
+    probe.begin(
+      'advanceCommitIndex',
+      () =>
+        `the leader of term ${TERM} has ${showLog(terms, before)}. The members, including the leader, have that log up to the indexes ${listOf(all)}`,
+    )
+    probe.attempt(() => rules.advanceCommitIndex(log, [...all]))
     const isOwn = log.termAt(reached) === TERM
     const expected = Math.max(before, isOwn ? reached : 0)
     // No leader can overwrite what every member has, so a rule may commit that too.
     const isSafe = log.commitIndex <= Math.max(expected, Math.min(...all))
-    demand(log.commitIndex >= expected && isSafe, () => `the commit index is ${log.commitIndex}, not ${expected}`)
+    const describeExpected = () => {
+      const action = expected > before ? `call log.commit(${expected})` : `leave the commit index at ${before}`
+      if (reached === 0) return `${action}, because no entry is on more than half of the members`
+      const term = isOwn ? 'the current term' : `term ${log.termAt(reached)}, not of the current term`
+      return `${action}, because the last entry that more than half of the members have is entry ${reached}, which is of ${term}`
+    }
+    demand(
+      log.commitIndex >= expected && isSafe,
+      describeExpected,
+      () => `the commit index is ${log.commitIndex === before ? 'still' : 'now'} ${log.commitIndex}`,
+    )
   }
+}
+
+function readOf(id: string): Read {
+  return { type: 'read', from: 'a', request: { id, oldest: 0, commands: [] } }
 }
 
 /** The calls in one turn, and the age in turns of the latest message that a majority has answered by its end. */
@@ -51,14 +93,23 @@ const TURNS = [...product([['add'], []], [Infinity, 1, 0]), [['add', 'startRound
 export const LEADER_CONTRACTS: readonly Contract[] = [
   indexes('5b.3', (probe, rules, { assumes, highest }) => {
     for (const last of range(0, LAST_INDEX)) {
-      const initial = probe.call('initialIndexes', `lastIndex ${last}`, () => rules.initialIndexes(last))
-      assumes(initial?.nextIndex === last + 1 && initial.matchIndex === 0)
+      const initial = probe.call('initialIndexes', `a new leader whose log ends at index ${last}`, () =>
+        rules.initialIndexes(last),
+      )
+      assumes(
+        initial?.nextIndex === last + 1 && initial.matchIndex === 0,
+        `return { nextIndex: ${last + 1}, matchIndex: 0 }: the leader sends what follows its last entry, and the follower has confirmed nothing yet`,
+      )
     }
     for (const confirmed of sequences(range(0, LAST_INDEX), 2)) {
       const follower = rules.initialIndexes(LAST_INDEX)
       for (const index of confirmed) {
         const before = reply(probe, rules, follower, true, index)
-        highest(follower.matchIndex === Math.max(before.matchIndex, index))
+        const expected = Math.max(before.matchIndex, index)
+        highest(
+          follower.matchIndex === expected,
+          `leave follower.matchIndex at ${expected}, the higher of its old value and the reply's index, because a reply can be late`,
+        )
       }
     }
   }),
@@ -72,31 +123,52 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
         const limit = accepted ? Math.max : Math.min
         const [least, most] = [limit(nextIndex, index + 1), limit(nextIndex, Math.max(index, matchIndex) + 1)]
         const isRight = follower.nextIndex >= least && follower.nextIndex <= most
-        if (accepted) skips(isRight)
-        else goesBack(isRight && follower.matchIndex === matchIndex)
+        const demand = accepted ? skips : goesBack
+        demand(
+          isRight,
+          () =>
+            `end with nextIndex ${least}, the ${accepted ? 'higher' : 'lower'} of its old value (${nextIndex}) and the index after the reply's (${index + 1})`,
+        )
+        goesBack(
+          accepted || follower.matchIndex === matchIndex,
+          () => `leave matchIndex at ${matchIndex}, because only a confirmation changes it`,
+        )
       }
     }
   }),
 
   commit('5b.3', (probe, rules, { median, commitsMajority }) => {
-    for (const values of [...sequences([0, 9, 10], 1, 5), ...sequences([2.5, -Infinity, Infinity], 1, 3)]) {
-      const input = () => show(values)
+    for (const values of [
+      ...[3, 4, 5, 1, 2].flatMap((count) => sequences([0, 9, 10], count)),
+      ...sequences([2.5, -Infinity, Infinity], 1, 3),
+    ]) {
+      const input = () => `the values ${show(values)}, one for each member`
       const result = probe.call('reachedByMajority', input, () => rules.reachedByMajority([...values]))
-      median(result === majorityOf(values), () => `should return ${majorityOf(values)}`)
+      median(result === majorityOf(values), () => {
+        const isTextOrder = result === values.toSorted()[Math.floor((values.length - 1) / 2)]
+        const hint = isTextOrder ? '. Note that sort() without a comparator orders numbers as text' : ''
+        return `return ${majorityOf(values)}: ${explainMajority(values)}${hint}`
+      })
     }
     checkCommits(probe, rules, [TERM, TERM, TERM], commitsMajority)
+    checkCommits(probe, rules, longLog(0, 0, 1_200), commitsMajority, FAR_APART)
   }),
 
   commit('5b.8', (probe, rules, { ownTerm }) => {
     for (const terms of LEADER_LOGS) checkCommits(probe, rules, terms, ownTerm)
+    checkCommits(probe, rules, longLog(600, 0, 600), ownTerm, FAR_APART)
   }),
 
   reads('7c.1', (probe, { ReadQueue }, { rises, laterRound, knowsCommits, promptly }) => {
     const terms = [1, TERM]
     for (const [turns, firstCommit] of product(sequences(TURNS, 1, 3), [terms.length, 0])) {
-      probe.begin('ReadQueue.round', `a new queue, in term ${TERM}, and ${showLog(terms)}`)
+      probe.begin(
+        'ReadQueue.round',
+        () =>
+          `a new queue at the leader of term ${TERM}, which has ${showLog(terms)}, and the calls below. takeConfirmed gets the highest round that a majority has answered`,
+      )
       const queue = new ReadQueue()
-      rises(queue.round === 0, () => `round is ${queue.round}`)
+      rises(queue.round === 0, 'start with round 0', () => `round is ${queue.round}`)
       const sentRounds = [0]
       /** The first round that was sent after each waiting read. */
       const waiting = new Map<string, number>()
@@ -110,17 +182,25 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
             const id = `read ${++count}`
             added.push(id)
             probe.note(`add(${id})`)
-            queue.add({ type: 'read', from: 'a', request: { id, oldest: 0, commands: [] } })
+            queue.add(readOf(id))
           } else {
             const started = queue.startRound()
             probe.note(`startRound() returned ${started}`)
-            rises(started > before && started === queue.round, () => `round went from ${before} to ${queue.round}`)
+            rises(
+              started > before && started === queue.round,
+              'raise round first, and return the raised value',
+              () => `round went from ${before} to ${queue.round}`,
+            )
           }
         }
         const [round, last] = [queue.round, sentRounds.at(-1) ?? 0]
         probe.note(`the leader sends round ${round}`)
-        rises(round >= last)
-        laterRound(added.length === 0 || round > last, 'its messages before the read had that round too')
+        rises(round >= last, () => `keep round at ${last} or above`)
+        laterRound(
+          added.length === 0 || round > last,
+          () =>
+            `start a new round when a read is added, because the messages from before the read had round ${last} too`,
+        )
         sentRounds.push(round)
         for (const id of added) waiting.set(id, round)
 
@@ -128,17 +208,40 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
         const log = new FakeLog(terms, Math.min(terms.length, firstCommit + turn))
         const isCurrent = log.commitIndex === terms.length
         probe.name = 'ReadQueue.takeConfirmed'
-        const taken = queue
-          .takeConfirmed(answered, log)
-          .map((read: Read | undefined) => read?.request?.id ?? show(read))
-        probe.note(`takeConfirmed(${answered}) at commit index ${log.commitIndex} returned [${taken.join(', ')}]`)
+        const result = queue.takeConfirmed(answered, log)
+        promptly(
+          Array.isArray(result),
+          'return an array on every path, which is empty if no read is confirmed',
+          () => `takeConfirmed(${answered}) returned ${show(result)}`,
+        )
+        const taken = result.map((read: Read | undefined) => read?.request?.id ?? show(read))
+        probe.note(
+          `takeConfirmed(${answered}) at commit index ${log.commitIndex} returned ${taken.join(', ') || 'no read'}`,
+        )
         for (const id of taken) {
-          laterRound((waiting.get(id) ?? 0) <= answered)
-          knowsCommits(isCurrent)
-          promptly(waiting.delete(id))
+          laterRound(
+            (waiting.get(id) ?? 0) <= answered,
+            () =>
+              `hold ${id} until a majority has answered round ${waiting.get(id)}, the first that was sent after the read arrived`,
+          )
+          knowsCommits(
+            isCurrent,
+            `keep all reads waiting until the entry at the commit index is of the leader's own term, ${TERM}`,
+          )
+          promptly(waiting.delete(id), 'return only reads that were added, and remove each from the queue when it does')
         }
-        promptly(!isCurrent || Math.min(...waiting.values()) > answered)
+        for (const [id, needed] of waiting)
+          promptly(
+            !isCurrent || needed > answered,
+            () =>
+              `return ${id} now: a majority has answered round ${needed}, which was sent after that read arrived, and an entry of the leader's term is committed`,
+          )
       }
     }
+    probe.begin('ReadQueue.takeConfirmed', `${MANY_READS} reads arrive, and then a majority answers the latest round`)
+    const queue = new ReadQueue()
+    for (const number of range(1, MANY_READS)) queue.add(readOf(`read ${number}`))
+    const { length } = queue.takeConfirmed(queue.round, new FakeLog(terms, terms.length))
+    promptly(length === MANY_READS, `return all ${MANY_READS} reads`, `it returned ${length}`)
   }),
 ]

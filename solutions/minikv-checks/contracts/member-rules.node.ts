@@ -1,4 +1,5 @@
 /** The direct checks of `member-rules.ts`. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type * as Rules from '#minikv/member-rules'
 import type { LoggedMembership, Membership } from '#minikv/membership'
@@ -6,9 +7,11 @@ import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
 import { FakeLog, LEADER_LOGS, TERM } from '#minikv-checks/contracts/fake-log'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
 import { show } from '#minikv-checks/contracts/probe.node'
+import { listOf } from '#minikv-checks/contracts/wording'
 
 /** What a membership can say about the node `a`, in the order of that node's life. */
 const STANDINGS = ['unknown', 'a member', 'removed'] as const
+const LISTINGS = { unknown: 'in neither list', 'a member': 'in the list "members"', removed: 'in the list "removed"' }
 
 const contract = contractsOf<typeof Rules>('member-rules.ts')
 
@@ -26,26 +29,44 @@ function nameOf(membership: Membership | undefined): string {
 
 function showLogged(logged: readonly LoggedMembership[]): string {
   if (!Array.isArray(logged)) return show(logged)
-  return `[${logged.map((each) => `${nameOf(each?.membership)} at ${each?.index}`).join(', ')}]`
+  return listOf(logged.map((each) => `${nameOf(each?.membership)} at index ${each?.index}`))
 }
 
 /** The checks of the membership in force, and of the conditions for a change. */
 export const MEMBER_CONTRACTS: readonly Contract[] = [
   contract('7d.3', (probe, rules, { tracks, inForce }) => {
     for (const [indexes, index] of product(subsets([2, 3, 5]), range(1, 6))) {
-      const input = `the memberships ${showLogged(loggedAt(indexes))}, index ${index}`
+      const input = `the log's memberships, named here after their indexes: ${showLogged(loggedAt(indexes))}`
       for (const membership of [undefined, membershipOf(['NEW'])]) {
-        probe.begin('trackMembership', `${input}, and ${nameOf(membership)}`)
-        const result = rules.trackMembership(loggedAt(indexes), index, membership)
+        const stored = `${membership === undefined ? 'An ordinary entry' : 'The membership NEW'} is stored at index ${index}`
+        const result = probe.call(
+          'trackMembership',
+          `${input}. ${stored}`,
+          () => rules.trackMembership(loggedAt(indexes), index, membership),
+          showLogged,
+        )
         const kept = loggedAt(indexes.filter((each) => each < index))
         const expected = membership === undefined ? kept : [...kept, { index, membership }]
-        tracks(isDeepStrictEqual(result, expected), () => `returned ${showLogged(result)}`)
+        tracks(
+          isDeepStrictEqual(result, expected),
+          () =>
+            `return ${expected.length === 0 ? 'an empty list' : showLogged(expected)}, because any new entry replaces all entries from its own index on, with their memberships`,
+        )
       }
-      probe.begin('membershipInForce', `${input}, and M0 in the snapshot`)
       const logged = loggedAt(indexes)
-      const name = nameOf(rules.membershipInForce(logged, index, membershipOf(['M0'])))
-      inForce(name === `M${indexes.findLast((each) => each <= index) ?? 0}`, `returned ${name}`)
-      tracks(isDeepStrictEqual(logged, loggedAt(indexes)), () => `changed the list to ${showLogged(logged)}`)
+      const found = probe.call(
+        'membershipInForce',
+        `${input}. The snapshot has M0, and the index is ${index}`,
+        () => rules.membershipInForce(logged, index, membershipOf(['M0'])),
+        nameOf,
+      )
+      const expected = `M${indexes.findLast((each) => each <= index) ?? 0}`
+      inForce(nameOf(found) === expected, `return ${expected}, the latest membership at or before index ${index}`)
+      inForce(
+        isDeepStrictEqual(logged, loggedAt(indexes)),
+        'leave the list as it is, because the node keeps using it. reverse(), sort() and pop() change an array in place',
+        () => `it changed the list to ${showLogged(logged)}`,
+      )
     }
   }),
 
@@ -53,10 +74,24 @@ export const MEMBER_CONTRACTS: readonly Contract[] = [
     for (const terms of LEADER_LOGS) {
       for (const [commitIndex, index] of product(range(0, terms.length), range(0, terms.length))) {
         const log = new FakeLog(terms, commitIndex)
-        const input = `in term ${TERM}, ${log}; membershipIndex ${index}`
+        const input = () =>
+          `the leader of term ${TERM} has ${log}. ${index === 0 ? 'No entry changes the members' : `The latest change of the members is entry ${index}`} (membershipIndex ${index})`
         const reason = probe.call('reasonToWait', input, () => rules.reasonToWait(log, index))
-        if (index > commitIndex || log.termAt(commitIndex) !== TERM) waits(typeof reason === 'string')
-        else nothingElse(reason === undefined)
+        if (index > commitIndex)
+          waits(
+            typeof reason === 'string',
+            `return a reason, because the change in entry ${index} is not committed yet`,
+          )
+        else if (log.termAt(commitIndex) !== TERM)
+          waits(
+            typeof reason === 'string',
+            "return a reason until the entry at the commit index is of the leader's own term. Before that, an earlier leader's unfinished change may survive in another node's log",
+          )
+        else
+          nothingElse(
+            reason === undefined,
+            "return undefined, because membershipIndex is not above the commit index, and an entry of the leader's term is committed",
+          )
       }
     }
   }),
@@ -72,10 +107,19 @@ export const MEMBER_CONTRACTS: readonly Contract[] = [
       for (const [{ before, after }, followers] of product(changes, subsets(larger.slice(1)))) {
         const ready = ['a', ...followers]
         const isReady = (id: string) => ready.includes(id)
-        const input = () => show({ before, after, ready })
+        const input = () =>
+          `the members change from ${listOf(before)} to ${listOf(after)}. isReady is true only for ${listOf(ready)}`
         const reason = probe.call('reasonToRefuse', input, () => rules.reasonToRefuse([...before], [...after], isReady))
-        if (after.some((id) => !before.includes(id) && !isReady(id))) joinsReady(typeof reason === 'string')
-        else canCommit(typeof reason === (after.filter(isReady).length > after.length / 2 ? 'undefined' : 'string'))
+        const count = after.filter(isReady).length
+        const hasMajority = count > after.length / 2
+        if (after.some((id) => !before.includes(id) && !isReady(id)))
+          joinsReady(typeof reason === 'string', `return a reason, because the new member ${after.at(-1)} is not ready`)
+        else
+          canCommit(
+            typeof reason === (hasMajority ? 'undefined' : 'string'),
+            () =>
+              `return ${hasMajority ? 'undefined' : 'a reason'}, because the members after the change must commit it, and ${hasMajority ? '' : 'no '}more than half of those are ready (${count} of ${after.length})`,
+          )
       }
     }
   }),
@@ -87,10 +131,22 @@ export const MEMBER_CONTRACTS: readonly Contract[] = [
       if (STANDINGS.indexOf(committed) > STANDINGS.indexOf(latest)) continue
       const hasForgotten = latest === 'removed' && committed === 'unknown'
       const why = hasForgotten ? ', because a restart has taken its commit index back to before it joined' : ''
-      const input = `a node that is ${latest} in latest, and ${committed} in committed${why}`
+      const input = `the node is ${LISTINGS[latest]} of the latest membership, and ${LISTINGS[committed]} of the committed one${why}`
       const result = probe.call('mayLead', input, () => rules.mayLead('a', having(latest), having(committed)))
-      if (latest === 'removed') seesThrough(result === (committed !== 'removed'))
-      else onlyMembers(result === (latest === 'a member'))
+      if (latest === 'removed')
+        seesThrough(
+          result === (committed !== 'removed'),
+          committed === 'removed'
+            ? 'return false, because its removal is committed'
+            : 'return true, because its removal is in latest.removed, but not yet in committed.removed',
+        )
+      else
+        onlyMembers(
+          result === (latest === 'a member'),
+          latest === 'a member'
+            ? 'return true, because latest.members has a member with its id'
+            : 'return false, because a node that is neither a member nor removed is waiting to join',
+        )
     }
   }),
 ]

@@ -1,17 +1,28 @@
 /** The direct checks of `record.ts`. They demand exact bytes, so that our solution can read the reader's data. */
+
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
 import type * as Records from '#minikv/record'
 import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
 import { range } from '#minikv-checks/contracts/inputs'
-import { type Probe, show } from '#minikv-checks/contracts/probe.node'
+import { type Probe, show, type Text } from '#minikv-checks/contracts/probe.node'
 import { PROBED_VERSION } from '#minikv-checks/contracts/program.node'
-import { describeThrown } from '#minikv-checks/harness/output-recorder.node'
+import { countOf } from '#minikv-checks/contracts/wording'
 
 const HEADER_BYTES = 13
 const VALUES: readonly unknown[] = [7, { key: 'é€\0' }, null, 'x'.repeat(70_000)]
 const PAIR: readonly unknown[] = [10, ['é']]
-const WITH_VERSION = `this check sets VERSION to ${PROBED_VERSION}`
+const WITH_VERSION = `in this check, format.ts exports VERSION = ${PROBED_VERSION}`
+/** More than the call stack has room for, with one call for each record or each zero. */
+const MANY = 12_000
+/** The fields of a record, each with its first byte. */
+const FIELDS = [
+  { start: 0, name: 'the version' },
+  { start: 1, name: "the payload's length in bytes" },
+  { start: 5, name: "the payload's CRC-32" },
+  { start: 9, name: "the CRC-32 of the header's first nine bytes" },
+  { start: HEADER_BYTES, name: 'the payload' },
+] as const
 
 const contract = contractsOf<typeof Records>('record.ts')
 
@@ -28,13 +39,25 @@ function logOf(values: readonly unknown[]): Buffer {
   return Buffer.concat(values.map((value) => recordOf(value)))
 }
 
-/** Shows the header's fields, and the start of the payload. */
-function showRecord(bytes: unknown): string {
-  if (!Buffer.isBuffer(bytes)) return show(bytes)
-  const fields = [0, 1, 5, 9, HEADER_BYTES].map((start, at, starts) =>
-    bytes.toString('hex', start, starts[at + 1] ?? 32),
-  )
-  return `${fields.join(' ')} (${bytes.length} bytes)`
+function checkEncoding(probe: Probe, module: typeof Records, demand: Demand, value: unknown): void {
+  const expected = recordOf(value)
+  const input = () =>
+    `the value ${show(value)}, whose JSON has ${countOf(JSON.stringify(value).length, 'character')} and ${countOf(expected.length - HEADER_BYTES, 'byte')} in UTF-8; ${WITH_VERSION}`
+  const showSize = (result: unknown) => (Buffer.isBuffer(result) ? countOf(result.length, 'byte') : show(result))
+  const bytes = probe.call('encodeRecord', input, () => module.encodeRecord(value), showSize)
+  demand(Buffer.isBuffer(bytes), `return a Buffer of ${expected.length} bytes`)
+  for (const [at, { start, name }] of FIELDS.entries()) {
+    const fieldOf = (record: Buffer = Buffer.alloc(0)) => record.subarray(start, FIELDS[at + 1]?.start)
+    const hexOf = (record?: Buffer) =>
+      fieldOf(record)
+        .toString('hex', 0, 24)
+        .replace(/..(?!$)/g, '$& ')
+    demand(
+      fieldOf(bytes).equals(fieldOf(expected)),
+      () => `return ${expected.length} bytes, with ${name} at offset ${start}: ${hexOf(expected)}`,
+      () => `at offset ${start}, they have ${hexOf(bytes)} (in hexadecimal)`,
+    )
+  }
 }
 
 /** Feeds bytes to one of the two decoding functions. */
@@ -43,7 +66,7 @@ class Decoder {
   readonly #module: typeof Records
   readonly #name: 'decodeRecords' | 'recoverRecords'
   readonly #pair =
-    `the records of ${PAIR.map((value) => `${show(value)} (${recordOf(value).length} bytes)`).join(' and ')}`
+    `a log with two records, of the values ${PAIR.map((value) => `${show(value)} (${recordOf(value).length} bytes)`).join(' and ')}`
 
   constructor(probe: Probe, module: typeof Records, name: 'decodeRecords' | 'recoverRecords') {
     this.#probe = probe
@@ -51,17 +74,50 @@ class Decoder {
     this.#name = name
   }
 
-  /** Demands these values, or without them an exception. */
-  expect(demand: Demand, input: string, bytes: Buffer, values?: readonly unknown[]): void {
-    let result: ReturnType<typeof Records.decodeRecords>
+  /** Demands these values, whose records have `length` bytes. */
+  expectValues(demand: Demand, input: Text, bytes: Buffer, records: readonly unknown[]): void {
+    const { length } = logOf(records)
+    const result = this.#decode(input, bytes)
+    demand(isDeepStrictEqual(result?.records, records) && result?.length === length, () => {
+      const tail =
+        length < bytes.length ? `, and ignore the incomplete tail of ${countOf(bytes.length - length, 'byte')}` : ''
+      return `return ${show({ records, length })}${tail}`
+    })
+  }
+
+  /** Demands an exception. `why` says what is wrong with the bytes. */
+  expectError(demand: Demand, input: string, bytes: Buffer, why: string): void {
     this.#probe.begin(this.#name, input)
+    let result: unknown
     try {
       result = this.#module[this.#name](bytes)
-    } catch (error) {
-      demand(values === undefined, () => `threw ${describeThrown(error)}`)
+    } catch {
       return
     }
-    demand(values !== undefined && isDeepStrictEqual(result?.records, values) && result.length === logOf(values).length)
+    demand(false, `throw an error, because ${why}`, `it returned ${show(result)}`)
+  }
+
+  /** An exception is a wrong answer like any other here, so the clause's reason fits it. */
+  #decode(input: Text, bytes: Buffer): ReturnType<typeof Records.decodeRecords> | undefined {
+    this.#probe.begin(this.#name, input)
+    try {
+      const result = this.#module[this.#name](bytes)
+      this.#probe.note(() => `it returned ${show(result)}`)
+      return result
+    } catch (error) {
+      this.#probe.noteThrown(error)
+      return undefined
+    }
+  }
+
+  tryLongLog(demand: Demand): void {
+    const record = recordOf(7)
+    const bytes = Buffer.alloc(MANY * record.length, record)
+    const result = this.#decode(`a log of ${MANY} intact records`, bytes)
+    demand(
+      result?.records?.length === MANY && result.length === bytes.length,
+      `return all ${MANY} values, and the length ${bytes.length}. A log can have any length, so use a loop, without recursion or a limit`,
+    )
   }
 
   tryPrefixes(demand: Demand, zeros: number): void {
@@ -69,7 +125,12 @@ class Decoder {
     for (const length of range(0, whole.length)) {
       const complete = PAIR.filter((_, at) => logOf(PAIR.slice(0, at + 1)).length <= length)
       const bytes = Buffer.concat([whole.subarray(0, length), Buffer.alloc(zeros)])
-      this.expect(demand, `the first ${length} bytes of ${this.#pair}${andZeros(zeros)}`, bytes, complete)
+      this.expectValues(
+        demand,
+        `the first ${countOf(length, 'byte')} of ${this.#pair}${andZeros(zeros)}`,
+        bytes,
+        complete,
+      )
     }
   }
 
@@ -78,7 +139,19 @@ class Decoder {
     for (const [at, byte] of whole.entries()) {
       const bytes = Buffer.concat([whole, Buffer.alloc(zeros)])
       bytes[at] = at === 0 ? 0 : byte ^ 1
-      this.expect(demand, `${this.#pair}${andZeros(zeros)}; byte ${at} has changed from ${byte} to ${bytes[at]}`, bytes)
+      const firstLength = recordOf(PAIR[0]).length
+      const offset = at < firstLength ? at : at - firstLength
+      const field = `${FIELDS.findLast(({ start }) => start <= offset)?.name} of the ${at < firstLength ? 'first' : 'last'} record`
+      const why =
+        offset < HEADER_BYTES
+          ? 'the header no longer matches its own CRC-32, which must be checked before the length is trusted'
+          : 'the record is complete, and its payload no longer matches its CRC-32'
+      this.expectError(
+        demand,
+        `${this.#pair}${andZeros(zeros)}. Byte ${at}, in ${field}, has changed from ${byte} to ${bytes[at]}`,
+        bytes,
+        why,
+      )
     }
   }
 }
@@ -90,26 +163,36 @@ function andZeros(count: number): string {
 /** The checks of the format, of damage and of torn writes. */
 export const RECORD_CONTRACTS: readonly Contract[] = [
   contract('2a.2', (probe, module, { exactBytes, decodes, noticesDamage, versions }) => {
-    for (const value of VALUES) {
-      probe.begin('encodeRecord', `${show(value)}; ${WITH_VERSION}`)
-      const [bytes, expected] = [module.encodeRecord(value), recordOf(value)]
-      const isSame = Buffer.isBuffer(bytes) && bytes.equals(expected)
-      exactBytes(isSame, () => `${showRecord(bytes)}, which should be\n${showRecord(expected)}`)
-    }
+    for (const value of VALUES) checkEncoding(probe, module, exactBytes, value)
     const decoder = new Decoder(probe, module, 'decodeRecords')
     for (const value of VALUES)
-      decoder.expect(decodes, `the record of ${show(value)}; ${WITH_VERSION}`, recordOf(value), [value])
+      decoder.expectValues(
+        decodes,
+        `one intact record, of the value ${show(value)}; ${WITH_VERSION}`,
+        recordOf(value),
+        [value],
+      )
     decoder.tryPrefixes(decodes, 0)
     decoder.tryDamage(noticesDamage, 0)
     for (const version of [...range(0, PROBED_VERSION + 1), 255]) {
-      const values = version >= 1 && version <= PROBED_VERSION ? [7] : undefined
-      decoder.expect(versions, `an intact record of version ${version}; ${WITH_VERSION}`, recordOf(7, version), values)
+      const input = `an intact record of version ${version}; ${WITH_VERSION}`
+      if (version >= 1 && version <= PROBED_VERSION) decoder.expectValues(versions, input, recordOf(7, version), [7])
+      else
+        decoder.expectError(versions, input, recordOf(7, version), `only the versions 1 to ${PROBED_VERSION} are known`)
     }
+    decoder.tryLongLog(decodes)
   }),
 
   contract('2b', (probe, module, { dropsTail, noticesDamage }) => {
     const decoder = new Decoder(probe, module, 'recoverRecords')
     for (const zeros of [0, 2, HEADER_BYTES, 100]) decoder.tryPrefixes(dropsTail, zeros)
     for (const zeros of [0, 100]) decoder.tryDamage(noticesDamage, zeros)
+    decoder.expectValues(
+      dropsTail,
+      `two intact records${andZeros(MANY)}`,
+      Buffer.concat([logOf(PAIR), Buffer.alloc(MANY)]),
+      PAIR,
+    )
+    decoder.tryLongLog(dropsTail)
   }),
 ]

@@ -1,4 +1,5 @@
 /** The direct checks of `deadline.ts`, `load-shedder.ts` and `deduplication.ts`. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { Command } from '#minikv/command'
 import type * as Deadline from '#minikv/deadline'
@@ -8,12 +9,17 @@ import type { Reply } from '#minikv/reply'
 import type { Session } from '#minikv/sessions'
 import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
-import { show } from '#minikv-checks/contracts/probe.node'
+import { NOTHING, show } from '#minikv-checks/contracts/probe.node'
 import { areErrors } from '#minikv-checks/contracts/replies'
+import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 
 const ENDINGS = ['resolves', 'rejects'] as const
 const TIMEOUT_MS = 100
 const LONG_SESSION = 3_000
+/** The requests that overtake one slow request, which keeps `oldest` from rising. */
+const OVERTAKING = 2_100
+/** The limit that `ClusterNode` uses. */
+const REAL_LIMIT = 500
 
 const deadline = contractsOf<typeof Deadline>('deadline.ts')
 const shedding = contractsOf<typeof Shedding>('load-shedder.ts')
@@ -21,6 +27,10 @@ const deduplication = contractsOf<typeof Deduplication>('deduplication.ts')
 
 function newSession(): Session {
   return { oldest: 0, applied: new Set() }
+}
+
+function showSession({ oldest, applied }: Session): string {
+  return `session.oldest is ${oldest}, and session.applied ${applied.size === 0 ? 'is empty' : `holds ${listOf([...applied])}`}`
 }
 
 /** The checks of a request's deadline, its admission and its copies. */
@@ -34,33 +44,54 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
       isUnhandled = true
     })
     for (const [ending, workMs] of product(ENDINGS, [0, TIMEOUT_MS - 10, TIMEOUT_MS + 10])) {
-      probe.begin('withTimeout', `work that ${ending} after ${workMs} ms, and a limit of ${TIMEOUT_MS} ms`)
+      probe.begin(
+        'withTimeout',
+        `work that ${ending === 'resolves' ? 'resolves to 0' : ending} after ${workMs} ms, and a limit of ${TIMEOUT_MS} ms`,
+      )
       const [timers, startMs] = [countTimers(), performance.now()]
       const work = probe.sleep(workMs).then(() => (ending === 'resolves' ? 0 : Promise.reject(error)))
       const outcome = await probe.outcome(() => withTimeout(work, TIMEOUT_MS))
       const tookMs = Math.round(performance.now() - startMs)
       const isLate = workMs > TIMEOUT_MS
-      probe.note(`that took ${tookMs} ms`)
-      settles(Math.abs(tookMs - Math.min(workMs, TIMEOUT_MS)) <= 2)
-      if (isLate) settles(outcome.state === 'resolved' && outcome.value === undefined)
-      else settles(ending === 'resolves' ? outcome.value === 0 : outcome.error === error)
+      if (outcome.state !== 'pending') probe.note(`that took ${tookMs} ms`)
+      const asWork = ending === 'resolves' ? "resolve to the work's value, 0," : "reject with the work's error"
+      const expected = isLate ? `resolve to undefined after ${TIMEOUT_MS} ms` : `${asWork} after ${workMs} ms`
+      settles(Math.abs(tookMs - Math.min(workMs, TIMEOUT_MS)) <= 2, expected)
+      if (isLate) settles(outcome.state === 'resolved' && outcome.value === undefined, expected)
+      else
+        settles(
+          ending === 'resolves' ? outcome.value === 0 : outcome.error === error,
+          expected,
+          outcome.state === 'resolved' ? `its value was ${show(outcome.value)}` : undefined,
+        )
       await probe.sleep(0)
-      clearsTimer(countTimers() <= timers + Number(isLate), 'a timer is still set')
+      clearsTimer(
+        countTimers() <= timers + Number(isLate),
+        `clear its timer when the work ${ending}`,
+        'a timer is still set',
+      )
       await probe.sleep(2 * TIMEOUT_MS)
-      ignoresLate(!isUnhandled, 'a promise rejected without a handler, which ends a Node process')
+      ignoresLate(
+        !isUnhandled,
+        'handle the rejection of every promise that it creates. work.then(f) and work.finally(f) each return a new promise, which rejects when the work does',
+        'a promise rejected without a handler',
+      )
     }
   }),
 
   shedding('6a.2', async (probe, { LoadShedder }, { admits, refuses, frees }) => {
     const error = new Error('the request failed')
-    for (const [limit, size, ending] of product([1, 2], [1, 3], ENDINGS)) {
+    for (const [limit, size, ending] of [...product([1, 2], [1, 3], ENDINGS), [REAL_LIMIT, 1, 'resolves'] as const]) {
       const commands = range(1, size).map((): Command => ({ name: 'INCR', key: 'n' }))
       const replies = commands.map((): Reply => ({ type: 'integer', value: 1n }))
       probe.begin('LoadShedder.constructor', `limit ${limit}`)
       const shedder = new LoadShedder(limit)
       for (const isFirst of [true, false]) {
-        const burst = `${limit + 2} requests at once, of length ${size}, whose run() ${ending} after 10 ms`
-        probe.begin('LoadShedder.admit', `limit ${limit}; ${burst}${isFirst ? '' : '; as many have ended before'}`)
+        const burst = `${limit + 2} requests arrive at once, each with ${countOf(size, 'command')}, and with a run() that ${ending} after 10 ms`
+        probe.begin(
+          'LoadShedder.admit',
+          `the limit is ${limit}. ${burst}${isFirst ? '' : '. An equal burst came before, and all of its requests have ended'}`,
+        )
         const started: number[] = []
         const requests = range(1, limit + 2).map((id) => {
           const run = () => {
@@ -71,13 +102,29 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
           return probe.watch(() => shedder.admit(commands, run), `request ${id}`)
         })
         await probe.sleep(0)
+        const refused = spanOf(limit + 1, limit + 2, 'request', 'requests')
         const hasRoom = isFirst ? admits : frees
-        hasRoom(range(1, limit).every((id) => started.includes(id)))
-        refuses(requests.slice(limit).every(({ value }) => areErrors(value, size, 'NOTDONE')))
+        hasRoom(
+          range(1, limit).every((id) => started.includes(id)),
+          `run ${spanOf(1, limit, 'request', 'requests')} at once${isFirst ? '' : `, because all places are free again: a request gives its place back when run() ${ending}, and a refused one holds none`}`,
+        )
+        refuses(
+          started.length === limit,
+          `refuse ${refused} without calling run(). A request holds its place from the call of admit until the promise of its run() has settled, and a refusal frees no place`,
+        )
+        refuses(
+          requests.slice(limit).every(({ value }) => areErrors(value, size, 'NOTDONE')),
+          `resolve ${refused} at once, each to an array of ${countOf(size, 'NOTDONE error')}: one for each command`,
+        )
         await probe.sleep(50)
-        refuses(started.length === limit)
+        refuses(started.length === limit, `never run ${refused}, which it has refused`)
         for (const request of requests.slice(0, limit))
-          admits(ending === 'resolves' ? isDeepStrictEqual(request.value, replies) : request.error === error)
+          admits(
+            ending === 'resolves' ? isDeepStrictEqual(request.value, replies) : request.error === error,
+            ending === 'resolves' ? 'return the replies to which run() resolves' : 'reject with the error of run()',
+            () =>
+              `admit ${request.state === 'resolved' ? `returned ${request.value === undefined ? NOTHING : show(request.value)}` : `is ${request.state}`} for a request that ran`,
+          )
       }
     }
   }),
@@ -85,14 +132,22 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
   deduplication('7a.5', (probe, { shouldApply }, { once, refusesOld, remembers, deterministic }) => {
     const decide = (session: Session, number: number, oldest: number) => {
       const before = { ...session, applied: new Set(session.applied) }
-      const input = () => `the session ${show(before)}, number ${number}, and oldest ${oldest}`
+      const input = () => `${showSession(before)}. Request number ${number} arrives, and carries oldest ${oldest}`
       const result = probe.call('shouldApply', input, () => shouldApply(session, number, oldest))
-      probe.note(() => `left ${show(session)}`)
-      deterministic(Object.keys(session).length === 2)
+      probe.note(() => `now ${showSession(session)}`)
+      deterministic(
+        Object.keys(session).length === 2,
+        'add no field to the session',
+        () => `the session has the fields ${listOf(Object.keys(session))}`,
+      )
       return result
     }
     const first = decide(newSession(), 1, 1)
-    deterministic(decide(newSession(), 1, 1) === first, 'an equal session got the other answer')
+    deterministic(
+      decide(newSession(), 1, 1) === first,
+      'give equal sessions the same answer, so it must keep no state in the module',
+      'an equal session got the other answer before',
+    )
     const requests = product(range(0, 3), range(0, 3)).filter(([number, oldest]) => oldest <= number)
     for (const log of sequences(requests, 1, 3)) {
       // A copy carries the same `oldest` as its original.
@@ -103,16 +158,45 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
       for (const [number, oldest] of log) {
         const result = decide(session, number, oldest)
         highest = Math.max(highest, oldest)
-        if (accepted.includes(number)) once(result === false, 'it had accepted that number before')
-        else refusesOld(result === number >= highest)
-        refusesOld(session.oldest === highest)
+        if (accepted.includes(number))
+          once(result === false, () => `return false, because it has accepted number ${number} before`)
+        else
+          refusesOld(result === number >= highest, () =>
+            number >= highest
+              ? `return true, because number ${number} is new, and not below the highest oldest so far, ${highest}`
+              : `return false, because number ${number} is below session.oldest`,
+          )
+        refusesOld(
+          session.oldest === highest,
+          () => `end with session.oldest ${highest}, the higher of its old value and the request's oldest`,
+        )
         if (result) accepted.push(number)
-        remembers(accepted.every((each) => each < highest || session.applied.has(each)))
+        remembers(
+          accepted.every((each) => each < highest || session.applied.has(each)),
+          () =>
+            `have ${listOf(accepted.filter((each) => each >= highest))} in session.applied, because it may forget only the numbers below session.oldest`,
+        )
       }
     }
     probe.begin('shouldApply', `${LONG_SESSION} requests in order, whose oldest rises in steps of 10`)
     const session = newSession()
     for (const number of range(1, LONG_SESSION)) shouldApply(session, number, number - (number % 10))
-    remembers(session.applied.size < LONG_SESSION / 2, `session.applied has ${session.applied.size} numbers`)
+    remembers(
+      session.applied.size < LONG_SESSION / 2,
+      'delete the numbers below session.oldest from session.applied',
+      `session.applied has ${session.applied.size} numbers`,
+    )
+
+    probe.begin(
+      'shouldApply',
+      `the requests 1 to ${OVERTAKING}, which all carry oldest 0 because request 0 is slow, and then a copy of request 1, and request 0`,
+    )
+    const busy = newSession()
+    const refused = range(1, OVERTAKING).find((number) => !shouldApply(busy, number, 0))
+    refusesOld(refused === undefined, 'accept the first copy of each request', `it refused request ${refused}`)
+    const keepAll = 'keep every number from session.oldest on, however many there are'
+    once(!shouldApply(busy, 1, 0), `refuse the copy, and so ${keepAll}`, 'it accepted request 1 twice')
+    remembers(busy.applied.size >= OVERTAKING, keepAll, `session.applied has only ${busy.applied.size} numbers`)
+    refusesOld(shouldApply(busy, 0, 0), 'accept request 0, which is new', 'it refused request 0')
   }),
 ]

@@ -1,4 +1,5 @@
 /** The direct checks of `retry.ts`, against a connection that follows a timetable. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { Command } from '#minikv/command'
 import type { Reply } from '#minikv/reply'
@@ -8,6 +9,7 @@ import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
 import { product, range } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { areErrors } from '#minikv-checks/contracts/replies'
+import { listOf } from '#minikv-checks/contracts/wording'
 
 const BACKOFF_MS_MIN = 200
 const BACKOFF_MS_MAX = 800
@@ -26,7 +28,7 @@ interface Network {
 }
 
 const STABLE: Network = { text: 'the route stays the same', isUp: () => true }
-const DOWN: Network = { text: 'no attempt can leave', isUp: () => false }
+const DOWN: Network = { text: 'no attempt can leave (sendToLeader returns false)', isUp: () => false }
 const NETWORKS: readonly Network[] = [
   STABLE,
   DOWN,
@@ -69,7 +71,7 @@ async function submit(
   const sendToLeader = (sent: Requests.Request) => {
     const hasLeft = network.isUp(now())
     attempts.push({ atMs: now(), route: route(), hasLeft, isSame: isDeepStrictEqual(sent, request()) })
-    probe.note(`${hasLeft ? 'sent' : 'tried'} at ${Math.round(now())} ms`)
+    probe.note(`${hasLeft ? 'it sent the request' : 'an attempt could not leave'} at ${Math.round(now())} ms`)
     return hasLeft
   }
   const waitForResult = async (ms: number) => {
@@ -78,10 +80,13 @@ async function submit(
     return leftMs <= waitMs ? REPLIES : undefined
   }
   const result = resultMs === Infinity ? 'no result arrives' : `the result arrives at ${resultMs} ms`
-  probe.begin('submit', `the request [${names.join(', ')}]; ${network.text}; ${result}`)
+  probe.begin(
+    'submit',
+    `a request that ${names.includes('INCR') ? 'writes' : 'only reads'} (${listOf(names)}); ${network.text}; ${result}`,
+  )
   const replies = await retry.submit(request(), waitForResult, { route, sendToLeader })
   const endMs = now()
-  probe.note(() => `returned ${show(replies)} at ${Math.round(endMs)} ms`)
+  probe.note(() => `it returned ${show(replies)} at ${Math.round(endMs)} ms`)
   return { attempts, replies, endMs }
 }
 
@@ -104,40 +109,68 @@ export const RETRY_CONTRACTS: readonly Contract[] = [
     ]
     for (const [network, resultMs] of cases) {
       const { attempts, replies, endMs } = await submit(probe, retry, network, resultMs)
-      promptly((attempts[0]?.atMs ?? Infinity) <= SLACK_MS)
+      promptly((attempts[0]?.atMs ?? Infinity) <= SLACK_MS, 'call sendToLeader at 0 ms, before any wait')
       promptly(
         attempts.every(({ isSame }) => isSame),
+        'send the request unchanged every time, with the same ID',
         'an attempt had another request',
       )
       const routes = attempts.filter(({ hasLeft }) => hasLeft).map(({ route }) => route)
-      noCopies(new Set(routes).size === routes.length)
+      noCopies(
+        new Set(routes).size === routes.length,
+        'send a write only once on each route: remember the route() on which an attempt left, and only wait while it is the same',
+      )
       for (const [at, { atMs, hasLeft }] of attempts.entries()) {
         if (hasLeft && !(network.changesRoute && atMs < FAILOVER_MS)) continue
         const dueMs = (hasLeft ? FAILOVER_MS : atMs) + BACKOFF_MS_MAX
-        retries((attempts[at + 1]?.atMs ?? endMs) <= dueMs + SLACK_MS, `an attempt was due by ${Math.round(dueMs)} ms`)
+        retries(
+          (attempts[at + 1]?.atMs ?? endMs) <= dueMs + SLACK_MS,
+          `make another attempt by ${Math.round(dueMs)} ms, at most ${BACKOFF_MS_MAX} ms (including the random part) after ${hasLeft ? 'the route changed' : `the one at ${Math.round(atMs)} ms could not leave`}`,
+        )
       }
-      if (resultMs < DEADLINE_MS) promptly(isDeepStrictEqual(replies, REPLIES) && endMs <= resultMs + SLACK_MS)
+      if (resultMs < DEADLINE_MS)
+        promptly(
+          isDeepStrictEqual(replies, REPLIES) && endMs <= resultMs + SLACK_MS,
+          `return the result when it arrives, at ${resultMs} ms, so it must do all of its waiting in waitForResult`,
+        )
       else {
-        oneDeadline(Math.abs(endMs - DEADLINE_MS) <= SLACK_MS, `the deadline is at ${DEADLINE_MS} ms`)
-        oneDeadline(areErrors(replies, WRITE.length, routes.length > 0 ? 'UNCERTAIN' : 'NOTDONE'))
+        oneDeadline(
+          Math.abs(endMs - DEADLINE_MS) <= SLACK_MS,
+          `give up exactly ${DEADLINE_MS} ms after the call, so its last wait must be only as long as the time that is left`,
+        )
+        oneDeadline(
+          areErrors(replies, WRITE.length, routes.length > 0 ? 'UNCERTAIN' : 'NOTDONE'),
+          `return ${WRITE.length} errors, one for each command, with the code ${routes.length > 0 ? 'UNCERTAIN, because an attempt has left the node, and may take effect whatever became of later ones' : 'NOTDONE, because no attempt ever left the node'}`,
+        )
       }
       if (network === DOWN) waits.push(attempts.slice(1).map(({ atMs }, at) => atMs - (attempts[at]?.atMs ?? 0)))
     }
     probe.begin('submit', `${SAMPLES} requests; ${DOWN.text}`)
-    retries(new Set(waits.map((each) => each.map(Math.round).join())).size > 1, 'all of them waited for the same times')
+    retries(
+      new Set(waits.map((each) => each.map(Math.round).join())).size > 1,
+      'make a part of each wait random',
+      'all of them waited for the same times',
+    )
     const [first, later] = [
       mean(waits.flatMap((each) => each.slice(0, 1))),
       mean(waits.flatMap((each) => each.slice(2))),
     ]
     const grows = first >= BACKOFF_MS_MIN / 4 && first <= 2.5 * BACKOFF_MS_MIN && later > 1.25 * first
-    retries(grows, `on average, the first wait took ${first} ms, and those from the third on ${later} ms`)
+    retries(
+      grows,
+      `wait about ${BACKOFF_MS_MIN} ms at first, and longer after each attempt, up to ${BACKOFF_MS_MAX} ms`,
+      `on average, the first wait took ${first} ms, and those from the third on ${later} ms`,
+    )
   }),
 
   contract('7c.2', async (probe, retry, { repeatsReads }) => {
     for (const names of [['GET'], ['GET', 'GET']] as const) {
       const { attempts, endMs } = await submit(probe, retry, STABLE, Infinity, names)
       const times = [...attempts.map(({ atMs }) => atMs), endMs]
-      repeatsReads(times.every((atMs, at) => atMs - (times[at - 1] ?? 0) <= BACKOFF_MS_MAX + SLACK_MS))
+      repeatsReads(
+        times.every((atMs, at) => atMs - (times[at - 1] ?? 0) <= BACKOFF_MS_MAX + SLACK_MS),
+        `send a request for which isReadOnly is true again at least every ${BACKOFF_MS_MAX} ms, even on the same route`,
+      )
     }
   }),
 ]

@@ -88,7 +88,7 @@ class DirectCheck {
 
   #demandOf(probe: Probe, clause: Clause): Demand {
     if (clause.until !== undefined && hasReached(probe.position, clause.until)) return () => {}
-    return (holds, expected = 'keep the rule', seen) => {
+    return (holds, expected, seen) => {
       if (holds) return
       if (seen !== undefined && !probe.hasThrown) probe.note(seen)
       const thrown = probe.hasThrown ? probe.error : undefined

@@ -1,4 +1,5 @@
 /** The direct checks of `write-ahead.ts` and `turn.ts`, which let nothing out before the disk has it. */
+
 import type { Command } from '#minikv/command'
 import type { Reply } from '#minikv/reply'
 import type * as Turn from '#minikv/turn'
@@ -7,6 +8,7 @@ import { type Contract, contractsOf, type Demand } from '#minikv-checks/contract
 import { sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { codeOf } from '#minikv-checks/contracts/replies'
+import { countOf } from '#minikv-checks/contracts/wording'
 
 type Names = readonly (readonly Command['name'][])[]
 
@@ -23,6 +25,7 @@ const BATCHES: readonly Names[] = [
   ...sequences(sequences(['SET', 'GET'] as const, 1, 2), 1, 2),
   [['DEL'], ['INCR']],
   [['SETNX']],
+  Array(300).fill(['SET', 'GET']),
 ]
 
 const writeAhead = contractsOf<typeof WriteAhead>('write-ahead.ts')
@@ -62,25 +65,35 @@ async function handle(
     return { commands, responses, respond }
   })
   const appends: Command[][] = []
+  const logged = new Set<string>()
   const applied: Command[] = []
   const apply = (command: Command): Reply => {
-    probe.note(`apply(${command.name} ${command.key})`)
-    logsFirst(!isWrite(command) || appends.flat().some(({ key }) => key === command.key), 'the log lacks that write')
+    probe.note(`store.apply(${command.name} ${command.key})`)
+    logsFirst(
+      !isWrite(command) || logged.has(command.key),
+      `apply ${command.name} ${command.key} only after an awaited log.append with that command has succeeded. Every command but GET is a write`,
+      'the log does not have that write at this point',
+    )
     applied.push(command)
     return { type: 'bulk', value: command.key }
   }
   const append = async (commands: Command[]) => {
     if (commands.length === 0) return
-    probe.note(`append(${showCommands(commands)}) began`)
+    probe.note(`log.append(${showCommands(commands)}) began`)
     await probe.sleep(5)
     probe.note(fails ? 'the append failed' : 'the append finished')
     if (fails) throw new Error('EIO')
     appends.push([...commands])
+    for (const { key } of commands) logged.add(key)
   }
   const remark = names.flat().includes('SETNX') ? ', with a command that a later stage adds' : ''
   probe.begin(
     'handleBatch',
-    `the requests ${requests.map(({ commands }) => showCommands(commands)).join(' and ')}${remark}`,
+    () =>
+      `a batch of ${countOf(requests.length, 'request')}, with the commands ${requests
+        .slice(0, 2)
+        .map(({ commands }) => showCommands(commands))
+        .join(' and ')}${requests.length > 2 ? ' and so on' : ''}${remark}${fails ? '. log.append rejects' : ''}`,
   )
   const batch = requests.map(({ commands, respond }) => ({ commands: [...commands], respond }))
   const { state, error } = await probe.outcome(() => module.handleBatch(batch, { apply }, { append }))
@@ -94,13 +107,26 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
     for (const names of BATCHES) {
       const { requests, appends, applied } = await handle(probe, module, names, logsFirst, false)
       const all = requests.flatMap(({ commands }) => commands)
-      answers(showCommands(applied) === showCommands(all))
+      answers(
+        showCommands(applied) === showCommands(all),
+        () =>
+          `apply each command once before it resolves, reads and writes alike in the batch's order: ${showCommands(all)}`,
+      )
       for (const { commands, responses } of requests)
         answers(
           responses.map(showReplies).join() === showReplies(commands.map(({ key }) => ({ type: 'bulk', value: key }))),
+          () =>
+            `call respond once on the request ${showCommands(commands)}, with an array of the replies to exactly those commands`,
+          () => `that request got ${countOf(responses.length, 'response')}`,
         )
-      oneAppend(appends.length <= 1 && appends.flat().every(isWrite))
-      logsFirst(showCommands(appends.flat()) === showCommands(all.filter(isWrite)))
+      oneAppend(
+        appends.length <= 1 && appends.flat().every(isWrite),
+        'collect the writes of all requests, without any GET, and pass them to one log.append',
+      )
+      logsFirst(
+        showCommands(appends.flat()) === showCommands(all.filter(isWrite)),
+        () => `log each write once, in the batch's order: ${showCommands(all.filter(isWrite))}`,
+      )
     }
   }),
 
@@ -110,12 +136,19 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
       for (const { commands, responses } of requests) {
         const [replies] = responses
         const isAnswered = responses.length === 1 && replies?.length === commands.length
-        tellsTruth(isAnswered, `${showCommands(commands)} needs one response, with a reply for each command`)
+        tellsTruth(
+          isAnswered,
+          () =>
+            `call respond once on the request ${showCommands(commands)} before it rejects, with ${countOf(commands.length, 'error reply', 'error replies')}: one for each command`,
+        )
         // A read has no effect, so both codes are true of it.
         const codesFor = (command: Command) => (isWrite(command) ? ['UNCERTAIN'] : ['UNCERTAIN', 'NOTDONE'])
-        tellsTruth(commands.every((command, at) => codesFor(command).includes(codeOf(replies?.[at]) ?? '')))
+        tellsTruth(
+          commands.every((command, at) => codesFor(command).includes(codeOf(replies?.[at]) ?? '')),
+          'reply with the code UNCERTAIN, because a failed append may still have reached the file, and then takes effect at the restart',
+        )
       }
-      escalates(hasRejected)
+      escalates(hasRejected, 'throw the error again after it has replied, so that the supervisor replaces this owner')
     }
   }),
 
@@ -125,13 +158,17 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
       let isSaved = false
       const step = (name: string) => () => {
         calls.push(name)
-        probe.note(`${name}()`)
-        if (fails) stops(false)
-        savesFirst(isSaved, 'the save had not finished')
+        probe.note(`it called ${name}()`)
+        if (fails) stops(false, `not call ${name}() after a failed save, and reject with the save's error`)
+        savesFirst(
+          isSaved,
+          `await save() before it calls ${name}(), which shows the turn's changes outside the node`,
+          'the save had not finished',
+        )
       }
       const save = async () => {
         probe.note('save() began')
-        if (calls.push('save') > 1 && fails) stops(false)
+        if (calls.push('save') > 1 && fails) stops(false, "reject with the first save's error, without saving again")
         await probe.sleep(5)
         probe.note(fails ? 'the save failed' : 'the save finished')
         if (fails) throw new Error('EIO')
@@ -141,8 +178,18 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
       const steps = { save, send: step('send'), apply: step('apply'), report: step('report') }
       const { state } = await probe.outcome(() => finishTurn(steps))
       const hasRunAll = calls.toSorted().join() === 'apply,report,save,send'
-      if (fails) stops(state === 'rejected')
-      else runsAll(state === 'resolved' && hasRunAll && calls.indexOf('apply') < calls.indexOf('report'))
+      if (fails)
+        stops(
+          state === 'rejected',
+          "reject with the save's error, so that the supervisor restarts the node from its file",
+        )
+      else {
+        runsAll(
+          state === 'resolved' && hasRunAll,
+          'call each of save(), send(), apply() and report() exactly once, and then resolve',
+        )
+        runsAll(calls.indexOf('apply') < calls.indexOf('report'), 'call apply() before report()')
+      }
     }
   }),
 ]

@@ -1,4 +1,5 @@
 /** The direct checks of `snapshot-receiver.ts`. */
+
 import { isDeepStrictEqual } from 'node:util'
 import type { Install, SnapshotReply } from '#minikv/messages'
 import type { Snapshot } from '#minikv/snapshot'
@@ -7,6 +8,7 @@ import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
 import { agreementOf, canCoexist, FakeLog, LOGS, showLog } from '#minikv-checks/contracts/fake-log'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
+import { countOf, listOf } from '#minikv-checks/contracts/wording'
 
 /** The commands from `offset` to just before `end`, of the snapshot at `index`. */
 type Piece = readonly [index: number, offset: number, end: number]
@@ -15,6 +17,7 @@ const NAME = 'SnapshotReceiver.accept'
 const LEADER = [1, 2, 2]
 /** The number of commands in the snapshot at each index. */
 const TOTALS = [0, 0, 3, 2]
+const LARGE = { pieces: 30, commandsPerPiece: 50 }
 const PIECES: readonly Piece[] = [
   [2, 0, 1],
   [2, 1, 2],
@@ -34,7 +37,7 @@ function installOf(index: number, offset = 0, end = TOTALS[index] ?? 0): Install
   const snapshot: Snapshot = {
     index,
     term: LEADER[index - 1] ?? 0,
-    commands: range(offset, end - 1).map((at) => ({ name: 'SET', key: `${index}.${at}`, value: '' })),
+    commands: range(offset, end - 1).map((at) => ({ name: 'SET', key: `${at}`, value: `${index}` })),
     sessions: [['a', index, []]],
     membership: { members: [], removed: ['x'] },
   }
@@ -50,14 +53,22 @@ function hasInstalled({ installed }: FakeLog, index: number): boolean {
 }
 
 function describeInstalled({ installed }: FakeLog): string {
-  if (installed === undefined) return 'installed nothing'
-  const commands = installed.commands.map((command) => command?.key).join(' ')
-  return `installed the commands [${commands}], in a snapshot with the fields ${Object.keys(installed).join(', ')}`
+  if (installed === undefined) return 'it installed nothing'
+  const commands = (installed.commands ?? []).map((command) => {
+    if (command?.name !== 'SET') return show(command)
+    return command.value === `${installed.index}` ? command.key : `${command.key} (of another snapshot)`
+  })
+  const missing = Object.keys(installOf(1).snapshot).filter((field) => Object(installed)[field] === undefined)
+  const lacks = missing.length === 0 ? '' : `, and without ${listOf(missing)}`
+  return `it installed a snapshot with ${commands.length === 0 ? 'no commands' : `the commands numbered ${listOf(commands)}`}${lacks}`
 }
 
 function showPiece([index, offset, end]: Piece): string {
-  const commands = range(offset, end - 1).map((at) => `${index}.${at}`)
-  return `(index ${index}, offset ${offset}, total ${TOTALS[index]}, commands [${commands.join(' ')}])`
+  return `${countOf(end - offset, 'command')} at offset ${offset} of the snapshot with index ${index} (total ${TOTALS[index]})`
+}
+
+function expectConfirmation(index: number): string {
+  return `return { type: 'appendReply', accepted: true, index: ${index} }`
 }
 
 /** Returns a function that gives the next piece to one new receiver. */
@@ -66,9 +77,9 @@ function receiverFor(probe: Probe, module: typeof Receiver): (log: FakeLog, piec
   const pieces: Piece[] = []
   return (log, piece) => {
     pieces.push(piece)
-    const before = showLog(LEADER.slice(0, log.lastIndex))
+    const { lastIndex } = log
     const input = () =>
-      `the pieces ${pieces.map(showPiece).join(', ')}; before the last one, the follower has ${before}`
+      `the receiver gets a piece with ${pieces.map(showPiece).join(', then one with ')}. At the last call, the follower has ${showLog(LEADER.slice(0, lastIndex))}`
     const reply = probe.call(NAME, input, () => receiver.accept(log, installOf(...piece)))
     probe.note(() => describeInstalled(log))
     return reply
@@ -83,13 +94,25 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
       const agreed = agreementOf(terms, LEADER)
       for (const [commitIndex, isCompacted] of product(range(0, agreed), [false, true])) {
         const log = new FakeLog(terms, commitIndex, isCompacted ? commitIndex : 0)
-        const own = `${log}${isCompacted ? ', compacted up to there' : ''}`
-        const input = () => `${own}; a whole snapshot with ${show({ index, term: LEADER[index - 1] })}`
+        const input = () =>
+          `the follower has ${showLog(terms, commitIndex)}${isCompacted ? ', compacted up to there' : ''}. It gets a whole snapshot that ends with entry ${index} of term ${LEADER[index - 1]}`
         const reply = probe.call(NAME, input, () => new SnapshotReceiver().accept(log, installOf(index)))
         probe.note(() => `${describeInstalled(log)}; the commit index is ${log.commitIndex}`)
-        if (agreed < index) installs(hasInstalled(log, index))
-        else keepsLog(log.installed === undefined)
-        confirms(isConfirmation(reply, index) && log.commitIndex === Math.max(commitIndex, index))
+        if (agreed < index)
+          installs(
+            hasInstalled(log, index),
+            `install the snapshot as it is, because ${index > terms.length ? `the follower has no entry ${index}` : `the follower's entry ${index} has another term, and so is a different entry`}`,
+          )
+        else
+          keepsLog(
+            log.installed === undefined,
+            `install nothing, because ${index <= commitIndex ? `the commit index shows that the follower has entry ${index}, even where termAt returns 0 for a compacted entry` : `the follower's entry ${index} has the snapshot's term, so its log has all that the snapshot covers`}`,
+          )
+        confirms(isConfirmation(reply, index), `${expectConfirmation(index)}, with the snapshot's index`)
+        confirms(
+          log.commitIndex === Math.max(commitIndex, index),
+          `call log.commit(${index}), even if it installs nothing, because a snapshot covers only committed entries`,
+        )
       }
     }
   }),
@@ -106,20 +129,37 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
         const allowed = offset === count ? [end] : [count, offset < count ? Math.max(count, end) : count]
         const reply = accept(log, piece)
         const [whole, partial] = isSwitch ? [discards, discards] : [assembles, counts]
-        if (log.installed !== undefined || allowed[0] === TOTALS[index]) {
-          whole(hasInstalled(log, index) && isConfirmation(reply, index))
+        const first = isSwitch ? "discard the other snapshot's pieces, and then " : ''
+        const expectInstalled = () =>
+          `${first}install the snapshot with its ${TOTALS[index]} commands, each once and in order, and with all of its other fields, and ${expectConfirmation(index)}`
+        const expectCount = () => {
+          const fit =
+            offset > count
+              ? 'would leave a gap'
+              : offset < count
+                ? 'is a repeat, which is accepted but not added again'
+                : 'is the next one'
+          const expected = { type: 'installReply', accepted: offset <= count, index, received: allowed[0] }
+          return `${first}return ${show(expected)} without installing: it had ${countOf(count, 'command')} of this snapshot, so a piece at offset ${offset} ${fit}`
+        }
+        const isComplete = allowed[0] === TOTALS[index]
+        if (log.installed !== undefined || isComplete) {
+          whole(hasInstalled(log, index) && isConfirmation(reply, index), isComplete ? expectInstalled : expectCount)
           break
         }
         const received = reply?.type === 'installReply' ? reply.received : Number.NaN
-        partial(allowed.includes(received) && reply?.index === index && reply.accepted === offset <= count)
-        whole(received !== TOTALS[index])
+        partial(allowed.includes(received) && reply?.index === index && reply.accepted === offset <= count, expectCount)
+        whole(received !== TOTALS[index], expectInstalled)
         count = received
       }
     }
     for (const piece of PIECES) {
       const log = new FakeLog(LEADER)
       const reply = receiverFor(probe, module)(log, piece)
-      needless(isConfirmation(reply, piece[0]) && log.installed === undefined)
+      needless(
+        isConfirmation(reply, piece[0]) && log.installed === undefined,
+        `${expectConfirmation(piece[0])} at once, without installing, because the log already has entry ${piece[0]}`,
+      )
     }
     for (const terms of [[], LEADER]) {
       const accept = receiverFor(probe, module)
@@ -127,7 +167,22 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
       accept(new FakeLog(terms), [2, 1, 3])
       const log = new FakeLog([])
       accept(log, [2, 1, 3])
-      needless(log.installed === undefined, 'so the receiver kept the first piece after it had confirmed the second')
+      needless(
+        log.installed === undefined,
+        'forget its pieces whenever it confirms a snapshot, as it did at the second call. The third call shows that it still had the first piece',
+      )
     }
+    const total = LARGE.pieces * LARGE.commandsPerPiece
+    probe.begin(NAME, `a snapshot of ${total} commands arrives in ${LARGE.pieces} pieces, in order`)
+    const [receiver, log] = [new module.SnapshotReceiver(), new FakeLog([])]
+    for (let offset = 0; offset < total; offset += LARGE.commandsPerPiece)
+      receiver.accept(log, { ...installOf(2, offset, offset + LARGE.commandsPerPiece), total })
+    const { commands = [] } = log.installed ?? {}
+    const inPlace = commands.filter((command, at) => command?.key === `${at}`).length
+    assembles(
+      commands.length === total && inPlace === total,
+      `install all ${total} commands, in the numeric order of their offsets`,
+      `it installed ${commands.length} commands, of which ${inPlace} are in their places`,
+    )
   }),
 ]

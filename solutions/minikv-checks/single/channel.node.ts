@@ -31,6 +31,7 @@ const RANDOM_ACTIONS: readonly Action[] = [
   'settle',
   'settle',
 ]
+const FOREIGN = 'a message for another channel'
 const BOUNDED = 'a channel holds up to its capacity, and no more'
 const FIFO = 'every accepted message is received once, in the order of sending'
 const TAKES_ALL = 'receive waits for a message, and then takes all in the buffer'
@@ -90,11 +91,16 @@ class Trial {
       this.#lab.note(`receive() resolves with ${shown}`)
       if (!Array.isArray(batch) || batch.length < least)
         return this.#lab.fail(TAKES_ALL, `receive returned ${shown}, but should return an array of at least ${least}.`)
-      if (batch.length > this.#capacity)
-        this.#lab.fail(BOUNDED, `receive returned ${shown}, and the capacity is ${this.#capacity}.`)
+      if (batch.includes(FOREIGN))
+        this.#lab.fail(
+          'each channel has its own messages',
+          'receive returned a message that was sent to a second channel. Keep the buffer in a field of each instance.',
+        )
       const expected = this.#outstanding.splice(0, batch.length)
       if (expected.length < batch.length || expected.some((message, index) => message !== batch[index]))
         this.#lab.fail(FIFO, `receive returned ${shown}, but the next messages were ${inspect(expected)}.`)
+      if (batch.length > this.#capacity)
+        this.#lab.fail(BOUNDED, `receive returned ${shown}, and the capacity is ${this.#capacity}.`)
       this.#batches.push([batch, batch.length])
     })
   }
@@ -143,7 +149,7 @@ async function run(lab: Lab, { capacity, actions }: Plan, values: readonly unkno
   if (typeof Class !== 'function') lab.fail('channel.ts exports the class Channel', 'It has no such export.')
   lab.note(`new Channel(${capacity})`)
   const trial = new Trial(lab, new Class(capacity), capacity, values)
-  void new Class(capacity + 1).send('a message for another channel')
+  void new Class(capacity + 1).send(FOREIGN)
   for (const action of actions) {
     const pending = trial[action]()
     if (action === 'tick' || action === 'settle') await pending

@@ -113,13 +113,13 @@ export const SERVER_TASKS = [
       },
       {
         name: 'noticesDamage',
-        text: 'It throws if any byte of a complete record has changed. A damaged length never passes for an incomplete record.',
+        text: '`decodeRecords` throws if any byte of a complete record has changed. A damaged length never passes for an incomplete record.',
         reason:
           'The server would start without a warning, and serve a wrong value or drop every acknowledged write after the damage.',
       },
       {
         name: 'versions',
-        text: 'It accepts every version from 1 to `VERSION`, and throws for any other.',
+        text: '`decodeRecords` accepts every version from 1 to `VERSION`, and throws for any other.',
         reason:
           'After an upgrade, the server must still read its old data, and an old server must not misread a newer format.',
       },
