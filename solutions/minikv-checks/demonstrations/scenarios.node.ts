@@ -64,7 +64,6 @@ async function deliverLateAppend(cluster: Cluster): Promise<void> {
   lab.noteFault(`the delayed append with SET x old reaches ${follower}`)
   deliver()
   await lab.sleep(ROUND_MS)
-  cluster.reset(leader) // or its waiting messages could repair the log
   await favour(cluster, follower, [voter])
   await read(cluster, 'x')
 }
