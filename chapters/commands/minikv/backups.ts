@@ -56,7 +56,7 @@ export function backUpMine(root: string, omitted: string): string {
   const draft = join(root, DRAFT)
   try {
     fs.rmSync(draft, { recursive: true, force: true })
-    const filter = (path: string) => basename(path) !== omitted
+    const filter = (path: string) => basename(path) !== omitted && !fs.lstatSync(path).isSocket() // git's fsmonitor has one
     fs.cpSync(fs.realpathSync(join(root, MINE)), draft, { recursive: true, verbatimSymlinks: true, filter })
     const progress = minikvRecords(readProgress(root))
     const manifest: Manifest = { savedAtMs: Date.now(), files: pathsWithPosition(draft), progress }

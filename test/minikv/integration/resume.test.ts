@@ -135,7 +135,7 @@ test('a full disk during the backup changes nothing, and a save during it is kep
   expect(readFolder(root)).toEqual({ ...before.files, 'record.ts': 'newer' })
 })
 
-test('after a kill at any rename, the folder is whole or says how to finish, and both programs come back', async () => {
+test('after a kill at any rename, the folder is whole or says how to finish, and nothing is lost', async () => {
   const script = argumentsToRun(SCRIPT)
   let renames = 0
   for (let isKilled = true; isKilled; renames++) {

@@ -1,6 +1,7 @@
 /** What `npm run minikv next` and `solve` print, and what the other commands tell a reader who writes the core. */
 import { join } from 'node:path'
 import pc from 'picocolors'
+import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import { placeOfTask, tasksOf } from '#minikv-checks/tasks/tasks'
 import { formatCount, minikvProgress } from '../../chapter-progress.ts'
 import { readProgress } from '../../progress.ts'
@@ -23,7 +24,7 @@ const COLUMNS = 80
 
 /** Runs `next`, and returns the exit code. */
 export async function runNext(root: string, target: Step | undefined, signal: AbortSignal): Promise<number> {
-  const onChecking = ({ id }: Step) => console.log(pc.dim(`Checking step ${id} first…`))
+  const onChecking = ({ id }: Step) => console.log(pc.dim(`Checking ${labelOf(id)} first…`))
   const onNotice = (notice: string) => console.log(pc.yellow(wrap(notice, COLUMNS)))
   const before = readPosition(root)?.checkpoint
   const { checkpoint, hasMoved, given, failed } = await next(root, { target, signal, onChecking, onNotice })
@@ -37,13 +38,14 @@ export async function runNext(root: string, target: Step | undefined, signal: Ab
       process.stdout.isTTY ? { columns, rows: rows - 1 } : undefined,
     )
     const offer = isOptional(checkpoint) ? '' : ' To take our code, run npm run minikv solve'
-    console.log([...arrived, '', ending, `You stay at step ${checkpoint.id}.${offer}`].join('\n'))
+    console.log([...arrived, '', ending, `You stay at ${labelOf(checkpoint.id)}.${offer}`].join('\n'))
     await showHarm(root, failed, { signal })
     return 1
   }
   if (!hasMoved && target === undefined) console.log(whatFollows(root, undefined))
   else {
-    const title = pc.bold(`${hasMoved ? 'Step' : 'You are already at step'} ${checkpoint.id}: ${checkpoint.title}`)
+    const place = hasMoved ? capitalLabelOf(checkpoint.id) : `You are already at ${labelOf(checkpoint.id)}`
+    const title = pc.bold(`${place}: ${checkpoint.title}`)
     const work = wrap(describeWork(root, checkpoint), COLUMNS)
     const tour = adviceOnTour(root, before, checkpoint)
     const count = minikvProgress(readProgress(root))
@@ -56,7 +58,7 @@ export async function runNext(root: string, target: Step | undefined, signal: Ab
 /** Returns what the reader must know to make sense of a check of `step`. */
 export function notesOnCheck(root: string, { checkpoint }: Position, step: Step): readonly string[] {
   if (spanOf(step).last <= spanOf(checkpoint).last) return adviceOnGivenFiles(root)
-  return [`You are at step ${checkpoint.id}. Later steps count once npm run minikv next takes you there.`]
+  return [`You are at ${labelOf(checkpoint.id)}. Later checkpoints count once npm run minikv next takes you there.`]
 }
 
 function describeWork(root: string, checkpoint: Step): string {
