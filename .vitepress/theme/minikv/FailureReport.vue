@@ -24,6 +24,12 @@ const linkTo = useReplayLink()
 const replay = computed(() => /([^\\/]+)\.jsonl$/.exec(failure.replayFile ?? '')?.[1])
 const rerun = computed(() => `npm run minikv check ${check.checkpoint ?? check.step} -- ${rerunFlags(failure)}`)
 
+/** The function and its file, with the line that makes the file a link. */
+const subject = computed(() => {
+  const { violation, place: at } = failure
+  return at && violation?.subject.endsWith(at.file) ? `${violation.subject}:${at.line}` : (violation?.subject ?? '')
+})
+
 const facts = computed(() => {
   const { input, actual, expected } = failure.violation ?? {}
   return Object.entries({ Input: input, Actual: actual, Expected: expected }).filter(([, text]) => text)
@@ -39,6 +45,8 @@ const blocks = computed(() => {
 <template>
   <div class="checks-failed minikv-failure">
     <dl v-if="failure.violation" class="minikv-report minikv-violation">
+      <dt>Code</dt>
+      <dd><PlaceLinks :text="subject" /></dd>
       <dt>Rule</dt>
       <dd class="minikv-rule"><component :is="index % 2 === 1 ? 'code' : 'span'" v-for="(piece, index) in failure.violation.rule.split('`')" :key="index">{{ piece }}</component></dd>
       <template v-for="[name, text] in facts" :key="name">
@@ -50,7 +58,7 @@ const blocks = computed(() => {
     </dl>
     <p v-else class="minikv-rule">{{ check.name }}</p>
     <p class="checks-actions">
-      <code v-if="place"><PlaceLinks :text="place" /></code>
+      <code v-if="place && !subject.includes(place)"><PlaceLinks :text="place" /></code>
       <a v-if="failure.task && failure.task.checkpoint !== step" :href="linkToStep(failure.task.checkpoint)">The task of {{ failure.task.checkpoint }}</a>
       <button v-if="replay && failure.canPlay" type="button" class="checks-link" @click="emit('watch', `${replay}.jsonl`)">Watch it in the playground</button>
       <a v-if="replay" v-bind="linkTo(replay)">Step through this run</a>

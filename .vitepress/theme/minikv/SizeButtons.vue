@@ -2,7 +2,7 @@
 /** Gives most of the pinned workspace to the code or to the report. A second press restores the usual split. */
 const enlarged = defineModel<'code' | 'report' | undefined>()
 
-const ICONS = { report: 'M3 2.5h10M8 14V6M4.5 9.5 8 6l3.5 3.5', code: 'M3 13.5h10M8 2v8M4.5 6.5 8 10l3.5-3.5' } as const
+const ICONS = { report: 'm4 7.5 4-4 4 4m-8 5 4-4 4 4', code: 'm4 3.5 4 4 4-4m-8 5 4 4 4-4' } as const
 </script>
 
 <template>

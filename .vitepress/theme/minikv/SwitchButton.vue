@@ -38,11 +38,15 @@ async function press({ detail: clickCount }: MouseEvent): Promise<void> {
   onEnded(await minikv.change(command, target))
   phase.value = 'idle'
 }
+
+function cancel({ detail: clickCount }: MouseEvent): void {
+  if (clickCount <= 1) phase.value = 'idle' // this button may appear under the pointer during a double click
+}
 </script>
 
 <template>
   <span class="minikv-onward">
     <button type="button" class="minikv-button" :class="{ 'is-main': isMain || phase === 'asking' }" :aria-disabled="isBusy" aria-live="polite" @click="press">{{ text }}</button>
-    <button v-if="phase === 'asking'" type="button" class="minikv-button" @click="phase = 'idle'">Cancel</button>
+    <button v-if="phase === 'asking'" type="button" class="minikv-button" @click="cancel">Cancel</button>
   </span>
 </template>
