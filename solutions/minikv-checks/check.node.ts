@@ -11,6 +11,7 @@ import { checkNameOf, type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/t
 import { writeWorkers } from '#minikv-checks/workers/bundle.node'
 import type { Listed } from '#minikv-checks/workers/messages'
 import { filterFor, hasPart, selectNames } from '#minikv-checks/workers/names'
+import { Outputs } from '#minikv-checks/workers/outputs'
 import type { WorkerProcess } from '#minikv-checks/workers/worker-process.node'
 import { Workers } from '#minikv-checks/workers/workers.node'
 
@@ -27,6 +28,7 @@ interface Task {
   readonly seeds: readonly number[]
   outcome?: Failure | 'passed'
   warning?: string
+  output?: string | undefined
 }
 
 /** A program that is ready to run. */
@@ -232,11 +234,14 @@ function jobOf({ index, seeds }: Task, folder: string, options: CheckOptions): O
 }
 
 /** Runs direct checks on one of the workers. Once they are no longer needed, that worker may belong to the next call. */
-function runnerOn(workers: Workers, at: number, isNeeded: () => boolean): Runner {
+function runnerOn(workers: Workers, at: number, isNeeded: () => boolean, outputs?: Outputs): Runner {
   return async (job) => {
     if (isNeeded() && !workers.processes[at]?.isRunning) await workers.ready() // an endless loop has ended it
     const worker = workers.processes[at]
-    return worker !== undefined && isNeeded() ? worker.run(job) : { text: 'The check was cancelled.' }
+    if (worker === undefined || !isNeeded()) return { text: 'The check was cancelled.' }
+    const failure = await worker.run(job)
+    outputs?.addDirect(job.task, worker.output, failure !== undefined)
+    return failure
   }
 }
 
@@ -249,8 +254,13 @@ async function runTasks(
 ): Promise<readonly CheckReport[]> {
   const { step: target, signal, onResult, onEarlier } = options
   const reports: CheckReport[] = []
-  const report = ({ step, checkpoint, name }: Listed, rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>) => {
-    const result = { step, ...(checkpoint && { checkpoint }), name, ...rest }
+  const outputs = new Outputs()
+  const report = (
+    { step, checkpoint, name }: Listed,
+    rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>,
+    output?: string,
+  ) => {
+    const result = { step, ...(checkpoint && { checkpoint }), name, ...rest, ...(output && { output }) }
     reports.push(result)
     onResult?.(result)
   }
@@ -262,17 +272,25 @@ async function runTasks(
         if (task.outcome !== 'passed') {
           const { check } = task
           const names = listed.filter(({ step }) => step === check.step).map(({ name }) => name)
-          report(check, { state: 'failed', failure: { ...task.outcome, filter: filterFor(check.name, names) } })
+          report(
+            check,
+            { state: 'failed', failure: { ...task.outcome, filter: filterFor(check.name, names) } },
+            task.output,
+          )
           reported = tasks.length
           return finish()
         }
         const next = tasks[reported + 1]?.check
-        if (next !== task.check) report(task.check, { state: 'passed', ...(task.warning && { warning: task.warning }) })
+        if (next !== task.check) {
+          const { check, warning } = task
+          const first = tasks.find((each) => each.check === check && each.output !== undefined)
+          report(check, { state: 'passed', ...(warning && { warning }) }, first?.output)
+        }
         if (next !== undefined && isCheckOf(task.check, target) && !isCheckOf(next, target)) onEarlier?.()
       }
     }
     const work = async (worker: WorkerProcess, at: number) => {
-      const runner = runnerOn(workers, at, () => reported < tasks.length && !signal?.aborted)
+      const runner = runnerOn(workers, at, () => reported < tasks.length && !signal?.aborted, outputs)
       for (let task = waiting.next().value; task !== undefined && !hasFailed; task = waiting.next().value) {
         const [job, program] = [jobOf(task, folder, options), programs[task.check.entry]]
         const { direct, isOptional } = task.check
@@ -284,9 +302,11 @@ async function runTasks(
           task.warning = failure.text.split('\n\n')[0]?.replace(/^Broken promise/, 'Optional') ?? ''
           failure = undefined
         }
+        const ofRun = 'failure' in program ? undefined : worker.output
         hasFailed ||= failure !== undefined
         if (failure && core && !direct) failure = await core.explain(failure, idOf(task.check), runner)
         signal?.throwIfAborted()
+        task.output = outputs.of(task.check, ofRun, failure)
         task.outcome = failure ?? 'passed'
         advance()
       }

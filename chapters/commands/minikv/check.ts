@@ -1,12 +1,11 @@
 /** `npm run minikv check` checks the reader's program once, and records the result. */
-
 import { join } from 'node:path'
 import pc from 'picocolors'
 import type { CheckReport, Workers } from '#minikv-checks/check.node'
 import { capitalLabelOf } from '#minikv-checks/step-order'
 import { advance, record } from './advance.ts'
 import { checkAndPrint, isPartial, type PrintOptions, type Selection } from './check-once.ts'
-import { notesOnCheck } from './core/command.ts'
+import { adviceOnChangedFiles, adviceOnGivenFiles } from './core/given.ts'
 import { checkOptionsOf, readPosition } from './core/position.ts'
 import { isOptional, LAST_STEP, type Step, stepAfter } from './find-step.ts'
 import { showHarm } from './harm.ts'
@@ -15,6 +14,7 @@ import { formatObstacle, type Verdict } from './print.ts'
 import { checkEarlier, mayHideRegression, withoutNewPasses } from './regression.ts'
 import { saveResults } from './results.ts'
 import { subjectOf } from './subject.ts'
+import { noteIfUnreached } from './unreached.ts'
 import { whatFollows } from './what-follows.ts'
 
 /** What `check` should do. */
@@ -51,8 +51,12 @@ export async function check(root: string, request: CheckRequest): Promise<boolea
   }
   const replayFolder = join(root, '.data/replays')
   const subject = subjectOf(root, isOurs)
-  const report = await checkAndPrint(step, subject, { ...options, root, replayFolder, onOwnPassed })
-  if (position !== undefined) for (const note of notesOnCheck(root, position, step)) console.log(pc.yellow(note))
+  const unreached = isOurs ? undefined : noteIfUnreached(root, step)
+  if (unreached !== undefined) console.log(pc.yellow(`${unreached}\n`))
+  const cause = unreached ?? (position && adviceOnChangedFiles(root, position))
+  const reminders = [...(options.reminders ?? []), ...(cause === undefined ? [] : [cause])]
+  const report = await checkAndPrint(step, subject, { ...options, reminders, root, replayFolder, onOwnPassed })
+  if (position !== undefined) for (const note of adviceOnGivenFiles(root)) console.log(pc.yellow(note))
   onVerdict?.(report)
   if (isOurs || (!isUsual && report.passed)) return report.passed
   record(root, report, files, isPartial(options))

@@ -1,5 +1,4 @@
 /** A process that runs checks. It reads jobs from standard input, one line of JSON each, and ends with that input. */
-
 import { once } from 'node:events'
 import { writeSync } from 'node:fs'
 import inspector from 'node:inspector'
@@ -9,6 +8,7 @@ import { Worker } from 'node:worker_threads'
 import { runDirectCheck } from '#minikv-checks/contracts/run.node'
 import { demonstrationNamed, runDemonstration } from '#minikv-checks/demonstrations/run.node'
 import { describeFailure } from '#minikv-checks/diagnosis/describe-failure.node'
+import { debugOutput } from '#minikv-checks/harness/debug-output.node'
 import type { DirectJob, Job } from '#minikv-checks/harness/job'
 import { runJob, type Session } from '#minikv-checks/harness/run-job.node'
 import { play } from '#minikv-checks/playground/play.node'
@@ -17,7 +17,8 @@ import { CHECKS } from '#minikv-checks/registry.node'
 import type { Failure } from '#minikv-checks/report'
 import { stepOf } from '#minikv-checks/step-order'
 import { STEP_IDS } from '#minikv-checks/steps'
-import { CANCEL, MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/workers/messages'
+import { CANCEL, jsonLine, MESSAGE_DESCRIPTOR, type WorkerMessage } from '#minikv-checks/workers/messages'
+import { outsideHosts } from '#sim/host-process.node'
 import { interception } from '#sim/intercept/interception.node'
 
 const all = STEP_IDS.flatMap((step) => CHECKS[step].map((check) => ({ step, check })))
@@ -25,7 +26,7 @@ const pulse = new Uint32Array(new SharedArrayBuffer(12))
 
 /** A long message doesn't fit into the pipe at once. */
 function post(message: WorkerMessage): void {
-  for (let rest = Buffer.from(`\n${JSON.stringify(message)}\n`); rest.length > 0; ) {
+  for (let rest = Buffer.from(`\n${jsonLine(message)}`); rest.length > 0; ) {
     try {
       rest = rest.subarray(writeSync(MESSAGE_DESCRIPTOR, rest))
     } catch (error) {
@@ -51,6 +52,7 @@ async function awaitDebugger(port: number): Promise<void> {
 }
 
 async function perform(session: Session, job: Job | DirectJob | PlayJob): Promise<WorkerMessage> {
+  debugOutput.beginJob()
   if ('request' in job) {
     const repeated = all.find(({ step, check }) => check.name === job.repeat?.name && stepOf(job.repeat.step) === step)
     return { kind: 'played', played: await play(session, job, repeated?.check ?? demonstrationNamed(job.repeat?.name)) }
@@ -60,7 +62,8 @@ async function perform(session: Session, job: Job | DirectJob | PlayJob): Promis
     if (!session.signal?.aborted) throw error
     return { text: 'The check was cancelled.' }
   })
-  return { kind: 'done', failure, heapBytes: getHeapStatistics().used_heap_size }
+  const output = debugOutput.text(failure !== undefined)
+  return { kind: 'done', failure, output, heapBytes: getHeapStatistics().used_heap_size }
 }
 
 async function runListed(session: Session, job: Job): Promise<Failure | undefined> {
@@ -72,6 +75,7 @@ async function runListed(session: Session, job: Job): Promise<Failure | undefine
   const { step, check } = listed
   const id = check.checkpoint === undefined ? step : `${step}.${check.checkpoint}`
   const shrunk = await runJob({ ...session, watch }, check, job, id)
+  if (shrunk !== undefined) debugOutput.returnTo(shrunk.outcome.recording)
   return shrunk && describeFailure(shrunk, check, job, id)
 }
 
@@ -87,6 +91,10 @@ watchdog.unref()
 await interception.during(
   () => {},
   async (shared) => {
+    debugOutput.install({
+      onWrite: () => Atomics.add(pulse, 0, 1),
+      onFull: () => outsideHosts(() => post({ kind: 'printed', output: debugOutput.text(true) })),
+    })
     const lines = createInterface({ input: process.stdin })
     let latest = new AbortController()
     let jobs = Promise.resolve()

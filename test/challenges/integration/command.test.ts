@@ -1,5 +1,5 @@
 /** Tests `npm run challenge` as a reader runs it. */
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -37,6 +37,19 @@ function script(code: string) {
     ${code}
   })`
 }
+
+test('a node reads a message that has a line separator in a string', TIMEOUT, () => {
+  const bodies = [
+    { type: 'init', node_id: 'n1', node_ids: ['n1'] },
+    { type: 'echo', echo: 'a\u2028b' },
+  ]
+  const input = bodies.map((body, at) => JSON.stringify({ src: 'c1', dest: 'n1', body: { ...body, msg_id: at + 1 } }))
+  const file = join(temporaryFolder('challenge'), 'echo.ts')
+  writeFileSync(file, program(`node.on('echo', ({ echo }) => ({ echo }))`))
+  const args = ['chapters/commands/launch.mjs', 'chapters/commands/challenge/serve.ts', file]
+  const { stdout } = spawnSync(process.execPath, args, { cwd: root, input: `${input.join('\n')}\n`, encoding: 'utf8' })
+  expect(stdout).toContain('"echo":"a\u2028b"')
+})
 
 describe('in the simulator', TIMEOUT, () => {
   const ECHO = program(`node.on('echo', ({ echo }) => ({ echo }))`)

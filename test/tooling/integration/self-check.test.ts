@@ -84,6 +84,10 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     writeFiles(join(clone.root, MINE), programAfter(clone.root, '1a.2'))
     await next(/Checkpoint 1a\.2 passes: .* of the earlier steps.*PASS/s)
     expect(type('npx vitest run minikv'), 'without an edit').toEqual(exits(0, /Checkpoint 1a\.2 passes.*Next is/s))
+    rmSync(join(clone.root, MINE, 'reply.ts'))
+    await next(/cannot be loaded.*Tests failed/s)
+    rmSync(join(clone.root, MINE, 'main.ts'))
+    await next(/no file main\.ts.*Tests failed/s)
   })
 
   test('watches a new test of the reader’s, whose import turns to their file once they begin it', {

@@ -7,18 +7,19 @@ import { formatCount, minikvProgress } from '../../chapter-progress.ts'
 import { readProgress } from '../../progress.ts'
 import { terminalScreen } from '../../screen.ts'
 import { invitationToRead } from '../../site-address.ts'
+import { renderTypes } from '../../type-check.ts'
 import { wrap } from '../../wrap.ts'
 import { isOptional, pathOf, type Step, spanOf } from '../find-step.ts'
 import { MINE, readSources } from '../folder.ts'
 import { showHarm } from '../harm.ts'
-import { formatEnding } from '../print.ts'
+import { formatEnding, formatOutput, type Verdict } from '../print.ts'
 import { CHECKPOINTS } from '../steps.ts'
 import { subjectOf } from '../subject.ts'
 import { adviceOnTour, describeOptionalStep, whatFollows } from '../what-follows.ts'
-import { adviceOnGivenFiles, CONTRACTS } from './given.ts'
+import { adviceOnChangedFiles, CONTRACTS } from './given.ts'
 import { next } from './next.ts'
 import { isPlumbing } from './ownership.ts'
-import { type Position, readPosition } from './position.ts'
+import { readPosition } from './position.ts'
 
 const COLUMNS = 80
 
@@ -27,7 +28,13 @@ export async function runNext(root: string, target: Step | undefined, signal: Ab
   const onChecking = ({ id }: Step) => console.log(pc.dim(`Checking ${labelOf(id)} first…`))
   const onNotice = (notice: string) => console.log(pc.yellow(wrap(notice, COLUMNS)))
   const before = readPosition(root)?.checkpoint
-  const { checkpoint, hasMoved, given, failed } = await next(root, { target, signal, onChecking, onNotice })
+  const { checkpoint, hasMoved, given, failed } = await next(root, {
+    target,
+    signal,
+    onChecking,
+    onChecked: printDetails,
+    onNotice,
+  })
   const code = given.filter((name) => name !== CONTRACTS)
   const arrived = code.length === 0 ? [] : [wrap(`${hasMoved ? 'Given' : 'Refreshed'}: ${code.join(', ')}`, COLUMNS)]
   if (failed !== undefined) {
@@ -39,6 +46,9 @@ export async function runNext(root: string, target: Step | undefined, signal: Ab
     )
     const offer = isOptional(checkpoint) ? '' : ' To take our code, run npm run minikv solve'
     console.log([...arrived, '', ending, `You stay at ${labelOf(checkpoint.id)}.${offer}`].join('\n'))
+    const position = readPosition(root)
+    const advice = position && adviceOnChangedFiles(root, position)
+    if (advice !== undefined) onNotice(advice)
     await showHarm(root, failed, { signal })
     return 1
   }
@@ -55,10 +65,11 @@ export async function runNext(root: string, target: Step | undefined, signal: Ab
   return 0
 }
 
-/** Returns what the reader must know to make sense of a check of `step`. */
-export function notesOnCheck(root: string, { checkpoint }: Position, step: Step): readonly string[] {
-  if (spanOf(step).last <= spanOf(checkpoint).last) return adviceOnGivenFiles(root)
-  return [`You are at ${labelOf(checkpoint.id)}. Later checkpoints count once npm run minikv next takes you there.`]
+/** Prints what `check` prints above its verdict: the type errors, and the output of the reader's code. */
+function printDetails({ typeErrors = [], checks }: Verdict): void {
+  if (typeErrors.length > 0) console.log(`\n${wrap(renderTypes({ errors: typeErrors }))}\n`)
+  const shown = checks.find(({ state }) => state === 'failed') ?? checks.find(({ output }) => output !== undefined)
+  for (const text of shown === undefined ? [] : formatOutput(shown, true)) console.log(text)
 }
 
 function describeWork(root: string, checkpoint: Step): string {

@@ -1,13 +1,13 @@
 /** Moves a reader who writes the core to their next checkpoint. It prints nothing, because the site uses it too. */
-
 import { join } from 'node:path'
 import type { Workers } from '#minikv-checks/check.node'
-import { isCheckOf, type StepReport } from '#minikv-checks/report'
+import { isCheckOf } from '#minikv-checks/report'
 import { labelOf } from '#minikv-checks/step-order'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { checkpointsOf, isOptional, type Step, spanOf, stepAfter } from '../find-step.ts'
 import { MINE } from '../folder.ts'
 import { fingerprintOfMine, recordFolder, recordReport } from '../passes.ts'
+import type { Verdict } from '../print.ts'
 import { readResult, saveResults } from '../results.ts'
 import { CHECKPOINTS } from '../steps.ts'
 import { withOwnAnswers } from './authorship.ts'
@@ -29,6 +29,8 @@ export interface NextOptions {
   readonly onNotice?: (notice: string) => void
   /** Called if the current task's checks have to run first. */
   readonly onChecking?: (checkpoint: Step) => void
+  /** Called with the result of those checks. */
+  readonly onChecked?: (verdict: Verdict) => void
 }
 
 /** What `next` has done. */
@@ -39,7 +41,7 @@ export interface NextResult {
   /** The given files that were added or replaced. */
   readonly given: readonly string[]
   /** The run that keeps the reader at their task. It is also in the saved results. */
-  readonly failed?: StepReport
+  readonly failed?: Verdict
 }
 
 /**
@@ -112,8 +114,8 @@ async function findFailure(
   root: string,
   position: Position,
   files: string,
-  { signal, workers, onChecking }: NextOptions,
-): Promise<StepReport | undefined> {
+  { signal, workers, onChecking, onChecked }: NextOptions,
+): Promise<Verdict | undefined> {
   const step = position.checkpoint.id
   const saved = readResult(root, step)
   const own = saved?.files === files ? saved.checks.filter((check) => isCheckOf(check, step)) : []
@@ -122,10 +124,15 @@ async function findFailure(
   const { checkStep } = await import('#minikv-checks/check.node') // loads the simulator
   const folders = { folder: join(root, MINE), replayFolder: join(root, '.data/replays') }
   const keepsWorkers = workers !== undefined
-  const report = await checkStep(
+  const { checkTypes } = await import('../check-once.ts')
+  const types = checkTypes({ folder: MINE }, { root, signal })
+  const checked = await checkStep(
     { ...folders, step, only: true, ...checkOptionsOf(position), keepsWorkers, signal },
     workers,
-  )
+  ).finally(() => types)
+  // A syntax error would be reported twice.
+  const report = { ...checked, typeErrors: checked.checks[0]?.failure?.isLoadError ? [] : (await types).errors }
+  onChecked?.(report)
   signal?.throwIfAborted()
   if (fingerprintOfMine(root) === files) {
     recordReport(root, report, files)
