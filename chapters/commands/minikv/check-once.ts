@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import pc from 'picocolors'
 import { type CheckOptions, type CheckReport, checkStep, debugStep, type Workers } from '#minikv-checks/check.node'
+import { mayShowHarm } from '#minikv-checks/demonstrations/list'
 import { isCheckOf } from '#minikv-checks/report'
 import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
@@ -14,6 +15,9 @@ import { renderTypes, typeCheck } from '../type-check.ts'
 import { wrap } from '../wrap.ts'
 import type { Step } from './find-step.ts'
 import { formatEnding, formatOutput, formatPass, type Subject, type Verdict } from './print.ts'
+
+/** The rows that a demonstration takes below the report. */
+const HARM_ROWS = 6
 
 /** The flags of a check, in the format of Node's `parseArgs`. */
 export const CHECK_FLAGS = { seed: { type: 'string' }, seeds: { type: 'string' }, ...DEBUG_FLAGS } as const
@@ -96,7 +100,8 @@ export async function checkAndPrint(step: Step, subject: Subject, given: PrintOp
   rest.signal?.throwIfAborted()
   const { columns, rows } = terminalScreen()
   const below = report.checks.some(({ failure }) => failure && !failure.isUnwritten) ? reminders : []
-  const reserved = rowsOf([...below, ''].join('\n'), { columns, rows }) // and one row for a note
+  // The empty line stands for a note.
+  const reserved = rowsOf([...below, ''].join('\n'), { columns, rows }) + (mayShowHarm(report) ? HARM_ROWS : 0)
   const screen = process.stdout.isTTY && rest.seed === undefined ? { columns, rows: rows - reserved } : undefined
   for (const check of report.checks)
     if (check.state === 'failed') for (const text of formatOutput(check)) console.log(text)

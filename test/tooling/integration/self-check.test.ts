@@ -207,3 +207,8 @@ gateRuns().for([
 ] as const)('in a new copy, %s exits with %i', ([command, status, pattern]) => {
   expect(type(command)).toEqual(exits(status, pattern))
 })
+
+test('npm run check checks minikv if only that is begun', () => {
+  clone.write(`${MINE}/main.ts`, 'console.log("hello")')
+  expect(type('npm run --silent check')).toEqual(exits(1, /^Checkpoint 1a\.1: /))
+})
