@@ -6,7 +6,7 @@ import type * as Channels from '#minikv/channel'
 import type * as Supervisor from '#minikv/supervisor'
 import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
-import { show } from '#minikv-checks/contracts/probe.node'
+import { NOTHING, show, type Watched } from '#minikv-checks/contracts/probe.node'
 import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 
 const RESTART_DELAY_MS = 100
@@ -17,11 +17,20 @@ const LARGE_CAPACITY = 1_024
 const channels = contractsOf<typeof Channels>('channel.ts')
 const supervisor = contractsOf<typeof Supervisor>('supervisor.ts')
 
+/** Describes a receive without a result, about which the probe has noted nothing. */
+function describeMissingBatch({ state, value }: Watched<unknown>): string | undefined {
+  if (state === 'pending') return 'the latest receive is still waiting'
+  return state === 'resolved' && value === undefined ? `its result was ${NOTHING}` : undefined
+}
+
 /** The checks of the mailbox, and of the loop that reads it. */
 export const ACTOR_CONTRACTS: readonly Contract[] = [
   channels('1b.1', async (probe, { Channel }, { sends, takesAll, once }) => {
     for (const messages of [[1], [1, 2, 3], [undefined, 0, [1]], range(1, LARGE_CAPACITY)]) {
-      probe.begin('Channel.send', `one send for each of ${show(messages)}, then two receives in turn, and then send(9)`)
+      probe.begin(
+        'Channel.send',
+        `a channel gets the messages ${show(messages)}, with one send for each. Two receives follow in turn, and then send(9)`,
+      )
       const channel = new Channel<unknown>(LARGE_CAPACITY)
       const sent = probe.watch(
         async () => void (await Promise.all(messages.map((each) => channel.send(each)))),
@@ -39,7 +48,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       takesAll(
         isDeepStrictEqual(first.value, messages),
         `resolve the first receive at once, to all buffered messages: ${show(messages)}`,
-        `that receive is ${first.state}`,
+        describeMissingBatch(first),
       )
       const second = probe.watch(() => channel.receive(), 'the second receive')
       await probe.sleep(0)
@@ -50,7 +59,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       once(
         isDeepStrictEqual(second.value, [9]),
         'let send(9) itself wake the waiting receive, without a timer, which then resolves to [ 9 ]',
-        `the second receive is ${second.state}`,
+        describeMissingBatch(second),
       )
       takesAll(
         isDeepStrictEqual(first.value, messages),
@@ -87,7 +96,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       const isAdded = channel.trySend(count + 1)
       waitsForRoom(
         isAdded === count < capacity,
-        `return ${count < capacity} from trySend, because ${Math.min(count, capacity)} of the buffer's ${countOf(capacity, 'place')} ${Math.min(count, capacity) === 1 ? 'is' : 'are'} taken`,
+        `return ${count < capacity} from trySend, because the buffer ${count < capacity ? 'has room' : 'is full'}`,
         `trySend returned ${isAdded}`,
       )
       expected.push(...(isAdded ? [count + 1, count + 2] : [count + 2]))
@@ -101,7 +110,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
           batch.length >= 1 && batch.length <= capacity,
           () =>
             `resolve this receive to ${show(expected.slice(0, capacity))}: the oldest messages, and no more than the capacity`,
-          `the last receive is ${received.state}`,
+          describeMissingBatch(received),
         )
         const oldest = expected.splice(0, batch.length)
         inOrder(

@@ -91,7 +91,7 @@ function campaign(
     majority(hasWon === hasMajority, () => {
       const action = kind === ELECTION ? 'call becomeLeader()' : 'start the election'
       const { length } = node.members
-      return `${hasMajority ? `${action} now` : `not ${action} yet`}: a majority of ${countOf(length, 'member')} is ${Math.floor(length / 2) + 1}, and since the latest ${kind.start}, ${countOf(agreed.length, 'member has', 'members have')} agreed (${listOf(agreed)})${node.members.includes(node.id) ? ', counting the node itself' : ''}`
+      return `${hasMajority ? `${action} now` : `not ${action} yet`}: a majority of ${countOf(length, 'member')} is ${Math.floor(length / 2) + 1}, and since the latest ${kind.start}, ${countOf(agreed.length, 'member has', 'members have')} agreed (${listOf(agreed)})${node.members.includes(node.id) ? ', counting the node itself' : '. Node a is no member, so it does not count'}`
     })
     if (voter !== node.id)
       copies(

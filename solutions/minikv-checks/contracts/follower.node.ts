@@ -73,7 +73,7 @@ function deliver(probe: Probe, follower: typeof Follower, each: Case): { log: Fa
   const reply = probe.call('acceptAppend', input, () =>
     follower.acceptAppend(log, { type: 'append', previousIndex, previousTerm, entries, commitIndex }),
   )
-  probe.note(() => `the follower now has ${log}`)
+  probe.note(() => `the follower now has ${log}${describeMisplaced(log)}`)
   return { log, reply: reply?.type === 'appendReply' ? reply : {} }
 }
 
@@ -81,17 +81,24 @@ function provenCommit({ ownCommit, leaderCommit, agreed, previous, end }: Case):
   return previous > agreed ? ownCommit : Math.max(ownCommit, Math.min(leaderCommit, end))
 }
 
-function expectStored({ leader, previous, end }: Case, log: FakeLog): string {
-  const misplaced = log.entries.findIndex(({ request }, at) => request && request.oldest !== at)
-  const origin = (log.entries[misplaced]?.request?.oldest ?? 0) + 1
-  const remark = misplaced < 0 ? '' : ` (it put the leader's entry ${origin} at index ${misplaced + 1})`
-  if (end === previous) return `leave the log as it is, because the append has no entries${remark}`
-  return `end up with the leader's ${showEntries(leader.slice(previous, end), previous + 1)}, counting from index ${previous + 1} and replacing any entry of another term there${remark}`
+/** Entries of the same term look alike in a report, so this names one that is at the wrong index. */
+function describeMisplaced({ entries }: FakeLog): string {
+  const at = entries.findIndex(({ request }, each) => request && request.oldest !== each)
+  const origin = entries[at]?.request?.oldest
+  return origin === undefined ? '' : `, in which index ${at + 1} holds the leader's entry ${origin + 1}`
+}
+
+function expectStored({ own, leader, agreed, previous, end }: Case): string {
+  if (end === previous) return 'leave the log as it is, because the append has no entries'
+  const entries = showEntries(leader.slice(previous, end), previous + 1)
+  if (agreed < Math.min(own.length, end))
+    return `end up with the leader's ${entries}. Its own entry ${agreed + 1} has another term, which is a conflict, so it must replace that entry`
+  return `end up with the leader's ${entries}, once and in order: the append's first entry belongs at index ${previous + 1}`
 }
 
 function expectKept({ own, agreed, previous, end }: Case): string {
   if (previous > agreed) return 'leave the log as it is, because it rejects this append'
-  return `keep ${spanOf(1, own.length)}, because nothing in the append conflicts with the log, even if the append ends earlier (at index ${end}). log.setEntry drops all later entries, so it must skip an entry that the log already has`
+  return `keep ${spanOf(1, own.length)}, because nothing in the append conflicts with the log, even if the append ends earlier (at index ${end}). log.setEntry drops all later entries, so it must not be called for an entry that the log already has`
 }
 
 function expectAnswer({ own, agreed, previous }: Case): string {
@@ -103,10 +110,14 @@ function expectAnswer({ own, agreed, previous }: Case): string {
 }
 
 function expectCommit(each: Case): string {
-  const { ownCommit, leaderCommit, agreed, previous, end } = each
+  const { own, ownCommit, leaderCommit, agreed, previous, end } = each
   if (previous > agreed) return `leave the commit index at ${ownCommit}, because a rejected append proves nothing`
+  const unproven =
+    own.length > end && leaderCommit > end
+      ? `. The append says nothing about the follower's ${spanOf(end + 1, own.length)}`
+      : ''
   const limit = `the lower of the leader's commitIndex (${leaderCommit}) and the index at which this append ends (${end})`
-  return `end with commit index ${provenCommit(each)}, by committing up to ${limit}`
+  return `end with commit index ${provenCommit(each)}, by committing up to ${limit}${unproven}`
 }
 
 /** Each task admits more of the cases: first the appends in order, then gaps and copies, and then conflicts. */
@@ -125,7 +136,7 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
             `return an appendReply with index ${end}, where the append ends: it follows index ${previous}, and has ${countOf(end - previous, 'entry', 'entries')}`,
         )
       if (!isInOrder) continue
-      appends(log.startsWith(leader, end) && log.lastIndex === end, () => expectStored(each, log))
+      appends(log.startsWith(leader, end) && log.lastIndex === end, () => expectStored(each))
       commits(log.commitIndex === provenCommit(each), () => expectCommit(each))
     }
   }),
@@ -151,7 +162,7 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
         reply.accepted === true,
         'return an appendReply with accepted: true, because the log reaches previousIndex, so there is no gap',
       )
-      ownIndex(log.startsWith(leader, Math.max(log.lastIndex, end)), () => expectStored(each, log))
+      ownIndex(log.startsWith(leader, Math.max(log.lastIndex, end)), () => expectStored(each))
       acceptsLate(log.lastIndex >= own.length, () => expectKept(each))
     }
   }),
@@ -162,12 +173,12 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
       const { log, reply } = deliver(probe, follower, each)
       const { accepted, index = Number.NaN } = reply
       matches(accepted === previous <= agreed, () => expectAnswer(each))
-      if (accepted) matches(log.startsWith(leader, end), () => expectStored(each, log))
+      if (accepted) matches(log.startsWith(leader, end), () => expectStored(each))
       else
         goesBack(
           Number.isInteger(index) && index >= 0 && index < previous,
           () =>
-            `reject with an index of at least 0 and at most ${previous - 1}, so that the leader's next append begins earlier`,
+            `reject with an index that is below previousIndex (${previous}) and not negative, so that the leader's next append begins earlier`,
         )
       if (!accepted || end <= agreed) keeps(log.startsWith(own), () => expectKept(each))
     }

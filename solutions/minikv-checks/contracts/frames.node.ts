@@ -8,7 +8,7 @@ import { show } from '#minikv-checks/contracts/probe.node'
 import { countOf, listOf } from '#minikv-checks/contracts/wording'
 import { outsideHosts } from '#sim/host-process.node'
 
-const STREAM = 'a\r\n\n\xff\rb\n'
+const STREAM = 'a\r\n\n\xe9\rb\n'
 /** What a parser asks for, in order: a line, or a number of bytes. */
 const PARSERS: readonly (readonly ('line' | number)[])[] = [
   ['line', 'line', 'line', 'line'],
@@ -111,7 +111,7 @@ export const FRAMES_CONTRACT: Contract = contractsOf<typeof Framing>('frames.ts'
       await probe.sleep(0) // so that slow code is not taken for an endless loop
       probe.begin(
         `Frames.${method}`,
-        `${CHUNKS} chunks of ${CHUNK_BYTES} bytes. After each, ${method} takes all but the last byte`,
+        `${CHUNKS} chunks of ${CHUNK_BYTES} bytes. After each, ${method}() removes all but the last byte`,
       )
       const frames = new Frames()
       frames.push('x')

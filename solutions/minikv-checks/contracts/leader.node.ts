@@ -9,7 +9,7 @@ import { type Contract, contractsOf, type Demand } from '#minikv-checks/contract
 import { FakeLog, LEADER_LOGS, longLog, showLog, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
-import { listOf } from '#minikv-checks/contracts/wording'
+import { countOf, listOf } from '#minikv-checks/contracts/wording'
 
 const LAST_INDEX = 3
 /** Match indexes in a long log, with different numbers of digits. */
@@ -44,7 +44,7 @@ function majorityOf(values: readonly number[]): number {
 function explainMajority(values: readonly number[]): string {
   const majority = Math.floor(values.length / 2) + 1
   const sorted = values.toSorted((one, other) => other - one)
-  return `more than half of ${values.length} is ${majority}, and in descending numeric order (${sorted.join(', ')}), value number ${majority} is ${majorityOf(values)}`
+  return `a majority of ${countOf(values.length, 'value')} is ${majority}, so the answer is in place ${majority} when they are sorted from highest to lowest (${sorted.join(', ')})`
 }
 
 /** Tries the followers' match indexes: by default, all of them for up to three followers, the usual two first. */
@@ -71,8 +71,8 @@ function checkCommits(
     const describeExpected = () => {
       const action = expected > before ? `call log.commit(${expected})` : `leave the commit index at ${before}`
       if (reached === 0) return `${action}, because no entry is on more than half of the members`
-      const term = isOwn ? 'the current term' : `term ${log.termAt(reached)}, not of the current term`
-      return `${action}, because the last entry that more than half of the members have is entry ${reached}, which is of ${term}`
+      const term = isOwn ? '' : `, and that entry is of term ${log.termAt(reached)}, not of the current term`
+      return `${action}, because the last entry that more than half of the members have is entry ${reached}${term}`
     }
     demand(
       log.commitIndex >= expected && isSafe,
@@ -108,7 +108,7 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
         const expected = Math.max(before.matchIndex, index)
         highest(
           follower.matchIndex === expected,
-          `leave follower.matchIndex at ${expected}, the higher of its old value and the reply's index, because a reply can be late`,
+          `end with follower.matchIndex ${expected}, the higher of its old value and the reply's index, because a reply can be late`,
         )
       }
     }

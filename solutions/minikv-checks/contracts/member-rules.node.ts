@@ -11,7 +11,7 @@ import { listOf } from '#minikv-checks/contracts/wording'
 
 /** What a membership can say about the node `a`, in the order of that node's life. */
 const STANDINGS = ['unknown', 'a member', 'removed'] as const
-const LISTINGS = { unknown: 'in neither list', 'a member': 'in the list "members"', removed: 'in the list "removed"' }
+const LISTINGS = { unknown: 'in neither "members" nor "removed"', 'a member': 'in "members"', removed: 'in "removed"' }
 
 const contract = contractsOf<typeof Rules>('member-rules.ts')
 

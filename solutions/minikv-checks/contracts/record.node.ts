@@ -79,9 +79,13 @@ class Decoder {
     const { length } = logOf(records)
     const result = this.#decode(input, bytes)
     demand(isDeepStrictEqual(result?.records, records) && result?.length === length, () => {
+      const zeros =
+        this.#name === 'recoverRecords' && bytes.at(-1) === 0
+          ? '. All zeros at the end stand for bytes that were never written, even those within a record'
+          : ''
       const tail =
         length < bytes.length ? `, and ignore the incomplete tail of ${countOf(bytes.length - length, 'byte')}` : ''
-      return `return ${show({ records, length })}${tail}`
+      return `return ${show({ records, length })}${tail}${zeros}`
     })
   }
 
@@ -141,11 +145,12 @@ class Decoder {
       bytes[at] = at === 0 ? 0 : byte ^ 1
       const firstLength = recordOf(PAIR[0]).length
       const offset = at < firstLength ? at : at - firstLength
-      const field = `${FIELDS.findLast(({ start }) => start <= offset)?.name} of the ${at < firstLength ? 'first' : 'last'} record`
-      const why =
-        offset < HEADER_BYTES
-          ? 'the header no longer matches its own CRC-32, which must be checked before the length is trusted'
-          : 'the record is complete, and its payload no longer matches its CRC-32'
+      const field = `the ${at < firstLength ? 'first' : 'last'} record (${FIELDS.findLast(({ start }) => start <= offset)?.name})`
+      const why = `${offset < HEADER_BYTES ? 'the header' : 'the payload'} is complete, and no longer matches its CRC-32. ${
+        this.#name === 'recoverRecords'
+          ? 'A torn write cannot cause that, so it must not be caught or cut off'
+          : 'Both checksums count, and that of the header comes before any use of the length'
+      }`
       this.expectError(
         demand,
         `${this.#pair}${andZeros(zeros)}. Byte ${at}, in ${field}, has changed from ${byte} to ${bytes[at]}`,

@@ -30,7 +30,7 @@ function newSession(): Session {
 }
 
 function showSession({ oldest, applied }: Session): string {
-  return `session.oldest is ${oldest}, and session.applied ${applied.size === 0 ? 'is empty' : `holds ${listOf([...applied])}`}`
+  return `session.oldest is ${oldest}, and session.applied ${applied.size === 0 ? 'is empty' : `holds the ${applied.size === 1 ? 'number' : 'numbers'} ${listOf([...applied])}`}`
 }
 
 /** The checks of a request's deadline, its admission and its copies. */
@@ -90,7 +90,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
         const burst = `${limit + 2} requests arrive at once, each with ${countOf(size, 'command')}, and with a run() that ${ending} after 10 ms`
         probe.begin(
           'LoadShedder.admit',
-          `the limit is ${limit}. ${burst}${isFirst ? '' : '. An equal burst came before, and all of its requests have ended'}`,
+          `the limit is ${limit}, and ${burst}${isFirst ? '' : '. An equal burst came before, and all of its requests have ended'}`,
         )
         const started: number[] = []
         const requests = range(1, limit + 2).map((id) => {

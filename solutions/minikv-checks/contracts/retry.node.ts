@@ -8,14 +8,15 @@ import type * as Retry from '#minikv/retry'
 import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
 import { product, range } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
-import { areErrors } from '#minikv-checks/contracts/replies'
-import { listOf } from '#minikv-checks/contracts/wording'
+import { areErrors, codeOf } from '#minikv-checks/contracts/replies'
+import { countOf, listOf } from '#minikv-checks/contracts/wording'
 
 const BACKOFF_MS_MIN = 200
 const BACKOFF_MS_MAX = 800
 /** Timers round their delays. */
 const SLACK_MS = 5
 const FAILOVER_MS = 1_500
+const TIMES_SHOWN_MAX = 12
 const SAMPLES = 16
 const WRITE = ['GET', 'INCR'] as const
 const REPLIES: Reply[] = WRITE.map(() => ({ type: 'bulk', value: '1' }))
@@ -71,7 +72,6 @@ async function submit(
   const sendToLeader = (sent: Requests.Request) => {
     const hasLeft = network.isUp(now())
     attempts.push({ atMs: now(), route: route(), hasLeft, isSame: isDeepStrictEqual(sent, request()) })
-    probe.note(`${hasLeft ? 'it sent the request' : 'an attempt could not leave'} at ${Math.round(now())} ms`)
     return hasLeft
   }
   const waitForResult = async (ms: number) => {
@@ -84,10 +84,29 @@ async function submit(
     'submit',
     `a request that ${names.includes('INCR') ? 'writes' : 'only reads'} (${listOf(names)}); ${network.text}; ${result}`,
   )
+  probe.note(() => describeAttempts(attempts))
   const replies = await retry.submit(request(), waitForResult, { route, sendToLeader })
   const endMs = now()
-  probe.note(() => `it returned ${show(replies)} at ${Math.round(endMs)} ms`)
+  probe.note(() => `it returned ${describeReplies(replies)} at ${Math.round(endMs)} ms`)
   return { attempts, replies, endMs }
+}
+
+function describeAttempts(attempts: readonly Attempt[]): string {
+  const parts = [true, false].flatMap((hasLeft) => {
+    const times = attempts.filter((each) => each.hasLeft === hasLeft).map(({ atMs }) => Math.round(atMs))
+    if (times.length === 0) return []
+    const more = times.length > TIMES_SHOWN_MAX ? `, and ${times.length - TIMES_SHOWN_MAX} more after those` : ''
+    return `an attempt ${hasLeft ? 'left the node' : 'could not leave'} at ${listOf(times.slice(0, TIMES_SHOWN_MAX))} ms${more}`
+  })
+  return parts.join('; ') || 'it made no attempt'
+}
+
+function describeReplies(replies: Reply[] | undefined): string {
+  if (isDeepStrictEqual(replies, REPLIES)) return 'the result'
+  const code = codeOf(replies?.[0])
+  return replies && code && areErrors(replies, replies.length, code)
+    ? countOf(replies.length, `${code} error`)
+    : show(replies)
 }
 
 function mean(values: readonly number[]): number {

@@ -111,7 +111,7 @@ class DirectCheck {
     const { name, input = '', result = '', error, lab, recordingStart } = this.#probe ?? {}
     const clean = (text: string) => withoutPaths(text, this.#job)
     // A rejection may be one that the check has caused, so it counts only if the reader's code created the error.
-    const stack = thrown === undefined ? stackOf(error).split('\n', 2).join('\n') : stackOf(thrown)
+    const stack = thrown === undefined ? originOf(error) : stackOf(thrown)
     const thrownAt = placesIn(stack, folder).find((place) => place.file === file)
     const actual = clean(result) + (thrownAt === undefined ? '' : ` (thrown at ${file}:${thrownAt.line})`)
     const failure = describeViolation(task, { ...judgement, name, input: clean(input), actual })
@@ -125,6 +125,11 @@ class DirectCheck {
 
 function stackOf(error: unknown): string {
   return String(Object(error).stack)
+}
+
+/** Returns the innermost frame that has a file, and is not Node's own. */
+function originOf(error: unknown): string {
+  return /^\s+at (?!.*\bnode:).*:\d+:\d+\)?$/m.exec(stackOf(error))?.[0] ?? ''
 }
 
 /** Resolves with the first broken clause, or with undefined if the task's file keeps them all. */

@@ -86,7 +86,7 @@ async function handle(
     appends.push([...commands])
     for (const { key } of commands) logged.add(key)
   }
-  const remark = names.flat().includes('SETNX') ? ', with a command that a later stage adds' : ''
+  const remark = names.flat().includes('SETNX') ? '. SETNX is a write that a later stage adds' : ''
   probe.begin(
     'handleBatch',
     () =>
@@ -98,6 +98,8 @@ async function handle(
   const batch = requests.map(({ commands, respond }) => ({ commands: [...commands], respond }))
   const { state, error } = await probe.outcome(() => module.handleBatch(batch, { apply }, { append }))
   if (state === 'rejected' && !fails) throw error
+  // After the replies, a rejection is the right ending, so the report must not point at its line.
+  if (requests.every(({ responses }) => responses.length > 0)) probe.error = undefined
   return { requests, appends, applied, hasRejected: state === 'rejected' }
 }
 

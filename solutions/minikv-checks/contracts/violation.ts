@@ -68,5 +68,5 @@ function labelled(label: string, text: string): readonly string[] {
 function sentenceOf(text: string): string {
   const half = FIELD_LENGTH_MAX / 2
   const kept = text.length <= FIELD_LENGTH_MAX ? text : `${text.slice(0, half)} … ${text.slice(-half)}`
-  return `${kept.replace(/^(?:an?|the|it)(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replace(/\.$/, '')}.`
+  return `${kept.replace(/^(?:an?|the|it|all|two|actor|request|work)(?= )/, (word) => word.charAt(0).toUpperCase() + word.slice(1)).replace(/\.$/, '')}.`
 }

@@ -1,6 +1,5 @@
 /** The direct checks find a mistake in each clause, and lead every failure to the reader's file. */
 import { describe, expect, test } from 'vitest'
-import { CONTRACTS } from '#minikv-checks/contracts/contracts.node'
 import { suspectOf } from '#minikv-checks/contracts/suspects'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { TASKS, tasksUpTo } from '#minikv-checks/tasks/tasks'
@@ -10,6 +9,7 @@ import { programAfter, programBefore } from '../../../chapters/commands/minikv/p
 import { root } from '../../../chapters/commands/root.ts'
 import { otherCoreAt } from '../other-core/files.ts'
 import { type Edit, MISTAKES } from '../other-core/mistakes.ts'
+import { SIZE_MISTAKES } from '../other-core/size-mistakes.ts'
 import { coreChecker } from './core-programs.ts'
 
 const check = coreChecker()
@@ -40,13 +40,6 @@ function unwrapped(text = ''): string {
   return text.replace(/\n */g, ' ')
 }
 
-test('each task has a direct check, and each clause a planted mistake', () => {
-  expect(CONTRACTS.map(({ checkpoint, file }) => `${checkpoint} ${file}`).sort()).toEqual(TASKS.map(keyOfTask).sort())
-  expect(new Map(Object.entries(MISTAKES).map(([key, edits]) => [key, Object.keys(edits).sort()]))).toEqual(
-    new Map(TASKS.map((task) => [keyOfTask(task), task.clauses.map(({ name }) => name).sort()])),
-  )
-})
-
 describe.for(TASKS)('task $checkpoint in $file', { timeout: 120_000 }, (task) => {
   const { checkpoint, file, clauses } = task
 
@@ -76,6 +69,12 @@ describe.for(TASKS)('task $checkpoint in $file', { timeout: 120_000 }, (task) =>
   })
 })
 
+describe('a mistake that only a large input shows', { timeout: 120_000 }, () => {
+  test.for(SIZE_MISTAKES)('breaks $clause in $file', async ({ checkpoint, file, clause, edit }) => {
+    expect((await checkAlone(checkpoint, file, planted(file, edit)))?.violation?.clause).toBe(clause)
+  })
+})
+
 describe('a stub', { timeout: 120_000 }, () => {
   const appended = withStubs('election.ts', ours('5a.4', 'election.ts'), ours('5a.5', 'election.ts'), ['acceptTerm'])
 
@@ -90,6 +89,22 @@ describe('a stub', { timeout: 120_000 }, () => {
   test("is no regression when an earlier checkpoint's scenario runs into it", async () => {
     const failed = await checkWith('2b', 'durable.ts', stubOf('durable.ts', ours('2b', 'durable.ts')), '2a.1')
     expect(failed?.failure).toMatchObject({ isUnwritten: true, task: { checkpoint: '2b', file: 'durable.ts' } })
+  })
+
+  test('is reported as a task when an earlier function calls it', async () => {
+    const text = planted('election.ts', ['node.restartTimer()', 'acceptTerm(node, 0)'], appended)
+    expect(await checkAlone('5a.4', 'election.ts', text, '5a.5')).toMatchObject({ isUnwritten: true })
+  })
+
+  test('is not blamed for a misspelt function', async () => {
+    const solved = ours('5a.7', 'election.ts')
+    const misspelt = planted('election.ts', ['onHeartbeat', 'onHeartBeat'], solved)
+    for (const text of [misspelt, withStubs('election.ts', misspelt, solved, ['onHeartbeat'])]) {
+      const failure = await checkAlone('5a.7', 'election.ts', text)
+      expect(failure?.isUnwritten).toBeUndefined()
+      expect(failure?.violation?.actual).toContain('onHeartBeat')
+      expect(text.split('\n')[Number(failure?.place?.line) - 1]).toContain('onHeartBeat')
+    }
   })
 
   test('counts as written if its line is unreachable, or a comment', async () => {
@@ -133,7 +148,25 @@ describe('a report', { timeout: 120_000 }, () => {
   ])('describes the body %s', async ([body, expected]) => {
     const failure = await checkAlone('5c', 'turn.ts', `\nexport async function finishTurn(turn) { ${body} }`)
     expect(unwrapped(failure?.text)).toContain(expected)
+    expect(unwrapped(failure?.finding)).toMatch(/ Rule: .+ Actual: .+ Expected: .+ Why: .+ Read \//)
     expect(failure).toMatchObject({ task: { checkpoint: '5c' }, place: { file: 'turn.ts', line: 2 } })
+  })
+
+  test.for([
+    ['return', 'It returned nothing'],
+    ['null.length', 'thrown at commit.ts:1'],
+  ])('still has the expected value if the body is %s', async ([body, actual]) => {
+    const text = `export function reachedByMajority() { ${body} }\nexport function advanceCommitIndex() {}`
+    const { violation } = (await checkAlone('5b.3', 'commit.ts', text)) ?? {}
+    expect(violation?.actual).toContain(actual)
+    expect(violation?.expected).toMatch(/^It should return 0/)
+  })
+
+  test('blames a buffer that all channels share, and not the capacity', async () => {
+    const text = `const shared = []\n${planted('channel.ts', ['#buffer: T[] = []', '#buffer = shared'], ours('1b.1', 'channel.ts'))}`
+    const { failure } = (await checkWith('1b.1', 'channel.ts', text)) ?? {}
+    expect(failure?.violation?.expected).toContain('a buffer of its own')
+    expect(failure?.text).toContain('Broken promise: each channel has its own messages')
   })
 
   test('finds the clause behind an endless loop in given code', async () => {

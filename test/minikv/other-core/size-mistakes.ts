@@ -1,0 +1,65 @@
+/** Mistakes that keep their clause on small inputs, to plant in the files of this folder. */
+import type { Edit } from './mistakes.ts'
+
+interface SizeMistake {
+  readonly checkpoint: string
+  readonly file: string
+  readonly clause: string
+  readonly edit: Edit
+}
+
+/** Only a direct check's large case finds each of these. */
+export const SIZE_MISTAKES: readonly SizeMistake[] = [
+  { checkpoint: '1b.1', file: 'channel.ts', clause: 'takesAll', edit: ['splice(0, this.capacity)', 'splice(0, 100)'] },
+  {
+    checkpoint: '2a.1',
+    file: 'write-ahead.ts',
+    clause: 'logsFirst',
+    edit: ['log.append(writes)', 'log.append(writes.slice(0, 100))'],
+  },
+  {
+    checkpoint: '2a.2',
+    file: 'record.ts',
+    clause: 'decodes',
+    edit: ['rest = rest.subarray(13 + json.length);', 'return yield* payloads(rest.subarray(13 + json.length));'],
+  },
+  {
+    checkpoint: '2b',
+    file: 'record.ts',
+    clause: 'dropsTail',
+    edit: ['=== 0) size', '=== 0 && bytes.length - size < 4096) size'],
+  },
+  {
+    checkpoint: '3a.3',
+    file: 'frames.ts',
+    clause: 'counts',
+    edit: [
+      'push(chunk: string): void {',
+      '#all = ""; push(chunk: string): void { this.#all = this.length ? this.#all + chunk : "";',
+    ],
+  },
+  {
+    checkpoint: '5b.3',
+    file: 'follower.ts',
+    clause: 'namesEnd',
+    edit: ['append.entries.forEach', 'append.entries.slice(0, 100).forEach'],
+  },
+  {
+    checkpoint: '7a.5',
+    file: 'deduplication.ts',
+    clause: 'once',
+    edit: ['return isFresh', 'if (session.applied.size > 1000) session.applied.delete(number - 1000); return isFresh'],
+  },
+  {
+    checkpoint: '7b.2',
+    file: 'snapshot-receiver.ts',
+    clause: 'assembles',
+    edit: ['commands[offset + i]', 'commands[(offset + i) % 1024]'],
+  },
+  {
+    checkpoint: '7c.1',
+    file: 'read-queue.ts',
+    clause: 'promptly',
+    edit: ['return confirmed', 'return confirmed.slice(0, 1000)'],
+  },
+]
