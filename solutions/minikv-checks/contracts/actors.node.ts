@@ -196,6 +196,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       )
       const running = probe.watch(() => supervise({ receive }, start), 'supervise')
       await probe.sleep(10 * batches.length * RESTART_DELAY_MS)
+      if (fatal === '' && failing.length === 0 && running.state === 'rejected') throw running.error
       skipsBatch(
         fatal !== '' || running.state !== 'rejected',
         'catch every error of handle(), replace the actor, and continue with the next batch',

@@ -97,7 +97,6 @@ export class FakeNode implements ElectionNode {
     effects.returned = this.#probe.attempt(() => Reflect.apply(this.#handlers[name], undefined, [this, argument]))
     const after = this.#describe()
     effects.isUnchanged = after === before && !effects.hasRestartedTimer && !effects.hasWon
-    if (this.#probe.hasThrown) return effects
     this.#probe.note(() => `the node is ${after === before ? 'still' : 'now'} ${after}. It ${describeEffects(effects)}`)
     if (name === 'acceptTerm')
       this.#probe.note(() => `${name} returned ${effects.returned === undefined ? NOTHING : show(effects.returned)}`)

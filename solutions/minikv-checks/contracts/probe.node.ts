@@ -68,9 +68,9 @@ export class Probe {
     this.#events = []
   }
 
-  /** Adds to the result of the current case. */
+  /** Adds to the result of the current case, unless an exception has ended it. */
   note(event: Text): void {
-    this.#events.push(event)
+    if (!this.hasThrown) this.#events.push(event)
   }
 
   /** Ends the current case. Throws an exception that no demand has reported. */
@@ -100,7 +100,7 @@ export class Probe {
   call<T>(name: string, input: Text, run: () => T, format: (value: T) => string = show): T | undefined {
     this.begin(name, input)
     const value = this.attempt(run)
-    if (!this.hasThrown) this.note(() => `it returned ${value === undefined ? NOTHING : format(value)}`)
+    this.note(() => `it returned ${value === undefined ? NOTHING : format(value)}`)
     return value
   }
 

@@ -115,6 +115,9 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
         refuses(
           requests.slice(limit).every(({ value }) => areErrors(value, size, 'NOTDONE')),
           `resolve ${refused} at once, each to an array of ${countOf(size, 'NOTDONE error')}: one for each command`,
+          requests[limit]?.state === 'resolved' && requests[limit].value === undefined
+            ? `admit returned ${NOTHING}`
+            : undefined,
         )
         await probe.sleep(50)
         refuses(started.length === limit, `never run ${refused}, which it has refused`)

@@ -90,7 +90,7 @@ class DirectCheck {
     if (clause.until !== undefined && hasReached(probe.position, clause.until)) return () => {}
     return (holds, expected, seen) => {
       if (holds) return
-      if (seen !== undefined && !probe.hasThrown) probe.note(seen)
+      if (seen !== undefined) probe.note(seen)
       const thrown = probe.hasThrown ? probe.error : undefined
       this.#failure ??= this.#describe({ clause, expected: textOf(expected), reason: this.#reasonFor(clause) }, thrown)
       const broken = new Broken(clause.text, '')

@@ -21,7 +21,10 @@ export const SIZE_MISTAKES: readonly SizeMistake[] = [
     checkpoint: '2a.2',
     file: 'record.ts',
     clause: 'decodes',
-    edit: ['rest = rest.subarray(13 + json.length);', 'return yield* payloads(rest.subarray(13 + json.length));'],
+    edit: [
+      'all.reduce((sum, json) => sum + 13 + json.length, 0)',
+      '(function sum(at) { const json = all[at], rest = json && sum(at + 1); return json ? 13 + json.length + rest : 0 })(0)',
+    ],
   },
   {
     checkpoint: '2b',
