@@ -6,7 +6,7 @@ import { programAfter } from '../../chapters/commands/minikv/program.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
-import { press, replaceText, verdict } from './minikv-writer.ts'
+import { openOnLaptop, press, replaceText, verdict } from './minikv-writer.ts'
 import { serveSite } from './served-site.ts'
 
 const local = inBrowser(() => serveSite())
@@ -15,12 +15,7 @@ const PAGE = '/05-raft/minikv-election.html'
 const solutionOf = (id: string) => programAfter(root, id).get('election.ts') ?? ''
 const shows = (page: Page, text: string) => page.locator('.cm-content', { hasText: text }).waitFor()
 
-async function open(path: string) {
-  const watched = await local.open({ viewport: { width: 1366, height: 768 }, reducedMotion: 'reduce' })
-  watched.page.setDefaultTimeout(90_000)
-  await watched.page.goto(local.site.address + path)
-  return watched
-}
+const open = (path: string) => openOnLaptop(local, path)
 
 test('a reader starts the weekend, gives a wrong answer, reloads, fixes it and continues', async () => {
   const { page, requests } = await open('/weekend.html')

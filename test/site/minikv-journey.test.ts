@@ -6,7 +6,7 @@ import { programAfter } from '../../chapters/commands/minikv/program.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
-import { press, replaceText, verdict } from './minikv-writer.ts'
+import { openOnLaptop, press, replaceText, verdict } from './minikv-writer.ts'
 import { serveSite } from './served-site.ts'
 
 const local = inBrowser(() => serveSite())
@@ -17,15 +17,10 @@ const answerTo = (id: string) => `export const author = 'me'\n${programAfter(roo
 const position = () => readPosition(local.site.root)?.checkpoint.id
 const headerSays = (page: Page, text: string) => page.locator('.bar-progress', { hasText: text }).waitFor()
 
-async function open(path: string): Promise<Page> {
-  const { page } = await local.open({ viewport: { width: 1366, height: 768 }, reducedMotion: 'reduce' })
-  page.setDefaultTimeout(90_000)
-  await page.goto(local.site.address + path)
-  return page
-}
+const open = (path: string) => openOnLaptop(local, path)
 
 test('a reader writes two tasks of stage 1, tries the weekend, returns and continues', async () => {
-  const page = await open(STAGE_1)
+  const { page } = await open(STAGE_1)
   for (const id of ['1b.1', '1b.2']) {
     await press(page, `Begin ${id}`)
     await verdict(page, RegExp(`${id} (?:waits|fails)`))
@@ -61,7 +56,7 @@ test('a reader writes two tasks of stage 1, tries the weekend, returns and conti
 }, 240_000)
 
 test('a reader repeats a task, compares their attempt with ours, takes ours and undoes that', async () => {
-  const page = await open(STAGE_1)
+  const { page } = await open(STAGE_1)
   await press(page, 'Start again at 1b.1')
   await press(page, CONFIRM)
   await verdict(page, /1b.1 waits/)
@@ -88,7 +83,7 @@ test('a reader repeats a task, compares their attempt with ours, takes ours and 
 }, 120_000)
 
 test('a tab with unsaved text asks before it closes, and backs the text up when another tab switches', async () => {
-  const page = await open(STAGE_1)
+  const { page, complaints } = await open(STAGE_1)
   await page.route('**/@files/**', (route) => (route.request().method() === 'PUT' ? route.abort() : route.continue()))
   await replaceText(page, '// evening work')
   await page.getByText('your code is not saved').waitFor()
@@ -100,4 +95,5 @@ test('a tab with unsaved text asks before it closes, and backs the text up when 
   await fetch(`${address}/@minikv/1a.1/start`, { method: 'POST', headers: { origin: address } })
   const notice = await page.getByText('Your last edits here').innerText()
   expect(local.site.read(/chapters[^,]+/.exec(notice)?.[0] ?? '')).toBe('// evening work')
+  for (const complaint of complaints.splice(0)) expect(complaint).toMatch(/ERR_FAILED|channel\.ts/) // the aborted saves
 }, 120_000)

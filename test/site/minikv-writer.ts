@@ -1,5 +1,16 @@
 /** Does minikv's tasks in a page, as a reader does. */
 import type { Page } from 'playwright-core'
+import type { WatchedPage } from './browser.ts'
+import type { InBrowser } from './in-browser.ts'
+import type { ServedSite } from './served-site.ts'
+
+/** Opens a page at 1,366 × 768, where the editor is beside the text. */
+export async function openOnLaptop(local: InBrowser<ServedSite>, path: string): Promise<WatchedPage> {
+  const watched = await local.open({ viewport: { width: 1366, height: 768 }, reducedMotion: 'reduce' })
+  watched.page.setDefaultTimeout(90_000)
+  await watched.page.goto(local.site.address + path)
+  return watched
+}
 
 /** Waits until the verdict of the reader's checkpoint matches. */
 export async function verdict(page: Page, pattern: RegExp): Promise<void> {
