@@ -66,7 +66,7 @@ const sources = shallowRef<readonly SourcePosition[]>([])
 const comparison = shallowRef<Comparison>()
 const shownText = computed(() => draft()?.text ?? '')
 watch(
-  [sources, shownText],
+  [() => sources.value, shownText],
   () => {
     comparison.value = undefined
   },
@@ -136,7 +136,7 @@ watch(
       </button>
     </header>
     <div class="editor-body">
-      <div :id="`${help}-field`" ref="parent" class="editor-field" :class="{ 'is-closed': !draft()?.isOpen || sources.length > 0 || comparison }" @focusin="load"></div>
+      <div :id="`${help}-field`" ref="parent" class="editor-field" :class="{ 'is-closed': !draft()?.isOpen || sources.length > 0 }" @focusin="load"></div>
       <ComparisonView v-if="comparison" :mine="shownText" :other="comparison" @back="goBack" />
       <SourceView v-for="target in sources.slice(-1)" :key="`${sources.length} ${JSON.stringify(target)}`" :exercise="exercise" :assets="assets" :target="target" :session="session" @back="goBack" />
     </div>

@@ -97,8 +97,8 @@ const MinikvEditor = defineAsyncComponent(() => import('./MinikvEditor.vue'))
     </div>
     <Results :step="step.id" :state="state" @watch="emit('watch', $event)">
       <template #actions>
-        <button v-if="editor && !isPlumbing" type="button" class="checks-link" title="Shows how our file differs, and changes nothing" @click="compareWithOurs">Compare with ours</button>
         <button v-if="core.tasks.length > 0 && tone !== 'passed'" type="button" class="checks-link" title="Backs up your file, and replaces all of it with ours. You can undo that." :aria-disabled="isBusy" :aria-expanded="core.tasks.length > 1 ? isChoosingFile : undefined" @click="useOurSolution">Use our solution</button>
+        <button v-if="editor && !isPlumbing" type="button" class="checks-link" title="Shows how our file differs, and changes nothing" @click="compareWithOurs">Compare with ours</button>
       </template>
       <p v-if="isChoosingFile && tone !== 'passed'" class="minikv-onward">
         <button v-for="{ file } in core.tasks" :key="file" type="button" class="minikv-button" :aria-disabled="isBusy" @click="solve(file)">Use our {{ file }}</button>
