@@ -1,14 +1,15 @@
-/** A reader who skips, goes back and uses git loses nothing, and sees the progress of their folder. No check runs here. */
+/** A reader who skips, goes back and uses git loses nothing, and sees the progress of their folder. */
 import fs from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { filesBelow } from '../../../chapters/commands/files.ts'
 import { listBackups } from '../../../chapters/commands/minikv/backups.ts'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
 import { POSITION } from '../../../chapters/commands/minikv/core/position.ts'
 import { solve } from '../../../chapters/commands/minikv/core/solve.ts'
+import { exportMine } from '../../../chapters/commands/minikv/export.ts'
 import { findStep, recordOf } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { currentStep, fingerprintOfMine, isVerified } from '../../../chapters/commands/minikv/passes.ts'
@@ -105,6 +106,15 @@ describe('next', () => {
     expect(names.map((name) => readFolder(root)[`given.mine-backup/${name}.mine-backup`])).toEqual(formatted)
   })
 
+  test('asks for a rename if a refresh brings a given file with the name of one of the reader’s', async () => {
+    const root = await readerAt('1a.2')
+    edit(root, '.checkpoint.json', (bytes) => bytes.replace('"store.ts"', '"older.ts"'))
+    edit(root, 'store.ts', withCode)
+    const before = readFolder(root)
+    await expect(next(root, { target: findStep('1a.2') })).rejects.toThrow(/store\.ts.*Rename yours/)
+    expect(readFolder(root)).toEqual(before)
+  })
+
   test('offers a text that repairs a lost position', async () => {
     const root = await readerAt('5b.2')
     const before = fingerprintOfMine(root)
@@ -115,6 +125,14 @@ describe('next', () => {
     expect([currentStep(root).id, fingerprintOfMine(root)]).toEqual(['5b.2', before])
   })
 })
+
+test('export names the unfinished task that fails the earlier steps', async ({ signal }) => {
+  const root = await readerAt('2a.1')
+  const log = vi.spyOn(console, 'log').mockReturnValue()
+  onTestFinished(() => log.mockRestore())
+  const exporting = exportMine(root, { name: 'out', cwd: root, allowsDowngrade: false, signal })
+  await expect(exporting).rejects.toThrow(/task of checkpoint 2a\.1, or run npm run minikv solve$/)
+}, 120_000)
 
 /** A folder, and the result of `progressOf` for the checkpoints before its position. */
 interface Copy {
