@@ -1,0 +1,147 @@
+/** The direct check of `reconnector.ts`: peers that refuse, close, fall silent, or stay healthy. */
+import { Socket } from 'node:net'
+import type * as Reconnecting from '#minikv/reconnector'
+import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
+import { product } from '#minikv-checks/contracts/inputs'
+import { Loopback, SETTLE_MS, until } from '#minikv-checks/contracts/loopback.node'
+
+const NAME = 'Reconnector.socket'
+const KEEPALIVE_MS = 400
+/** What counts as about 100 ms, and as about 1,500 ms. */
+const PAUSE_MS = { least: 50, most: 250 } as const
+const SILENCE_MS = { least: 1_000, most: 2_200 } as const
+const REFUSALS = 12
+
+/** Opens a connection to a peer that behaves in one way. */
+type Peer = (loopback: Loopback) => Socket
+
+/** One socket that `connect` has returned. */
+interface Attempt {
+  readonly socket: Socket
+  readonly openedAtMs: number
+  closedAtMs?: number
+}
+
+function accepting(behave: (peer: Socket) => void): Peer {
+  return (loopback) => {
+    loopback.listener.once('connection', (peer) => behave(peer.resume()))
+    return loopback.connect({ allowHalfOpen: false })
+  }
+}
+
+const unreachable: Peer = () => Object.assign(new Socket(), { connecting: true })
+const refusing: Peer = (loopback) => {
+  const socket = unreachable(loopback)
+  setTimeout(() => socket.destroy(Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })), 1)
+  return socket
+}
+const healthy = accepting((peer) => {
+  const keepalive = setInterval(() => peer.write('.'), KEEPALIVE_MS)
+  peer.on('close', () => clearInterval(keepalive))
+})
+
+const CLOSING: readonly (readonly [string, Peer])[] = [
+  ['refuses the connection', refusing],
+  ['closes the connection, without an error', accepting((peer) => peer.end())],
+  ['resets the connection', accepting((peer) => peer.resetAndDestroy())],
+]
+const SILENT: readonly (readonly [string, Peer, isSending: boolean])[] = [
+  ['sends one byte, and then nothing', accepting((peer) => peer.write('.')), false],
+  ['accepts the connection, and sends nothing', accepting(() => {}), true],
+  ['never answers the attempt to connect', unreachable, false],
+]
+
+function traffic(isSending: boolean): string {
+  return isSending ? 'The link calls socket() and writes a message every 10 ms' : 'The link has only one message to send'
+}
+
+/** The check of `Reconnector`. */
+export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('reconnector.ts')(
+  '5a.3',
+  (probe, { Reconnector }, { onDemand, keeps, pauses, replaces, detectsSilence }) =>
+    Loopback.run({ allowHalfOpen: false }, async (loopback) => {
+      /** Acts as the given link, and sends a first message. After `peers`, every connection is refused. */
+      const startLink = (...peers: Peer[]) => {
+        const attempts: Attempt[] = []
+        let calls = 0
+        const reconnector = new Reconnector(() => {
+          const socket = (peers[attempts.length] ?? refusing)(loopback)
+          const attempt: Attempt = { socket, openedAtMs: performance.now() }
+          attempts.push(attempt)
+          return socket.resume().on('error', () => {}).on('close', () => {
+            attempt.closedAtMs = performance.now()
+          })
+        })
+        const send = () => {
+          onDemand(attempts.length === calls, 'connect only when socket() is called', 'it called connect by itself')
+          const previous = attempts.at(-1)
+          const socket = reconnector.socket()
+          const latest = attempts.at(-1)
+          const isLatest = latest !== undefined && socket === latest.socket && attempts.length <= calls + 1
+          const seen = socket instanceof Socket ? 'another socket' : String(socket)
+          onDemand(isLatest, 'return the latest socket from connect, even if that has closed', `socket() returned ${seen}`)
+          calls = attempts.length
+          if (previous !== undefined && latest !== previous) {
+            keeps(!previous.socket.writable, 'return the same socket again', 'it connected again, and left the previous socket open')
+            const pauseMs = Math.round(performance.now() - (previous.closedAtMs ?? performance.now()))
+            pauses(pauseMs >= PAUSE_MS.least, 'return the closed socket for about 100 ms', `it connected again ${pauseMs} ms after socket ${calls - 1} had closed`)
+          }
+          if (socket.writable) socket.write('message')
+        }
+        const wait = (isSending: boolean, condition: () => boolean, limitMs?: number) =>
+          until(probe, () => {
+            if (isSending) send()
+            return condition()
+          }, limitMs)
+        const hasClosed = (number: number) => attempts[number - 1]?.closedAtMs !== undefined
+        const lifetimeMs = (number: number) => {
+          const { openedAtMs = 0, closedAtMs = Infinity } = attempts[number - 1] ?? {}
+          return Math.round(closedAtMs - openedAtMs)
+        }
+        const expectReplacement = async (number: number, isSending: boolean) => {
+          await wait(isSending, () => hasClosed(number))
+          await wait(isSending, () => attempts.length > number, PAUSE_MS.most)
+          send()
+          const seen = `${PAUSE_MS.most} ms after socket ${number} had closed, socket() still returned it`
+          replaces(attempts.length > number, 'call connect, and return the new socket', seen)
+        }
+        send()
+        return { send, wait, hasClosed, lifetimeMs, expectReplacement }
+      }
+
+      probe.begin(NAME, 'the link calls socket() twice, while the first connection is still being opened')
+      startLink().send()
+      await probe.sleep(SETTLE_MS)
+
+      for (const [[behaviour, peer], isSending] of product(CLOSING, [false, true])) {
+        probe.begin(NAME, `the peer ${behaviour}. ${isSending ? traffic(true) : `The link calls socket() again ${PAUSE_MS.most} ms later`}`)
+        await startLink(peer).expectReplacement(1, isSending)
+      }
+
+      // The refusal exposes a timer that outlives its socket, and destroys the next one.
+      probe.begin(NAME, `the peer refuses one connection. It accepts the next, and sends a byte on it every ${KEEPALIVE_MS} ms`)
+      const recovered = startLink(refusing, healthy)
+      await recovered.expectReplacement(1, false)
+      const isLost = await recovered.wait(false, () => recovered.hasClosed(2), 2 * SILENCE_MS.most)
+      keeps(!isLost, 'keep that connection, because the peer is not silent', `it closed the second socket after ${recovered.lifetimeMs(2)} ms`)
+      recovered.send()
+
+      for (const [behaviour, peer, isSending] of SILENT) {
+        probe.begin(NAME, `the peer ${behaviour}. ${traffic(isSending)}`)
+        // With two in a row, the replacement needs a timer too.
+        const peers = peer === unreachable ? [peer, peer] : [peer]
+        const link = startLink(...peers)
+        for (let number = 1; number <= peers.length; number++) {
+          const expected = 'destroy the socket after about 1,500 ms of silence'
+          const isClosed = await link.wait(isSending, () => link.hasClosed(number), SILENCE_MS.most)
+          detectsSilence(isClosed, expected, `socket ${number} was still open after ${SILENCE_MS.most.toLocaleString('en')} ms`)
+          detectsSilence(link.lifetimeMs(number) >= SILENCE_MS.least, expected, `it closed socket ${number} after only ${link.lifetimeMs(number)} ms`)
+          await link.expectReplacement(number, isSending)
+        }
+      }
+
+      probe.begin(NAME, `the peer refuses ${REFUSALS} connections in a row. ${traffic(true)}`)
+      const refused = startLink()
+      for (let number = 1; number <= REFUSALS; number++) await refused.expectReplacement(number, true)
+    }),
+)

@@ -1,0 +1,70 @@
+/** The direct checks of the tasks on sockets give each answer the same verdict in the simulator and on real sockets. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import type { Demand } from '#minikv-checks/contracts/contract'
+import { CONTRACTS } from '#minikv-checks/contracts/contracts.node'
+import { Probe } from '#minikv-checks/contracts/probe.node'
+import { tasksUpTo } from '#minikv-checks/tasks/tasks'
+import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { root } from '../../../chapters/commands/root.ts'
+import { ANSWERS, type Answer } from '../socket-answers.ts'
+import { coreChecker } from './core-programs.ts'
+
+const check = coreChecker()
+const hangUp = programAfter(root, '6c').get('hang-up.ts') ?? ''
+const scratch = mkdtempSync(join(tmpdir(), 'minikv-sockets-'))
+afterAll(() => rmSync(scratch, { recursive: true }))
+
+function filesOf({ file, text }: Answer): Map<string, string> {
+  return new Map(Object.entries({ 'hang-up.ts': hangUp, 'main.ts': `import './${file}'`, [file]: text }))
+}
+
+/** Runs the checks of the answer's task, and of the earlier tasks in its file, with real timers on loopback. */
+async function realVerdict(answer: Answer): Promise<{ clause?: string; story?: string }> {
+  const folder = mkdtempSync(join(scratch, 'answer-'))
+  writeFiles(folder, filesOf(answer))
+  const module = await import(join(folder, answer.file))
+  const host = { schedule: (delayMs: number, run: () => void) => setTimeout(run, delayMs) }
+  const probe = new Probe(Object({ world: { recording: [] } }), Object({ host }), answer.checkpoint)
+  let clause: string | undefined
+  const demandOf = (name: string): Demand => (holds, _, seen) => {
+    if (holds) return
+    clause = name
+    probe.note(seen ?? '')
+    throw new Error(`${probe.input}: ${probe.result}`)
+  }
+  try {
+    for (const task of tasksUpTo(answer.checkpoint).filter(({ file }) => file === answer.file).reverse()) {
+      const contract = CONTRACTS.find(({ checkpoint, file }) => checkpoint === task.checkpoint && file === task.file)
+      const demands = Object.fromEntries(task.clauses.map(({ name }) => [name, demandOf(name)]))
+      await (contract ?? expect.unreachable()).run(probe, module, demands)
+    }
+    return {}
+  } catch (error) {
+    if (clause === undefined) throw error
+    return { clause, story: String(error) }
+  }
+}
+
+test.for(ANSWERS)('the simulator judges $checkpoint with $style', { timeout: 120_000 }, async (answer) => {
+  const options = { step: answer.checkpoint, only: true, filter: `${answer.file} keeps the rules` }
+  const { failure } = (await check(filesOf(answer), options)) ?? {}
+  if (process.env.SHOW) (await import('node:fs')).appendFileSync(process.env.SHOW, failure ? `## ${answer.style}\n${failure.violation?.input}\n  ${failure.violation?.actual}\n  ${failure.violation?.expected}\n` : '')
+  expect(failure && (failure.violation?.clause ?? 'no clause'), failure?.text).toBe(answer.breaks)
+})
+
+test('real sockets confirm each verdict', { timeout: 300_000 }, async () => {
+  // The checks mostly wait, so they overlap. Those that move many bytes would delay the timers of the others.
+  for (const movesBytes of [true, false]) {
+    const answers = ANSWERS.filter(({ file }) => /^(?:connection|pipeline)/.test(file) === movesBytes)
+    await Promise.all(
+      answers.map(async (answer) => {
+        const { clause, story = 'it passed' } = await realVerdict(answer)
+        expect.soft(clause, `${answer.checkpoint} with ${answer.style}: ${story}`).toBe(answer.breaks)
+      }),
+    )
+  }
+})

@@ -1,0 +1,159 @@
+/** Answers to the tasks on sockets in the usual styles, right and wrong, each with the verdict that it deserves. */
+import { programAfter } from '../../chapters/commands/minikv/program.ts'
+import { root } from '../../chapters/commands/root.ts'
+import { otherCoreAt } from './other-core/files.ts'
+import { SOCKET_MISTAKES } from './other-core/socket-mistakes.ts'
+
+export interface Answer {
+  readonly checkpoint: string
+  readonly file: string
+  readonly style: string
+  readonly text: string
+  /** The name of the first clause that the answer breaks, if it is wrong. */
+  readonly breaks: string | undefined
+}
+
+type Row = readonly [style: string, text: string, breaks?: string]
+
+const IMPORTS = `import { on, once } from 'node:events'
+import { Readable } from 'node:stream'
+import { finished, pipeline } from 'node:stream/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { promisify } from 'node:util'`
+const CHUNKS = 'socket.iterator({ destroyOnReturn: false })'
+const WRITE_ALL = 'for await (const piece of respond(chunk)) socket.write(piece)'
+const SEND = 'await promisify(socket.write).call(socket, piece)'
+
+const finished = programAfter(root, '6c')
+const other = otherCoreAt('6c')
+
+function edited(text: string | undefined, find: string, replace: string): string {
+  if (!text?.includes(find)) throw new Error(`the answer lacks the text to replace: ${find}`)
+  return text.replace(find, () => replace)
+}
+
+const reconnector = (find: string, replace: string) => edited(finished.get('reconnector.ts'), find, replace)
+const shutdown = (find: string, replace: string) => edited(finished.get('shutdown.ts'), find, replace)
+const connection = (body: string) => `${IMPORTS}\nexport async function serveConnection(socket, respond) {\n${body}\n}`
+
+function loop(send: string, chunks = CHUNKS): string {
+  return connection(`socket.on('error', () => {})
+    try {
+      for await (const chunk of ${chunks}) for await (const piece of respond(chunk)) { ${send} }
+      socket.end()
+    } catch (error) { if (!socket.destroyed) throw error }`)
+}
+
+const ROWS: Readonly<Record<string, readonly Row[]>> = {
+  '3a.1 connection.ts': [
+    ['a plain for await', connection(`for await (const chunk of socket) ${WRITE_ALL}`)],
+    ['events.on', connection(`for await (const [chunk] of on(socket, 'data', { close: ['end'] })) ${WRITE_ALL}`)],
+    [
+      'stream.pipeline from the socket to itself',
+      connection('await pipeline(socket, async function* (all) { for await (const chunk of all) yield* respond(chunk) }, socket)'),
+    ],
+    ["an async 'data' listener", connection(`socket.on('data', async (chunk) => { ${WRITE_ALL} })`), 'oneAtATime'],
+    [
+      'one write for each chunk',
+      connection("for await (const chunk of socket) socket.write((await Readable.from(respond(chunk)).toArray()).join(''))"),
+      'writesFirst',
+    ],
+  ],
+  '3b.3 connection.ts': [
+    ['waiting for finished', edited(loop('socket.write(piece)'), 'socket.end()', 'await finished(socket.end())')],
+    ['a plain for await', loop('socket.write(piece)', 'socket'), 'answersHalfClosed'],
+    ['a plain for await with callbacks', loop(SEND, 'socket'), 'hidesNoBug'],
+    ['destroy in place of end', edited(other.get('connection.ts'), 'socket.end()', 'socket.destroy()'), 'answersHalfClosed'],
+    ['an empty catch', edited(loop(SEND), 'if (!socket.destroyed) throw error', ''), 'hidesNoBug'],
+    ['a catch without a listener', edited(loop('socket.write(piece)'), "socket.on('error', () => {})", ''), 'survivesReset'],
+    ['catching only ECONNRESET', edited(loop('socket.write(piece)'), '!socket.destroyed', "error.code !== 'ECONNRESET'"), 'survivesReset'],
+  ],
+  '4b connection.ts': [
+    ['cork', loop(`socket.cork(); process.nextTick(() => socket.uncork()); ${SEND}`)],
+    [
+      'events.once with an AbortSignal',
+      edited(
+        loop("if (!socket.write(piece)) await once(socket, 'drain', { signal: closed.signal })"),
+        'try {',
+        "const closed = new AbortController(); socket.on('close', () => closed.abort()); try {",
+      ),
+    ],
+    [
+      'stream.pipeline',
+      connection(`let bug
+        async function* replies() {
+          for await (const chunk of ${CHUNKS}) try { yield* respond(chunk) } catch (error) { throw (bug = error) }
+        }
+        await pipeline(replies, socket.on('error', () => {})).catch(() => {})
+        if (bug) throw bug`),
+    ],
+    [
+      "'readable'",
+      connection(`let wake = () => {}
+        for (const event of ['readable', 'end', 'error', 'close']) socket.on(event, () => wake())
+        while (socket.readable) {
+          const chunk = socket.read()
+          if (chunk === null) await new Promise((resolve) => (wake = resolve))
+          else for await (const piece of respond(chunk)) await new Promise((resolve) => socket.write(piece, resolve))
+        }
+        socket.end()`),
+    ],
+    ["events.once for 'drain' alone", loop("if (!socket.write(piece)) await once(socket, 'drain')"), 'endsOnClose'],
+    ['waiting on a closed socket', edited(other.get('connection.ts'), 'if (socket.destroyed) return resolve();', ''), 'endsOnClose'],
+    [
+      'a race that leaves its loser listening',
+      loop("if (!socket.write(piece) && !socket.destroyed) await Promise.race([once(socket, 'drain'), once(socket, 'close')])"),
+      'resumes',
+    ],
+  ],
+  '5a.3 reconnector.ts': [
+    [
+      'timers/promises with an AbortSignal',
+      `${IMPORTS}
+      export class Reconnector {
+        constructor(connect) { this.connect = connect }
+        socket() {
+          if (!this.current) void this.watch((this.current = this.connect()))
+          return this.current
+        }
+        async watch(socket) {
+          let heard
+          const restart = () => {
+            heard?.abort()
+            heard = new AbortController()
+            sleep(1500, null, { signal: heard.signal }).then(() => socket.destroy(), () => {})
+          }
+          restart()
+          await once(socket.on('data', restart), 'close').catch(() => {})
+          heard.abort()
+          this.current = await sleep(100)
+        }
+      }`,
+    ],
+    ['socket.setTimeout', reconnector('setTimeout(giveUp, SILENCE_MS_MAX)', 'setTimeout(() => {}); socket.setTimeout(SILENCE_MS_MAX, giveUp)'), 'detectsSilence'],
+    ['a timer that outlives its socket', edited(reconnector('clearTimeout(watchdog)', ''), 'socket.destroy', 'this.#socket?.destroy'), 'keeps'],
+    ['end in place of destroy', reconnector('socket.destroy(', 'socket.end(void '), 'detectsSilence'],
+  ],
+  '6c shutdown.ts': [
+    ["the callback of close", shutdown("once(listener.close(), 'close')", 'new Promise((resolve) => listener.close(resolve))')],
+    [
+      'AbortSignal.timeout',
+      shutdown('Promise.race([closed, sleep(DRAIN_TIMEOUT_MS)])', "once(listener, 'close', { signal: AbortSignal.timeout(5000) }).catch(() => {})"),
+    ],
+    ['destroy in place of hangUp', shutdown('this.#idle) hangUp(socket)', 'this.#idle) socket.destroy()'), 'refuses'],
+    ['no flag', shutdown('this.#isStopping = true', ''), 'finishes'],
+    ['always waiting for the deadline', shutdown('Promise.race', 'Promise.all'), 'waits'],
+  ],
+}
+
+/** Includes our solutions, the second set of the reader's files, and the mistakes that are planted in that set. */
+export const ANSWERS: readonly Answer[] = Object.entries(SOCKET_MISTAKES).flatMap(([task, mistakes]) => {
+  const [checkpoint = '', file = ''] = task.split(' ')
+  const rows: readonly Row[] = [
+    ['our solution', programAfter(root, checkpoint).get(file) ?? ''],
+    ['the second solution', other.get(file) ?? ''],
+    ...Object.entries<readonly [string, string]>(mistakes).map(([name, edit]): Row => [`the mistake for ${name}`, edited(other.get(file), ...edit), name]),
+    ...(ROWS[task] ?? []),
+  ]
+  return rows.map(([style, text, breaks]) => ({ checkpoint, file, style, text, breaks }))
+})
