@@ -57,6 +57,7 @@ export const SOCKET_TASKS = [
         name: 'survivesReset',
         text: "If the connection fails at any moment, the promise resolves. The socket always has a listener for `'error'`, even after that.",
         reason: 'An error that nothing handles ends the process, so any client could stop the server by crashing.',
+        lesson: '#reset',
       },
       {
         name: 'hidesNoBug',
@@ -128,7 +129,7 @@ export const SOCKET_TASKS = [
       {
         name: 'endsOnClose',
         text: 'If the socket closes before or during a wait, with or without an error, the promise resolves.',
-        reason: "A closed socket never emits 'drain', so a task that waits only for that event never ends.",
+        reason: "A closed socket never emits 'drain', so code that waits only for that event never ends.",
       },
     ],
     context:
@@ -166,6 +167,7 @@ export const SOCKET_TASKS = [
         name: 'detectsSilence',
         text: 'You destroy a socket that has received nothing for about 1,500 ms (`SILENCE_MS_MAX`), counted from the call of `connect` or from its last data. It makes no difference whether this node is sending.',
         reason: 'A cut cable causes no error for minutes, and the socket accepts writes all that time.',
+        lesson: '#silent-connections',
       },
     ],
     context:

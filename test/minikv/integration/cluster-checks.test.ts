@@ -64,8 +64,8 @@ const MISTAKES = [
   ],
   ['6a', 'reports a timeout as NOTDONE', /true reply/, 2, 'retry.ts', 'usedRoute === undefined', 'true'],
   ['6b', 'applies every retry', /same leader/, 2, 'state-machine.ts', 'this.#appliedIds.has(request.id)', 'false'],
-  ['6b', 'ignores a lost connection', /has overtaken/, 1, 'peers.ts', 'this.losses++', ''],
-  ['6c', 'exits without draining', /rolling restart/, 1, 'server.ts', '[closed,', '[null,'],
+  ['6b', 'ignores a lost connection', /has overtaken/, 1, 'peers.ts', 'this.losses++', '{}'],
+  ['6c', 'exits without draining', /rolling restart/, 1, 'shutdown.ts', '[closed,', '[null,'],
 ] as const
 
 gateRuns('5a', 'truncates', '5c', '5d', '6a', '6b', '6c').for(MISTAKES)(

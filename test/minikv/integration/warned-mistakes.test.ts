@@ -33,7 +33,7 @@ const MISTAKES: readonly Mistake[] = [
     step: '3b.3',
     names: /sending side/,
     seed: 1,
-    edits: [['server.ts', 'destroyOnReturn: false', 'destroyOnReturn: true']],
+    edits: [['connection.ts', 'destroyOnReturn: false', 'destroyOnReturn: true']],
     says: 'every command that was sent before the FIN is answered',
   },
   {
