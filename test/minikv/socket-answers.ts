@@ -50,12 +50,16 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ['events.on', connection(`for await (const [chunk] of on(socket, 'data', { close: ['end'] })) ${WRITE_ALL}`)],
     [
       'stream.pipeline from the socket to itself',
-      connection('await pipeline(socket, async function* (all) { for await (const chunk of all) yield* respond(chunk) }, socket)'),
+      connection(
+        'await pipeline(socket, async function* (all) { for await (const chunk of all) yield* respond(chunk) }, socket)',
+      ),
     ],
     ["an async 'data' listener", connection(`socket.on('data', async (chunk) => { ${WRITE_ALL} })`), 'oneAtATime'],
     [
       'one write for each chunk',
-      connection("for await (const chunk of socket) socket.write((await Readable.from(respond(chunk)).toArray()).join(''))"),
+      connection(
+        "for await (const chunk of socket) socket.write((await Readable.from(respond(chunk)).toArray()).join(''))",
+      ),
       'writesFirst',
     ],
   ],
@@ -63,10 +67,22 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ['waiting for finished', edited(loop('socket.write(piece)'), 'socket.end()', 'await finished(socket.end())')],
     ['a plain for await', loop('socket.write(piece)', 'socket'), 'answersHalfClosed'],
     ['a plain for await with callbacks', loop(SEND, 'socket'), 'hidesNoBug'],
-    ['destroy in place of end', edited(other.get('connection.ts'), 'socket.end()', 'socket.destroy()'), 'answersHalfClosed'],
+    [
+      'destroy in place of end',
+      edited(other.get('connection.ts'), 'socket.end()', 'socket.destroy()'),
+      'answersHalfClosed',
+    ],
     ['an empty catch', edited(loop(SEND), 'if (!socket.destroyed) throw error', ''), 'hidesNoBug'],
-    ['a catch without a listener', edited(loop('socket.write(piece)'), "socket.on('error', () => {})", ''), 'survivesReset'],
-    ['catching only ECONNRESET', edited(loop('socket.write(piece)'), '!socket.destroyed', "error.code !== 'ECONNRESET'"), 'survivesReset'],
+    [
+      'a catch without a listener',
+      edited(loop('socket.write(piece)'), "socket.on('error', () => {})", ''),
+      'survivesReset',
+    ],
+    [
+      'catching only ECONNRESET',
+      edited(loop('socket.write(piece)'), '!socket.destroyed', "error.code !== 'ECONNRESET'"),
+      'survivesReset',
+    ],
   ],
   '4b connection.ts': [
     ['cork', loop(`socket.cork(); process.nextTick(() => socket.uncork()); ${SEND}`)],
@@ -99,10 +115,16 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
         socket.end()`),
     ],
     ["events.once for 'drain' alone", loop("if (!socket.write(piece)) await once(socket, 'drain')"), 'endsOnClose'],
-    ['waiting on a closed socket', edited(other.get('connection.ts'), 'if (socket.destroyed) return resolve();', ''), 'endsOnClose'],
+    [
+      'waiting on a closed socket',
+      edited(other.get('connection.ts'), 'if (socket.destroyed) return resolve();', ''),
+      'endsOnClose',
+    ],
     [
       'a race that leaves its loser listening',
-      loop("if (!socket.write(piece) && !socket.destroyed) await Promise.race([once(socket, 'drain'), once(socket, 'close')])"),
+      loop(
+        "if (!socket.write(piece) && !socket.destroyed) await Promise.race([once(socket, 'drain'), once(socket, 'close')])",
+      ),
       'resumes',
     ],
   ],
@@ -130,15 +152,32 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
         }
       }`,
     ],
-    ['socket.setTimeout', reconnector('setTimeout(giveUp, SILENCE_MS_MAX)', 'setTimeout(() => {}); socket.setTimeout(SILENCE_MS_MAX, giveUp)'), 'detectsSilence'],
-    ['a timer that outlives its socket', edited(reconnector('clearTimeout(watchdog)', ''), 'socket.destroy', 'this.#socket?.destroy'), 'keeps'],
+    [
+      'socket.setTimeout',
+      reconnector(
+        'setTimeout(giveUp, SILENCE_MS_MAX)',
+        'setTimeout(() => {}); socket.setTimeout(SILENCE_MS_MAX, giveUp)',
+      ),
+      'detectsSilence',
+    ],
+    [
+      'a timer that outlives its socket',
+      edited(reconnector('clearTimeout(watchdog)', ''), 'socket.destroy', 'this.#socket?.destroy'),
+      'keeps',
+    ],
     ['end in place of destroy', reconnector('socket.destroy(', 'socket.end(void '), 'detectsSilence'],
   ],
   '6c shutdown.ts': [
-    ["the callback of close", shutdown("once(listener.close(), 'close')", 'new Promise((resolve) => listener.close(resolve))')],
+    [
+      'the callback of close',
+      shutdown("once(listener.close(), 'close')", 'new Promise((resolve) => listener.close(resolve))'),
+    ],
     [
       'AbortSignal.timeout',
-      shutdown('Promise.race([closed, sleep(DRAIN_TIMEOUT_MS)])', "once(listener, 'close', { signal: AbortSignal.timeout(5000) }).catch(() => {})"),
+      shutdown(
+        'Promise.race([closed, sleep(DRAIN_TIMEOUT_MS)])',
+        "once(listener, 'close', { signal: AbortSignal.timeout(5000) }).catch(() => {})",
+      ),
     ],
     ['destroy in place of hangUp', shutdown('this.#idle) hangUp(socket)', 'this.#idle) socket.destroy()'), 'refuses'],
     ['no flag', shutdown('this.#isStopping = true', ''), 'finishes'],
@@ -152,7 +191,9 @@ export const ANSWERS: readonly Answer[] = Object.entries(SOCKET_MISTAKES).flatMa
   const rows: readonly Row[] = [
     ['our solution', programAfter(root, checkpoint).get(file) ?? ''],
     ['the second solution', other.get(file) ?? ''],
-    ...Object.entries<readonly [string, string]>(mistakes).map(([name, edit]): Row => [`the mistake for ${name}`, edited(other.get(file), ...edit), name]),
+    ...Object.entries<readonly [string, string]>(mistakes).map(
+      ([name, edit]): Row => [`the mistake for ${name}`, edited(other.get(file), ...edit), name],
+    ),
     ...(ROWS[task] ?? []),
   ]
   return rows.map(([style, text, breaks]) => ({ checkpoint, file, style, text, breaks }))

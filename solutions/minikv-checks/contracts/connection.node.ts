@@ -82,7 +82,10 @@ const IN_ORDER = contract('3a.1', (probe, module, { answers, oneAtATime, writesF
     oneAtATime(isOtherServed, 'answer other connections meanwhile', "another client's 'GET' had to wait for that 'SET'")
     for (const served of [hurried, other]) await leave(served)
 
-    probe.begin(NAME, "a client sends 'QUIT'. respond yields 'OK', and calls socket.end() when asked for the next piece")
+    probe.begin(
+      NAME,
+      "a client sends 'QUIT'. respond yields 'OK', and calls socket.end() when asked for the next piece",
+    )
     const quitting = await serve(async function* (_, { socket }) {
       if (!socket.writable) return
       yield 'OK'
@@ -174,13 +177,19 @@ const LEAVING = contract('3b.3', (probe, module, { answersHalfClosed, ends, surv
 
     for (const pieces of [[], ['OK']]) {
       const bug = new TypeError('a typo in the server')
-      probe.begin(NAME, `a client sends a chunk, and respond ${pieces.length > 0 ? "yields 'OK', and then " : ''}throws a TypeError`)
+      probe.begin(
+        NAME,
+        `a client sends a chunk, and respond ${pieces.length > 0 ? "yields 'OK', and then " : ''}throws a TypeError`,
+      )
       const served = await serve(async function* () {
         yield* pieces
         throw bug
       })
       served.client.write('INCR')
-      hidesNoBug((await served.outcome()).error === bug, 'reject with that TypeError, because the connection had not failed')
+      hidesNoBug(
+        (await served.outcome()).error === bug,
+        'reject with that TypeError, because the connection had not failed',
+      )
     }
   }),
 )
@@ -227,7 +236,11 @@ const BACKPRESSURE = contract('4b', (probe, module, { waits, stopsReading, resum
     slow.client.resume()
     await finish(slow)
     const growth = (listenerCounts[WAITS] ?? 0) - (listenerCounts[0] ?? 0)
-    resumes(growth < WAITS, "remove each wait's listeners, also for the events that did not come", `${WAITS} waits left ${growth} listeners on the socket`)
+    resumes(
+      growth < WAITS,
+      "remove each wait's listeners, also for the events that did not come",
+      `${WAITS} waits left ${growth} listeners on the socket`,
+    )
 
     for (const [ending, happen] of [RESET, DESTROY]) {
       probe.begin(NAME, `${notReading}. When the socket is full, ${ending}`)

@@ -39,7 +39,10 @@ export class Loopback {
   }
 
   /** Runs `use` with a new listener, and then closes everything. */
-  static async run({ allowHalfOpen }: { allowHalfOpen: boolean }, use: (loopback: Loopback) => Promise<void>): Promise<void> {
+  static async run(
+    { allowHalfOpen }: { allowHalfOpen: boolean },
+    use: (loopback: Loopback) => Promise<void>,
+  ): Promise<void> {
     const loopback = new Loopback(allowHalfOpen)
     await once(loopback.listener.listen(0, HOST), 'listening')
     try {

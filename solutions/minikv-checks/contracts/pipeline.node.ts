@@ -23,7 +23,9 @@ function replyAt(position: number): Reply {
 /** Describes what should be a list of items, and may be anything. */
 function list(items: unknown): string {
   if (!Array.isArray(items)) return show(items)
-  const shown = Array.from(items.slice(0, ITEMS_SHOWN_MAX), (item) => item?.name ? `${item.name} ${item.key}` : (item?.text ?? show(item)))
+  const shown = Array.from(items.slice(0, ITEMS_SHOWN_MAX), (item) =>
+    item?.name ? `${item.name} ${item.key}` : (item?.text ?? show(item)),
+  )
   const rest = items.length > shown.length ? `, and ${(items.length - shown.length).toLocaleString('en')} more` : ''
   return `[${shown.join(', ')}${rest}]`
 }
@@ -37,7 +39,10 @@ export const PIPELINE_CONTRACT: Contract = contractsOf<typeof Pipeline>('pipelin
       const commands = shared.filter((item) => 'name' in item)
       let next = 0
       const expected = shared.map((item) => ('name' in item ? replyAt(next++) : item))
-      probe.begin('executePipeline', () => `the items ${list(shared)}, of which ${commands.length > 0 ? list(commands) : 'none'} are commands`)
+      probe.begin(
+        'executePipeline',
+        () => `the items ${list(shared)}, of which ${commands.length > 0 ? list(commands) : 'none'} are commands`,
+      )
       const requests: Command[][] = []
       const execute = async (request: Command[]) => {
         const copy = [...request]
@@ -54,7 +59,11 @@ export const PIPELINE_CONTRACT: Contract = contractsOf<typeof Pipeline>('pipelin
       inPlace(state === 'resolved', () => `resolve to ${list(expected)}`)
       if (commands.length === 0) noEmptyRequest(requests.length === 0, 'answer without calling execute')
       else oneRequest(isDeepStrictEqual(requests, [commands]), () => `call execute once, with ${list(commands)}`)
-      inPlace(isDeepStrictEqual(result, expected), () => `resolve to ${list(expected)}`, () => `the result was ${list(result)}`)
+      inPlace(
+        isDeepStrictEqual(result, expected),
+        () => `resolve to ${list(expected)}`,
+        () => `the result was ${list(result)}`,
+      )
     }
 
     probe.begin('executePipeline', 'the command INCR a, for which execute rejects with a TypeError')

@@ -52,7 +52,9 @@ const SILENT: readonly (readonly [string, Peer, isSending: boolean])[] = [
 ]
 
 function traffic(isSending: boolean): string {
-  return isSending ? 'The link calls socket() and writes a message every 10 ms' : 'The link has only one message to send'
+  return isSending
+    ? 'The link calls socket() and writes a message every 10 ms'
+    : 'The link has only one message to send'
 }
 
 /** The check of `Reconnector`. */
@@ -68,9 +70,12 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
           const socket = (peers[attempts.length] ?? refusing)(loopback)
           const attempt: Attempt = { socket, openedAtMs: performance.now() }
           attempts.push(attempt)
-          return socket.resume().on('error', () => {}).on('close', () => {
-            attempt.closedAtMs = performance.now()
-          })
+          return socket
+            .resume()
+            .on('error', () => {})
+            .on('close', () => {
+              attempt.closedAtMs = performance.now()
+            })
         })
         const send = () => {
           onDemand(attempts.length === calls, 'connect only when socket() is called', 'it called connect by itself')
@@ -79,20 +84,36 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
           const latest = attempts.at(-1)
           const isLatest = latest !== undefined && socket === latest.socket && attempts.length <= calls + 1
           const seen = socket instanceof Socket ? 'another socket' : String(socket)
-          onDemand(isLatest, 'return the latest socket from connect, even if that has closed', `socket() returned ${seen}`)
+          onDemand(
+            isLatest,
+            'return the latest socket from connect, even if that has closed',
+            `socket() returned ${seen}`,
+          )
           calls = attempts.length
           if (previous !== undefined && latest !== previous) {
-            keeps(!previous.socket.writable, 'return the same socket again', 'it connected again, and left the previous socket open')
+            keeps(
+              !previous.socket.writable,
+              'return the same socket again',
+              'it connected again, and left the previous socket open',
+            )
             const pauseMs = Math.round(performance.now() - (previous.closedAtMs ?? performance.now()))
-            pauses(pauseMs >= PAUSE_MS.least, 'return the closed socket for about 100 ms', `it connected again ${pauseMs} ms after socket ${calls - 1} had closed`)
+            pauses(
+              pauseMs >= PAUSE_MS.least,
+              'return the closed socket for about 100 ms',
+              `it connected again ${pauseMs} ms after socket ${calls - 1} had closed`,
+            )
           }
           if (socket.writable) socket.write('message')
         }
         const wait = (isSending: boolean, condition: () => boolean, limitMs?: number) =>
-          until(probe, () => {
-            if (isSending) send()
-            return condition()
-          }, limitMs)
+          until(
+            probe,
+            () => {
+              if (isSending) send()
+              return condition()
+            },
+            limitMs,
+          )
         const hasClosed = (number: number) => attempts[number - 1]?.closedAtMs !== undefined
         const lifetimeMs = (number: number) => {
           const { openedAtMs = 0, closedAtMs = Infinity } = attempts[number - 1] ?? {}
@@ -114,16 +135,26 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
       await probe.sleep(SETTLE_MS)
 
       for (const [[behaviour, peer], isSending] of product(CLOSING, [false, true])) {
-        probe.begin(NAME, `the peer ${behaviour}. ${isSending ? traffic(true) : `The link calls socket() again ${PAUSE_MS.most} ms later`}`)
+        probe.begin(
+          NAME,
+          `the peer ${behaviour}. ${isSending ? traffic(true) : `The link calls socket() again ${PAUSE_MS.most} ms later`}`,
+        )
         await startLink(peer).expectReplacement(1, isSending)
       }
 
       // The refusal exposes a timer that outlives its socket, and destroys the next one.
-      probe.begin(NAME, `the peer refuses one connection. It accepts the next, and sends a byte on it every ${KEEPALIVE_MS} ms`)
+      probe.begin(
+        NAME,
+        `the peer refuses one connection. It accepts the next, and sends a byte on it every ${KEEPALIVE_MS} ms`,
+      )
       const recovered = startLink(refusing, healthy)
       await recovered.expectReplacement(1, false)
       const isLost = await recovered.wait(false, () => recovered.hasClosed(2), 2 * SILENCE_MS.most)
-      keeps(!isLost, 'keep that connection, because the peer is not silent', `it closed the second socket after ${recovered.lifetimeMs(2)} ms`)
+      keeps(
+        !isLost,
+        'keep that connection, because the peer is not silent',
+        `it closed the second socket after ${recovered.lifetimeMs(2)} ms`,
+      )
       recovered.send()
 
       for (const [behaviour, peer, isSending] of SILENT) {
@@ -134,8 +165,16 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
         for (let number = 1; number <= peers.length; number++) {
           const expected = 'destroy the socket after about 1,500 ms of silence'
           const isClosed = await link.wait(isSending, () => link.hasClosed(number), SILENCE_MS.most)
-          detectsSilence(isClosed, expected, `socket ${number} was still open after ${SILENCE_MS.most.toLocaleString('en')} ms`)
-          detectsSilence(link.lifetimeMs(number) >= SILENCE_MS.least, expected, `it closed socket ${number} after only ${link.lifetimeMs(number)} ms`)
+          detectsSilence(
+            isClosed,
+            expected,
+            `socket ${number} was still open after ${SILENCE_MS.most.toLocaleString('en')} ms`,
+          )
+          detectsSilence(
+            link.lifetimeMs(number) >= SILENCE_MS.least,
+            expected,
+            `it closed socket ${number} after only ${link.lifetimeMs(number)} ms`,
+          )
           await link.expectReplacement(number, isSending)
         }
       }

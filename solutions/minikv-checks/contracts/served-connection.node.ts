@@ -81,7 +81,11 @@ export class ServedConnection {
   /** Demands that the first call of `respond` ends, and that the client gets all of its pieces. */
   async expectAllPieces(demand: Demand): Promise<void> {
     const hasEnded = await until(this.#probe, () => this.ended > 0)
-    demand(hasEnded, 'send every piece that respond yields', `it stopped when the client had got ${describe(this.received)}`)
+    demand(
+      hasEnded,
+      'send every piece that respond yields',
+      `it stopped when the client had got ${describe(this.received)}`,
+    )
     await this.expectBytes(demand, this.yielded)
   }
 

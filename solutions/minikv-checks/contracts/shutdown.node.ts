@@ -33,7 +33,11 @@ function contains(value: unknown, target: object, depth = 4): boolean {
 export const SHUTDOWN_CONTRACT: Contract = contractsOf<typeof Stopping>('shutdown.ts')(
   '6c',
   async (probe, { Shutdown }, { refuses, finishes, waits, givesUp, forgets }) => {
-    type Case = (connections: Connection[], stop: () => Promise<Watched<void>>, shutdown: Stopping.Shutdown) => Promise<void>
+    type Case = (
+      connections: Connection[],
+      stop: () => Promise<Watched<void>>,
+      shutdown: Stopping.Shutdown,
+    ) => Promise<void>
 
     /** Only `hangUp` both ends a socket and limits the wait for its client. */
     const fateOf = ({ socket }: Connection) => {
@@ -60,11 +64,18 @@ export const SHUTDOWN_CONTRACT: Contract = contractsOf<typeof Stopping>('shutdow
           const connection = { ...(await loopback.pair()), state, name: `connection ${connections.length + 1}` }
           const { socket } = connection
           connections.push(connection)
-          socket.resume().on('end', () => socket.end()).on('close', () => shutdown.onClose(socket))
+          socket
+            .resume()
+            .on('end', () => socket.end())
+            .on('close', () => shutdown.onClose(socket))
           shutdown.onIdle(socket)
           if (state !== 'idle') shutdown.onBusy(socket)
           if (state === 'idle again after a command') shutdown.onIdle(socket)
-          refuses(socket.writable, 'close no connection before stop is called', `it closed ${connection.name} before stop`)
+          refuses(
+            socket.writable,
+            'close no connection before stop is called',
+            `it closed ${connection.name} before stop`,
+          )
         }
         const stop = async () => {
           const stopping = probe.watch(() => shutdown.stop(loopback.listener), 'stop')
@@ -76,8 +87,12 @@ export const SHUTDOWN_CONTRACT: Contract = contractsOf<typeof Stopping>('shutdow
       })
 
     for (const states of [...sequences(STATES, 1, 2), [], range(1, 7).flatMap(() => STATES)]) {
-      const each = states.map((state, at) => `connection ${at + 1} is ${state}`).join(', and ') || 'no client is connected'
-      probe.begin(NAME, `stop is called while ${states.length > 2 ? `${states.length} connections are open, and every third is busy` : each}`)
+      const each =
+        states.map((state, at) => `connection ${at + 1} is ${state}`).join(', and ') || 'no client is connected'
+      probe.begin(
+        NAME,
+        `stop is called while ${states.length > 2 ? `${states.length} connections are open, and every third is busy` : each}`,
+      )
       await withServer(states, async (connections, stop, shutdown) => {
         const stopping = await stop()
         for (const idle of connections.filter(({ state }) => state !== 'busy')) expectFate(refuses, idle, 'hung up')
@@ -91,7 +106,10 @@ export const SHUTDOWN_CONTRACT: Contract = contractsOf<typeof Stopping>('shutdow
           expectFate(finishes, busy, 'hung up')
         }
         for (const { client, socket, name } of connections) {
-          waits(socket.destroyed || stopping.state === 'pending', `keep waiting until ${name} has closed, because replies may still be on their way`)
+          waits(
+            socket.destroyed || stopping.state === 'pending',
+            `keep waiting until ${name} has closed, because replies may still be on their way`,
+          )
           client.end()
           await until(probe, () => socket.closed)
         }
@@ -112,14 +130,21 @@ export const SHUTDOWN_CONTRACT: Contract = contractsOf<typeof Stopping>('shutdow
         for (const { socket } of connections) {
           await new Promise((resolve) => socket.destroy().once('close', resolve))
           await probe.sleep(0)
-          forgets(!contains(fieldsOf(shutdown), socket), 'remove that socket from its fields', 'a field still held the socket after onClose')
+          forgets(
+            !contains(fieldsOf(shutdown), socket),
+            'remove that socket from its fields',
+            'a field still held the socket after onClose',
+          )
         }
         probe.name = NAME
         await expectEnd(connections, await stop())
       })
     }
 
-    probe.begin(NAME, 'stop is called while two connections are busy. Connection 1 becomes idle after 4.5 s, and connection 2 never does')
+    probe.begin(
+      NAME,
+      'stop is called while two connections are busy. Connection 1 becomes idle after 4.5 s, and connection 2 never does',
+    )
     await withServer(['busy', 'busy'], async (connections, stop, shutdown) => {
       const [soon, late] = [probe.sleep(DEADLINE_MS.least), probe.sleep(DEADLINE_MS.most)]
       const stopping = await stop()

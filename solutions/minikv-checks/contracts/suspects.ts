@@ -12,6 +12,7 @@ export interface Suspect {
 
 /** The checkpoint whose task holds each rule, and the file if it has several. The other rules are in given code. */
 const HOLDERS: Partial<Record<Lesson, readonly [checkpoint: Id, file?: string]>> = {
+  [LESSONS.silentConnections]: ['5a.3'],
   [LESSONS.newerTerm]: ['5a.5'],
   [LESSONS.oneVote]: ['5a.6'],
   [LESSONS.majority]: ['5a.6'],
@@ -27,6 +28,7 @@ const HOLDERS: Partial<Record<Lesson, readonly [checkpoint: Id, file?: string]>>
   [LESSONS.deadlines]: ['6a.1'],
   [LESSONS.notDone]: ['6b'],
   [LESSONS.retries]: ['6b'],
+  [LESSONS.shutdown]: ['6c'],
   [LESSONS.atomicReplace]: ['7a.2'],
   [LESSONS.expireIds]: ['7a.5'],
   [LESSONS.installSnapshot]: ['7b.1'],
@@ -41,6 +43,9 @@ const HOLDERS: Partial<Record<Lesson, readonly [checkpoint: Id, file?: string]>>
   [LESSONS.leaderLeaves]: ['7d.7', 'member-rules.ts'],
 }
 
+/** Every command passes through these files, so they are among the callers of whatever throws. */
+const COMMON_CALLERS = ['connection.ts', 'pipeline.ts']
+
 /** Goes by the stack, then by the paragraph to which the failure links, and then by the failed check's checkpoint. */
 export function suspectOf(
   { place, stack, lesson }: Failure,
@@ -49,6 +54,7 @@ export function suspectOf(
 ): Suspect | undefined {
   if (place !== undefined) {
     for (const frame of stack ?? [place]) {
+      if (frame.file !== place.file && COMMON_CALLERS.includes(frame.file)) continue
       const task = tasks.findLast(({ file }) => file === frame.file)
       if (task !== undefined) return { task, place: frame }
     }

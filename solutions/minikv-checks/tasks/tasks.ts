@@ -7,9 +7,17 @@ import { REPLICATION_TASKS } from '#minikv-checks/tasks/replication'
 import { RESILIENCE_TASKS } from '#minikv-checks/tasks/resilience'
 import { SERVER_TASKS } from '#minikv-checks/tasks/server'
 import { SERVICE_TASKS } from '#minikv-checks/tasks/service'
+import { SOCKET_TASKS } from '#minikv-checks/tasks/sockets'
 import type { Clause, Task } from '#minikv-checks/tasks/task'
 
-const DECLARED = [...SERVER_TASKS, ...ELECTION_TASKS, ...REPLICATION_TASKS, ...RESILIENCE_TASKS, ...SERVICE_TASKS]
+const DECLARED = [
+  ...SERVER_TASKS,
+  ...SOCKET_TASKS,
+  ...ELECTION_TASKS,
+  ...REPLICATION_TASKS,
+  ...RESILIENCE_TASKS,
+  ...SERVICE_TASKS,
+]
 
 /** The names of the clauses of a checkpoint's tasks. */
 export type ClauseName<At extends Id> = Extract<

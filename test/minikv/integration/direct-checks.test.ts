@@ -14,7 +14,9 @@ import { coreChecker } from './core-programs.ts'
 
 const check = coreChecker()
 const other = otherCoreAt('7e')
-const given = [...programAfter(root, '7e')].filter(([name]) => /^(?:directory|format|reply|request)\.ts$/.test(name))
+const given = [...programAfter(root, '7e')].filter(([name]) =>
+  /^(?:directory|format|hang-up|reply|request)\.ts$/.test(name),
+)
 
 function ours(step: string, file: string): string {
   return programAfter(root, step).get(file) ?? expect.unreachable()

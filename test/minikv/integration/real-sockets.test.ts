@@ -30,14 +30,18 @@ async function realVerdict(answer: Answer): Promise<{ clause?: string; story?: s
   const host = { schedule: (delayMs: number, run: () => void) => setTimeout(run, delayMs) }
   const probe = new Probe(Object({ world: { recording: [] } }), Object({ host }), answer.checkpoint)
   let clause: string | undefined
-  const demandOf = (name: string): Demand => (holds, _, seen) => {
-    if (holds) return
-    clause = name
-    probe.note(seen ?? '')
-    throw new Error(`${probe.input}: ${probe.result}`)
-  }
+  const demandOf =
+    (name: string): Demand =>
+    (holds, _, seen) => {
+      if (holds) return
+      clause = name
+      probe.note(seen ?? '')
+      throw new Error(`${probe.input}: ${probe.result}`)
+    }
   try {
-    for (const task of tasksUpTo(answer.checkpoint).filter(({ file }) => file === answer.file).reverse()) {
+    for (const task of tasksUpTo(answer.checkpoint)
+      .filter(({ file }) => file === answer.file)
+      .reverse()) {
       const contract = CONTRACTS.find(({ checkpoint, file }) => checkpoint === task.checkpoint && file === task.file)
       const demands = Object.fromEntries(task.clauses.map(({ name }) => [name, demandOf(name)]))
       await (contract ?? expect.unreachable()).run(probe, module, demands)
@@ -52,7 +56,13 @@ async function realVerdict(answer: Answer): Promise<{ clause?: string; story?: s
 test.for(ANSWERS)('the simulator judges $checkpoint with $style', { timeout: 120_000 }, async (answer) => {
   const options = { step: answer.checkpoint, only: true, filter: `${answer.file} keeps the rules` }
   const { failure } = (await check(filesOf(answer), options)) ?? {}
-  if (process.env.SHOW) (await import('node:fs')).appendFileSync(process.env.SHOW, failure ? `## ${answer.style}\n${failure.violation?.input}\n  ${failure.violation?.actual}\n  ${failure.violation?.expected}\n` : '')
+  if (process.env.SHOW)
+    (await import('node:fs')).appendFileSync(
+      process.env.SHOW,
+      failure
+        ? `## ${answer.style}\n${failure.violation?.input}\n  ${failure.violation?.actual}\n  ${failure.violation?.expected}\n`
+        : '',
+    )
   expect(failure && (failure.violation?.clause ?? 'no clause'), failure?.text).toBe(answer.breaks)
 })
 

@@ -1,10 +1,12 @@
 /** A mistake for each clause of each task, to plant in the files of this folder. */
+import { SOCKET_MISTAKES } from './socket-mistakes.ts'
 
 /** Replaces the first occurrence. */
 export type Edit = readonly [find: string, replace: string]
 
 /** By checkpoint and file, and then by the clause's name. A clause that only permits something has `null`. */
 export const MISTAKES: Readonly<Record<string, Readonly<Record<string, Edit | null>>>> = {
+  ...SOCKET_MISTAKES,
   '1b.1 channel.ts': {
     sends: ['if (this.trySend(message)) admit();', 'if (this.trySend(message)) return;'],
     takesAll: ['splice(0, this.capacity)', 'splice(0, 1)'],
