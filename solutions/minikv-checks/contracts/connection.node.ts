@@ -39,10 +39,10 @@ function gate(): { readonly opened: Promise<void>; open(): void } {
 const IN_ORDER = contract('3a.1', (probe, module, { answers, oneAtATime, writesFirst, staysOpen }) =>
   serving(probe, module, { allowHalfOpen: false }, async (serve) => {
     const leave = async (served: ServedConnection) => {
-      staysOpen(served.call.state === 'pending', 'keep its promise pending while the client is connected')
       probe.note('the client closed the connection')
       served.client.end()
-      await served.expectResolved(staysOpen)
+      const isClosed = await until(probe, () => served.socket.closed)
+      staysOpen(isClosed && served.call.state !== 'rejected', 'read to the end of the input, without an error')
     }
 
     for (const pieces of [['PONG'], ['one', 'two', 'three'], [], ['caf\xe9']]) {
@@ -100,6 +100,14 @@ const IN_ORDER = contract('3a.1', (probe, module, { answers, oneAtATime, writesF
     staysOpen(isRead && !socket.destroyed, 'read that chunk, and leave the socket open', 'it had stopped reading')
     await leave(quitting)
 
+    probe.begin(NAME, "a client sends 'GET', reads the reply, and then closes the connection")
+    const brief = await serve(slowSet)
+    brief.client.write('GET')
+    await brief.expectBytes(answers, '(reply to GET)')
+    staysOpen(brief.call.state === 'pending', 'resolve only once the client has left', 'the client was still connected')
+    await leave(brief)
+    await brief.expectResolved(staysOpen)
+
     probe.begin(NAME, 'a client sends the numbers from 1 to 50,000 at once. respond yields each chunk back after 1 ms')
     const echo = await serve(async function* (chunk) {
       await probe.sleep(1)
@@ -127,11 +135,16 @@ const LEAVING = contract('3b.3', (probe, module, { answersHalfClosed, ends, surv
     }
     const halfClosedAndFull = async () => {
       const served = await serve(async function* (_, self) {
-        await probe.sleep(SETTLE_MS)
-        yield* self.flood(SMALL_PIECE_BYTES, () => self.client.isPaused() && self.unsentBytes < 3 * SMALL_PIECE_BYTES)
+        // Twice, because even a paused client reads a little, which makes room again.
+        for (let round = 0; round < 2; round++) {
+          await probe.sleep(SETTLE_MS)
+          yield* self.flood(SMALL_PIECE_BYTES, () => self.client.isPaused() && self.unsentBytes < 3 * SMALL_PIECE_BYTES)
+        }
       })
       served.client.pause().end('GET')
       await served.filled()
+      await until(probe, () => served.ended > 0, 2 * SETTLE_MS)
+      await probe.sleep(SETTLE_MS)
       return served
     }
 
@@ -248,7 +261,7 @@ const BACKPRESSURE = contract('4b', (probe, module, { waits, stopsReading, resum
       happen(waiting)
       await waiting.expectResolved(endsOnClose)
 
-      probe.begin(NAME, `while respond is working on a chunk, ${ending}. respond then yields a piece`)
+      probe.begin(NAME, `${ending} while respond is working on a chunk. respond then yields a piece`)
       const working = await serve(async function* (_, self) {
         happen(self)
         await probe.sleep(SETTLE_MS)
@@ -264,7 +277,7 @@ const BACKPRESSURE = contract('4b', (probe, module, { waits, stopsReading, resum
     full.client.resume()
     await finish(full)
 
-    probe.begin(NAME, 'while respond is working on a chunk, the client sends another 1 MiB')
+    probe.begin(NAME, 'the client sends another 1 MiB while respond is working on a chunk')
     const disk = gate()
     const busy = await serve(async function* (chunk) {
       await disk.opened

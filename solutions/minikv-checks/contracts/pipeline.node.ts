@@ -41,7 +41,8 @@ export const PIPELINE_CONTRACT: Contract = contractsOf<typeof Pipeline>('pipelin
       const expected = shared.map((item) => ('name' in item ? replyAt(next++) : item))
       probe.begin(
         'executePipeline',
-        () => `the items ${list(shared)}, of which ${commands.length > 0 ? list(commands) : 'none'} are commands`,
+        () =>
+          `the items ${list(shared)}${commands.length < shared.length ? ' (PONG and ERR are replies already)' : ''}`,
       )
       const requests: Command[][] = []
       const execute = async (request: Command[]) => {

@@ -103,7 +103,7 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
               `it connected again ${pauseMs} ms after socket ${calls - 1} had closed`,
             )
           }
-          if (socket.writable) socket.write('message')
+          if (socket.readyState === 'open') socket.write('message')
         }
         const wait = (isSending: boolean, condition: () => boolean, limitMs?: number) =>
           until(

@@ -1,5 +1,4 @@
 /** One call of the reader's `serveConnection`, with the client at the other end. */
-import { errorMonitor } from 'node:events'
 import type { Socket } from 'node:net'
 import type * as Connection from '#minikv/connection'
 import type { Demand } from '#minikv-checks/contracts/contract'
@@ -47,10 +46,14 @@ export class ServedConnection {
     this.client = client.on('data', (bytes) => {
       this.received += bytes
     })
-    this.socket = socket.on(errorMonitor, (error) => {
-      if (socket.listenerCount('error') === 1) this.unhandled = error
+    this.socket = socket.on('error', (error) => {
+      // This listener and the loopback's run first, so one that the reader added with `once` still counts.
+      if (socket.listenerCount('error') === 2) this.unhandled = error
     })
-    this.call = probe.watch(() => serveConnection(socket, (chunk) => this.#record(respond(chunk, this))), 'its promise')
+    this.call = probe.watch(
+      async () => void (await serveConnection(socket, (chunk) => this.#record(respond(chunk, this)))),
+      'the promise',
+    )
   }
 
   /** The bytes that were yielded, and that the operating system has not taken. */
@@ -91,7 +94,7 @@ export class ServedConnection {
 
   /** Waits for the promise, and notes if it stays pending. */
   async outcome(): Promise<Watched<void>> {
-    if (!(await until(this.#probe, () => this.call.state !== 'pending'))) this.#probe.note('its promise never settled')
+    if (!(await until(this.#probe, () => this.call.state !== 'pending'))) this.#probe.note('the promise never settled')
     return this.call
   }
 
