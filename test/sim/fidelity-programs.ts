@@ -52,6 +52,8 @@ export const SAME: Readonly<Record<string, string>> = {
     events(net.connect(await listen(server), host))`,
   'a half-closed connection': `const [a, b] = await pair({ allowHalfOpen: true })
     events(a); a.end('question'); await next(b.resume(), 'end'); b.end('answer')`,
+  'promises and the finish of a socket': `const [a, b] = await pair(); b.resume()
+    setTimeout(async () => { a.end(() => see('finish')); for (const _ of [1, 2, 3]) await 0; see('promises') })`,
   'a reset': `const [a, b] = await pair(); b.resetAndDestroy(); fields(await next(a, 'error'))`,
   'a peer that destroys its socket': `const [a, b] = await pair(); events(a); b.write('x'); b.destroy()`,
   'writing to a peer that has closed': `const [a, b] = await pair({ allowHalfOpen: true }); b.destroy(); await next(a.resume(), 'end')

@@ -72,7 +72,7 @@ export class SocketHandle {
       _write: (chunk: Uint8Array | string, encoding: BufferEncoding, done: Callback) =>
         this.#write([{ chunk, encoding }], done),
       _writev: (chunks: readonly Chunk[], done: Callback) => this.#write(chunks, done),
-      _final: (done: Callback) => this.#whenConnected(done, (connection) => done(void connection.end())),
+      _final: (done: Callback) => this.#end(done),
       resetAndDestroy: () => {
         this.#connection?.abort(new Error('connection reset'))
         return socket.destroy()
@@ -216,6 +216,14 @@ export class SocketHandle {
       this.#socket._unrefTimer()
       if (bytes.length === 0 || connection.write(bytes)) done()
       else this.#onDrain = done
+    })
+  }
+
+  /** Node's shutdown is asynchronous, so `'finish'` follows all pending promises. `stream.pipeline` relies on that. */
+  #end(done: Callback): void {
+    this.#whenConnected(done, (connection) => {
+      connection.end()
+      void Promise.resolve().then(() => this.#process.dispatch(done))
     })
   }
 

@@ -56,13 +56,6 @@ async function realVerdict(answer: Answer): Promise<{ clause?: string; story?: s
 test.for(ANSWERS)('the simulator judges $checkpoint with $style', { timeout: 120_000 }, async (answer) => {
   const options = { step: answer.checkpoint, only: true, filter: `${answer.file} keeps the rules` }
   const { failure } = (await check(filesOf(answer), options)) ?? {}
-  if (process.env.SHOW)
-    (await import('node:fs')).appendFileSync(
-      process.env.SHOW,
-      failure
-        ? `## ${answer.style}\n${failure.violation?.input}\n  ${failure.violation?.actual}\n  ${failure.violation?.expected}\n`
-        : '',
-    )
   expect(failure && (failure.violation?.clause ?? 'no clause'), failure?.text).toBe(answer.breaks)
 })
 
