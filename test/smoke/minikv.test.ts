@@ -1,8 +1,4 @@
-/**
- * The promises of our finished minikv, with one seed of each check. `test/minikv/` tests the rules that need rarer runs, and
- * `test/minikv/integration/checkpoints.ts` runs all seeds.
- */
-import { availableParallelism } from 'node:os'
+/** Our finished minikv, with one seed of one check for each step. `test/minikv/integration/checkpoints.ts` runs the rest. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkStep, Workers } from '#minikv-checks/check.node'
@@ -26,12 +22,13 @@ const SLOW = [
   'many other commands',
 ]
 
-test('minikv passes the checks of every step', { timeout: 300_000 }, async () => {
+test('minikv passes a check of every step', { timeout: 300_000 }, async () => {
   const names = new RegExp(`^(?!.*(?:${SLOW.join('|')}))`)
-  // Each worker spends seconds on warming up, and other test files keep the second of two cores busy.
-  const workers = new Workers(availableParallelism() <= 2 ? 1 : undefined)
+  const stepsLeft = new Set<string>(STEP_IDS)
+  const selects = ({ step }: { readonly step: string }) => stepsLeft.delete(step)
+  const workers = new Workers(1) // each worker spends seconds on warming up
   const folder = join(root, 'solutions/minikv')
-  const { checks } = await checkStep({ folder, step: LAST_STEP.id, seed: 1, names }, workers)
+  const { checks } = await checkStep({ folder, step: LAST_STEP.id, seed: 1, names, selects }, workers)
   expect(checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))).toEqual([])
   expect(new Set(checks.map(({ step }) => step))).toEqual(new Set(STEP_IDS))
 })

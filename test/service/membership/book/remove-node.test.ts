@@ -1,0 +1,100 @@
+/** `npm run kv remove-node c -- --as me`, where `me` has only a token. No node runs: a stubbed `fetch` responds. */
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeEach, expect, test, vi } from 'vitest'
+import { retireDirectory } from '#key-value-service/process/data-directory.node'
+import { lock } from '#key-value-service/process/data-directory-lock.node'
+import { VirtualClock } from '#message-passing/virtual-clock'
+import { prepareCluster } from '#operations/local-cluster/directories.node'
+import { addNode, removeNode } from '#operations/membership/change-members.node'
+import { authSettings } from '#production/auth/settings'
+import { temporaryFolder } from '../../../harness/temporary-folder.ts'
+import { freePort } from '../../cluster-command.ts'
+
+const STATUS = { id: 'a', pid: process.pid, leader: 'a', members: [{ id: 'a' }, { id: 'b' }, { id: 'c' }], retired: [] }
+
+let folder = ''
+let removed: string[] = []
+beforeEach(async () => {
+  folder = temporaryFolder('remove')
+  removed = []
+  writeFileSync(join(folder, 'token'), 'secret')
+  for (const name of ['data', 'other']) await (await prepareCluster(join(folder, name), 3, new VirtualClock())).close()
+  const unlock = await lock(join(folder, 'data/a'))
+  rmSync(join(folder, 'data/c'), { recursive: true })
+  vi.spyOn(console, 'log').mockImplementation(() => {})
+  vi.stubGlobal('fetch', async (url: string, { method }: RequestInit) => {
+    if (method === 'DELETE') removed.push(new URL(url).pathname)
+    return method === 'DELETE' ? new Response(null, { status: 204 }) : Response.json(STATUS)
+  })
+  return async () => {
+    vi.unstubAllGlobals()
+    vi.restoreAllMocks()
+    await unlock()
+    rmSync(folder, { recursive: true })
+  }
+})
+
+test('removing a node as an authenticated user retires its directory', async () => {
+  await removeNode(['c', '--as', folder, '--data', join(folder, 'data')])
+  expect(removed).toEqual(['/cluster/members/c'])
+  expect(readdirSync(join(folder, 'data/c'))).toEqual(['removed'])
+})
+
+test('removing a node from a cluster with other data directories leaves the local directories unchanged', async () => {
+  await removeNode(['c', '--as', folder, '--data', join(folder, 'other')])
+  expect(removed).toEqual(['/cluster/members/c'])
+  expect(readdirSync(join(folder, 'other/c'))).not.toContain('removed')
+})
+
+test('a second run retires the directory of a node whose removal was interrupted', async () => {
+  vi.stubGlobal('fetch', async (_: string, { method }: RequestInit) =>
+    method === 'DELETE'
+      ? Response.json({ title: 'The request was not applied', detail: 'c is no member: a, b are' }, { status: 503 })
+      : Response.json({ ...STATUS, members: STATUS.members.slice(0, 2), retired: ['c'] }),
+  )
+  expect(await removeNode(['c', '--data', join(folder, 'data')])).toBe(0)
+  expect(readdirSync(join(folder, 'data/c'))).toEqual(['removed'])
+})
+
+test.each([
+  ['times out', async () => Response.json({}, { status: 504 })],
+  ['crashes', () => Promise.reject(new TypeError('fetch failed'))],
+])('add-node reports an unknown outcome if the leader %s, and names a member of an earlier run', async (_, respond) => {
+  vi.stubGlobal('fetch', async (_: string, { method }: RequestInit) =>
+    method === 'PUT' ? respond() : Response.json({ ...STATUS, learners: [{ id: 'd' }] }),
+  )
+  const adding = addNode(['--data', join(folder, 'data'), '--port', `${await freePort(5)}`], () => {})
+  await expect(adding).rejects.toThrow('cannot tell whether e was added')
+  expect(console.log).toHaveBeenCalledWith(expect.stringMatching(/^d joined earlier.*remove-node d$/))
+})
+
+test('a rejected removal leaves the node’s directory usable', async () => {
+  vi.stubGlobal('fetch', async (_: string, { method }: RequestInit) =>
+    Response.json(STATUS, { status: method === 'DELETE' ? 400 : 200 }),
+  )
+  await expect(removeNode(['b', '--data', join(folder, 'data')])).rejects.toThrow('b was not removed')
+  expect(readdirSync(join(folder, 'data/b'))).not.toContain('removed')
+})
+
+test('remove-node changes nothing if the local cluster keeps its data in another directory', async () => {
+  await expect(removeNode(['c', '--data', join(folder, 'other')])).rejects.toThrow('pass its directory with --data')
+  expect(removed).toEqual([])
+})
+
+test('add-node never reuses a name, whether the cluster or only a directory remembers it', async () => {
+  await retireDirectory(join(folder, 'data/e'))
+  vi.stubGlobal('fetch', async (_: string, { method }: RequestInit) =>
+    Response.json({ ...STATUS, retired: ['d'] }, { status: method === 'PUT' ? 504 : 200 }),
+  )
+  const adding = addNode(['--data', join(folder, 'data'), '--port', `${await freePort(6)}`], () => {})
+  await expect(adding).rejects.toThrow('whether f was added')
+})
+
+test('add-node starts no node without authentication in a cluster that requires it', async () => {
+  vi.stubGlobal('fetch', async (_: string, { headers }: RequestInit) =>
+    Response.json(STATUS, { status: new Headers(headers).has('authorization') ? 200 : 401 }),
+  )
+  const adding = addNode(['--as', folder, '--data', join(folder, 'data')], () => {}, [authSettings])
+  await expect(adding).rejects.toThrow('without --operator the new node would not')
+})
