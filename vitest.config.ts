@@ -10,7 +10,7 @@
  * Each project repeats the shared settings. If projects extended this file, Vitest would load it, and scan the book,
  * once for each of them.
  */
-import type { ViteUserConfig } from 'vitest/config'
+import { defaultExclude, type Plugin, type UserWorkspaceConfig, type ViteUserConfig } from 'vitest/config'
 import { seedOf } from './chapters/commands/command-line.ts'
 import type {} from './chapters/commands/exercise-runner/check-meta.ts' // declares the values that a check can inject
 import { entryPoints, onReadersFiles, viteTransformOptions } from './chapters/commands/exercise-runner/settings.ts'
@@ -21,6 +21,8 @@ import { selectWork } from './chapters/commands/self-check/selection.ts'
 import { constantExports } from './test/harness/constant-exports.ts'
 import { SlowestFirst } from './test/harness/slowest-first.ts'
 import { V8_FLAGS } from './test/harness/v8-flags.ts'
+
+type Project = UserWorkspaceConfig & { test: { name: string; include: string[]; setupFiles: string[] } }
 
 const [, program = '', ...args] = process.argv
 const isCommandLine = /vitest(?:\.mjs)?$/.test(program)
@@ -37,12 +39,28 @@ if (selection === undefined && !hasReadersProjects) {
 }
 
 /**
- * Integration tests start thousands of programs, and each start copies the page tables of the test's process. Threads
- * share one large process, and all of them wait for the copy. So each worker of those tests is a process.
+ * Moves a project's integration tests to a second project, which `--project` selects along with the first. They start
+ * thousands of programs, and each start copies the page tables of the test's process. Threads share one large process,
+ * and all of them wait for the copy. So each worker of those tests is a process.
  */
-const workers = args.some((arg) => arg.includes('integration'))
-  ? { pool: 'forks', execArgv: [...V8_FLAGS], setupFiles: ['test/harness/plain-process.ts'] }
-  : { pool: 'threads', setupFiles: [] }
+function withIntegration({ test, plugins = [], ...vite }: Project): Project {
+  const name = `${test.name}-integration`
+  const include = test.include.map((pattern) => pattern.replace('**', '**/integration/**'))
+  const setupFiles = ['test/harness/plain-process.ts', ...test.setupFiles]
+  const inProcesses = { ...test, name, include, setupFiles, pool: 'forks', execArgv: [...V8_FLAGS] }
+  const addProject: Plugin = {
+    name,
+    async configureVitest({ vitest, injectTestProjects }) {
+      if (vitest.config.project.length > 0) vitest.config.project.push(name)
+      await injectTestProjects({ ...vite, plugins, test: inProcesses })
+    },
+  }
+  return {
+    ...vite,
+    plugins: [...plugins, addProject],
+    test: { ...test, pool: 'threads', exclude: [...defaultExclude, ...include] },
+  }
+}
 
 const forAuthors: ViteUserConfig = {
   ...viteTransformOptions,
@@ -56,36 +74,33 @@ const forAuthors: ViteUserConfig = {
     watch: false,
     provide: { seed: seedOfEnvironment() },
     projects: [
-      {
+      withIntegration({
         ...viteTransformOptions,
         resolve: { ...viteTransformOptions.resolve, alias: entryPoints(root) },
         plugins: [constantExports],
         test: {
-          ...workers,
           name: 'reference',
           include: ['test/[0-9][0-9]-*/**/*.test.ts', 'test/{service,client,sim,challenges,minikv,smoke}/**/*.test.ts'],
           isolate: false,
           testTimeout: 60_000, // for the slowest checks of exercises, which can't set their own
           hookTimeout: 60_000, // deleting a copy of the book is slow while other tests sync to the same disk
           setupFiles: [
-            ...workers.setupFiles,
             'chapters/commands/exercise-runner/random-cases.ts',
             'chapters/commands/exercise-runner/replays.ts',
           ],
         },
-      },
-      {
+      }),
+      withIntegration({
         ...viteTransformOptions,
         test: {
-          ...workers,
           name: 'book',
           include: ['test/tooling/**/*.test.ts', 'test/figures/**/*.test.ts'],
           isolate: false,
           testTimeout: 120_000, // some tests parse the whole project
           hookTimeout: 60_000, // and some copy it
-          setupFiles: [...workers.setupFiles, 'chapters/commands/exercise-runner/random-cases.ts'],
+          setupFiles: ['chapters/commands/exercise-runner/random-cases.ts'],
         },
-      },
+      }),
       {
         ...viteTransformOptions,
         test: {

@@ -1,7 +1,7 @@
 /**
  * Runs one tier of the tests, two jobs at a time, and changes no file.
  *
- * - `npm test` runs the exercises' checks on the reference code, and quick tests of the documented promises. It loads no
+ * - `npm test` runs the exercises' checks on the reference code, and quick tests of each part of the book. It loads no
  *   file of a reader.
  * - `npm test 3.1`, with the name of any of the reader's work, is `npm run check 3.1`.
  * - `npm run lint` runs Biome and the project's own lint rules.
@@ -10,8 +10,8 @@
  *
  * `--changed` runs only the tests that uncommitted changes affect, and `--changed main` those affected by the
  * differences from that commit. That is an author's question, so `npm test -- --changed` includes the book tier.
- * `--json FILE` also writes Vitest's report. `.ci/run` passes `--planned`, which runs only the tests in its plan, and
- * records those that pass.
+ * A tier leaves out the exhaustive tests, unless `--suite` is `exhaustive` or `all`. `--json FILE` also writes Vitest's
+ * report. `.ci/run` passes `--planned`, which runs the test files in its plan, and records those that pass.
  */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -24,6 +24,7 @@ import { readPlan } from './ci/plan.ts'
 import { testFiles, testsAffectedBy } from './harness/affected-tests.ts'
 import { type Change, changeSince, isOnlyProse } from './harness/change.ts'
 import type { Progress } from './harness/folder-reporter.ts'
+import { filesOfSuite, flagsOf, parseSuite, type Suite } from './harness/suites.ts'
 import { type Tier, tierOf } from './harness/tiers.ts'
 import { V8_FLAGS } from './harness/v8-flags.ts'
 
@@ -62,11 +63,12 @@ interface Outcome {
 
 interface Selection {
   readonly tiers: readonly Tier[]
+  readonly suite: Suite
   /** If set, only the tests that this change affects are run. */
   readonly changed: Change | undefined
   /** Where Vitest writes its report. */
   readonly json: string | undefined
-  /** If set, the only test files that may run. */
+  /** If set, the test files to run, whatever their tier. */
   readonly planned: readonly string[] | undefined
 }
 
@@ -78,16 +80,21 @@ const LINT_LANES: readonly (readonly Part[])[] = [
 const ADVICE_TO_READERS = 'To check yours: npx vitest run, or npm test 3.1'
 
 /** The lanes run in parallel, and each runs its parts in order. */
-function lanes({ tiers, changed, json, planned }: Selection): readonly (readonly Part[])[] {
+function lanes({ tiers, suite, changed, json, planned }: Selection): readonly (readonly Part[])[] {
   const reporters = ['--reporter', 'default', '--reporter', './test/harness/folder-reporter.ts']
   if (json !== undefined) reporters.push('--reporter', 'json', '--outputFile.json', json)
   if (planned !== undefined) reporters.push('--reporter', './test/ci/pass-reporter.ts')
-  const options = ['--project', 'reference', '--project', 'book']
+  const options = ['--project', 'reference', '--project', 'book', ...flagsOf(suite)]
   if (tiers.includes('integration')) options.push('--maxWorkers', `${availableParallelism() + 2}`) // these often wait
-  const candidates = planned ?? (changed === undefined ? testFiles(root) : testsAffectedBy(root, changed))
-  const files = candidates.filter((file) => tiers.includes(tierOf(file)))
+  const candidates = changed === undefined ? testFiles(root) : testsAffectedBy(root, changed)
+  const files = filesOfSuite(
+    root,
+    suite,
+    candidates.filter((file) => planned?.includes(file) ?? tiers.includes(tierOf(file))),
+  )
   const tests: readonly Part[] =
     files.length === 0 ? [] : [{ name: 'tests', command: ['vitest', 'run', ...files, ...options, ...reporters] }]
+  if (suite === 'exhaustive') return [tests]
   if (changed && isOnlyProse(changed)) return [tests.map((part) => ({ ...part, env: { LINT: 'prose' } }))]
   if (tiers.includes('integration'))
     return [
@@ -180,6 +187,7 @@ async function main(): Promise<number> {
       json: { type: 'string' },
       lint: { type: 'boolean' },
       planned: { type: 'boolean' },
+      suite: { type: 'string' },
     },
     positionals: [1, 'one commit'],
   })
@@ -197,6 +205,7 @@ async function main(): Promise<number> {
     ? LINT_LANES
     : lanes({
         tiers: tier === 'fast' && changed ? ['fast', 'book'] : [tier],
+        suite: parseSuite(values.suite ?? 'gate'),
         changed,
         json: values.json,
         planned: jobs?.flatMap(({ name, runs }) => (runs ? [name] : [])),

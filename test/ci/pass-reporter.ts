@@ -6,6 +6,7 @@ import { appendFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import type { Reporter, SerializedError, TestModule, Vitest } from 'vitest/node'
 import { isExpectedSkip } from '../harness/expected-skip.ts'
+import { isInSuite, type Suite } from '../harness/suites.ts'
 import { readPlan, recordFailure, recordPass } from './plan.ts'
 
 // biome-ignore lint/style/noDefaultExport: Vitest loads a reporter's default export
@@ -23,7 +24,7 @@ export default class PassReporter implements Reporter {
     this.#ended.push(name)
     appendFileSync(`${process.env.CI_PLAN}.times`, `${JSON.stringify([name, module.diagnostic().duration])}\n`)
     if (this.#vitest?.state.getUnhandledErrors().length !== 0) this.#forgetAll()
-    else if (hasPassed(module)) recordPass(this.#plan, name)
+    else if (hasPassed(module, this.#plan.suite)) recordPass(this.#plan, name)
     else recordFailure(this.#plan, name)
   }
 
@@ -38,8 +39,10 @@ export default class PassReporter implements Reporter {
 }
 
 /** In CI, an unexpected skip counts as a failure. */
-function hasPassed(module: TestModule): boolean {
-  const tests = [...module.children.allTests()].filter((test) => !isExpectedSkip(test.result().state, test.meta()))
+function hasPassed(module: TestModule, selected: Suite): boolean {
+  const tests = [...module.children.allTests()].filter(
+    (test) => isInSuite(selected, test.tags) && !isExpectedSkip(test.result().state, test.meta()),
+  )
   const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors())
   return module.state() === 'passed' && errors.length === 0 && tests.every((test) => test.result().state === 'passed')
 }

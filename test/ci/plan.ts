@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Suite } from '../harness/suites.ts'
 import { componentOf, isInput } from './components.ts'
 
 export interface Job {
@@ -19,6 +20,7 @@ export interface Job {
 
 export interface Plan {
   readonly root: string
+  readonly suite: Suite
   /** The folder with the records. */
   readonly records: string
   readonly jobs: readonly Job[]

@@ -1,7 +1,8 @@
 /** Counts the checks in a JSON report from Vitest, `npm run alternatives` or `npm run mutants`. */
 import { relative } from 'node:path'
-import type { JsonTestResult } from 'vitest/node'
+import type { JsonAssertionResult, JsonTestResult } from 'vitest/node'
 import { isExpectedSkip } from '../harness/expected-skip.ts'
+import { isInSuite, type Suite } from '../harness/suites.ts'
 
 interface TriedMistake {
   readonly trial: { readonly exercise: string; readonly name: string }
@@ -18,6 +19,8 @@ interface TestReport {
 export interface Tally {
   readonly passed: number
   readonly failed: number
+  /** The number of tests that belong to the other suite. */
+  readonly omitted: number
   /** One line for each failure, and for each failed first attempt. */
   readonly lines: readonly string[]
 }
@@ -31,13 +34,16 @@ interface Check {
 const FAILURE_LENGTH_MAX = 200
 
 /** A test file that could not be loaded counts as a failure, and so does an unexpected skip. */
-export function tallyOf(report: TestReport | readonly TriedMistake[]): Tally {
-  const checks = 'testResults' in report ? report.testResults.flatMap(checksOfFile) : report.map(checkOfMistake)
-  const firstAttempts = 'testResults' in report ? (report.repeated ?? []).flatMap(checksOfFile) : []
+export function tallyOf(report: TestReport | readonly TriedMistake[], suite: Suite = 'all'): Tally {
+  const checksOf = (files: readonly JsonTestResult[] = []) => files.flatMap((file) => checksOfFile(file, suite))
+  const tests = 'testResults' in report ? report.testResults.flatMap((file) => file.assertionResults) : []
+  const checks = 'testResults' in report ? checksOf(report.testResults) : report.map(checkOfMistake)
+  const firstAttempts = 'testResults' in report ? checksOf(report.repeated) : []
   const failures = describeFailures('failed', checks)
   return {
     passed: checks.length - failures.length,
     failed: failures.length,
+    omitted: tests.filter((test) => isOmitted(test, suite)).length,
     lines: [...failures, ...describeFailures('first attempt', firstAttempts)],
   }
 }
@@ -47,14 +53,18 @@ function checkOfMistake({ trial, state, problem }: TriedMistake): Check {
   return { name, failure: state === 'caught' ? undefined : (problem ?? state) }
 }
 
-function checksOfFile({ name, status, message, assertionResults }: JsonTestResult): readonly Check[] {
+function checksOfFile({ name, status, message, assertionResults }: JsonTestResult, suite: Suite): readonly Check[] {
   const file = relative('.', name)
   if (assertionResults.length === 0 && status === 'failed') return [{ name: file, failure: message || status }]
-  const counted = assertionResults.filter((test) => !isExpectedSkip(test.status, test.meta))
+  const counted = assertionResults.filter((test) => !isOmitted(test, suite) && !isExpectedSkip(test.status, test.meta))
   return counted.map((test) => ({
     name: `${file} > ${test.title}`,
     failure: test.status === 'passed' ? undefined : (test.failureMessages?.[0] ?? test.status),
   }))
+}
+
+function isOmitted({ status, tags }: JsonAssertionResult, suite: Suite): boolean {
+  return status === 'skipped' && !isInSuite(suite, tags)
 }
 
 function describeFailures(label: string, checks: readonly Check[]): readonly string[] {

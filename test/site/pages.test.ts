@@ -1,8 +1,10 @@
 /** Every page of the built site, in a real browser: narrow and wide, light and dark. */
-import { beforeAll, describe, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { WITHOUT_OPTIMIZER } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
+import { sampleOfPages } from './page-sample.ts'
 import { type Visit, visitAll } from './visits.ts'
 
 /** Gzipped. It leaves room to grow, and catches a page that loads the editor or all figures up front. */
@@ -11,10 +13,33 @@ const shiftMax = 0.001
 
 const book = inBrowser(builtSite, WITHOUT_OPTIMIZER)
 let visits: readonly Visit[]
+/** The anchors and the links in each page's HTML, by path. */
+const pages = new Map<string, { readonly ids: ReadonlySet<string>; readonly links: readonly string[] }>()
 
 beforeAll(async () => {
-  visits = await visitAll(book.browser, book.site)
-}, 1_800_000)
+  for (const path of book.site.pages) {
+    const url = book.site.address + path
+    const html = await (await fetch(url)).text()
+    const valuesOf = (pattern: RegExp) => Array.from(html.matchAll(pattern), ([, value = '']) => value)
+    const links = valuesOf(/<a\b[^<>]* href="([^"]*)"/g).map((href) => new URL(href, url).href)
+    pages.set(path, { ids: new Set(valuesOf(/ id="([^"]*)"/g)), links })
+  }
+}, 240_000)
+
+/** Returns the links within the site that lead nowhere, each with one page that has it. */
+async function deadLinks(from: readonly Pick<Visit, 'path' | 'links'>[]): Promise<readonly string[]> {
+  const dead: string[] = []
+  for (const [link, page] of new Map(from.flatMap(({ path, links }) => links.map((link) => [link, path] as const)))) {
+    const { origin, hash } = new URL(link)
+    if (origin !== new URL(book.site.address).origin) continue
+    const path = book.site.pathOf(link)?.replace(/index\.html$/, '') ?? 'outside of the book'
+    // The captions of minikv's listings link to text files.
+    if (path.endsWith('.txt') && (await fetch(link, { method: 'HEAD' })).ok) continue
+    const ids = pages.get(path)?.ids
+    if (ids === undefined || (hash !== '' && !ids.has(decodeURIComponent(hash.slice(1))))) dead.push(`${page}: ${link}`)
+  }
+  return dead
+}
 
 /** Returns the problems that `of` finds, by page and width. Pages without problems are omitted. */
 function problems(of: (visit: Visit) => readonly unknown[]): Readonly<Record<string, readonly unknown[]>> {
@@ -22,10 +47,18 @@ function problems(of: (visit: Visit) => readonly unknown[]): Readonly<Record<str
   return Object.fromEntries(all.filter(([, wrong]) => wrong.length > 0))
 }
 
-describe('every page, narrow and wide,', () => {
+gateRuns().describe.for(['in', 'outside'])('every page %s the sample, narrow and wide,', (side) => {
+  let paths: readonly string[]
+
+  beforeAll(async () => {
+    const sample = sampleOfPages(book.site.pages, ['/'])
+    paths = book.site.pages.filter((path) => sample.includes(path) === (side === 'in'))
+    visits = await visitAll(book.browser, book.site, paths)
+  }, 1_800_000)
+
   test('was visited', () => {
-    expect(book.site.pages).toContain('/')
-    expect(visits).toHaveLength(2 * book.site.pages.length)
+    expect(paths.length).toBeGreaterThan(20)
+    expect(visits).toHaveLength(2 * paths.length)
   })
 
   test('logs no errors or warnings', () => {
@@ -50,19 +83,7 @@ describe('every page, narrow and wide,', () => {
   })
 
   test('has no broken links or anchors', async () => {
-    const targets = new Map(visits.map(({ path, ids }) => [path, ids]))
-    for (const link of new Set(visits.flatMap(({ links }) => links))) {
-      const path = book.site.pathOf(link)
-      // The captions of minikv's listings link to text files.
-      if (path?.endsWith('.txt') && (await fetch(link, { method: 'HEAD' })).ok) targets.set(path, new Set())
-    }
-    const isDead = (link: string) => {
-      const { origin, hash } = new URL(link)
-      if (origin !== new URL(book.site.address).origin) return false
-      const ids = targets.get(book.site.pathOf(link)?.replace(/index\.html$/, '') ?? 'outside of the book')
-      return ids === undefined || (hash !== '' && !ids.has(decodeURIComponent(hash.slice(1))))
-    }
-    expect(problems(({ links }) => links.filter(isDead))).toEqual({})
+    expect(await deadLinks(visits)).toEqual([])
   })
 
   test('names an icon that the site serves', async () => {
@@ -85,17 +106,21 @@ describe('every page, narrow and wide,', () => {
   })
 })
 
+test('the HTML of all pages has no broken links or anchors', async () => {
+  expect(await deadLinks(Array.from(pages, ([path, { links }]) => ({ path, links })))).toEqual([])
+})
+
 test('links lead from the home page to every page for readers', () => {
   const reached = new Set(['/'])
   for (const path of reached) {
-    const links = visits.find((visit) => visit.path === path)?.links ?? []
+    const links = pages.get(path)?.links ?? []
     for (const link of links) reached.add(book.site.pathOf(link) ?? '/')
   }
   expect(book.site.pages.filter((path) => !reached.has(path) && path !== '/coverage.html')).toEqual([])
 })
 
-test('a page without figures downloads no figure code, and no search code until the search opens', () => {
-  const glossary = visits.filter(({ path }) => path === '/glossary.html')
+test('a page without figures downloads no figure code, and no search code until the search opens', async () => {
+  const glossary = await visitAll(book.browser, book.site, ['/glossary.html'])
   expect(glossary).toHaveLength(2)
   expect(glossary.flatMap(({ requests }) => requests).filter((url) => /Figure|worker|[Ss]earch/.test(url))).toEqual([])
 })

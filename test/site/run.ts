@@ -38,8 +38,11 @@ function testsOf(files: readonly JsonTestResult[], wanted: 'passed' | 'failed'):
 try {
   const first = run('first.json', ['--reporter', join(import.meta.dirname, 'failed-tests-reporter.ts'), ...flags])
   const repeated = process.exitCode === 1 ? [] : first.filter(({ status }) => status === 'failed')
+  const filters = flags.filter((flag) => flag.startsWith('--tagsFilter='))
   const second =
-    repeated.length === 0 ? [] : run('second.json', ['--maxWorkers', '1', ...repeated.map(({ name }) => name)])
+    repeated.length === 0
+      ? []
+      : run('second.json', ['--maxWorkers', '1', ...filters, ...repeated.map(({ name }) => name)])
   const passed = testsOf(second, 'passed')
   for (const test of testsOf(first, 'failed').filter((each) => !passed.includes(each))) {
     console.error(`failed, and did not pass in a repeat: ${test}`)

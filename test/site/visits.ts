@@ -1,5 +1,5 @@
 /**
- * Opens each page of the built site twice: narrow in light mode, and wide in dark mode, which then switches to light.
+ * Opens pages of the built site twice: narrow in light mode, and wide in dark mode, which then switches to light.
  * Each visit records everything that the tests in `pages.test.ts` check. It uses no locator and no `waitForFunction`,
  * for which Playwright would inject a large script into every page.
  */
@@ -41,17 +41,16 @@ export interface Visit {
   readonly overflow: number
   readonly shift: number
   readonly axe: readonly string[]
-  readonly ids: ReadonlySet<string>
   readonly links: readonly string[]
   /** The URL of the page's icon, which a browser without tabs doesn't request. */
   readonly icon: string
 }
 
-/** Visits all pages in several tabs, so that the CPUs stay busy while one page waits. */
-export async function visitAll(browser: Browser, site: BuiltSite): Promise<readonly Visit[]> {
+/** Visits the pages in several tabs, so that the CPUs stay busy while one page waits. */
+export async function visitAll(browser: Browser, site: BuiltSite, paths: readonly string[]): Promise<readonly Visit[]> {
   const visits: Visit[] = []
   for (const appearance of appearances) {
-    const left = [...site.pages]
+    const left = [...paths]
     const checked = new Set<string>()
     const work = async () => {
       const tab = await watchedPage(browser, { viewport: { width: appearance.width, height: 900 } })
@@ -80,7 +79,6 @@ async function visit(
   const shift = await layoutShift(page)
   const seen = await page.evaluate(() => ({
     overflow: Math.max(0, document.documentElement.scrollWidth - innerWidth),
-    ids: Array.from(document.querySelectorAll('[id]'), (element) => element.id),
     links: Array.from(document.querySelectorAll<HTMLAnchorElement>('a[href]'), (link) => link.href),
     icon: document.querySelector<HTMLLinkElement>('link[rel~=icon]')?.href ?? 'none',
   }))
@@ -89,7 +87,7 @@ async function visit(
     for (const fold of document.querySelectorAll('details')) fold.setAttribute('open', '')
   })
   const axe = await checkAccessibility(page, appearance, checked)
-  return { appearance, complaints: watched.complaints.splice(0), requests, axe, ...seen, shift, ids: new Set(seen.ids) }
+  return { appearance, complaints: watched.complaints.splice(0), requests, axe, ...seen, shift }
 }
 
 /**

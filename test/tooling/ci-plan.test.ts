@@ -107,7 +107,7 @@ describe('a plan', () => {
     pass()
     cpSync(book, `${book}-copy`, { recursive: true })
     expect(toRun({}, `${book}-copy`)).toEqual([])
-    expect(toRun({ release: true })).toEqual(all)
+    expect(toRun({ suite: 'all' })).toEqual(all)
     expect(toRun({ tools: 'redis-server 9' })).toEqual(all)
   })
 
@@ -147,7 +147,7 @@ describe('a plan', () => {
   test('forgets a pass if the job then fails with the same inputs', () => {
     const { plan, toRun, pass } = project()
     pass()
-    recordFailure(plan({ release: true }), sim)
+    recordFailure(plan({ suite: 'all' }), sim)
     expect(toRun()).toEqual([sim])
   })
 

@@ -1,8 +1,9 @@
 /** How CI counts the checks in a stage's report. */
 import { expect, test } from 'vitest'
 import { tallyOf } from '../ci/report.ts'
+import type { Suite } from '../harness/suites.ts'
 
-const tallyOfJson = (report: object) => tallyOf(JSON.parse(JSON.stringify(report)))
+const tallyOfJson = (report: object, suite?: Suite) => tallyOf(JSON.parse(JSON.stringify(report)), suite)
 const fileWith = (...assertionResults: readonly object[]) => ({ name: 'a.test.ts', status: 'failed', assertionResults })
 const passed = { title: 'sends', status: 'passed' }
 const failed = { title: 'closes', status: 'failed', failureMessages: ['still open\n  at a.ts:1'] }
@@ -13,6 +14,7 @@ test('a failed test, a skipped test and a file that did not load each count as a
   expect(tallyOfJson({ testResults })).toEqual({
     passed: 1,
     failed: 3,
+    omitted: 0,
     lines: [
       '  failed: a.test.ts > closes: still open',
       '  failed: a.test.ts > waits: skipped',
@@ -23,13 +25,19 @@ test('a failed test, a skipped test and a file that did not load each count as a
 
 test('a test that is skipped for the version of a program counts as neither passed nor failed', () => {
   const skipped = { title: 'warns', status: 'skipped', meta: { isSkipExpected: true } }
-  expect(tallyOfJson({ testResults: [fileWith(passed, skipped)] })).toEqual({ passed: 1, failed: 0, lines: [] })
+  expect(tallyOfJson({ testResults: [fileWith(passed, skipped)] })).toEqual({
+    passed: 1,
+    failed: 0,
+    omitted: 0,
+    lines: [],
+  })
 })
 
 test('a failed first attempt is listed, but not counted', () => {
   expect(tallyOfJson({ testResults: [fileWith(passed)], repeated: [fileWith(failed)] })).toEqual({
     passed: 1,
     failed: 0,
+    omitted: 0,
     lines: ['  first attempt: a.test.ts > closes: still open'],
   })
 })
@@ -38,4 +46,13 @@ test('a planted mistake passes only if the expected check has caught it', () => 
   const trial = { exercise: '1.1', name: 'drops a message' }
   const report = ['caught', 'caught by others', 'survived'].map((state) => ({ trial, state }))
   expect(tallyOfJson(report)).toMatchObject({ passed: 1, failed: 2 })
+})
+
+test.for([
+  ['gate', 2, 1],
+  ['exhaustive', 1, 2],
+  ['all', 3, 0],
+] as const)('in the suite "%s", only a test outside it may be skipped', ([suite, failed, omitted]) => {
+  const tests = [[], [], ['exhaustive']].map((tags) => ({ title: 'waits', status: 'skipped', tags }))
+  expect(tallyOfJson({ testResults: [fileWith(...tests)] }, suite)).toMatchObject({ passed: 0, failed, omitted })
 })

@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, beforeEach, expect, test } from 'vitest'
 import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { toResult } from '../../alternatives.ts'
@@ -36,6 +36,7 @@ case "$1 $2" in
 esac
 `
 
+const TAG = 'exhaustive'
 const projectOf = (name: string, include: string) => ({ test: { name, include: [include], pool: 'threads' } })
 const PROJECTS = [
   projectOf('reference', 'test/{service,sim,challenges}/**/*.test.ts'),
@@ -44,9 +45,9 @@ const PROJECTS = [
 ]
 
 /** A test that logs its name, and misbehaves as its page says. */
-const testOf = (name: string, page: string) => `import fs from 'node:fs'
+const testOf = (name: string, page: string, tags: readonly string[] = []) => `import fs from 'node:fs'
 import { expect, test } from 'vitest'
-test('a', async ({ skip }) => {
+test('a', { tags: ${JSON.stringify(tags)} }, async ({ skip }) => {
   fs.appendFileSync('${log}', '${name}\\n')
   const text = fs.readFileSync('${page}', 'utf8')
   if (text === 'skip') skip()
@@ -57,22 +58,27 @@ test('a', async ({ skip }) => {
 const SLOW_HOOK = `import { beforeAll } from 'vitest'
 beforeAll(() => new Promise((done) => setTimeout(done, 1000)))`
 
+/** Imports a helper that declares an exhaustive test. */
+const rowFrom = (path: string) => `import * as row from '${path}/row.ts'\nvoid row`
+
 const FILES = {
   'package.json': '{ "type": "module", "imports": {} }',
-  '.gitignore': 'node_modules',
+  '.gitignore': 'node_modules\n.data',
   '.ci/from-debian': '',
   'bin/npm': NPM,
   'node_modules/typescript/bin/tsc': '',
   'node_modules/vue-tsc/bin/vue-tsc.js': '',
-  'vitest.config.mjs': `export default ${JSON.stringify({ test: { projects: PROJECTS } })}`,
+  'vitest.config.mjs': `export default ${JSON.stringify({ test: { projects: PROJECTS, tags: [{ name: TAG }] } })}`,
   'docs/handbook/a.md': 'bug',
   'docs/sim.md': '',
   'docs/challenges/a.md': 'skip',
   'docs/05-raft/minikv.md': 'leak',
   'test/service/integration/a.test.ts': testOf('service', 'docs/handbook/a.md'),
-  'test/sim/integration/a.test.ts': testOf('sim', 'docs/sim.md'),
+  'test/sim/integration/a.test.ts': `${testOf('sim', 'docs/sim.md')}\n${rowFrom('..')}`,
+  'test/sim/row.ts': testOf('row', 'docs/sim.md', [TAG]),
+  'test/service/whole.test.ts': `// @module-tag ${TAG}\n${testOf('whole', 'docs/handbook/a.md')}`,
   'test/challenges/integration/a.test.ts': testOf('challenges', 'docs/challenges/a.md'),
-  'test/site/pages.test.ts': `${testOf('pages', 'docs/05-raft/minikv.md')}\n${SLOW_HOOK}`,
+  'test/site/pages.test.ts': `${testOf('pages', 'docs/05-raft/minikv.md')}\n${SLOW_HOOK}\n${rowFrom('../sim')}`,
   'test/site/build.ts': '',
   'test/released/own-tests.ts': `import fs from 'node:fs'\nfs.writeFileSync(process.env.REPORT, '{"testResults":[]}')
     if (fs.readFileSync('docs/handbook/a.md', 'utf8') === 'bug') throw new Error('a promise is broken')`,
@@ -107,8 +113,9 @@ function run(...flags: readonly string[]) {
   return { status, output: stdout + stderr, stdout, ran: readFileSync(log, 'utf8').split('\n').sort().join(' ').trim() }
 }
 
-test('a run repeats only the slow jobs that have failed or whose inputs have changed', (context) => {
+beforeEach((context) => {
   notOnWindows(context, 'has no bash')
+  rmSync(folder, { recursive: true })
   write(FILES)
   for (const path of COPIED) cpSync(join(root, path), join(book, path), { recursive: true })
   for (const name of ['tsx', 'vite', 'vitest', 'picocolors'])
@@ -116,7 +123,30 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
   writeFileSync(join(folder, 'npm-version'), '10.0.0')
   execFileSync('git', ['init', '--quiet', book])
   commit()
+})
 
+test('an exhaustive run has only the tests that the gate leaves out, in the given paths', () => {
+  const all = run('--exhaustive')
+  expect(all, all.output).toMatchObject({ status: 1, ran: 'row row whole' })
+  expect(all.stdout).not.toMatch(/== (?:npm|book)|types/)
+  expect(all.stdout).toMatch(/\n4 passed, 2 failed\n$/)
+
+  const some = run('--exhaustive', './test/sim/', 'test/sim/integration/a.test.ts')
+  expect(some, some.output).toMatchObject({ status: 0, ran: 'row' })
+  const [, reports = ''] = /The reports are in (.*)/.exec(some.stdout) ?? []
+  expect(JSON.parse(readFileSync(join(book, reports, 'integration.json'), 'utf8')).numPassedTests).toBe(1)
+
+  for (const [path, problem] of [
+    ['test/si', 'does not exist'],
+    ['test/challenges', 'has no exhaustive tests'],
+  ] as const)
+    expect(run('--exhaustive', path)).toMatchObject({
+      status: 1,
+      output: expect.stringContaining(`"${path}" ${problem}`),
+    })
+}, 600_000)
+
+test('a run repeats only the slow jobs that have failed or whose inputs have changed', () => {
   const passed = { name: 'sends', state: 'passed' } as const
   writeReports('survived', [
     { state: 'failed', checks: [passed, { name: 'closes', state: 'failed', failure: 'still open\n  at a.ts:1' }] },
@@ -134,6 +164,7 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
 `)
   expect(first.stdout).toMatch(/== released tests\n.*Error: a promise is broken/s)
   expect(first.stdout, 'a failure is printed before the next stage').toContain('survived\n\n== alternatives')
+  expect(first.stdout).toContain('Left out: 2 exhaustive tests, and 1 files')
   expect(first.stdout).toMatch(/\n8 passed, 8 failed\n$/)
 
   const plan = run('--plan')

@@ -10,7 +10,10 @@ const testOf = (sum: number) =>
 
 const clone = new TemporaryClone({ without: ['docs'] })
 afterAll(() => clone[Symbol.dispose]())
-clone.write('vitest.config.ts', `export default ${JSON.stringify({ test: { projects } })}`)
+clone.write(
+  'vitest.config.ts',
+  `export default ${JSON.stringify({ test: { projects, tags: [{ name: 'exhaustive' }] } })}`,
+)
 clone.write(passing, `${testOf(2)}\ntest('stores', ({ skip }) => skip('etcd is missing'))`)
 clone.write(failing, testOf(3))
 clone.write('chapters/empty.ts', '')
