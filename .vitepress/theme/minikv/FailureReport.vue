@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Why a check failed. The broken rule and the result come first, because a pinned panel shows only its first lines. */
 import { withBase } from 'vitepress'
-import { computed } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { type CheckReport, type Failure, rerunFlags } from '#minikv-checks/report'
 import { pageUrl } from '../book.ts'
 import Harm from '../playground/Harm.vue'
@@ -20,6 +20,7 @@ const { check, failure } = defineProps<{
 }>()
 const emit = defineEmits<(event: 'watch', replayFile: string) => void>()
 
+const root = useTemplateRef<HTMLElement>('root')
 const linkTo = useReplayLink()
 const replay = computed(() => /([^\\/]+)\.jsonl$/.exec(failure.replayFile ?? '')?.[1])
 const rerun = computed(() => `npm run minikv check ${check.checkpoint ?? check.step} -- ${rerunFlags(failure)}`)
@@ -40,13 +41,21 @@ const blocks = computed(() => {
   const { text, finding = '', violation } = failure
   return [...blocksOf(violation ? '' : finding), ...blocksOf(text.replace(finding, ''))]
 })
+
+function scrollToPart(selector: string): void {
+  root.value?.querySelector(selector)?.scrollIntoView({ block: 'nearest' })
+}
 </script>
 
 <template>
-  <div class="checks-failed minikv-failure">
+  <div ref="root" class="checks-failed minikv-failure">
     <dl v-if="failure.violation" class="minikv-report minikv-violation">
       <dt>Code</dt>
-      <dd><PlaceLinks :text="subject" /></dd>
+      <dd class="minikv-subject">
+        <span><PlaceLinks :text="subject" /></span>
+        <button v-if="failure.harm" type="button" class="checks-link" @click="scrollToPart('.minikv-harm')">What a client saw</button>
+        <button v-if="check.output" type="button" class="checks-link" @click="scrollToPart('.minikv-output')">Your output</button>
+      </dd>
       <dt>Rule</dt>
       <dd class="minikv-rule"><component :is="index % 2 === 1 ? 'code' : 'span'" v-for="(piece, index) in failure.violation.rule.split('`')" :key="index">{{ piece }}</component></dd>
       <template v-for="[name, text] in facts" :key="name">
