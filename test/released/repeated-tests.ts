@@ -41,9 +41,7 @@ function testsIn(statements: readonly ts.Statement[], outer: readonly ts.Stateme
       expression,
       arguments: [name, ...rest],
     } = statement.expression as ts.CallExpression // it isn't set-up
-    const callee = expression
-      .getText()
-      .replace(/^gateRuns\(.*?\)\s*\.(describe\.)?(?=each|for)/s, (_, suite = 'test.') => suite)
+    const callee = withoutGateRuns(expression.getText())
     const heading = `${headings}${callee} ${name?.getText()} `
     // Tags and timeouts don't change what a test demands.
     const callback = rest.find(ts.isArrowFunction) ?? rest.findLast(ts.isCallExpression)
@@ -67,11 +65,15 @@ function withSetUp(text: string, setUp: readonly ts.Statement[]): string {
  * that couldn't run annotated itself instead of skipping.
  */
 function normalised(text: string): string {
-  return text
+  return withoutGateRuns(text)
     .replaceAll(/(?:\.\.\/)+/g, '')
     .replaceAll(/void \(await context\.annotate(\(.*\))\)/g, 'context.skip$1')
     .replaceAll(/,?\s+(?=[)\]}])|(?<=[([{])\s+|\n\s*(?=\.)/g, '')
     .replaceAll(/\n\s*/g, ' ')
+}
+
+function withoutGateRuns(text: string): string {
+  return text.replaceAll(/gateRuns\(.*?\)\s*\.(describe\.)?(?=each|for)/gs, (_, suite = 'test.') => suite)
 }
 
 function namesOf(statement: ts.Statement): readonly string[] | undefined {

@@ -40,10 +40,10 @@ function testScripts(loader: string): void {
   })
 }
 
-describe('with psql, init', { tags: 'exhaustive', timeout: 180_000 }, () => {
+describe('with psql, init', { timeout: 180_000 }, () => {
   testScripts('psql')
 
-  test("gives a host nothing from another host's databases, whatever their names", async () => {
+  test("gives a host nothing from another host's databases, whatever their names", { tags: 'exhaustive' }, async () => {
     const seen: string[] = []
     await simulate(CALM, (sim) => {
       sim.postgres('a', {
@@ -58,8 +58,11 @@ describe('with psql, init', { tags: 'exhaustive', timeout: 180_000 }, () => {
     expect(seen.slice(-2)).toEqual(['5MB', '4MB'])
   })
 
-  test.each(['script', 'function'])('of two hosts can create the same roles in a DO block of a %s', async (kind) => {
-    const sqlOf = (host: string) => `do $$ begin
+  test.each(['script', 'function'])(
+    'of two hosts can create the same roles in a DO block of a %s',
+    { tags: 'exhaustive' },
+    async (kind) => {
+      const sqlOf = (host: string) => `do $$ begin
         create role only_${host}; create role readers;
         execute format('create role %I login in role readers', 'The clerk');
       end $$;
@@ -68,24 +71,25 @@ describe('with psql, init', { tags: 'exhaustive', timeout: 180_000 }, () => {
       create table notes (host text, secret text); insert into notes values ('${host}'), ('hidden');
       grant select (host) on notes to readers; alter table notes enable row level security;
       create policy visible on notes to readers using (host <> 'hidden');`
-    const initOf = (sql: string) => (kind === 'script' ? sql : async (url: string) => (await connect(url)).query(sql))
-    const seen = new Map<string, readonly string[]>()
-    await simulate(CALM, (sim) => {
-      for (const host of 'abc') sim.postgres(host, { init: initOf(sqlOf(host)) })
-      sim.client('ada', async () => {
-        for (const host of 'abc') {
-          const db = await connect(`postgres://The%20clerk@${host}/db`)
-          seen.set(host, [
-            await db.ask('select host from notes'),
-            await db.ask("select tableowner, current_setting('work_mem') from pg_tables where tablename = 'owned'"),
-            await db.ask('select count(*) from pg_roles where oid >= 16384'),
-            await db.ask("select has_column_privilege('notes', 'secret', 'select')"),
-          ])
-        }
+      const initOf = (sql: string) => (kind === 'script' ? sql : async (url: string) => (await connect(url)).query(sql))
+      const seen = new Map<string, readonly string[]>()
+      await simulate(CALM, (sim) => {
+        for (const host of 'abc') sim.postgres(host, { init: initOf(sqlOf(host)) })
+        sim.client('ada', async () => {
+          for (const host of 'abc') {
+            const db = await connect(`postgres://The%20clerk@${host}/db`)
+            seen.set(host, [
+              await db.ask('select host from notes'),
+              await db.ask("select tableowner, current_setting('work_mem') from pg_tables where tablename = 'owned'"),
+              await db.ask('select count(*) from pg_roles where oid >= 16384'),
+              await db.ask("select has_column_privilege('notes', 'secret', 'select')"),
+            ])
+          }
+        })
       })
-    })
-    expect([...seen.values()]).toEqual([...'abc'].map((host) => [host, 'The clerk,5MB', '5', 'f']))
-  })
+      expect([...seen.values()]).toEqual([...'abc'].map((host) => [host, 'The clerk,5MB', '5', 'f']))
+    },
+  )
 
   test('keeps a text that looks like a command', async () => {
     const text = '\n\\c shop clerk /nowhere\n'
@@ -94,7 +98,7 @@ describe('with psql, init', { tags: 'exhaustive', timeout: 180_000 }, () => {
   })
 })
 
-describe('without psql, init', { tags: 'exhaustive', timeout: 180_000 }, () => {
+describe('without psql, init', { timeout: 180_000 }, () => {
   beforeAll(() => {
     const { existsSync } = fs
     const spy = vi
