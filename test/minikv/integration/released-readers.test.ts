@@ -1,0 +1,182 @@
+/** A reader who wrote the core with a release keeps a working program, before and after today's `next`. */
+import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, type TestContext, test } from 'vitest'
+import type { CheckOptions } from '#minikv-checks/report'
+import { isBefore } from '#minikv-checks/step-order'
+import { checkNameOf, TASKS } from '#minikv-checks/tasks/tasks'
+import { next } from '../../../chapters/commands/minikv/core/next.ts'
+import {
+  checkOptionsOf,
+  newTasksBehind,
+  readPosition,
+  tasksIn,
+} from '../../../chapters/commands/minikv/core/position.ts'
+import { findStep, isOptional } from '../../../chapters/commands/minikv/find-step.ts'
+import { type Files, MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
+import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { SOURCE } from '../../../chapters/commands/minikv/source.ts'
+import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
+import { root as book } from '../../../chapters/commands/root.ts'
+import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { CORE_RELEASES, releasedReaders } from '../../released/minikv-readers.ts'
+import { edit, readFolder } from '../core-reader.ts'
+import { checkStepInWarmWorker } from '../warm-worker.ts'
+import { ANNOUNCED_TYPE_ERRORS, filesWithTypeErrors } from './type-errors.ts'
+
+const IDS = CHECKPOINTS.filter((checkpoint) => !isOptional(checkpoint)).map(({ id }) => id)
+const LAST = '7d.7'
+const DIRECT_CHECKS = TASKS.map(checkNameOf)
+
+const checkStep = checkStepInWarmWorker()
+const positionOf = (root: string) => readPosition(root) ?? expect.fail('the folder has no position')
+const refresh = (root: string) => next(root, { target: positionOf(root).checkpoint })
+
+function scratch(): string {
+  const folder = temporaryFolder('released-reader')
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  return folder
+}
+
+/** Returns today's book with a release's folder and progress. */
+function updated(readers: string, state: 'started' | 'begun' | 'solved', id: string): string {
+  const root = scratch()
+  cpSync(join(book, SOURCE), join(root, SOURCE), { recursive: true })
+  cpSync(join(readers, state, id), root, { recursive: true })
+  return root
+}
+
+function readersOf(commit: string, context: TestContext): string {
+  return releasedReaders(commit) ?? context.skip(`the git history lacks release ${commit}`)
+}
+
+async function failuresOf(root: string, options: Partial<CheckOptions>): Promise<readonly string[]> {
+  const position = positionOf(root)
+  const usual = { folder: join(root, MINE), step: position.checkpoint.id, seed: 1, skipsShrinking: true }
+  const { checks } = await checkStep({ ...usual, ...checkOptionsOf(position), ...options })
+  return checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))
+}
+
+/** Returns the exports and the public members in these files, such as `directory.ts syncDirectory`. */
+function declarationsOf(files: Files): readonly string[] {
+  const declaration = /^export (?:async )?\w+\*? (\w+)|^ {2}(?:readonly |async |get )?(\w+)(?=\??:|\(.*\): )/gm
+  return [...files].flatMap(([file, text]) =>
+    [...text.matchAll(declaration)].map(([, exported, member]) => `${file} ${exported ?? member}`),
+  )
+}
+
+describe.each(CORE_RELEASES)('a reader of release %s', { timeout: 900_000 }, (commit) => {
+  test('keeps their files at every position, gets new tasks solved, and has no new type error', async (context) => {
+    const [readers, programs] = [readersOf(commit, context), scratch()]
+    for (const state of ['begun', 'solved'] as const) {
+      for (const id of IDS) {
+        const root = updated(readers, state, id)
+        const [position, before] = [positionOf(root), readFolder(root)]
+        await refresh(root)
+        const after = readSources(join(root, MINE))
+        const bytes = readFolder(root)
+        for (const { file } of tasksIn(position)) expect(bytes[file], `${id} ${file}`).toBe(before[file])
+        for (const { file } of newTasksBehind(position))
+          expect(after.get(file), `${id} ${file}`).toBe(programAfter(book, id).get(file))
+        const hasTask = tasksIn(position).some(({ checkpoint }) => checkpoint === id)
+        if (state === 'solved' || hasTask) writeFiles(join(programs, state === 'begun' ? id : `${id}-solved`), after)
+      }
+    }
+    expect(filesWithTypeErrors(programs)).toEqual(ANNOUNCED_TYPE_ERRORS)
+  })
+
+  test('can still use every given name that the contracts offered, and every member of a view', (context) => {
+    const readers = readersOf(commit, context)
+    const offered = IDS.flatMap((id) => {
+      const { 'CONTRACTS.md': contracts = '', ...files } = readFolder(join(readers, 'solved', id))
+      const words = new Set(
+        contracts
+          .match(/`[^`]+`/g)
+          ?.join()
+          .match(/\w+/g),
+      )
+      const reachable = [contracts, ...TASKS.map(({ file }) => files[file])].join()
+      const imported = new Map(Object.entries(files).filter(([file]) => reachable.includes(`./${file}`)))
+      const today = declarationsOf(programAfter(book, id))
+      return declarationsOf(imported)
+        .filter((name) => name.startsWith('raft-views.ts') || words.has(name.replace(/.* /, '')))
+        .map((name) => ({ id, name, isKept: today.includes(name) }))
+    })
+    expect(offered.map(({ name }) => name)).toContain('directory.ts syncDirectory')
+    expect(offered.filter(({ isKept }) => !isKept)).toEqual([])
+  })
+
+  test('can run next on the untouched result of start, at every checkpoint', async (context) => {
+    const readers = readersOf(commit, context)
+    for (const id of IDS) {
+      const root = updated(readers, 'started', id)
+      expect(await next(root)).toMatchObject({ checkpoint: { id }, hasMoved: true })
+      const files = readSources(join(root, MINE))
+      expect([...files.keys()].sort(), id).toEqual([...programAfter(book, id).keys()].sort())
+      const stubs = [...files.values()].join().match(/(?<=TODO )\S+(?=:)/g) ?? []
+      expect(
+        stubs.filter((stub) => isBefore(stub, id)),
+        id,
+      ).toEqual([])
+    }
+  })
+
+  test.for(['our', 'other'])(
+    'passes all direct checks with %s answers, before and after next',
+    async (answers, context) => {
+      const readers = readersOf(commit, context)
+      const root = updated(readers, 'solved', LAST)
+      const other = join(readers, 'other-core')
+      for (const name of answers === 'other' ? readdirSync(other).filter((each) => each.endsWith('.ts.txt')) : [])
+        edit(root, name.replace(/\.txt$/, ''), () => readFileSync(join(other, name), 'latin1'))
+      expect(await failuresOf(root, { selects: ({ name }) => DIRECT_CHECKS.includes(name) })).toEqual([])
+      await refresh(root)
+      const selects: CheckOptions['selects'] = ({ name, step, checkpoint }) =>
+        DIRECT_CHECKS.includes(name) || ['2b', '3b.3', '6c', '7a.2'].includes(checkpoint ?? step)
+      expect(await failuresOf(root, { selects })).toEqual([])
+      expect(filesWithTypeErrors(join(root, 'chapters'))).toEqual([])
+    },
+  )
+
+  async function passesOwnChecks(id: string, context: TestContext): Promise<void> {
+    const root = updated(readersOf(commit, context), 'solved', id)
+    expect(await failuresOf(root, { only: true })).toEqual([])
+    await refresh(root)
+    expect(await failuresOf(root, { only: true })).toEqual([])
+  }
+  const hasNewTask = (id: string) => TASKS.some(({ checkpoint, since }) => checkpoint === id && since !== undefined)
+  const name = 'passes %s before and after next'
+  test.for(IDS.filter(hasNewTask))(name, passesOwnChecks)
+  test.for(IDS.filter((id) => !hasNewTask(id)))(name, { tags: ['exhaustive'] }, passesOwnChecks)
+})
+
+describe('a reader of 0.8.0', { timeout: 300_000 }, () => {
+  test('is told once about the new tasks, and moves on', async (context) => {
+    const root = updated(readersOf('8acd3f70', context), 'solved', '3b.3')
+    const notices: string[] = []
+    const onNotice = (notice: string) => void notices.push(notice)
+    expect(await next(root, { onNotice })).toMatchObject({ checkpoint: { id: '3b.4' } })
+    await next(root, { target: findStep('3b.4'), onNotice })
+    expect(notices).toEqual([expect.stringContaining('3a.1 (connection.ts), 3b.3 (connection.ts)')])
+    expect(readFolder(root)['pipeline.ts']).toContain('TODO 3b.4')
+  })
+
+  test('is asked to rename a file that has the name of a new task, and passes meanwhile', async (context) => {
+    const root = updated(readersOf('8acd3f70', context), 'solved', '3a.3')
+    edit(root, 'connection.ts', () => 'export const mine = 1\n')
+    edit(root, 'frames.ts', (text) => `import './connection.ts'\n${text}`)
+    const before = readFolder(root)
+    await expect(next(root)).rejects.toThrow(/connection\.ts.*Rename yours/)
+    expect(readFolder(root)).toEqual(before)
+    expect(await failuresOf(root, { selects: ({ step }) => step === '3a' })).toEqual([])
+  })
+
+  test('who repairs a damaged position with the offered text gets no new work', async (context) => {
+    const root = updated(readersOf('8acd3f70', context), 'solved', '5b.2')
+    edit(root, '.checkpoint.json', () => '{')
+    const message = await next(root).then(String, ({ message }) => message)
+    edit(root, '.checkpoint.json', () => /\{ "version".*\}/.exec(message)?.[0] ?? '')
+    await refresh(root)
+    expect(readSources(join(root, MINE))).toEqual(programAfter(book, '5b.2'))
+  })
+})
