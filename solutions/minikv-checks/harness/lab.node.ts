@@ -2,6 +2,7 @@
 import { History } from '#key-value-service/checker/history'
 import type { Call } from '#minikv-checks/harness/call'
 import { Client, type ClientOptions } from '#minikv-checks/harness/client.node'
+import { debugOutput } from '#minikv-checks/harness/debug-output.node'
 import { firstViolation } from '#minikv-checks/harness/first-violation'
 import { programLoader } from '#minikv-checks/harness/load.node'
 import { isDataCommand, isRequired, matches } from '#minikv-checks/harness/model'
@@ -37,6 +38,7 @@ export class Lab {
   readonly parts: object[] = []
   readonly keysOfNotes = new Map<Entry, string>()
   readonly #programs: ReadonlyMap<string, Program>
+  readonly #output: OutputRecorder
   /** For each result in the history, the length of the recording with its note. */
   readonly #resultPositions: number[] = []
   readonly #observers = new Set<() => void>()
@@ -50,6 +52,7 @@ export class Lab {
     const output = new OutputRecorder(world, manifest)
     this.#programs = new Map(hosts.map((name) => [name, new Program(this, name, manifest.entry, output)]))
     world.startProgram = (host, start) => this.program(host.name).onBoot(host, start)
+    this.#output = output
     sim.always('the observers run', () => {
       for (const observe of this.#observers) observe()
     })
@@ -60,6 +63,14 @@ export class Lab {
     const program = name === undefined ? this.#programs.values().next().value : this.#programs.get(name)
     if (program === undefined) throw new RangeError(`the check has no host named ${name}`)
     return program
+  }
+
+  /** Counts what is printed on the check's host as the program's output, because a check may call its exports there. */
+  adoptOutput(): void {
+    const client = this.world.process(CLIENT_HOST)
+    if (client === undefined || !this.#output.hasGivenPrompt) return
+    debugOutput.attach(client)
+    client.onOutput = (_, chunk) => this.#output.debug(this.program().name, chunk)
   }
 
   /** Opens a connection. Commands may be sent at once. If the host refuses it, they get no reply, and have no effect. */

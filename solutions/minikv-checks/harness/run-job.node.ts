@@ -154,6 +154,7 @@ export async function run(
       if (session.signal?.aborted) lab.record(new Broken('the run is not cancelled', ''))
     })
     sim.client(CLIENT_HOST, async () => {
+      lab.adoptOutput()
       await check.run(lab, plan)
       for (const host of hosts) lab.program(host).mayExit = true
     })

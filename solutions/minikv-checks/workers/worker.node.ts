@@ -10,7 +10,7 @@ import { demonstrationNamed, runDemonstration } from '#minikv-checks/demonstrati
 import { describeFailure } from '#minikv-checks/diagnosis/describe-failure.node'
 import { debugOutput } from '#minikv-checks/harness/debug-output.node'
 import type { DirectJob, Job } from '#minikv-checks/harness/job'
-import { runJob, type Session } from '#minikv-checks/harness/run-job.node'
+import { runJob, type Session, withoutPaths } from '#minikv-checks/harness/run-job.node'
 import { play } from '#minikv-checks/playground/play.node'
 import type { PlayJob } from '#minikv-checks/playground/play-job'
 import { CHECKS } from '#minikv-checks/registry.node'
@@ -63,7 +63,12 @@ async function perform(session: Session, job: Job | DirectJob | PlayJob): Promis
     return { text: 'The check was cancelled.' }
   })
   const output = debugOutput.text(failure !== undefined)
-  return { kind: 'done', failure, output, heapBytes: getHeapStatistics().used_heap_size }
+  return {
+    kind: 'done',
+    failure,
+    output: output && withoutPaths(output, job),
+    heapBytes: getHeapStatistics().used_heap_size,
+  }
 }
 
 async function runListed(session: Session, job: Job): Promise<Failure | undefined> {

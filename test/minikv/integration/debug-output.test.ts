@@ -40,6 +40,14 @@ test.for([
   expect(checks[0]?.output).toContain(printed)
 })
 
+test("a check that calls the reader's functions itself has their output", async () => {
+  const root = await readerAt('1b.2')
+  solve(root)
+  edit(root, 'channel.ts', (text) => text.replace(/constructor\(.*\{/, '$&\nconsole.log("created")'))
+  const { checks } = await check(root, '1b.2', { position: '1b.2' })
+  for (const each of checks) expect(each).toMatchObject({ state: 'passed', output: expect.stringContaining('created') })
+})
+
 test('a flood of output passes, and is cut off', async () => {
   const root = await sendingWith('for (let n = 0; n < 20_000; n++) console.log(n, process.versions)')
   const { passed, checks } = await check(root, '1a.2')
