@@ -31,6 +31,14 @@ test('the journal lists the entries that a node removes, appends and commits in 
   ])
 })
 
+test('the journal tells a candidacy and a vote, even if both are in a node’s first state', () => {
+  expect(story(state('a', { role: 'candidate', votedFor: 'b' }), state('c', { votedFor: 'a' }))).toEqual([
+    'a becomes a candidate in term 1, and asks for votes',
+    'a votes for b in term 1',
+    'c votes for a in term 1',
+  ])
+})
+
 test('entries that a long log’s state leaves out are not told as removed', () => {
   const before = state('a', { terms: [1, 1], firstIndex: 7 })
   expect(story(before, state('a', { terms: [1, 2], firstIndex: 8 }))).toEqual(['a appends entry 9 of term 2'])

@@ -5,12 +5,16 @@ import { errorMessage } from '#message-passing/error-message'
 import type { Workers } from '#minikv-checks/check.node'
 import { mayShowHarm } from '#minikv-checks/demonstrations/list'
 import type { CheckReport, Harm } from '#minikv-checks/report'
-import { findSite } from '../site-address.ts'
+import { rowsOf, terminalScreen } from '../screen.ts'
 import { checkOptionsOf, readPosition } from './core/position.ts'
 import { MINE } from './folder.ts'
 import { fingerprintOfMine } from './passes.ts'
-import type { Verdict } from './print.ts'
+import { formatEnding, type Subject, type Verdict } from './print.ts'
 import { readResult, saveResults } from './results.ts'
+import { subjectOf } from './subject.ts'
+
+/** The rows of the link to the run, and of what `next` or the watcher prints around it. */
+const OTHER_ROWS = 3
 
 /** The options of `showHarm`. */
 export interface HarmOptions {
@@ -33,9 +37,19 @@ export async function showHarm(root: string, verdict: Verdict, options: HarmOpti
   const addHarm = (check: CheckReport) => (check.failure ? { ...check, failure: { ...check.failure, harm } } : check)
   const whole = { ...verdict, checks: verdict.checks.map(addHarm) }
   saveResults(root, whole, files)
-  console.log(`\n${harm.text.replace(/^Broken promise:/m, pc.red)}`)
-  if (harm.replayFile) console.log(`watch:  ${findSite(root).origin}/run/${basename(harm.replayFile, '.jsonl')}`)
+  console.log(formatHarm(harm, verdict, subjectOf(root, false)))
   return whole
+}
+
+/** If the whole text would push the broken rule off a terminal's screen, one line replaces it. */
+function formatHarm({ text, replayFile }: Harm, verdict: Verdict, subject: Subject): string {
+  const whole = `\n${text.replace(/^Broken promise:/m, pc.red)}`
+  if (replayFile === undefined) return whole
+  const screen = terminalScreen()
+  const fits =
+    !process.stdout.isTTY || rowsOf(formatEnding(verdict, subject) + whole, screen) + OTHER_ROWS <= screen.rows
+  const shown = fits ? whole : pc.red('With this code, a client gets a wrong reply. See how:')
+  return `${shown}\nwatch:  ${subject.site?.origin}/run/${basename(replayFile, '.jsonl')}`
 }
 
 async function demonstrate(

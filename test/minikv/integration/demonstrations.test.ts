@@ -1,6 +1,6 @@
 /** A demonstration shows what a mistake does to a client, and shows nothing once the mistake is fixed. */
 import { rmSync } from 'node:fs'
-import { afterAll, describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { checkStep, Workers, withProgram } from '#minikv-checks/check.node'
 import { DEMONSTRATIONS, type DemonstrationId } from '#minikv-checks/demonstrations/list'
 import { findHarm } from '#minikv-checks/find-harm.node'
@@ -9,9 +9,14 @@ import { readSavedRun } from '#minikv-checks/harness/saved-run.node'
 import type { Run } from '#minikv-checks/playground/protocol'
 import type { CheckOptions, Failure } from '#minikv-checks/report'
 import { hasReached } from '#minikv-checks/step-order'
+import { check } from '../../../chapters/commands/minikv/check.ts'
+import { runNext } from '../../../chapters/commands/minikv/core/command.ts'
+import { solve } from '../../../chapters/commands/minikv/core/solve.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { readResult } from '../../../chapters/commands/minikv/results.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { edit, readerAt } from '../core-reader.ts'
 import { otherCoreAt } from '../other-core/files.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 
@@ -153,4 +158,23 @@ test('a watched check continues past the broken rule, to the wrong reply', { tim
     { atMs: openMs, lesson: LESSONS.recentLog },
     { promise: 'an acknowledged write is never lost', seen: expect.stringContaining('GET x returned') },
   ])
+})
+
+test('check and next print the harm after their verdict, and save it for the page', { timeout: 120_000 }, async () => {
+  const reader = await readerAt('2b')
+  solve(reader)
+  edit(reader, 'record.ts', (text) => text.replace(CUTS_LOG[1], CUTS_LOG[2]))
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {})
+  onTestFinished(() => log.mockRestore())
+  const { signal } = new AbortController()
+  const expectHarm = () => {
+    expect(log.mock.calls.join('\n')).toMatch(/rerun: .*GET a returned \(nil\).*\/run\/minikv-2b-recovery/s)
+    const failed = readResult(reader, '2b')?.checks.find(({ failure }) => failure)
+    expect(failed?.failure?.harm?.text).toMatch(WRONG_REPLIES.damagedByte)
+    log.mockClear()
+  }
+  expect(await check(reader, { step: undefined, isOurs: false, signal, workers })).toBe(false)
+  expectHarm()
+  expect(await runNext(reader, undefined, signal)).toBe(1)
+  expectHarm()
 })
