@@ -43,7 +43,7 @@ for (const checkpoint of CHECKPOINTS) {
 export function releasedReaders(commit: string): string | undefined {
   if (sharedRelease(commit) === undefined) return undefined
   return sharedBuild(`readers-${commit}`, (folder) => {
-    const release = extractRelease(commit, ['docs', 'test/minikv/other-core']) as string
+    const release = extractRelease(commit, ['docs', 'test/minikv/other-core']) as string // the commit exists, as checked above
     try {
       writeFileSync(join(release, 'walk.ts'), WALK)
       execFileSync(process.execPath, ['--import', 'tsx', 'walk.ts', folder], { cwd: release })
