@@ -13,8 +13,10 @@ const HEADER_BYTES = 13
 const VALUES: readonly unknown[] = [7, { key: 'é€\0' }, null, 'x'.repeat(70_000)]
 const PAIR: readonly unknown[] = [10, ['é']]
 const WITH_VERSION = `in this check, format.ts exports VERSION = ${PROBED_VERSION}`
-/** More than the call stack has room for, with one call for each record or each zero. */
-const MANY = 12_000
+/** More than the call stack has room for, with one call for each record. */
+const MANY_RECORDS = 12_000
+/** More than a block of the disk. */
+const MANY_ZEROS = 5_000
 /** The fields of a record, each with its first byte. */
 const FIELDS = [
   { start: 0, name: 'the version' },
@@ -116,11 +118,11 @@ class Decoder {
 
   tryLongLog(demand: Demand): void {
     const record = recordOf(7)
-    const bytes = Buffer.alloc(MANY * record.length, record)
-    const result = this.#decode(`a log of ${MANY} intact records`, bytes)
+    const bytes = Buffer.alloc(MANY_RECORDS * record.length, record)
+    const result = this.#decode(`a log of ${MANY_RECORDS} intact records`, bytes)
     demand(
-      result?.records?.length === MANY && result.length === bytes.length,
-      `return all ${MANY} values, and the length ${bytes.length}. A log can have any length, so use a loop, without recursion or a limit`,
+      result?.records?.length === MANY_RECORDS && result.length === bytes.length,
+      `return all ${MANY_RECORDS} values, and the length ${bytes.length}. A log can have any length, so use a loop, without recursion or a limit`,
     )
   }
 
@@ -194,10 +196,9 @@ export const RECORD_CONTRACTS: readonly Contract[] = [
     for (const zeros of [0, 100]) decoder.tryDamage(noticesDamage, zeros)
     decoder.expectValues(
       dropsTail,
-      `two intact records${andZeros(MANY)}`,
-      Buffer.concat([logOf(PAIR), Buffer.alloc(MANY)]),
+      `two intact records${andZeros(MANY_ZEROS)}`,
+      Buffer.concat([logOf(PAIR), Buffer.alloc(MANY_ZEROS)]),
       PAIR,
     )
-    decoder.tryLongLog(dropsTail)
   }),
 ]

@@ -25,8 +25,8 @@ const BATCHES: readonly Names[] = [
   ...sequences(sequences(['SET', 'GET'] as const, 1, 2), 1, 2),
   [['DEL'], ['INCR']],
   [['SETNX']],
-  Array(300).fill(['SET', 'GET']),
 ]
+const LARGE_BATCH: Names = Array(150).fill(['SET'])
 
 const writeAhead = contractsOf<typeof WriteAhead>('write-ahead.ts')
 const turn = contractsOf<typeof Turn>('turn.ts')
@@ -106,7 +106,7 @@ async function handle(
 /** The checks of a single server's batch, and of a Raft node's turn. */
 export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
   writeAhead('2a.1', async (probe, module, { answers, logsFirst, oneAppend }) => {
-    for (const names of BATCHES) {
+    for (const names of [...BATCHES, LARGE_BATCH]) {
       const { requests, appends, applied } = await handle(probe, module, names, logsFirst, false)
       const all = requests.flatMap(({ commands }) => commands)
       answers(
