@@ -28,8 +28,9 @@ export const unstyledBlocks: CodeTransformer = {
 export const continuedLines: CodeTransformer = {
   name: 'continued-lines',
   line(node, number) {
-    const before = this.source.split('\n')[number - 2]
-    if (before?.endsWith('\\') === true) this.addClassToHast(node, 'is-continued')
+    const before = this.source.split('\n', number - 1).join('\n')
+    const isInQuotes = (before.match(/"/g)?.length ?? 0) % 2 === 1
+    if (isInQuotes || before.endsWith('\\')) this.addClassToHast(node, 'is-continued')
   },
 }
 
