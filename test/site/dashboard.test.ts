@@ -84,7 +84,7 @@ test('an unresponsive node is marked as such, and can’t be made the leader', {
   expect(await card.getByRole('button', { name: 'Make leader' }).isDisabled()).toBe(true)
 })
 
-gateRuns().each([1, 3, 4, 5, 6, 7])(
+gateRuns('7').each([1, 3, 4, 5, 6, 7])(
   'with %i nodes on a phone, nothing covers a node or a link’s button',
   async (count) => {
     const { page } = await dashboard.open({ viewport: { width: 390, height: 1_200 } })
