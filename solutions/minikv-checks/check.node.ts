@@ -272,11 +272,8 @@ async function runTasks(
         if (task.outcome !== 'passed') {
           const { check } = task
           const names = listed.filter(({ step }) => step === check.step).map(({ name }) => name)
-          report(
-            check,
-            { state: 'failed', failure: { ...task.outcome, filter: filterFor(check.name, names) } },
-            task.output,
-          )
+          const failure = { ...task.outcome, filter: filterFor(check.name, names) }
+          report(check, { state: 'failed', failure }, task.output)
           reported = tasks.length
           return finish()
         }

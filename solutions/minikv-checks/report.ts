@@ -1,5 +1,5 @@
 /** What `checkStep` takes and returns. A report is plain JSON. */
-import type { TaskRelease } from '#minikv-checks/tasks/tasks'
+import type { TaskRelease } from '#minikv-checks/tasks/task'
 
 /** A line of the program. `file` is relative to the program's folder, with `/` between folders. */
 export interface Place {

@@ -1,6 +1,9 @@
 /** How a task is declared. The pages, the commands and the reader's CONTRACTS.md all show these texts. */
 import type { Id } from '#minikv-checks/steps'
 
+/** A release that added tasks. */
+export type TaskRelease = '0.8.0' | '0.9.0'
+
 /** One guarantee of a task. A failure quotes it alone, so its texts must not refer to the clauses around it. */
 export interface Clause {
   /** Unique in its task. The direct check and the planted mistake use this name. */
@@ -29,7 +32,7 @@ export interface Task {
   /** Who calls this code, and which given names it needs, in inline Markdown. */
   readonly context: string
   /** The release that added the task, if later than 0.8.0. A reader who was already there gets the task solved. */
-  readonly since?: string
+  readonly since?: TaskRelease
   /** Whether `next ID` may pass the task on its way, and supply our solution. */
   readonly isSkippable?: boolean
 }

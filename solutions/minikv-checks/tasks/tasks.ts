@@ -8,7 +8,7 @@ import { RESILIENCE_TASKS } from '#minikv-checks/tasks/resilience'
 import { SERVER_TASKS } from '#minikv-checks/tasks/server'
 import { SERVICE_TASKS } from '#minikv-checks/tasks/service'
 import { SOCKET_TASKS } from '#minikv-checks/tasks/sockets'
-import type { Clause, Task } from '#minikv-checks/tasks/task'
+import type { Clause, Task, TaskRelease } from '#minikv-checks/tasks/task'
 
 const DECLARED = [
   ...SERVER_TASKS,
@@ -34,10 +34,9 @@ export function tasksOf(checkpoint: string): readonly Task[] {
 }
 
 /** The releases that added tasks, oldest first. */
-export const TASK_RELEASES = ['0.8.0', '0.9.0'] as const
+export const TASK_RELEASES = ['0.8.0', '0.9.0'] as const satisfies readonly TaskRelease[]
 
-/** A release that added tasks. */
-export type TaskRelease = (typeof TASK_RELEASES)[number]
+export type { TaskRelease }
 
 /** The last release that added tasks. */
 export const LATEST_TASK_RELEASE = TASK_RELEASES.at(-1) as TaskRelease
