@@ -6,7 +6,7 @@ import { type Compiled, compileProgram } from '#minikv-checks/harness/compile.no
 import { type Job, SEEDS_PER_JOB } from '#minikv-checks/harness/job'
 import type { Entry } from '#minikv-checks/harness/manifest'
 import { type CheckOptions, type CheckReport, type Failure, isCheckOf, type StepReport } from '#minikv-checks/report'
-import { compareIds, isBefore, stepOf } from '#minikv-checks/step-order'
+import { capitalLabelOf, compareIds, isBefore, labelOf, stepOf } from '#minikv-checks/step-order'
 import { checkNameOf, type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { writeWorkers } from '#minikv-checks/workers/bundle.node'
 import type { Listed } from '#minikv-checks/workers/messages'
@@ -48,7 +48,7 @@ export function checkStep(options: CheckOptions, workers: Workers = new Workers(
   return withProgram(options, workers, async (prepared) => {
     const tasks = tasksOf(prepared.listed, options).filter(({ check }) => options.selects?.(check) ?? true)
     if (tasks.length === 0 && options.selects !== undefined)
-      throw new RangeError(`No check up to step ${options.step} is selected.`)
+      throw new RangeError(`No check up to ${labelOf(options.step)} is selected.`)
     // A stub is reported before any scenario runs into it.
     const isStub = ({ check }: Task) =>
       check.direct && isCheckOf(check, options.step) && prepared.core?.hasStub(check.direct)
@@ -197,8 +197,9 @@ function namesFor(listed: readonly Listed[], ids: readonly string[], step: strin
   const selected = selectNames(names, filter)
   if (selected.length > 0) return selected
   const other = listed.find(({ name }) => hasPart(name, filter))
-  const advice = other === undefined ? `Its checks are:\n  ${names.join('\n  ')}` : `Step ${idOf(other)} has one.`
-  throw new RangeError(`Step ${step} has no check with ${JSON.stringify(filter)} in its name. ${advice}`)
+  const advice =
+    other === undefined ? `Its checks are:\n  ${names.join('\n  ')}` : `${capitalLabelOf(idOf(other))} has one.`
+  throw new RangeError(`${capitalLabelOf(step)} has no check with ${JSON.stringify(filter)} in its name. ${advice}`)
 }
 
 function tasksOf(listed: readonly Listed[], options: CheckOptions): readonly Task[] {

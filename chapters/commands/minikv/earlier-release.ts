@@ -1,6 +1,7 @@
 /** Tells a reader who may have typed in an earlier release's listings how to get the code that today's build on. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { labelOf } from '#minikv-checks/step-order'
 import { readProgress } from '../progress.ts'
 import { wrap } from '../wrap.ts'
 import { bareLines } from './bare-code.ts'
@@ -47,7 +48,7 @@ export function adviceForEarlierRelease(root: string, compared?: Step): readonly
   if (missing <= FEW_EDITS.missing * before.length && surplus <= FEW_EDITS.surplus * before.length) {
     const hasSeenEdits = compared !== undefined && spanOf(compared).last === spanOf(finished).last
     if (missing === 0 || hasSeenEdits) return []
-    const problem = `Your program lacks a few of our lines up to step ${finished.id}, perhaps fixes from a newer release of the book. Keep your files. This command shows the edits, and names any file to copy:`
+    const problem = `Your program lacks a few of our lines up to ${labelOf(finished.id)}, perhaps fixes from a newer release of the book. Keep your files. This command shows the edits, and names any file to copy:`
     const core =
       next === undefined || isOptional(next)
         ? []
@@ -55,7 +56,7 @@ export function adviceForEarlierRelease(root: string, compared?: Step): readonly
     return [wrap(problem, COLUMNS), `  npm run minikv compare ${finished.id}`, ...core]
   }
   if (next === undefined) return []
-  const problem = `Our code has changed since earlier releases of the book. If you typed in their listings, those of step ${next.id} won't fit your program. This command backs your program up, and gives you the code that they build on:`
+  const problem = `Our code has changed since earlier releases of the book. If you typed in their listings, those of ${labelOf(next.id)} won't fit your program. This command backs your program up, and gives you the code that they build on:`
   const core = isOptional(next)
     ? []
     : ['You then need to copy no more listings. To write only the core, continue with:', '  npm run minikv next']

@@ -210,6 +210,6 @@ test('a report ends with the last distinct output of both streams, and the repla
 
 test('a filter that matches no check of the step names the step that has one', async () => {
   await expect(check('', {}, { ...FIRST_CHECK, step: '2a' })).rejects.toThrow(
-    /no check with "value of.* Step 1a\S* has one/,
+    /no check with "value of.* Checkpoint 1a\S* has one/,
   )
 })
