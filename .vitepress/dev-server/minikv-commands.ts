@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline'
 import { errorMessage } from '#message-passing/error-message'
 import { Workers } from '#minikv-checks/check.node'
 import { labelOf } from '#minikv-checks/step-order'
+import { jsonLine } from '#minikv-checks/workers/messages'
 import { check } from '../../chapters/commands/minikv/check.ts'
 import { next } from '../../chapters/commands/minikv/core/next.ts'
 import { solve } from '../../chapters/commands/minikv/core/solve.ts'
@@ -54,7 +55,7 @@ const COMMANDS: Readonly<Record<MinikvCommand, (job: Job, onNotice: (notice: str
 }
 
 function post(message: CheckerMessage): void {
-  process.stdout.write(`\n${JSON.stringify({ message })}\n`)
+  process.stdout.write(`\n${jsonLine({ message })}`)
 }
 
 async function perform(command: MinikvCommand, job: Job): Promise<Outcome> {
