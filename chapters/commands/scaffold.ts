@@ -44,7 +44,7 @@ export function scaffold(root: string, folder: string, names: readonly string[])
     for (const each of wanted.filter((file) => existsSync(join(root, file)))) {
       cpSync(join(root, each), join(target, each), { recursive: true })
     }
-    // The package has no minikv, because that folder holds the work of whoever packed it.
+    // The package has no minikv, because that folder holds the work of the reader who packed it.
     rmSync(join(target, MINE), { recursive: true, force: true })
     writeFiles(join(target, MINE), programBefore(root, '1a'))
     for (const [packed, own] of Object.entries(renamed)) {

@@ -81,7 +81,7 @@ test('a reader who has replaced the prompt may reply with console.log', async ()
   expect((await check(root, '1a.1')).passed).toBe(true)
 })
 
-test('a reader who writes everything is told to use console.error', async () => {
+test('a reader who writes everything gets the advice to use console.error', async () => {
   const root = await sendingWith('console.log("got here")')
   rmSync(join(root, POSITION))
   const { checks } = await check(root, '1a.2', { isCore: false })
