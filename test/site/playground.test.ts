@@ -3,11 +3,14 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BrowserContextOptions } from 'playwright-core'
 import { expect, test } from 'vitest'
+import { next } from '../../chapters/commands/minikv/core/next.ts'
 import { findStep } from '../../chapters/commands/minikv/find-step.ts'
+import { programAfter } from '../../chapters/commands/minikv/program.ts'
 import { startAt } from '../../chapters/commands/minikv/start.ts'
 import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
+import { press, replaceText, verdict } from './minikv-writer.ts'
 import { adoptProgram, PlaygroundReader } from './playground-reader.ts'
 import { followPage, PLAYGROUND_PAGES } from './playground-route.ts'
 import { serveSite } from './served-site.ts'
@@ -188,3 +191,51 @@ test('a playground whose checkpoint is still to come offers our program, and a w
   expect(await violations(page, { within: '.prediction' })).toEqual([])
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
 })
+
+test('a follower that truncates its log loses a write in the playground, and keeps it after the fix', async () => {
+  const solution = programAfter(local.site.root, '5b.5').get('follower.ts') ?? ''
+  startAt(local.site.root, findStep('5b.5'))
+  await next(local.site.root)
+  const { page } = await local.openWithoutTypes()
+  await page.setViewportSize({ width: 1366, height: 768 })
+  await page.emulateMedia({ reducedMotion: 'reduce' })
+  page.setDefaultTimeout(120_000)
+  const address = `${local.site.address}/05-raft/minikv-repair.html#step-5b-5`
+  await page.goto(address)
+
+  // The untouched task fails a scenario. Back closes its replay, even within the page.
+  await page.evaluate(() => history.pushState({}, '', '#rule-keep-entries'))
+  const replay = page.getByRole('dialog', { name: 'Replay' })
+  await page.getByRole('link', { name: 'Step through this run' }).click()
+  await replay.getByRole('option').first().waitFor()
+  await page.goBack()
+  await replay.waitFor({ state: 'hidden' })
+  expect(page.url()).toBe(address)
+
+  await replaceText(page, solution.replace('if (log.termAt(index) !== entry.term) ', ''))
+  await page.locator('.minikv-harm', { hasText: 'GET x returned "old"' }).waitFor()
+  await verdict(page, /5b.5 fails/)
+  await press(page, 'Watch a client get a wrong reply')
+  const run = page.locator('.minikv-checkpoint .playground')
+  const flag = run.locator('.playground-flag')
+  await flag.getByText('a node drops entries only where they conflict').waitFor()
+  await run.getByRole('button', { name: /^Go to \d/ }).click()
+  await flag.getByText('GET x returned "old"').waitFor()
+  expect(await flag.getByRole('link').getAttribute('href')).toContain('#rule-keep-entries')
+  expect(await violations(page, { within: '.minikv-checkpoint' })).toEqual([])
+
+  await replaceText(page, solution)
+  await run.getByText('no broken promise was found').waitFor()
+  await verdict(page, /5b.5 pass/)
+  await run.getByText('"new"').waitFor()
+  expect(await page.locator('.minikv-harm').count()).toBe(0)
+
+  // Correct code for this checkpoint still acknowledges a write that it drops.
+  await press(page, 'Watch your cluster')
+  const repair = page.locator('[data-playground="5b.5"] .playground')
+  await repair.getByRole('button', { name: 'Reconnect' }).click()
+  await repair.getByText('with OK, although').waitFor()
+  await replaceText(page, `${solution}// a comment\n`)
+  await repair.locator('.is-caveat', { hasText: /Your saved code.*5b\.6 repairs that/s }).waitFor()
+  expect(await repair.innerText()).not.toContain('no broken promise')
+}, 400_000)

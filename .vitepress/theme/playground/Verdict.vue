@@ -41,8 +41,8 @@ const hasSeenHarm = computed(() => props.flag !== undefined || (wrongReply.value
       <button type="button" class="playground-time" @click="emit('go', next.atMs)">Go to {{ formatTime(next.atMs) }}</button>
     </p>
     <p v-else-if="isAfterSave && !first && !caveat" class="playground-verdict">Your saved code ran the same events again, and no broken promise was found.</p>
-    <p v-if="caveat && (hasSeenHarm || (isAfterSave && !first))" class="playground-verdict is-notice">
-      <template v-if="isAfterSave && !first">Your saved code ran the same events again. The run goes wrong in a way that this step doesn’t cover:</template>
+    <p v-if="caveat && (hasSeenHarm || (isAfterSave && !first))" class="playground-verdict is-caveat">
+      <template v-if="isAfterSave && !first">Your saved code ran the same events again. The run goes wrong in a way that this checkpoint doesn’t cover:</template>
       {{ caveat }}
     </p>
     <p v-for="notice in answer.run?.notices" :key="notice" class="playground-verdict is-notice">{{ notice }}</p>

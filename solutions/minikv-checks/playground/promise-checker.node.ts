@@ -40,7 +40,7 @@ export class PromiseChecker {
     this.#step = step
     this.#nodes = nodes
     this.#checksReplies = this.expectsReplies
-    if (!this.expectsReplies) this.#excuse = `Correct replies come with step ${COMMANDS_WORK_AT[modeOf(step)]}.`
+    if (!this.expectsReplies) this.#excuse = `Correct replies come with checkpoint ${COMMANDS_WORK_AT[modeOf(step)]}.`
     lab.record = (broken) => this.#flag(broken)
   }
 
@@ -68,7 +68,7 @@ export class PromiseChecker {
     const untaught = clusterIn(this.#lab)?.inspector.untaught
     return (
       untaught &&
-      `${untaught.seen} Step ${TAUGHT_AT[untaught.lesson]} repairs that, with the rule that ${untaught.rule}.`
+      `${untaught.seen} Checkpoint ${TAUGHT_AT[untaught.lesson]} repairs that, with the rule that ${untaught.rule}.`
     )
   }
 
@@ -77,7 +77,7 @@ export class PromiseChecker {
     if (this.hasReached(step) || !this.#isChecking) return
     this.stopCheckingReplies()
     this.#isChecking = false
-    this.#excuse = `Step ${step} makes the program survive ${fault}.`
+    this.#excuse = `Checkpoint ${step} makes the program survive ${fault}.`
     this.#lab.note(`only step ${step} promises to survive ${fault}, so nothing is flagged from here on`)
   }
 
@@ -94,7 +94,7 @@ export class PromiseChecker {
     this.#checksValues = wasChecking && this.hasReached('2a.2')
     this.#excuse ??= this.hasReached('2a.2')
       ? 'Only a damaged last record may be dropped, because it can look like a torn write.'
-      : 'Step 2a.2 makes the program detect damage.'
+      : 'Checkpoint 2a.2 makes the program detect damage.'
   }
 
   /** Follows the cluster's members. Call the result with the command's reply. */

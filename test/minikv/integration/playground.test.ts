@@ -400,5 +400,5 @@ test.for([
   ['5b.8', 'restart-all', '5c'],
 ] as const)('at %s, the harm of %s has no flag, but a caveat that names %s', async ([step, situation, repair]) => {
   expect(await demo(step, situation)).toMatchObject({ flags: [], caveat: expect.stringContaining(repair) })
-  expect((await demo(repair, situation)).caveat).toBeUndefined()
+  expect((await demo(repair, situation)).caveat ?? '').not.toContain(repair)
 })
