@@ -48,6 +48,7 @@ function processGroups(): readonly (string | undefined)[] {
       .split(' ')
     return [own, foreground]
   }
+  // macOS has no /proc. Windows has no job control, so it never gets here.
   const { stdout } = spawnSync('ps', ['-o', 'pgid=', '-o', 'tpgid=', '-p', `${process.pid}`], { encoding: 'utf8' })
   return stdout?.trim().split(/\s+/) ?? []
 }
