@@ -55,7 +55,7 @@ test('Enter opens the first result when the search index arrives later', { tags:
   await expect.poll(() => page.url()).toContain('/1.1-')
 })
 
-gateRuns().each(['.html', ''])(
+test.each(['.html', ''])(
   'moved pages and sections redirect, with the extension "%s"',
   async (extension) => {
     const { page } = await local.open()

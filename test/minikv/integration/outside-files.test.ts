@@ -5,7 +5,6 @@ import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { OutsideFiles } from '#minikv-checks/harness/outside-files.node'
 import { currentProcess } from '#sim/host-process.node'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { onlyOnLinux } from '../../harness/windows.ts'
 import { makeRandomCalls } from '../../sim/random-file-calls.ts'
 import { inProcess } from '../../sim/single-run.ts'
@@ -33,9 +32,7 @@ async function guarded<T>(folder: string, program: () => Promise<T>): Promise<T 
   return result
 }
 
-test('random calls on existing files, folders and links have the same results as in Node', {
-  tags: 'exhaustive',
-}, async (context) => {
+test('random calls on existing files, folders and links have the same results as in Node', async (context) => {
   onlyOnLinux(context, 'has these error codes')
   const parent = application({})
   for (let seed = 0; seed < SEEDS; seed++) {
@@ -108,7 +105,7 @@ const PROGRAMS: Readonly<Record<string, (at: (name: string) => string) => Promis
   },
 }
 
-gateRuns().for(['../other', '../other/deep/file', 'missing', '.', 'link'])(
+test.for(['../other', '../other/deep/file', 'missing', '.', 'link'])(
   'after a write, a recursive listing with a link to %s is the same as in Node',
   async (target, context) => {
     onlyOnLinux(context, 'follows 40 links in a path')
@@ -128,7 +125,7 @@ gateRuns().for(['../other', '../other/deep/file', 'missing', '.', 'link'])(
   },
 )
 
-gateRuns().for(Object.entries(PROGRAMS))(
+test.for(Object.entries(PROGRAMS))(
   'a program that %s gets the same results as in Node',
   async ([, program], context) => {
     onlyOnLinux(context, 'has /proc, these permissions and sparse files')

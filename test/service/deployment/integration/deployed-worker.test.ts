@@ -18,7 +18,6 @@ import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { loadEventWorker } from '#streams-and-shards/workers/event-worker.node'
 import { bundleProgram } from '../../../harness/bundled-node.ts'
-import { gateRuns } from '../../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { freePort } from '../../cluster-command.ts'
 
@@ -69,7 +68,7 @@ async function runHere(folder: string, port: number): Promise<void> {
   await Promise.all(running)
 }
 
-gateRuns().each([[[]], [['--shards=4', '--copies=3']]])(
+test.each([[[]], [['--shards=4', '--copies=3']]])(
   'with the flags %j, an order is billed, although its producer may not read the bill',
   async (flags) => {
     const folder = join(temporaryFolder('deployed-worker'), 'blue')

@@ -71,10 +71,7 @@ test('a node is not ready while its certificate is expired, and its metrics have
   expect(restarted.output).toContain('node.pem expired at')
 }, 120_000)
 
-test('a CA certificate is rejected as the identity of a new node, but a node with a log still starts with one', {
-  tags: 'exhaustive',
-  timeout: 120_000,
-}, async () => {
+test('a CA certificate is rejected as the identity of a new node, but a node with a log still starts with one', async () => {
   const { tlsFolder, get, start } = await deploy()
   const root = await issue('root', CA)
   const install = async (isCa: boolean) =>
@@ -93,4 +90,4 @@ test('a CA certificate is rejected as the identity of a new node, but a node wit
   const restarted = start()
   await expect.poll(() => get('/ready'), POLLING).toMatch(/^200/)
   expect(restarted.output).toContain('is a CA certificate; replace it')
-})
+}, 120_000)
