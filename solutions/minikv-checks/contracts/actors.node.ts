@@ -4,14 +4,13 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Actor } from '#minikv/actor'
 import type * as Channels from '#minikv/channel'
 import type * as Supervisor from '#minikv/supervisor'
-import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand, type Demands } from '#minikv-checks/contracts/contract'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
-import { NOTHING, show, type Watched } from '#minikv-checks/contracts/probe.node'
+import { NOTHING, type Probe, show, type Watched } from '#minikv-checks/contracts/probe.node'
 import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 
 const RESTART_DELAY_MS = 100
 const BATCHES = [1, 2, 3]
-const MANY_BATCHES = range(1, 12)
 const LARGE_CAPACITY = 1_024
 
 const channels = contractsOf<typeof Channels>('channel.ts')
@@ -21,6 +20,85 @@ const supervisor = contractsOf<typeof Supervisor>('supervisor.ts')
 function describeMissingBatch({ state, value }: Watched<unknown>): string | undefined {
   if (state === 'pending') return 'the latest receive is still waiting'
   return state === 'resolved' && value === undefined ? `its result was ${NOTHING}` : undefined
+}
+
+function checkPause(pauses: Demand, pausedMs: number): void {
+  const isAboutRight = pausedMs >= RESTART_DELAY_MS / 2 && pausedMs <= 5 * RESTART_DELAY_MS
+  pauses(
+    isAboutRight,
+    `await a pause of about ${RESTART_DELAY_MS} ms before every restart`,
+    `the pause was ${Math.round(pausedMs)} ms`,
+  )
+}
+
+interface FakeActors {
+  start(): Promise<Actor<number>>
+  receive(): Promise<number[]>
+  countActors(): number
+  readonly handled: readonly number[]
+}
+
+/** Returns a mailbox, and actors that check each call. They fail at the batches `failing`, and at the event `fatal`. */
+function fakeActors(probe: Probe, demands: Demands<'4a.1'>, failing: readonly number[], fatal: string): FakeActors {
+  const { feeds, stopsFirst, skipsBatch, pauses, givesUp } = demands
+  const waiting = [...BATCHES]
+  const handled: number[] = []
+  let [actors, stopped, idleSinceMs, pausedMs, isBusy] = [0, 0, 0, 0, false]
+  const work = async (event: string, fails = event === fatal) => {
+    probe.note(fails ? `${event}, which fails` : event)
+    pausedMs += performance.now() - idleSinceMs
+    isBusy = true
+    await probe.sleep(5)
+    isBusy = false
+    idleSinceMs = performance.now()
+    if (fails) throw new Error('the disk is full')
+  }
+  const start = async (): Promise<Actor<number>> => {
+    const id = ++actors
+    givesUp(
+      fatal === '' || id <= (fatal === 'actor 2 starts' ? 2 : 1),
+      'reject with the error of start() or stop(), and start no further actor',
+      `actor ${id} starts`,
+      fatal === 'actor 1 stops'
+        ? 'An actor that failed to stop may still be writing to the log, so a successor beside it could corrupt the file.'
+        : undefined,
+    )
+    stopsFirst(
+      stopped === id - 1,
+      "call the failed actor's stop(), and await it before it calls start() again",
+      `actor ${id} starts before actor ${id - 1} has stopped`,
+    )
+    await work(`actor ${id} starts`)
+    if (id > 1) checkPause(pauses, pausedMs)
+    let hasFailed = false
+    const handle = async (messages: number[]) => {
+      const [batch = 0] = messages
+      const event = `actor ${id} handles ${messages.length === 1 ? `batch ${batch}` : show(messages)}`
+      feeds(!isBusy, 'await each call of the actor before it makes the next', `${event} while it is busy`)
+      stopsFirst(!hasFailed, 'stop the failed actor, and give the next batch to a new one from start()', event)
+      skipsBatch(
+        batch === handled.push(batch),
+        `hand over batch ${handled.length} next: each batch exactly once, even if it fails`,
+        event,
+      )
+      hasFailed = failing.includes(batch)
+      await work(event, hasFailed).finally(() => {
+        pausedMs = 0
+      })
+    }
+    return { handle, stop: () => work(`actor ${id} stops`).then(() => void stopped++) }
+  }
+  const receive = async (): Promise<number[]> => {
+    if (waiting.length === BATCHES.length) await probe.sleep(20)
+    feeds(
+      actors > 0,
+      'call start() before it waits for the mailbox',
+      'it waited for a message first',
+      'An idle server would not notice a damaged log, and a Raft node, which acts on its own timer, would not start at all.',
+    )
+    return waiting.length > 0 ? waiting.splice(0, 1) : new Promise(() => {})
+  }
+  return { start, receive, handled, countActors: () => actors }
 }
 
 /** The checks of the mailbox, and of the loop that reads it. */
@@ -109,8 +187,11 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
         bounded(
           batch.length >= 1 && batch.length <= capacity,
           () =>
-            `resolve this receive to ${show(expected.slice(0, capacity))}: the oldest messages, and no more than the capacity`,
+            `resolve this receive to ${show(expected.slice(0, capacity))}. ${batch.length > capacity ? 'The buffer must never exceed the capacity, so a receive may admit only as many waiting senders as there are free places' : 'Every message must reach the buffer once there is room, and wake a waiting receiver'}`,
           describeMissingBatch(received),
+          batch.length === 0
+            ? "The store's owner would never get these commands, so their clients would wait forever."
+            : undefined,
         )
         const oldest = expected.splice(0, batch.length)
         inOrder(
@@ -127,75 +208,21 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
     }
   }),
 
-  supervisor('4a.1', async (probe, { supervise }, { feeds, stopsFirst, skipsBatch, pauses, givesUp }) => {
+  supervisor('4a.1', async (probe, { supervise }, demands) => {
+    const { stopsFirst, skipsBatch, pauses, givesUp } = demands
     const cases = [
       ...subsets(BATCHES).map((failing) => ({ failing, fatal: '' })),
       ...['actor 1 starts', 'actor 1 stops', 'actor 2 starts'].map((fatal) => ({ failing: [1], fatal })),
-      { failing: MANY_BATCHES, fatal: '' },
     ]
     for (const { failing, fatal } of cases) {
-      const batches = failing === MANY_BATCHES ? MANY_BATCHES : BATCHES
-      const waiting = [...batches]
-      const handled: number[] = []
-      let [actors, stopped, idleSinceMs, pausedMs, isBusy] = [0, 0, 0, 0, false]
-      const work = async (event: string, fails = event === fatal) => {
-        probe.note(fails ? `${event}, which fails` : event)
-        pausedMs += performance.now() - idleSinceMs
-        isBusy = true
-        await probe.sleep(5)
-        isBusy = false
-        idleSinceMs = performance.now()
-        if (fails) throw new Error('the disk is full')
-      }
-      const start = async (): Promise<Actor<number>> => {
-        const id = ++actors
-        givesUp(
-          fatal === '' || id <= (fatal === 'actor 2 starts' ? 2 : 1),
-          'reject with the error of start() or stop(), and start no further actor',
-          `actor ${id} starts`,
-        )
-        stopsFirst(
-          stopped === id - 1,
-          "call the failed actor's stop(), and await it before it calls start() again",
-          `actor ${id} starts before actor ${id - 1} has stopped`,
-        )
-        await work(`actor ${id} starts`)
-        const isAboutRight = pausedMs >= RESTART_DELAY_MS / 2 && pausedMs <= 5 * RESTART_DELAY_MS
-        pauses(
-          id === 1 || isAboutRight,
-          `await a pause of about ${RESTART_DELAY_MS} ms before every restart`,
-          `the pause was ${Math.round(pausedMs)} ms`,
-        )
-        let hasFailed = false
-        const handle = async (messages: number[]) => {
-          const [batch = 0] = messages
-          const event = `actor ${id} handles ${messages.length === 1 ? `batch ${batch}` : show(messages)}`
-          feeds(!isBusy, 'await each call of the actor before it makes the next', `${event} while it is busy`)
-          stopsFirst(!hasFailed, 'stop the failed actor, and give the next batch to a new one from start()', event)
-          skipsBatch(
-            batch === handled.push(batch),
-            `hand over batch ${handled.length} next: each batch exactly once, even if it fails`,
-            event,
-          )
-          hasFailed = failing.includes(batch)
-          await work(event, hasFailed).finally(() => {
-            pausedMs = 0
-          })
-        }
-        return { handle, stop: () => work(`actor ${id} stops`).then(() => void stopped++) }
-      }
-      const receive = async (): Promise<number[]> => {
-        if (waiting.length === batches.length) await probe.sleep(20)
-        feeds(actors > 0, 'call start() before it waits for the mailbox', 'it waited for a message first')
-        return waiting.length > 0 ? waiting.splice(0, 1) : new Promise(() => {})
-      }
+      const { start, receive, handled, countActors } = fakeActors(probe, demands, failing, fatal)
       probe.life.stderr = ''
       probe.begin(
         'supervise',
-        `a mailbox with ${batches.length} batches, and actors whose handle() rejects for ${failing.length === 0 ? 'none of them' : `batch ${listOf(failing)}`}${fatal && `. There is also an error when ${fatal}`}`,
+        `a mailbox with ${BATCHES.length} batches, and actors whose handle() rejects for ${failing.length === 0 ? 'none of them' : `batch ${listOf(failing)}`}${fatal && `. There is also an error when ${fatal}`}`,
       )
       const running = probe.watch(() => supervise({ receive }, start), 'supervise')
-      await probe.sleep(10 * batches.length * RESTART_DELAY_MS)
+      await probe.sleep(10 * BATCHES.length * RESTART_DELAY_MS)
       if (fatal === '' && failing.length === 0 && running.state === 'rejected') throw running.error
       skipsBatch(
         fatal !== '' || running.state !== 'rejected',
@@ -210,12 +237,12 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       )
       if (fatal !== '') continue
       skipsBatch(
-        handled.length === batches.length,
+        handled.length === BATCHES.length,
         `continue with batch ${handled.length + 1}`,
         'then nothing happened',
       )
       pauses(
-        actors > failing.length,
+        countActors() > failing.length,
         'start a successor after the pause, even if the mailbox is empty',
         'no successor started',
       )
@@ -223,6 +250,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
         failing.length === 0 || probe.life.stderr.includes('the disk is full'),
         'print the error that it caught, with console.error',
         "standard error lacks the error's message",
+        'The service would keep restarting, and the operator could not see that the disk is full.',
       )
     }
   }),

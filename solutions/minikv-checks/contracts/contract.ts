@@ -5,9 +5,13 @@ import type { ClauseName } from '#minikv-checks/tasks/tasks'
 
 /**
  * Fails with one clause, unless it holds or a later task has replaced it. `expected` completes "It should" for the current
- * input, as in `return 2, because…`. `seen` is added to what the code did.
+ * input, as in `return 2, because…`. `seen` is added to what the code did. `reason` replaces the clause's, for a case
+ * that does another kind of harm.
  */
-export type Demand = (holds: boolean, expected: Text, seen?: Text) => void
+export type Demand = (holds: boolean, expected: Text, seen?: Text, reason?: string) => void
+
+/** The demands of a checkpoint's clauses, by name. */
+export type Demands<At extends Id> = Readonly<Record<ClauseName<At>, Demand>>
 
 /** A task's direct check. It must also accept the solutions of all later tasks. */
 export interface Contract<Module = unknown, Name extends string = string> {

@@ -186,7 +186,12 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
         )
       }
       node.handle('acceptTerm', TERM + 1)
-      oneVote(node.state.votedFor === null, `reset votedFor to null, because it has not voted in term ${TERM + 1}`)
+      oneVote(
+        node.state.votedFor === null,
+        `reset votedFor to null, because it has not voted in term ${TERM + 1}`,
+        undefined,
+        'The node would refuse every other candidate in later terms, so the cluster could be unable to replace a dead leader.',
+      )
       const candidate = new FakeNode(probe, election, setup.role === 'leader' ? {} : setup)
       candidate.handle('startElection')
       oneVote(
@@ -216,6 +221,8 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       follows(
         setup.votedFor === undefined || node.state.votedFor === setup.votedFor,
         `keep its vote for ${setup.votedFor}, because the term is the same. setTerm without a second argument erases the vote`,
+        undefined,
+        'The node could vote a second time in this term, and so help to elect a second leader.',
       )
     }
     for (const setup of setupsAt(probe)) {
@@ -258,7 +265,12 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
         `stay in term ${TERM}, and send one preVoteRequest to each of its peers, b and c`,
       )
       asksFirst(hasSentEnd(effects, log), expectEnd(log))
-      asksFirst(effects.hasRestartedTimer, 'call node.restartTimer(), so that the answers have time to arrive')
+      asksFirst(
+        effects.hasRestartedTimer,
+        'call node.restartTimer(), so that the answers have time to arrive',
+        undefined,
+        'The timer has already expired, so the node would flood its peers with one trial after another.',
+      )
       asksFirst(
         node.role.name === 'precandidate' && node.state.votedFor === (setup.votedFor ?? null),
         'make the node a precandidate, and leave votedFor as it was',

@@ -113,7 +113,7 @@ export class FakeNode implements ElectionNode {
 
   #circumstances(): string {
     const { log, silenceMs = Infinity } = this.#setup
-    const silence = silenceMs === Infinity ? '' : `. It last heard from a leader ${silenceMs} ms ago`
+    const silence = silenceMs === Infinity ? '' : `. Its last message from a leader came ${silenceMs} ms ago`
     return `${log ? `, with ${showLog(log)}` : ''}${silence}. The ${this.members.length === 1 ? 'only member is' : 'members are'} ${listOf(this.members)}`
   }
 }

@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import type * as Durable from '#minikv/durable'
 import type * as Replace from '#minikv/replace-file'
-import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand, type Demands } from '#minikv-checks/contracts/contract'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { DIR } from '#minikv-checks/harness/program.node'
 import { diskOf } from '#minikv-checks/single/disk-faults.node'
@@ -35,6 +35,7 @@ function contentsOf({ lab }: Probe, path: string): string | undefined {
 
 /** Discards whatever is not synced, and returns what remains of a file. The process keeps running. */
 function afterPowerFailure(probe: Probe, path: string): string | undefined {
+  if (probe.lab.program().disk.pendingSyncs > 0) probe.note('a sync had begun, but was not awaited')
   diskOf(probe.lab).losePower(true)
   const contents = contentsOf(probe, path)
   probe.note(`after a power failure, the ${path === LOG ? 'file' : 'draft'} holds ${show(contents)}`)
@@ -70,6 +71,74 @@ function hasOpenFile(after: number): boolean {
   return false
 }
 
+async function perform(
+  probe: Probe,
+  call: () => Promise<void>,
+  fails: boolean,
+  works: Demand,
+  rejects: Demand,
+): Promise<void> {
+  const descriptor = nextDescriptor()
+  const { state } = await probe.outcome(call)
+  if (fails) rejects(state === 'rejected', PASS_ERROR_ON)
+  else works(state === 'resolved', 'resolve, because the disk reports no failure here')
+  rejects(
+    !hasOpenFile(descriptor),
+    'close every file that it opens, even if a step fails',
+    'a file is still open',
+    'Each snapshot would leak a file descriptor, until the node can accept no connection and open no file.',
+  )
+}
+
+async function checkPublishing(
+  probe: Probe,
+  publishDraft: typeof Replace.publishDraft,
+  { atomic, announces, rejects }: Demands<'7a.2'>,
+): Promise<void> {
+  const { disk } = probe.lab.program()
+  const [log, draft] = [join(DIR, LOG), join(DIR, DRAFT)]
+  const syncsDirectories = process.platform !== 'win32'
+  for (const situation of ['the disk works', 'the rename fails', ...(syncsDirectories ? [FAULTS.syncs] : [])]) {
+    disk.write(LOG, 'old')
+    disk.write(DRAFT, 'new')
+    if (situation === 'the rename fails') fs.unlinkSync(draft)
+    if (situation === FAULTS.syncs) disk.failSyncs(1)
+    probe.begin('publishDraft', `a draft that holds 'new', and a file that holds 'old'; ${situation}`)
+    const seen = new Set<string | undefined>()
+    let [calls, isLate] = [0, false]
+    const stop = probe.lab.afterEachEvent(() => {
+      seen.add(contentsOf(probe, LOG))
+      isLate ||= seen.has('new') && calls === 0 && disk.pendingSyncs > 0
+    })
+    const onRenamed = () => {
+      probe.note('it called onRenamed')
+      announces(
+        ++calls === 1 && contentsOf(probe, LOG) === 'new',
+        'call onRenamed once, and only after the rename has succeeded',
+        `the file held ${show(contentsOf(probe, LOG))}`,
+      )
+    }
+    await perform(probe, () => publishDraft(draft, log, onRenamed), situation !== 'the disk works', atomic, rejects)
+    stop()
+    for (const contents of seen.add(contentsOf(probe, LOG)))
+      atomic(
+        contents === 'old' || contents === 'new',
+        'replace the file with a single rename, without deleting it or writing to it',
+        `at one moment, the file was ${contents === undefined ? 'missing' : show(contents)}`,
+      )
+    announces(
+      !isLate && calls === Number(seen.has('new')),
+      'call onRenamed directly after the rename, before it syncs the directory',
+      calls === 0 ? 'it never called onRenamed' : 'a sync began before that call',
+    )
+    if (situation === 'the disk works')
+      atomic(
+        (syncsDirectories ? afterPowerFailure : contentsOf)(probe, LOG) === 'new',
+        "leave 'new' on the disk: await the rename, and then a sync of the directory that contains the file, because a rename changes the directory",
+      )
+  }
+}
+
 /** The checks of appending to a file, and of replacing one. */
 export const FILE_CONTRACTS: readonly Contract[] = [
   durable('2b', async (probe, { appendDurably }, { survives, rejects }) => {
@@ -88,21 +157,20 @@ export const FILE_CONTRACTS: readonly Contract[] = [
           state === 'resolved' && afterPowerFailure(probe, LOG) === 'old new',
           `leave 'old new' on the disk: ${fault === 'short' ? WRITE_ALL : 'await the write, then await a sync of the file, and only then resolve'}`,
         )
-      rejects(file.fd >= 0, 'leave the file open, because the log appends the next batch to it', 'the file is closed')
+      rejects(
+        file.fd >= 0,
+        'leave the file open, because the log appends the next batch to it',
+        'the file is closed',
+        'The next append would fail on the closed file, and with it every write of that batch.',
+      )
       await file.close()
     }
   }),
 
-  replace('7a.2', async (probe, { writeDraft, publishDraft }, { holdsChunks, lazily, atomic, announces, rejects }) => {
+  replace('7a.2', async (probe, { writeDraft, publishDraft }, demands) => {
+    const { holdsChunks, lazily, rejects } = demands
     const { disk } = probe.lab.program()
-    const [log, draft] = [join(DIR, LOG), join(DIR, DRAFT)]
-    const perform = async (call: () => Promise<void>, fails: boolean, works = rejects) => {
-      const descriptor = nextDescriptor()
-      const { state } = await probe.outcome(call)
-      if (fails) rejects(state === 'rejected', PASS_ERROR_ON)
-      else works(state === 'resolved', 'resolve, because the disk reports no failure here')
-      rejects(!hasOpenFile(descriptor), 'close every file that it opens, even if a step fails', 'a file is still open')
-    }
+    const draft = join(DIR, DRAFT)
     function* chunks(): Generator<Buffer> {
       for (const [at, chunk] of CHUNKS.entries()) {
         const written = contentsOf(probe, DRAFT) ?? ''
@@ -122,7 +190,13 @@ export const FILE_CONTRACTS: readonly Contract[] = [
       if (fault === 'short') shortenNextWrite(probe)
       if (fails) diskOf(probe.lab).failing[fault] = 1
       probe.begin('writeDraft', `the chunks ${show(CHUNKS)}; ${situation}`)
-      await perform(() => writeDraft(draft, fails ? [Buffer.from('one')] : chunks()), fails, holdsChunks)
+      await perform(
+        probe,
+        () => writeDraft(draft, fails ? [Buffer.from('one')] : chunks()),
+        fails,
+        holdsChunks,
+        rejects,
+      )
       if (fails) continue
       disk.write(LOG, 'old') // this syncs the directory: the draft's name need not be durable
       holdsChunks(
@@ -130,48 +204,14 @@ export const FILE_CONTRACTS: readonly Contract[] = [
         `leave exactly ${show(CHUNKS.join(''))} on the disk: ${DRAFT_ADVICE[fault]}`,
       )
       const mode = fs.statSync(draft).mode & 0o777
-      holdsChunks(mode === 0o600, 'create the draft with the mode 0o600', `its mode is 0o${mode.toString(8)}`)
+      holdsChunks(
+        mode === 0o600,
+        'create the draft with the mode 0o600',
+        `its mode is 0o${mode.toString(8)}`,
+        "The draft has all of the store's data, which other users of the machine could read.",
+      )
     }
 
-    const syncsDirectories = process.platform !== 'win32'
-    for (const situation of ['the disk works', 'the rename fails', ...(syncsDirectories ? [FAULTS.syncs] : [])]) {
-      disk.write(LOG, 'old')
-      disk.write(DRAFT, 'new')
-      if (situation === 'the rename fails') fs.unlinkSync(draft)
-      if (situation === FAULTS.syncs) disk.failSyncs(1)
-      probe.begin('publishDraft', `a draft that holds 'new', and a file that holds 'old'; ${situation}`)
-      const seen = new Set<string | undefined>()
-      let [calls, isLate] = [0, false]
-      const stop = probe.lab.afterEachEvent(() => {
-        seen.add(contentsOf(probe, LOG))
-        isLate ||= seen.has('new') && calls === 0 && disk.pendingSyncs > 0
-      })
-      const onRenamed = () => {
-        probe.note('it called onRenamed')
-        announces(
-          ++calls === 1 && contentsOf(probe, LOG) === 'new',
-          'call onRenamed once, and only after the rename has succeeded',
-          `the file held ${show(contentsOf(probe, LOG))}`,
-        )
-      }
-      await perform(() => publishDraft(draft, log, onRenamed), situation !== 'the disk works', atomic)
-      stop()
-      for (const contents of seen.add(contentsOf(probe, LOG)))
-        atomic(
-          contents === 'old' || contents === 'new',
-          'replace the file with a single rename, without deleting it or writing to it',
-          `at one moment, the file was ${contents === undefined ? 'missing' : show(contents)}`,
-        )
-      announces(
-        !isLate && calls === Number(seen.has('new')),
-        'call onRenamed directly after the rename, before it syncs the directory',
-        calls === 0 ? 'it never called onRenamed' : 'a sync began before that call',
-      )
-      if (situation === 'the disk works')
-        atomic(
-          (syncsDirectories ? afterPowerFailure : contentsOf)(probe, LOG) === 'new',
-          "leave 'new' on the disk: await the rename, and then a sync of the directory that contains the file, because a rename changes the directory",
-        )
-    }
+    await checkPublishing(probe, publishDraft, demands)
   }),
 ]

@@ -2,9 +2,9 @@
 
 import { Session } from 'node:inspector'
 import type * as Framing from '#minikv/frames'
-import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
-import { show } from '#minikv-checks/contracts/probe.node'
+import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { countOf, listOf } from '#minikv-checks/contracts/wording'
 import { outsideHosts } from '#sim/host-process.node'
 
@@ -49,6 +49,42 @@ function retainedBytes(object: object): number {
   } finally {
     Reflect.deleteProperty(globalThis, 'minikvObject')
     session.disconnect()
+  }
+}
+
+async function checkLongStream(
+  probe: Probe,
+  Frames: typeof Framing.Frames,
+  wholePieces: Demand,
+  counts: Demand,
+): Promise<void> {
+  // On a busy connection, a chunk seldom ends where a piece does, so the buffer is never empty.
+  const piece = `${'x'.repeat(CHUNK_BYTES - 1)}\n`
+  const chunk = `${piece.slice(1)}x`
+  for (const method of ['take', 'takeLine'] as const) {
+    await probe.sleep(0) // so that slow code is not taken for an endless loop
+    probe.begin(
+      `Frames.${method}`,
+      `${CHUNKS} chunks of ${CHUNK_BYTES} bytes. After each, ${method}() removes all but the last byte`,
+    )
+    const frames = new Frames()
+    frames.push('x')
+    for (let pushed = 1; pushed <= CHUNKS; pushed++) {
+      frames.push(chunk)
+      const taken = method === 'take' ? frames.take(CHUNK_BYTES) : frames.takeLine()
+      wholePieces(
+        taken === piece,
+        `return the next ${CHUNK_BYTES} bytes`,
+        () => `call ${pushed} returned ${show(taken)}`,
+      )
+    }
+    const bytes = outsideHosts(() => retainedBytes(frames))
+    counts(
+      bytes < CHUNKS * CHUNK_BYTES,
+      'drop the bytes that were taken, even while some unread bytes remain',
+      `the object's fields still hold about ${bytes} bytes, of which 1 is unread`,
+      'A busy connection would keep every byte that it has ever received, until the server runs out of memory.',
+    )
   }
 }
 
@@ -104,32 +140,6 @@ export const FRAMES_CONTRACT: Contract = contractsOf<typeof Framing>('frames.ts'
         }
       }
     }
-    // On a busy connection, a chunk seldom ends where a piece does, so the buffer is never empty.
-    const piece = `${'x'.repeat(CHUNK_BYTES - 1)}\n`
-    const chunk = `${piece.slice(1)}x`
-    for (const method of ['take', 'takeLine'] as const) {
-      await probe.sleep(0) // so that slow code is not taken for an endless loop
-      probe.begin(
-        `Frames.${method}`,
-        `${CHUNKS} chunks of ${CHUNK_BYTES} bytes. After each, ${method}() removes all but the last byte`,
-      )
-      const frames = new Frames()
-      frames.push('x')
-      for (let pushed = 1; pushed <= CHUNKS; pushed++) {
-        frames.push(chunk)
-        const taken = method === 'take' ? frames.take(CHUNK_BYTES) : frames.takeLine()
-        wholePieces(
-          taken === piece,
-          `return the next ${CHUNK_BYTES} bytes`,
-          () => `call ${pushed} returned ${show(taken)}`,
-        )
-      }
-      const bytes = outsideHosts(() => retainedBytes(frames))
-      counts(
-        bytes < CHUNKS * CHUNK_BYTES,
-        'drop the bytes that were taken, even while some unread bytes remain',
-        `the object's fields still hold about ${bytes} bytes, of which 1 is unread`,
-      )
-    }
+    await checkLongStream(probe, Frames, wholePieces, counts)
   },
 )

@@ -5,7 +5,7 @@ import type * as IndexRules from '#minikv/indexes'
 import type { Indexes } from '#minikv/raft-views'
 import type * as Reads from '#minikv/read-queue'
 import type { Read } from '#minikv/request'
-import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand, type Demands } from '#minikv-checks/contracts/contract'
 import { FakeLog, LEADER_LOGS, longLog, showLog, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
@@ -89,6 +89,45 @@ function readOf(id: string): Read {
 /** The calls in one turn, and the age in turns of the latest message that a majority has answered by its end. */
 const TURNS = [...product([['add'], []], [Infinity, 1, 0]), [['add', 'startRound', 'add'], 1] as const]
 
+/** Calls `takeConfirmed`, and removes its reads from `waiting`, which has the round that each read needs. */
+function checkTaking(
+  probe: Probe,
+  { laterRound, knowsCommits, promptly }: Demands<'7c.1'>,
+  queue: Reads.ReadQueue,
+  log: FakeLog,
+  answered: number,
+  waiting: Map<string, number>,
+): void {
+  const isCurrent = log.commitIndex === log.lastIndex
+  probe.name = 'ReadQueue.takeConfirmed'
+  const result = queue.takeConfirmed(answered, log)
+  promptly(
+    Array.isArray(result),
+    'return an array on every path, which is empty if no read is confirmed',
+    () => `takeConfirmed(${answered}) returned ${show(result)}`,
+  )
+  const taken = result.map((read: Read | undefined) => read?.request?.id ?? show(read))
+  probe.note(`takeConfirmed(${answered}) at commit index ${log.commitIndex} returned ${taken.join(', ') || 'no read'}`)
+  for (const id of taken) {
+    laterRound(
+      (waiting.get(id) ?? 0) <= answered,
+      () =>
+        `hold ${id} until a majority has answered round ${waiting.get(id)}, the first that was sent after the read arrived`,
+    )
+    knowsCommits(
+      isCurrent,
+      `keep all reads waiting until the entry at the commit index is of the leader's own term, ${TERM}`,
+    )
+    promptly(waiting.delete(id), 'return only reads that were added, and remove each from the queue when it does')
+  }
+  for (const [id, needed] of waiting)
+    promptly(
+      !isCurrent || needed > answered,
+      () =>
+        `return ${id} now: a majority has answered round ${needed}, which was sent after that read arrived, and an entry of the leader's term is committed`,
+    )
+}
+
 /** The checks of the indexes, the commit rule and reads. */
 export const LEADER_CONTRACTS: readonly Contract[] = [
   indexes('5b.3', (probe, rules, { assumes, highest }) => {
@@ -159,7 +198,8 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
     checkCommits(probe, rules, longLog(600, 0, 600), ownTerm, FAR_APART)
   }),
 
-  reads('7c.1', (probe, { ReadQueue }, { rises, laterRound, knowsCommits, promptly }) => {
+  reads('7c.1', (probe, { ReadQueue }, demands) => {
+    const { rises, laterRound, promptly } = demands
     const terms = [1, TERM]
     for (const [turns, firstCommit] of product(sequences(TURNS, 1, 3), [terms.length, 0])) {
       probe.begin(
@@ -206,39 +246,13 @@ export const LEADER_CONTRACTS: readonly Contract[] = [
 
         answered = Math.max(answered, sentRounds.at(-1 - age) ?? 0)
         const log = new FakeLog(terms, Math.min(terms.length, firstCommit + turn))
-        const isCurrent = log.commitIndex === terms.length
-        probe.name = 'ReadQueue.takeConfirmed'
-        const result = queue.takeConfirmed(answered, log)
-        promptly(
-          Array.isArray(result),
-          'return an array on every path, which is empty if no read is confirmed',
-          () => `takeConfirmed(${answered}) returned ${show(result)}`,
-        )
-        const taken = result.map((read: Read | undefined) => read?.request?.id ?? show(read))
-        probe.note(
-          `takeConfirmed(${answered}) at commit index ${log.commitIndex} returned ${taken.join(', ') || 'no read'}`,
-        )
-        for (const id of taken) {
-          laterRound(
-            (waiting.get(id) ?? 0) <= answered,
-            () =>
-              `hold ${id} until a majority has answered round ${waiting.get(id)}, the first that was sent after the read arrived`,
-          )
-          knowsCommits(
-            isCurrent,
-            `keep all reads waiting until the entry at the commit index is of the leader's own term, ${TERM}`,
-          )
-          promptly(waiting.delete(id), 'return only reads that were added, and remove each from the queue when it does')
-        }
-        for (const [id, needed] of waiting)
-          promptly(
-            !isCurrent || needed > answered,
-            () =>
-              `return ${id} now: a majority has answered round ${needed}, which was sent after that read arrived, and an entry of the leader's term is committed`,
-          )
+        checkTaking(probe, demands, queue, log, answered, waiting)
       }
     }
-    probe.begin('ReadQueue.takeConfirmed', `${MANY_READS} reads arrive, and then a majority answers the latest round`)
+    probe.begin(
+      'ReadQueue.takeConfirmed',
+      `${MANY_READS} reads arrive, and then a majority replies to the latest round`,
+    )
     const queue = new ReadQueue()
     for (const number of range(1, MANY_READS)) queue.add(readOf(`read ${number}`))
     const { length } = queue.takeConfirmed(queue.round, new FakeLog(terms, terms.length))

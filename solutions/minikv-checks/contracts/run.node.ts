@@ -88,11 +88,11 @@ class DirectCheck {
 
   #demandOf(probe: Probe, clause: Clause): Demand {
     if (clause.until !== undefined && hasReached(probe.position, clause.until)) return () => {}
-    return (holds, expected, seen) => {
+    return (holds, expected, seen, reason = clause.reason) => {
       if (holds) return
       if (seen !== undefined) probe.note(seen)
       const thrown = probe.hasThrown ? probe.error : undefined
-      this.#failure ??= this.#describe({ clause, expected: textOf(expected), reason: this.#reasonFor(clause) }, thrown)
+      this.#failure ??= this.#describe({ clause, expected: textOf(expected), reason: this.#reasonFor(reason) }, thrown)
       const broken = new Broken(clause.text, '')
       probe.lab.record(broken)
       throw broken
@@ -100,9 +100,9 @@ class DirectCheck {
   }
 
   /** A clause's reason is about a wrong result, and doesn't fit code that had no result at all. */
-  #reasonFor(clause: Clause): string {
+  #reasonFor(ofClause: string): string {
     if (this.#isStuck) return GENERAL_FAULTS.hangs.reason
-    return this.#probe?.hasThrown ? GENERAL_FAULTS.throws.reason : clause.reason
+    return this.#probe?.hasThrown ? GENERAL_FAULTS.throws.reason : ofClause
   }
 
   #describe(judgement: Judgement, thrown?: unknown): Failure {

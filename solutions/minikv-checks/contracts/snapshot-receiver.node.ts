@@ -56,11 +56,13 @@ function describeInstalled({ installed }: FakeLog): string {
   if (installed === undefined) return 'it installed nothing'
   const commands = (installed.commands ?? []).map((command) => {
     if (command?.name !== 'SET') return show(command)
-    return command.value === `${installed.index}` ? command.key : `${command.key} (of another snapshot)`
+    return command.value === `${installed.index}`
+      ? `the one from offset ${command.key}`
+      : `one of the snapshot with index ${command.value}`
   })
   const missing = Object.keys(installOf(1).snapshot).filter((field) => Object(installed)[field] === undefined)
   const lacks = missing.length === 0 ? '' : `, and without ${listOf(missing)}`
-  return `it installed a snapshot with ${commands.length === 0 ? 'no commands' : `the commands numbered ${listOf(commands)}`}${lacks}`
+  return `it installed the snapshot with index ${installed.index}, with ${countOf(commands.length, 'command')}${commands.length === 0 ? '' : ` (${listOf(commands)})`}${lacks}`
 }
 
 function showPiece([index, offset, end]: Piece): string {
@@ -131,7 +133,7 @@ export const SNAPSHOT_CONTRACTS: readonly Contract[] = [
         const [whole, partial] = isSwitch ? [discards, discards] : [assembles, counts]
         const first = isSwitch ? "discard the other snapshot's pieces, and then " : ''
         const expectInstalled = () =>
-          `${first}install the snapshot with its ${TOTALS[index]} commands, each once and in order, and with all of its other fields, and ${expectConfirmation(index)}`
+          `${first}install the snapshot with index ${index}, with ${TOTALS[index] === 0 ? 'no commands' : `its ${TOTALS[index]} commands once each and in order`}, and with all of its other fields, and ${expectConfirmation(index)}`
         const expectCount = () => {
           const fit =
             offset > count

@@ -194,7 +194,7 @@ export const REPLICATION_TASKS = [
         name: 'saysEnd',
         text: "A vote request says how the candidate's log ends.",
         reason:
-          "Voters judge the candidate's log by these two numbers, so they could elect a node that lacks acknowledged writes, or refuse the only one that has them.",
+          "Voters compare the candidate's log by these two numbers, so they could elect a node that lacks acknowledged writes, or refuse the only one that has them.",
         lesson: '#rule-recent-log',
       },
       {

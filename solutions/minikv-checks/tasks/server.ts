@@ -47,7 +47,7 @@ export const SERVER_TASKS = [
         name: 'bounded',
         text: 'The buffer holds at most `capacity` messages, so `receive` returns at least one, and at most `capacity`.',
         reason:
-          'Without the limit, fast clients make the queue and its batches grow until memory runs out, and a receiver that gets nothing answers no client.',
+          'A buffer that can exceed its capacity no longer slows fast clients down, so their commands pile up until memory runs out.',
       },
       {
         name: 'waitsForRoom',
@@ -222,7 +222,7 @@ export const SERVER_TASKS = [
         name: 'stopsFirst',
         text: 'An actor whose `handle` fails gets no further batch, and has finished stopping before its successor starts. The error is reported on standard error.',
         reason:
-          'A failed actor may have left half a record, so it would corrupt the log if it continued or overlapped with its successor, and an unreported error hides the cause from the operator.',
+          'A failed actor may have left half a record, so it would corrupt the log if it continued or overlapped with its successor.',
       },
       {
         name: 'skipsBatch',
@@ -255,7 +255,7 @@ export const SERVER_TASKS = [
         name: 'tellsTruth',
         text: 'If `log.append` rejects, every command of the batch still gets a reply: an error that is true however much of the batch has reached the file.',
         reason:
-          'A client without a reply waits forever, and one that is told that its write had no effect retries it, so an INCR that did reach the file counts twice.',
+          'A client without a reply waits forever, and one whose error says that its write had no effect retries it, so an INCR that did reach the file counts twice.',
         lesson: '#errors',
       },
       {

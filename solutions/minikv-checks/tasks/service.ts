@@ -12,8 +12,7 @@ export const SERVICE_TASKS = [
       {
         name: 'holdsChunks',
         text: 'Once `writeDraft` resolves, the file `draft` holds exactly the chunks, durably, even if a crash had left an older draft there. A new draft has the mode `0o600`, so that only its owner can read it.',
-        reason:
-          "The draft becomes the node's only copy of its data, so wrong or unsynced bytes lose that data, and a wider mode shows it to other users.",
+        reason: "The draft becomes the node's only copy of its data, so wrong or unsynced bytes lose that data.",
         lesson: '#rule-atomic-replace',
       },
       {
@@ -33,14 +32,13 @@ export const SERVICE_TASKS = [
         name: 'announces',
         text: '`onRenamed` is called as soon as `path` names the new file, even if a later step fails, and never otherwise.',
         reason:
-          'The log learns from this call which file is current, so it could append acknowledged writes to a file that no restart will read.',
+          'If a step fails, the log knows only from this call which file it now has, so it would treat the new file as the old one or the reverse, and could cut off acknowledged writes.',
         lesson: '#snapshot-fails',
       },
       {
         name: 'rejects',
         text: '`writeDraft` and `publishDraft` reject if any step fails, and leave no file open.',
-        reason:
-          'A hidden error lets an incomplete draft replace good data, and files that stay open add up until the node can open no more.',
+        reason: 'A hidden error lets an incomplete draft replace good data.',
         lesson: '#snapshot-fails',
       },
     ],

@@ -60,11 +60,11 @@ describe.for(TASKS)('task $checkpoint in $file', { timeout: 120_000 }, (task) =>
   }
 
   test('quotes the clause that a mistake breaks', async () => {
-    for (const { name, text, reason } of clauses) {
+    for (const { name, text } of clauses) {
       const edit = MISTAKES[keyOfTask(task)]?.[name]
       if (!edit) continue
       const failure = await checkAlone(checkpoint, file, planted(file, edit))
-      expect.soft(failure?.violation, edit.join(' → ')).toMatchObject({ clause: name, rule: text, reason })
+      expect.soft(failure?.violation, edit.join(' → ')).toMatchObject({ clause: name, rule: text })
       expect.soft(unwrapped(failure?.text)).toMatch(/ Rule: .+ Input: .+ Actual: .+ Expected: .+ Why: .+ Read \//)
       expect.soft(failure).toMatchObject({ task: { checkpoint, file }, place: { file } })
     }
@@ -162,6 +162,15 @@ describe('a report', { timeout: 120_000 }, () => {
     const { violation } = (await checkAlone('5b.3', 'commit.ts', text)) ?? {}
     expect(violation?.actual).toContain(actual)
     expect(violation?.expected).toMatch(/^It should return 0/)
+  })
+
+  test("gives the clause's reason, unless the case does another kind of harm", async () => {
+    const checkEnding = async (ending: string) =>
+      (await checkAlone('2b', 'durable.ts', planted('durable.ts', ['return file.sync()', ending])))?.violation
+    const early = await checkEnding('void file.sync()')
+    expect(early?.actual).toContain('a sync had begun, but was not awaited')
+    expect(early?.reason).toContain('a power failure would erase an acknowledged write')
+    expect((await checkEnding('await file.sync(); await file.close()'))?.reason).toContain('the closed file')
   })
 
   test('blames a buffer that all channels share, and not the capacity', async () => {
