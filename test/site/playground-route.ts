@@ -65,7 +65,7 @@ async function experiment(site: ServedSite, playground: PlaygroundReader, { step
     await playground.press('Your program')
   } else {
     saveProgram(site, edited(programAfter(book, step), ...edit))
-    await playground.frame.locator('.playground-flag, .playground-verdict.is-broken').waitFor(RUN)
+    await playground.frame.locator('.playground-flag, .playground-verdict.is-broken').first().waitFor(RUN)
   }
   await attempt(playground, `${step}, afterwards`, expected.afterwards)
 }
