@@ -5,6 +5,7 @@ import {
   type RunningBoxOffice,
   startBoxOffice,
 } from '../07-key-value-service/fixtures/running-box-office.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { launchBrowser, watchedPage } from './browser.ts'
 
@@ -53,9 +54,8 @@ describe('the seat map', { timeout: 180_000 }, () => {
     expect(await ben.locator('b').count()).toBe(0)
   })
 
-  test.each(['light', 'dark'] as const)(
+  gateRuns().each(['light', 'dark'] as const)(
     'fits a phone, and is accessible, in the %s theme',
-    { tags: 'exhaustive' },
     async (colorScheme) => {
       const page = await open({ colorScheme, viewport: { width: 390, height: 844 } })
       await expectText(page, 'sources', 'Running on')

@@ -1,6 +1,7 @@
 /** Browser tests for the cluster figure: mouse, touch, keyboard and links. */
 import type { BrowserContextOptions, Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { layoutShift } from './browser.ts'
 import { builtFigures } from './built-sites.ts'
@@ -32,19 +33,22 @@ async function open(options: BrowserContextOptions = {}, path = '/cluster.html')
   return page
 }
 
-describe('before any interaction', { tags: 'exhaustive' }, () => {
-  test.each([390, 1280])('the figure shows a static picture and a caption without scripts, at %d px', async (width) => {
-    const { page } = await book.open({ javaScriptEnabled: false, viewport: { width, height: 900 } })
-    await page.goto(`${book.site.address}/cluster.html`)
-    const pictures = page.locator('svg.cluster').filter({ visible: true })
-    expect(await pictures.count()).toBe(1)
-    expect(await pictures.getAttribute('class')).toContain(width === 390 ? 'cluster-narrow' : 'cluster-wide')
-    expect(await pictures.locator('.cluster-server').count()).toBeGreaterThanOrEqual(3)
-    expect(await page.locator('.figure-sentence').textContent()).toMatch(/term \d/)
-    expect(await pictures.getAttribute('aria-label')).toMatch(/term \d/)
-  })
+describe('before any interaction', () => {
+  gateRuns().each([390, 1280])(
+    'the figure shows a static picture and a caption without scripts, at %d px',
+    async (width) => {
+      const { page } = await book.open({ javaScriptEnabled: false, viewport: { width, height: 900 } })
+      await page.goto(`${book.site.address}/cluster.html`)
+      const pictures = page.locator('svg.cluster').filter({ visible: true })
+      expect(await pictures.count()).toBe(1)
+      expect(await pictures.getAttribute('class')).toContain(width === 390 ? 'cluster-narrow' : 'cluster-wide')
+      expect(await pictures.locator('.cluster-server').count()).toBeGreaterThanOrEqual(3)
+      expect(await page.locator('.figure-sentence').textContent()).toMatch(/term \d/)
+      expect(await pictures.getAttribute('aria-label')).toMatch(/term \d/)
+    },
+  )
 
-  test('the figure loads near the viewport, and its worker loads on demand', async () => {
+  test('the figure loads near the viewport, and its worker loads on demand', { tags: 'exhaustive' }, async () => {
     const { page, requests } = await book.open()
     await page.goto(`${book.site.address}/cluster.html`, { waitUntil: 'networkidle' })
     expect(requests.filter((url) => url.includes('ClusterFigure'))).toEqual([])
@@ -57,7 +61,7 @@ describe('before any interaction', { tags: 'exhaustive' }, () => {
     expect(requests.filter((url) => /worker\.[a-z]+-/.test(url))).toEqual([]) // no planted mistake was enabled
   })
 
-  test('the figure doesn’t play by itself, and hydration causes no layout shift', async () => {
+  test('the figure doesn’t play by itself, and hydration causes no layout shift', { tags: 'exhaustive' }, async () => {
     const page = await open()
     const before = await picture(page)
     const at = await time(page)
@@ -280,8 +284,8 @@ describe('a link', () => {
   })
 })
 
-describe('accessibility', { tags: 'exhaustive' }, () => {
-  test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
+describe('accessibility', () => {
+  gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
     for (const path of ['/cluster.html', '/cluster-home.html']) {
       const page = await open({ colorScheme }, path)
       await server(page, 'b').click()
@@ -289,7 +293,7 @@ describe('accessibility', { tags: 'exhaustive' }, () => {
     }
   })
 
-  test('the figure fits the width of a phone, even with seven servers', async () => {
+  test('the figure fits the width of a phone, even with seven servers', { tags: 'exhaustive' }, async () => {
     const page = await open({ viewport: { width: 390, height: 900 } })
     await press(page, 'More')
     for (let count = 5; count < 7; count++) await press(page, 'Add a server')

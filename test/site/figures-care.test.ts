@@ -1,7 +1,7 @@
 /** Browser tests for the channel figure's resource use and accessibility. */
-// @module-tag exhaustive
 import type { BrowserContextOptions, Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { builtFigures } from './built-sites.ts'
 import { button, framesAsked, framesStop, goToFigure, openPage, seconds } from './figure-reader.ts'
@@ -16,7 +16,7 @@ async function openFigure(options: BrowserContextOptions = {}, path = '/other.ht
 }
 
 describe('the channel figure', () => {
-  test('is idle while off screen, and resumes when it is visible again', async () => {
+  test('is idle while off screen, and resumes when it is visible again', { tags: 'exhaustive' }, async () => {
     const page = await openFigure({}, '/')
     await button(page, 'Play').click()
     await expect.poll(() => seconds(page)).toBeGreaterThan(6.2)
@@ -28,7 +28,7 @@ describe('the channel figure', () => {
     await expect.poll(() => seconds(page)).toBeGreaterThan(left)
   })
 
-  test('neither plays by itself nor animates steps with reduced motion', async () => {
+  test('neither plays by itself nor animates steps with reduced motion', { tags: 'exhaustive' }, async () => {
     const page = await openFigure({ reducedMotion: 'reduce' })
     const asked = await framesAsked(page)
     await button(page, 'Step forward').click()
@@ -36,12 +36,12 @@ describe('the channel figure', () => {
     expect(await framesAsked(page)).toBe(asked)
   })
 
-  test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
+  gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
     const page = await openFigure({ colorScheme })
     expect(await violations(page, { within: '.figure' })).toEqual([])
   })
 
-  test('fits the width of a phone', async () => {
+  test('fits the width of a phone', { tags: 'exhaustive' }, async () => {
     const page = await openFigure({ viewport: { width: 390, height: 800 } })
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
     expect(await page.locator('svg.channel').getAttribute('class')).toContain('channel-narrow')

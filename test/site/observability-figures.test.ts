@@ -1,6 +1,7 @@
 /** Browser tests for chapter 8's figures, by mouse and by keyboard. */
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { builtFigures } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
@@ -85,11 +86,7 @@ test('a slow put can be diagnosed by mouse or keyboard, and the next one can be 
   ])
 })
 
-test.each(['light', 'dark'] as const)(
-  'axe reports no violations in %s',
-  { tags: 'exhaustive' },
-  async (colorScheme) => {
-    const page = await openFigure(colorScheme)
-    expect(await violations(page, { within: '.figure' })).toEqual([])
-  },
-)
+gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
+  const page = await openFigure(colorScheme)
+  expect(await violations(page, { within: '.figure' })).toEqual([])
+})

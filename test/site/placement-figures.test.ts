@@ -1,5 +1,6 @@
 /** Browser tests for chapter 9's figures, by mouse and by keyboard. */
 import { expect, test } from 'vitest'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { layoutShift } from './browser.ts'
 import { builtFigures } from './built-sites.ts'
@@ -105,12 +106,12 @@ test('a new node receives shards, and a failed node can be removed', async () =>
   await expect.poll(names, { timeout: 90_000 }).toEqual(['b', 'c', 'd', 'e'])
 })
 
-test.each([
+gateRuns().each([
   ['workers', 'light'],
   ['shards', 'light'],
   ['workers', 'dark'],
   ['shards', 'dark'],
-] as const)('axe reports no violations in %s, %s', { tags: 'exhaustive' }, async (name, colorScheme) => {
+] as const)('axe reports no violations in %s, %s', async (name, colorScheme) => {
   const { page } = await openFigure(name, colorScheme)
   expect(await violations(page, { within: `.figure.${name}` })).toEqual([])
 })

@@ -1,5 +1,6 @@
 /** Browser tests for chapter 10's figures, by mouse and by keyboard. */
 import { expect, test } from 'vitest'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { builtFigures } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
@@ -104,12 +105,12 @@ test('a faulty file crashes all nodes, or only the first if the rollout is check
   await expect.poll(caption, { timeout: 60_000 }).toContain('The rollout is halted: a has file 2')
 })
 
-test.each([
+gateRuns().each([
   ['stranger', 'light'],
   ['rollout', 'light'],
   ['stranger', 'dark'],
   ['rollout', 'dark'],
-] as const)('axe reports no violations in %s, %s', { tags: 'exhaustive' }, async (name, colorScheme) => {
+] as const)('axe reports no violations in %s, %s', async (name, colorScheme) => {
   const { page } = await openFigure(name, colorScheme)
   expect(await violations(page, { within: `.figure.${name}` })).toEqual([])
 })

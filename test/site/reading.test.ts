@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { applyEdit } from '../harness/apply-edit.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { settle, WITHOUT_OPTIMIZER } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
@@ -157,10 +158,10 @@ test('the contents link the design notes by title, expand only the current chapt
   expect(await page.locator('#rail').textContent()).not.toContain('`')
 })
 
-describe('program output', { tags: 'exhaustive' }, () => {
+describe('program output', () => {
   const pages = ['/01-message-passing/', '/02-serialization/2.5-evolution.html', '/05-raft/tour.html']
 
-  test.each([390, 1280])(
+  gateRuns().each([390, 1280])(
     'is fully visible at %i pixels, or states its length and scrolls by keyboard',
     async (width) => {
       const { page } = await book.open({ viewport: { width, height: 800 } })
@@ -180,7 +181,7 @@ describe('program output', { tags: 'exhaustive' }, () => {
     },
   )
 
-  test('keeps its first column in view when the others are scrolled, on a phone', async () => {
+  test('keeps its first column in view when the others are scrolled, on a phone', { tags: 'exhaustive' }, async () => {
     const { page } = await book.open({ viewport: { width: 390, height: 800 } })
     await page.goto(`${book.site.address}/02-serialization/in-production.html`)
     const lefts = await page.locator('.printed pre').evaluateAll((all) =>
@@ -194,7 +195,7 @@ describe('program output', { tags: 'exhaustive' }, () => {
     expect(new Set(lefts)).toEqual(new Set([0]))
   })
 
-  test('is captioned as a measurement if it depends on the machine', async () => {
+  test('is captioned as a measurement if it depends on the machine', { tags: 'exhaustive' }, async () => {
     const { page } = await book.open()
     await page.goto(`${book.site.address}/02-serialization/in-production.html`)
     const captions = await page.locator('.printed figcaption').allTextContents()

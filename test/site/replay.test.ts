@@ -9,6 +9,7 @@ import type { RuleBroken } from '#message-passing/simulation/invariants'
 import { Trace, type TraceEvent } from '#message-passing/simulation/trace'
 import { simulate } from '../../.vitepress/theme/figures/cluster/simulate.ts'
 import { leasedLock } from '../01-message-passing/programs/leased-lock.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { explore } from '../harness/simulated/explore.ts'
 import { violations } from './axe.ts'
 import type { WatchedPage } from './browser.ts'
@@ -237,8 +238,8 @@ describe('a run of 100,000 events', { tags: 'exhaustive' }, () => {
   }, 60_000)
 })
 
-describe('accessibility', { tags: 'exhaustive' }, () => {
-  test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
+describe('accessibility', () => {
+  gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
     for (const width of [390, 1280]) {
       const page = await open('?run=5.2-no-two-leaders', { colorScheme, viewport: { width, height: 900 } })
       await expect.poll(() => shown(page)).toBe('400 of 400')

@@ -1,6 +1,7 @@
 /** Browser tests for chapter 1's space-time figures: mouse, touch and keyboard. */
 import type { BrowserContextOptions, Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { figureIsLive } from './browser.ts'
 import { builtFigures, builtSite } from './built-sites.ts'
@@ -37,8 +38,8 @@ async function dragEnd(page: Page, description: string, byX: number, byY: number
   await page.mouse.up()
 }
 
-describe('the built figures', { tags: 'exhaustive' }, () => {
-  test.each([390, 1280])('show a static picture and a caption without scripts, at %d pixels', async (width) => {
+describe('the built figures', () => {
+  gateRuns().each([390, 1280])('show a static picture and a caption without scripts, at %d pixels', async (width) => {
     const { page } = await book.open({ javaScriptEnabled: false, viewport: { width, height: 900 } })
     await page.goto(`${builtFigures().address}/space-time.html`)
     const pictures = page.locator('svg.space-time').filter({ visible: true })
@@ -52,7 +53,7 @@ describe('the built figures', { tags: 'exhaustive' }, () => {
     expect(sentences[1]).toContain('The client has counted to 10')
   })
 
-  test('start a worker only after the first change', async () => {
+  test('start a worker only after the first change', { tags: 'exhaustive' }, async () => {
     const { page } = await book.open()
     await page.goto(`${builtFigures().address}/space-time.html`)
     await expect.poll(() => page.locator('svg.space-time').count()).toBe(2)
@@ -154,16 +155,12 @@ describe('the logical clocks figure', () => {
     expect(await page.locator('.st-clock-sentence').textContent()).toContain('Hybrid clocks agree')
   })
 
-  test.each(['light', 'dark'] as const)(
-    'axe reports no violations in %s',
-    { tags: 'exhaustive' },
-    async (colorScheme) => {
-      for (const path of [clocksPath, faultsPath]) {
-        const page = await openFigure(path, { colorScheme })
-        expect(await violations(page, { within: '.figure' }), path).toEqual([])
-      }
-    },
-  )
+  gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
+    for (const path of [clocksPath, faultsPath]) {
+      const page = await openFigure(path, { colorScheme })
+      expect(await violations(page, { within: '.figure' }), path).toEqual([])
+    }
+  })
 })
 
 describe('the logical clocks figure, by keyboard alone', { tags: 'exhaustive' }, () => {

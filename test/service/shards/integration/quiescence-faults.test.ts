@@ -1,5 +1,5 @@
 /** Simulates faults that hit shards while they are quiescent, quiescing or waking. */
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { formatPeerMessage } from '#key-value-service/checker/format'
 import { ELECTION_TIMEOUT } from '#key-value-service/limits/node-limits'
 import { exponential } from '#message-passing/distributions'
@@ -82,9 +82,8 @@ function useRarely(simulation: Simulation<Segment>, world: ShardedWorld, hosts: 
   return count
 }
 
-test.each([false, true])(
+gateRuns().each([false, true])(
   'rarely used shards lose no write, serve no stale read, and quiesce once the faults end (leases: %s)',
-  { tags: 'exhaustive', timeout: SCALE * 60_000 },
   (leases) =>
     simulated<Segment>(
       {
@@ -123,4 +122,5 @@ test.each([false, true])(
         }
       },
     ),
+  SCALE * 60_000,
 )

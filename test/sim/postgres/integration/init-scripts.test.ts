@@ -58,9 +58,8 @@ describe('with psql, init', { timeout: 180_000 }, () => {
     expect(seen.slice(-2)).toEqual(['5MB', '4MB'])
   })
 
-  test.each(['script', 'function'])(
+  gateRuns().each(['script', 'function'])(
     'of two hosts can create the same roles in a DO block of a %s',
-    { tags: 'exhaustive' },
     async (kind) => {
       const sqlOf = (host: string) => `do $$ begin
         create role only_${host}; create role readers;
