@@ -226,9 +226,10 @@ describe('two writers', () => {
     expect((await files.read()).text).toBe('theirs, and more')
   })
 
-  test('an editor that closes during a conflict backs up its text', async () => {
+  test('an editor that closes during a conflict backs up its text, once', async () => {
     const { files, draft } = await openWithConflict()
     await draft.close()
+    await (await open(files)).draft.close()
     expect(files.kept).toEqual(['mine'])
     expect(stash.get(path)).toMatchObject({ text: 'mine', isBackedUp: true })
     expect((await files.read()).text).toBe('theirs')

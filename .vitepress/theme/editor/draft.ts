@@ -118,12 +118,12 @@ export class Draft {
     const { files, stash } = this.#options
     void this.isAtRisk // stashes the text first, because the file's next editor may open at once
     await this.save()
-    if (this.#text === this.#stored) return
+    if (this.#text === this.#stored || this.#isBackedUp()) return
     const backup = await files.keep(this.path, this.#text).catch(() => undefined)
     if (backup === undefined) return // the stash has the only copy
     const stashed = stash.find(this.path)
     if (stashed?.text === this.#text) stash.put(this.path, { ...stashed, isBackedUp: true })
-    files.onBackedUp?.(backup)
+    files.onBackedUp?.(backup, this.#text)
   }
 
   /** Records an edit by the reader, and schedules a save. */
@@ -238,8 +238,16 @@ export class Draft {
 
   /** Stashes the text if it is unsaved, and otherwise clears the stash. Returns false if text could be lost. */
   #stash(seen: string): boolean {
-    const unsaved = this.#text === this.#stored ? undefined : { text: this.#text, seen }
+    const unsaved =
+      this.#text === this.#stored
+        ? undefined
+        : { text: this.#text, seen, ...(this.#isBackedUp() && { isBackedUp: true }) }
     return this.#options.stash.put(this.path, unsaved) || unsaved === undefined
+  }
+
+  #isBackedUp(): boolean {
+    const stashed = this.#options.stash.find(this.path)
+    return stashed?.text === this.#text && stashed.isBackedUp === true
   }
 
   #setState(saveState: SaveState): void {

@@ -17,7 +17,7 @@ export interface ReaderFiles {
   /** Stores a text as a backup of the file, and resolves with the backup's name. */
   keep(path: string, text: string): Promise<string>
   /** Called with a backup's name if an editor has closed with a text that it could back up, but not save. */
-  onBackedUp?(backup: string): void
+  onBackedUp?(backup: string, text: string): void
   /** Returns the file's automatic versions and the texts stored by `keep`, in no particular order. */
   earlier(path: string): Promise<readonly EarlierVersion[]>
   /** Deletes the earlier versions with this text. Only browser storage offers this; on disk they are ordinary files. */

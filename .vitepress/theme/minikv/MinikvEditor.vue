@@ -33,8 +33,8 @@ const stubs = computed(() =>
 
 const files: ReaderFiles = {
   ...diskFiles,
-  onBackedUp(backup) {
-    minikv.rescued.value = { step: core.checkpoint, backup }
+  onBackedUp(backup, text) {
+    minikv.rescued.value = { step: core.checkpoint, backup, text }
   },
   watch: (_exercise, changed) =>
     watch(
@@ -48,6 +48,9 @@ const files: ReaderFiles = {
 let drafts: readonly Draft[] = []
 function settled(all: readonly Draft[]): void {
   drafts = all
+  const { rescued } = minikv
+  if (all.some(({ text, saveState }) => saveState.kind === 'saved' && text === rescued.value?.text))
+    rescued.value = undefined
 }
 async function saveEdits(): Promise<string | undefined> {
   await Promise.all(drafts.map((draft) => draft.save()))

@@ -32,6 +32,8 @@ const untouched = computed(() => core.tasks.filter(({ isUntouched }) => isUntouc
 
 /** With several tasks, the reader may have finished some, so they choose the file to replace. */
 const isChoosingFile = ref(false)
+/** Whether the last change of the program put our solution into this editor. */
+const canUndo = ref(false)
 
 function useOurSolution(): void {
   const [task] = core.tasks
@@ -43,12 +45,9 @@ async function solve(file: string): Promise<void> {
   if (isBusy.value) return
   isChoosingFile.value = false
   if (editor.value === null) return change('solve', file)
+  const before = core.fingerprints[file]
   await editor.value.replaceBy(file, () => change('solve', file))
-  if (rejection.value === '' && notice.value !== undefined)
-    notice.value = {
-      ...notice.value,
-      text: `To get your code back, undo in the editor (Ctrl+Z or Cmd+Z).\n${notice.value.text}`,
-    }
+  canUndo.value = rejection.value === '' && core.fingerprints[file] !== before
 }
 
 async function compareWithOurs(): Promise<void> {
@@ -72,6 +71,7 @@ provide(openSourceKey, open)
 watch(
   () => JSON.stringify(core.fingerprints),
   () => {
+    canUndo.value = false
     if (isBusy.value) return // the command's own change
     rejection.value = ''
     notice.value = undefined
@@ -115,6 +115,7 @@ const MinikvEditor = defineAsyncComponent(() => import('./MinikvEditor.vue'))
         <p v-if="next?.page !== step.page">That was this page’s last checkpoint. Read on, and follow <em>Next</em> at the end of the page.</p>
       </template>
       <p v-else-if="tone === 'failed' && untouched.length > 0 && untouched.length === core.tasks.length">You haven’t changed anything yet. This is the failure to fix:</p>
+      <p v-if="canUndo" role="status">To get your code back, undo in the editor (Ctrl+Z or Cmd+Z).</p>
       <template #after>
         <p v-for="{ file, goal } in tone === 'passed' ? [] : untouched" :key="file"><template v-if="core.tasks.length > 1"><code>{{ file }}</code>: </template><strong>{{ goal }}</strong> <button type="button" class="checks-link" @click="showTask(file)">Read the task</button></p>
         <p v-if="notice?.step === step.id && notice.text" class="minikv-notice" role="status">{{ notice.text }}</p>

@@ -24,7 +24,8 @@ export class MinikvClient {
   /** What the last such command has reported, such as the name of a backup. */
   readonly notice: ShallowRef<{ readonly step: string; readonly text: string } | undefined> = shallowRef()
   /** The backup of edits that could not be saved before the editor of that step closed. */
-  readonly rescued: ShallowRef<{ readonly step: string; readonly backup: string } | undefined> = shallowRef()
+  readonly rescued: ShallowRef<{ readonly step: string; readonly backup: string; readonly text: string } | undefined> =
+    shallowRef()
   /** Set by the open editor. It saves all edits, and resolves with the path of a file that could not be saved. */
   saveEdits: (() => Promise<string | undefined>) | undefined
 
@@ -47,6 +48,7 @@ export class MinikvClient {
   async change(command: Exclude<MinikvCommand, 'check'>, step: string, file?: string): Promise<Outcome> {
     if (this.isBusy.value) return { isDone: false, text: '' }
     this.isBusy.value = true
+    this.rescued.value = undefined
     const outcome = await this.#post([step, command, file ?? []].flat().map(encodeURIComponent).join('/'))
     if (outcome.isDone) await this.#nextState() // the state travels on another connection than the response
     this.isBusy.value = false
