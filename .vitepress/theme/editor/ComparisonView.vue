@@ -49,3 +49,33 @@ onMounted(() => back.value?.focus({ preventScroll: true }))
     <div ref="parent" class="editor-field"></div>
   </div>
 </template>
+
+<style>
+.editor-comparison :is(.is-removed, .is-added) {
+  padding: 0.1rem 0.5rem;
+  border-radius: 4px;
+  background: var(--failed-wash);
+  color: var(--ink);
+}
+
+.editor-comparison .is-added {
+  background: var(--passed-wash);
+}
+
+/* A sign beside each line, so that colour is not the only difference. */
+.editor-comparison :is(.cm-deletedLine, .cm-changedLine)::before {
+  content: "+";
+  position: absolute;
+  left: 0;
+  color: var(--ink-soft);
+  text-indent: 0;
+}
+
+.editor-comparison .cm-deletedLine::before {
+  content: "−";
+}
+
+.editor-comparison .cm-changedLine {
+  position: relative;
+}
+</style>
