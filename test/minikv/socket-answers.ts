@@ -84,6 +84,13 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
       'survivesReset',
     ],
   ],
+  '3b.4 pipeline.ts': [
+    [
+      'a limit on the size of a request',
+      edited(other.get('pipeline.ts'), 'execute(commands)', 'execute(commands.slice(0, 1000))'),
+      'oneRequest',
+    ],
+  ],
   '4b connection.ts': [
     ['cork', loop(`socket.cork(); process.nextTick(() => socket.uncork()); ${SEND}`)],
     [

@@ -114,6 +114,11 @@ export const DIFFERENT: Readonly<Record<string, readonly [program: string, simul
     socket.write('GET /')`,
     'waits',
   ],
+  'destroy delivers a write that is in progress': [
+    `const [a, b] = await pair(); a.write(Buffer.alloc(2 ** 24)); a.destroy()
+    await next(b.resume(), 'close'); see(b.bytesRead === 2 ** 24)`,
+    true,
+  ],
   'there are no Unix sockets': [
     `try { net.createServer().listen(__filename + '.sock').on('error', () => {}).close(); see('ok') } catch { see('throws') }`,
     'throws',

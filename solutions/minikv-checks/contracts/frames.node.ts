@@ -1,12 +1,11 @@
 /** The direct check of `frames.ts`: every way to split a short stream. */
 
-import { Session } from 'node:inspector'
 import type * as Framing from '#minikv/frames'
 import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
+import { fieldsOf } from '#minikv-checks/contracts/fields.node'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { countOf, listOf } from '#minikv-checks/contracts/wording'
-import { outsideHosts } from '#sim/host-process.node'
 
 const STREAM = 'a\r\n\n\xe9\rb\n'
 /** What a parser asks for, in order: a line, or a number of bytes. */
@@ -17,38 +16,13 @@ const PARSERS: readonly (readonly ('line' | number)[])[] = [
 ]
 const CHUNK_BYTES = 2 ** 16
 const CHUNKS = 48
-const SIZE_OF_THIS = `function () {
-  return JSON.stringify([this.byteLength ? 0 : this]).length + (this.byteLength ?? 0)
-}`
 
-/** Estimates the bytes in an object's fields. Only the inspector can read the private ones. */
-function retainedBytes(object: object): number {
-  const session = new Session()
-  // On the same thread, the inspector answers before `post` returns.
-  const ask = (method: string, parameters: object) => {
-    let answer: object | undefined
-    session.post(method, parameters, (_, result) => {
-      answer = result
-    })
-    return Object(answer)
-  }
-  session.connect()
-  Reflect.set(globalThis, 'minikvObject', object)
+/** Estimates the bytes in a field. */
+function sizeOf(field: unknown): number {
   try {
-    const { objectId } = ask('Runtime.evaluate', { expression: 'minikvObject' }).result
-    const { result = [], privateProperties = [] } = ask('Runtime.getProperties', { objectId, ownProperties: true })
-    let bytes = 0
-    for (const { value } of [...result, ...privateProperties]) {
-      if (value?.type === 'string') bytes += value.value.length
-      if (value?.objectId === undefined) continue
-      bytes +=
-        ask('Runtime.callFunctionOn', { objectId: value.objectId, functionDeclaration: SIZE_OF_THIS }).result?.value ??
-        0
-    }
-    return bytes
-  } finally {
-    Reflect.deleteProperty(globalThis, 'minikvObject')
-    session.disconnect()
+    return typeof field === 'string' ? field.length : (Object(field).byteLength ?? JSON.stringify([field]).length)
+  } catch {
+    return 0 // a cycle or a bigint has no JSON
   }
 }
 
@@ -78,7 +52,7 @@ async function checkLongStream(
         () => `call ${pushed} returned ${show(taken)}`,
       )
     }
-    const bytes = outsideHosts(() => retainedBytes(frames))
+    const bytes = fieldsOf(frames).reduce((sum: number, field) => sum + sizeOf(field), 0)
     counts(
       bytes < CHUNKS * CHUNK_BYTES,
       'drop the bytes that were taken, even while some unread bytes remain',

@@ -1,9 +1,10 @@
 /** The direct check of `reconnector.ts`: peers that refuse, close, fall silent, or stay healthy. */
 import { Socket } from 'node:net'
 import type * as Reconnecting from '#minikv/reconnector'
-import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demands } from '#minikv-checks/contracts/contract'
 import { product } from '#minikv-checks/contracts/inputs'
 import { Loopback, SETTLE_MS, until } from '#minikv-checks/contracts/loopback.node'
+import type { Probe } from '#minikv-checks/contracts/probe.node'
 
 const NAME = 'Reconnector.socket'
 const KEEPALIVE_MS = 400
@@ -11,6 +12,8 @@ const KEEPALIVE_MS = 400
 const PAUSE_MS = { least: 50, most: 250 } as const
 const SILENCE_MS = { least: 1_000, most: 2_200 } as const
 const REFUSALS = 12
+const OWN_WRITES =
+  ', as it does when the link sends nothing. Each write restarts the timer of socket.setTimeout, so use a timer that only incoming data restarts'
 
 /** Opens a connection to a peer that behaves in one way. */
 type Peer = (loopback: Loopback) => Socket
@@ -47,8 +50,8 @@ const CLOSING: readonly (readonly [string, Peer])[] = [
 ]
 const SILENT: readonly (readonly [string, Peer, isSending: boolean])[] = [
   ['sends one byte, and then nothing', accepting((peer) => peer.write('.')), false],
-  ['accepts the connection, and sends nothing', accepting(() => {}), true],
   ['never answers the attempt to connect', unreachable, false],
+  ['accepts the connection, and sends nothing', accepting(() => {}), true],
 ]
 
 function traffic(isSending: boolean): string {
@@ -57,78 +60,97 @@ function traffic(isSending: boolean): string {
     : 'The link has only one message to send'
 }
 
+interface Context extends Demands<'5a.3'> {
+  readonly probe: Probe
+  readonly module: typeof Reconnecting
+  readonly loopback: Loopback
+}
+
+/** Uses a `Reconnector` as the given link does. Its sockets are numbered from 1. */
+class FakeLink {
+  readonly #context: Context
+  readonly #reconnector: Reconnecting.Reconnector
+  readonly #attempts: Attempt[] = []
+  /** The number of attempts when `socket()` last returned. */
+  #count = 0
+
+  /** Sends a first message. After `peers`, every connection is refused. */
+  constructor(context: Context, peers: readonly Peer[]) {
+    this.#context = context
+    this.#reconnector = new context.module.Reconnector(() => {
+      const socket = (peers[this.#attempts.length] ?? refusing)(context.loopback)
+      const attempt: Attempt = { socket, openedAtMs: performance.now() }
+      this.#attempts.push(attempt)
+      return socket
+        .resume()
+        .on('error', () => {})
+        .on('close', () => {
+          attempt.closedAtMs = performance.now()
+        })
+    })
+    this.send()
+  }
+
+  send(): void {
+    const { onDemand, keeps, pauses } = this.#context
+    const attempts = this.#attempts
+    onDemand(attempts.length === this.#count, 'connect only when socket() is called', 'it called connect by itself')
+    const previous = attempts.at(-1)
+    const socket = this.#reconnector.socket()
+    const latest = attempts.at(-1)
+    const isLatest = latest !== undefined && socket === latest.socket && attempts.length <= this.#count + 1
+    const seen = socket instanceof Socket ? 'another socket' : String(socket)
+    onDemand(isLatest, 'return the latest socket from connect, even if that has closed', `socket() returned ${seen}`)
+    this.#count = attempts.length
+    if (previous !== undefined && latest !== previous) {
+      keeps(
+        !previous.socket.writable,
+        'return the same socket again',
+        'it connected again, and left the previous socket open',
+      )
+      const pauseMs = Math.round(performance.now() - (previous.closedAtMs ?? performance.now()))
+      pauses(
+        pauseMs >= PAUSE_MS.least,
+        'return the closed socket for about 100 ms',
+        `it connected again ${pauseMs} ms after socket ${this.#count - 1} had closed`,
+      )
+    }
+    if (socket.readyState === 'open') socket.write('message')
+  }
+
+  wait(isSending: boolean, condition: () => boolean, limitMs?: number): Promise<boolean> {
+    const poll = () => {
+      if (isSending) this.send()
+      return condition()
+    }
+    return until(this.#context.probe, poll, limitMs)
+  }
+
+  hasClosed(number: number): boolean {
+    return this.#attempts[number - 1]?.closedAtMs !== undefined
+  }
+
+  lifetimeMs(number: number): number {
+    const { openedAtMs = 0, closedAtMs = Infinity } = this.#attempts[number - 1] ?? {}
+    return Math.round(closedAtMs - openedAtMs)
+  }
+
+  async expectReplacement(number: number, isSending: boolean): Promise<void> {
+    await this.wait(isSending, () => this.hasClosed(number))
+    await this.wait(isSending, () => this.#attempts.length > number, PAUSE_MS.most)
+    this.send()
+    const seen = `${PAUSE_MS.most} ms after socket ${number} had closed, socket() still returned it`
+    this.#context.replaces(this.#attempts.length > number, 'call connect, and return the new socket', seen)
+  }
+}
+
 /** The check of `Reconnector`. */
 export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('reconnector.ts')(
   '5a.3',
-  (probe, { Reconnector }, { onDemand, keeps, pauses, replaces, detectsSilence }) =>
+  (probe, module, demands) =>
     Loopback.run({ allowHalfOpen: false }, async (loopback) => {
-      /** Acts as the given link, and sends a first message. After `peers`, every connection is refused. */
-      const startLink = (...peers: Peer[]) => {
-        const attempts: Attempt[] = []
-        let calls = 0
-        const reconnector = new Reconnector(() => {
-          const socket = (peers[attempts.length] ?? refusing)(loopback)
-          const attempt: Attempt = { socket, openedAtMs: performance.now() }
-          attempts.push(attempt)
-          return socket
-            .resume()
-            .on('error', () => {})
-            .on('close', () => {
-              attempt.closedAtMs = performance.now()
-            })
-        })
-        const send = () => {
-          onDemand(attempts.length === calls, 'connect only when socket() is called', 'it called connect by itself')
-          const previous = attempts.at(-1)
-          const socket = reconnector.socket()
-          const latest = attempts.at(-1)
-          const isLatest = latest !== undefined && socket === latest.socket && attempts.length <= calls + 1
-          const seen = socket instanceof Socket ? 'another socket' : String(socket)
-          onDemand(
-            isLatest,
-            'return the latest socket from connect, even if that has closed',
-            `socket() returned ${seen}`,
-          )
-          calls = attempts.length
-          if (previous !== undefined && latest !== previous) {
-            keeps(
-              !previous.socket.writable,
-              'return the same socket again',
-              'it connected again, and left the previous socket open',
-            )
-            const pauseMs = Math.round(performance.now() - (previous.closedAtMs ?? performance.now()))
-            pauses(
-              pauseMs >= PAUSE_MS.least,
-              'return the closed socket for about 100 ms',
-              `it connected again ${pauseMs} ms after socket ${calls - 1} had closed`,
-            )
-          }
-          if (socket.readyState === 'open') socket.write('message')
-        }
-        const wait = (isSending: boolean, condition: () => boolean, limitMs?: number) =>
-          until(
-            probe,
-            () => {
-              if (isSending) send()
-              return condition()
-            },
-            limitMs,
-          )
-        const hasClosed = (number: number) => attempts[number - 1]?.closedAtMs !== undefined
-        const lifetimeMs = (number: number) => {
-          const { openedAtMs = 0, closedAtMs = Infinity } = attempts[number - 1] ?? {}
-          return Math.round(closedAtMs - openedAtMs)
-        }
-        const expectReplacement = async (number: number, isSending: boolean) => {
-          await wait(isSending, () => hasClosed(number))
-          await wait(isSending, () => attempts.length > number, PAUSE_MS.most)
-          send()
-          const seen = `${PAUSE_MS.most} ms after socket ${number} had closed, socket() still returned it`
-          replaces(attempts.length > number, 'call connect, and return the new socket', seen)
-        }
-        send()
-        return { send, wait, hasClosed, lifetimeMs, expectReplacement }
-      }
+      const { keeps, detectsSilence } = demands
+      const startLink = (...peers: Peer[]) => new FakeLink({ ...demands, probe, module, loopback }, peers)
 
       probe.begin(NAME, 'the link calls socket() twice, while the first connection is still being opened')
       startLink().send()
@@ -163,7 +185,7 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
         const peers = peer === unreachable ? [peer, peer] : [peer]
         const link = startLink(...peers)
         for (let number = 1; number <= peers.length; number++) {
-          const expected = 'destroy the socket after about 1,500 ms of silence'
+          const expected = `destroy the socket after about 1,500 ms of silence${isSending ? OWN_WRITES : ''}`
           const isClosed = await link.wait(isSending, () => link.hasClosed(number), SILENCE_MS.most)
           detectsSilence(
             isClosed,

@@ -9,6 +9,9 @@ const SHOWN_BYTES_MAX = 60
 /** More than a kernel buffers for one connection. */
 const FLOOD_BYTES_MAX = 64 * 1024 * 1024
 
+/** Explains a socket that was destroyed although its connection worked. */
+export const DESTROYED = 'your code destroyed the socket (leaving a plain for await over a socket does that too)'
+
 /** Takes the place of the server's `respond`. */
 export type Respond = (chunk: string, served: ServedConnection) => AsyncIterable<string>
 /** Connects a new client to the reader's function. */
@@ -77,6 +80,7 @@ export class ServedConnection {
   async expectBytes(demand: Demand, bytes: string): Promise<void> {
     await until(this.#probe, () => this.received.length >= bytes.length)
     const { received } = this
+    if (received.length < bytes.length) this.#explainLoss()
     const remark = received.length > SHOWN_BYTES_MAX && !bytes.startsWith(received) ? ', with other contents' : ''
     demand(received === bytes, `send the client ${describe(bytes)}`, `the client got ${describe(received)}${remark}`)
   }
@@ -100,6 +104,15 @@ export class ServedConnection {
 
   async expectResolved(demand: Demand): Promise<void> {
     demand((await this.outcome()).state === 'resolved', 'resolve, because the connection is over')
+  }
+
+  #explainLoss(): void {
+    const { errored, destroyed, writableFinished } = this.socket
+    if (Object(errored).code === 'ERR_STREAM_WRITE_AFTER_END' || writableFinished)
+      this.#probe.note(
+        'socket.end() was called before the last reply was written, and a socket sends nothing after its end',
+      )
+    else if (destroyed) this.#probe.note(`${DESTROYED}, which discards the unsent bytes`)
   }
 
   async *#record(pieces: AsyncIterable<string>): AsyncIterable<string> {

@@ -124,12 +124,14 @@ export const SOCKET_TASKS = [
       {
         name: 'resumes',
         text: 'When the client reads again, it gets every reply. A wait that has ended leaves no listener on the socket.',
-        reason: 'A slow client may stay for days, and fill its socket thousands of times.',
+        reason:
+          'A slow client may fill its socket thousands of times, so a wait that never ends stalls it, and leftover listeners leak memory.',
       },
       {
         name: 'endsOnClose',
         text: 'If the socket closes before or during a wait, with or without an error, the promise resolves.',
-        reason: "A closed socket never emits 'drain', so code that waits only for that event never ends.",
+        reason:
+          "A closed socket never emits 'drain', so code that waits only for that event hangs, and whatever should follow the connection's end never runs.",
       },
     ],
     context:

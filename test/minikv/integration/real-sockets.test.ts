@@ -1,8 +1,10 @@
 /** The direct checks of the tasks on sockets give each answer the same verdict in the simulator and on real sockets. */
+import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { type AddressInfo, connect, Server as Listener } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { Demand } from '#minikv-checks/contracts/contract'
 import { CONTRACTS } from '#minikv-checks/contracts/contracts.node'
 import { Probe } from '#minikv-checks/contracts/probe.node'
@@ -10,6 +12,8 @@ import { tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { memoryService } from '../memory-service.ts'
+import { encode } from '../redis-connection.ts'
 import { ANSWERS, type Answer } from '../socket-answers.ts'
 import { coreChecker } from './core-programs.ts'
 
@@ -69,5 +73,25 @@ test('real sockets confirm each verdict', { timeout: 300_000 }, async () => {
         expect.soft(clause, `${answer.checkpoint} with ${answer.style}: ${story}`).toBe(answer.breaks)
       }),
     )
+  }
+})
+
+test('before 3b.3, given code survives a reset', { timeout: 120_000 }, async () => {
+  const folder = mkdtempSync(join(scratch, 'program-'))
+  writeFiles(folder, programAfter(root, '3b.2'))
+  const { Server } = await import(join(folder, 'server.ts'))
+  const listen = vi.spyOn(Listener.prototype, 'listen')
+  await new Server(memoryService()).listen('127.0.0.1', 0)
+  const listener = listen.mock.contexts[0] as Listener
+  listen.mockRestore()
+  onTestFinished(() => void listener.close())
+  // Vitest fails on the unhandled error that would end the reader's process.
+  for (const count of [1, 2]) {
+    const client = connect((listener.address() as AddressInfo).port, '127.0.0.1')
+    const [socket] = await once(listener, 'connection')
+    client.write(encode('INCR a'))
+    expect(String(await once(client, 'data'))).toBe(`:${count}\r\n`)
+    client.resetAndDestroy()
+    await new Promise((resolve) => socket.on('close', resolve))
   }
 })
