@@ -2,10 +2,10 @@
 import { join } from 'node:path'
 import { hasReached } from '#minikv-checks/step-order'
 import type { Task } from '#minikv-checks/tasks/task'
-import { TASKS, tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
+import { tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { type Step, spanOf } from '../find-step.ts'
 import { MINE, readSources } from '../folder.ts'
-import { programAfter } from '../program.ts'
+import { programAfter, versionsOf } from '../program.ts'
 import { CHECKPOINTS } from '../steps.ts'
 import type { ChangeSet } from './change-set.ts'
 import { keyOfTask } from './ownership.ts'
@@ -60,7 +60,7 @@ export function owedSolution(
 /** Whether the file is missing, a stub, or our solution to one of its tasks. */
 function hasNoWork(root: string, file: string, text: string | undefined): boolean {
   if (text === undefined) return true
-  const ours = TASKS.flatMap((task) => (task.file === file && programAfter(root, task.checkpoint).get(file)) || [])
+  const ours = versionsOf(root, file)
   return ours.includes(text) || (text.includes('TODO') && ours.some((solution) => stubOf(file, solution) === text))
 }
 
