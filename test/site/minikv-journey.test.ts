@@ -45,7 +45,7 @@ test('a reader writes two tasks of stage 1, tries the weekend, returns and conti
   await page.locator('.minikv-here').getByText('Your backups (1)').click()
   await press(page, 'Resume 1b.2')
   expect(await violations(page, { within: '.minikv-here' })).toEqual([])
-  await press(page, CONFIRM)
+  await press(page, 'Back up my program, and resume')
   await verdict(page, /1b.2 passes$/)
   await headerSays(page, '2 written, 3 given')
 

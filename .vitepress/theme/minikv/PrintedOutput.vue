@@ -6,8 +6,8 @@ defineProps<{ readonly checks: readonly CheckReport[] }>()
 </script>
 
 <template>
-  <div v-for="{ name, output } in checks.filter((check) => check.output)" :key="name" class="minikv-output">
-    <p>Your code printed{{ checks.length > 1 ? `, in “${name}”` : '' }}:</p>
+  <div v-for="{ name, output, state } in checks.filter((check) => check.output)" :key="name" class="minikv-output">
+    <p>Your program printed{{ state === 'passed' ? `, while it passed “${name}”` : '' }}:</p>
     <pre tabindex="0">{{ output }}</pre>
   </div>
 </template>

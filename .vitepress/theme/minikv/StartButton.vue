@@ -20,7 +20,7 @@ const reached = computed(() => {
 </script>
 
 <template>
-  <div v-if="state" class="minikv-card">
+  <div v-if="state" class="minikv-card minikv-start">
     <p role="status">
       <template v-if="reached">You are set up. After this page, continue with <a :href="linkToStep(reached.id)">{{ reached.id }} {{ reached.title }}</a>.</template>
       <template v-else>This {{ state.beginsAt ? '' : 'backs up your program, and ' }}puts our code up to {{ id }} into <code>{{ FOLDER }}</code>, with your first task.</template>

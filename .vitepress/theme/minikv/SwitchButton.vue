@@ -15,11 +15,13 @@ const { command, target, label, onEnded } = defineProps<{
 }>()
 const emit = defineEmits<(event: 'begin') => void>()
 
+const CONFIRMATIONS = { start: 'Back up and replace my program', resume: 'Back up my program, and resume' }
+
 const minikv = useMinikv()
 const { state, isBusy } = minikv
 const phase = ref<'idle' | 'asking' | 'switching'>('idle')
 const text = computed(
-  () => ({ idle: label, asking: 'Back up and replace my program', switching: 'Replacing your program…' })[phase.value],
+  () => ({ idle: label, asking: CONFIRMATIONS[command], switching: 'Replacing your program…' })[phase.value],
 )
 
 // The question was about the program that another tab has just left.

@@ -18,7 +18,7 @@ const OTHER_ROWS = 3
 
 /** The options of `showHarm`. */
 export interface HarmOptions {
-  /** Ends the demonstrations. The verdict stands. */
+  /** Ends the demonstrations. The verdict is unchanged. */
   readonly signal: AbortSignal
   /** They keep running afterwards. */
   readonly workers?: Workers | undefined

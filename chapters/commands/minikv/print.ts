@@ -46,7 +46,7 @@ export function formatOutput({ output, state }: CheckReport, isWhole = state ===
   const lines = output.split('\n')
   const isCut = !isWhole && lines.length > OUTPUT_LINES_MAX + 1
   const shown = isCut ? [...lines.slice(0, OUTPUT_LINES_MAX), '… select this check with -t NAME to see more'] : lines
-  const heading = state === 'failed' ? '\nBefore the failure below, your code printed:' : '  Your code printed:'
+  const heading = state === 'failed' ? '\nBefore the failure below, your program printed:' : '  Your program printed:'
   return [[heading, ...shown.map((line) => `  │ ${line}`)].join('\n')]
 }
 

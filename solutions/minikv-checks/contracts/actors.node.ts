@@ -101,6 +101,19 @@ function fakeActors(probe: Probe, demands: Demands<'4a.1'>, failing: readonly nu
   return { start, receive, handled, countActors: () => actors }
 }
 
+/** A receive that a send has not woken either polls, or sleeps forever. */
+async function failToWake(probe: Probe, receive: Watched<unknown>, takesAll: Demand, once: Demand): Promise<void> {
+  await probe.sleep(2_000)
+  probe.name = 'Channel.send'
+  takesAll(
+    receive.state !== 'pending',
+    'wake the waiting receive, which then resolves to [ 9 ]',
+    'the second receive is still waiting',
+    "The store's owner would sleep with a command in its mailbox, and that client would never get a reply.",
+  )
+  once(false, 'let send(9) itself wake the waiting receive, without a timer', 'that took until a timer had fired')
+}
+
 /** The checks of the mailbox, and of the loop that reads it. */
 export const ACTOR_CONTRACTS: readonly Contract[] = [
   channels('1b.1', async (probe, { Channel }, { sends, takesAll, once }) => {
@@ -134,11 +147,8 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       takesAll(second.state === 'pending', 'keep the second receive waiting, because the buffer is empty')
       probe.watch(() => channel.send(9), 'send(9)')
       await probe.sleep(0)
-      once(
-        isDeepStrictEqual(second.value, [9]),
-        'let send(9) itself wake the waiting receive, without a timer, which then resolves to [ 9 ]',
-        describeMissingBatch(second),
-      )
+      if (second.state === 'pending') await failToWake(probe, second, takesAll, once)
+      once(isDeepStrictEqual(second.value, [9]), 'resolve the waiting receive to [ 9 ]', describeMissingBatch(second))
       takesAll(
         isDeepStrictEqual(first.value, messages),
         'return an array that it no longer uses as its buffer',

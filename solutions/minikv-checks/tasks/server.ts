@@ -35,7 +35,7 @@ export const SERVER_TASKS = [
       },
     ],
     context:
-      "Any number of tasks call `send`. Only the store's owner calls `receive`, and it awaits each call before the next. Add the fields that you need.",
+      "Any number of async tasks call `send`. Only the store's owner calls `receive`, and it awaits each call before the next. Add the fields that you need.",
   },
   {
     checkpoint: '1b.2',

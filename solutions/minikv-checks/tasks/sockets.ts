@@ -95,7 +95,7 @@ export const SOCKET_TASKS = [
       {
         name: 'hidesNoBug',
         text: 'If `execute` rejects, the promise rejects with that error.',
-        reason: 'Nobody knows whether the commands took effect, so a reply that you make up may be false.',
+        reason: 'The server cannot know whether the commands took effect, so a reply that you make up may be false.',
       },
     ],
     context:
@@ -163,7 +163,8 @@ export const SOCKET_TASKS = [
       {
         name: 'replaces',
         text: 'The first call after that pause connects again, however the socket closed, and however often that has happened.',
-        reason: 'A peer that restarts must hear from this node soon, and a connection can close without any error.',
+        reason:
+          'A peer that restarts must receive this node’s messages soon, and a connection can close without any error.',
       },
       {
         name: 'detectsSilence',

@@ -18,8 +18,8 @@ export class Outputs {
     const direct = task && this.#direct.get(keyOf(task))
     if (check.direct !== undefined) return direct?.text
     if (!direct?.hasFailed || direct.text === undefined) return ofRun
-    const ofInput = `[for the input that fails the direct check]\n${direct.text}`
-    return ofRun === undefined ? ofInput : `[in the run that failed]\n${ofRun}\n${ofInput}`
+    const ofInput = `[for the report's Input]\n${direct.text}`
+    return ofRun === undefined ? ofInput : `[in the longer run that also failed]\n${ofRun}\n${ofInput}`
   }
 }
 

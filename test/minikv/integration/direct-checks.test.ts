@@ -77,6 +77,12 @@ describe('a mistake that only a large input shows', { timeout: 120_000 }, () => 
   })
 })
 
+test('a send that wakes no receiver gets the blame, and not the rule on timers', async () => {
+  const failure = await checkAlone('1b.1', 'channel.ts', planted('channel.ts', ['this.notify();', '']))
+  expect(failure?.violation?.clause).toBe('takesAll')
+  expect(failure?.text).toMatch(/^Channel\.send /)
+})
+
 describe('a stub', { timeout: 120_000 }, () => {
   const appended = withStubs('election.ts', ours('5a.4', 'election.ts'), ours('5a.5', 'election.ts'), ['acceptTerm'])
 

@@ -57,11 +57,15 @@ async function realVerdict(answer: Answer): Promise<{ clause?: string; story?: s
   }
 }
 
-test.for(ANSWERS)('the simulator judges $checkpoint with $style', { timeout: 120_000 }, async (answer) => {
-  const options = { step: answer.checkpoint, only: true, filter: `${answer.file} keeps the rules` }
-  const { failure } = (await check(filesOf(answer), options)) ?? {}
-  expect(failure && (failure.violation?.clause ?? 'no clause'), failure?.text).toBe(answer.breaks)
-})
+test.for(ANSWERS)(
+  'the simulator gives the right verdict for $checkpoint with $style',
+  { timeout: 120_000 },
+  async (answer) => {
+    const options = { step: answer.checkpoint, only: true, filter: `${answer.file} keeps the rules` }
+    const { failure } = (await check(filesOf(answer), options)) ?? {}
+    expect(failure && (failure.violation?.clause ?? 'no clause'), failure?.text).toBe(answer.breaks)
+  },
+)
 
 test('real sockets confirm each verdict', { timeout: 300_000 }, async () => {
   // The checks mostly wait, so they overlap. Those that move many bytes would delay the timers of the others.

@@ -151,7 +151,7 @@ describe.each(CORE_RELEASES)('a reader of release %s', { timeout: 900_000 }, (co
 })
 
 describe('a reader of 0.8.0', { timeout: 300_000 }, () => {
-  test('is told once about the new tasks, and moves on', async (context) => {
+  test('gets one notice about the new tasks, and moves on', async (context) => {
     const root = updated(readersOf('8acd3f70', context), 'solved', '3b.3')
     const notices: string[] = []
     const onNotice = (notice: string) => void notices.push(notice)
