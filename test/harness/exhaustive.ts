@@ -22,9 +22,10 @@ export function gateRuns(...texts: readonly string[]): Matrix {
     (name: string, ...rest: [Body, number?] | [TestOptions, Body]) => {
       const [options, body] = typeof rest[0] === 'function' ? [rest[1] && { timeout: rest[1] }, rest[0]] : rest
       const inGate = texts.length === 0 ? [0] : texts.map((text) => indexOfRow(rows, text, name))
-      // The type of `rest` allows only these two orders.
-      for (const [index, row] of rows.entries())
+      for (const [index, row] of rows.entries()) {
+        // The type of `rest` allows only these two orders.
         declare([row])(name, { ...(options as TestOptions), ...exhaustiveUnless(inGate.includes(index)) }, body as Body)
+      }
     }
   return {
     each: table((rows) => test.each(rows)),

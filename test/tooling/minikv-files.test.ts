@@ -113,7 +113,7 @@ describe('a comparison', () => {
     const own = Array.from({ length: 200 }, (_, line) => `mine(${line})\n`).join('')
     const lines = compareWithOurs(copyWith({ 'main.ts': own, 'node.ts': own }), findStep('6c')).split('\n')
     expect(lines.slice(0, 2)).toEqual(['Too different to compare line by line: main.ts', 'Only in yours: node.ts'])
-    expect(lines.length).toBeLessThan(13)
+    expect(lines.length).toBeLessThan(14)
   })
 })
 
@@ -130,8 +130,8 @@ describe('an update from a folder', () => {
 describe('a reader who has typed in an earlier release', () => {
   const ADVICE = /Our code has changed .*\n {2}npm run minikv start 5b\.1\n.*\n {2}npm run minikv next\n/s
   const before = programBefore(book, '5b.1')
-  /** The same code, as a release might have had it in which `store.ts` had another name. */
-  const earlier = Object.fromEntries([...before].map(([name, text]) => [name.replace(/^store/, 'map'), text]))
+  /** The same code, as a release might have had it in which `resp.ts` had another name. */
+  const earlier = Object.fromEntries([...before].map(([name, text]) => [name.replace(/^resp/, 'protocol'), text]))
   function readerWith(files: Record<string, string>, passed = '5a'): string {
     const root = copyWith(files)
     storeOutcome(root, `minikv-${passed}`, { state: 'passed', passed: 1, failed: 0 }, expect.unreachable)

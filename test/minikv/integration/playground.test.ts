@@ -391,14 +391,3 @@ gateRuns().for(['2b', '5c'])(
     expect((await runOf({ step, check, program: 'mine' })).flags).toEqual([])
   },
 )
-
-test.for([
-  ['2a.1', 'flipped-bit', '2a.2'],
-  ['2a.2', 'power-failure', '2b'],
-  ['5b.2', 'cut-off-leader', '5b.3'],
-  ['5b.5', 'log-repair', '5b.6'],
-  ['5b.8', 'restart-all', '5c'],
-] as const)('at %s, the harm of %s has no flag, but a caveat that names %s', async ([step, situation, repair]) => {
-  expect(await demo(step, situation)).toMatchObject({ flags: [], caveat: expect.stringContaining(repair) })
-  expect((await demo(repair, situation)).caveat ?? '').not.toContain(repair)
-})

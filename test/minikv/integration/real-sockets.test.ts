@@ -86,12 +86,12 @@ test('before 3b.3, given code survives a reset', { timeout: 120_000 }, async () 
   const { Server } = await import(join(folder, 'server.ts'))
   const listen = vi.spyOn(Listener.prototype, 'listen')
   await new Server(memoryService()).listen('127.0.0.1', 0)
-  const listener = listen.mock.contexts[0] as Listener
+  const listener = listen.mock.contexts[0] as Listener // the spy is on that class
   listen.mockRestore()
   onTestFinished(() => void listener.close())
   // Vitest fails on the unhandled error that would end the reader's process.
   for (const count of [1, 2]) {
-    const client = connect((listener.address() as AddressInfo).port, '127.0.0.1')
+    const client = connect((listener.address() as AddressInfo).port, '127.0.0.1') // it listens on TCP
     const [socket] = await once(listener, 'connection')
     client.write(encode('INCR a'))
     expect(String(await once(client, 'data'))).toBe(`:${count}\r\n`)

@@ -296,9 +296,9 @@ test('npm run update fetches the new version, even into a copy that predates the
       recursive: true,
       filter: (path) => !/\/\d\d-/.test(path),
     })
-    // The update names the reader's step of minikv, and the steps are declared beside their checks.
-    for (const file of ['steps.ts', 'step-order.ts'].map((name) => `solutions/minikv-checks/${name}`))
-      book.write(file, readFileSync(join(root, file), 'utf8'))
+    // The update names the reader's step of minikv, and the steps and tasks are declared beside their checks.
+    for (const file of ['steps.ts', 'step-order.ts', 'tasks'].map((name) => `solutions/minikv-checks/${name}`))
+      cpSync(join(root, file), join(book.root, file), { recursive: true })
     const imports = { ...JSON.parse(manifest).imports, '#minikv-checks/*': './solutions/minikv-checks/*.ts' }
     book.write('package.json', JSON.stringify({ imports }))
     book.commit('The newest version')

@@ -62,7 +62,7 @@ describe('a single server', () => {
       return { replies: await Promise.all([addOne(), addOne()]), n: await ask('GET n') }
     })
     expect(replies).toEqual(['+OK', '+OK'])
-    expect(questionOn('01-message-passing/minikv', 'Two tasks').right).toBe(`${n}, in every run`)
+    expect(questionOn('01-message-passing/minikv', 'Two async tasks').right).toBe(`${n}, in every run`)
   })
 
   test('starts from a torn log, but not from one whose last record is damaged', async () => {

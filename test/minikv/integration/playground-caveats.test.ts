@@ -1,0 +1,24 @@
+/** A playground's run that goes wrong before the book teaches the cure names the checkpoint that does. */
+import { afterAll, expect, test } from 'vitest'
+import { SITUATIONS, type SituationId } from '#minikv-checks/playground/situations'
+import { startPlaygroundSite } from '../playground-site.ts'
+
+const site = await startPlaygroundSite()
+afterAll(() => site.close())
+
+async function demo(step: string, situation: SituationId) {
+  const { run, failure } = await site.run({ step, situation, program: 'ours', actions: SITUATIONS[situation].demo })
+  expect(failure).toBeUndefined()
+  return run ?? expect.unreachable()
+}
+
+test.for([
+  ['2a.1', 'flipped-bit', '2a.2'],
+  ['2a.2', 'power-failure', '2b'],
+  ['5b.2', 'cut-off-leader', '5b.3'],
+  ['5b.5', 'log-repair', '5b.6'],
+  ['5b.8', 'restart-all', '5c'],
+] as const)('at %s, the harm of %s has no flag, but a caveat that names %s', async ([step, situation, repair]) => {
+  expect(await demo(step, situation)).toMatchObject({ flags: [], caveat: expect.stringContaining(repair) })
+  expect((await demo(repair, situation)).caveat ?? '').not.toContain(repair)
+})
