@@ -1,7 +1,7 @@
 /** Serves and publishes the files of our minikv as plain text, as they are after each checkpoint that changes them. */
 import type { Plugin } from 'vite'
-import { programAfter, programBefore } from '../chapters/commands/minikv/program.ts'
 import { CHECKPOINTS } from '../chapters/commands/minikv/steps.ts'
+import { programAfter, programBefore } from '../chapters/commands/minikv/versions/program.ts'
 
 /** Returns the Vite plugin. `MinikvFile.vue` links to these addresses. */
 export function minikvFiles(root: string): Plugin {

@@ -4,16 +4,22 @@ import { join } from 'node:path'
 import { parseSync } from 'vite'
 import { errorMessage } from '#message-passing/error-message'
 import type { Task } from '#minikv-checks/tasks/task'
-import { listBackups } from '../../chapters/commands/minikv/backups.ts'
+import { listBackups } from '../../chapters/commands/minikv/backups/backups.ts'
 import { beginningOf } from '../../chapters/commands/minikv/core/begin.ts'
 import { adviceOnChangedFiles, fingerprintsOf, isOutdated } from '../../chapters/commands/minikv/core/given.ts'
 import { withLock } from '../../chapters/commands/minikv/core/lock.ts'
-import { isCore, POSITION, type Position, readPosition, tasksIn } from '../../chapters/commands/minikv/core/position.ts'
 import { skippableFrom } from '../../chapters/commands/minikv/core/skipping.ts'
 import { restore } from '../../chapters/commands/minikv/core/solve.ts'
 import { type Files, fingerprintOfFiles, MINE, readSources } from '../../chapters/commands/minikv/folder.ts'
-import { fingerprintOfMine } from '../../chapters/commands/minikv/passes.ts'
-import { readResult } from '../../chapters/commands/minikv/results.ts'
+import { fingerprintOfMine } from '../../chapters/commands/minikv/progress/passes.ts'
+import {
+  isCore,
+  POSITION,
+  type Position,
+  readPosition,
+  tasksIn,
+} from '../../chapters/commands/minikv/progress/position.ts'
+import { readResult } from '../../chapters/commands/minikv/progress/results.ts'
 import type { FileState } from './file-address.ts'
 import type { CoreState, MinikvState } from './minikv-state.ts'
 import { ReaderFile } from './reader-file.ts'

@@ -1,7 +1,7 @@
 /** The reader's minikv and the results of its checks under `npm start`. Client and server share this module. */
 import type { Place } from '#minikv-checks/report'
-import type { Backup } from '../../chapters/commands/minikv/backups.ts'
-import type { StepResult } from '../../chapters/commands/minikv/results.ts'
+import type { Backup } from '../../chapters/commands/minikv/backups/backups.ts'
+import type { StepResult } from '../../chapters/commands/minikv/progress/results.ts'
 
 /** A step's latest results, and whether they are for the code that is in the folder now. */
 export type ShownResult = Omit<StepResult, 'files'> & { readonly isCurrent: boolean }

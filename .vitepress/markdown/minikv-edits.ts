@@ -1,5 +1,5 @@
 /** Divides a listing of minikv into its separate edits, and says where in the reader's file each one goes. */
-import { type DiffLine, hunksOf } from '../../chapters/commands/minikv/diff.ts'
+import { type DiffLine, hunksOf } from '../../chapters/commands/minikv/versions/diff.ts'
 
 /** The place of an edit that is a whole new file. */
 export const NEW_FILE = 'Create this file'

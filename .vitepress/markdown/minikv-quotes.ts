@@ -1,7 +1,7 @@
 /** Quotes our minikv as it is after a checkpoint, for a reader who writes its core. */
-import { type DiffLine, diffLines } from '../../chapters/commands/minikv/diff.ts'
-import { newReadersProgramAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
-import { SOURCE } from '../../chapters/commands/minikv/source.ts'
+import { type DiffLine, diffLines } from '../../chapters/commands/minikv/versions/diff.ts'
+import { newReadersProgramAfter, programBefore } from '../../chapters/commands/minikv/versions/program.ts'
+import { SOURCE } from '../../chapters/commands/minikv/versions/source.ts'
 import { type QuoteStyle, quoteDeclarations } from './declarations.ts'
 import { ROW_LETTERS } from './minikv.ts'
 import type { Quoted } from './quoted.ts'

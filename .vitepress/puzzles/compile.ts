@@ -1,6 +1,6 @@
 /** Compiles a version of our minikv's `Replica`, with all that it imports, into a script that runs in a page. */
 import { build, type Plugin } from 'esbuild'
-import { programAfter } from '../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../chapters/commands/minikv/versions/program.ts'
 import type { PuzzleId } from '../theme/puzzles/catalog.ts'
 import type { CompiledVersion, CompiledVersions, Edit, Version } from '../theme/puzzles/version.ts'
 import { VERSIONS } from './versions.ts'

@@ -1,6 +1,6 @@
 /** Lists, at build time, the files that a reader is given at the start of Raft in a weekend. */
 import { fileURLToPath } from 'node:url'
-import { programBefore } from '../../chapters/commands/minikv/program.ts'
+import { programBefore } from '../../chapters/commands/minikv/versions/program.ts'
 import { WEEKEND_START } from './page-links.ts'
 
 /** A file of the program. */

@@ -9,8 +9,8 @@ import { OUR_SOURCES, readerSources } from './box-office/sources.ts'
 import { Theatre } from './box-office/theatre.ts'
 import { CommandLineError, readCommand, runMain } from './command-line.ts'
 import { forShell } from './for-shell.ts'
-import { parseInteger } from './minikv/node-flags.ts'
-import { ProcessGroup } from './minikv/process-group.ts'
+import { parseInteger } from './minikv/cluster/node-flags.ts'
+import { ProcessGroup } from './minikv/cluster/process-group.ts'
 
 const DEFAULT_PORT = 7600
 const FLAGS = { port: { type: 'string' }, naive: { type: 'boolean' } } as const

@@ -17,7 +17,7 @@ import { type Chapter, type Exercise, readBook } from './exercises.ts'
 import { forShell } from './for-shell.ts'
 import { announceDebugger, DEBUG_FLAGS, inspectPortOf } from './inspect-flags.ts'
 import { untilInterrupted } from './minikv/interrupt.ts'
-import { isUnstarted } from './minikv/passes.ts'
+import { isUnstarted } from './minikv/progress/passes.ts'
 import type { Step } from './minikv/steps.ts'
 import { forgetProgress, readProgress, recordProgress } from './progress.ts'
 import { isEdited, Rechecker } from './recheck.ts'
@@ -113,8 +113,8 @@ async function checkExercises(
 }
 
 async function checkStep(root: string, step: Step | undefined, values: Flags): Promise<boolean> {
-  const { check } = await import('./minikv/check.ts') // loads the simulator, which the exercises don't need
-  const { parseSelection } = await import('./minikv/check-once.ts')
+  const { check } = await import('./minikv/checking/check.ts') // loads the simulator, which the exercises don't need
+  const { parseSelection } = await import('./minikv/checking/check-once.ts')
   return check(root, { step, isOurs: false, ...parseSelection(values), signal: untilInterrupted() })
 }
 

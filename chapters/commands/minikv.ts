@@ -4,14 +4,14 @@ import Module from 'node:module'
 import { join } from 'node:path'
 import { CommandLineError, flagsConsumedByNpm, readCommand, runMain } from './command-line.ts'
 import { forShell } from './for-shell.ts'
-import { isCore, readPosition } from './minikv/core/position.ts'
+import { parseInteger } from './minikv/cluster/node-flags.ts'
+import type { Program } from './minikv/cluster/temporary-cluster.ts'
 import { findStep } from './minikv/find-step.ts'
 import { MINE, OURS } from './minikv/folder.ts'
 import { untilInterrupted } from './minikv/interrupt.ts'
-import { parseInteger } from './minikv/node-flags.ts'
-import { currentStep } from './minikv/passes.ts'
+import { currentStep } from './minikv/progress/passes.ts'
+import { isCore, readPosition } from './minikv/progress/position.ts'
 import { STEPS } from './minikv/steps.ts'
-import type { Program } from './minikv/temporary-cluster.ts'
 import { isLinked, root } from './root.ts'
 import { wrap } from './wrap.ts'
 
@@ -62,7 +62,7 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
   const word = (what: string) => readCommand(args, { name, options: {}, positionals: [1, what] }).positionals[0]
   switch (command) {
     case undefined: {
-      await (await import('./minikv/watch.ts')).watch(root, untilInterrupted())
+      await (await import('./minikv/checking/watch.ts')).watch(root, untilInterrupted())
       return 0
     }
     case 'next': {
@@ -87,17 +87,17 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
     case 'start': {
       const id = word('one step')
       if (id === undefined) throw new CommandLineError(`${name} needs a step, such as 2a`)
-      console.log((await import('./minikv/start.ts')).startAt(root, findStep(id)))
+      console.log((await import('./minikv/backups/start.ts')).startAt(root, findStep(id)))
       return 0
     }
     case 'resume': {
-      const { runResume } = await import('./minikv/resume.ts')
+      const { runResume } = await import('./minikv/backups/resume.ts')
       runResume(root, word('one backup'))
       return 0
     }
     case 'compare': {
       const id = word('one step')
-      const { compareWithOurs } = await import('./minikv/compare.ts')
+      const { compareWithOurs } = await import('./minikv/versions/compare.ts')
       const text = compareWithOurs(root, id === undefined ? currentStep(root) : findStep(id))
       await new Promise((done) => process.stdout.write(`${text}\n`, done)) // a pager takes its time
       return 0
@@ -114,19 +114,19 @@ async function main([command, ...args]: readonly string[]): Promise<number> {
 }
 
 async function checkOnce(args: readonly string[]): Promise<number> {
-  const { CHECK_FLAGS, parseSelection } = await import('./minikv/check-once.ts')
+  const { CHECK_FLAGS, parseSelection } = await import('./minikv/checking/check-once.ts')
   const { isOurs, rest } = takeOurs(args)
   const name = 'npm run minikv check'
   const { values, positionals } = readCommand(rest, { name, options: CHECK_FLAGS, positionals: [1, 'one step'] })
   const step = positionals[0] === undefined ? undefined : findStep(positionals[0])
-  const { check } = await import('./minikv/check.ts')
+  const { check } = await import('./minikv/checking/check.ts')
   return (await check(root, { step, isOurs, ...parseSelection(values), signal: untilInterrupted() })) ? 0 : 1
 }
 
 async function startCluster(args: readonly string[]): Promise<number> {
   const { isOurs, rest } = takeOurs(args)
   const command = `npm run minikv cluster${isOurs ? ' ours' : ''}`
-  const { CLUSTER_FLAGS, runCluster } = await import('./minikv/cluster.ts')
+  const { CLUSTER_FLAGS, runCluster } = await import('./minikv/cluster/cluster.ts')
   const { values } = readCommand(rest, { name: command, options: CLUSTER_FLAGS, positionals: ONLY_OURS })
   const advice = 'A cluster needs step 5a. To try our program, run npm run minikv cluster ours'
   return runCluster({
@@ -144,7 +144,7 @@ async function replaceNodes(args: readonly string[]): Promise<number> {
   const { isOurs, rest } = takeOurs(args)
   const name = `npm run minikv replace${isOurs ? ' ours' : ''}`
   const { values } = readCommand(rest, { name, options: { kills: { type: 'string' } }, positionals: ONLY_OURS })
-  const { KILLS_MAX, replaceAllNodes } = await import('./minikv/replace.ts')
+  const { KILLS_MAX, replaceAllNodes } = await import('./minikv/cluster/replace.ts')
   const kills = parseInteger('kills', values.kills, 0, KILLS_MAX) ?? 0
   return replaceAllNodes(programOf(isOurs), `${isOurs ? 'Our' : 'Your'} minikv`, kills).catch((cause: Error) => {
     throw isOurs ? cause : new Error(`${cause.message}\n${adviceFor('replace', '7d')}`, { cause })
@@ -168,7 +168,7 @@ async function exportProject(args: readonly string[]): Promise<number> {
   const { values, positionals } = readCommand(args, { name: command, options, positionals: [1, 'one folder'] })
   const [name] = positionals
   if (name === undefined) throw new CommandLineError(`${command} needs a folder, such as ../minikv`)
-  const { exportMine } = await import('./minikv/export.ts')
+  const { exportMine } = await import('./minikv/export/export.ts')
   const allowsDowngrade = values.downgrade === true
   console.log(await exportMine(root, { name, cwd, allowsDowngrade, signal: untilInterrupted() }))
   return 0

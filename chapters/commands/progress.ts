@@ -8,7 +8,7 @@ import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, w
 import { join, posix } from 'node:path'
 import type { CheckReport } from './exercise-runner/report.ts'
 import { fingerprint, isPristine } from './fingerprint.ts'
-import { matchFolder } from './minikv/folder-progress.ts'
+import { matchFolder } from './minikv/progress/folder-progress.ts'
 import { type ExerciseProgress, isProgress, type Progress } from './progress-record.ts'
 
 export type { ExerciseProgress, Progress }

@@ -19,7 +19,7 @@ import {
   respawn,
   withMine,
 } from './mine.ts'
-import { stageDemo } from './minikv/stage-demo.ts'
+import { stageDemo } from './minikv/demo/stage-demo.ts'
 import { type DemoModule, loadDemo, play } from './play.ts'
 import { type Progress, readProgress } from './progress.ts'
 import { isUnchecked } from './recheck.ts'

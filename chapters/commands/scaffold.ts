@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path'
 import { CommandLineError } from './command-line.ts'
 import { quoteForShell } from './for-shell.ts'
 import { MINE, writeFiles } from './minikv/folder.ts'
-import { programBefore } from './minikv/program.ts'
+import { programBefore } from './minikv/versions/program.ts'
 
 /** Files to copy in addition to the `files` of package.json: those that npm always packs, and those of a clone. */
 const always = ['package.json', 'README.md', 'LICENSE', '.npmignore', 'package-lock.json']

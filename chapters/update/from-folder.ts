@@ -20,8 +20,7 @@ import pc from 'picocolors'
 import { runMain } from '../commands/command-line.ts'
 import { type Exercise, readBook } from '../commands/exercises.ts'
 import { isPristine } from '../commands/fingerprint.ts'
-import { importBackups } from '../commands/minikv/backups.ts'
-import { adviceForEarlierRelease } from '../commands/minikv/earlier-release.ts'
+import { importBackups } from '../commands/minikv/backups/backups.ts'
 import {
   clearProgram,
   entriesOf,
@@ -31,7 +30,8 @@ import {
   OURS,
   readSources,
 } from '../commands/minikv/folder.ts'
-import { isStarter, programBefore } from '../commands/minikv/program.ts'
+import { adviceForEarlierRelease } from '../commands/minikv/versions/earlier-release.ts'
+import { isStarter, programBefore } from '../commands/minikv/versions/program.ts'
 import { progressFile } from '../commands/progress.ts'
 import { readStarters } from '../commands/starters.ts'
 import { makeStub } from '../commands/stub.ts'

@@ -5,11 +5,15 @@ import { etcdServers } from '../../chapters/commands/minikv/bench/etcd-servers.t
 import { KEYS, keyOf, type Servers, VALUE, withClients } from '../../chapters/commands/minikv/bench/load.ts'
 import { largestMemoryMb } from '../../chapters/commands/minikv/bench/memory.ts'
 import { minikvServers } from '../../chapters/commands/minikv/bench/minikv-servers.ts'
-import { Connection, request, textOf } from '../../chapters/commands/minikv/connection.ts'
+import { Connection, request, textOf } from '../../chapters/commands/minikv/cluster/connection.ts'
+import { PATIENCE_MS, retry } from '../../chapters/commands/minikv/cluster/membership.ts'
+import { ProcessGroup } from '../../chapters/commands/minikv/cluster/process-group.ts'
+import {
+  type Program,
+  TemporaryCluster,
+  type TemporaryNode,
+} from '../../chapters/commands/minikv/cluster/temporary-cluster.ts'
 import { OURS } from '../../chapters/commands/minikv/folder.ts'
-import { PATIENCE_MS, retry } from '../../chapters/commands/minikv/membership.ts'
-import { ProcessGroup } from '../../chapters/commands/minikv/process-group.ts'
-import { type Program, TemporaryCluster, type TemporaryNode } from '../../chapters/commands/minikv/temporary-cluster.ts'
 import { median } from './measure.ts'
 
 /** Our finished program, as `npm run minikv cluster ours` starts it. */

@@ -1,7 +1,7 @@
 /** Times the playground's runs as a page gets them: through the dev server's route, up to the parsed result. */
 import type { RunRequest } from '#minikv-checks/playground/protocol'
 import { FINISHING_STEP } from '../../chapters/commands/minikv/find-step.ts'
-import { programAfter } from '../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../chapters/commands/minikv/versions/program.ts'
 import { type PlaygroundSite, startPlaygroundSite } from '../minikv/playground-site.ts'
 import type { Table } from './measure.ts'
 

@@ -1,9 +1,9 @@
 /** The files of `solutions/minikv/`: the marked source's last version, and a README. Run this file to write only them. */
 import { join } from 'node:path'
 import { clearProgram, OURS, writeFiles } from '../../chapters/commands/minikv/folder.ts'
-import { programAfter } from '../../chapters/commands/minikv/program.ts'
-import { SOURCE } from '../../chapters/commands/minikv/source.ts'
 import { STEPS } from '../../chapters/commands/minikv/steps.ts'
+import { programAfter } from '../../chapters/commands/minikv/versions/program.ts'
+import { SOURCE } from '../../chapters/commands/minikv/versions/source.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
 

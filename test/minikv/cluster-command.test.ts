@@ -5,7 +5,7 @@ import { Server, Socket } from 'node:net'
 import { resolve } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { type ClusterOptions, runCluster } from '../../chapters/commands/minikv/cluster.ts'
+import { type ClusterOptions, runCluster } from '../../chapters/commands/minikv/cluster/cluster.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 /** Starts the command. Each node answers `INFO` with the entry for its port in `infos`, and the rest with `answer`. */

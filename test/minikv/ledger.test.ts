@@ -1,6 +1,6 @@
 /** How `npm run minikv replace` decides whether anything was lost. */
 import { expect, test } from 'vitest'
-import { COUNTER, Ledger, valueFor } from '../../chapters/commands/minikv/ledger.ts'
+import { COUNTER, Ledger, valueFor } from '../../chapters/commands/minikv/cluster/ledger.ts'
 
 /** Returns the problems of a node with these values, after one write with each outcome, and these increments. */
 function problemsOf(values: Record<string, string>, counts = ['1', '2']): string {

@@ -1,6 +1,6 @@
 /** Answers to the tasks on sockets in the usual styles, right and wrong, each with the verdict that it deserves. */
 import { Duplex } from 'node:stream'
-import { programAfter } from '../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { otherCoreAt } from './other-core/files.ts'
 import { SOCKET_MISTAKES } from './other-core/socket-mistakes.ts'

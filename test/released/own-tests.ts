@@ -16,6 +16,7 @@ import { temporaryFolder } from '../harness/temporary-folder.ts'
 import aliases from './aliases.json' with { type: 'json' }
 import { extractRelease, LAST_RELEASE, RELEASES } from './checkout.ts'
 import excluded from './excluded-tests.json' with { type: 'json' }
+import { withCurrentPaths } from './moved-files.ts'
 import { fingerprintsOf, skippingSeen } from './repeated-tests.ts'
 
 /** The folders of `test/` that come from the release, with their fixtures. The rest is part of what the tests run. */
@@ -58,6 +59,14 @@ function bookWithTestsOf(release: string): string {
   return book
 }
 
+/** Points the tests and fixtures of an extracted release at the current paths of moved files. */
+function updatePaths(release: string): void {
+  for (const file of filesBelow(join(release, 'test'), '.ts')) {
+    const path = join(release, 'test', file)
+    writeFileSync(path, withCurrentPaths(readText(path)))
+  }
+}
+
 /** Returns the paths and texts of the public tests in a book. */
 function publicTestsOf(book: string): readonly (readonly [file: string, text: string])[] {
   return filesBelow(join(book, 'test'), '.test.ts')
@@ -89,6 +98,7 @@ function isSelected(commit: string): boolean {
 function runTests(commit: string, release: string, seen: Set<string>): Outcome {
   const exclusions = Object.values(EXCLUDED[commit] ?? {}).flat()
   const files: string[] = []
+  updatePaths(release)
   const tests = publicTestsOf(release)
   if (tests.length === 0) throw new Error(`the release ${commit} has no public tests`)
   for (const [file, text] of tests) {

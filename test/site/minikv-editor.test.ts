@@ -1,8 +1,8 @@
 /** A reader does minikv's tasks in the page, under `npm start`. The tests continue one another's work. */
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
-import { fingerprintOfMine } from '../../chapters/commands/minikv/passes.ts'
-import { programAfter } from '../../chapters/commands/minikv/program.ts'
+import { fingerprintOfMine } from '../../chapters/commands/minikv/progress/passes.ts'
+import { programAfter } from '../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'

@@ -1,6 +1,6 @@
 /** Reading the built site: by keyboard, with the search, without scripts, and in print. */
 import { describe, expect, test } from 'vitest'
-import { programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
+import { programAfter, programBefore } from '../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { applyEdit } from '../harness/apply-edit.ts'
 import { gateRuns } from '../harness/exhaustive.ts'

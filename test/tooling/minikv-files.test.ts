@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { StepReport } from '#minikv-checks/report'
-import { compareWithOurs } from '../../chapters/commands/minikv/compare.ts'
+import { startAt } from '../../chapters/commands/minikv/backups/start.ts'
+import { formatEnding } from '../../chapters/commands/minikv/checking/print.ts'
 import { checkpointsOf, findStep, LAST_STEP, progressKeyOf } from '../../chapters/commands/minikv/find-step.ts'
 import { MINE, OURS, readSources, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import {
@@ -14,12 +15,11 @@ import {
   isVerified,
   recordReport,
   stepToCheck,
-} from '../../chapters/commands/minikv/passes.ts'
-import { formatEnding } from '../../chapters/commands/minikv/print.ts'
-import { newReadersProgramAfter, programAfter, programBefore } from '../../chapters/commands/minikv/program.ts'
-import { SOURCE } from '../../chapters/commands/minikv/source.ts'
-import { startAt } from '../../chapters/commands/minikv/start.ts'
+} from '../../chapters/commands/minikv/progress/passes.ts'
 import { STEPS, type Step } from '../../chapters/commands/minikv/steps.ts'
+import { compareWithOurs } from '../../chapters/commands/minikv/versions/compare.ts'
+import { newReadersProgramAfter, programAfter, programBefore } from '../../chapters/commands/minikv/versions/program.ts'
+import { SOURCE } from '../../chapters/commands/minikv/versions/source.ts'
 import { readProgress, storeOutcome } from '../../chapters/commands/progress.ts'
 import { importFromFolder } from '../../chapters/update/from-folder.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'

@@ -2,7 +2,7 @@
 /** Lists the programs that were backed up, and does what `npm run minikv resume` does. */
 import { useRouter } from 'vitepress'
 import { computed, nextTick, ref } from 'vue'
-import type { Backup } from '../../../chapters/commands/minikv/backups.ts'
+import type { Backup } from '../../../chapters/commands/minikv/backups/backups.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import type { Outcome } from '../../dev-server/minikv-state.ts'
 import SwitchButton from './SwitchButton.vue'

@@ -1,6 +1,6 @@
 /** A process that the page can kill and restart. */
 import type { ProcessStatus } from '#box-office/status'
-import type { ProcessGroup, Server } from '../minikv/process-group.ts'
+import type { ProcessGroup, Server } from '../minikv/cluster/process-group.ts'
 import { root } from '../root.ts'
 
 /** Many times the interval at which a process is polled. */

@@ -47,7 +47,7 @@ export async function readerSources(): Promise<Sources> {
 async function minikvPasses(): Promise<boolean> {
   const [{ findStep }, { isVerified }] = await Promise.all([
     import('../minikv/find-step.ts'),
-    import('../minikv/passes.ts'),
+    import('../minikv/progress/passes.ts'),
   ])
   return isVerified(root, findStep(MINIKV_STEP))
 }

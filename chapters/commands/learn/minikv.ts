@@ -1,6 +1,6 @@
 /** The part of `npm run learn` that follows the recommended route, on which the reader writes minikv. */
 import type { Exercise } from '../exercises.ts'
-import { isUnstarted } from '../minikv/passes.ts'
+import { isUnstarted } from '../minikv/progress/passes.ts'
 import type { Step } from '../minikv/steps.ts'
 import { Watcher, type WatchOptions } from './watcher.ts'
 
@@ -23,7 +23,7 @@ export async function watchMinikv(
   const watcher = new Watcher(root, exercises, onSaved, options)
   for (const signal of QUIT_SIGNALS) process.on(signal, quit)
   try {
-    const { watch } = await import('../minikv/watch.ts') // loads the simulator, which the exercises don't need
+    const { watch } = await import('../minikv/checking/watch.ts') // loads the simulator, which the exercises don't need
     const first = isUnstarted(root) ? '1.1' : '7.1'
     await watch(root, end.signal, `To do an exercise instead, save its file, or run npm run learn ${first}`, named)
     return saved

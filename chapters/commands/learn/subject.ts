@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Exercise } from '../exercises.ts'
 import { PROGRESS_KEYS } from '../minikv/find-step.ts'
 import { MINE, readSources } from '../minikv/folder.ts'
-import { fingerprintOfMine, isUnstarted } from '../minikv/passes.ts'
+import { fingerprintOfMine, isUnstarted } from '../minikv/progress/passes.ts'
 import { type Progress, progressFile } from '../progress.ts'
 import { isUnchecked, lastWorkedOn } from '../recheck.ts'
 

@@ -7,12 +7,12 @@ import { labelOf } from '#minikv-checks/step-order'
 import { runMain } from '../command-line.ts'
 import type { CheckResult } from '../exercise-runner/report.ts'
 import { readBook } from '../exercises.ts'
-import { readPosition } from '../minikv/core/position.ts'
+import type { Verdict } from '../minikv/checking/print.ts'
 import { recordOf, type Step, spanOf } from '../minikv/find-step.ts'
 import { MINE } from '../minikv/folder.ts'
 import { untilInterrupted } from '../minikv/interrupt.ts'
-import { currentStep, fingerprintOfMine, isUnstarted } from '../minikv/passes.ts'
-import type { Verdict } from '../minikv/print.ts'
+import { currentStep, fingerprintOfMine, isUnstarted } from '../minikv/progress/passes.ts'
+import { readPosition } from '../minikv/progress/position.ts'
 import { CHECKPOINTS } from '../minikv/steps.ts'
 import { readProgress } from '../progress.ts'
 import { root } from '../root.ts'
@@ -37,8 +37,8 @@ export interface MinikvResult {
 async function checkCheckpoint(step: Step, { pattern, seed, isWatching }: MinikvRequest): Promise<MinikvResult> {
   const title = `minikv ${step.id} ${step.title}`
   if (isUnstarted(root)) return { title, checks: [] }
-  const { check } = await import('../minikv/check.ts') // loads the simulator
-  const { nextSave } = await import('../minikv/watch.ts')
+  const { check } = await import('../minikv/checking/check.ts') // loads the simulator
+  const { nextSave } = await import('../minikv/checking/watch.ts')
   const filter = nameFilter(pattern, title)
   const selects = filter.selectsAll ? undefined : ({ name }: { readonly name: string }) => filter.selects(name)
   const outdated = new AbortController()

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { type Exercise, readBook } from '../exercises.ts'
-import { POSITION } from '../minikv/core/position.ts'
 import { isProgramEntry, MINE, readSources } from '../minikv/folder.ts'
-import { isUnstarted } from '../minikv/passes.ts'
+import { isUnstarted } from '../minikv/progress/passes.ts'
+import { POSITION } from '../minikv/progress/position.ts'
 import { withImportedFiles } from '../progress.ts'
 import { isEdited } from '../recheck.ts'
 

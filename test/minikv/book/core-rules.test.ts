@@ -5,8 +5,8 @@ import { readersFiles } from '../../../chapters/commands/minikv/core/ownership.t
 import { stubOf } from '../../../chapters/commands/minikv/core/stub.ts'
 import { endOf, exportedNames, isImport, parseModule, startOf } from '../../../chapters/commands/minikv/core/syntax.ts'
 import { isOptional, LAST_STEP } from '../../../chapters/commands/minikv/find-step.ts'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 
 const PROGRAMS = CHECKPOINTS.filter((each) => !isOptional(each)).map(({ id }) => ({

@@ -3,10 +3,10 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
-import { readPosition } from '../../../chapters/commands/minikv/core/position.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources } from '../../../chapters/commands/minikv/folder.ts'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { readPosition } from '../../../chapters/commands/minikv/progress/position.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { edit, readerAt, readFolder, savePass, startedAt } from '../core-reader.ts'
 
 async function goTo(root: string, id: string): Promise<readonly string[]> {

@@ -1,6 +1,6 @@
 /** The checks of step 7e on our program with designs that look right. */
 import { expect } from 'vitest'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'

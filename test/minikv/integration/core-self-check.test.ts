@@ -1,8 +1,8 @@
 /** What the self-check tells a reader who writes the core. */
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { check } from '../../../chapters/commands/minikv/check.ts'
-import { checkEarlier } from '../../../chapters/commands/minikv/regression.ts'
-import { subjectOf } from '../../../chapters/commands/minikv/subject.ts'
+import { check } from '../../../chapters/commands/minikv/checking/check.ts'
+import { checkEarlier } from '../../../chapters/commands/minikv/checking/regression.ts'
+import { subjectOf } from '../../../chapters/commands/minikv/checking/subject.ts'
 import { adviceOnStage } from '../../../chapters/commands/work.ts'
 import { edit, readerAt } from '../core-reader.ts'
 

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs'
 import { afterAll, expect, test } from 'vitest'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'

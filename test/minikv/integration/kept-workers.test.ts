@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { type CheckOptions, checkStep, Workers } from '#minikv-checks/check.node'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 const correct = programAfter(join(import.meta.dirname, '../../..'), '2b')

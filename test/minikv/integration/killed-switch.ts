@@ -1,7 +1,8 @@
 /** `killed-switch.ts ROOT TARGET [COUNT]` resumes a backup or opens a task, and kills itself after COUNT renames. */
+
+import { resume } from '../../../chapters/commands/minikv/backups/resume.ts'
+import { openTask } from '../../../chapters/commands/minikv/backups/start.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
-import { resume } from '../../../chapters/commands/minikv/resume.ts'
-import { openTask } from '../../../chapters/commands/minikv/start.ts'
 import { dieAfterRenames } from './die-after-renames.ts'
 
 const [root = '', target = '', count] = process.argv.slice(2)

@@ -1,6 +1,6 @@
 /** The checks of steps 7b to 7d on our program with the mistakes that are hardest to expose. */
 import { expect } from 'vitest'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { exportedStepOf, refreshProject } from '../../../chapters/commands/minikv/export/refresh.ts'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
-import { exportedStepOf, refreshProject } from '../../../chapters/commands/minikv/refresh.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 
 function project(step: string, files: Record<string, string> = {}, scripts: object = {}): string {

@@ -6,17 +6,17 @@ import type { CheckOptions } from '#minikv-checks/report'
 import { isBefore } from '#minikv-checks/step-order'
 import { checkNameOf, TASKS } from '#minikv-checks/tasks/tasks'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
+import { findStep, isOptional } from '../../../chapters/commands/minikv/find-step.ts'
+import { type Files, MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import {
   checkOptionsOf,
   newTasksBehind,
   readPosition,
   tasksIn,
-} from '../../../chapters/commands/minikv/core/position.ts'
-import { findStep, isOptional } from '../../../chapters/commands/minikv/find-step.ts'
-import { type Files, MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
-import { SOURCE } from '../../../chapters/commands/minikv/source.ts'
+} from '../../../chapters/commands/minikv/progress/position.ts'
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
+import { SOURCE } from '../../../chapters/commands/minikv/versions/source.ts'
 import { root as book } from '../../../chapters/commands/root.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { CORE_RELEASES, releasedReaders } from '../../released/minikv-readers.ts'

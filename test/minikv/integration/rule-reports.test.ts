@@ -1,7 +1,7 @@
 /** Mistakes that no client sees in these runs, and that a rule reports in their turn. */
 import { expect } from 'vitest'
 import { LESSONS } from '#minikv-checks/harness/lessons'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { programFolder } from '../program-folder.ts'

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
-import { hasHeartbeat, startHeartbeat } from '../../../chapters/commands/minikv/heartbeat.ts'
+import { hasHeartbeat, startHeartbeat } from '../../../chapters/commands/minikv/checking/heartbeat.ts'
 import { root } from '../../../chapters/commands/root.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'quorum-checker-'))

@@ -1,7 +1,7 @@
 /** The checks of steps 7a and 7b on our program with mistakes that only a well-timed fault exposes. */
 import { expect } from 'vitest'
 import { isBefore } from '#minikv-checks/step-order'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'

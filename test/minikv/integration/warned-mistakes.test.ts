@@ -1,6 +1,6 @@
 /** Mistakes that only one variant of one check exposes. A page warns of most of them. */
 import { expect } from 'vitest'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'

@@ -1,7 +1,7 @@
 /** `npx tsx test/minikv/source/check.ts [STEP…]` checks the marked source, and prints the size of each checkpoint. */
 import { checkpointsOf, findStep } from '../../../chapters/commands/minikv/find-step.ts'
-import { readSource } from '../../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
+import { readSource } from '../../../chapters/commands/minikv/versions/source.ts'
 import { root } from '../../../chapters/commands/root.ts'
 import { problemsOf } from './problems.ts'
 import { type ListingSize, sizeOf, sizeProblems, totalOf } from './sizes.ts'

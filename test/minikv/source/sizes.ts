@@ -1,9 +1,9 @@
 /** Measures how much a checkpoint asks a reader to type. The pages' fences may be out of date. */
 import { linesOfCode } from '../../../.vitepress/line-counts.ts'
 import { walkOf } from '../../../.vitepress/markdown/minikv.ts'
-import type { DiffLine } from '../../../chapters/commands/minikv/diff.ts'
-import { diffOfListing, SOURCE, type SourceLine } from '../../../chapters/commands/minikv/source.ts'
 import { CHECKPOINTS, type Step } from '../../../chapters/commands/minikv/steps.ts'
+import type { DiffLine } from '../../../chapters/commands/minikv/versions/diff.ts'
+import { diffOfListing, SOURCE, type SourceLine } from '../../../chapters/commands/minikv/versions/source.ts'
 
 const LISTING_LINES_MAX = 28
 const CHECKPOINT_LINES_MAX = 120

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { clearProgram, entriesOf, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
-import { programAfter } from '../../../chapters/commands/minikv/program.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
 
 /** Marks a folder that this command has written, and may therefore replace. */

@@ -9,7 +9,7 @@ import { WebSocket } from 'ws'
 import { SEATS, VALID_CARD } from '#box-office/house'
 import { SHOPS } from '#box-office/status'
 import { progressKeyOf } from '../../../chapters/commands/minikv/find-step.ts'
-import { fingerprintOfMine } from '../../../chapters/commands/minikv/passes.ts'
+import { fingerprintOfMine } from '../../../chapters/commands/minikv/progress/passes.ts'
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { storeOutcome } from '../../../chapters/commands/progress.ts'
 import {

@@ -16,7 +16,7 @@ import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { isPristine } from '../../../chapters/commands/fingerprint.ts'
-import { programBefore } from '../../../chapters/commands/minikv/program.ts'
+import { programBefore } from '../../../chapters/commands/minikv/versions/program.ts'
 import { startBoxOffice } from '../../07-key-value-service/fixtures/running-box-office.ts'
 import { freePort } from '../../service/cluster-command.ts'
 

@@ -1,9 +1,9 @@
 /** Three etcd servers with default settings, which sync every write, as the benchmark's servers. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { PATIENCE_MS, retry } from '../membership.ts'
-import { addressOf, FIRST_IDS } from '../node-flags.ts'
-import type { ProcessGroup } from '../process-group.ts'
+import { PATIENCE_MS, retry } from '../cluster/membership.ts'
+import { addressOf, FIRST_IDS } from '../cluster/node-flags.ts'
+import type { ProcessGroup } from '../cluster/process-group.ts'
 import { GrpcConnection } from './grpc-connection.ts'
 import { type Client, type Servers, VALUE } from './load.ts'
 

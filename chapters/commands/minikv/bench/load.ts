@@ -1,6 +1,6 @@
 /** The workload of `npm run minikv bench`, which is the same for every system. */
 import { type Load, Tally } from '../../tally.ts'
-import type { ProcessGroup } from '../process-group.ts'
+import type { ProcessGroup } from '../cluster/process-group.ts'
 import { largestMemoryMb } from './memory.ts'
 
 export const CONNECTIONS = 64

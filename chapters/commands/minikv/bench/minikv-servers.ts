@@ -1,8 +1,8 @@
 /** A minikv cluster as the benchmark's servers. */
 import type { Reply } from '#networking/resp/reply'
 import { oneLine } from '#sim/report/message'
-import { Connection, textOf } from '../connection.ts'
-import type { TemporaryCluster } from '../temporary-cluster.ts'
+import { Connection, textOf } from '../cluster/connection.ts'
+import type { TemporaryCluster } from '../cluster/temporary-cluster.ts'
 import { type Client, type Servers, VALUE } from './load.ts'
 
 /** Returns the cluster's nodes, with clients that speak Redis' protocol. */

@@ -5,10 +5,10 @@ import { LATEST_TASK_RELEASE, TASK_RELEASES, TASKS, type TaskRelease } from '#mi
 import { readProgress } from '../../progress.ts'
 import { findStep, isWritten, recordOf, type Step } from '../find-step.ts'
 import { MINE, readSources } from '../folder.ts'
-import { currentStep, fingerprintOfMine, isAtStartOf, isUnstarted, unfinishedOfMine } from '../passes.ts'
+import { currentStep, fingerprintOfMine, isAtStartOf, isUnstarted, unfinishedOfMine } from '../progress/passes.ts'
+import { POSITION, type Position, readPosition, repairText, withNewTasksSolved } from '../progress/position.ts'
 import { fingerprintsOf } from './given.ts'
 import { keyOfTask } from './ownership.ts'
-import { POSITION, type Position, readPosition, repairText, withNewTasksSolved } from './position.ts'
 import releasedStarts from './released-starts.json' with { type: 'json' }
 
 /** For each earlier release and checkpoint, the fingerprint of the program that `start` wrote. */

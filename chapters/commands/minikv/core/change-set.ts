@@ -5,7 +5,7 @@ import { backupFor } from '../../backup.ts'
 import { renameWhenFree } from '../../progress.ts'
 import { lineEndOf, withLineFeeds } from '../../text-file.ts'
 import { MINE } from '../folder.ts'
-import { formatPosition, POSITION, type Position } from './position.ts'
+import { formatPosition, POSITION, type Position } from '../progress/position.ts'
 
 /** A file without `content` is deleted. */
 type Change = readonly [name: string, content: string | Buffer | undefined]

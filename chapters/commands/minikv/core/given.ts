@@ -6,10 +6,10 @@ import { tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { fingerprint } from '../../fingerprint.ts'
 import { requiredStepAfter } from '../find-step.ts'
 import { type Files, MINE, readSources } from '../folder.ts'
-import { programAfter } from '../program.ts'
+import { isCore, type Position, readPosition } from '../progress/position.ts'
 import type { Step } from '../steps.ts'
+import { programAfter } from '../versions/program.ts'
 import { readersFiles } from './ownership.ts'
-import { isCore, type Position, readPosition } from './position.ts'
 
 /** The given file that has the current contract of each of the reader's files. */
 export const CONTRACTS = 'CONTRACTS.md'

@@ -5,17 +5,17 @@ import { isCheckOf } from '#minikv-checks/report'
 import { labelOf } from '#minikv-checks/step-order'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { readStoredProgress } from '../../progress.ts'
+import type { Verdict } from '../checking/print.ts'
 import { checkpointsOf, isOptional, type Step, spanOf, stepAfter } from '../find-step.ts'
 import { MINE } from '../folder.ts'
-import { fingerprintOfMine, recordFolder, recordReport } from '../passes.ts'
-import type { Verdict } from '../print.ts'
-import { readResult, saveResults } from '../results.ts'
+import { isSupplied, withOwnAnswers, withRecordedOrigins } from '../progress/authorship.ts'
+import { fingerprintOfMine, recordFolder, recordReport } from '../progress/passes.ts'
+import { checkOptionsOf, type Position, readPosition, withSolved } from '../progress/position.ts'
+import { readResult, saveResults } from '../progress/results.ts'
 import { CHECKPOINTS } from '../steps.ts'
-import { isSupplied, withOwnAnswers, withRecordedOrigins } from './authorship.ts'
 import { firstPosition } from './begin.ts'
 import { withLock } from './lock.ts'
 import { isPlumbing } from './ownership.ts'
-import { checkOptionsOf, type Position, readPosition, withSolved } from './position.ts'
 import { skippableFrom } from './skipping.ts'
 import { supply } from './supply.ts'
 
@@ -130,7 +130,7 @@ async function findFailure(
   const { checkStep } = await import('#minikv-checks/check.node') // loads the simulator
   const folders = { folder: join(root, MINE), replayFolder: join(root, '.data/replays') }
   const keepsWorkers = workers !== undefined
-  const { checkTypes } = await import('../check-once.ts')
+  const { checkTypes } = await import('../checking/check-once.ts')
   const types = checkTypes({ folder: MINE }, { root, signal })
   const checked = await checkStep(
     { ...folders, step, only: true, ...checkOptionsOf(position), keepsWorkers, signal },

@@ -5,11 +5,11 @@ import type { Task } from '#minikv-checks/tasks/task'
 import { tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { type Step, spanOf } from '../find-step.ts'
 import { MINE, readSources } from '../folder.ts'
-import { programAfter, versionsOf } from '../program.ts'
+import { type Position, tasksIn } from '../progress/position.ts'
 import { CHECKPOINTS } from '../steps.ts'
+import { programAfter, versionsOf } from '../versions/program.ts'
 import type { ChangeSet } from './change-set.ts'
 import { keyOfTask } from './ownership.ts'
-import { type Position, tasksIn } from './position.ts'
 import { stubOf } from './stub.ts'
 
 /** Returns the checkpoints, from the position on, whose tasks `next ID` would solve on its way. */

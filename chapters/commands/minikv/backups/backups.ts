@@ -1,0 +1,151 @@
+/** The backups of the reader's whole program: copies of its folder, beside that folder. */
+import fs from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { backupFor } from '../../backup.ts'
+import { readProgress, renameWhenFree } from '../../progress.ts'
+import { isProgress, type Progress } from '../../progress-record.ts'
+import { encodingError, readText } from '../../text-file.ts'
+import { furthestStep, unfinishedStep } from '../find-step.ts'
+import { MINE, programPaths } from '../folder.ts'
+import { minikvRecords } from '../progress/folder-progress.ts'
+import { POSITION, readPosition } from '../progress/position.ts'
+
+const PARENT = dirname(MINE)
+const PREFIX = `${basename(MINE)}.mine-backup`
+/** A backup gets its name only when it is complete. */
+const DRAFT = `${PARENT}/.${PREFIX}-draft`
+const MANIFEST = '.backup.json'
+const VERSION = 1
+
+/** A backup, as the commands and the site list it. */
+export interface Backup {
+  /** The name of its folder, such as `minikv.mine-backup-2`. */
+  readonly name: string
+  /** It is unknown for a backup from before 0.9.0 that has no position. */
+  readonly checkpoint: string | undefined
+  readonly savedAtMs: number
+  /** Why it can't be resumed. */
+  readonly problem?: string
+}
+
+/** What `.backup.json` records, besides its version. Backups from before 0.9.0 lack that file. */
+interface Manifest {
+  readonly savedAtMs: number
+  /** The paths of the program's files and its position. */
+  readonly files: readonly string[]
+  /** minikv's records, in the format of `.progress.json`. */
+  readonly progress: Progress
+}
+
+/** Returns the backup's folder, relative to the root. */
+export function folderOfBackup(name: string): string {
+  return `${PARENT}/${name}`
+}
+
+/** Returns the paths of the program's files, followed by that of its position if it has one. */
+export function pathsWithPosition(folder: string): readonly string[] {
+  const position = basename(POSITION)
+  return [...programPaths(folder), ...(fs.existsSync(join(folder, position)) ? [position] : [])]
+}
+
+/** Returns each file's bytes, and each symlink's target. */
+export function contentsOf(folder: string): ReadonlyMap<string, Buffer | string> {
+  const read = (path: string) => (fs.lstatSync(path).isSymbolicLink() ? fs.readlinkSync(path) : fs.readFileSync(path))
+  return new Map(pathsWithPosition(folder).map((path) => [path, read(join(folder, path))]))
+}
+
+/**
+ * Copies the reader's folder, except for the entry `omitted`, and adds its progress. Returns the backup's name. The
+ * caller holds the lock.
+ */
+export function backUpMine(root: string, omitted: string): string {
+  return addBackup(root, (draft) => {
+    const filter = (path: string) => basename(path) !== omitted && !fs.lstatSync(path).isSocket() // git's fsmonitor has one
+    fs.cpSync(fs.realpathSync(join(root, MINE)), draft, { recursive: true, verbatimSymlinks: true, filter })
+    const progress = minikvRecords(readProgress(root))
+    const manifest: Manifest = { savedAtMs: Date.now(), files: pathsWithPosition(draft), progress }
+    fs.writeFileSync(join(draft, MANIFEST), `${JSON.stringify({ version: VERSION, ...manifest }, undefined, 2)}\n`)
+  })
+}
+
+/** Copies the backups of another copy of the book, unless this one has them already, and returns their new folders. */
+export function importBackups(older: string, root: string): readonly string[] {
+  const foldersIn = (book: string) =>
+    listBackups(book)
+      .map(({ name }) => join(book, folderOfBackup(name)))
+      .filter((folder) => fs.statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+  const present = foldersIn(root).map(contentsOf)
+  const isMissing = (folder: string) => {
+    const contents = contentsOf(folder)
+    return !present.some((each) => isDeepStrictEqual(each, contents))
+  }
+  const copy = (folder: string) =>
+    addBackup(root, (draft) => {
+      fs.cpSync(fs.realpathSync(folder), draft, { recursive: true, verbatimSymlinks: true })
+      const { atime, mtime } = fs.statSync(folder)
+      fs.utimesSync(draft, atime, mtime) // the only date of a backup without a manifest
+    })
+  return foldersIn(older).filter(isMissing).reverse().map(copy).map(folderOfBackup)
+}
+
+/** Calls `write` to create a draft folder, renames that to an unused backup name, and returns the name. */
+function addBackup(root: string, write: (draft: string) => void): string {
+  const draft = join(root, DRAFT)
+  try {
+    fs.rmSync(draft, { recursive: true, force: true })
+    write(draft)
+    const backup = backupFor(root, MINE)
+    renameWhenFree(draft, join(root, backup))
+    return basename(backup)
+  } finally {
+    fs.rmSync(draft, { recursive: true, force: true })
+  }
+}
+
+/** Returns all backups, including the damaged ones. The newest comes first. */
+export function listBackups(root: string): readonly Backup[] {
+  const names = fs.existsSync(join(root, PARENT)) ? fs.readdirSync(join(root, PARENT)) : []
+  const backups = names.filter((name) => name.startsWith(PREFIX)).map((name) => describeBackup(root, name))
+  return backups.sort((a, b) => b.savedAtMs - a.savedAtMs || b.name.localeCompare(a.name, 'en', { numeric: true }))
+}
+
+/** Returns minikv's records as they were when the backup was made. */
+export function progressOfBackup(root: string, name: string): Progress {
+  return minikvRecords(readManifest(join(root, folderOfBackup(name)))?.progress ?? {})
+}
+
+function describeBackup(root: string, name: string): Backup {
+  const folder = join(root, folderOfBackup(name))
+  const modifiedMs = fs.lstatSync(folder, { throwIfNoEntry: false })?.mtimeMs ?? 0
+  try {
+    const [manifest, paths] = [readManifest(folder), pathsWithPosition(folder)]
+    if (programPaths(folder).length === 0) throw new Error('It holds no program.')
+    const missing = manifest?.files.filter((path) => !paths.includes(path)) ?? []
+    if (missing.length > 0)
+      throw new Error(`It has lost ${missing.join(', ')}. To resume the other files, delete its ${MANIFEST}.`)
+    const recorded = manifest && (unfinishedStep(manifest.progress) ?? furthestStep(manifest.progress))
+    const checkpoint = readPosition(root, folderOfBackup(name))?.checkpoint ?? recorded
+    return { name, checkpoint: checkpoint?.id, savedAtMs: manifest?.savedAtMs ?? modifiedMs }
+  } catch (error) {
+    return { name, checkpoint: undefined, savedAtMs: modifiedMs, problem: Object(error).message }
+  }
+}
+
+function readManifest(folder: string): Manifest | undefined {
+  const path = join(folder, MANIFEST)
+  if (!fs.existsSync(path)) return undefined
+  try {
+    const wrongEncoding = encodingError('it', fs.readFileSync(path))
+    if (wrongEncoding !== undefined) throw new Error(wrongEncoding)
+    const { version, savedAtMs, files, progress } = Object(JSON.parse(readText(path)))
+    if (version !== VERSION)
+      throw new Error(`its version is ${JSON.stringify(version)}, and this book reads ${VERSION}`)
+    if (!Number.isFinite(savedAtMs) || !Array.isArray(files) || !isProgress(progress))
+      throw new Error('"savedAtMs", "files" or "progress" is not valid')
+    return { savedAtMs, files, progress }
+  } catch (cause) {
+    const remedy = 'To resume the program without its recorded results, delete that file.'
+    throw new Error(`Its ${MANIFEST} can't be read: ${Object(cause).message}. ${remedy}`, { cause })
+  }
+}

@@ -1,0 +1,79 @@
+/** `npm run minikv resume` lists the backups of the reader's program, and `resume NAME` returns to one. */
+
+import { cpSync } from 'node:fs'
+import { join } from 'node:path'
+import { labelOf } from '#minikv-checks/step-order'
+import { quoteForShell } from '../../for-shell.ts'
+import { invitationToRead } from '../../site-address.ts'
+import { wrap } from '../../wrap.ts'
+import { adviceOnGivenFiles } from '../core/given.ts'
+import { withLock } from '../core/lock.ts'
+import { findStep, pathOf, type Step } from '../find-step.ts'
+import { MINE } from '../folder.ts'
+import { recordFolder } from '../progress/passes.ts'
+import { type Backup, folderOfBackup, listBackups, pathsWithPosition, progressOfBackup } from './backups.ts'
+import { switchProgram } from './switch-program.ts'
+
+/**
+ * Backs up the present program, and restores the files, position and progress of a backup, which stays as it is.
+ * Returns its checkpoint, if that is known. It prints nothing, because the site uses it too.
+ */
+export function resume(root: string, named: string, onNotice?: (notice: string) => void): Step | undefined {
+  return withLock(root, () => {
+    const { name, checkpoint } = requireBackup(root, named)
+    const backup = join(root, folderOfBackup(name))
+    const write = (folder: string) => {
+      for (const path of pathsWithPosition(backup))
+        cpSync(join(backup, path), join(folder, path), { recursive: true, verbatimSymlinks: true })
+    }
+    const command = `resume ${quoteForShell(name)}`
+    switchProgram(root, { command, write, progress: progressOfBackup(root, name) }, onNotice)
+    recordFolder(root)
+    onNotice?.(`${MINE}/ now has the program from ${name}.`)
+    return checkpoint === undefined ? undefined : findStep(checkpoint)
+  })
+}
+
+/** Runs the command. */
+export function runResume(root: string, name: string | undefined): void {
+  const print = (text: string) => console.log(wrap(text))
+  if (name === undefined) print(formatBackups(listBackups(root)))
+  else print(describeArrival(root, resume(root, name, print)))
+}
+
+/** Also accepts the folder's path, as messages print it and as a shell completes it. */
+function requireBackup(root: string, named: string): Backup {
+  const wanted = named.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '')
+  const backup = listBackups(root).find(({ name }) => wanted === name || wanted === folderOfBackup(name))
+  if (backup === undefined)
+    throw new Error(
+      `There is no backup ${JSON.stringify(named)}, so nothing was changed.\nTo list the backups, run npm run minikv resume`,
+    )
+  if (backup.problem !== undefined)
+    throw new Error(`${folderOfBackup(backup.name)} can't be resumed, so nothing was changed.\n${backup.problem}`)
+  return backup
+}
+
+function describeArrival(root: string, checkpoint: Step | undefined): string {
+  if (checkpoint === undefined) return 'Its checkpoint is unknown. To see how far it gets, run npm run minikv check'
+  const place = `You are at ${labelOf(checkpoint.id)}: ${checkpoint.title}`
+  return [place, ...adviceOnGivenFiles(root), invitationToRead(root, pathOf(checkpoint))].join('\n')
+}
+
+function formatBackups(backups: readonly Backup[]): string {
+  if (backups.length === 0) return 'There are no backups yet. npm run minikv start makes one of your program.'
+  const width = Math.max(...backups.map(({ name }) => name.length))
+  const row = (name: string, checkpoint: string, saved: string) =>
+    `${name.padEnd(width)}  ${checkpoint.padEnd('checkpoint'.length)}  ${saved}`
+  const rows = backups.map(({ name, checkpoint = 'unknown', savedAtMs, problem }) => {
+    const saved = new Date(savedAtMs).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' })
+    if (problem === undefined) return row(name, checkpoint, saved)
+    return `${row(name, 'damaged', saved)}\n${problem.replace(/^/gm, '  ')}`
+  })
+  const newest = backups.find(({ problem }) => problem === undefined)
+  const advice = newest && [
+    '\nTo back up your present program and return to one of these, name it:',
+    `  npm run minikv resume ${quoteForShell(newest.name)}`,
+  ]
+  return [row('name', 'checkpoint', 'saved'), ...rows, ...(advice ?? [])].join('\n')
+}

@@ -1,0 +1,58 @@
+/** `npm run minikv start 5b` replaces the reader's program with ours as it is before that step. */
+import { labelOf } from '#minikv-checks/step-order'
+import { readProgress } from '../../progress.ts'
+import { invitationToRead } from '../../site-address.ts'
+import { firstPosition } from '../core/begin.ts'
+import { withLock } from '../core/lock.ts'
+import { supply } from '../core/supply.ts'
+import { isOptional, isWritten, pathOf, recordOf, type Step, spanOf } from '../find-step.ts'
+import { MINE, writeFiles } from '../folder.ts'
+import { recordsAtStart } from '../progress/folder-progress.ts'
+import { recordFolder } from '../progress/passes.ts'
+import { CHECKPOINTS } from '../steps.ts'
+import { programBefore } from '../versions/program.ts'
+import { switchProgram } from './switch-program.ts'
+
+/** Backs up the reader's folder unless it holds none of their work, replaces it, and returns the report to print. */
+export function startAt(root: string, step: Step): string {
+  const notices: string[] = []
+  const progress = describeProgress(root, step)
+  withLock(root, () => replaceProgram(root, step, (notice) => notices.push(notice)))
+  return [
+    ...notices,
+    ...(notices.length === 0 ? [] : ['To return to it, run npm run minikv resume']),
+    `${MINE}/ now has our code as it is before ${labelOf(step.id)}.`,
+    ...progress,
+    invitationToRead(root, pathOf(step)),
+    ...(isOptional(step) ? [] : ['To write only the core, run npm run minikv next before you edit a file.']),
+    'While you work, npm run minikv checks every save.',
+  ].join('\n')
+}
+
+/** Does the work of `start` and then of `next`, and lets no other command come between them. */
+export function openTask(root: string, step: Step, onNotice?: (notice: string) => void): void {
+  withLock(root, () => {
+    replaceProgram(root, step, onNotice)
+    const position = firstPosition(root)
+    for (const notice of supply(root, position, position.checkpoint).notices) onNotice?.(notice)
+    recordFolder(root)
+  })
+}
+
+function replaceProgram(root: string, step: Step, onNotice?: (notice: string) => void): void {
+  const write = (folder: string) => writeFiles(folder, programBefore(root, step.id))
+  const progress = recordsAtStart(readProgress(root), step)
+  switchProgram(root, { command: `start ${step.id}`, write, progress }, onNotice)
+}
+
+/** Says what `recordsAtStart` is about to do. */
+function describeProgress(root: string, step: Step): readonly string[] {
+  const progress = readProgress(root)
+  const written = CHECKPOINTS.map((checkpoint) => isWritten(recordOf(progress, checkpoint)))
+  const [earlier, later] = [written.slice(0, spanOf(step).first), written.slice(spanOf(step).first)]
+  return [
+    ...(earlier.includes(true) ? [`Your progress keeps the checkpoints that you wrote before ${step.id}.`] : []),
+    ...(earlier.includes(false) ? ['The checkpoints that you skip count as given, not as written.'] : []),
+    ...(later.includes(true) ? [`Your progress from ${step.id} on begins again.`] : []),
+  ]
+}

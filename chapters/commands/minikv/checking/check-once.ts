@@ -1,0 +1,131 @@
+/** Runs a step's checks and prints their results. Exported projects get a bundle of this module. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import pc from 'picocolors'
+import { type CheckOptions, type CheckReport, checkStep, debugStep, type Workers } from '#minikv-checks/check.node'
+import { mayShowHarm } from '#minikv-checks/demonstrations/list'
+import { isCheckOf } from '#minikv-checks/report'
+import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
+import { tasksOf } from '#minikv-checks/tasks/tasks'
+import { CommandLineError, type ParsedArguments } from '../../command-line.ts'
+import type { TypeCheck, TypeDiagnostic } from '../../exercise-runner/report.ts'
+import { announceDebugger, DEBUG_FLAGS, inspectPortOf } from '../../inspect-flags.ts'
+import { rowsOf, terminalScreen } from '../../screen.ts'
+import { renderTypes, typeCheck } from '../../type-check.ts'
+import { wrap } from '../../wrap.ts'
+import type { Step } from '../find-step.ts'
+import { formatEnding, formatOutput, formatPass, type Subject, type Verdict } from './print.ts'
+
+/** The rows that a demonstration takes below the report. */
+const HARM_ROWS = 6
+
+/** The flags of a check, in the format of Node's `parseArgs`. */
+export const CHECK_FLAGS = { seed: { type: 'string' }, seeds: { type: 'string' }, ...DEBUG_FLAGS } as const
+
+/** What the user asked for with `CHECK_FLAGS`. */
+export interface Selection extends Pick<CheckOptions, 'seed' | 'seeds' | 'filter' | 'selects'> {
+  readonly inspectPort?: number | undefined
+}
+
+/** The options of `checkAndPrint`. */
+export interface PrintOptions
+  extends Selection,
+    Pick<CheckOptions, 'isCore' | 'position' | 'release' | 'replayFolder' | 'signal'> {
+  /** The folder of the book, or of the exported project. */
+  readonly root: string
+  readonly compiler?: 'typescript'
+  /** Lines from before the run, to repeat below a failure that may have scrolled them out of view. */
+  readonly reminders?: readonly string[]
+  /** They keep running afterwards. */
+  readonly workers?: Workers | undefined
+  /** Called when the step's own checks have passed, and those of earlier steps follow. */
+  readonly onOwnPassed?: (verdict: Verdict) => void
+}
+
+/** Converts the values of `CHECK_FLAGS`. `checkStep` validates the range of the seeds. */
+export function parseSelection(values: ParsedArguments<typeof CHECK_FLAGS>['values']): Selection {
+  if (values.seed !== undefined && values.seeds !== undefined)
+    throw new CommandLineError('--seed replays one run, and --seeds tries many; use only one of them')
+  const parse = (flag: 'seed' | 'seeds') => {
+    const text = values[flag]
+    if (text === undefined || /^\d+$/.test(text)) return text === undefined ? undefined : Number(text)
+    throw new CommandLineError(`--${flag} must be a positive integer, not ${text}`)
+  }
+  return { seed: parse('seed'), seeds: parse('seeds'), filter: values.name, inspectPort: inspectPortOf(values) }
+}
+
+/** Whether the run leaves out some of the usual checks or seeds, so that it cannot prove a pass. */
+export function isPartial({ seed, filter, selects, inspectPort }: Selection): boolean {
+  return (seed ?? filter ?? selects ?? inspectPort) !== undefined
+}
+
+/** Prints the type errors, each of the step's own checks as it passes, and the verdict. A debugger's turn comes last. */
+export async function checkAndPrint(step: Step, subject: Subject, given: PrintOptions): Promise<Verdict> {
+  const { root, compiler, workers, inspectPort, onOwnPassed, reminders = [], ...rest } = given
+  const only = (rest.filter ?? inspectPort) !== undefined
+  const options = { ...rest, only, step: step.id, folder: join(root, subject.folder) }
+  const written = rest.isCore ? tasksOf(step.id).map(({ file }) => file) : ['main.ts']
+  console.log(pc.bold(`${capitalLabelOf(step.id)}: ${step.title} (${subject.folder}/${written.join(', ')})`))
+  const types = checkTypes(subject, given)
+  const own: CheckReport[] = []
+  let queue: Promise<readonly TypeDiagnostic[]> | undefined
+  /** Runs the tasks in order, after the type errors have been printed. */
+  const enqueue = (task: (typeErrors: readonly TypeDiagnostic[]) => void) => {
+    queue = (queue ?? types.then(printTypes)).then((errors) => {
+      if (!rest.signal?.aborted) task(errors)
+      return errors
+    })
+  }
+  const printTypes = (result: TypeCheck) => {
+    // A syntax error would be reported twice.
+    if (rest.signal?.aborted || own[0]?.failure?.isLoadError) return []
+    if (renderTypes(result) !== '') console.log(`\n${wrap(renderTypes(result))}\n`)
+    return result.errors
+  }
+  const onResult = (check: CheckReport) => {
+    if (!isCheckOf(check, step.id)) return
+    own.push(check)
+    const lines = [colored(formatPass(check)), ...formatOutput(check, only)]
+    enqueue(() => check.state === 'passed' && console.log(lines.join('\n')))
+  }
+  const onEarlier = () =>
+    enqueue((typeErrors) => {
+      if (rest.selects !== undefined) return
+      console.log(`${pc.green(`The checks of ${labelOf(step.id)} pass.`)} ${pc.dim('Checking the earlier steps…')}`)
+      onOwnPassed?.({ step: step.id, passed: true, checks: own, typeErrors })
+    })
+  const keepsWorkers = workers !== undefined
+  const report = await checkStep({ ...options, keepsWorkers, onResult, onEarlier }, workers).finally(() => types)
+  const verdict = { ...report, typeErrors: (await queue) ?? [] }
+  rest.signal?.throwIfAborted()
+  const { columns, rows } = terminalScreen()
+  const below = report.checks.some(({ failure }) => failure && !failure.isUnwritten) ? reminders : []
+  // The empty line stands for a note.
+  const reserved = rowsOf([...below, ''].join('\n'), { columns, rows }) + (mayShowHarm(report) ? HARM_ROWS : 0)
+  const screen = process.stdout.isTTY && rest.seed === undefined ? { columns, rows: rows - reserved } : undefined
+  for (const check of report.checks)
+    if (check.state === 'failed') for (const text of formatOutput(check)) console.log(text)
+  const ending = formatEnding(verdict, subject, screen, isPartial(given))
+  console.log(`\n${report.passed ? pc.green(ending) : colored(ending)}`)
+  for (const line of below) console.log(pc.yellow(wrap(line)))
+  if (inspectPort === undefined) return verdict
+  await debugStep(options, report, inspectPort, (url) => {
+    console.log(`\nThe debugger gets ${report.passed ? 'these checks again' : 'the run that failed'}.`)
+    announceDebugger(url, subject.help)
+  })
+  return verdict
+}
+
+/** Returns the type errors of the program in `folder`. */
+export async function checkTypes(
+  { folder }: Pick<Subject, 'folder'>,
+  { root, compiler, signal }: PrintOptions,
+): Promise<TypeCheck> {
+  const files = [`${folder}/main.ts`, `${folder}/channel.ts`].filter((file) => existsSync(join(root, file)))
+  if (files.length === 0) return { errors: [] }
+  return typeCheck(root, { files, own: `${folder}/`, signal, ...(compiler && { compiler }) })
+}
+
+function colored(text: string): string {
+  return text.replace(/^✓/, pc.green).replace(/^✗ .*?(?=\n\n)/s, (name) => pc.red(pc.bold(name)))
+}

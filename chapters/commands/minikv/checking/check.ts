@@ -1,0 +1,80 @@
+/** `npm run minikv check` checks the reader's program once, and records the result. */
+import { join } from 'node:path'
+import pc from 'picocolors'
+import type { CheckReport, Workers } from '#minikv-checks/check.node'
+import { capitalLabelOf } from '#minikv-checks/step-order'
+import { adviceOnChangedFiles, adviceOnGivenFiles } from '../core/given.ts'
+import { isOptional, LAST_STEP, type Step, stepAfter } from '../find-step.ts'
+import { advance, record } from '../progress/advance.ts'
+import { fingerprintOfMine, stepToCheck } from '../progress/passes.ts'
+import { checkOptionsOf, readPosition } from '../progress/position.ts'
+import { saveResults } from '../progress/results.ts'
+import { noteIfUnreached } from '../progress/unreached.ts'
+import { whatFollows } from '../progress/what-follows.ts'
+import { checkAndPrint, isPartial, type PrintOptions, type Selection } from './check-once.ts'
+import { showHarm } from './harm.ts'
+import { formatObstacle, type Verdict } from './print.ts'
+import { checkEarlier, mayHideRegression, withoutNewPasses } from './regression.ts'
+import { subjectOf } from './subject.ts'
+
+/** What `check` should do. */
+export interface CheckRequest extends Selection, Pick<PrintOptions, 'reminders'> {
+  /** Without a step, the reader's current one is checked. */
+  readonly step: Step | undefined
+  /**
+   * Whether to look beyond the step: after a pass, for the first later step that fails, and after a failure, for the
+   * first earlier one. Default: if there is no `step`.
+   */
+  readonly isAdvancing?: boolean
+  readonly isOurs: boolean
+  /** Leaves `showHarm` to the caller. */
+  readonly skipsHarm?: boolean
+  readonly signal: AbortSignal
+  readonly workers?: Workers | undefined
+  /** Called when the step's own checks have passed, and those of earlier steps follow. */
+  readonly onOwnPassed?: () => void
+  /** Called with the step's verdict, and again if the earlier checks have run after its failure. */
+  readonly onVerdict?: (verdict: Verdict) => void
+}
+
+/** Checks a step once, prints the results, and returns whether it passed. */
+export async function check(root: string, request: CheckRequest): Promise<boolean> {
+  const { step: named, isOurs, isAdvancing = named === undefined, onVerdict, skipsHarm, ...rest } = request
+  const step = named ?? (isOurs ? LAST_STEP : stepToCheck(root))
+  const position = isOurs ? undefined : readPosition(root)
+  const options = { ...rest, ...checkOptionsOf(position), ...(isOptional(step) && { isCore: false }) }
+  const files = fingerprintOfMine(root)
+  const isUsual = !isOurs && !isPartial(options) && options.seeds === undefined
+  const onOwnPassed = (own: Verdict) => {
+    if (isUsual && fingerprintOfMine(root) === files) saveResults(root, { ...own, isUnfinished: true }, files)
+    options.onOwnPassed?.()
+  }
+  const replayFolder = join(root, '.data/replays')
+  const subject = subjectOf(root, isOurs)
+  const unreached = isOurs ? undefined : noteIfUnreached(root, step)
+  if (unreached !== undefined) console.log(pc.yellow(`${unreached}\n`))
+  const cause = unreached ?? (position && adviceOnChangedFiles(root, position))
+  const reminders = [...(options.reminders ?? []), ...(cause === undefined ? [] : [cause])]
+  const report = await checkAndPrint(step, subject, { ...options, reminders, root, replayFolder, onOwnPassed })
+  if (position !== undefined) for (const note of adviceOnGivenFiles(root)) console.log(pc.yellow(note))
+  onVerdict?.(report)
+  if (isOurs || (!isUsual && report.passed)) return report.passed
+  record(root, report, files, isPartial(options))
+  const shown = skipsHarm || isPartial(options) ? report : await showHarm(root, report, options)
+  if (isAdvancing && !isPartial(options) && mayHideRegression(report) && fingerprintOfMine(root) === files) {
+    const whole = await checkEarlier(shown, subject, { ...options, root, replayFolder })
+    onVerdict?.(whole)
+    record(root, withoutNewPasses(root, whole), files)
+  }
+  if (!report.passed) return false
+  const { signal, workers } = options
+  const onPassed = ({ id }: Step) => console.log(pc.green(`${capitalLabelOf(id)} passes too.`))
+  const onResult = (result: CheckReport) => {
+    if (result.state === 'failed' && !signal.aborted) console.log(formatObstacle(result))
+  }
+  const next = isAdvancing
+    ? await advance(root, stepAfter(step), files, { signal, workers, onPassed, onResult })
+    : stepAfter(step)
+  console.log(`\n${whatFollows(root, next)}`)
+  return true
+}

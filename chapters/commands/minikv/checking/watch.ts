@@ -1,0 +1,166 @@
+/** `npm run minikv` checks the reader's program on every save. */
+
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import pc from 'picocolors'
+import { Workers } from '#minikv-checks/check.node'
+import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
+import { findSite, invitationToRead } from '../../site-address.ts'
+import { wrap } from '../../wrap.ts'
+import { beginningOf } from '../core/begin.ts'
+import { type Action, KEYS, listenForKeys } from '../core/keys.ts'
+import { next } from '../core/next.ts'
+import { solve } from '../core/solve.ts'
+import { pathOf, requiredStepAfter, type Step, stepAfter } from '../find-step.ts'
+import { MINE } from '../folder.ts'
+import { currentStep, fingerprintOfMine, isAtRest, isAtStartOf, isUnstarted, stepToCheck } from '../progress/passes.ts'
+import { POSITION, readPosition } from '../progress/position.ts'
+import { adviceOnTour, announce, whatFollows } from '../progress/what-follows.ts'
+import { check } from './check.ts'
+import { startHeartbeat } from './heartbeat.ts'
+
+/** Polling a few small files is cheap, and works on every disk and for files that the reader adds. */
+const POLL_MS = 100
+const CLEAR_SCREEN = '\u001B[2J\u001B[3J\u001B[H'
+
+/**
+ * Checks the current step now and after every save, until the signal aborts or the reader quits. A save or a key cancels
+ * a run in progress. `firstAdvice` is shown to a reader who has not started, or whose service is complete. A `first`
+ * step takes the place of the current one until it passes.
+ */
+export function watch(root: string, signal: AbortSignal, firstAdvice?: string, first?: Step): Promise<void> {
+  return new Session(root, signal, first).run(firstAdvice)
+}
+
+/** Resolves when the program or the position has changed and is stable again, or when the signal aborts. */
+export async function nextSave(root: string, signal: AbortSignal): Promise<void> {
+  const read = () => `${fingerprintOfMine(root)} ${statSync(join(root, POSITION), { throwIfNoEntry: false })?.mtimeMs}`
+  const before = read()
+  let [last, hasChanged] = [before, false]
+  while (!signal.aborted) {
+    await sleep(POLL_MS)
+    const now = read()
+    hasChanged ||= now !== before
+    if (hasChanged && now === last) return
+    last = now
+  }
+}
+
+class Session {
+  readonly #root: string
+  readonly #quit = new AbortController()
+  readonly #signal: AbortSignal
+  readonly #workers = new Workers()
+  #named: Step | undefined
+  #hasSaved = false
+  /** A reader who saves while the earlier steps are being checked has moved on, although no pass is recorded yet. */
+  #ahead: { readonly recorded: Step; readonly step: Step } | undefined
+  /** The checkpoint of the position at the last run. */
+  #supplied: Step | undefined
+  #run = new AbortController()
+  #action: Action | undefined
+  #stopKeys: (() => void) | undefined
+
+  constructor(root: string, signal: AbortSignal, named: Step | undefined) {
+    this.#root = root
+    this.#signal = AbortSignal.any([signal, this.#quit.signal])
+    this.#signal.addEventListener('abort', () => this.#run.abort())
+    this.#named = named
+  }
+
+  async run(firstAdvice: string | undefined): Promise<void> {
+    startHeartbeat(this.#root, this.#signal, () => this.#supplied !== undefined && this.#named === undefined)
+    try {
+      for (let notices: readonly string[] = []; !this.#signal.aborted; notices = await this.#act()) {
+        await this.#runUntilSave(notices, this.#hasSaved ? undefined : firstAdvice)
+        this.#hasSaved = true
+      }
+    } finally {
+      this.#stopKeys?.()
+      await this.#workers.end()
+    }
+  }
+
+  async #runUntilSave(notices: readonly string[], advice: string | undefined): Promise<void> {
+    const [root, run] = [this.#root, new AbortController()]
+    this.#run = run
+    this.#action = undefined
+    const saved = nextSave(root, run.signal).then(() => run.abort())
+    if (process.stdout.isTTY) process.stdout.write(CLEAR_SCREEN)
+    for (const notice of notices) console.log(pc.yellow(wrap(notice)))
+    let isIdle = false
+    try {
+      await this.#check(run.signal, notices)
+      isIdle = advice !== undefined && (isUnstarted(root) || isAtRest(root))
+    } catch (error) {
+      if (!run.signal.aborted) console.error(error instanceof Error ? error.message : error)
+    }
+    const help = this.#stopKeys
+      ? `A save runs the checks.   ${KEYS}`
+      : `Save a file in ${MINE}/ to run the checks. Ctrl+C quits.`
+    if (!run.signal.aborted) console.log(pc.dim(help))
+    if (isIdle) console.log(pc.dim(advice))
+    await saved
+  }
+
+  async #check(signal: AbortSignal, reminders: readonly string[]): Promise<void> {
+    const root = this.#root
+    const supplied = readPosition(root)?.checkpoint
+    if (this.#hasSaved && supplied !== this.#supplied) this.#named = undefined
+    this.#supplied = supplied
+    const canBegin = beginningOf(root) !== undefined
+    if (supplied !== undefined || canBegin) this.#stopKeys ??= listenForKeys((action) => this.#onKey(action))
+    const howToMove = this.#stopKeys ? 'press n' : 'run npm run minikv next'
+    const recorded = currentStep(root)
+    const isAhead = supplied === undefined && this.#ahead?.recorded === recorded && !isAtStartOf(root, recorded)
+    const step = (isAhead && this.#ahead?.step) || recorded
+    const onOwnPassed = () => {
+      const following = requiredStepAfter(step)
+      this.#ahead = following && { recorded, step: following }
+      if (following === undefined) return
+      if (supplied === undefined) console.log(`${announce(root, following)}\nYou can begin it now.`)
+      else console.log(`To continue to ${labelOf(following.id)} without waiting, ${howToMove}`)
+    }
+    const request = { isOurs: false, signal, workers: this.#workers, reminders }
+    if (this.#named !== undefined) {
+      if (await check(root, { ...request, step: this.#named })) this.#named = undefined
+    } else if (!this.#hasSaved && isUnstarted(root)) {
+      console.log(pc.bold(`${capitalLabelOf(step.id)}: ${step.title} (${MINE}/main.ts)`))
+      console.log(`${invitationToRead(root, pathOf(step))}\nTo begin, ${howToMove}`)
+    } else if (!this.#hasSaved && isAtRest(root)) console.log(whatFollows(root, stepAfter(stepToCheck(root))))
+    else await check(root, { ...request, step, isAdvancing: true, onOwnPassed })
+    this.#ahead = { recorded, step }
+  }
+
+  #onKey(action: Action): void {
+    if (action === 'quit') this.#quit.abort()
+    this.#action ??= action
+    this.#run.abort()
+  }
+
+  /** Does what a key has asked for, and returns the sentences to show with the next run. */
+  async #act(): Promise<readonly string[]> {
+    const notices: string[] = []
+    try {
+      if (this.#signal.aborted) return []
+      if (this.#action === 'solve') return solve(this.#root)
+      if (this.#action !== 'next') return []
+      const { checkpoint, failed } = await next(this.#root, {
+        signal: this.#signal,
+        workers: this.#workers,
+        onNotice: (notice) => notices.push(notice),
+        onChecking: ({ id }) => console.log(pc.dim(`Checking ${labelOf(id)} first…`)),
+      })
+      if (failed !== undefined) notices.push(`You stay at ${labelOf(checkpoint.id)} until its checks pass.`)
+      else
+        notices.push(
+          ...adviceOnTour(this.#root, this.#supplied, checkpoint),
+          `Read ${findSite(this.#root).origin}${pathOf(checkpoint)}`,
+        )
+    } catch (error) {
+      notices.push(error instanceof Error ? error.message : String(error))
+    }
+    return notices
+  }
+}
