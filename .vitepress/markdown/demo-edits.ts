@@ -1,9 +1,8 @@
 /** The edit that the book suggests for each demo. A page shows it, and the demo's test makes it. */
+import type { LineEdit } from './line-edits.ts'
 
-/** Replaces or deletes one line of a demo. Lines are given without their indentation. */
-export interface DemoEdit {
-  readonly line: string
-  readonly replacement: readonly string[]
+/** Replaces or deletes one line of a demo. */
+export interface DemoEdit extends LineEdit {
   /** Words from the heading of the scene that shows the effect. */
   readonly scene: string
 }

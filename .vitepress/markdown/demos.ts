@@ -1,7 +1,7 @@
 /** Quotes the chapters' demos: a scene of the output, or the suggested edit. */
-import { join } from 'node:path'
-import { readText } from '../../chapters/commands/text-file.ts'
+
 import { DEMO_EDITS, type DemoEdit } from './demo-edits.ts'
+import { quoteLineEdits } from './line-edits.ts'
 import type { Quoted } from './quoted.ts'
 
 /** Returns the scene whose heading contains `words`, with that heading. Throws unless there is exactly one. */
@@ -21,14 +21,7 @@ export function editOf(folder: string): DemoEdit {
   return edit
 }
 
-/** Shows the edit like one of minikv's. The line may be missing from the file, because the reader has made the edit. */
+/** Shows the edit of the demo in this chapter's folder. */
 export function quoteEdit(root: string, folder: string): Quoted {
-  const { line, replacement } = editOf(folder)
-  const file = `chapters/${folder}/demo.ts`
-  const lines = readText(join(root, file)).split('\n')
-  const index = lines.findIndex((each) => each.trim() === line)
-  const place = `${replacement.length === 0 ? 'Delete' : 'Replace'}+${index < 0 ? 'this+line' : `line+${index + 1}`}`
-  const rows = [place, 'r0', ...replacement.map((_, at) => `a${at + 1}`)]
-  const text = [line, ...replacement].join('\n')
-  return { file, text, kind: 'step', caption: `<code>${file}</code>`, info: `ts rows=${rows.join('/')}` }
+  return quoteLineEdits(root, `chapters/${folder}/demo.ts`, [editOf(folder)])
 }

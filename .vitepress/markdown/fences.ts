@@ -10,6 +10,7 @@
  * - ` ```text golden 01-message-passing/balance.txt 3-9 `: a program's output.
  * - ` ```text golden 05-raft/demo.txt scene Leader election `: the demo's scene with those words in its heading.
  * - ` ```diff demo-edit 05-raft `: the edit that the book suggests for that demo.
+ * - ` ```diff experiment two-owners `: the edits of that experiment on an example program.
  * - ` ```text measured 01-message-passing sleeping tasks `: the benchmark table with that title.
  *
  * Code always comes from the reference solution. A missing file, name or line fails the build, with an error that names
@@ -23,6 +24,7 @@ import { readBenchmarkTable } from './benchmark-tables.ts'
 import { memberMark } from './code.ts'
 import { quoteDeclarations } from './declarations.ts'
 import { quoteEdit, sceneOf } from './demos.ts'
+import { quoteExperiment } from './experiments.ts'
 import { quoteStep } from './minikv.ts'
 import { quoteExcerpt, quoteSolution } from './minikv-quotes.ts'
 import { outputBlock } from './program-output.ts'
@@ -37,6 +39,7 @@ export function readFence(root: string, firstLine: string): Quoted | undefined {
   if (kind === 'minikv-signatures') return quoteExcerpt(root, [target ?? '', ...rest], 'signatures')
   if (kind === 'minikv-solution') return quoteSolution(root, [target ?? '', ...rest])
   if (kind === 'demo-edit') return quoteEdit(root, target ?? '')
+  if (kind === 'experiment') return quoteExperiment(root, target ?? '')
   if (kind !== 'quote' && kind !== 'signatures' && kind !== 'golden' && kind !== 'measured') return undefined
   if (target === undefined) throw new Error(`\`${kind}\` must be followed by a file`)
   if (kind === 'golden' && rest[0] === 'scene') {

@@ -4,7 +4,7 @@ import { badLink, heartbeatCost } from '../programs/bad-link.ts'
 import { closedCart } from '../programs/closed-cart.ts'
 import { forgottenDelete, hashesSent } from '../programs/forgotten-delete.ts'
 import { moduloKeys, ringBalance } from '../programs/modulo-keys.ts'
-import { oversold, returningWine } from '../programs/returning-wine.ts'
+import { oversoldCounter, returningWine } from '../programs/returning-wine.ts'
 import { keptSiblings, skewedClock } from '../programs/skewed-clock.ts'
 import { staleQuorum } from '../programs/stale-quorum.ts'
 
@@ -17,7 +17,7 @@ describe('the example programs print the output that the pages show', () => {
     ['kept-siblings', keptSiblings],
     ['stale-quorum', staleQuorum],
     ['returning-wine', returningWine],
-    ['oversold', oversold],
+    ['oversold-counter', oversoldCounter],
     ['forgotten-delete', forgottenDelete],
     ['hashes-sent', hashesSent],
     ['heartbeat-cost', heartbeatCost],

@@ -11,7 +11,7 @@ export async function returningWine({ print }: Program): Promise<void> {
   print(`merged:   [${[...merged].join(', ')}]`)
 }
 
-export async function oversold({ print }: Program): Promise<void> {
+export async function oversoldCounter({ print }: Program): Promise<void> {
   const freeSeats = increment(ZERO, 'a', 1)
   const sellOn = (node: string) => {
     if (counterValue(freeSeats) < 1) return freeSeats
