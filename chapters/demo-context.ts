@@ -10,6 +10,8 @@ export interface DemoContext {
   readonly seed: number
   /** Prints one line of output. */
   print(line: string): void
+  /** Replaces `print` for the lines that suggest variations, so that a command can show them after its own output. */
+  printVariation?(line: string): void
   /** The demo's own flags: `--capacity 0` is `{ capacity: '0' }`, and a bare `--fast` is `{ fast: true }`. */
   readonly options: Readonly<Record<string, string | true>>
   /** Loads the module that the demo's `outside` export names, which provides real (not simulated) I/O. */

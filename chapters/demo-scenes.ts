@@ -1,7 +1,6 @@
 /** What the scenes of all demos share: text that fits a terminal, and waiting with a time limit. */
 import { sleep } from '#message-passing/clock'
 import type { Simulation } from '#message-passing/simulation'
-import { STEPS } from './commands/minikv/steps.ts'
 import { wrap } from './commands/wrap.ts'
 import type { DemoContext } from './demo-context.ts'
 
@@ -26,11 +25,9 @@ export function legend(context: DemoContext, ...sentences: readonly string[]): v
   context.print('')
 }
 
-/** Ends the demo in this chapter's folder: names its source file, and suggests commands, each with its purpose. */
-export function suggest({ print }: DemoContext, folder: string, own: Readonly<Record<string, string>>): void {
-  const chapter = Number.parseInt(folder, 10)
-  const hasStage = STEPS.some(({ stage }) => stage === chapter)
-  const commands = { ...(hasStage && { 'npm run minikv': `build minikv up to stage ${chapter}` }), ...own }
+/** Ends the demo in this chapter's folder: names its source file, and suggests variations, each with its purpose. */
+export function suggest(context: DemoContext, folder: string, commands: Readonly<Record<string, string>>): void {
+  const print = context.printVariation ?? context.print
   const width = Math.max(...Object.keys(commands).map((command) => command.length))
   print('')
   print(`Try next: edit this demo, chapters/${folder}/demo.ts, or run`)

@@ -34,7 +34,6 @@ export async function demo(context: DemoContext): Promise<void> {
     'npm run chapter 1 -- --capacity 1000': 'older messages, same throughput',
     'npm run chapter 1 -- --seed 7': 'different timing and order',
     'npm run chapter 1 -- --play broadcast': 'spread values among 25 hosts',
-    'npm run check 1.1': 'check the first exercise',
   })
 }
 

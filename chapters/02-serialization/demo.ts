@@ -35,7 +35,6 @@ export async function demo(context: DemoContext): Promise<void> {
   suggest(context, '02-serialization', {
     'npm run chapter 2 -- --cut 59': 'truncate the log at another offset',
     'npm run chapter 2 -- --flip 0': 'flip a bit in the length of a record',
-    'npm run check 2.1': 'check the first exercise',
   })
 }
 

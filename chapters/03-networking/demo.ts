@@ -46,7 +46,6 @@ export async function demo(context: DemoContext): Promise<void> {
   suggest(context, '03-networking', {
     'npm run chapter 3 -- --timeout 400': 'the store has time to finish',
     'npm run chapter 3 -- --latency 50': 'round trips take ten times as long',
-    'npm run check 3.1': 'check the first exercise',
   })
 }
 

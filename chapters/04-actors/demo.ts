@@ -148,7 +148,6 @@ class Show {
     suggest(this.#context, '04-actors', {
       'npm run chapter 4 -- --packers 1': 'one failure delays all orders',
       'npm run chapter 4 -- --failures 12': 'exceed the restart limit',
-      'npm run check 4.1': 'check the first exercise',
     })
   }
 }

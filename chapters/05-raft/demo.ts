@@ -153,7 +153,6 @@ class Show {
     suggest(this.#context, '05-raft', {
       'npm run chapter 5 -- --seed 7': 'other timeouts, another leader',
       'npm run chapter 5 -- --loss 20': 'one message in five is lost',
-      'npm run check 5.1': 'check the first exercise',
     })
   }
 

@@ -31,7 +31,6 @@ export async function demo(context: DemoContext): Promise<void> {
   suggest(context, '06-resilience', {
     'npm run chapter 6 -- --clients 140': 'two more waves of retries',
     'npm run chapter 6 -- --open 2000': 'fewer trial calls, slower recovery',
-    'npm run check 6.1': 'check the first exercise',
   })
 }
 

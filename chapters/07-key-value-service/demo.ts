@@ -166,7 +166,6 @@ class Show {
     suggest(this.#context, '07-key-value-service', {
       'npm run kv': 'the same service on real processes',
       'npm run chapter 7 -- --broken 30': '30% of the connections break',
-      'npm run check 7.1': 'check the first exercise',
     })
   }
 }

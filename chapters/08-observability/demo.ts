@@ -45,7 +45,6 @@ export async function demo(context: DemoContext): Promise<void> {
   suggest(context, '08-observability', {
     'npm run chapter 8 -- --pause 100': 'a pause too short to call an outage',
     'npm run chapter 8 -- --parts 100': 'pages that need more responses',
-    'npm run check 8.1': 'check the first exercise',
   })
 }
 

@@ -100,7 +100,6 @@ async function play(context: DemoContext, office: Office, partitions: number): P
   await office.end()
   suggest(context, '09-streams-and-shards', {
     'npm run chapter 9 -- --twice 100': 'write every order twice',
-    'npm run check 9.3': 'check the exercise on duplicates',
   })
 }
 

@@ -44,7 +44,6 @@ export async function demo(context: DemoContext): Promise<void> {
   await office.end()
   suggest(context, '10-production', {
     'npm run chapter 10 -- --steps 1': 'replace the CA in one step',
-    'npm run check 10.4': 'check the exercise on rollouts',
   })
 }
 

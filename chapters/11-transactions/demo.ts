@@ -42,7 +42,6 @@ export async function demo(context: DemoContext): Promise<void> {
   suggest(context, '11-transactions', {
     'npm run chapter 11 -- --seed 7': 'other transfers, the same total',
     'npm run chapter 11 -- --crashes 100': 'every coordinator crashes',
-    'npm run check 11.1': 'check the first exercise',
   })
 }
 

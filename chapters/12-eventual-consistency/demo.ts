@@ -173,7 +173,6 @@ async function killAndReplace(context: DemoContext, keys: number, nodes: Nodes):
   suggest(context, '12-eventual-consistency', {
     'npm run chapter 12 -- --engine processes': 'kill and replace a real process',
     'npm run chapter 12 -- --keys 500': 'more keys to copy',
-    'npm run check 12.1': 'check the first exercise',
   })
 }
 

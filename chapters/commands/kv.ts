@@ -13,6 +13,7 @@ import {
   rejectMineFlag,
   respawn,
 } from './mine.ts'
+import { lastWorkedOn } from './recheck.ts'
 import { root } from './root.ts'
 
 /** The last chapter that adds to the service. It depends on all earlier modules. */
@@ -47,7 +48,9 @@ export async function runService(args: readonly string[]): Promise<number> {
   const mine = passedExercises(book, chapter, progress)
   const conditions = conditionsOf(mine)
   if (!hasConditions(conditions)) return respawn(import.meta.filename, conditions, args)
-  print(describeModuleSources(book, chapter, mine, progress))
+  const exercises = book.slice(0, SERVICE).flatMap((each) => each.exercises)
+  const focus = lastWorkedOn(root, exercises, progress)?.chapter ?? 1
+  print(describeModuleSources(book, chapter, mine, progress, focus))
   return dispatch(KV_COMMANDS, rest)
 }
 

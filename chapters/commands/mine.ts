@@ -62,13 +62,14 @@ export function passedExercises(book: readonly Chapter[], chapter: Chapter, prog
 
 /**
  * Returns a summary of which modules up to this chapter are the reader's. Throws if an import does not resolve to the
- * file that the summary claims.
+ * file that the summary claims. Its advice prefers an exercise of the chapter with the number `focus`.
  */
 export function describeModuleSources(
   book: readonly Chapter[],
   chapter: Chapter,
   mine: readonly Exercise[],
   progress: Progress,
+  focus: number = chapter.number,
 ): string {
   const exercises = book.filter((other) => other.number <= chapter.number).flatMap((other) => other.exercises)
   const lines: string[] = []
@@ -84,19 +85,22 @@ export function describeModuleSources(
   }
   if (mine.length < exercises.length)
     lines.push(`  All ${mine.length > 0 ? 'other ' : ''}exercises run on the reference.`)
-  return [...lines, '', ...whyNotMine(exercises, chapter, progress)].join('\n')
+  return [...lines, '', ...whyNotMine(exercises, focus, progress)].join('\n')
 }
 
 /** The maximum number of exercises to list individually. Above it, only their count is printed. */
 const NAMED_MAX = 10
 
 /** Explains why some exercises use the reference: their checks failed, or their files are still stubs. */
-function whyNotMine(exercises: readonly Exercise[], chapter: Chapter, progress: Progress): readonly string[] {
+function whyNotMine(exercises: readonly Exercise[], focus: number, progress: Progress): readonly string[] {
   const numbers = (state: 'failed' | undefined) =>
     exercises.map(({ number }) => number).filter((number) => progress[number]?.state === state)
   const [failed, unknown] = [numbers('failed'), numbers(undefined)]
-  const isHere = (number: string) => chapter.exercises.some((exercise) => exercise.number === number)
-  const [first] = [...failed.filter(isHere), ...unknown.filter(isHere), ...failed] // earlier ones may be skipped on purpose
+  const here = exercises.filter(({ chapter }) => chapter === focus) // earlier ones may be skipped on purpose
+  const next =
+    here.find(({ number }) => failed.includes(number)) ??
+    here.find(({ number, way }) => way === 'do' && unknown.includes(number))
+  const first = next?.number ?? failed[0]
   return [
     ...(failed.length === 0
       ? []
@@ -121,9 +125,14 @@ export function hasConditions(conditions: readonly string[]): boolean {
 }
 
 /** Runs a script in a child process with these import conditions. Resolves with its exit code. */
-export function respawn(script: string, conditions: readonly string[], args: readonly string[]): Promise<number> {
+export function respawn(
+  script: string,
+  conditions: readonly string[],
+  args: readonly string[],
+  flagsBeforeTsx: readonly string[] = [],
+): Promise<number> {
   const wanted = conditions.flatMap((condition) => ['-C', condition])
-  const flags = isLinked ? process.execArgv : ['--import', 'tsx']
+  const flags = [...flagsBeforeTsx, ...(isLinked ? process.execArgv : ['--import', 'tsx'])]
   const child = spawn(process.execPath, [...flags, ...wanted, script, ...args], { cwd: root, stdio: 'inherit' })
   process.on('SIGINT', () => {}) // the terminal signals both processes; this one waits for the child
   process.on('SIGTERM', () => child.kill('SIGTERM'))

@@ -46,7 +46,7 @@ export async function loadDemo(
 }
 
 /** The options of `play`. */
-export interface PlayOptions extends Pick<DemoContext, 'seed' | 'options'> {
+export interface PlayOptions extends Pick<DemoContext, 'seed' | 'options' | 'printVariation'> {
   /** Changes each line before it is printed. */
   readonly rewrite?: (line: string) => string
 }
@@ -56,7 +56,7 @@ export async function play(
   root: string,
   book: readonly Chapter[],
   { demo, outside }: DemoModule,
-  { seed, options, rewrite = (line) => line }: PlayOptions,
+  { rewrite = (line) => line, ...given }: PlayOptions,
 ): Promise<number> {
   const clock = new VirtualClock()
   let printedAtMs = 0
@@ -64,7 +64,7 @@ export async function play(
     printedAtMs = clock.now()
     console.log(forShell(rewrite(line)))
   }
-  const context = { clock, seed, options, print, ...(outside && { outside: () => import(outside) }) }
+  const context = { ...given, clock, print, ...(outside && { outside: () => import(outside) }) }
   try {
     await Promise.race([untilOver(clock, demo(context), () => printedAtMs), rejectOnUncaughtError()])
     return 0

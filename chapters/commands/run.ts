@@ -7,6 +7,8 @@ import { join } from 'node:path'
 import { printRow } from '../demo-scenes.ts'
 import { chapterProgress, formatCount } from './chapter-progress.ts'
 import { type CommandLine, flagsConsumedByNpm, parseCommandLine, runMain, seedOf, unknownFlag } from './command-line.ts'
+import { COUNTING_FLAG, callCounts, describeCalls } from './demo-ending/call-counts.ts'
+import { hasCodeForDemo, nextStep, readReaderState } from './demo-ending/next-step.ts'
 import { type Chapter, findChapter, readBook } from './exercises.ts'
 import { forShell } from './for-shell.ts'
 import {
@@ -19,10 +21,10 @@ import {
   respawn,
   withMine,
 } from './mine.ts'
-import { stageDemo } from './minikv/demo/stage-demo.ts'
 import { type DemoModule, loadDemo, play } from './play.ts'
 import { type Progress, readProgress } from './progress.ts'
 import { isUnchecked } from './recheck.ts'
+import { findSite } from './site-address.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -46,8 +48,10 @@ export async function runChapter(
   const progress = isMine ? await recheckUpTo(book, chapter, console.log) : {}
   const mine = passedExercises(book, chapter, progress)
   const conditions = conditionsOf(mine)
-  if (!hasConditions(conditions))
-    return respawn(entry ?? import.meta.filename, conditions, entry === undefined ? args : args.slice(1))
+  if (!hasConditions(conditions) || (mine.length > 0 && callCounts() === undefined))
+    return respawn(entry ?? import.meta.filename, conditions, entry === undefined ? args : args.slice(1), [
+      COUNTING_FLAG,
+    ])
   const demo = await loadDemo(root, chapter, entry)
   const flags = Object.fromEntries(
     ['seed', ...Object.keys(demo.flags)].map((flag) => [flag, { type: 'string' }] as const),
@@ -63,10 +67,35 @@ export async function runChapter(
   }
   const options = optionsFor(`the demo of chapter ${number}`, { seed: '', ...demo.flags }, line)
   if (isMine) console.log(describeModuleSources(book, chapter, mine, progress))
-  const code = await play(root, book, demo, { seed: seedOf(line), options, ...(isMine && { rewrite: withMine }) })
-  const stage = code === 0 ? await stageDemo(root, chapter.number, isMine) : undefined
+  const variations: string[] = []
+  const rewrite = isMine ? withMine : (text: string) => text
+  const printVariation = (text: string) => void variations.push(rewrite(text))
+  const code = await play(root, book, demo, { seed: seedOf(line), options, rewrite, printVariation })
+  if (code !== 0) return code
+
+  const counts = callCounts()
+  const { stageDemo } = await import('./minikv/demo/stage-demo.ts') // only now, so that its calls are not counted
+  const stage = await stageDemo(root, chapter.number, isMine)
   if (stage !== undefined) console.log(`\n${stage}`)
-  return code
+  if (counts !== undefined) {
+    console.log(`\n${describeCalls(root, mine, counts)}`)
+    if (options.engine === 'processes') console.log("  This leaves out the calls in the nodes' own processes.")
+  }
+  console.log(forShell([...variations, '', ...adviceAfter(book, chapter, command, isMine)].join('\n')))
+  return 0
+}
+
+/** Returns the last lines of a run: the next step, and `mine` if that would make a difference. */
+function adviceAfter(book: readonly Chapter[], chapter: Chapter, command: string, isMine: boolean): readonly string[] {
+  if (!command.startsWith('npm')) return ['Then build it yourself, in a copy of the book: quorum new my-book']
+  try {
+    const state = readReaderState(root, book, chapter)
+    const step = nextStep(book, chapter, state, findSite(root))
+    if (isMine || !hasCodeForDemo(chapter, state)) return step
+    return [...step, `Your code can already run this demo: ${command} ${chapter.number} mine`]
+  } catch (error) {
+    return [Object(error).message] // a damaged file of the reader's doesn't fail the demo
+  }
 }
 
 function overviewFor(command: string): string {

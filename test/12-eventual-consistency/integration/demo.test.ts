@@ -20,7 +20,7 @@ test(
     const args = ['chapters/commands/launch.mjs', 'chapters/commands/run.ts', '12', '--engine', 'processes']
     const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: join(import.meta.dirname, '../../..') })
     expect(stdout).toContain('40 of 40 reads')
-    expect(await simulate()).toContain(stdout)
+    expect(await simulate()).toContain(stdout.slice(0, stdout.lastIndexOf('\nThen ')))
   },
   TIMEOUT_MS,
 )

@@ -16,8 +16,10 @@ function run(...args: readonly string[]) {
 }
 
 test('the file prints the demo once, and reads its flags', () => {
-  const stdout = readText(join(root, 'test/11-transactions/golden/demo.txt'))
-  expect(run(DEMO)).toMatchObject({ status: 0, stdout })
+  const golden = readText(join(root, 'test/11-transactions/golden/demo.txt'))
+  const { status, stdout } = run(DEMO)
+  expect(stdout.replace(/\nThen build it yourself: .*\n.*npm start.*\n$/, '')).toBe(golden)
+  expect(status).toBe(0)
   expect(run(DEMO, '--crashes', '100').stdout).toContain('12 of 12 coordinators crashed')
 })
 

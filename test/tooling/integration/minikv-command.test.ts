@@ -295,12 +295,8 @@ gateRuns().each([
   expect(await stageDemo(book, stage, false)).toMatch(pattern)
 })
 
-test('the demo of Raft offers Raft in a weekend', { tags: 'exhaustive' }, async () => {
-  expect(await stageDemo(book, 5, false)).toMatch(/in a weekend: http:\S+\/weekend$/m)
-})
-
 test('the demo of the last stage ends with a node that has replaced a lost one', { tags: 'exhaustive' }, async () => {
-  const demo = await stageDemo(book, 7, false, { origin: 'http://127.0.0.1:5173', isRunning: true })
+  const demo = await stageDemo(book, 7, false)
   expect(demo).toMatch(/MEMBER ADD \S+ +OK\n.*\n +INCR sold +\(integer\) 101/)
   await expect(`${demo}\n`).toMatchFileSnapshot('../../minikv/golden/stage-7.txt')
 })

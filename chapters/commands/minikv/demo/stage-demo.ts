@@ -1,4 +1,4 @@
-/** Ends the demo of chapters 1 to 7 with a few lines of that stage of minikv at work. */
+/** Follows the demo of chapters 1 to 7 with a few lines of that stage of minikv at work. */
 import { execFile } from 'node:child_process'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,7 +7,6 @@ import { fileURLToPath } from 'node:url'
 import { checkStep } from '#minikv-checks/check.node'
 import { compileProgram } from '#minikv-checks/harness/compile.node'
 import { WORKER_FILE, writeWorkers } from '#minikv-checks/workers/bundle.node'
-import { adviceToStart, findSite, type Site } from '../../site-address.ts'
 import { isOptional, type Step } from '../find-step.ts'
 import { MINE, writeFiles } from '../folder.ts'
 import { isUnstarted, isVerified } from '../progress/passes.ts'
@@ -15,18 +14,12 @@ import { STEPS } from '../steps.ts'
 import { programAfter } from '../versions/program.ts'
 
 const TIMEOUT_MS = 60_000
-const RAFT_STAGE = 5
 
 /**
  * Returns the lines for a chapter, or `undefined` if it has no stage. With `wantsMine`, runs the reader's program if it
  * passes the stage's last required step.
  */
-export async function stageDemo(
-  root: string,
-  stage: number,
-  wantsMine: boolean,
-  site: Site = findSite(root),
-): Promise<string | undefined> {
+export async function stageDemo(root: string, stage: number, wantsMine: boolean): Promise<string | undefined> {
   const step = STEPS.findLast((each) => each.stage === stage && !isOptional(each))
   if (step === undefined) return undefined
   const isMine = wantsMine && (await passes(root, step))
@@ -37,19 +30,10 @@ export async function stageDemo(
     const lines = await playScene(stage, folder, scratch)
     const title = isMine ? `Your minikv at stage ${stage}` : `Our minikv after stage ${stage}`
     const why = wantsMine && !isMine ? ` (you haven't passed ${step.id} yet)` : ''
-    const invitation = isMine ? [] : invitationTo(stage, site)
-    return [`${title}, in the simulator${why}:`, lines.trimEnd(), ...invitation].join('\n')
+    return `${title}, in the simulator${why}:\n${lines.trimEnd()}`
   } finally {
     rmSync(scratch, { recursive: true, force: true, maxRetries: 5 })
   }
-}
-
-function invitationTo(stage: number, site: Site): readonly string[] {
-  return [
-    `Build your own: ${site.origin}/${STEPS.find((each) => each.stage === stage)?.page}`,
-    ...(stage === RAFT_STAGE ? [`Or only its Raft, in a weekend: ${site.origin}/weekend`] : []),
-    ...adviceToStart(site),
-  ]
 }
 
 async function passes(root: string, step: Step): Promise<boolean> {
