@@ -7,8 +7,32 @@ export interface Place {
   readonly line: number
 }
 
+/** An entry of a log in a report. */
+export interface LogCell {
+  /** It is `null` if the reader's code has stored something without a term. */
+  readonly term: number | null
+  readonly isCommitted: boolean
+  /** Whether the reader's code should not have stored, kept or committed the entry. */
+  readonly isWrong: boolean
+}
+
+/** Raft logs, aligned by index. */
+export interface LogTable {
+  /** The index of each column. `null` stands for entries that are left out. */
+  readonly indexes: readonly (number | null)[]
+  readonly rows: readonly {
+    readonly label: string
+    /** One for each column. It is `null` where the log has no entry. */
+    readonly cells: readonly (LogCell | null)[]
+    /** Such as `commit index 2`. It may be empty. */
+    readonly note: string
+  }[]
+}
+
 /** What a direct check has found. Its texts are not wrapped, and may contain the program's own values. */
 export interface Violation {
+  /** What went wrong, in one sentence. Results that were saved before 0.10.0 have none. */
+  readonly summary?: string
   /** Such as `acceptAppend in follower.ts`. */
   readonly subject: string
   /** The name of the broken clause. An exception or an endless loop may have none. */
@@ -17,6 +41,8 @@ export interface Violation {
   readonly rule: string
   /** Empty if it is unknown. */
   readonly input: string
+  /** The logs to which `input` and `actual` refer. */
+  readonly logs?: LogTable
   readonly actual: string
   readonly expected: string
   /** What would go wrong in a running service. */
@@ -46,7 +72,7 @@ export interface Failure {
   readonly lesson?: string
   /** What the direct check of `task` has found, even if a scenario failed first. */
   readonly violation?: Violation
-  /** `violation` as text. `text` begins with it. */
+  /** `violation` as text, without its rule. `text` begins with it. */
   readonly finding?: string
   /** After a scenario's failure: the tasks in other files whose direct checks fail too. */
   readonly otherTasks?: readonly NonNullable<Failure['task']>[]

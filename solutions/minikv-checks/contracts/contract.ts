@@ -3,12 +3,18 @@ import type { Probe, Text } from '#minikv-checks/contracts/probe.node'
 import type { Id } from '#minikv-checks/steps'
 import type { ClauseName } from '#minikv-checks/tasks/tasks'
 
+/** A particular way to break a clause. Its texts replace the clause's `fault` and `reason`. */
+export interface Mistake {
+  readonly fault: string
+  readonly reason?: string
+}
+
 /**
  * Fails with one clause, unless it holds or a later task has replaced it. `expected` completes "It should" for the current
  * input, as in `return 2, because…`. `seen` is added to what the code did. `reason` replaces the clause's, for a case
- * that does another kind of harm.
+ * that does another kind of harm. A `Mistake` also names what went wrong.
  */
-export type Demand = (holds: boolean, expected: Text, seen?: Text, reason?: string) => void
+export type Demand = (holds: boolean, expected: Text, seen?: Text, reason?: string | Mistake) => void
 
 /** The demands of a checkpoint's clauses, by name. */
 export type Demands<At extends Id> = Readonly<Record<ClauseName<At>, Demand>>

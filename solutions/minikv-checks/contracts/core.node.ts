@@ -105,6 +105,7 @@ export class Core {
       const similar = misspellingOf(this.#shared.folder, file, name)
       if (similar === undefined) continue
       const misspelt = describeViolation(task, {
+        fault: `The name ${name} seems to be misspelt.`,
         input: '',
         actual: `it exports ${similar}, while ${name} is only a stub`,
         expected: `have your code under the name ${name}: delete the stub, and correct the spelling of ${similar}`,

@@ -7,6 +7,7 @@ import { LOGS, longLog, TERM, type Terms } from '#minikv-checks/contracts/fake-l
 import { type Effects, FakeNode, type Setup } from '#minikv-checks/contracts/fake-node.node'
 import { product, range } from '#minikv-checks/contracts/inputs'
 import type { Probe } from '#minikv-checks/contracts/probe.node'
+import { VOTE_MISTAKES } from '#minikv-checks/contracts/raft-mistakes'
 import { countOf, listOf } from '#minikv-checks/contracts/wording'
 import { hasReached } from '#minikv-checks/step-order'
 
@@ -70,7 +71,7 @@ function hasSentEnd({ sent }: Effects, log: Terms): boolean {
 }
 
 function askForVote(node: FakeNode, from: string, log: Terms = []): Effects {
-  return node.handle('onVoteRequest', { type: 'voteRequest', from, ...endOf(log) })
+  return node.handle('onVoteRequest', { type: 'voteRequest', from, ...endOf(log) }, log)
 }
 
 /** Starts an election or a trial, and delivers each voter's answer twice, until the node has a majority. */
@@ -251,6 +252,8 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
       recentLog(
         hasSent(effects, 'vote', ['b']) === isRecent,
         () => `${isRecent ? 'vote for' : 'refuse'} b, because ${compareLogs(other, log)}`,
+        undefined,
+        isRecent ? VOTE_MISTAKES.refusesRecent : VOTE_MISTAKES.grantsOlder,
       )
     }
   }),
@@ -294,7 +297,7 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
 
     const ask = (setup: Setup, log: Terms, isYes: boolean, why: string) => {
       const request = { type: 'preVoteRequest', from: 'b', ...endOf(log) } as const
-      const effects = new FakeNode(probe, election, setup).handle('onPreVoteRequest', request)
+      const effects = new FakeNode(probe, election, setup).handle('onPreVoteRequest', request, log)
       changesNothing(effects.isUnchanged, 'leave its role, its term, its vote and its timer as they are')
       saysYes(
         hasSent(effects, 'preVote', isYes ? ['b'] : []),

@@ -3,7 +3,7 @@
 import type * as Election from '#minikv/election'
 import type { Body } from '#minikv/messages'
 import type { ElectionNode, Role } from '#minikv/raft-views'
-import { showLog, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
+import { TERM, type Terms } from '#minikv-checks/contracts/fake-log'
 import { NOTHING, type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { listOf } from '#minikv-checks/contracts/wording'
 import { hasReached } from '#minikv-checks/step-order'
@@ -88,12 +88,22 @@ export class FakeNode implements ElectionNode {
     this.#effects.sent.push({ to, body, term: this.state.term })
   }
 
-  /** Begins a case, and calls one of the reader's functions with this node. */
-  handle<Name extends keyof Handlers>(name: Name, argument?: Parameters<Handlers[Name]>[1]): Effects {
+  /** Begins a case, and calls one of the reader's functions with this node. `senderLog` is only for the report. */
+  handle<Name extends keyof Handlers>(
+    name: Name,
+    argument?: Parameters<Handlers[Name]>[1],
+    senderLog?: Terms,
+  ): Effects {
     const [before, effects] = [this.#describe(), noEffects()]
     this.#effects = effects
     const call = () => `${name}(node${argument === undefined ? '' : `, ${show(argument)}`})`
     this.#probe.begin(name, () => `Node a is ${before}${this.#circumstances()}. ${EVENTS[name]}: ${call()}`)
+    const { log } = this.#setup
+    if (log !== undefined)
+      this.#probe.logs = () => [
+        { label: "a's log", terms: log },
+        ...(senderLog ? [{ label: "sender's log", terms: senderLog }] : []),
+      ]
     effects.returned = this.#probe.attempt(() => Reflect.apply(this.#handlers[name], undefined, [this, argument]))
     const after = this.#describe()
     effects.isUnchanged = after === before && !effects.hasRestartedTimer && !effects.hasWon
@@ -112,9 +122,9 @@ export class FakeNode implements ElectionNode {
   }
 
   #circumstances(): string {
-    const { log, silenceMs = Infinity } = this.#setup
+    const { silenceMs = Infinity } = this.#setup
     const silence = silenceMs === Infinity ? '' : `. Its last message from a leader came ${silenceMs} ms ago`
-    return `${log ? `, with ${showLog(log)}` : ''}${silence}. The ${this.members.length === 1 ? 'only member is' : 'members are'} ${listOf(this.members)}`
+    return `${silence}. The ${this.members.length === 1 ? 'only member is' : 'members are'} ${listOf(this.members)}`
   }
 }
 

@@ -2,7 +2,7 @@
 
 import type * as Follower from '#minikv/follower'
 import type { AppendReply } from '#minikv/messages'
-import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand } from '#minikv-checks/contracts/contract'
 import {
   agreementOf,
   canCoexist,
@@ -11,11 +11,12 @@ import {
   LOGS,
   longLog,
   showEntries,
-  showLog,
   type Terms,
 } from '#minikv-checks/contracts/fake-log'
 import { product, range } from '#minikv-checks/contracts/inputs'
+import type { ShownLog } from '#minikv-checks/contracts/log-table'
 import type { Probe } from '#minikv-checks/contracts/probe.node'
+import { FOLLOWER_MISTAKES } from '#minikv-checks/contracts/raft-mistakes'
 import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 import { hasReached } from '#minikv-checks/step-order'
 
@@ -65,16 +66,41 @@ function deliver(probe: Probe, follower: typeof Follower, each: Case): { log: Fa
       ...(hasReached(probe.position, '5b.4') ? [`previousIndex ${previousIndex}`] : []),
       ...(hasReached(probe.position, '5b.5') ? [`previousTerm ${previousTerm}`] : []),
       `commitIndex ${commitIndex}`,
-      showEntries(leader.slice(previousIndex, end), previousIndex + 1),
     ]
     const isLate = end < each.agreed && end > previousIndex
-    return `the follower has ${showLog(own, ownCommit)}. It gets ${isLate ? 'a late copy of ' : ''}an append with ${listOf(fields)}`
+    return `the follower gets ${isLate ? 'a late copy of ' : ''}an append with ${listOf(fields)}`
   }
   const reply = probe.call('acceptAppend', input, () =>
     follower.acceptAppend(log, { type: 'append', previousIndex, previousTerm, entries, commitIndex }),
   )
-  probe.note(() => `the follower now has ${log}${describeMisplaced(log)}`)
+  probe.logs = () => logsOf(each, log)
+  noteMisplaced(probe, log)
   return { log, reply: reply?.type === 'appendReply' ? reply : {} }
+}
+
+function logsOf(each: Case, log: FakeLog): readonly ShownLog[] {
+  const { own, ownCommit, leader, agreed, previous, end } = each
+  const terms = log.entries.map((entry) => entry?.term)
+  const isWrong = (index: number) => {
+    const source = previous <= agreed && index <= end ? leader : own
+    const isInPlace = terms[index - 1] === source[index - 1] && log.entries[index - 1]?.request?.oldest === index - 1
+    return !isInPlace || (index > provenCommit(each) && index <= log.commitIndex)
+  }
+  return [
+    { label: 'log before', terms: own, commitIndex: ownCommit },
+    { label: 'append', terms: leader.slice(previous, end), firstIndex: previous + 1 },
+    { label: 'log after', terms, commitIndex: log.commitIndex, isWrong },
+  ]
+}
+
+function checkCommit(demand: Demand, each: Case, { commitIndex }: FakeLog): void {
+  const proven = provenCommit(each)
+  demand(
+    commitIndex === proven,
+    () => expectCommit(each),
+    () => `the commit index is ${commitIndex}`,
+    commitIndex > proven ? FOLLOWER_MISTAKES.commitsTooMuch : FOLLOWER_MISTAKES.commitsTooLittle,
+  )
 }
 
 function provenCommit({ ownCommit, leaderCommit, agreed, previous, end }: Case): number {
@@ -82,10 +108,10 @@ function provenCommit({ ownCommit, leaderCommit, agreed, previous, end }: Case):
 }
 
 /** Entries of the same term look alike in a report, so this names one that is at the wrong index. */
-function describeMisplaced({ entries }: FakeLog): string {
-  const at = entries.findIndex(({ request }, each) => request && request.oldest !== each)
+function noteMisplaced(probe: Probe, { entries }: FakeLog): void {
+  const at = entries.findIndex((entry, each) => entry?.request && entry.request.oldest !== each)
   const origin = entries[at]?.request?.oldest
-  return origin === undefined ? '' : `, in which index ${at + 1} holds the leader's entry ${origin + 1}`
+  if (origin !== undefined) probe.note(`index ${at + 1} now holds the leader's entry ${origin + 1}`)
 }
 
 function expectStored({ own, leader, agreed, previous, end }: Case): string {
@@ -137,7 +163,7 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
         )
       if (!isInOrder) continue
       appends(log.startsWith(leader, end) && log.lastIndex === end, () => expectStored(each))
-      commits(log.commitIndex === provenCommit(each), () => expectCommit(each))
+      checkCommit(commits, each, log)
     }
   }),
 
@@ -161,9 +187,11 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
       acceptsLate(
         reply.accepted === true,
         'return an appendReply with accepted: true, because the log reaches previousIndex, so there is no gap',
+        undefined,
+        FOLLOWER_MISTAKES.rejectsMatch,
       )
       ownIndex(log.startsWith(leader, Math.max(log.lastIndex, end)), () => expectStored(each))
-      acceptsLate(log.lastIndex >= own.length, () => expectKept(each))
+      acceptsLate(log.lastIndex >= own.length, () => expectKept(each), undefined, FOLLOWER_MISTAKES.drops)
     }
   }),
 
@@ -172,8 +200,10 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
       const { own, leader, agreed, previous, end } = each
       const { log, reply } = deliver(probe, follower, each)
       const { accepted, index = Number.NaN } = reply
-      matches(accepted === previous <= agreed, () => expectAnswer(each))
-      if (accepted) matches(log.startsWith(leader, end), () => expectStored(each))
+      const fits = previous <= agreed
+      const mistake = fits ? FOLLOWER_MISTAKES.rejectsMatch : FOLLOWER_MISTAKES.acceptsMismatch
+      matches(accepted === fits, () => expectAnswer(each), undefined, mistake)
+      if (accepted) matches(log.startsWith(leader, end), () => expectStored(each), undefined, FOLLOWER_MISTAKES.differs)
       else
         goesBack(
           Number.isInteger(index) && index >= 0 && index < previous,
@@ -187,7 +217,7 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
   contract('5b.6', (probe, follower, { commitsProven }) => {
     for (const each of cases()) {
       const { log } = deliver(probe, follower, each)
-      commitsProven(log.commitIndex === provenCommit(each), () => expectCommit(each))
+      checkCommit(commitsProven, each, log)
     }
   }),
 ]

@@ -9,7 +9,8 @@ import { type Contract, contractsOf, type Demand, type Demands } from '#minikv-c
 import { FakeLog, LEADER_LOGS, longLog, showLog, TERM, type Terms } from '#minikv-checks/contracts/fake-log'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { type Probe, show } from '#minikv-checks/contracts/probe.node'
-import { countOf, listOf } from '#minikv-checks/contracts/wording'
+import { COMMIT_MISTAKES } from '#minikv-checks/contracts/raft-mistakes'
+import { countOf } from '#minikv-checks/contracts/wording'
 
 const LAST_INDEX = 3
 /** Match indexes in a long log, with different numbers of digits. */
@@ -60,14 +61,19 @@ function checkCommits(
     const [log, reached] = [new FakeLog(terms, before), majorityOf(all)]
     probe.begin(
       'advanceCommitIndex',
-      () =>
-        `the leader of term ${TERM} has ${showLog(terms, before)}. The members, including the leader, have that log up to the indexes ${listOf(all)}`,
+      () => `the leader of term ${TERM} has commit index ${before}, and indexes is ${show(all)}`,
     )
     probe.attempt(() => rules.advanceCommitIndex(log, [...all]))
     const isOwn = log.termAt(reached) === TERM
     const expected = Math.max(before, isOwn ? reached : 0)
     // No leader can overwrite what every member has, so a rule may commit that too.
-    const isSafe = log.commitIndex <= Math.max(expected, Math.min(...all))
+    const safe = Math.max(expected, Math.min(...all))
+    const { commitIndex } = log
+    probe.logs = () => [
+      { label: 'leader after', terms, commitIndex, isWrong: (index) => index > safe && index <= commitIndex },
+      ...followers.map((match, at) => ({ label: `follower ${at + 1}`, terms: terms.slice(0, match) })),
+    ]
+    const tooMuch = commitIndex > reached ? COMMIT_MISTAKES.noMajority : COMMIT_MISTAKES.earlierTerm
     const describeExpected = () => {
       const action = expected > before ? `call log.commit(${expected})` : `leave the commit index at ${before}`
       if (reached === 0) return `${action}, because no entry is on more than half of the members`
@@ -75,9 +81,10 @@ function checkCommits(
       return `${action}, because the last entry that more than half of the members have is entry ${reached}${term}`
     }
     demand(
-      log.commitIndex >= expected && isSafe,
+      commitIndex >= expected && commitIndex <= safe,
       describeExpected,
-      () => `the commit index is ${log.commitIndex === before ? 'still' : 'now'} ${log.commitIndex}`,
+      () => `the commit index is ${commitIndex === before ? 'still' : 'now'} ${commitIndex}`,
+      commitIndex > safe ? tooMuch : COMMIT_MISTAKES.tooLittle,
     )
   }
 }

@@ -1,5 +1,6 @@
 /** What a direct check works with. It remembers the current call, which a failure then describes. */
 import { inspect } from 'node:util'
+import type { ShownLog } from '#minikv-checks/contracts/log-table'
 import { debugOutput } from '#minikv-checks/harness/debug-output.node'
 import type { Lab } from '#minikv-checks/harness/lab.node'
 import { describeThrown } from '#minikv-checks/harness/output-recorder.node'
@@ -33,6 +34,8 @@ export class Probe {
   error: unknown
   /** Whether `attempt` has caught `error`. The case then fails, even if all of its demands hold. */
   hasThrown = false
+  /** Returns the logs that a report of the current case draws. */
+  logs: (() => readonly ShownLog[]) | undefined
   #stopWaiting: (() => void) | undefined
   #input: Text = ''
   #events: Text[] = []
@@ -62,6 +65,7 @@ export class Probe {
     this.end()
     debugOutput.beginSection('case')
     this.error = undefined
+    this.logs = undefined
     this.name = name
     this.recordingStart = this.lab.world.recording.length
     this.#input = input

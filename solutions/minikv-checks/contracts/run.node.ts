@@ -19,7 +19,7 @@ import type { Clause } from '#minikv-checks/tasks/task'
 const DURATION_MS_MAX = 400_000
 
 /** The part of an observation that the probe doesn't have. */
-type Judgement = Pick<Observation, 'clause' | 'expected' | 'reason'>
+type Judgement = Pick<Observation, 'clause' | 'fault' | 'expected' | 'reason'>
 
 class DirectCheck {
   readonly #job: DirectJob
@@ -78,6 +78,7 @@ class DirectCheck {
     if (name === undefined) return undefined
     const similar = misspellingOf(folder, task.file, name)
     const failure = describeViolation(task, {
+      fault: `The export ${name} is missing.`,
       input: '',
       actual: `it does not export ${name}${similar === undefined ? '' : `, but it has ${similar}`}`,
       expected: `export ${name}, with exactly that spelling`,
@@ -88,33 +89,35 @@ class DirectCheck {
 
   #demandOf(probe: Probe, clause: Clause): Demand {
     if (clause.until !== undefined && hasReached(probe.position, clause.until)) return () => {}
-    return (holds, expected, seen, reason = clause.reason) => {
+    return (holds, expected, seen, mistake) => {
       if (holds) return
       if (seen !== undefined) probe.note(seen)
       const thrown = probe.hasThrown ? probe.error : undefined
-      this.#failure ??= this.#describe({ clause, expected: textOf(expected), reason: this.#reasonFor(reason) }, thrown)
+      const particular = typeof mistake === 'string' ? { reason: mistake } : mistake
+      const { fault, reason } = this.#generalFault() ?? { ...clause, ...particular }
+      this.#failure ??= this.#describe({ clause, fault, expected: textOf(expected), reason }, thrown)
       const broken = new Broken(clause.text, '')
       probe.lab.record(broken)
       throw broken
     }
   }
 
-  /** A clause's reason is about a wrong result, and doesn't fit code that had no result at all. */
-  #reasonFor(ofClause: string): string {
-    if (this.#isStuck) return GENERAL_FAULTS.hangs.reason
-    return this.#probe?.hasThrown ? GENERAL_FAULTS.throws.reason : ofClause
+  /** A clause's texts are about a wrong result, and don't fit code that had no result at all. */
+  #generalFault(): Judgement | undefined {
+    if (this.#isStuck) return GENERAL_FAULTS.hangs
+    return this.#probe?.hasThrown ? GENERAL_FAULTS.throws : undefined
   }
 
   #describe(judgement: Judgement, thrown?: unknown): Failure {
     const { folder, task } = this.#job
     const { file, names } = task
-    const { name, input = '', result = '', error, lab, recordingStart } = this.#probe ?? {}
+    const { name, input = '', result = '', logs, error, lab, recordingStart } = this.#probe ?? {}
     const clean = (text: string) => withoutPaths(text, this.#job)
     // A rejection may be one that the check has caused, so it counts only if the reader's code created the error.
     const stack = thrown === undefined ? originOf(error) : stackOf(thrown)
     const thrownAt = placesIn(stack, folder).find((place) => place.file === file)
     const actual = clean(result) + (thrownAt === undefined ? '' : ` (thrown at ${file}:${thrownAt.line})`)
-    const failure = describeViolation(task, { ...judgement, name, input: clean(input), actual })
+    const failure = describeViolation(task, { ...judgement, name, input: clean(input), logs: logs?.(), actual })
     return {
       ...failure,
       text: [failure.text, ...lastOutput(lab?.world.recording.slice(recordingStart) ?? [], clean)].join('\n'),

@@ -1,4 +1,5 @@
 /** Puts the failure of a direct check into words. */
+import { formatLogTable, logTableOf, type ShownLog } from '#minikv-checks/contracts/log-table'
 import { wrap } from '#minikv-checks/harness/story'
 import type { Failure, Violation } from '#minikv-checks/report'
 import type { Clause, Task } from '#minikv-checks/tasks/task'
@@ -7,7 +8,9 @@ import { lessonOf } from '#minikv-checks/tasks/tasks'
 /** What a check saw. `expected` completes "It should". */
 export interface Observation {
   readonly name?: string | undefined
+  readonly fault: string
   readonly input: string
+  readonly logs?: readonly ShownLog[] | undefined
   readonly actual: string
   readonly expected: string
   readonly reason: string
@@ -17,15 +20,18 @@ export interface Observation {
 /** The ways to fail that belong to no particular clause. */
 export const GENERAL_FAULTS = {
   throws: {
+    fault: 'Your code ended with an unexpected error.',
     expected: 'handle this input without an exception, and leave the process running',
     reason:
       'The running service meets such input too, and an unexpected exception ends the connection, the actor or the whole process, so clients get no result.',
   },
   hangs: {
+    fault: 'Your code returned a promise that never settled.',
     expected: 'resolve or reject its promise on every path',
     reason: 'The given code awaits this promise, so the clients behind it would never get a reply.',
   },
   neverReturns: {
+    fault: 'Your code never returned.',
     expected: 'return, so every loop needs a way to end or to wait',
     reason: 'Node runs all of the service on one thread, so no client or peer would get another reply.',
   },
@@ -39,25 +45,29 @@ export function describeViolation(task: Task, seen: Observation): Failure {
   const { checkpoint, file, goal } = task
   const { name, clause } = seen
   const violation: Violation = {
+    summary: seen.fault,
     subject: name === undefined ? file : `${name} in ${file}`,
     ...(clause && { clause: clause.name }),
     rule: clause?.text ?? goal,
     input: seen.input && sentenceOf(seen.input),
+    ...(seen.logs && { logs: logTableOf(seen.logs) }),
     actual: sentenceOf(seen.actual || 'nothing happened'),
     expected: sentenceOf(`It should ${seen.expected}`),
     reason: seen.reason,
     lesson: lessonOf(task, clause),
   }
-  const text = [
-    ...wrap(`${violation.subject} ${clause ? 'breaks a rule' : 'fails the check'} of task ${checkpoint}.`),
-    ...labelled('Rule', violation.rule.replaceAll('`', '')),
+  const finding = [
+    ...wrap(seen.fault),
+    ...labelled('Code', `${violation.subject}, from task ${checkpoint}`),
     ...labelled('Input', violation.input),
+    ...(violation.logs ? formatLogTable(violation.logs) : []),
     ...labelled('Actual', violation.actual),
     ...labelled('Expected', violation.expected),
     ...labelled('Why', violation.reason),
     `Read ${violation.lesson}`,
   ].join('\n')
-  return { text, finding: text, violation, task: { checkpoint, file } }
+  const text = [finding, ...wrap(`Rule: ${violation.rule.replaceAll('`', '')}`)].join('\n')
+  return { text, finding, violation, task: { checkpoint, file } }
 }
 
 function labelled(label: string, text: string): readonly string[] {

@@ -69,7 +69,8 @@ export function lastOutput(
   clean: (text: string) => string,
   linesMax = LINES_MAX,
 ): readonly string[] {
-  const all = reportable(recording)
+  // A check's report has the debugging output in a field of its own.
+  const all = reportable(recording).filter(({ isDebug, places }) => !isDebug || places.length > 0)
   const groups = new Map<string, Output[]>()
   for (const output of all) {
     const group = groups.get(keyOf(output)) ?? []

@@ -11,6 +11,7 @@ export const ELECTION_TASKS = [
     clauses: [
       {
         name: 'randomTimeout',
+        fault: 'The timeout is not a random time in the right range.',
         text: 'A timeout lasts between `ELECTION_TIMEOUT_MS` and twice that. Leave the constant at 400 ms, because the given heartbeats and deadlines are chosen to fit it. Two nodes that timed out together are unlikely to do so again.',
         reason:
           'Nodes with equal timeouts split the vote again and again, a shorter timeout deposes a healthy leader whose heartbeat is late, and a longer one prolongs every outage.',
@@ -18,12 +19,14 @@ export const ELECTION_TASKS = [
       },
       {
         name: 'asksPeers',
+        fault: 'The node did not ask its peers for votes as a candidate of the next term.',
         text: 'A node that starts an election is a candidate in its next term, and each peer gets a vote request of that term.',
         reason:
           'A peer votes only when it is asked, and only once in each term, so this node could not win, and the cluster could stay without a leader.',
       },
       {
         name: 'restartsTimer',
+        fault: 'The candidate did not restart its timer.',
         text: 'If nothing comes of an election, a whole new timeout passes before the next.',
         reason:
           'The timer has already expired, so the node would start one election after another, before any vote can arrive.',
@@ -41,6 +44,7 @@ export const ELECTION_TASKS = [
     clauses: [
       {
         name: 'dropsOlder',
+        fault: "The node misjudged a message's term.",
         text: "`acceptTerm` returns `false` only for a message of an older term. When it returns `true`, the node is in the message's term.",
         reason:
           'A node that acts on an older term obeys a deposed leader or counts outdated votes, and one that ignores a current or newer term misses the real leader.',
@@ -48,6 +52,7 @@ export const ELECTION_TASKS = [
       },
       {
         name: 'follows',
+        fault: 'The node did not enter a newer term as a follower.',
         text: 'No node carries its role into a term that another node has started: it enters that term as a follower.',
         reason:
           'A role was earned in one term, so a node that keeps it could lead the new term without having won it, beside the real leader.',
@@ -55,6 +60,7 @@ export const ELECTION_TASKS = [
       },
       {
         name: 'ignoresOthers',
+        fault: 'A message without a newer term changed the node.',
         text: "A message whose term is not newer than the node's changes nothing in `acceptTerm`.",
         reason:
           'Ordinary and late messages would reset the node, so a candidate could abandon an election that it is winning, or a node could vote twice.',
@@ -72,6 +78,7 @@ export const ELECTION_TASKS = [
     clauses: [
       {
         name: 'oneVote',
+        fault: 'The node lost track of its one vote in this term.',
         text: 'A node votes for at most one candidate in a term, and `state.votedFor` records which. A candidate votes for itself, and a node that adopts a newer term has its vote again.',
         reason:
           'A node that votes twice in a term can elect two leaders, which accept conflicting writes, and one that never gets its vote back blocks later elections.',
@@ -79,6 +86,7 @@ export const ELECTION_TASKS = [
       },
       {
         name: 'firstAsker',
+        fault: 'The node did not vote, although it still had its vote.',
         text: 'A node that still has its vote gives it to the first candidate that asks.',
         reason:
           'If nodes withhold their votes, no candidate reaches a majority, and the cluster has no leader to serve its clients.',
@@ -87,6 +95,7 @@ export const ELECTION_TASKS = [
       },
       {
         name: 'timer',
+        fault: "The node's answer to a candidate had the wrong side effects.",
         text: "A vote restarts the voter's timer. A refusal sends nothing, and changes nothing.",
         reason:
           'A voter whose timer keeps running may depose the leader that it has just elected, and a refusal with side effects lets a losing candidate disturb the next election.',
@@ -94,6 +103,7 @@ export const ELECTION_TASKS = [
       },
       {
         name: 'majority',
+        fault: 'The candidate misjudged whether it has a majority.',
         text: 'A candidate becomes the leader as soon as more than half of `node.members` have voted for it in this election, even in a cluster of one.',
         reason:
           'Any two majorities share a node, so winning with fewer votes allows two leaders in one term, and waiting for more can leave a working cluster without any.',
@@ -101,6 +111,7 @@ export const ELECTION_TASKS = [
       },
       {
         name: 'lateVotes',
+        fault: 'A late or repeated vote changed the node.',
         text: 'A vote changes nothing if it is a copy, or if its receiver is no longer a candidate.',
         reason:
           'The network delays and repeats messages, so a node could become the leader without a majority, or start its leadership a second time.',
@@ -118,6 +129,7 @@ export const ELECTION_TASKS = [
     clauses: [
       {
         name: 'follows',
+        fault: 'The node ended up with the wrong leader, vote or timer.',
         text: 'After a heartbeat, a node is a follower whose role names that leader, and it waits a whole timeout before it campaigns. It still cannot vote twice in the term. In a newer term, it knows no leader until the next heartbeat.',
         reason:
           "A node that doesn't follow and wait deposes a healthy leader, one that names the wrong leader misdirects clients, and one that forgets its vote can elect a second leader.",
@@ -125,6 +137,7 @@ export const ELECTION_TASKS = [
       },
       {
         name: 'deposedWaits',
+        fault: 'A deposed leader did not restart its timer.',
         text: 'A leader that is deposed by a newer term waits a whole timeout before it campaigns.',
         reason:
           "A leader's timer is set for its next heartbeat, so the deposed leader would campaign within 100 ms, and disrupt its successor.",
@@ -132,6 +145,7 @@ export const ELECTION_TASKS = [
       },
       {
         name: 'othersDont',
+        fault: "A newer term alone postponed the node's election.",
         text: 'For a node that is not the leader, a newer term alone does not postpone its next election.',
         reason:
           'Once nodes have logs, a candidate that cannot win could keep restarting the timer of the only node that can, which prolongs the time without a leader.',

@@ -11,6 +11,7 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'appends',
+        fault: "The follower did not store exactly the leader's entries.",
         text: "The append's entries follow those that the log has, in order. You may assume that every append arrives, and only once.",
         reason:
           'Every node executes its own log, so a follower with missing or misplaced entries ends up with other data than the leader.',
@@ -19,6 +20,7 @@ export const REPLICATION_TASKS = [
       },
       {
         name: 'namesEnd',
+        fault: "The follower's reply does not say where the append ends.",
         text: 'A reply that confirms an append names the index at which that append ends, even if it has no entries.',
         reason:
           'The leader counts copies by this index, so a higher one lets it acknowledge a write that no majority has, and a lower one leaves clients waiting.',
@@ -26,6 +28,7 @@ export const REPLICATION_TASKS = [
       },
       {
         name: 'commits',
+        fault: 'The follower ended up with the wrong commit index.',
         text: 'The follower commits as much of what the leader has committed as its own log holds.',
         reason:
           'A node executes what it commits, so committing too much executes entries that are missing or not yet safe, and committing too little leaves its store behind.',
@@ -44,6 +47,7 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'assumes',
+        fault: 'A new leader starts with the wrong indexes for its follower.',
         text: 'A new leader assumes that a follower needs none of its entries, but counts on none of them being there.',
         reason:
           'A guessed matchIndex counts copies that may not exist, so an acknowledged write can be lost, and a wrong nextIndex skips entries or sends them again.',
@@ -51,6 +55,7 @@ export const REPLICATION_TASKS = [
       },
       {
         name: 'highest',
+        fault: 'The leader lost track of what the follower has confirmed.',
         text: '`matchIndex` is the highest index that the follower has confirmed to this leader, in whatever order the replies arrive.',
         reason:
           'The leader counts copies by matchIndex, so a value that is too high acknowledges writes that a crash can lose, and one that is too low keeps clients waiting.',
@@ -68,6 +73,7 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'median',
+        fault: 'The result is not the highest value that a majority has reached.',
         text: '`reachedByMajority` returns the highest number that more than half of the values equal or exceed. There is at least one value, and their count may be even. They may be any numbers, because stage 7 also passes times.',
         reason:
           'The leader acknowledges writes up to this number, so one that is too high acknowledges a write with too few copies to be sure of surviving a failure, and one that is too low keeps clients waiting.',
@@ -75,6 +81,7 @@ export const REPLICATION_TASKS = [
       },
       {
         name: 'commitsMajority',
+        fault: 'The leader ended up with the wrong commit index.',
         text: '`advanceCommitIndex` commits every entry that a majority has, and no other.',
         reason:
           'Clients get OK for committed entries, so committing with fewer copies can lose an acknowledged write, and waiting for more lets one dead node stop all writes.',
@@ -93,18 +100,21 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'ownIndex',
+        fault: 'An entry is missing, or is at the wrong index.',
         text: "An entry is stored only at the index that it has in the leader's log.",
         reason:
           'Every node executes its own log in order, so this follower would skip or repeat a command, and hold other data than the leader.',
       },
       {
         name: 'rejectsGap',
+        fault: 'The follower did not correctly reject an append that leaves a gap.',
         text: "An append that would leave a gap is rejected, even if it is empty, and the reply's `index` says where the follower's log ends. A rejected append changes nothing.",
         reason:
           'A gap means that an earlier append was lost, and only an exact rejection makes the leader resend it, so the follower would lack those writes, or execute the wrong ones.',
       },
       {
         name: 'acceptsLate',
+        fault: 'The follower did not accept an append that fits its log.',
         text: 'An append that continues the log is accepted. So is a late or repeated one, which removes no entry that the leader has sent since.',
         reason:
           'The leader counts on what a follower has confirmed, so removing entries can lose an acknowledged write, and rejecting a valid append stalls replication.',
@@ -121,12 +131,14 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'goesBack',
+        fault: 'After a rejection, the leader has the wrong indexes for its follower.',
         text: 'After a rejection, the leader continues with the entry after `reply.index`, although it need not go back to entries that are confirmed. A rejection confirms nothing, and never moves `nextIndex` forwards.',
         reason:
           'The follower would never get the entries that it lacks, or the leader would miscount its copies, so writes stall or are acknowledged too early.',
       },
       {
         name: 'skips',
+        fault: 'After a confirmation, the leader continues with the wrong entry.',
         text: 'After a confirmation, the leader continues with the first entry that is neither confirmed by it nor on its way, even if it had gone back in the meantime. It may also skip what earlier replies have confirmed.',
         reason:
           'No data is lost, but the leader resends entries or skips some and has to go back, which slows down replication.',
@@ -144,6 +156,7 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'matches',
+        fault: 'The follower misjudged whether the append fits its log.',
         text: "A follower accepts an append exactly if its log equals the leader's up to the previous index. Afterwards, the logs are equal up to the append's end.",
         reason:
           "A follower that keeps a deposed leader's entries executes other commands than the rest of the cluster, and one that rejects a matching append never catches up.",
@@ -151,6 +164,7 @@ export const REPLICATION_TASKS = [
       },
       {
         name: 'goesBack',
+        fault: 'The rejection does not lead the leader back to an earlier entry.',
         text: 'A rejection brings the leader closer to where the logs agree: its `index` is below the previous index, and at least 0.',
         reason:
           'The leader retries from this index, so it would send appends that fail forever, and the follower would never catch up.',
@@ -158,6 +172,7 @@ export const REPLICATION_TASKS = [
       },
       {
         name: 'keeps',
+        fault: 'The follower dropped entries that it had to keep.',
         text: 'An entry is dropped only if it, or one before it, conflicts with an entry of the append.',
         reason:
           'The leader may already have counted the dropped entries towards a majority, so a write for which a client got OK can be lost at the next election.',
@@ -175,6 +190,7 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'commitsProven',
+        fault: 'The follower ended up with the wrong commit index.',
         text: 'The follower commits as much of what the leader has committed as this append proves it to have, and no more.',
         reason:
           "Entries that the append doesn't cover may be a deposed leader's, so committing them executes writes that the other nodes never will, while committing too little leaves the store behind.",
@@ -192,6 +208,7 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'saysEnd',
+        fault: "The vote request does not say how the candidate's log ends.",
         text: "A vote request says how the candidate's log ends.",
         reason:
           "Voters compare the candidate's log by these two numbers, so they could elect a node that lacks acknowledged writes, or refuse the only one that has them.",
@@ -199,6 +216,7 @@ export const REPLICATION_TASKS = [
       },
       {
         name: 'recentLog',
+        fault: 'The node misjudged whose log is more recent.',
         text: 'A node that still has its vote gives it to the first candidate whose log is at least as recent as its own, and to no other.',
         reason:
           'A leader overwrites the other logs with its own, so electing one with an older log erases acknowledged writes, and refusing a recent one can leave no leader at all.',
@@ -216,6 +234,7 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'ownTerm',
+        fault: 'The leader ended up with the wrong commit index.',
         text: '`advanceCommitIndex` commits up to the last entry that a majority has, but only if no node that lacks this entry can win an election. Counting copies proves that only for an entry of the current term. Otherwise, it commits nothing.',
         reason:
           "A later leader can still overwrite an earlier term's entry that a majority has, so committing too early loses an acknowledged write, while committing too little keeps clients waiting.",
@@ -233,6 +252,7 @@ export const REPLICATION_TASKS = [
     clauses: [
       {
         name: 'savesFirst',
+        fault: 'The node revealed a change before it was saved.',
         text: 'No peer, client or operator learns anything from a turn whose changes could still be lost.',
         reason:
           'After a power failure, the node would have forgotten a vote or an entry that it had announced, which can elect two leaders or lose an acknowledged write.',
@@ -240,6 +260,7 @@ export const REPLICATION_TASKS = [
       },
       {
         name: 'runsAll',
+        fault: "The turn's steps did not each run once, in a valid order.",
         text: 'When the promise resolves, each of the four steps has run once, and the report includes what the turn has applied.',
         reason:
           "A missing or repeated step loses or repeats the turn's messages and replies, and an early report shows the operator an outdated state.",
@@ -247,6 +268,7 @@ export const REPLICATION_TASKS = [
       },
       {
         name: 'stops',
+        fault: 'The turn did not stop with the error of its failed save.',
         text: 'If the disk fails, nothing leaves the node, and the promise rejects. There is no second attempt.',
         reason:
           "After a failed save, the node's memory is ahead of its disk, so it would promise votes and entries that a restart takes back.",

@@ -8,6 +8,8 @@ export type TaskRelease = '0.8.0' | '0.9.0'
 export interface Clause {
   /** Unique in its task. The direct check and the planted mistake use this name. */
   readonly name: string
+  /** The sentence of plain text with which a report begins: what went wrong, however the clause was broken. */
+  readonly fault: string
   /** A few sentences of inline Markdown. */
   readonly text: string
   /** One sentence of plain text: what goes wrong in a running service without the guarantee. */

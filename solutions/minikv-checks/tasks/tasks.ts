@@ -3,6 +3,7 @@ import type { Place } from '#minikv-checks/report'
 import { compareIds, hasReached } from '#minikv-checks/step-order'
 import { type Id, pageOf } from '#minikv-checks/steps'
 import { ELECTION_TASKS } from '#minikv-checks/tasks/election'
+import { MEMBER_TASKS } from '#minikv-checks/tasks/members'
 import { REPLICATION_TASKS } from '#minikv-checks/tasks/replication'
 import { RESILIENCE_TASKS } from '#minikv-checks/tasks/resilience'
 import { SERVER_TASKS } from '#minikv-checks/tasks/server'
@@ -17,6 +18,7 @@ const DECLARED = [
   ...REPLICATION_TASKS,
   ...RESILIENCE_TASKS,
   ...SERVICE_TASKS,
+  ...MEMBER_TASKS,
 ]
 
 /** The names of the clauses of a checkpoint's tasks. */

@@ -12,14 +12,13 @@ export class Outputs {
     this.#direct.set(keyOf(task), { text, hasFailed })
   }
 
-  /** `ofRun` is the output of a scenario's own job. */
+  /** `ofRun` is the output of a scenario's own job. A report has one run's output: if possible, that for its input. */
   of(check: Listed, ofRun: string | undefined, failure: Failure | undefined): string | undefined {
     const task = failure?.task ?? check.direct
     const direct = task && this.#direct.get(keyOf(task))
     if (check.direct !== undefined) return direct?.text
-    if (!direct?.hasFailed || direct.text === undefined) return ofRun
-    const ofInput = `[for the report's Input]\n${direct.text}`
-    return ofRun === undefined ? ofInput : `[in the longer run that also failed]\n${ofRun}\n${ofInput}`
+    if (!direct?.hasFailed) return ofRun
+    return direct.text ?? (ofRun && `[in a separate run of the whole program]\n${ofRun}`)
   }
 }
 

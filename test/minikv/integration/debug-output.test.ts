@@ -67,6 +67,14 @@ test('a failure has the last output of its run', async () => {
   expect(checks[0]).toMatchObject({ state: 'failed', output: expect.stringMatching(/…\n11\n.*\n50$/ms) })
 })
 
+test('a line that was printed in a scenario and in a direct check appears once', async () => {
+  const { checks } = await check(await sendingWith('console.log("got here")\nreturn'), '1b.1')
+  const failed = checks.find(({ state }) => state === 'failed')
+  expect(failed?.output).toBe('got here')
+  expect(failed?.failure?.text).toContain('Broken promise')
+  expect(failed?.failure?.text).not.toContain('got here')
+})
+
 test.for(['3a.4', '5a.2'])("the given files' messages at %s are not the reader's output", async (id) => {
   const { passed, checks } = await check(await readerAt(id), id, { position: id })
   expect([passed, checks.flatMap(({ output }) => output ?? [])]).toEqual([true, []])

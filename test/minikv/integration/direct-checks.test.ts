@@ -65,7 +65,9 @@ describe.for(TASKS)('task $checkpoint in $file', { timeout: 120_000 }, (task) =>
       if (!edit) continue
       const failure = await checkAlone(checkpoint, file, planted(file, edit))
       expect.soft(failure?.violation, edit.join(' → ')).toMatchObject({ clause: name, rule: text })
-      expect.soft(unwrapped(failure?.text)).toMatch(/ Rule: .+ Input: .+ Actual: .+ Expected: .+ Why: .+ Read \//)
+      expect
+        .soft(unwrapped(failure?.text))
+        .toMatch(/\. Code: .+ Input: .+ Actual: .+ Expected: .+ Why: .+ Read \/.+ Rule: /)
       expect.soft(failure).toMatchObject({ task: { checkpoint, file }, place: { file } })
     }
   })
@@ -80,7 +82,7 @@ describe('a mistake that only a large input shows', { timeout: 120_000 }, () => 
 test('a send that wakes no receiver gets the blame, and not the rule on timers', async () => {
   const failure = await checkAlone('1b.1', 'channel.ts', planted('channel.ts', ['this.notify();', '']))
   expect(failure?.violation?.clause).toBe('takesAll')
-  expect(failure?.text).toMatch(/^Channel\.send /)
+  expect(failure?.violation?.subject).toMatch(/^Channel\.send /)
 })
 
 describe('a stub', { timeout: 120_000 }, () => {
@@ -120,7 +122,7 @@ describe('a stub', { timeout: 120_000 }, () => {
     const checkEnding = (ending: string) =>
       checkAlone('2b', 'durable.ts', planted('durable.ts', ['return file.sync();', ending]))
     expect(await checkEnding(`return file.sync(); ${todo}`)).toBeUndefined()
-    expect((await checkEnding(`// ${todo}`))?.text).toContain('breaks a rule')
+    expect((await checkEnding(`// ${todo}`))?.violation?.clause).toBe('survives')
   })
 })
 
@@ -128,7 +130,7 @@ describe('a report', { timeout: 120_000 }, () => {
   test("keeps the scenario's failure and its run, and adds the clause", async () => {
     const { failure } = (await checkWith('5b.6', 'follower.ts', ours('5b.5', 'follower.ts'))) ?? {}
     expect(failure).toMatchObject({ canPlay: true, task: { checkpoint: '5b.6' }, place: { file: 'follower.ts' } })
-    expect(failure?.text).toMatch(/^acceptAppend in follower.ts breaks a rule.*\nBroken promise/s)
+    expect(failure?.text).toMatch(/^The follower committed more.*\nBroken promise/s)
     await expect(`${failure?.finding}\n`).toMatchFileSnapshot('../golden/direct-check.txt')
   })
 
@@ -156,7 +158,7 @@ describe('a report', { timeout: 120_000 }, () => {
   ])('describes the body %s', async ([body, expected]) => {
     const failure = await checkAlone('5c', 'turn.ts', `\nexport async function finishTurn(turn) { ${body} }`)
     expect(unwrapped(failure?.text)).toContain(expected)
-    expect(unwrapped(failure?.finding)).toMatch(/ Rule: .+ Actual: .+ Expected: .+ Why: .+ Read \//)
+    expect(unwrapped(failure?.finding)).toMatch(/\. Code: .+ Actual: .+ Expected: .+ Why: .+ Read \//)
     expect(failure).toMatchObject({ task: { checkpoint: '5c' }, place: { file: 'turn.ts', line: 2 } })
   })
 
@@ -179,6 +181,28 @@ describe('a report', { timeout: 120_000 }, () => {
     expect((await checkEnding('await file.sync(); await file.close()'))?.reason).toContain('the closed file')
   })
 
+  test.for([
+    ['log.commit(Math.max(...indexes))', /no majority has/, /few nodes/],
+    ['log.commit(reachedByMajority(indexes))', /earlier term/, /later leader/],
+    ['', /did not commit/, /keep waiting/],
+    ['null.length', /unexpected error/, /exception/],
+  ] as const)('tells the commit rule "%s" about its own mistake', async ([body, summary, reason]) => {
+    const text = ours('5b.8', 'commit.ts').replace(/(function advanceCommitIndex.*\{)[\s\S]*/, `$1 ${body} }`)
+    const { violation } = (await checkAlone('5b.8', 'commit.ts', text)) ?? {}
+    expect(violation?.summary).toMatch(summary)
+    expect(violation?.reason).toMatch(reason)
+    expect(violation?.logs?.rows.map(({ label }) => label)).toEqual(['leader after', 'follower 1', 'follower 2'])
+  })
+
+  test('marks the entry that a follower should have replaced', async () => {
+    const { violation } = (await checkAlone('5b.5', 'follower.ts', ours('5b.4', 'follower.ts'))) ?? {}
+    expect(violation?.logs?.rows).toMatchObject([
+      { label: 'log before', cells: [{ term: 2, isWrong: false }] },
+      { label: 'append', cells: [{ term: 1, isWrong: false }] },
+      { label: 'log after', cells: [{ term: 2, isWrong: true }] },
+    ])
+  })
+
   test('blames a buffer that all channels share, and not the capacity', async () => {
     const text = `const shared = []\n${planted('channel.ts', ['#buffer: T[] = []', '#buffer = shared'], ours('1b.1', 'channel.ts'))}`
     const { failure } = (await checkWith('1b.1', 'channel.ts', text)) ?? {}
@@ -189,7 +213,7 @@ describe('a report', { timeout: 120_000 }, () => {
   test('finds the clause behind an endless loop in given code', async () => {
     const text = planted('frames.ts', ['? Infinity', '? 0'])
     const { failure } = (await checkWith('3a.4', 'frames.ts', text)) ?? {}
-    expect(unwrapped(failure?.text)).toMatch(/^Frames.takeLine in frames.ts breaks a rule.*endless loop/)
+    expect(unwrapped(failure?.text)).toMatch(/Code: Frames.takeLine in frames.ts.*endless loop/)
     expect(failure?.place?.file).toBe('frames.ts')
   })
 
