@@ -122,7 +122,10 @@ describe('the reader’s code', { timeout: 180_000 }, () => {
     let output = ''
     child.stdout.on('data', (chunk) => (output += chunk))
     await expect.poll(() => output, PATIENCE).toContain('leads')
-    const response = await fetch(`http://127.0.0.1:${port + HTTP_PORT_OFFSET}/kv/seat`, { method: 'PUT', body: 'ada' })
+    const response = await fetch(`http://127.0.0.1:${port + HTTP_PORT_OFFSET}/keys/seat`, {
+      method: 'PUT',
+      body: 'ada',
+    })
     expect(response.ok, await response.text()).toBe(true)
     await expect.poll(() => clone.read(CALLED), PATIENCE).toContain('watch-history.ts')
     expect(output).toContain('npm run check 7.1 shows')
