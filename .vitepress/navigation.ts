@@ -35,7 +35,7 @@ export interface BookTheme {
   readonly before: readonly PageEntry[]
   /** The pages that follow the chapters: the conclusion and the outages. */
   readonly after: readonly PageEntry[]
-  /** Raft in a weekend, the short path and the puzzles. */
+  /** Raft in a weekend, the way without a clone and the puzzles. */
   readonly shorterWays: readonly PageEntry[]
   /** The challenges. The first entry is their index, and the folder's other pages come last. */
   readonly challenges: readonly PageEntry[]

@@ -4,7 +4,7 @@ import { type PageEntry, type PageLinks, pageLinksAt, SHORT_PATH, WEEKEND, WEEKE
 
 const HOME: PageEntry = { title: 'The book’s contents', link: '/' }
 
-/** The neighbours of the pages that belong to no sequence. The footer adds the next step of the short path. */
+/** The neighbours of the pages that belong to no sequence. The footer adds the next step of the way without a clone. */
 const SHORTER_WAY_LINKS: Readonly<Record<string, { previous: string | undefined; next: string | undefined }>> = {
   [WEEKEND_PAGE]: { previous: '/start', next: WEEKEND[2] },
   '/short-path': { previous: '/start', next: undefined },
@@ -37,7 +37,7 @@ export function partNameOf(book: BookTheme, link: string): string {
   if (link === HOME.link || hasPage(book.before)) return 'Introduction'
   if (link.startsWith('/outages/')) return 'Outages'
   if (hasPage(book.after)) return 'Conclusion'
-  if (hasPage(book.shorterWays)) return 'Shorter ways'
+  if (hasPage(book.shorterWays)) return 'Other ways'
   if (hasPage(book.challenges)) return 'Challenges'
   return hasPage(book.handbook) ? 'Handbook' : 'Reference'
 }

@@ -1,4 +1,4 @@
-/** The recommended route, the weekend and the short path, and the links that lead from a page to the previous and the next one. */
+/** The recommended route, the weekend and the way without a clone, and the links that lead from a page to the previous and the next one. */
 import { findStep, isOptional, pageOf } from '../../chapters/commands/minikv/find-step.ts'
 import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
 import type { ReadingPathRole } from '../../chapters/commands/reading-path.ts'
@@ -131,7 +131,7 @@ function chapterOf(order: readonly PageEntry[], page: PageEntry): readonly PageE
   return order.filter(({ link }) => folderOf(link) === folderOf(page.link))
 }
 
-/** The pages of the short path, in order. `docs/short-path.md` describes the steps. */
+/** The pages of the way without a clone, in order. `docs/short-path.md` describes the steps. */
 export const SHORT_PATH: readonly string[] = [
   '/short-path',
   '/05-raft/',
@@ -147,10 +147,10 @@ export const SHORT_PATH: readonly string[] = [
   '/short-path-end',
 ]
 
-/** The exercises that a reader writes on the short path. They only read its other pages. */
+/** The exercises that a reader writes on the way without a clone. They only read its other pages. */
 export const SHORT_PATH_EXERCISES: readonly string[] = ['5.1', '5.2', '5.3', '7.1', '7.2']
 
-/** Returns the page after `page` on the short path, if `page` is on that path. */
+/** Returns the page after `page` on the way without a clone, if `page` is on that way. */
 export function nextOnShortPath(order: readonly PageEntry[], page: PageEntry | undefined): PageEntry | undefined {
   const index = SHORT_PATH.indexOf(page?.link ?? '')
   return index < 0 ? undefined : order.find(({ link }) => link === SHORT_PATH[index + 1])

@@ -1,4 +1,4 @@
-/** The estimated times of pages, chapters and routes, and the short path's links. */
+/** The estimated times of pages, chapters and routes, and the links of the way without a clone. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import {
@@ -124,7 +124,7 @@ test('the first page takes the twenty minutes that the README promises', () => {
   expect(formatMinutes(routeMinutesOf(book).start)).toBe('20 minutes')
 })
 
-test('the footer’s links follow the steps on the short path’s page, and end at its own ending', () => {
+test('the footer’s links follow the steps of the way without a clone, and end at its own ending', () => {
   const followed: string[] = []
   const first = book.find(({ link }) => link === SHORT_PATH[0])
   for (let at = nextOnShortPath(book, first); at !== undefined; at = nextOnShortPath(book, at)) followed.push(at.link)

@@ -29,7 +29,7 @@ const groups = computed(() => {
       pages: after.filter(({ link }) => link === CONCLUSION),
     },
     {
-      title: 'Shorter ways, and practice',
+      title: 'Other ways, and practice',
       pages: [
         ...shorterWays,
         ...after.filter(({ link }) => link !== CONCLUSION),

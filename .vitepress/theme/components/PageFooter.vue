@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The links to the previous page, the next page, the chapter's exercises, the short path's next step, and side paths. */
+/** The links to the previous page, the next page, the chapter's exercises, the next step without a clone, and side paths. */
 import { withBase } from 'vitepress'
 import { computed } from 'vue'
 import { type PageContext, pageUrl } from '../book.ts'
@@ -21,11 +21,11 @@ const short = computed(() => nextOnShortPath(place.order, place.page))
         <span>{{ place.next.exercise }} {{ place.next.title }}</span>
       </a>
       <a v-if="place.firstExercise" class="exercises" :href="withBase(pageUrl(place.firstExercise.link))">
-        <span class="label">{{ short === place.firstExercise ? 'Next on the short path, and in the exercises' : 'Or do this chapter’s exercises' }}</span>
+        <span class="label">{{ short === place.firstExercise ? 'Next on the way without a clone, and in the exercises' : 'Or do this chapter’s exercises' }}</span>
         <span>{{ place.firstExercise.exercise }} {{ place.firstExercise.title }}</span>
       </a>
       <a v-if="short && short !== place.firstExercise" class="short" :href="withBase(pageUrl(short.link))">
-        <span class="label">Next on the short path</span>
+        <span class="label">Next on the way without a clone</span>
         <span>{{ short.exercise }} {{ short.title }}</span>
       </a>
       <a v-for="entry in place.aside" :key="entry.link" class="aside" :href="withBase(pageUrl(entry.link))">
