@@ -96,7 +96,7 @@ async function checkAll(queue: Iterable<Alternative>): Promise<readonly Alternat
       console.log(
         `${passed ? pc.green('passed') : pc.red('FAILED')}  ${exercise.number} ${name}, ${report.checks.length} checks`,
       )
-      if (!passed) console.log(renderReport(exercise, report))
+      if (!passed) console.log(renderReport(exercise, report, undefined, { isListed: true }))
     }
   }
   await runner.close()

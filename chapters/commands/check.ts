@@ -33,6 +33,7 @@ npm run check 3a.1                run the checks of this step or checkpoint of m
 npm run check minikv              run the checks of your current checkpoint
 npm run check FILE                run the checks of the exercise that this file belongs to
 npm run check                     continue with the exercise that you last worked on, or else with minikv
+npm run check 1.1 -- --list       list every check, and show every line of the failure
 npm run check 1.1 -- -t NAME      run only the checks whose name contains NAME (also --name)
 npm run check 1.5 -- --seed 17    use only seed 17 in checks that run many seeds
 npm run check 1.1 -- --inspect    wait for a debugger on 127.0.0.1:9229, and run without time limits
@@ -42,6 +43,7 @@ const command = {
   name: 'npm run check',
   options: {
     seed: { type: 'string' },
+    list: { type: 'boolean' },
     ...DEBUG_FLAGS,
     help: { type: 'boolean' },
   },
@@ -92,23 +94,24 @@ async function checkExercises(
   chosen: readonly Exercise[],
   runner: CheckRunner,
   options: RunOptions,
-  parts: readonly string[],
+  { parts, isListed }: { readonly parts: readonly string[]; readonly isListed: boolean },
 ): Promise<boolean> {
   const runs: { readonly exercise: Exercise; readonly report: CheckReport }[] = []
+  const terminal = terminalScreen()
+  const screen = { ...terminal, rows: terminal.rows - ADVICE_ROWS }
   for (const exercise of chosen) {
     const report = await withTypeCheck(root, exercise, runner.check(exercise, options))
     if (isFullRun(options)) recordProgress(root, report)
     const part = parts.find((each) => each.slice(0, -1) === exercise.number)
-    console.log(forShell(wrap(renderReport(exercise, part === undefined ? report : focusOn(part, report)))))
+    const shown = part === undefined ? report : focusOn(part, report)
+    const text = renderReport(exercise, shown, screen, { isListed, isPartial: !isFullRun(options) })
+    console.log(forShell(wrap(text)))
     if (part !== undefined && awaitsOtherParts(part, report))
       console.log(`Every check that still fails needs a part other than ${part}.`)
     runs.push({ exercise, report })
   }
   const passed = runs.every(({ report }) => report.state === 'passed')
-  if (!passed && runs.length > 1) {
-    const screen = terminalScreen()
-    console.log(forShell(wrap(renderOverview(runs, { ...screen, rows: screen.rows - ADVICE_ROWS }))))
-  }
+  if (!passed && runs.length > 1) console.log(forShell(wrap(renderOverview(runs, screen))))
   return passed
 }
 
@@ -169,7 +172,7 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
   const untouched = untouchedAmong(root, named)
   if (isFullRun(options)) for (const { number } of untouched) forgetProgress(root, number)
   const due = chosen.filter((each) => !untouched.includes(each))
-  let passed = await checkExercises(root, due, runner, options, parts)
+  let passed = await checkExercises(root, due, runner, options, { parts, isListed: values.list === true })
   await runner.close()
   if (untouched.length > 0)
     console.log(wrap(`Exercises not begun: ${untouched.map(({ number }) => number).join(', ')}`))

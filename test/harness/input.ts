@@ -64,8 +64,8 @@ export class Steps {
 export type Call<A extends readonly unknown[]> = readonly [args: Readonly<A>, expected: unknown, why?: string]
 
 /**
- * Calls `run` with the arguments of each row, and compares the result with `toEqual`. The first wrong row fails as
- * `quorum(4) should be 3 (half is not a majority): expected 2 to deeply equal 3`.
+ * Calls `run` with the arguments of each row, and compares the result with `toEqual`. The first wrong row fails with its
+ * reason as the rule, and with the call, such as `quorum(4)`, as the input.
  */
 export function expectCalls<A extends readonly unknown[]>(
   name: string,
@@ -75,10 +75,9 @@ export function expectCalls<A extends readonly unknown[]>(
   for (const [args, expected, why] of calls) {
     const call = `${name}(${args.map(show).join(', ')})`
     showOnFailure(() => `Input: ${call}`)
-    const result = run(...(args as A)) // the rows only add `readonly`
-    showOnFailure(() => '')
-    expect(result, `${call} should be ${show(expected)}${why === undefined ? '' : ` (${why})`}`).toEqual(expected)
+    expect(run(...(args as A)), why).toEqual(expected) // the rows only add `readonly`
   }
+  showOnFailure(() => '')
 }
 
 const ITEMS_SHOWN_MAX = 24

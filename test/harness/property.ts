@@ -37,6 +37,8 @@ export class PropertyViolation extends Error {
     const reason = failure instanceof Error ? nameOf(failure) + failure.message : String(failure)
     const steps = log.lines.map((line, index) => `  ${index + 1}. ${line}`)
     super([reason, 'Smallest failing case:', ...steps, next].join('\n'))
+    if (failure instanceof Error && 'actual' in failure && 'expected' in failure)
+      Object.assign(this, { actual: failure.actual, expected: failure.expected }) // the message may abbreviate them
     const origin = failure instanceof Error && failure.cause instanceof Error ? failure.cause : failure
     const stack = origin instanceof Error ? (origin.stack ?? '') : ''
     const frames = stack.split('\n').filter((line) => /^\s+at /.test(line))

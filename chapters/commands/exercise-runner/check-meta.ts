@@ -17,9 +17,16 @@ declare module 'vitest' {
     replay?: Replay
     /** The run in which an invariant was violated. */
     broken?: FirstViolation
-    /** The places of the reader's functions that a failed check called last, newest first. */
-    lastCalls?: readonly string[]
+    /** Absent in a browser. */
+    calls?: Calls
   }
+}
+
+/** A check's calls of the reader's functions. */
+export interface Calls {
+  /** The place of each function, starting with the one that was called last. */
+  readonly places: readonly string[]
+  readonly count: number
 }
 
 /** The first run that violated an invariant, and the number of events until the violation. */

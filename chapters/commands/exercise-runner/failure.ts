@@ -4,7 +4,9 @@
  */
 import type { TaskMeta, TestError } from 'vitest'
 import type { Exercise } from '../exercises.ts'
+import { assertionOf } from './assertion.ts'
 import { TIMEOUT_ERROR_NAME } from './messages.ts'
+import type { Assertion } from './report.ts'
 
 /** Access to the book's files, on disk or in a browser. */
 export interface BookFiles {
@@ -46,6 +48,12 @@ export function describeFailure(
   if (unimplemented !== undefined) return `${unimplemented}${placeOfPart(book, exercise, unimplemented)}`
   if (error === undefined) return 'the check failed without an error'
   return describeError(book, exercise, error)
+}
+
+/** Returns the comparison that failed, if the error is one. fast-check wraps it in an error of its own. */
+export function describeAssertion(book: BookFiles, error: TestError): Assertion | undefined {
+  const origin = /^Property failed after/.test(error.message) ? (error.cause ?? error) : error
+  return assertionOf(plainMessage(book, origin), origin)
 }
 
 /** Formats an error with its location. */

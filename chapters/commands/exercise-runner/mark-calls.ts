@@ -1,5 +1,5 @@
 /**
- * A Vite plugin that makes each function of an exercise report its calls to `last-calls.ts`. A failed assertion's stack
+ * A Vite plugin that makes each function of an exercise report its calls to `record-calls.ts`. A failed assertion's stack
  * doesn't pass through the reader's file, so these calls are the report's only way to point there.
  */
 import { type ESTree, type Plugin, parseSync, Visitor } from 'vite'

@@ -3,7 +3,8 @@
  * workers actually evaluated and not by the configuration.
  */
 import type { SerializedError, TaskMeta, TestError } from 'vitest'
-import { type BookFiles, type Checked, describeError, describeFailure } from './failure.ts'
+import { PLACES_MAX, withSuspects } from './diagnosis.ts'
+import { type BookFiles, type Checked, describeAssertion, describeError, describeFailure } from './failure.ts'
 import type { CodeUnderTest } from './messages.ts'
 import { namePattern } from './names.ts'
 import { type CheckReport, type CheckResult, isUnwritten } from './report.ts'
@@ -64,11 +65,15 @@ export function describeRun(
   const files = inOrder(exercise, run.files)
   const { evaluated, unhandled } = run
   const selected = namePattern(name)
-  const checks = files.flatMap(({ file, checks }) =>
+  const results = files.flatMap(({ file, checks }) =>
     checks
       .filter((check) => selected.test(check.name))
-      .map((check) => withUnhandled(book, exercise, check, unhandledIn(unhandled, file, check))),
+      .map((check) => ({
+        result: withUnhandled(book, exercise, check, unhandledIn(unhandled, file, check)),
+        calls: check.meta.calls,
+      })),
   )
+  const checks = withSuspects(results)
   const tested = exercise.modules.map((module) => module.mine).filter((file) => evaluated.has(file))
   const provenance =
     side.of === 'reader'
@@ -85,7 +90,7 @@ export function describeRun(
 
 function noChecksProblem({ number }: Checked, name: string): string {
   if (name === '') return `the test files of exercise ${number} contain no checks`
-  return `no check of exercise ${number} has "${name}" in its name; npm run check ${number} shows the names`
+  return `no check of exercise ${number} has "${name}" in its name; npm run check ${number} -- --list shows the names`
 }
 
 /** Converts a raw result, and formats its failure. */
@@ -94,8 +99,19 @@ export function resultOf(book: BookFiles, exercise: Checked, check: RawCheckResu
   if (state === 'passed') return { name, state }
   if (state === 'skipped') return { name, state, ...(note && { failure: note }) }
   const failure = describeFailure(book, exercise, check)
-  const { broken, lastCalls } = meta
-  return { name, state, failure, ...(source && { source }), ...(broken && { broken }), ...(lastCalls && { lastCalls }) }
+  const { broken, calls, unimplemented } = meta
+  const lastCalls = calls?.places.slice(0, PLACES_MAX)
+  const [error] = check.errors
+  const assertion = error && unimplemented === undefined ? describeAssertion(book, error) : undefined
+  return {
+    name,
+    state,
+    failure,
+    ...(source && { source }),
+    ...(broken && { broken }),
+    ...(lastCalls && { lastCalls }),
+    ...(assertion && { assertion }),
+  }
 }
 
 function unhandledIn(

@@ -1,45 +1,57 @@
 /** Renders a report for the terminal. */
 import pc from 'picocolors'
+import { purposeOf } from '../exercise-purpose.ts'
 import type { Exercise } from '../exercises.ts'
 import { root } from '../root.ts'
 import { cutToRows, fitOnScreen, rowsOf, type Screen, terminalScreen } from '../screen.ts'
-import { adviceToStart, findSite, type Site } from '../site-address.ts'
+import { adviceToStart, findSite } from '../site-address.ts'
 import { renderTypes } from '../type-check.ts'
-import { type CheckReport, type CheckResult, countChecks, isUnwritten, type TypeCheck } from './report.ts'
+import { failuresOf, unwrittenParts } from './diagnosis.ts'
+import { explain } from './explanation.ts'
+import { type Footer, labelled, renderFailure } from './print-failure.ts'
+import { type CheckReport, type CheckResult, countChecks, type TypeCheck } from './report.ts'
 
-/**
- * The number of failures that are shown in full. One bug often fails many checks, and the first ones explain it best.
- */
-const failuresMax = 4
 /** The limits for console output if several checks have printed. */
 const printedChecksMax = 4
 const printedLinesMax = 20
 
+/** What the reader asked for. With either option, the failure is not cut to fit the screen. */
+export interface ReportOptions {
+  /** Whether to list every check. */
+  readonly isListed?: boolean | undefined
+  /** Whether the run doesn't count as progress, for example because it had only some of the checks or seeds. */
+  readonly isPartial?: boolean
+}
+
 /**
- * Renders the report, with colours if the terminal supports them. If its first failure would scroll off the screen, the
- * report ends with that failure again.
+ * Renders the report, with colours if the terminal supports them. One bug often fails many checks, so it explains only one
+ * failure. That comes last, below type errors and console output, and fits on the screen.
  */
-export function renderReport(exercise: Exercise, given: CheckReport, screen: Screen = terminalScreen()): string {
-  const site = findSite(root)
-  const report = withAddresses(given, site)
-  const paragraphs = (...parts: readonly string[]) => parts.filter((part) => part !== '').join('\n\n')
-  const checks = renderChecks(exercise, report.checks)
-  const printed = renderPrinted(report)
-  const problem = report.problem === undefined ? '' : pc.red(indent(report.problem, 2))
-  const summary = [renderSummary(exercise, report, site), ...remindOfTypeErrors(report.types, screen)].join('\n')
-  const passedBefore = report.checks.findIndex(({ state }) => state !== 'passed') // each of those has one line
-  const fromFailure =
-    report.state === 'broken' ? problem : paragraphs(checks.slice(passedBefore).join('\n'), printed, problem)
-  const isVisible = report.state === 'passed' || rowsOf(paragraphs(fromFailure, summary), screen) < screen.rows
-  const end = isVisible ? summary : renderFirstFailure(exercise, report, summary, { ...screen, rows: screen.rows - 1 })
+export function renderReport(
+  exercise: Exercise,
+  report: CheckReport,
+  screen: Screen = terminalScreen(),
+  { isListed = false, isPartial = false }: ReportOptions = {},
+): string {
   const title = pc.bold(headingOf(exercise))
-  return `${paragraphs(title, renderTypes(report.types), checks.join('\n'), printed, problem, end)}\n`
+  const list = isListed ? report.checks.map(renderListed).join('\n') : ''
+  const summary = [renderCounts(report), ...remindOfTypeErrors(report.types, screen)]
+  const rows = isListed || isPartial ? Number.POSITIVE_INFINITY : screen.rows - 1
+  const ending =
+    report.state === 'passed'
+      ? [...renderWarning(report), ...summary, ...(isPartial ? [] : renderPurpose(exercise))].join('\n')
+      : renderEnding(exercise, report, summary, { ...screen, rows }, isListed)
+  const paragraphs = [title, renderTypes(report.types), list, renderPrinted(report), ending]
+  return `${paragraphs.filter((paragraph) => paragraph !== '').join('\n\n')}\n`
 }
 
 /** Returns the exercise's number, title and files. The files tell an exercise from a step with a similar number. */
 export function headingOf({ number, title, modules }: Exercise): string {
-  const files = modules.map(({ mine }, index) => (index === 0 ? mine : mine.slice(mine.lastIndexOf('/') + 1)))
-  return `${number} ${title} (${files.join(', ')})`
+  return `${number} ${title} (${listFiles(modules.map(({ mine }) => mine))})`
+}
+
+function listFiles(files: readonly string[]): string {
+  return files.map((file, index) => (index === 0 ? file : file.slice(file.lastIndexOf('/') + 1))).join(', ')
 }
 
 /** Renders the end of a run of several exercises: the first failure, and which exercises fail. Empty if all passed. */
@@ -51,48 +63,72 @@ export function renderOverview(
   const [first] = failed
   if (first === undefined) return ''
   const numbers = failed.map(({ exercise }) => exercise.number).join(', ')
-  const counts = `  ${runs.length - failed.length} of ${runs.length} exercises passed. Unfinished: ${numbers}`
-  return renderFirstFailure(first.exercise, withAddresses(first.report, findSite(root)), pc.bold(counts), screen)
+  const counts = pc.bold(`  ${runs.length - failed.length} of ${runs.length} exercises passed. Unfinished: ${numbers}`)
+  const title = pc.bold(`The first failure in ${first.exercise.number}:`)
+  const rows = screen.rows - rowsOf(`${title}\n${counts}`, screen)
+  return [title, renderEnding(first.exercise, first.report, [], { ...screen, rows }), counts].join('\n')
 }
 
-/** Completes the links to replays. A check writes only their paths, because it also runs in the browser. */
-function withAddresses(report: CheckReport, { origin }: Site): CheckReport {
-  const complete = (failure: string) => failure.replace('replay: npm start, then /', `replay: ${origin}/`)
-  const checks = report.checks.map((check) => (check.failure ? { ...check, failure: complete(check.failure) } : check))
-  return { ...report, checks }
+/** Returns the lines that say what a finished exercise is for. */
+export function renderPurpose({ number }: Exercise): readonly string[] {
+  const purpose = purposeOf(number)
+  if (purpose === undefined) return []
+  return [...(purpose.job === undefined ? [] : [`  ${purpose.job}`]), `  Run it: ${purpose.command}`]
 }
 
-/** Renders the first failure of a run that did not pass, a count of the others and `summary`, on one screen. */
-function renderFirstFailure(exercise: Exercise, report: CheckReport, summary: string, screen: Screen): string {
-  const check = report.state === 'broken' ? undefined : report.checks.find(({ state }) => state !== 'passed')
-  const [reason = '', ...details] = (check === undefined ? (report.problem ?? '') : (check.failure ?? '')).split('\n')
-  const others = countChecks(report).failed - 1
-  const rest = check !== undefined && others > 0 ? `, and ${others} more above` : ''
-  const head = [
-    pc.bold(`The first failure in ${exercise.number}${rest}:`),
-    ...(check === undefined ? [] : [`  ${pc.red('✗')} ${check.name}`]),
-    pc.red(indent(cutToRows(reason, Math.floor(screen.rows / 4), screen), 6)),
+/** A mistake in written code comes before a part that is not written yet. */
+function featuredIn(checks: readonly CheckResult[]): CheckResult | undefined {
+  const first = (wanted: CheckResult['state']) => checks.find(({ state }) => state === wanted)
+  return failuresOf(checks)[0] ?? first('failed') ?? first('skipped')
+}
+
+/** Renders why a run did not pass, and `summary`. */
+function renderEnding(
+  exercise: Exercise,
+  report: CheckReport,
+  summary: readonly string[],
+  screen: Screen,
+  isListed = false,
+): string {
+  const check = report.state === 'broken' ? undefined : featuredIn(report.checks)
+  if (check !== undefined) return renderFailure(check, footerOf(exercise, report, summary, isListed), screen)
+  const [reason = '', ...details] = indent(report.problem ?? '', 2).split('\n')
+  const head = pc.red(cutToRows(reason, Math.ceil(screen.rows / 2), screen))
+  return fitOnScreen(screen, [head, details, ['', ...summary].join('\n')], pc.dim('  … (--list shows every line)'))
+}
+
+function footerOf(exercise: Exercise, report: CheckReport, summary: readonly string[], isListed: boolean): Footer {
+  const site = findSite(root)
+  const replays = failuresOf(report.checks).map((check) => explain(check).replay)
+  const replay = replays.find((path) => path !== '')
+  const whose = replay === replays[0] ? '' : ' (another failed check)'
+  const links = [
+    ...labelled('Replay', replay === undefined ? '' : `${site.origin}${replay}${whose}`),
+    ...labelled('Hints', `${site.origin}${exercise.page.replace(/^docs|\.md$/g, '')}`),
   ]
-  const place = details.findLast((line) => isPlaceIn(exercise, line))
-  const places = place === undefined ? describeLastCalls(exercise, check) : [place]
-  const detail = (line: string) => pc.dim(indent(line, 6))
-  const body = details.filter((line) => line !== place).map(detail)
-  const foot = [...places.map(detail), '', summary].join('\n')
-  return fitOnScreen(screen, [head.join('\n'), body, foot], detail('… (in full above)'))
+  const unwritten = [...new Set(unwrittenParts(report.checks).map(({ part }) => part))]
+  const state = [
+    ...renderWarning(report),
+    ...summary,
+    ...(unwritten.length === 0 ? [] : [`  Left to write: ${unwritten.join(', ')}`]),
+  ]
+  const list = isListed ? [] : [`To list every check: npm run check ${exercise.number} -- --list`]
+  const advice = [...list, ...adviceToStart(site)].map((line) => pc.dim(`  ${line}`))
+  return { whole: [...links, '', ...state, ...advice], short: [...links, ...state] }
 }
 
-function isPlaceIn({ modules }: Exercise, line: string): boolean {
-  return modules.some(({ mine }) => line.startsWith(`  at ${mine}:`))
+function renderWarning({ problem }: CheckReport): readonly string[] {
+  return problem === undefined ? [] : [pc.red(indent(problem, 2))]
 }
 
-/** Returns the lines that point into the reader's file, for a failure whose stack doesn't. */
-function describeLastCalls(exercise: Exercise, check: CheckResult | undefined): readonly string[] {
-  const { lastCalls = [], failure = '' } = check ?? {}
-  if (failure.split('\n').some((line) => isPlaceIn(exercise, line))) return []
-  return lastCalls.map((place, index) => `  ${index === 0 ? 'ran last:' : 'before it:'} ${place}`)
+function renderListed({ name, state, failure = '' }: CheckResult): string {
+  if (state === 'passed') return `  ${pc.green('✓')} ${pc.dim(name)}`
+  const [reason = ''] = failure.split('\n', 1)
+  const line = `  ${state === 'skipped' ? pc.yellow('–') : pc.red('✗')} ${name}`
+  return reason === '' ? line : `${line}\n${pc.dim(indent(reason, 6))}`
 }
 
-/** Returns closing lines about type errors, because a long list of checks scrolls them out of view. */
+/** Returns closing lines about type errors, because the rest of the report may scroll them out of view. */
 function remindOfTypeErrors(types: TypeCheck | undefined, screen: Screen): readonly string[] {
   const { errors = [] } = types ?? {}
   const [first] = errors
@@ -106,62 +142,13 @@ function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
 
-function renderChecks(exercise: Exercise, checks: readonly CheckResult[]): readonly string[] {
-  const chosen = chooseFailures(checks)
-  const detailed = new Set<string>()
-  const first = checks.find(({ state }) => state === 'failed')
-  const lines = checks.flatMap((check) => [
-    ...renderCheck(check, chosen, detailed, checks),
-    ...(check === first ? describeLastCalls(exercise, check).map((line) => pc.dim(indent(line, 6))) : []),
-  ])
-  const omitted = checks.filter(({ state, failure }) => state === 'failed' && !detailed.has(failure ?? '')).length
-  if (omitted === 0) return lines
-  const fail = omitted === 1 ? '1 failure is' : `${omitted} failures are`
-  return [...lines, pc.dim(`  (${fail} not shown in full; fix the others first)`)]
-}
-
-/** Selects the failures to show in full: unimplemented parts, the first few others, and the first in a simulation. */
-function chooseFailures(checks: readonly CheckResult[]): ReadonlySet<string> {
-  const failed = checks.filter(({ state, failure }) => state === 'failed' && failure !== undefined)
-  const failures = [...new Set(failed.map(({ failure = '' }) => failure))]
-  const unwritten = failures.filter(isUnwritten)
-  const others = failures.filter((failure) => !unwritten.includes(failure)).slice(0, failuresMax)
-  const world = failed.find(({ broken }) => broken !== undefined)?.failure
-  return new Set([...unwritten, ...others, ...(world === undefined ? [] : [world])])
-}
-
-/** Returns the check's lines, or none if it only needs an unimplemented part that was already reported. */
-function renderCheck(
-  check: CheckResult,
-  chosen: ReadonlySet<string>,
-  detailed: Set<string>,
-  all: readonly CheckResult[],
-): readonly string[] {
-  if (check.state === 'passed') return [`  ${pc.green('✓')} ${pc.dim(check.name)}`]
-  const mark = check.state === 'skipped' ? pc.yellow('–') : pc.red('✗')
-  const line = `  ${mark} ${check.name}`
-  const failure = check.failure ?? ''
-  const [reason = '', ...rest] = failure.split('\n')
-  if (detailed.has(failure))
-    return isUnwritten(failure) ? [] : [`${line} ${pc.dim(`(same failure: ${summarize(reason)})`)}`]
-  if (!chosen.has(failure)) return [line]
-  detailed.add(failure)
-  const more = isUnwritten(failure) ? all.filter((other) => other.failure === failure).length - 1 : 0
-  const waiting = more === 0 ? [] : [`${more} more ${more === 1 ? 'check needs' : 'checks need'} this part`]
-  const details = [...rest, ...waiting].map((detail) => pc.dim(indent(detail, 6)))
-  return [line, pc.red(indent(reason, 6)), ...details]
-}
-
-/** Returns the message without its values: `the key is gone` for `the key is gone: expected 1 to be 0`. */
-function summarize(reason: string): string {
-  return reason.startsWith('expected ') ? reason : (reason.split(':', 1)[0] ?? reason)
-}
-
 /** Renders the console output by check, failed checks first. If only one check printed, all its kept lines are shown. */
 export function renderPrinted({ exercise, checks, printed }: CheckReport): string {
   if (printed.length === 0) return ''
   const linesMax = printed.length === 1 ? Number.POSITIVE_INFINITY : printedLinesMax
-  const groups = printed.slice(0, printedChecksMax).flatMap(({ check, lines, isCut }) => {
+  const featured = featuredIn(checks)?.name ?? ''
+  const inOrder = printed.toSorted((left, right) => Number(right.check === featured) - Number(left.check === featured))
+  const groups = inOrder.slice(0, printedChecksMax).flatMap(({ check, lines, isCut }) => {
     const hasPassed = checks.find(({ name }) => name === check)?.state === 'passed'
     const title = check === undefined ? 'outside any check' : `${hasPassed ? pc.green('✓') : pc.red('✗')} ${check}`
     const shown = lines.slice(0, linesMax)
@@ -178,16 +165,15 @@ export function renderPrinted({ exercise, checks, printed }: CheckReport): strin
   return ['  Console output:', ...groups, ...notes.map((note) => pc.dim(`  ${note}`))].join('\n')
 }
 
-function renderSummary(exercise: Exercise, report: CheckReport, site: Site): string {
+function renderCounts(report: CheckReport): string {
   const { passed } = countChecks(report)
   const seconds = `${(report.durationMs / 1000).toFixed(1)} s`
   const nowhere = report.hung || report.crashed ? 'before the run stopped' : 'and none of your files ran'
-  const files = report.tested.length === 0 ? nowhere : `on ${report.tested.join(', ')}`
+  const files = report.tested.length === 0 ? nowhere : `on ${listFiles(report.tested)}`
   if (report.state === 'passed')
     return pc.green(`  ${passed === 1 ? '1 check' : `All ${passed} checks`} passed in ${seconds}, ${files}.`)
   const counts = `${passed} of ${counted(report.checks.length, 'check')} passed in ${seconds}, ${files}.`
-  const next = [`Hints: ${site.origin}${exercise.page.replace(/^docs|\.md$/g, '')}`, ...adviceToStart(site)]
-  if (report.state === 'failed') return `  ${pc.bold(counts)}\n  ${next.map((line) => pc.dim(line)).join('\n  ')}`
+  if (report.state === 'failed') return `  ${pc.bold(counts)}`
   return `  ${pc.bold(pc.red('This run does not count.'))} ${counts}`
 }
 

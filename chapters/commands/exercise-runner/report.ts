@@ -12,8 +12,22 @@ export interface CheckResult {
   readonly broken?: FirstViolation
   /** For a failed check: the places of the reader's functions that it called last, newest first. */
   readonly lastCalls?: readonly string[]
+  /** For a failed check: the places of the reader's functions that it called, starting with the likeliest cause. */
+  readonly suspects?: readonly string[]
+  /** For a failed check: how often it called the reader's functions. */
+  readonly callCount?: number
+  /** The first line of `failure` in parts, if it compares two values. */
+  readonly assertion?: Assertion
   /** For a failed check: where it is declared, with the path relative to the root. */
   readonly source?: { readonly path: string; readonly line: number }
+}
+
+/** A failed comparison. */
+export interface Assertion {
+  /** The check's own message, which may be empty. */
+  readonly rule: string
+  readonly actual: string
+  readonly expected: string
 }
 
 /** What the reader's code printed during one check. */

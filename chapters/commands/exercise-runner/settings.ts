@@ -58,7 +58,7 @@ export function onReadersFiles(root: string, exercise: Exercise): TestProjectInl
         'chapters/commands/exercise-runner/random-cases.ts',
         'chapters/commands/exercise-runner/progress-reporter.ts',
         'chapters/commands/exercise-runner/replays.ts',
-        'chapters/commands/exercise-runner/last-calls.ts',
+        'chapters/commands/exercise-runner/record-calls.ts',
       ],
     },
   }

@@ -4,7 +4,7 @@ import pc from 'picocolors'
 import type { RunnerTask, RunnerTestFile, UserConsoleLog } from 'vitest'
 import { DefaultReporter, type TestModule, type Vitest } from 'vitest/node'
 import { labelOf } from '#minikv-checks/step-order'
-import { headingOf, renderReport } from '../exercise-runner/print.ts'
+import { headingOf, renderPurpose, renderReport } from '../exercise-runner/print.ts'
 import { forShell } from '../for-shell.ts'
 import { findStep, pathOf } from '../minikv/find-step.ts'
 import { MINE } from '../minikv/folder.ts'
@@ -16,8 +16,9 @@ import type {} from './bridge.ts' // declares `report`
 import { OWN_TESTS } from './own-tests.ts'
 import { ADVICE_TO_AUTHORS, isBegun, nameOf, type Target, targetAt } from './targets.ts'
 
-/** The rows that the advice, Vitest's totals and its prompt take below the last report. */
-const SUMMARY_ROWS = 10
+/** The rows that the advice and Vitest's totals take below the last report, and those of the watcher's prompt. */
+const SUMMARY_ROWS = 8
+const PROMPT_ROWS = 2
 
 export class SelfCheckReporter extends DefaultReporter {
   readonly #root: string
@@ -61,8 +62,15 @@ export class SelfCheckReporter extends DefaultReporter {
       for (const { message } of module.errors()) this.#print(pc.red(message))
     } else if (report.state !== 'passed' || report.printed.length > 0 || report.types?.errors.length) {
       const screen = terminalScreen()
-      this.#print(renderReport(exercise, report, { ...screen, rows: screen.rows - SUMMARY_ROWS }))
-    } else if (report.checks.length > 0) this.#print(`${pc.green('✓')} ${headingOf(exercise)}`)
+      const summaryRows = SUMMARY_ROWS + (this.ctx.config.watch ? PROMPT_ROWS : 0)
+      this.#print(
+        renderReport(exercise, report, { ...screen, rows: screen.rows - summaryRows }, { isPartial: !isFullRun }),
+      )
+    } else if (report.checks.length > 0) {
+      const isLatest = module.moduleId === this.ctx.getProvidedContext().lastFile // earlier work takes one line each
+      const purpose = isFullRun && isLatest ? renderPurpose(exercise) : []
+      this.#print([`${pc.green('✓')} ${headingOf(exercise)}`, ...purpose].join('\n'))
+    }
     if (report?.state === 'passed' && report.checks.length > 0 && !isFullRun)
       this.#print(`  Only the selected checks ran. To run all: npm run check ${report.exercise}`)
   }

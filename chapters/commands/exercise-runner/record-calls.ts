@@ -1,15 +1,13 @@
-/** A setup file that records on a failed check which of the reader's functions it called last. See `mark-calls.ts`. */
+/** A setup file that records on each check which of the reader's functions it called. See `mark-calls.ts`. */
 import { beforeEach } from 'vitest'
 import type {} from './check-meta.ts'
 
-const CALLS_MAX = 3
-
-beforeEach(({ task, onTestFailed }) => {
+beforeEach(({ task, onTestFinished }) => {
   const calledAt = new Map<string, number>()
   let count = 0
   Reflect.set(globalThis, 'onExerciseCall', (place: string) => calledAt.set(place, ++count))
-  onTestFailed(() => {
+  onTestFinished(() => {
     const newestFirst = [...calledAt].sort(([, left], [, right]) => right - left)
-    task.meta.lastCalls = newestFirst.slice(0, CALLS_MAX).map(([place]) => place)
+    task.meta.calls = { places: newestFirst.map(([place]) => place), count }
   })
 })

@@ -1,0 +1,60 @@
+/** Splits a failed assertion into the check's own message, the actual value and the expected one. */
+import type { TestError } from 'vitest'
+import type { Assertion } from './report.ts'
+
+/** Text with balanced quotes, so that a string's content is never taken for Vitest's words. */
+const VALUE = String.raw`(?:'(?:\\.|[^'\\])*'|[^'])+?`
+const SENTENCE = new RegExp(`^(?:(.*): )?expected (${VALUE}) (not to|to not|to) (${VALUE})$`)
+const EQUALITY = /^(?:(?:deeply |strictly )?equal|match object|be(?! [a-z]+ )) /
+
+/** Matches a value that Vitest has abbreviated, such as `{ state: 'failed', …(1) }` or `{ Object (state, value) }`. */
+const ABBREVIATED = /…|\b(?:Object|Array) ?\(|\[(?:Object|Array)\]/
+
+/** A longer line is not searched, because the pattern backtracks. */
+const SENTENCE_LENGTH_MAX = 2_000
+const VALUE_LENGTH_MAX = 180
+/** How much a long value keeps before its first difference. */
+const CONTEXT_LENGTH = 50
+
+/**
+ * Returns undefined unless `message`, the error's plain text, compares two values. Only the message names the matcher and
+ * tells `'1'` from `1`, and only the error has the whole values.
+ */
+export function assertionOf(message: string, error: TestError): Assertion | undefined {
+  const [line = ''] = message.split('\n', 1)
+  if (error.name !== 'AssertionError' || line.length > SENTENCE_LENGTH_MAX) return undefined
+  const [, rule = '', actual, to, predicate] = SENTENCE.exec(line) ?? []
+  if (actual === undefined || predicate === undefined) return undefined
+  if (actual.startsWith('[Function') && predicate === 'throw an error' && to === 'to')
+    return { rule, actual: 'nothing was thrown', expected: 'an error' }
+  if (actual === 'error' || predicate.startsWith('throw ')) return undefined // `actual` is not the value
+  if (to !== 'to') return { rule, actual, expected: `not to ${predicate}` }
+  if (!EQUALITY.test(predicate)) return { rule, actual, expected: `to ${predicate}`.replace(/^to be /, '') }
+  const expected = predicate.replace(EQUALITY, '')
+  if (actual === expected && predicate.startsWith('be ') && error.actual === error.expected)
+    return { rule, actual, expected: 'the same object, and not an equal one' }
+  if (!ABBREVIATED.test(actual + expected)) return { rule, actual, expected }
+  return { rule, ...aroundDifference(inFull(actual, error.actual), inFull(expected, error.expected)) }
+}
+
+/** Puts the error's value on one line. Vitest has formatted it on many, unless it is a string. */
+function inFull(abbreviated: string, value: unknown): string {
+  if (typeof value !== 'string') return abbreviated
+  if (abbreviated.startsWith("'")) return JSON.stringify(value)
+  return value
+    .replaceAll(/\b(?:Object|Array) (?=[{[][\]}]?,?$)/gm, '')
+    .replaceAll(/^( *)"(\w+)":/gm, '$1$2:')
+    .replaceAll(/,(?=\n *[\]}])/g, '')
+    .replaceAll(/\n */g, ' ')
+}
+
+/** Cuts long values so that their first difference stays visible. */
+function aroundDifference(actual: string, expected: string): Omit<Assertion, 'rule'> {
+  if (Math.max(actual.length, expected.length) <= VALUE_LENGTH_MAX) return { actual, expected }
+  let common = 0
+  while (common < actual.length && actual[common] === expected[common]) common++
+  const start = Math.max(0, common - CONTEXT_LENGTH)
+  const end = common + CONTEXT_LENGTH
+  const cut = (value: string) => `${start > 0 ? '…' : ''}${value.slice(start, end)}${value.length > end ? '…' : ''}`
+  return { actual: cut(actual), expected: cut(expected) }
+}

@@ -1,0 +1,93 @@
+/** Renders one failed check for the terminal, within a given number of rows. */
+import pc from 'picocolors'
+import { cutToRows, rowsOf, type Screen } from '../screen.ts'
+import { wrap } from '../wrap.ts'
+import { type Explanation, explain } from './explanation.ts'
+import { type CheckResult, isUnwritten } from './report.ts'
+
+/** The column at which the text after a label starts. */
+const TEXT_COLUMN = 12
+/** An input is cut to this many rows before the report gives up its less useful lines. */
+const INPUT_ROWS_PREFERRED = 6
+/** The first row, the gap and the last row. */
+const INPUT_ROWS_MIN = 3
+const GAP = '… (--list shows every line)'
+
+/** The lines below a failure. `short` replaces `whole` on a small screen. */
+export interface Footer {
+  readonly whole: readonly string[]
+  readonly short: readonly string[]
+}
+
+/**
+ * Renders the failure and the footer. To fit the screen, it leaves out the figure, then the middle of the input, and then
+ * the less likely places and the whole footer.
+ */
+export function renderFailure(check: CheckResult, footer: Footer, screen: Screen): string {
+  const parts = explain(check)
+  const title = `${check.state === 'skipped' ? pc.yellow('–') : pc.red('✗')} ${pc.bold(check.name)}`
+  const render = (inputRows: number, figure: readonly string[], isShort = false) =>
+    [
+      title,
+      ...renderFinding(parts, inputRows, screen),
+      ...figure,
+      ...renderPlaces(check, parts, isShort),
+      ...(isShort ? footer.short : footer.whole),
+    ].join('\n')
+  const fits = (text: string) => rowsOf(text, screen) <= screen.rows
+  const whole = render(Number.POSITIVE_INFINITY, parts.figure === '' ? [] : ['', parts.figure, ''])
+  if (fits(whole)) return whole
+  const omitted = `(--list shows ${check.broken === undefined ? 'a diff' : 'a diagram of the run'})`
+  const note = parts.figure === '' ? [] : labelled('', pc.dim(omitted))
+  for (let rows = screen.rows; rows >= INPUT_ROWS_PREFERRED; rows--) {
+    const text = render(rows, note)
+    if (fits(text)) return text
+  }
+  for (let rows = Math.max(screen.rows, INPUT_ROWS_MIN); ; rows--) {
+    const text = render(rows, [], true)
+    if (rows === INPUT_ROWS_MIN || fits(text)) return text
+  }
+}
+
+/** Returns the rows of a labelled text, wrapped at `columns`, or none if the text is empty. */
+export function labelled(label: string, text: string, columns = Number.POSITIVE_INFINITY): readonly string[] {
+  if (text === '') return []
+  const first = pc.dim((label === '' ? '' : `  ${label}:`).padEnd(TEXT_COLUMN))
+  const rows = wrap(text, columns - TEXT_COLUMN).split('\n')
+  return rows.map((row, index) => (index === 0 ? first : ' '.repeat(TEXT_COLUMN)) + row)
+}
+
+/** Renders what went wrong. No part takes more than `rowsMax` rows. */
+function renderFinding(parts: Explanation, rowsMax: number, screen: Screen): readonly string[] {
+  const field = (label: string, text: string) => cutMiddle(labelled(label, text, screen.columns), rowsMax)
+  const reason = parts.reason === '' ? [] : parts.reason.split('\n')
+  return [
+    ...cutMiddle(
+      reason.map((line) => `  ${pc.red(cutToRows(line, rowsMax, screen))}`),
+      rowsMax,
+    ),
+    ...labelled('Rule', cutToRows(parts.rule, rowsMax, screen), screen.columns),
+    ...field('Input', parts.input),
+    ...field('Actual', parts.actual),
+    ...field('Expected', parts.expected),
+    ...field('Also', parts.also),
+  ]
+}
+
+/** The start of an input has the initial state, and its end has the last steps before the failure. */
+function cutMiddle(rows: readonly string[], rowsMax: number): readonly string[] {
+  if (rows.length <= rowsMax) return rows
+  const top = Math.ceil((rowsMax - 1) / 3)
+  return [...rows.slice(0, top), ...labelled('', pc.dim(GAP)), ...rows.slice(top + 1 - rowsMax)]
+}
+
+function renderPlaces(check: CheckResult, parts: Explanation, isShort: boolean): readonly string[] {
+  if (isUnwritten(check.failure)) return labelled('Look at', parts.thrownAt)
+  const { suspects = [] } = check
+  return [
+    ...labelled('Thrown', parts.thrownAt && `at ${parts.thrownAt}`),
+    ...labelled('Look at', (isShort ? suspects.slice(0, 1) : suspects).join('\n')),
+    ...labelled('Check', isShort && suspects.length > 0 ? '' : parts.checkAt),
+    ...labelled('Rerun', parts.rerun),
+  ]
+}
