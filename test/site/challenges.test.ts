@@ -14,7 +14,7 @@ import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from './challenge-page.ts'
 import { inBrowser } from './in-browser.ts'
-import { openEditor } from './typist.ts'
+import { chooseFromMenu, openEditor } from './typist.ts'
 
 const root = join(import.meta.dirname, '../..')
 const ALL_PASS = /^All \d+ levels pass$/
@@ -30,7 +30,7 @@ test('a solution passes, is counted in the index and the header, and can be expo
   await page.getByText('No type errors').waitFor({ timeout: 120_000 })
 
   const downloading = page.waitForEvent('download')
-  await page.getByText('Your files', { exact: true }).click()
+  await chooseFromMenu(page, 'Your files')
   await page.getByRole('button', { name: 'Download all' }).click()
   const buffer = readFileSync(await (await downloading).path())
   expect(unpack(buffer)).toEqual([{ path: 'chapters/challenges/echo.ts', text: design('echo/direct') }])
@@ -44,7 +44,7 @@ test('a solution passes, is counted in the index and the header, and can be expo
   await openChallenge(other, book.site.address, 'echo')
   await other.locator('input[type=file]').setInputFiles({ name: 'mine.zip', mimeType: 'application/zip', buffer })
   await summaryIs(other, ALL_PASS)
-  await other.getByRole('button', { name: 'Start again' }).click()
+  await chooseFromMenu(other, 'Start again')
   await summaryIs(other, 'Not started')
 }, 240_000)
 

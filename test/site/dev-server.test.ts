@@ -9,6 +9,7 @@ import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from
 import { inBrowser } from './in-browser.ts'
 import { followExamples } from './redirect-examples.ts'
 import { serveSite } from './served-site.ts'
+import { chooseFromMenu } from './typist.ts'
 
 const starter = starterOf('echo')
 
@@ -110,7 +111,7 @@ test('the levels follow saves from the page and from another editor, until the c
   await summaryIs(page, /^All \d+ levels pass$/)
   await page.locator('.page-standing .dot.passed').waitFor()
   expect(readProgress(site.root).echo?.state).toBe('passed')
-  await page.getByText('Earlier versions').click()
+  await chooseFromMenu(page, 'Earlier versions')
   await page.locator('.editor-own li').first().waitFor()
 
   resetChallenge(site.root, starter)

@@ -7,7 +7,7 @@ import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
-import { openEditor } from './typist.ts'
+import { chooseFromMenu, openEditor } from './typist.ts'
 
 const CHANNEL = '/01-message-passing/1.1-channel.html'
 const solution = readFileSync(join(import.meta.dirname, '../../solutions/01-message-passing/channel.ts'), 'utf8')
@@ -37,7 +37,7 @@ test('on a wide screen the editor is beside the text, until the reader moves it 
   await page.getByRole('button', { name: 'Contents' }).click()
   await page.locator('.rail').waitFor()
   await page.getByRole('button', { name: 'Contents' }).click()
-  await page.getByRole('button', { name: 'Show inline' }).click()
+  await chooseFromMenu(page, 'Show inline')
   expect(await isBesideText()).toBe(false)
   await page.reload()
   await openEditor(page)
@@ -89,7 +89,7 @@ test('the task and the checks of a published page mention no command', { tags: '
 
 test('inserting several lines at the end of a long file changes no other line', async () => {
   const page = await openExercise(CHANNEL)
-  await page.getByRole('button', { name: 'Show all code' }).click()
+  await chooseFromMenu(page, 'Show all code')
   await page.locator('.cm-content').press('Control+End')
   await page.locator('.cm-gap').first().waitFor({ state: 'attached' }) // the start of the file is not rendered
   const lastLineNumber = async () =>

@@ -5,7 +5,7 @@ import { findExercise, readBook } from '../../chapters/commands/exercises.ts'
 import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
 import { serveSite } from './served-site.ts'
-import { isInEditor, openEditor, tabToEditor } from './typist.ts'
+import { chooseFromMenu, isInEditor, openEditor, tabToEditor } from './typist.ts'
 
 const file = 'chapters/01-message-passing/channel.ts'
 const path = '/01-message-passing/1.1-channel.html'
@@ -105,7 +105,7 @@ test('undo reverts the reader’s own actions, but never a text that was loaded 
   await content.press('2')
   await expectOnDisk(`${stub}// theirs2`)
 
-  await page.getByRole('button', { name: 'Start again' }).click()
+  await chooseFromMenu(page, 'Start again')
   await expectOnDisk(stub)
   await content.press('Control+z')
   await expectOnDisk(`${stub}// theirs2`)
@@ -122,7 +122,7 @@ test('a deleted text can be restored after a reload', async () => {
   await page.reload()
   await page.locator('.your-turn').scrollIntoViewIfNeeded()
   await page.getByText('Saved to disk').waitFor()
-  await page.getByText('Earlier versions', { exact: true }).click()
+  await chooseFromMenu(page, 'Earlier versions')
   const restore = page.getByRole('button', { name: /^Restore/ }).first()
   await restore.waitFor()
   expect(await violations(page, { within: '.editor' })).toEqual([])

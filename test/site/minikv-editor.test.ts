@@ -8,6 +8,7 @@ import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
 import { openOnLaptop, press, replaceText, verdict } from './minikv-writer.ts'
 import { serveSite } from './served-site.ts'
+import { chooseFromMenu } from './typist.ts'
 
 const local = inBrowser(() => serveSite())
 const ELECTION = 'chapters/minikv/election.ts'
@@ -64,7 +65,7 @@ test('two tabs and another editor agree, and Start again undoes our solution', a
   await press(page, 'Use our solution')
   await verdict(other, /5a.5 pass/)
   expect(local.site.read(ELECTION)).not.toContain('// mine')
-  await press(page, 'Start again')
+  await chooseFromMenu(page, 'Start again')
   await verdict(other, /5a.5 (?:waits|fails)/)
   expect(local.site.read(ELECTION)).toBe(mine)
 
@@ -72,7 +73,7 @@ test('two tabs and another editor agree, and Start again undoes our solution', a
   await shows(page, 'from outside')
   await press(other, 'Begin 5a.6')
   await verdict(page, /5a.6 (?:waits|fails)/)
-  await press(page, 'Open a file')
+  await chooseFromMenu(page, 'Open a file')
   await press(page, 'raft.ts')
   await page.getByRole('textbox', { name: 'chapters/minikv/raft.ts, read-only' }).waitFor()
   await press(page, 'election.ts')
@@ -112,17 +113,39 @@ test('at a checkpoint with several tasks, our solution replaces only the chosen 
   expect(local.site.read('chapters/minikv/follower.ts')).toContain('TODO')
 }, 120_000)
 
-test('at 1,366 × 768, the broken rule and the result are in view, and the code or the report can be enlarged', async () => {
+test('at 1,366 × 768, a report’s logs and its reason are in view, and the code or the report can be enlarged', async () => {
   const { page } = await open('/05-raft/minikv-repair.html')
   await press(page, 'Start at 5b.4')
   await press(page, 'Back up and replace my program')
   await verdict(page, /5b.4 fails/)
   await shows(page, 'acceptAppend')
   const boxOf = async (selector: string) => (await page.locator(selector).boundingBox()) ?? { y: NaN, height: NaN }
-  const result = await boxOf('.minikv-violation dt:text("Actual") + dd')
+  await page.getByRole('rowheader', { name: 'log after' }).waitFor()
+  const result = await boxOf('.minikv-violation dt:text("Why") + dd')
   expect(result.y + result.height).toBeLessThanOrEqual(768)
   for (const [part, selector] of Object.entries({ code: '.editor', report: '.minikv-checks' })) {
-    await press(page, `Enlarge the ${part}`)
+    await chooseFromMenu(page, `Enlarge the ${part}`)
     expect((await boxOf(selector)).height, part).toBeGreaterThan(480)
   }
+}, 120_000)
+
+test('the keyboard operates the menu and its dialogs, and Tab shows the way out of the code', async () => {
+  const { page } = await open('/05-raft/minikv-repair.html')
+  await shows(page, 'acceptAppend')
+  const focusAfter = async (...keys: readonly string[]) => {
+    for (const key of keys) await page.keyboard.press(key)
+    return page.locator(':focus').textContent()
+  }
+  await page.getByRole('button', { name: 'More', exact: true }).focus()
+  expect(await focusAfter('Enter')).toBe('Open a file')
+  expect(await violations(page, { within: '.minikv-workspace' })).toEqual([])
+  expect(await focusAfter('ArrowUp')).toBe('Earlier versions')
+  expect(await focusAfter('ArrowDown', 'Enter', 'Tab')).toBe('channel.ts')
+  expect(await focusAfter('Escape')).toBe('More')
+  expect(await focusAfter('ArrowDown', 'Escape')).toBe('More')
+  expect(await focusAfter('ArrowDown', 'Tab')).toContain('acceptAppend')
+  expect(await page.getByRole('menu').count()).toBe(0)
+  expect(await page.locator('.editor-hint').innerText()).toContain('Escape')
+  await focusAfter('Escape', 'Tab')
+  expect(await page.locator('.editor-hint, .cm-content:focus').count()).toBe(0)
 }, 120_000)

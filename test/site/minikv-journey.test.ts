@@ -8,6 +8,7 @@ import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
 import { openOnLaptop, press, replaceText, verdict } from './minikv-writer.ts'
 import { serveSite } from './served-site.ts'
+import { chooseFromMenu } from './typist.ts'
 
 const local = inBrowser(() => serveSite())
 const CHANNEL = 'chapters/minikv/channel.ts'
@@ -74,12 +75,12 @@ test('a reader repeats a task, compares their attempt with ours, takes ours and 
   await verdict(page, /1b.1 waits/)
   expect(local.site.read(CHANNEL)).toBe(attempt)
 
-  await page.locator('.editor-own summary').click()
+  await chooseFromMenu(page, 'Earlier versions')
   await press(page, /^Compare with the version of/)
   await difference.waitFor()
-  await page.locator('.editor-own summary').click()
+  await chooseFromMenu(page, 'Earlier versions')
   await page.locator('h1').click()
-  expect(await page.locator('.editor-own[open]').count()).toBe(0)
+  expect(await page.locator('.editor-own').count()).toBe(0)
 }, 120_000)
 
 test('a tab with unsaved text asks before it closes, and backs the text up when another tab switches', async () => {

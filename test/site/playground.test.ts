@@ -207,6 +207,7 @@ test('a follower that truncates its log loses a write in the playground, and kee
   // The untouched task fails a scenario. Back closes its replay, even within the page.
   await page.evaluate(() => history.pushState({}, '', '#rule-keep-entries'))
   const replay = page.getByRole('dialog', { name: 'Replay' })
+  await page.getByText('Details', { exact: true }).click()
   await page.getByRole('link', { name: 'Step through this run' }).click()
   await replay.getByRole('option').first().waitFor()
   await page.goBack()

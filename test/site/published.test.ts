@@ -8,7 +8,7 @@ import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 import { longTrace } from './long-trace.ts'
-import { openEditor, tabToEditor, writeParts } from './typist.ts'
+import { chooseFromMenu, openEditor, tabToEditor, writeParts } from './typist.ts'
 
 const path = '/01-message-passing/1.1-channel.html'
 const file = 'chapters/01-message-passing/channel.ts'
@@ -71,7 +71,7 @@ test('a solution to 1.1 passes, survives a reload, and can be exported and impor
   await openEditor(page)
 
   const downloading = page.waitForEvent('download')
-  await page.getByText('Your files', { exact: true }).click()
+  await chooseFromMenu(page, 'Your files')
   await page.getByRole('button', { name: 'Download all' }).click()
   const archive = await (await downloading).path()
   const files = unpack(new Uint8Array(readFileSync(archive)))
@@ -121,9 +121,9 @@ test('a replaced text is listed as an earlier version, and can be restored or de
   await line.click()
   await page.keyboard.press('End')
   await page.keyboard.type(' // mine')
-  await page.getByRole('button', { name: 'Start again' }).click()
+  await chooseFromMenu(page, 'Start again')
   await expect.poll(() => line.textContent()).not.toContain('// mine')
-  await page.getByText('Your files', { exact: true }).click()
+  await chooseFromMenu(page, 'Your files')
   await page.getByText('Earlier versions of channel.ts').waitFor()
   await page.getByRole('button', { name: /^Restore .* 8 characters longer/ }).click()
   await expect.poll(() => line.textContent()).toContain('// mine')
@@ -160,7 +160,7 @@ test('work stored without a version history opens, survives undo, and can be res
   await page.reload()
   await openEditor(page)
   expect(await content.textContent()).toBe('')
-  await page.getByText('Your files', { exact: true }).click()
+  await chooseFromMenu(page, 'Your files')
   await page.getByText('Unknown date').waitFor()
   await page.getByRole('button', { name: /^Restore .* 31 characters longer/ }).click()
   await expect.poll(() => content.textContent()).toBe('// the work of a whole evening')

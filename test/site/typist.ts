@@ -1,4 +1,4 @@
-/** Types into a page's editor using only the keyboard. */
+/** Types into a page's editor using only the keyboard, and uses its menu. */
 import type { Page } from 'playwright-core'
 import ts from 'typescript'
 import { taggedParts } from '../../chapters/commands/stub.ts'
@@ -14,6 +14,12 @@ export async function openEditor(page: Page): Promise<void> {
 export async function loadTypes(page: Page): Promise<void> {
   await page.locator('.cm-content').focus()
   await page.getByText('No type errors').waitFor({ timeout: 120_000 })
+}
+
+/** Opens the editor's menu, and clicks an item. */
+export async function chooseFromMenu(page: Page, name: string): Promise<void> {
+  await page.locator('.editor').getByRole('button', { name: 'More', exact: true }).click()
+  await page.getByRole('menu').getByText(name, { exact: true }).click()
 }
 
 /** Presses Tab until the editor has the focus. */

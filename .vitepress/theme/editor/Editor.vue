@@ -1,11 +1,15 @@
 <script setup lang="ts">
-/** The editor for an exercise's files, with its tabs, toolbar and save status. */
-import { computed, defineAsyncComponent, nextTick, ref, shallowRef, useId, watch } from 'vue'
+/** The editor for an exercise's files, with its tabs, menu and save status. */
+import { computed, defineAsyncComponent, nextTick, ref, shallowRef, useId, useTemplateRef, watch } from 'vue'
 import type { StubFile } from '../../stub-files.ts'
+import { BrowserFiles } from './browser-files.ts'
 import type { Comparison } from './comparison.ts'
 import type { Draft } from './draft.ts'
+import EditorMenu from './EditorMenu.vue'
 import FileTabs from './FileTabs.vue'
 import type { ReaderFiles } from './files.ts'
+import KeyboardHint from './KeyboardHint.vue'
+import MenuItem from './MenuItem.vue'
 import OwnFiles from './OwnFiles.vue'
 import SaveStatus from './SaveStatus.vue'
 import { MINIKV, type SourcePosition, typeAssetsOf } from './source-files.ts'
@@ -58,6 +62,17 @@ const tabs = computed(() =>
     .filter(({ isOpen, isStored }, index) => index < tabCount || index === shown.value || (isOpen && !isStored))
     .map(({ path }) => path),
 )
+
+/** The file that is shown, as a list of one or none. */
+const shownDrafts = computed(() => [draft()].filter((each) => each !== undefined))
+const footers = useTemplateRef<InstanceType<typeof SaveStatus>[]>('footers')
+const stubText = computed(() => stubs[shown.value]?.text ?? '')
+const canStartAgain = computed(() => {
+  const { isOpen, saveState, text } = draft() ?? {}
+  return isOpen && saveState?.kind !== 'conflict' && stubText.value !== '' && text !== stubText.value
+})
+const ownFilesLabel = files instanceof BrowserFiles ? 'Your files' : 'Earlier versions'
+const showsOwnFiles = ref(false)
 
 /** The read-only sources that the reader has opened. The last one covers the reader's file. */
 const sources = shallowRef<readonly SourcePosition[]>([])
@@ -129,31 +144,34 @@ watch(
   <section ref="root" class="editor" :aria-label="`Editor for ${subject}`">
     <header>
       <FileTabs :paths="tabs" :shown="tabs.indexOf(paths[shown] ?? '')" :panel="`${help}-field`" @show="showTab" />
+      <EditorMenu>
+        <slot name="menu"></slot>
+        <MenuItem v-if="hasGivenCode" :is-checked="!isFolded" @choose="toggleFolds">Show all code</MenuItem>
+        <MenuItem class="editor-pin" @choose="togglePinning">{{ isPinned ? 'Show inline' : 'Pin beside the text' }}</MenuItem>
+        <MenuItem @choose="showsOwnFiles = true">{{ ownFilesLabel }}</MenuItem>
+        <MenuItem v-if="canStartAgain" @choose="footers?.[0]?.startAgain()">Start again</MenuItem>
+      </EditorMenu>
+      <OwnFiles v-for="opened in shownDrafts" :key="opened.path" v-model="showsOwnFiles" :label="ownFilesLabel" :files="files" :draft="opened" @compare="compare" />
       <slot></slot>
-      <button v-if="hasGivenCode" type="button" class="editor-action" :aria-pressed="!isFolded" @click="toggleFolds">Show all code</button>
-      <button type="button" class="editor-action editor-pin" @click="togglePinning">
-        {{ isPinned ? 'Show inline' : 'Pin beside the text' }}
-      </button>
     </header>
     <div class="editor-body">
       <div :id="`${help}-field`" ref="parent" class="editor-field" :class="{ 'is-closed': !draft()?.isOpen || sources.length > 0 }" @focusin="load"></div>
       <ComparisonView v-if="comparison" :mine="shownText" :other="comparison" @back="goBack" />
       <SourceView v-for="target in sources.slice(-1)" :key="`${sources.length} ${JSON.stringify(target)}`" :exercise="exercise" :assets="assets" :target="target" :session="session" @back="goBack" />
     </div>
-    <p :id="help" class="visually-hidden">Tab indents. To leave the editor by keyboard, press Escape and then Tab. F1 describes the name at the cursor, F12 goes to its definition, and F8 goes to the next type error.</p>
+    <KeyboardHint :id="help">F1 describes the name at the cursor, F12 goes to its definition, and F8 goes to the next type error.</KeyboardHint>
     <SaveStatus
-      v-for="opened in [draft()].filter((each) => each !== undefined)"
+      v-for="opened in shownDrafts"
+      ref="footers"
       :key="opened.path"
       :draft="opened"
       :save-state="opened.saveState"
-      :stub="stubs[shown]?.text ?? ''"
+      :stub="stubText"
       :saved="files.saved"
       :is-compared="isCompared"
       @compare="toggleComparison"
     >
       <template #start><TypeStatus :status="status" @next="showNextError" @retry="load" /></template>
-      <OwnFiles :files="files" :draft="opened" @compare="compare" />
-      <slot name="footer"></slot>
     </SaveStatus>
   </section>
 </template>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /**
- * A menu with the earlier versions of the current file. On a published site it also exports and imports the reader's
+ * A dialog with the earlier versions of the current file. On a published site it also exports and imports the reader's
  * files.
  */
 import { useData } from 'vitepress'
@@ -9,32 +9,26 @@ import type { BookTheme } from '../../navigation.ts'
 import { BrowserFiles } from './browser-files.ts'
 import type { Comparison } from './comparison.ts'
 import type { Draft } from './draft.ts'
+import EditorDialog from './EditorDialog.vue'
 import type { ReaderFiles } from './files.ts'
-import { useOutsideClick } from './use-outside-click.ts'
 
 const { files, draft } = defineProps<{
   readonly files: ReaderFiles
   /** The file that is shown. */
   readonly draft: Draft
+  readonly label: string
 }>()
+const isOpen = defineModel<boolean>({ required: true })
 const emit = defineEmits<{ compare: [other: Comparison] }>()
 
 const EarlierVersions = defineAsyncComponent(() => import('./EarlierVersions.vue'))
 
 const { theme } = useData<BookTheme>()
 const input = ref<HTMLInputElement | null>(null)
-const menu = ref<HTMLDetailsElement | null>(null)
 const status = ref('')
-const isOpen = ref(false)
-useOutsideClick(menu, () => menu.value?.removeAttribute('open'))
-
-function close(): void {
-  menu.value?.removeAttribute('open')
-  menu.value?.querySelector('summary')?.focus()
-}
 
 function compare(other: Comparison): void {
-  close()
+  isOpen.value = false
   emit('compare', other)
 }
 
@@ -57,17 +51,14 @@ const importChosen = (storage: BrowserFiles) =>
 </script>
 
 <template>
-  <details ref="menu" class="editor-own" @keydown.esc="close" @toggle="isOpen = menu?.open === true">
-    <summary class="editor-action">{{ files instanceof BrowserFiles ? 'Your files' : 'Earlier versions' }}</summary>
-    <div>
-      <div v-if="files instanceof BrowserFiles" class="editor-exchange">
-        <p>Your code is stored only in this browser.</p>
-        <button type="button" class="editor-action is-main" @click="save(files)">Download all</button>
-        <button type="button" class="editor-action" @click="input?.click()">Import files</button>
-        <input ref="input" type="file" accept=".zip,.ts" multiple hidden aria-label="Files to import" @change="importChosen(files)" />
-      </div>
-      <EarlierVersions v-if="isOpen && draft.isOpen" :files="files" :draft="draft" @compare="compare" @status="(sentence) => (status = sentence)" />
-      <p role="status">{{ status }}</p>
+  <input v-if="files instanceof BrowserFiles" ref="input" type="file" accept=".zip,.ts" multiple hidden aria-label="Files to import" @change="importChosen(files)" />
+  <EditorDialog v-if="isOpen" class="editor-own" :label="label" @close="isOpen = false">
+    <div v-if="files instanceof BrowserFiles" class="editor-exchange">
+      <p>Your code is stored only in this browser.</p>
+      <button type="button" class="editor-action is-main" @click="save(files)">Download all</button>
+      <button type="button" class="editor-action" @click="input?.click()">Import files</button>
     </div>
-  </details>
+    <EarlierVersions v-if="draft.isOpen" :files="files" :draft="draft" @compare="compare" @status="(sentence) => (status = sentence)" />
+    <p role="status">{{ status }}</p>
+  </EditorDialog>
 </template>

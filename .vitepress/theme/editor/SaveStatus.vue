@@ -39,6 +39,8 @@ async function perform(change: Promise<string | undefined>): Promise<void> {
     note.value = `Nothing was replaced: ${error instanceof Error ? error.message : error}.`
   }
 }
+
+defineExpose({ startAgain: () => perform(draft.replace(stub)) })
 </script>
 
 <template>
@@ -51,10 +53,6 @@ async function perform(change: Promise<string | undefined>): Promise<void> {
       <button type="button" class="editor-action" @click="perform(draft.choose('theirs'))">Use the other version</button>
     </template>
     <button v-else-if="saveState.kind === 'closed' && saveState.isMissing" type="button" class="editor-action is-main" @click="perform(draft.restore(stub))">Recreate the file</button>
-    <template v-else-if="draft.isOpen">
-      <span v-if="sentence === ''">{{ saveState.kind === 'saved' ? saved : 'Not saved yet' }}</span>
-      <button v-if="stub !== '' && draft.text !== stub" type="button" class="editor-action" @click="perform(draft.replace(stub))">Start again</button>
-    </template>
-    <slot></slot>
+    <span v-else-if="draft.isOpen && sentence === ''">{{ saveState.kind === 'saved' ? saved : 'Not saved yet' }}</span>
   </footer>
 </template>

@@ -1,17 +1,18 @@
 <script setup lang="ts">
-/** Why a check failed. The broken rule and the result come first, because a pinned panel shows only its first lines. */
+/** Why a check failed: what went wrong, one example, and why it matters. The whole rule and any other run are folded. */
 import { withBase } from 'vitepress'
-import { computed, useTemplateRef } from 'vue'
+import { computed } from 'vue'
 import { type CheckReport, type Failure, rerunFlags } from '#minikv-checks/report'
 import { pageUrl } from '../book.ts'
 import Harm from '../playground/Harm.vue'
 import { useReplayLink } from '../replay/link.ts'
+import LogCells from './LogCells.vue'
 import PlaceLinks from './PlaceLinks.vue'
 import PrintedOutput from './PrintedOutput.vue'
-import { blocksOf } from './report-blocks.ts'
+import ReportText from './ReportText.vue'
 import { linkToStep } from './use-minikv.ts'
 
-const { check, failure } = defineProps<{
+const { step, check, failure } = defineProps<{
   readonly step: string
   readonly check: CheckReport
   readonly failure: Failure
@@ -20,9 +21,9 @@ const { check, failure } = defineProps<{
 }>()
 const emit = defineEmits<(event: 'watch', replayFile: string) => void>()
 
-const root = useTemplateRef<HTMLElement>('root')
 const linkTo = useReplayLink()
 const replay = computed(() => /([^\\/]+)\.jsonl$/.exec(failure.replayFile ?? '')?.[1])
+const otherTask = computed(() => (failure.task?.checkpoint === step ? undefined : failure.task?.checkpoint))
 const rerun = computed(() => `npm run minikv check ${check.checkpoint ?? check.step} -- ${rerunFlags(failure)}`)
 
 /** The function and its file, with the line that makes the file a link. */
@@ -31,58 +32,51 @@ const subject = computed(() => {
   return at && violation?.subject.endsWith(at.file) ? `${violation.subject}:${at.line}` : (violation?.subject ?? '')
 })
 
-const facts = computed(() => {
-  const { input, actual, expected } = failure.violation ?? {}
-  return Object.entries({ Input: input, Actual: actual, Expected: expected }).filter(([, text]) => text)
-})
-
-/** The text that the violation doesn't cover. A result of an earlier release has its finding only as text. */
-const blocks = computed(() => {
-  const { text, finding = '', violation } = failure
-  return [...blocksOf(violation ? '' : finding), ...blocksOf(text.replace(finding, ''))]
-})
-
-function scrollToPart(selector: string): void {
-  root.value?.querySelector(selector)?.scrollIntoView({ block: 'nearest' })
-}
+/** The text that the violation doesn't cover. */
+const rest = computed(() => (failure.violation ? failure.text.replace(failure.finding ?? '', '') : ''))
 </script>
 
 <template>
-  <div ref="root" class="checks-failed minikv-failure">
-    <dl v-if="failure.violation" class="minikv-report minikv-violation">
-      <dt>Code</dt>
-      <dd class="minikv-subject">
-        <span><PlaceLinks :text="subject" /></span>
-        <button v-if="failure.harm" type="button" class="checks-link" @click="scrollToPart('.minikv-harm')">What a client saw</button>
-        <button v-if="check.output" type="button" class="checks-link" @click="scrollToPart('.minikv-output')">Your output</button>
-      </dd>
-      <dt>Rule</dt>
-      <dd class="minikv-rule"><component :is="index % 2 === 1 ? 'code' : 'span'" v-for="(piece, index) in failure.violation.rule.split('`')" :key="index">{{ piece }}</component></dd>
-      <template v-for="[name, text] in facts" :key="name">
-        <dt>{{ name }}</dt>
-        <dd><PlaceLinks :text="text ?? ''" /></dd>
-      </template>
-      <dt>Why</dt>
-      <dd>{{ failure.violation.reason }} <a :href="withBase(failure.violation.lesson)">Read about this rule</a></dd>
-    </dl>
-    <p v-else class="minikv-rule">{{ check.name }}</p>
-    <p class="checks-actions">
-      <code v-if="place && !subject.includes(place)"><PlaceLinks :text="place" /></code>
-      <a v-if="failure.task && failure.task.checkpoint !== step" :href="linkToStep(failure.task.checkpoint)">The task of {{ failure.task.checkpoint }}</a>
-      <button v-if="replay && failure.canPlay" type="button" class="checks-link" @click="emit('watch', `${replay}.jsonl`)">Watch it in the playground</button>
-      <a v-if="replay" v-bind="linkTo(replay)">Step through this run</a>
-    </p>
-    <Harm v-if="failure.harm" :harm="failure.harm" @watch="emit('watch', $event)" />
-    <PrintedOutput v-if="failure.violation" :checks="[check]" />
-    <p v-if="failure.violation">The failed check: {{ check.name }}</p>
-    <div v-if="blocks.length > 0" class="minikv-report">
-      <template v-for="({ kind, text }, index) in blocks" :key="index">
-        <pre v-if="kind === 'table'" tabindex="0"><PlaceLinks :text="text" /></pre>
-        <p v-else-if="kind === 'lesson'"><a :href="withBase(text)">Read about this rule</a></p>
-        <p v-else><PlaceLinks :text="text" /></p>
-      </template>
+  <div class="checks-failed minikv-failure">
+    <div v-if="failure.violation" class="minikv-report minikv-violation">
+      <p class="minikv-summary"><strong>{{ failure.violation.summary ?? failure.violation.rule.replaceAll('`', '') }}</strong></p>
+      <dl>
+        <dt>Code</dt>
+        <dd><PlaceLinks :text="subject" /><template v-if="otherTask">, from <a :href="linkToStep(otherTask)">task {{ otherTask }}</a></template></dd>
+        <template v-if="failure.violation.input">
+          <dt>Input</dt>
+          <dd><PlaceLinks :text="failure.violation.input" /></dd>
+        </template>
+        <template v-if="failure.violation.logs">
+          <dt>Logs</dt>
+          <dd><LogCells :logs="failure.violation.logs" /></dd>
+        </template>
+        <dt>Actual</dt>
+        <dd><PlaceLinks :text="failure.violation.actual" /></dd>
+        <dt>Expected</dt>
+        <dd><PlaceLinks :text="failure.violation.expected" /></dd>
+        <dt>Why</dt>
+        <dd>{{ failure.violation.reason }} <a :href="withBase(failure.violation.lesson)">Read about this rule</a></dd>
+      </dl>
     </div>
-    <PrintedOutput v-if="!failure.violation" :checks="[check]" />
-    <p><a :href="`${withBase(pageUrl('/debugging'))}#minikv`">How to debug it</a>.<template v-if="failure.filter"> To run only this check: <code>{{ rerun }}</code></template></p>
+    <p class="checks-actions">
+      <button v-if="replay && failure.canPlay" type="button" class="checks-link" @click="emit('watch', `${replay}.jsonl`)">Watch it in the playground</button>
+      <code v-if="place && !subject.includes(place)"><PlaceLinks :text="place" /></code>
+      <a v-if="otherTask && !failure.violation" :href="linkToStep(otherTask)">The task of {{ otherTask }}</a>
+    </p>
+    <ReportText v-if="!failure.violation" :report="failure.text" />
+    <Harm v-if="failure.harm" :harm="failure.harm" @watch="emit('watch', $event)" />
+    <PrintedOutput :checks="[check]" />
+    <details class="fold minikv-details">
+      <summary>Details</summary>
+      <p>The failed check: {{ check.name }}</p>
+      <ReportText v-if="rest" :report="rest" />
+      <p class="checks-actions">
+        <a v-if="replay" v-bind="linkTo(replay)">Step through this run</a>
+        <a :href="`${withBase(pageUrl('/debugging'))}#minikv`">How to debug it</a>
+      </p>
+      <p v-if="failure.filter">To run only this check: <code>{{ rerun }}</code></p>
+      <slot></slot>
+    </details>
   </div>
 </template>

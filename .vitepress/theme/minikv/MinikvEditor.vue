@@ -6,10 +6,11 @@ import type { StubFile } from '../../stub-files.ts'
 import { diskFiles } from '../editor/disk-files.ts'
 import type { Draft } from '../editor/draft.ts'
 import Editor from '../editor/Editor.vue'
+import EditorDialog from '../editor/EditorDialog.vue'
 import style from '../editor/editor.css?inline'
 import type { ReaderFiles } from '../editor/files.ts'
+import MenuItem from '../editor/MenuItem.vue'
 import { MINIKV, type SourcePosition } from '../editor/source-files.ts'
-import { useOutsideClick } from '../editor/use-outside-click.ts'
 import { FOLDER, useMinikv } from './use-minikv.ts'
 
 const { core } = defineProps<{ readonly core: CoreState; readonly requested: SourcePosition | undefined }>()
@@ -76,19 +77,13 @@ async function replaceBy(file: string, command: () => Promise<void>): Promise<vo
   await (draft === undefined ? command() : draft.replaceBy(command))
 }
 
-defineExpose({ compareWithOurs, replaceBy })
+const shownFile = () => editor.value?.draft()?.path.slice(FOLDER.length)
 
-const menuButton = useTemplateRef<HTMLElement>('menuButton')
-const isMenuOpen = ref(false)
-useOutsideClick(useTemplateRef<HTMLElement>('menu'), () => {
-  isMenuOpen.value = false
-})
-function closeMenu(): void {
-  isMenuOpen.value = false
-  menuButton.value?.focus()
-}
+defineExpose({ compareWithOurs, replaceBy, shownFile })
+
+const isChoosingFile = ref(false)
 function openFile(name: string): void {
-  closeMenu()
+  isChoosingFile.value = false
   emit('open', { path: FOLDER + name, line: 1 })
 }
 </script>
@@ -96,15 +91,15 @@ function openFile(name: string): void {
 <template>
   <component :is="'style'">{{ style }}</component>
   <Editor ref="editor" :key="editorKey" :exercise="MINIKV" :files="files" :stubs="stubs" :requested="requested" :settled="settled" :tab-count="Math.max(1, core.tasks.length)">
-    <div ref="menu" @keydown.esc="closeMenu">
-      <button ref="menuButton" type="button" class="editor-action" :aria-expanded="isMenuOpen" @click="isMenuOpen = !isMenuOpen">Open a file</button>
-      <div v-if="isMenuOpen" class="minikv-files">
-        <div v-for="[title, names] in groups" :key="title" role="group" :aria-label="title">
-          <strong>{{ title }}</strong>
-          <button v-for="name in names" :key="name" type="button" class="editor-action" @click="openFile(name)">{{ name }}</button>
-        </div>
+    <template #menu>
+      <MenuItem @choose="isChoosingFile = true">Open a file</MenuItem>
+      <slot></slot>
+    </template>
+    <EditorDialog v-if="isChoosingFile" class="minikv-files" label="Open a file" @close="isChoosingFile = false">
+      <div v-for="[title, names] in groups" :key="title" role="group" :aria-label="title">
+        <strong>{{ title }}</strong>
+        <button v-for="name in names" :key="name" type="button" class="editor-action" @click="openFile(name)">{{ name }}</button>
       </div>
-    </div>
-    <template #footer><slot></slot></template>
+    </EditorDialog>
   </Editor>
 </template>

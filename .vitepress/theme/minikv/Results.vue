@@ -6,6 +6,7 @@ import { labelOf } from '#minikv-checks/step-order'
 import type { MinikvState } from '../../dev-server/minikv-state.ts'
 import FailureReport from './FailureReport.vue'
 import { headlineOf } from './headline.ts'
+import PassedChecks from './PassedChecks.vue'
 import PlaceLinks from './PlaceLinks.vue'
 import PrintedOutput from './PrintedOutput.vue'
 import { FOLDER, useMinikv } from './use-minikv.ts'
@@ -28,8 +29,6 @@ const failure = computed(() => failed.value?.failure)
 const place = computed(() => failure.value?.place && `${failure.value.place.file}:${failure.value.place.line}`)
 const isWaiting = computed(() => failure.value?.isUnwritten === true && place.value !== undefined)
 const own = computed(() => result.value?.checks.filter((check) => isCheckOf(check, step)) ?? [])
-const others = computed(() => own.value.filter((check) => check.state !== 'failed'))
-const passedCount = computed(() => own.value.filter((check) => check.state === 'passed').length)
 
 // Another failure is read from its start. While it stays the same, the reader may be watching their output below it.
 watch(
@@ -58,17 +57,12 @@ async function run(): Promise<void> {
     <slot>
       <p v-if="result === undefined && !state.core">Write your code in <code>{{ FOLDER }}</code>, in your own editor. While <code>npm run minikv</code> runs in a terminal, it checks every save, and the results appear here too.</p>
     </slot>
-    <FailureReport v-if="failed && failure && !isWaiting" :step="step" :check="failed" :failure="failure" :place="place && (state.core ? place : FOLDER + place)" @watch="emit('watch', $event)" />
+    <FailureReport v-if="failed && failure && !isWaiting" :step="step" :check="failed" :failure="failure" :place="place && (state.core ? place : FOLDER + place)" @watch="emit('watch', $event)"><PassedChecks :checks="own" /></FailureReport>
     <slot name="after"></slot>
     <p v-if="isWaiting && place" v-show="result?.isCurrent">Replace the <code>throw</code> at <code><PlaceLinks :text="place" /></code>. The checks run whenever you stop typing, or save in your own editor.</p>
     <PrintedOutput v-if="isWaiting || !failed?.output" :checks="own" />
     <p v-for="{ file, line, column, message } in result?.typeErrors?.slice(0, TYPE_ERRORS_MAX)" :key="`${file}:${line}:${column}`" class="checks-warning">Type error at <code><PlaceLinks :text="`${file}:${line}`" /></code>: {{ message }}</p>
-    <details v-if="others.length > 0 && !failure?.isUnwritten" class="checks-passed fold">
-      <summary>{{ passedCount }} of {{ own.length }} checks passed<template v-if="passedCount < others.length">, and {{ others.length - passedCount }} did not run</template></summary>
-      <ul>
-        <li v-for="check in others" :key="check.name" :class="check.state">{{ check.name }}</li>
-      </ul>
-    </details>
+    <PassedChecks v-if="!failure" :checks="own" />
     <p v-for="check in own.filter((each) => each.warning)" :key="check.name" class="checks-warning">{{ check.warning }}</p>
   </section>
 </template>

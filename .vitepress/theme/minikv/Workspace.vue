@@ -6,16 +6,18 @@ import { modeOf } from '#minikv-checks/playground/protocol'
 import { findStep, isOptional, stepAfter } from '../../../chapters/commands/minikv/find-step.ts'
 import type { CoreState, MinikvState } from '../../dev-server/minikv-state.ts'
 import { openSourceKey } from '../components/failure-links.ts'
+import MenuItem from '../editor/MenuItem.vue'
 import type { SourcePosition } from '../editor/source-files.ts'
 import Backups from './Backups.vue'
 import { headlineOf } from './headline.ts'
 import Results from './Results.vue'
-import SizeButtons from './SizeButtons.vue'
 import { data as sections } from './sections.data.ts'
 import { useMinikv } from './use-minikv.ts'
 
 const { state, core } = defineProps<{ readonly state: MinikvState; readonly core: CoreState }>()
 const emit = defineEmits<{ watch: [replayFile: string]; play: []; continue: [] }>()
+
+const PARTS = ['code', 'report'] as const
 
 const step = findStep(core.checkpoint)
 const next = stepAfter(step)
@@ -24,7 +26,8 @@ const hasPlayground = sections.playgrounds[step.id] !== undefined
 const minikv = useMinikv()
 const { isBusy, notice } = minikv
 const editor = useTemplateRef<InstanceType<typeof MinikvEditor>>('editor')
-const enlarged = ref<'code' | 'report'>()
+/** The part that has most of the pinned workspace, unless they share it as usual. */
+const enlarged = ref<(typeof PARTS)[number]>()
 const requested = shallowRef<SourcePosition>()
 const rejection = ref('')
 const tone = computed(() => headlineOf(step.id, state).tone)
@@ -60,7 +63,8 @@ async function compareWithOurs(): Promise<void> {
   }
 }
 
-function showTask(file: string): void {
+function showTask(): void {
+  const { file } = core.tasks.find((task) => task.file === editor.value?.shownFile()) ?? core.tasks[0] ?? {}
   document.querySelector(`.minikv-task[data-step="${step.id}"][data-file="${file}"]`)?.scrollIntoView()
 }
 
@@ -93,7 +97,10 @@ const MinikvEditor = defineAsyncComponent(() => import('./MinikvEditor.vue'))
 <template>
   <div class="your-turn minikv-workspace" :data-enlarged="enlarged">
     <div v-if="core.own.length > 0" class="editor-place">
-      <MinikvEditor ref="editor" :core="core" :requested="requested" @open="open"><SizeButtons v-model="enlarged" /></MinikvEditor>
+      <MinikvEditor ref="editor" :core="core" :requested="requested" @open="open">
+        <MenuItem v-if="core.tasks.length > 0" @choose="showTask">Read the task</MenuItem>
+        <MenuItem v-for="part in PARTS" :key="part" class="minikv-size" :is-checked="enlarged === part" @choose="enlarged = enlarged === part ? undefined : part">Enlarge the {{ part }}</MenuItem>
+      </MinikvEditor>
     </div>
     <Results :step="step.id" :state="state" @watch="emit('watch', $event)">
       <template #actions>
@@ -117,7 +124,7 @@ const MinikvEditor = defineAsyncComponent(() => import('./MinikvEditor.vue'))
       <p v-else-if="tone === 'failed' && untouched.length > 0 && untouched.length === core.tasks.length">You haven’t changed anything yet. This is the failure to fix:</p>
       <p v-if="canUndo" role="status">To get your code back, undo in the editor (Ctrl+Z or Cmd+Z).</p>
       <template #after>
-        <p v-for="{ file, goal } in tone === 'passed' ? [] : untouched" :key="file"><template v-if="core.tasks.length > 1"><code>{{ file }}</code>: </template><strong>{{ goal }}</strong> <button type="button" class="checks-link" @click="showTask(file)">Read the task</button></p>
+        <p v-for="{ file, goal } in tone === 'passed' || (tone === 'failed' && core.tasks.length === 1) ? [] : untouched" :key="file"><template v-if="core.tasks.length > 1"><code>{{ file }}</code>: </template><strong>{{ goal }}</strong></p>
         <p v-if="notice?.step === step.id && notice.text" class="minikv-notice" role="status">{{ notice.text }}</p>
       </template>
     </Results>

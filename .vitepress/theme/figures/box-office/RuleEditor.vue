@@ -3,6 +3,7 @@
 import { EditorView, keymap } from '@codemirror/view'
 import { onBeforeUnmount, onMounted, useId, useTemplateRef, watch } from 'vue'
 import { adoptText, codeState } from '../../editor/code-editor.ts'
+import KeyboardHint from '../../editor/KeyboardHint.vue'
 import { STARTER } from './rule.ts'
 
 const text = defineModel<string>({ required: true })
@@ -33,6 +34,6 @@ onBeforeUnmount(() => view?.destroy())
 <template>
   <div ref="parent" class="office-editor" @keydown.stop>
     <pre class="office-listing">{{ STARTER }}</pre>
-    <p :id="help" class="visually-hidden">Control and Enter runs your code. Tab indents. To leave the editor by keyboard, press Escape and then Tab.</p>
+    <KeyboardHint :id="help">Control and Enter runs your code.</KeyboardHint>
   </div>
 </template>
