@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Why a check failed: what went wrong, one example, and why it matters. The whole rule and any other run are folded. */
 import { withBase } from 'vitepress'
-import { computed } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { type CheckReport, type Failure, rerunFlags } from '#minikv-checks/report'
 import { pageUrl } from '../book.ts'
 import Harm from '../playground/Harm.vue'
@@ -10,7 +10,7 @@ import LogCells from './LogCells.vue'
 import PlaceLinks from './PlaceLinks.vue'
 import PrintedOutput from './PrintedOutput.vue'
 import ReportText from './ReportText.vue'
-import { linkToStep } from './use-minikv.ts'
+import { linkToStep, useMinikv } from './use-minikv.ts'
 
 const { step, check, failure } = defineProps<{
   readonly step: string
@@ -21,6 +21,11 @@ const { step, check, failure } = defineProps<{
 }>()
 const emit = defineEmits<(event: 'watch', replayFile: string) => void>()
 
+const root = useTemplateRef<HTMLElement>('root')
+const { state } = useMinikv()
+const isUntouched = computed(
+  () => state.value?.core?.tasks.find(({ file }) => file === failure.task?.file)?.isUntouched,
+)
 const linkTo = useReplayLink()
 const replay = computed(() => /([^\\/]+)\.jsonl$/.exec(failure.replayFile ?? '')?.[1])
 const otherTask = computed(() => (failure.task?.checkpoint === step ? undefined : failure.task?.checkpoint))
@@ -34,15 +39,19 @@ const subject = computed(() => {
 
 /** The text that the violation doesn't cover. */
 const rest = computed(() => (failure.violation ? failure.text.replace(failure.finding ?? '', '') : ''))
+
+function showOutput(): void {
+  root.value?.querySelector('.minikv-output')?.scrollIntoView({ block: 'nearest' })
+}
 </script>
 
 <template>
-  <div class="checks-failed minikv-failure">
+  <div ref="root" class="checks-failed minikv-failure">
     <div v-if="failure.violation" class="minikv-report minikv-violation">
       <p class="minikv-summary"><strong>{{ failure.violation.summary ?? failure.violation.rule.replaceAll('`', '') }}</strong></p>
       <dl>
         <dt>Code</dt>
-        <dd><PlaceLinks :text="subject" /><template v-if="otherTask">, from <a :href="linkToStep(otherTask)">task {{ otherTask }}</a></template></dd>
+        <dd><PlaceLinks :text="subject" /><template v-if="otherTask">, from <a :href="linkToStep(otherTask)">task {{ otherTask }}</a></template><template v-else-if="isUntouched">, which you haven’t changed for this task yet</template></dd>
         <template v-if="failure.violation.input">
           <dt>Input</dt>
           <dd><PlaceLinks :text="failure.violation.input" /></dd>
@@ -61,6 +70,7 @@ const rest = computed(() => (failure.violation ? failure.text.replace(failure.fi
     </div>
     <p class="checks-actions">
       <button v-if="replay && failure.canPlay" type="button" class="checks-link" @click="emit('watch', `${replay}.jsonl`)">Watch it in the playground</button>
+      <button v-if="check.output" type="button" class="checks-link" @click="showOutput">Your output</button>
       <code v-if="place && !subject.includes(place)"><PlaceLinks :text="place" /></code>
       <a v-if="otherTask && !failure.violation" :href="linkToStep(otherTask)">The task of {{ otherTask }}</a>
     </p>

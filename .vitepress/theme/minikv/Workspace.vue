@@ -121,7 +121,6 @@ const MinikvEditor = defineAsyncComponent(() => import('./MinikvEditor.vue'))
         </p>
         <p v-if="next?.page !== step.page">That was this page’s last checkpoint. Read on, and follow <em>Next</em> at the end of the page.</p>
       </template>
-      <p v-else-if="tone === 'failed' && untouched.length > 0 && untouched.length === core.tasks.length">You haven’t changed anything yet. This is the failure to fix:</p>
       <p v-if="canUndo" role="status">To get your code back, undo in the editor (Ctrl+Z or Cmd+Z).</p>
       <template #after>
         <p v-for="{ file, goal } in tone === 'passed' || (tone === 'failed' && core.tasks.length === 1) ? [] : untouched" :key="file"><template v-if="core.tasks.length > 1"><code>{{ file }}</code>: </template><strong>{{ goal }}</strong></p>

@@ -98,7 +98,7 @@ function checkCommit(demand: Demand, each: Case, { commitIndex }: FakeLog): void
   demand(
     commitIndex === proven,
     () => expectCommit(each),
-    () => `the commit index is ${commitIndex}`,
+    undefined,
     commitIndex > proven ? FOLLOWER_MISTAKES.commitsTooMuch : FOLLOWER_MISTAKES.commitsTooLittle,
   )
 }
