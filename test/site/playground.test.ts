@@ -208,7 +208,7 @@ test('a follower that truncates its log loses a write in the playground, and kee
   await page.evaluate(() => history.pushState({}, '', '#rule-keep-entries'))
   const replay = page.getByRole('dialog', { name: 'Replay' })
   await page.getByText('Details', { exact: true }).click()
-  await page.getByRole('link', { name: 'Step through this run' }).click()
+  await page.getByRole('link', { name: 'Step through the check’s run' }).click()
   await replay.getByRole('option').first().waitFor()
   await page.goBack()
   await replay.waitFor({ state: 'hidden' })

@@ -4,13 +4,13 @@ import { withBase } from 'vitepress'
 import { computed, useTemplateRef } from 'vue'
 import { type CheckReport, type Failure, rerunFlags } from '#minikv-checks/report'
 import { pageUrl } from '../book.ts'
-import Harm from '../playground/Harm.vue'
 import { useReplayLink } from '../replay/link.ts'
 import LogCells from './LogCells.vue'
 import PlaceLinks from './PlaceLinks.vue'
 import PrintedOutput from './PrintedOutput.vue'
 import ReportText from './ReportText.vue'
 import { linkToStep, useMinikv } from './use-minikv.ts'
+import WatchButton from './WatchButton.vue'
 
 const { step, check, failure } = defineProps<{
   readonly step: string
@@ -68,21 +68,22 @@ function showOutput(): void {
         <dd>{{ failure.violation.reason }} <a :href="withBase(failure.violation.lesson)">Read about this rule</a></dd>
       </dl>
     </div>
-    <p class="checks-actions">
-      <button v-if="replay && failure.canPlay" type="button" class="checks-link" @click="emit('watch', `${replay}.jsonl`)">Watch it in the playground</button>
+    <div class="checks-actions">
+      <WatchButton :failure="failure" @watch="emit('watch', $event)" />
       <button v-if="check.output" type="button" class="checks-link" @click="showOutput">Your output</button>
       <code v-if="place && !subject.includes(place)"><PlaceLinks :text="place" /></code>
       <a v-if="otherTask && !failure.violation" :href="linkToStep(otherTask)">The task of {{ otherTask }}</a>
-    </p>
+    </div>
     <ReportText v-if="!failure.violation" :report="failure.text" />
-    <Harm v-if="failure.harm" :harm="failure.harm" @watch="emit('watch', $event)" />
+    <p v-if="failure.harm" class="minikv-harm">{{ failure.harm.text }}</p>
     <PrintedOutput :checks="[check]" />
     <details class="fold minikv-details">
       <summary>Details</summary>
       <p>The failed check: {{ check.name }}</p>
       <ReportText v-if="rest" :report="rest" />
       <p class="checks-actions">
-        <a v-if="replay" v-bind="linkTo(replay)">Step through this run</a>
+        <a v-if="replay" v-bind="linkTo(replay)">Step through the check’s run</a>
+        <button v-if="replay && failure.canPlay && failure.harm?.replayFile" type="button" class="checks-link" @click="emit('watch', `${replay}.jsonl`)">Watch the check’s run</button>
         <a :href="`${withBase(pageUrl('/debugging'))}#minikv`">How to debug it</a>
       </p>
       <p v-if="failure.filter">To run only this check: <code>{{ rerun }}</code></p>
