@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path'
 import pc from 'picocolors'
+import { capitalLabelOf } from '#minikv-checks/step-order'
 import { chapterProgress, formatCount } from './chapter-progress.ts'
 import { type ParsedArguments, readCommand, runMain, seedOf } from './command-line.ts'
 import type { RunOptions } from './exercise-runner/messages.ts'
@@ -17,7 +18,7 @@ import { type Chapter, type Exercise, readBook } from './exercises.ts'
 import { forShell } from './for-shell.ts'
 import { announceDebugger, DEBUG_FLAGS, inspectPortOf } from './inspect-flags.ts'
 import { untilInterrupted } from './minikv/interrupt.ts'
-import { isUnstarted } from './minikv/progress/passes.ts'
+import { isUnstarted, stepToCheck } from './minikv/progress/passes.ts'
 import type { Step } from './minikv/steps.ts'
 import { forgetProgress, readProgress, recordProgress } from './progress.ts'
 import { isEdited, Rechecker } from './recheck.ts'
@@ -27,7 +28,7 @@ import { wrap } from './wrap.ts'
 
 const usage = `npm run check 1.1                 run the checks of exercise 1.1 on your files
 npm run check 1.1 1.2             run the checks of both exercises
-npm run check 1                   show chapter 1's stage of minikv, and check the exercises you have begun
+npm run check 1                   check the exercises you have begun in chapter 1, or else your checkpoint there
 npm run check 3.1a                run the checks of the exercise that has this part
 npm run check 3a.1                run the checks of this step or checkpoint of minikv
 npm run check minikv              run the checks of your current checkpoint
@@ -54,6 +55,9 @@ type Flags = ParsedArguments<typeof command.options>['values']
 
 /** The rows that the list of a chapter's untouched exercises takes, below the reports. */
 const ADVICE_ROWS = 1
+
+/** Scripts rely on this rule, so the result of a chapter's checkpoint doesn't change the exit code. */
+const EXIT_CODE_RULE = "The exit code is 1 until the chapter's exercises pass."
 
 /** The exercises of the route's lessons are optional, so they count only once the reader has begun them. */
 function counts(root: string, exercise: Exercise): boolean {
@@ -138,6 +142,18 @@ function untouchedAmong(root: string, named: readonly Work[]): readonly Exercise
   return [...all].filter((each) => !byName.includes(each) && !isEdited(root, each))
 }
 
+/** Returns the reader's checkpoint, if it is their only work in one of these chapters. */
+function checkpointIn(root: string, chapters: readonly Chapter[]): Step | undefined {
+  const withoutExercises = chapters.filter(({ exercises }) => !exercises.some((each) => isEdited(root, each)))
+  if (withoutExercises.length === 0 || isUnstarted(root)) return undefined
+  try {
+    const step = stepToCheck(root)
+    return withoutExercises.some(({ number }) => number === step.stage) ? step : undefined
+  } catch {
+    return undefined // `printStage` reports a damaged position, and the exercises don't need it
+  }
+}
+
 function hasOnlyMinikv(root: string, book: readonly Chapter[]): boolean {
   return !isUnstarted(root) && !book.some(({ exercises }) => exercises.some((each) => isEdited(root, each)))
 }
@@ -168,7 +184,10 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
   const chosen = named.length > 0 ? chooseExercises(root, named) : await continuation(root, book, runner)
   const parts = named.flatMap((work) => (work.kind === 'exercises' ? (work.part ?? []) : []))
   requireSingleExercise(chosen, options)
-  for (const work of named) if (work.kind === 'exercises' && work.chapter !== undefined) printStage(root, work.chapter)
+  const chapters = named.flatMap((work) => (work.kind === 'exercises' ? (work.chapter ?? []) : []))
+  const steps = named.filter((work) => work.kind === 'minikv')
+  const checkpoint = steps.length === 0 ? checkpointIn(root, chapters) : undefined
+  for (const chapter of chapters) if (chapter.number !== checkpoint?.stage) printStage(root, chapter)
   const untouched = untouchedAmong(root, named)
   if (isFullRun(options)) for (const { number } of untouched) forgetProgress(root, number)
   const due = chosen.filter((each) => !untouched.includes(each))
@@ -176,11 +195,16 @@ export async function main(root: string, args: readonly string[]): Promise<numbe
   await runner.close()
   if (untouched.length > 0)
     console.log(wrap(`Exercises not begun: ${untouched.map(({ number }) => number).join(', ')}`))
-  for (const work of named) if (work.kind === 'minikv') passed = (await checkStep(root, work.step, values)) && passed
+  for (const { step } of steps) passed = (await checkStep(root, step, values)) && passed
   if (named.length === 0 && chosen.length === 0)
     console.log('All exercises are finished. To run the checks of chapter 1 again, use npm run check 1.')
-  if (passed && due.length < chosen.length)
-    console.log('No check failed. The exit code is 1 only because those exercises are not begun.')
+  if (checkpoint !== undefined) {
+    const verdict = (await checkStep(root, undefined, values)) ? 'passed' : 'failed'
+    console.log(wrap(`${capitalLabelOf(checkpoint.id)} ${verdict}. ${EXIT_CODE_RULE}`))
+  } else if (passed && due.length < chosen.length)
+    console.log(
+      wrap(`${due.length + steps.length === 0 ? 'No check ran' : 'The checks above passed'}. ${EXIT_CODE_RULE}`),
+    )
   return passed && due.length === chosen.length ? 0 : 1
 }
 

@@ -199,13 +199,39 @@ gateRuns().for([
   [
     'npm run --silent check 2',
     1,
-    /^Stage 2 of minikv: 0 of .*\n.*minikv next\n.*npm run check 2a\n\nExercises not begun: 2\.1, .*\nNo check failed.*\n$/,
+    /^Stage 2 of minikv: 0 of .*\n.*minikv next\n.*npm run check 2a\n\nExercises not begun: 2\.1, .*\nNo check ran.*\n$/,
   ],
   ['npm run --silent check', 1, /^Checking the exercises\. To begin minikv, .*\n1\.1 /],
   ['npm test -- --watch', 1, /on every save, run npx vitest/],
   ['npm run chapter 5', 0, /becomes leader/],
 ] as const)('in a new copy, %s exits with %i', ([command, status, pattern]) => {
   expect(type(command)).toEqual(exits(status, pattern))
+})
+
+describe('npm run check with a chapter', { timeout: 300_000 }, () => {
+  test('runs the reader’s checkpoint if no exercise of the chapter is begun', () => {
+    clone.write(`${MINE}/main.ts`, 'console.log("hello")')
+    expect(type('npm run --silent check 1')).toEqual(
+      exits(1, /✗ .*\nCheckpoint 1a\.1 failed\. The exit code[^\n]*\n$/s),
+    )
+  })
+
+  test('records the checkpoint’s pass, and still exits with 1', { tags: 'exhaustive' }, () => {
+    writeFiles(join(clone.root, MINE), programAfter(clone.root, '1a'))
+    expect(type('npm run --silent check 1')).toEqual(exits(1, /\nCheckpoint 1a\.1 passed\. The exit code.*\n$/))
+    expect(stateOf('minikv-1a.1')).toBe('passed')
+  })
+
+  test('leaves out a checkpoint of another stage', { tags: 'exhaustive' }, () => {
+    clone.write(`${MINE}/main.ts`, 'console.log("hello")')
+    expect(type('npm run --silent check 2')).toEqual(exits(1, /\nNo check ran\. .*\n$/))
+  })
+
+  test('leaves out the checkpoint once an exercise is begun', { tags: 'exhaustive' }, () => {
+    type('npm run minikv start 3a.1')
+    for (const file of ['lines', 'framing']) clone.solve(`solutions/03-networking/${file}.ts`)
+    expect(type('npm run --silent check 3')).toEqual(exits(1, /check 3a\.1\n.*\nThe checks above passed\. /s))
+  })
 })
 
 test('npm run check checks minikv if only that is begun', () => {
