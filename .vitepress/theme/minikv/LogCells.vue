@@ -6,7 +6,7 @@ defineProps<{ readonly logs: LogTable }>()
 </script>
 
 <template>
-  <table class="minikv-logs">
+  <table class="minikv-logs" tabindex="0">
     <thead v-if="logs.indexes.length > 0">
       <tr>
         <th scope="row">index</th>
