@@ -52,7 +52,7 @@ export interface RouteMinutes {
 const FIRST_SOLUTION = /^function .*?\{$(.*?)^\}/ms
 
 /** Matches a part of a stage's page that a reader who writes the core leaves folded. */
-export const FOR_WRITING_EVERYTHING = /^(:{3,}) details If you write everything$.*?^\1$/gms
+export const FOR_WRITING_EVERYTHING = /^(:{3,}) details If you write everything(?:: [^\n]+)?$.*?^\1$/gms
 
 /** Pages that are looked up or generated, for which a reading time would mean nothing. */
 const UNTIMED: readonly string[] = ['/glossary', '/mistakes', '/replay', '/outages/']

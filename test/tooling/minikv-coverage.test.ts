@@ -39,10 +39,10 @@ describe.each(CHECKPOINTS)('checkpoint $id', (checkpoint) => {
     expect(sizeProblems(sizeOf(root, source, checkpoint))).toEqual([])
   })
 
-  test('has a heading and its checks on its page', () => {
+  test('has an anchor and its checks on its page', () => {
     const text = readText(join(root, `docs/${page}.md`))
-    expect(text.match(/\{#[\w-]+\}|<MinikvChecks .*>/g)).toEqual(
-      expect.arrayContaining([`{#${anchorOf(checkpoint)}}`, `<MinikvChecks step="${id}" />`]),
+    expect(text.match(/(?<=\{#|<span id=")[\w-]+|<MinikvChecks .*>/g)).toEqual(
+      expect.arrayContaining([anchorOf(checkpoint), `<MinikvChecks step="${id}" />`]),
     )
   })
 })
