@@ -4,8 +4,7 @@ import type { Connect, Plugin } from 'vite'
 import { errorMessage } from '#message-passing/error-message'
 import type { RunResult } from '#minikv-checks/playground/protocol'
 import { type Play, Playground } from '#minikv-checks/playground.node'
-import { hasPassedPosition, readRequest, runRequest } from '../../chapters/commands/minikv/checking/playground.ts'
-import { unfinishedStep } from '../../chapters/commands/minikv/find-step.ts'
+import { readRequest, runRequest, standingOf } from '../../chapters/commands/minikv/checking/playground.ts'
 import { fingerprintOfMine } from '../../chapters/commands/minikv/progress/passes.ts'
 import { readProgress } from '../../chapters/commands/progress.ts'
 import { textOf } from './files.ts'
@@ -81,13 +80,18 @@ export class PlaygroundRoute {
     return [200, await runRequest(this.#root, this.#playground, play, signal)]
   }
 
-  /** It includes the reader's checkpoint, because a playground says if its own is still to come. */
+  /** It includes the reader's checkpoint and its verdict, which decide whose program runs, and what the page says. */
   #fingerprint(): string {
     const progress = readProgress(this.#root, (warning) => {
       if (!this.#warnings.has(warning)) console.warn(warning) // once, and not at every poll
       this.#warnings.add(warning)
     })
-    return `${fingerprintOfMine(this.#root)} ${unfinishedStep(progress)?.id} ${hasPassedPosition(this.#root)}`
+    const files = fingerprintOfMine(this.#root)
+    try {
+      return `${files} ${JSON.stringify(standingOf(this.#root, progress))}`
+    } catch {
+      return files // the checks report a damaged position
+    }
   }
 
   /** A change is announced when two polls agree, because an editor may empty a file before it writes it. */

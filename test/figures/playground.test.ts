@@ -6,7 +6,7 @@ import { decodeSaved, encodeSaved } from '../../.vitepress/theme/playground/addr
 import { captionOf } from '../../.vitepress/theme/playground/cluster-scene.ts'
 import { flightsAt, indexFlights } from '../../.vitepress/theme/playground/flights.ts'
 import { narrate } from '../../.vitepress/theme/playground/narration.ts'
-import { progressNoteOf } from '../../.vitepress/theme/playground/progress-note.ts'
+import { awaitedCheckpoint, progressNoteOf } from '../../.vitepress/theme/playground/progress-note.ts'
 import { timelineOf } from '../../.vitepress/theme/playground/timeline.ts'
 
 const state = (node: string, fields: Partial<NodeState>): NodeState => ({
@@ -129,6 +129,14 @@ test.each([
   const result = { hasBegun: true, ...(unfinished && { unfinished }) }
   expect(progressNoteOf(step, { ...result, program: 'mine' }) ?? '').toMatch(note)
   expect(progressNoteOf(step, { ...result, program: 'ours' })).toBeUndefined()
+})
+
+test.each([
+  [{ unfinished: '5b.4' }, '5b.4'],
+  [{ unfinished: '5b.7', unconfirmed: '5b.7' }, '5b.7'],
+  [{ unfinished: '5b.5' }, undefined],
+])('for a reader with %j, a green run of 5b.4 waits for %s', (standing, awaited) => {
+  expect(awaitedCheckpoint('5b.4', { program: 'mine', hasBegun: true, ...standing })).toBe(awaited)
 })
 
 const heartbeat = (sentMs: number, fields: Partial<Message> = {}): Message => ({

@@ -40,8 +40,10 @@ export async function followPage(site: ServedSite, page: Page, path: string, tag
   saveProgram(site, programBefore(book, first.id))
   recordStart(site.root, first)
   await page.goto(`${site.address}/${path}.html`)
-  for (const [index, tag] of tags.entries())
+  for (const [index, tag] of tags.entries()) {
+    recordStart(site.root, findStep(tag.step))
     await experiment(site, await new PlaygroundReader(page, index).reach(), tag)
+  }
 }
 
 async function experiment(site: ServedSite, playground: PlaygroundReader, { step, opensBefore }: Tag): Promise<void> {
@@ -104,7 +106,8 @@ function saveProgram({ root }: ServedSite, files: Files): void {
   writeFiles(join(root, MINE), files)
 }
 
-function recordStart(root: string, step: Step): void {
+/** Records that the reader has arrived at this step. */
+export function recordStart(root: string, step: Step): void {
   replaceRecords(root, PROGRESS_KEYS, recordsAtStart({}, step))
 }
 

@@ -13,7 +13,7 @@ import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
 import { press, replaceText, verdict } from './minikv-writer.ts'
 import { adoptProgram, PlaygroundReader } from './playground-reader.ts'
-import { followPage, PLAYGROUND_PAGES } from './playground-route.ts'
+import { followPage, PLAYGROUND_PAGES, recordStart } from './playground-route.ts'
 import { serveSite } from './served-site.ts'
 
 const PAGES = {
@@ -25,6 +25,7 @@ const PAGES = {
     '<MinikvPlayground step="5b" situation="log-repair" />',
   ].join('\n\n'),
 }
+const STEPS = { disk: '2b', chunks: '3a', cluster: '5b' }
 const MAIN = 'chapters/minikv/main.ts'
 const RUN = { timeout: 45_000 }
 
@@ -38,6 +39,7 @@ const local = inBrowser(() =>
 )
 
 async function open(name: keyof typeof PAGES, title: string, options: BrowserContextOptions = {}) {
+  recordStart(local.site.root, findStep(STEPS[name]))
   const watched = await local.open({ viewport: { width: 1280, height: 800 }, reducedMotion: 'reduce', ...options })
   await watched.page.goto(`${local.site.address}/${name}.html`)
   return { ...watched, playground: await new PlaygroundReader(watched.page, title).reach() }
@@ -78,7 +80,7 @@ test('a failed check opens in the playground, also after a reload, and ends well
   const fix = plant(MAIN, 'fs.fsyncSync(descriptor)', '')
   const { page } = await open('disk', 'A power failure')
   await page.getByRole('button', { name: 'Run the checks' }).click()
-  await page.getByRole('button', { name: 'Watch it in the playground' }).click({ timeout: 120_000 })
+  await page.getByRole('button', { name: 'Watch it fail' }).click({ timeout: 120_000 })
   await page.locator('.playground-flag').waitFor(RUN)
   await page.reload()
   await page.locator('.playground-flag').waitFor(RUN)
@@ -172,7 +174,7 @@ gateRuns().for(PLAYGROUND_PAGES)(
   },
 )
 
-test('a playground whose checkpoint is still to come offers our program, and a wrong prediction is explained', {
+test('a playground whose checkpoint is still to come starts with our program, and a wrong prediction is explained', {
   tags: 'exhaustive',
   timeout: 180_000,
 }, async () => {
@@ -180,6 +182,8 @@ test('a playground whose checkpoint is still to come offers our program, and a w
   const { page } = await local.open({ viewport: { width: 390, height: 844 }, reducedMotion: 'reduce' })
   await page.goto(`${local.site.address}/07-key-value-service/minikv-members.html`)
   const ahead = await new PlaygroundReader(page, 'A node is replaced').reach()
+  expect(await ahead.text('.playground-whose [aria-pressed="true"]')).toBe('Our program')
+  await ahead.press('Your program')
   expect(await ahead.text('.playground-progress')).toContain('is at 7d.4, and hasn’t passed the checks of 7d.5')
   expect(await violations(page, { within: '.playground' })).toEqual([])
   await ahead.press('Run our program')
@@ -215,14 +219,17 @@ test('a follower that truncates its log loses a write in the playground, and kee
   expect(page.url()).toBe(address)
 
   await replaceText(page, solution.replace('if (log.termAt(index) !== entry.term) ', ''))
-  await page.locator('.minikv-harm', { hasText: 'GET x returned "old"' }).waitFor()
+  await page.locator('.minikv-harm', { hasText: 'GET x returned "old"' }).waitFor({ state: 'attached' })
   await verdict(page, /5b.5 fails/)
-  await press(page, 'Watch a client get a wrong reply')
+  await press(page, 'Watch it fail')
   const run = page.locator('.minikv-checkpoint .playground')
   const flag = run.locator('.playground-flag')
-  await flag.getByText('a node drops entries only where they conflict').waitFor()
-  await run.getByRole('button', { name: /^Go to \d/ }).click()
-  await flag.getByText('GET x returned "old"').waitFor()
+  const wrongReply = run.locator('.playground-console').getByText('"old"')
+  await flag.getByText('a node drops entries only where they conflict').getByRole('button').click()
+  await wrongReply.waitFor({ state: 'detached' })
+  await press(page, 'Watch it fail') // returns to the harm
+  for (const part of [flag.getByText('GET x returned "old"'), wrongReply])
+    expect(await part.boundingBox()).toSatisfy(({ y, height }) => y > 50 && y + height <= 768)
   expect(await flag.getByRole('link').getAttribute('href')).toContain('#rule-keep-entries')
   expect(await violations(page, { within: '.minikv-checkpoint' })).toEqual([])
 

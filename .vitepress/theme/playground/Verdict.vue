@@ -12,7 +12,8 @@ const props = defineProps<{
   flag: Flag | undefined
   keyEvents: readonly KeyEvent[]
   nowMs: number
-  hasPassed: boolean
+  /** The checkpoint whose checks the program has yet to pass. */
+  awaited: string | undefined
 }>()
 const emit = defineEmits<{ go: [atMs: number] }>()
 
@@ -48,9 +49,9 @@ const hasSeenHarm = computed(() => props.flag !== undefined || (wrongReply.value
     </p>
     <template v-else-if="isAfterSave && !first && !caveat">
       <p v-if="wrongReply" class="playground-verdict is-broken">Your saved code ran the same events again, and the run goes wrong: {{ wrongReply.text }}</p>
-      <p v-else class="playground-verdict" :class="{ 'is-unconfirmed': !hasPassed }">
+      <p v-else class="playground-verdict" :class="{ 'is-unconfirmed': awaited }">
         Your saved code ran the same events again, and no broken promise was found.
-        <template v-if="!hasPassed">That is only one run: the checks try more, and haven’t passed yet.</template>
+        <template v-if="awaited">That is only one run: the checks of {{ awaited }} try more, and haven’t passed yet.</template>
       </p>
     </template>
     <p v-if="caveat && (hasSeenHarm || (isAfterSave && !first))" class="playground-verdict is-caveat">

@@ -35,6 +35,7 @@ export function keyOf({ step, situation, program, check }: Identity): string {
 }
 
 const prefixOf = (key: string) => `#run=${key}:`
+const storageNameOf = (key: string) => `quorum playground ${key}`
 
 /** Whether the page's address has a run of this playground. */
 export function isAddressed(key: string): boolean {
@@ -74,9 +75,18 @@ export function decodeSaved(text: string): Saved | undefined {
 export function load(key: string): Saved | 'damaged' | undefined {
   if (isAddressed(key)) return decodeSaved(location.hash.slice(prefixOf(key).length)) ?? 'damaged'
   try {
-    return decodeSaved(sessionStorage.getItem(`quorum playground ${key}`) ?? '')
+    return decodeSaved(sessionStorage.getItem(storageNameOf(key)) ?? '')
   } catch {
     return undefined // storage is disabled
+  }
+}
+
+/** Removes a run from the tab's storage. */
+export function forget(key: string): void {
+  try {
+    sessionStorage.removeItem(storageNameOf(key))
+  } catch {
+    // Storage is disabled, so it has no run.
   }
 }
 
@@ -85,7 +95,7 @@ export function save(key: string, saved: Saved): void {
   const text = encodeSaved(saved)
   history.replaceState(history.state, '', prefixOf(key) + text)
   try {
-    sessionStorage.setItem(`quorum playground ${key}`, text)
+    sessionStorage.setItem(storageNameOf(key), text)
   } catch {
     // Storage is full or disabled. The address still has the run.
   }

@@ -1,5 +1,6 @@
 /** The failed check that a panel of checks shows in a playground. The page's address names it, as `?check=FILE`. */
 import { nextTick, onMounted, type Ref, ref } from 'vue'
+import { forget, keyOf } from './address.ts'
 
 /** `panel` is the panel's element, which has its step in `data-step`. */
 export function useOpenedCheck(panel: Readonly<Ref<HTMLElement | null>>) {
@@ -11,14 +12,18 @@ export function useOpenedCheck(panel: Readonly<Ref<HTMLElement | null>>) {
     panel.value?.querySelector('.playground-place')?.scrollIntoView({ behavior: 'instant' })
   }
 
-  /** Shows a check's run, or without an argument closes it. */
+  /** Shows a check's run at its failure, even if the reader has moved in it before. Without an argument, closes it. */
   function open(file?: string): void {
-    opened.value = file
+    opened.value = undefined
     const address = new URL(location.href)
     address.search = file === undefined ? '' : new URLSearchParams({ check: file }).toString()
     address.hash = ''
     history.replaceState(history.state, '', address)
-    void reveal()
+    if (file !== undefined) forget(keyOf({ check: file }))
+    void nextTick(() => {
+      opened.value = file
+      return reveal()
+    })
   }
 
   onMounted(() => {

@@ -68,7 +68,8 @@ async function playOnce(
   const isNew = ({ promise }: Broken) => breaches.every(({ broken }) => broken.promise !== promise)
   const last = [rule, ending].flatMap((broken) => (broken && isNew(broken) ? breachOf(broken, world) : []))
   const flags = flagsOf([...breaches, ...last], () => recordsOf(outcome), job)
-  const ofCheck = repeated && { check: repeated.name, openMs: flags[0]?.atMs ?? observed.endMs }
+  // The first flag may be one of Raft's rules. The last is the harm that followed from it.
+  const ofCheck = repeated && { check: repeated.name, openMs: flags.at(-1)?.atMs ?? observed.endMs }
   const flag = repeated === undefined ? flags.find(({ promise }) => promise === ending?.promise) : undefined
   const failure = flag && { text: wrap(`Broken promise: ${flag.promise}.\n${flag.seen}`).join('\n') }
   const hidesException = violation?.kind !== 'stuck' && flags.length > 0 && outcome.recording.some(lacksPlace)

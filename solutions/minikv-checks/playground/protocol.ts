@@ -70,7 +70,7 @@ export type TimedAction = Action & { readonly afterMs: number }
 export interface RunRequest {
   /** A step or checkpoint. It decides the mode, the promises that are checked, and which program is ours. */
   readonly step: string
-  /** Default: `mine`, or `ours` if the reader hasn't begun. */
+  /** Default: `mine`, or `ours` if the reader's program hasn't reached `step`. A check repeats on `mine`. */
   readonly program?: Whose
   /** From 1. Default: 1. */
   readonly seed?: number
@@ -239,6 +239,8 @@ export interface RunResult {
   readonly hasBegun: boolean
   /** If the program is the reader's: the checkpoint that it has to pass next, unless it has passed the last. */
   readonly unfinished?: string
+  /** If the program is the reader's: their current checkpoint, if it fails or awaits its verdict. */
+  readonly unconfirmed?: string
   readonly run?: Run
   /** The program doesn't compile, loops or runs out of memory. The text is that of a check. */
   readonly failure?: Failure

@@ -8,6 +8,8 @@ export interface Situation {
   readonly instruction: string
   /** Actions that follow the instruction. A published site's recording has them. */
   readonly demo: readonly TimedAction[]
+  /** What a single server's picture shows. Default: the chunks that it reads in stage 3, and otherwise its disk. */
+  readonly picture?: 'chunks' | 'disk'
   /** Whether the console's commands go to a follower at first, instead of the leader. */
   readonly asksFollower?: boolean
   /** Added to the request's seed, so that our nodes take the roles that the page's text gives them. */
@@ -67,6 +69,7 @@ const ALL = {
   pipeline: {
     mode: 'server',
     title: 'A pipeline',
+    picture: 'disk',
     instruction: 'Send INCR n three times at once, and see how many syncs that takes.',
     demo: every(500, 'INCR n\nINCR n\nINCR n'),
   },

@@ -119,7 +119,9 @@ describe('a demonstration', { timeout: 120_000 }, () => {
       const options = programWith(step, mistake)
       const harm = await findHarm(await checkStep(options, workers), options, workers)
       expect(harm?.text).toMatch(WRONG_REPLIES[id])
-      const { flags } = await watch(harm?.replayFile, options)
+      const { flags, lines, openMs } = await watch(harm?.replayFile, options)
+      const lastReply = lines.findLast(({ kind }) => kind === 'reply' || kind === 'stdout')
+      expect(lastReply?.atMs, 'the run opens with the wrong reply shown').toBeLessThanOrEqual(openMs)
       expect(flags.at(-1)?.seen).toMatch(WRONG_REPLIES[id])
       if (id === 'lateAppend') expect(flags.map(({ lesson }) => lesson)).toEqual([LESSONS.keepEntries, undefined])
 
@@ -155,8 +157,8 @@ test('a watched check continues past the broken rule, to the wrong reply', { tim
   const { checks } = await checkStep({ ...options, skipsShrinking: false }, workers)
   const { flags, openMs } = await watch(checks.find(({ failure }) => failure)?.failure?.replayFile, options)
   expect(flags).toMatchObject([
-    { atMs: openMs, lesson: LESSONS.recentLog },
-    { promise: 'an acknowledged write is never lost', seen: expect.stringContaining('GET x returned') },
+    { lesson: LESSONS.recentLog },
+    { atMs: openMs, promise: 'an acknowledged write is never lost', seen: expect.stringContaining('GET x returned') },
   ])
 })
 

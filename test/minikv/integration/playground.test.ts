@@ -382,8 +382,8 @@ gateRuns().for(['2b', '5c'])(
     const subject = { folder: MINE, site: { origin: '', isRunning: true }, help: '', command: () => '' }
     const [, run = ''] = /^watch: +\/run\/(.*)$/m.exec(formatEnding(report, subject)) ?? []
     expect(pageOfRun(site.root, run)).toBe(`/${findStep(step).page}.html?check=${basename(check, '.jsonl')}`)
-    const failed = await runOf({ step, check, program: 'mine' })
-    expect(failed).toMatchObject({ check: name, openMs: failed.flags[0]?.atMs })
+    const failed = (await site.run({ step, check })).run ?? expect.unreachable() // the reader's, even without progress
+    expect(failed).toMatchObject({ check: name, openMs: failed.flags.at(-1)?.atMs })
     expect(failure?.text.replace(/\s+/g, ' ')).toContain(
       `${failed.flags[0]?.promise}. ${failed.flags[0]?.seen.slice(0, 30)}`,
     )

@@ -5,10 +5,12 @@ import { readSavedRun } from '#minikv-checks/harness/saved-run.node'
 import type { RunResult, Whose } from '#minikv-checks/playground/protocol'
 import { parseRequest } from '#minikv-checks/playground/request'
 import type { Play, Playground, Source } from '#minikv-checks/playground.node'
+import { hasReached } from '#minikv-checks/step-order'
+import { type Progress, readProgress } from '../../progress.ts'
 import { isPlumbing } from '../core/ownership.ts'
-import { requiredStepAfter, type Step } from '../find-step.ts'
+import { recordOf, requiredStepAfter, type Step, unfinishedStep } from '../find-step.ts'
 import { fingerprintOfFiles, MINE, writeFiles } from '../folder.ts'
-import { fingerprintOfMine, isUnstarted, unfinishedOfMine } from '../progress/passes.ts'
+import { currentStep, fingerprintOfMine, isUnstarted } from '../progress/passes.ts'
 import { readPosition } from '../progress/position.ts'
 import { readResult } from '../progress/results.ts'
 import { CHECKPOINTS, STEPS } from '../steps.ts'
@@ -34,28 +36,34 @@ export async function runRequest(
   signal?: AbortSignal,
 ): Promise<RunResult> {
   const hasBegun = !isUnstarted(root)
-  const { step, program = hasBegun ? 'mine' : 'ours' } = play.request
+  const { step, program = hasBegun && suitsMine(root, play) ? 'mine' : 'ours' } = play.request
   const played = await playground.run(() => sourceOf(root, program, step), play, signal)
-  const unfinished = program === 'mine' ? firstUnpassed(root)?.id : undefined
-  return { program, hasBegun, ...(unfinished && { unfinished }), ...played }
+  if (program !== 'mine') return { program, hasBegun, ...played }
+  return { program, hasBegun, ...standingOf(root, readProgress(root)), ...played }
 }
 
-/** Whether a reader who writes the core is done with their checkpoint. They stay at it until they ask for the next. */
-export function hasPassedPosition(root: string): boolean {
-  try {
-    const step = readPosition(root)?.checkpoint
-    if (step === undefined) return false
-    if (isPlumbing(step)) return true
-    const result = readResult(root, step.id)
-    return result?.files === fingerprintOfMine(root) && result.checks.every(({ state }) => state === 'passed')
-  } catch {
-    return false // the checks report a damaged position
+/** A program that is behind a playground lacks the code for it. But a reader may run any check on their program. */
+function suitsMine(root: string, { request, repeat }: Play): boolean {
+  return repeat !== undefined || hasReached(currentStep(root).id, request.step)
+}
+
+/** Returns how far the reader's program is. Throws if its position is damaged. */
+export function standingOf(root: string, progress: Progress): Pick<RunResult, 'unfinished' | 'unconfirmed'> {
+  const next = unfinishedStep(progress)
+  const position = readPosition(root)?.checkpoint
+  if (position === undefined) {
+    if (next === undefined) return {}
+    return { unfinished: next.id, ...(recordOf(progress, next)?.state === 'failed' && { unconfirmed: next.id }) }
   }
+  // A reader who writes the core stays at a finished checkpoint until they ask for the next.
+  const isConfirmed = passesNow(root, position)
+  const unfinished = next && (isConfirmed || isPlumbing(position) ? requiredStepAfter(position) : position)
+  return { ...(unfinished && { unfinished: unfinished.id }), ...(!isConfirmed && { unconfirmed: position.id }) }
 }
 
-function firstUnpassed(root: string): Step | undefined {
-  const step = unfinishedOfMine(root)
-  return step && hasPassedPosition(root) ? requiredStepAfter(step) : step
+function passesNow(root: string, step: Step): boolean {
+  const result = readResult(root, step.id)
+  return result?.files === fingerprintOfMine(root) && result.checks.every(({ state }) => state === 'passed')
 }
 
 function sourceOf(root: string, program: Whose, step: string): Source {
