@@ -30,7 +30,6 @@ export function progressNoteOf(step: string, result: RunResult): string | undefi
     const place = unfinished === step ? '' : `is at ${unfinished}, and `
     return `Your program ${place}hasn’t passed the checks of ${step} yet. Until you have written that code, this run may not go as the text says.`
   }
-  // Given code already calls a later task, whose stub throws.
   const hasGoneWrong = run !== undefined && run.flags.length > 0
   if (hasGoneWrong && unconfirmed !== undefined && !hasReached(step, unconfirmed))
     return `Your program is at ${unconfirmed}, and hasn’t passed its checks yet. That can break this earlier run too.`

@@ -70,7 +70,7 @@ export type TimedAction = Action & { readonly afterMs: number }
 export interface RunRequest {
   /** A step or checkpoint. It decides the mode, the promises that are checked, and which program is ours. */
   readonly step: string
-  /** Default: `mine`, or `ours` if the reader's program hasn't reached `step`. A check repeats on `mine`. */
+  /** Default: `mine`, or `ours` if the reader's program hasn't reached `step`, or has a later task's stub. */
   readonly program?: Whose
   /** From 1. Default: 1. */
   readonly seed?: number

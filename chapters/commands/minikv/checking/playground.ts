@@ -42,9 +42,14 @@ export async function runRequest(
   return { program, hasBegun, ...standingOf(root, readProgress(root)), ...played }
 }
 
-/** A program that is behind a playground lacks the code for it. But a reader may run any check on their program. */
+/** A program lacks the code for a later playground, and a stub of its current task can crash an earlier one. */
 function suitsMine(root: string, { request, repeat }: Play): boolean {
-  return repeat !== undefined || hasReached(currentStep(root).id, request.step)
+  if (repeat !== undefined) return true // the check failed on the reader's program
+  const { id } = currentStep(root)
+  if (!hasReached(id, request.step)) return false
+  const isEarlier = !hasReached(request.step, id)
+  const hasStub = readResult(root, id)?.checks.some(({ failure }) => failure?.isUnwritten)
+  return !(isEarlier && hasStub)
 }
 
 /** Returns how far the reader's program is. Throws if its position is damaged. */
