@@ -41,7 +41,7 @@ export function hasCodeForDemo({ number }: Chapter, { finished, hasPassedStage }
   return hasPassedStage || finished.some((exercise) => calledByDemo(number).includes(exercise.number))
 }
 
-/** Returns the lines that name the next step. Work that is under way in this chapter comes first. */
+/** Returns the lines that name the next step. Unfinished work in this chapter comes first. */
 export function nextStep(
   book: readonly Chapter[],
   chapter: Chapter,
