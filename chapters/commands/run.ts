@@ -28,6 +28,8 @@ import { findSite } from './site-address.ts'
 
 const root = join(import.meta.dirname, '../..')
 
+const NOT_COUNTED = 'Calls of your code are not counted, because the nodes ran in other processes.'
+
 /** Runs the arguments that follow `command`, and returns the exit code. `entry` is a demo file that was run directly. */
 export async function runChapter(
   args: readonly string[],
@@ -77,10 +79,8 @@ export async function runChapter(
   const { stageDemo } = await import('./minikv/demo/stage-demo.ts') // only now, so that its calls are not counted
   const stage = await stageDemo(root, chapter.number, isMine)
   if (stage !== undefined) console.log(`\n${stage}`)
-  if (counts !== undefined) {
-    console.log(`\n${describeCalls(root, mine, counts)}`)
-    if (options.engine === 'processes') console.log("  This leaves out the calls in the nodes' own processes.")
-  }
+  if (counts !== undefined)
+    console.log(`\n${options.engine === 'processes' ? NOT_COUNTED : describeCalls(root, mine, counts)}`)
   console.log(forShell([...variations, '', ...adviceAfter(book, chapter, command, isMine)].join('\n')))
   return 0
 }

@@ -89,6 +89,12 @@ describe('the reader’s code', { timeout: 180_000 }, () => {
     expect(calledIn(outputOf('npm run chapter 11 mine', folder))).toEqual(calledByDemo(11))
   })
 
+  test('is not reported as uncalled if it ran in other processes', { tags: 'exhaustive' }, () => {
+    const output = outputOf('npm run chapter 12 mine -- --engine processes')
+    expect(output).toContain('the nodes ran in other processes')
+    expect(output).not.toContain('not called')
+  })
+
   test('is offered, but not counted, by a demo without mine', { tags: 'exhaustive' }, () => {
     const output = outputOf('npm run chapter 2')
     expect(output).not.toContain('Your code in this run')
