@@ -34,6 +34,7 @@ describe('the panel', () => {
 
     local.site.write(file, solution)
     await summaryIs(page, /^All \d+ checks pass$/)
+    expect(await page.locator('.checks-purpose').textContent()).toContain('Run it: npm run ')
     await page.locator('.rail .dot.passed').waitFor()
     await page.getByText('your modules: 1.1', { exact: true }).waitFor()
     expect(await page.locator('.checks-next a').allTextContents()).toEqual([
@@ -47,6 +48,22 @@ describe('the panel', () => {
     await page.goto(`${local.site.address}/02-serialization/`)
     expect(await page.locator('.layers .layer-standing').last().textContent()).toMatch(/^1 of \d+ done$/)
   }, 180_000)
+
+  test('explains one failure, folds the other checks, and leads to the hints', {
+    tags: 'exhaustive',
+    timeout: 180_000,
+  }, async () => {
+    const { page } = await local.openWithoutTypes()
+    await page.goto(local.site.address + path)
+    local.site.write(file, solution.replace('this.#closed = true', ''))
+    await page.locator('.checks-facts:visible', { hasText: /Look at.*in close/s }).waitFor({ timeout: 120_000 })
+    expect(await page.locator('.checks-name:visible').count(), 'the other failures are folded').toBe(1)
+    expect(await page.locator('.checks-passed li.failed').count()).toBeGreaterThan(1)
+    await page.getByRole('button', { name: 'Go to the hints' }).click()
+    expect(await page.locator(':focus').textContent()).toMatch(/^Hint 1/)
+    local.site.write(file, solution)
+    await summaryIs(page, /^All \d+ checks pass$/)
+  })
 
   test('reports an infinite loop, and recovers at the next save', {
     tags: 'exhaustive',

@@ -30,5 +30,5 @@ test('a table of calls fails with the first wrong call and its reason', () => {
       [[3], 2],
       [[4], 3, 'half is not a majority'],
     ])
-  expect(check).toThrow('quorum(4) should be 3 (half is not a majority): expected 2 to deeply equal 3')
+  expect(check).toThrow('half is not a majority: expected 2 to deeply equal 3')
 })

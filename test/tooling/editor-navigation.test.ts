@@ -1,6 +1,6 @@
 /** Tests how the editor finds positions in failure messages, and which line breaks it reflows. */
 import { expect, test } from 'vitest'
-import { splitAtPositions, withoutCommands } from '../../.vitepress/theme/components/failure-links.ts'
+import { splitAtPositions } from '../../.vitepress/theme/components/failure-links.ts'
 import { findSoftBreaks } from '../../.vitepress/theme/editor/comment-reflow.ts'
 
 test('a failure message is split at each source position, and no text is lost', () => {
@@ -11,10 +11,6 @@ test('a failure message is split at each source position, and no text is lost', 
     { path: 'chapters/01-a/b.ts', line: 3, column: 7 },
     { path: 'test/01-a/1.1-b.test.ts', line: 12 },
   ])
-})
-
-test('a published site shows a failure’s seed instead of the command that reruns it', () => {
-  expect(withoutCommands('lost\nagain:  npm run check 5.1 -- --seed 42')).toBe('lost\nseed:   42')
 })
 
 test('a comment that is too wide is reflowed by paragraph, and its lists, code and tags keep their lines', () => {

@@ -20,7 +20,7 @@ const fails = (name: string, failure: string): CheckResult => ({
   name,
   state: 'failed',
   failure,
-  lastCalls: [`${mine}:31, in startElection`],
+  suspects: [`${mine}:31, in startElection`, `${mine}:83, in onVote`],
 })
 
 function reportOf(changes: Partial<CheckReport>): CheckReport {
@@ -30,9 +30,11 @@ function reportOf(changes: Partial<CheckReport>): CheckReport {
 const shown = (changes: Partial<CheckReport>) => lastScreen(renderReport(exercise, reportOf(changes), screen))
 
 describe('the last screen of an exercise', () => {
-  test('has the first failure, its place and a count of the rest, however many checks follow', () => {
+  test('has one failure, its places and the counts, however many checks follow', () => {
     const text = shown({ checks: [fails('one vote', 'two votes'), fails('b', 'b'), ...passes, fails('c', 'c')] })
-    expect(text).toContain(`and 2 more above:\n  ✗ one vote\n      two votes\n        ran last: ${mine}:31`)
+    expect(text).toContain(`✗ one vote\n  two votes\n  Look at:  ${mine}:31`)
+    expect(text).toContain('100 of 103 checks passed')
+    expect(text.match(/[✓✗]/g)).toEqual(['✗'])
   })
 
   test('keeps the reason, the input, the last step and the place of a long failure, beside output and type errors', () => {
@@ -40,9 +42,52 @@ describe('the last screen of an exercise', () => {
     const error = { file: mine, line: 7, column: 1, message: 'no such property '.repeat(40), source: '' }
     const printed = [{ check: 'one vote', lines: many(100, 'log'), isCut: false }]
     const text = shown({ checks: [fails('one vote', failure)], printed, types: { errors: [error] } })
-    for (const part of ['✗ one vote', 'wrong value', 'Input: 3', 'step 60', `at ${mine}:40`, `type error at ${mine}:7`])
+    for (const part of [
+      '✗ one vote',
+      'wrong value',
+      'Input:    3',
+      'step 60',
+      `at ${mine}:40`,
+      `type error at ${mine}:7`,
+    ])
       expect(text).toContain(part)
-    expect(text, 'the stack already has the place').not.toContain('ran last')
+  })
+
+  const long: CheckResult = {
+    ...fails('one vote', ['vote once: expected 2 to be 1', 'Input: a', ...many(40, 'step')].join('\n')),
+    assertion: { rule: 'vote once', actual: '2', expected: '1' },
+  }
+
+  test.each([13, 15, 23, 40])('keeps every label of a long failure within %i rows', (rows) => {
+    const text = wrap(renderReport(exercise, reportOf({ checks: [long] }), { columns: 80, rows }), 80)
+    expect(stripVTControlCharacters(text).split('\n').slice(-rows).join('\n')).toMatch(
+      /✗ one vote\n +Rule: +vote once\n +Input: +a\n.*--list.*step 40\n +Actual: +2\n +Expected: 1\n.*onVote.*Hints:/s,
+    )
+  })
+
+  test('is not the limit for --list, which shows every check and every line', () => {
+    const text = renderReport(exercise, reportOf({ checks: [long, ...passes] }), screen, { isListed: true })
+    expect(text.match(/✓/g)).toHaveLength(100)
+    expect(text.match(/step \d+/g)).toHaveLength(40)
+  })
+
+  test('has the unwritten parts and the replay of another check, below a mistake', () => {
+    const stubs = ['b', 'c', 'b'].map((part) => fails('waits', `5.1${part} is not written yet: Write it.`))
+    const run = fails('a cluster', 'one leader\nrerun:  it\nreplay: npm start, then /replay?run=5.1-a')
+    expect(shown({ checks: [...stubs, run, fails('one vote', 'two votes')] })).toMatch(
+      /✗ one vote.*another failed check at\n +http:\S+\/replay\?run=5\.1-a\n.*Left to write: 5\.1b, 5\.1c\n/s,
+    )
+  })
+
+  test('has the task and the place of an unwritten part, if nothing else fails', () => {
+    const stub = fails('waits', `5.1b is not written yet: Write it.\n  at ${mine}:7`)
+    expect(shown({ checks: [stub] })).toContain(`5.1b is not written yet: Write it.\n  Look at:  ${mine}:7\n`)
+  })
+
+  test('has all of a pass, which says what the code is for unless the run was partial', () => {
+    const report = reportOf({ state: 'passed', checks: passes })
+    expect(shown(report)).toMatch(/^5\.1 .*All 100 checks passed.*full service.*Run it: npm run /s)
+    expect(renderReport(exercise, report, screen, { isPartial: true })).not.toContain('Run it')
   })
 
   test('has the cause of a crash, however long its stack is', () => {
@@ -60,7 +105,7 @@ test('the last screen of several exercises has the first failure, and the unfini
   const passed = reportOf({ state: 'passed' })
   const reports = [passed, reportOf({ checks: [fails('a', 'first')] }), reportOf({ checks: [fails('b', 'second')] })]
   const runs = reports.map((report, index) => ({ exercise: findExercise(book, `5.${index + 1}`), report }))
-  expect(lastScreen(renderOverview(runs, screen))).toMatch(/in 5\.2:\n {2}✗ a\n +first\n.*Unfinished: 5\.2, 5\.3$/s)
+  expect(lastScreen(renderOverview(runs, screen))).toMatch(/in 5\.2:\n✗ a\n +first\n.*Unfinished: 5\.2, 5\.3$/s)
 })
 
 describe('the last screen of a challenge', () => {

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /**
- * The report of one run: a link to the replay if a simulation violated an invariant, the failures, the parts that are
- * not written yet, and the checks that pass.
+ * The report of one run: one failure, a link to the replay if a simulation violated an invariant, and the parts that are
+ * not written yet. The other failures and the list of all checks are folded.
  */
 
 import { computed } from 'vue'
-import { type CheckReport, isUnwritten } from '../../../chapters/commands/exercise-runner/report.ts'
+import { failuresOf, unwrittenParts } from '../../../chapters/commands/exercise-runner/diagnosis.ts'
+import { type CheckReport, countChecks } from '../../../chapters/commands/exercise-runner/report.ts'
 import { useReplayLink } from '../replay/link.ts'
 import CheckOutput from './CheckOutput.vue'
 import FailedCheck from './FailedCheck.vue'
@@ -14,54 +15,38 @@ import { replayOf } from './replay-of.ts'
 
 const { report } = defineProps<{ readonly report: CheckReport }>()
 
-/** The number of failures that are listed without unfolding. The first ones are the most useful. */
-const listedMax = 6
-
-const failed = computed(() => report.checks.filter(({ state, failure }) => state === 'failed' && !isUnwritten(failure)))
-const listed = computed(() => failed.value.slice(0, listedMax))
-const folded = computed(() => failed.value.slice(listedMax))
-const others = computed(() => report.checks.filter((check) => check.state !== 'failed'))
+const failed = computed(() => failuresOf(report.checks))
+const featured = computed(() => failed.value[0])
+const folded = computed(() => failed.value.slice(1))
 /** The console output that is not shown with a failed check. */
 const otherOutput = computed(() =>
   report.printed.filter(({ check }) => !failed.value.some(({ name }) => name === check)),
 )
 const linkTo = useReplayLink()
-const replay = computed(() => failed.value.map(({ failure }) => replayOf(failure)).find((each) => each !== undefined))
-
-/** The unwritten parts, each with its location and the number of checks that need it. */
-const unwritten = computed(() => {
-  const failures = report.checks.flatMap(({ failure = '' }) => (isUnwritten(failure) ? [failure] : []))
-  return [...new Set(failures)].sort().map((failure) => {
-    const [said = '', place = ''] = failure.split('\n')
-    const [part = '', what = ''] = said.split(' is not written yet: ')
-    return {
-      part,
-      what,
-      place: place.replace(/^\s*at /, ''),
-      waiting: failures.filter((each) => each === failure).length,
-    }
-  })
+/** The replay of a folded failure, unless the featured one has its own. */
+const replay = computed(() => {
+  const [own, ...others] = failed.value.map(({ failure }) => replayOf(failure))
+  return own === undefined ? others.find((each) => each !== undefined) : undefined
 })
+const unwritten = computed(() => unwrittenParts(report.checks))
 /** An aborted run has no results for the remaining checks, and does not know which files ran. */
 const wasAborted = computed(() => report.hung === true || report.crashed === true)
-const othersTitle = computed(() => {
-  const checks = `${others.value.length} ${others.value.length === 1 ? 'check' : 'checks'}`
-  if (wasAborted.value) return `${checks} passed before the run stopped`
-  return others.value.length === 1 ? `${checks} passes` : `${checks} pass`
+const listTitle = computed(() => {
+  if (!wasAborted.value) return 'Every check'
+  const { passed } = countChecks(report)
+  return `${passed} ${passed === 1 ? 'check' : 'checks'} passed before the run stopped`
 })
 </script>
 
 <template>
+  <pre v-if="report.problem" class="checks-problem" tabindex="0"><FailureText :message="report.problem" /></pre>
+  <div v-if="featured" class="checks-failed"><FailedCheck :key="featured.name" :check="featured" :report="report" open /></div>
   <a v-if="replay" class="checks-replay" v-bind="linkTo(replay.run)">
-    <span class="label">Your cluster violated an invariant</span>
+    <span class="label">Your cluster also violated an invariant</span>
     <strong>{{ replay.rule }}</strong>
     <span>{{ replay.seen }}</span>
     <span class="checks-replay-on">Replay this run</span>
   </a>
-  <pre v-if="report.problem" class="checks-problem" tabindex="0"><FailureText :message="report.problem" /></pre>
-  <ul v-if="failed.length > 0" class="checks-failed">
-    <li v-for="(check, index) in listed" :key="check.name"><FailedCheck :check="check" :report="report" :open="index === 0" /></li>
-  </ul>
   <details v-if="folded.length > 0" class="checks-more fold">
     <summary>and {{ folded.length }} more {{ folded.length === 1 ? 'fails' : 'fail' }}</summary>
     <ul class="checks-failed">
@@ -75,10 +60,10 @@ const othersTitle = computed(() => {
       <small><FailureText :message="place" /><template v-if="place">, </template>{{ waiting }} {{ waiting === 1 ? 'check needs' : 'checks need' }} it</small>
     </li>
   </ul>
-  <details v-if="others.length > 0" class="checks-passed fold">
-    <summary>{{ othersTitle }}</summary>
+  <details v-if="report.checks.length > 0" class="checks-passed fold">
+    <summary>{{ listTitle }}</summary>
     <ul>
-      <li v-for="check in others" :key="check.name" :class="check.state">{{ check.name }}</li>
+      <li v-for="check in report.checks" :key="check.name" :class="check.state"><span class="visually-hidden">{{ check.state }}: </span>{{ check.name }}</li>
     </ul>
   </details>
   <details v-if="otherOutput.length > 0" class="checks-printed fold">

@@ -2,6 +2,7 @@
 /** The checks panel of an exercise. Checks run when the reader saves, or on a published site when the reader pauses. */
 import { useData, withBase } from 'vitepress'
 import { computed } from 'vue'
+import { purposeOf } from '../../../chapters/commands/exercise-purpose.ts'
 import { isUnwritten } from '../../../chapters/commands/exercise-runner/report.ts'
 import type { BookTheme } from '../../navigation.ts'
 import { exercisesIn, pageUrl, usePageContext } from '../book.ts'
@@ -17,6 +18,7 @@ const entry = computed(() => exercisesIn(theme.value.chapters).find(({ number })
 const report = computed(() => live.state.value.reports[exercise])
 const progress = computed(() => live.state.value.progress[exercise])
 const running = computed(() => live.state.value.running.includes(exercise))
+const purpose = computed(() => purposeOf(exercise))
 
 const place = usePageContext()
 
@@ -69,6 +71,10 @@ const summary = computed(() => {
       <template v-if="!progress"> Each part of the exercise throws an error until you implement it.</template>
     </p>
     <CheckList v-else :report="report" />
+    <p v-if="state === 'passed' && purpose && (purpose.job || live.served)" class="checks-purpose">
+      {{ purpose.job }}
+      <template v-if="live.served">Run it: <code>{{ purpose.command }}</code></template>
+    </p>
     <p v-if="state === 'passed'" class="checks-next">
       <a v-if="live.served" href="#run-it">Run what you wrote</a>
       <a v-if="place.next" :href="withBase(pageUrl(place.next.link))">Next: {{ place.next.exercise }} {{ place.next.title }}</a>

@@ -25,8 +25,3 @@ export function splitAtPositions(message: string): readonly MessagePiece[] {
   }
   return [...pieces, { text: message.slice(end) }]
 }
-
-/** Replaces the command that reruns a seed with the seed alone, for a published site, whose visitor has no terminal. */
-export function withoutCommands(message: string): string {
-  return message.replaceAll(/again:( +)npm run check \S+ -- --seed (\d+)/g, 'seed: $1$2')
-}

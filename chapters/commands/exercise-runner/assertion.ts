@@ -3,8 +3,9 @@ import type { TestError } from 'vitest'
 import type { Assertion } from './report.ts'
 
 /** Text with balanced quotes, so that a string's content is never taken for Vitest's words. */
-const VALUE = String.raw`(?:'(?:\\.|[^'\\])*'|[^'])+?`
+const VALUE = String.raw`(?:(?<!\w)'(?:\\.|[^'\\])*'|[^'])+?`
 const SENTENCE = new RegExp(`^(?:(.*): )?expected (${VALUE}) (not to|to not|to) (${VALUE})$`)
+const NOT_THROWN = /(?:^|: )expected (?:function|\[Function[^\]]*\]) to throw an error(?:, but it didn't)?$/
 const EQUALITY = /^(?:(?:deeply |strictly )?equal|match object|be(?! [a-z]+ )) /
 
 /** Matches a value that Vitest has abbreviated, such as `{ state: 'failed', …(1) }` or `{ Object (state, value) }`. */
@@ -23,10 +24,10 @@ const CONTEXT_LENGTH = 50
 export function assertionOf(message: string, error: TestError): Assertion | undefined {
   const [line = ''] = message.split('\n', 1)
   if (error.name !== 'AssertionError' || line.length > SENTENCE_LENGTH_MAX) return undefined
+  if (NOT_THROWN.test(line) || isOnlyMessageOfToThrow(line, error))
+    return { rule: line.replace(NOT_THROWN, ''), actual: 'nothing was thrown', expected: 'an error' }
   const [, rule = '', actual, to, predicate] = SENTENCE.exec(line) ?? []
   if (actual === undefined || predicate === undefined) return undefined
-  if (actual.startsWith('[Function') && predicate === 'throw an error' && to === 'to')
-    return { rule, actual: 'nothing was thrown', expected: 'an error' }
   if (actual === 'error' || predicate.startsWith('throw ')) return undefined // `actual` is not the value
   if (to !== 'to') return { rule, actual, expected: `not to ${predicate}` }
   if (!EQUALITY.test(predicate)) return { rule, actual, expected: `to ${predicate}`.replace(/^to be /, '') }
@@ -35,6 +36,11 @@ export function assertionOf(message: string, error: TestError): Assertion | unde
     return { rule, actual, expected: 'the same object, and not an equal one' }
   if (!ABBREVIATED.test(actual + expected)) return { rule, actual, expected }
   return { rule, ...aroundDifference(inFull(actual, error.actual), inFull(expected, error.expected)) }
+}
+
+/** If nothing is thrown, `toThrow(RangeError)` fails with the check's message alone. Only `resolves` has a similar error. */
+function isOnlyMessageOfToThrow(line: string, error: TestError): boolean {
+  return error.showDiff === false && !('actual' in error) && !line.includes('promise rejected ') && !SENTENCE.test(line)
 }
 
 /** Puts the error's value on one line. Vitest has formatted it on many, unless it is a string. */

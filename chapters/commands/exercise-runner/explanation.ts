@@ -39,7 +39,7 @@ export function explain({ failure = '', assertion, broken }: CheckResult): Expla
   const checkAt = take(/\n {2}the check: (.*)$/)
   const diff = take(/\n\n(- Expected.*)$/s)
   const rerun = take(/\nrerun: +(.*)/)
-  const replay = take(/\nreplay: npm start, then (.*)/)
+  const replay = take(/\nreplay: (?:npm start, then )?(.*)/)
   const figure = broken === undefined ? diff : take(/\n\n(?<=\nSeed \d+ fails.*)(.*)$/s)
   const common = { also, thrownAt, checkAt, rerun, replay }
   if (assertion !== undefined) {

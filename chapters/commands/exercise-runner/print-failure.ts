@@ -21,7 +21,7 @@ export interface Footer {
 
 /**
  * Renders the failure and the footer. To fit the screen, it leaves out the figure, then the middle of the input, and then
- * the less likely places and the whole footer.
+ * shortens the places and the footer.
  */
 export function renderFailure(check: CheckResult, footer: Footer, screen: Screen): string {
   const parts = explain(check)
@@ -31,7 +31,7 @@ export function renderFailure(check: CheckResult, footer: Footer, screen: Screen
       title,
       ...renderFinding(parts, inputRows, screen),
       ...figure,
-      ...renderPlaces(check, parts, isShort),
+      ...renderPlaces(check, parts, isShort, screen),
       ...(isShort ? footer.short : footer.whole),
     ].join('\n')
   const fits = (text: string) => rowsOf(text, screen) <= screen.rows
@@ -81,13 +81,23 @@ function cutMiddle(rows: readonly string[], rowsMax: number): readonly string[] 
   return [...rows.slice(0, top), ...labelled('', pc.dim(GAP)), ...rows.slice(top + 1 - rowsMax)]
 }
 
-function renderPlaces(check: CheckResult, parts: Explanation, isShort: boolean): readonly string[] {
+function renderPlaces(
+  check: CheckResult,
+  parts: Explanation,
+  isShort: boolean,
+  { columns }: Screen,
+): readonly string[] {
   if (isUnwritten(check.failure)) return labelled('Look at', parts.thrownAt)
   const { suspects = [] } = check
   return [
     ...labelled('Thrown', parts.thrownAt && `at ${parts.thrownAt}`),
-    ...labelled('Look at', (isShort ? suspects.slice(0, 1) : suspects).join('\n')),
+    ...(isShort ? labelled('Look at', inOneLine(suspects), columns) : labelled('Look at', suspects.join('\n'))),
     ...labelled('Check', isShort && suspects.length > 0 ? '' : parts.checkAt),
     ...labelled('Rerun', parts.rerun),
   ]
+}
+
+/** Keeps the first place, and only the names of the other functions. */
+function inOneLine([first = '', ...others]: readonly string[]): string {
+  return [first, ...others.map((place) => place.replace(/^.*, in /, ''))].join(' or ')
 }

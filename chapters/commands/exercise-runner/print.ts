@@ -101,9 +101,9 @@ function footerOf(exercise: Exercise, report: CheckReport, summary: readonly str
   const site = findSite(root)
   const replays = failuresOf(report.checks).map((check) => explain(check).replay)
   const replay = replays.find((path) => path !== '')
-  const whose = replay === replays[0] ? '' : ' (another failed check)'
+  const run = replay === replays[0] ? 'this run' : 'the run of another failed check'
   const links = [
-    ...labelled('Replay', replay === undefined ? '' : `${site.origin}${replay}${whose}`),
+    ...labelled('Replay', replay === undefined ? '' : `step through ${run} at\n${site.origin}${replay}`),
     ...labelled('Hints', `${site.origin}${exercise.page.replace(/^docs|\.md$/g, '')}`),
   ]
   const unwritten = [...new Set(unwrittenParts(report.checks).map(({ part }) => part))]

@@ -46,7 +46,8 @@ describe('npm run check', { timeout: 120_000 }, () => {
   test('shows a type error above the checks, and the exercise still passes', () => {
     clone.edit(mine, 'this.#closed = true', 'const count: number = "text"\nthis.#closed = true')
     const line = clone.read(mine).split('const count')[0]?.split('\n').length
-    const { status, stdout } = check('1.1')
+    const { status, stdout } = check('1.1', '--list')
+    expect(stdout).toMatch(/✓ sending: .*\n +✓ closing: /)
     const [aboveChecks] = stdout.split('✓')
     expect(aboveChecks).toContain(`Type error at ${mine}:${line}:11\n      Type 'string' is not assignable to type`)
     expect(stdout).toContain('Your code has 1 type error')

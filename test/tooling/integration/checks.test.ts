@@ -80,13 +80,13 @@ describe('the check runner', { timeout: 120_000 }, () => {
     )
   })
 
-  test('points a failed assertion to the function of the exercise that ran last', { tags: 'exhaustive' }, async () => {
+  test('points a failed assertion to the function of the exercise that it called', { tags: 'exhaustive' }, async () => {
     clone.edit(mine, 'this.#buffer.add(value)\n    return true', 'return false')
     clone.write(mine, `// Zoë’s 🎭\n${clone.read(mine)}`)
     const report = await run()
     const line = clone.read(mine).split('  trySend(value: T): boolean {')[0]?.split('\n').length
     expect(report.checks[0]?.lastCalls).toEqual([`${mine}:${line}, in trySend`])
-    expect(renderReport(exercise, report)).toContain(`ran last: ${mine}:${line}, in trySend`)
+    expect(stripVTControlCharacters(renderReport(exercise, report))).toContain(`Look at:  ${mine}:${line}, in trySend`)
   })
 
   test('picks up an edit to a helper file that the reader’s file imports', { tags: 'exhaustive' }, async () => {
@@ -222,41 +222,6 @@ describe('the check runner', { timeout: 120_000 }, () => {
     const failure = (await run()).checks[2]?.failure
     const line = clone.read(mine).split('throw new TypeError')[0]?.split('\n').length
     expect(failure).toContain(`\n\nThere was also an uncaught exception: TypeError: lost its way\n  at ${mine}:${line}`)
-  })
-
-  test('abbreviates repeated failures, and counts the omitted ones', { tags: 'exhaustive' }, async () => {
-    const failure = (reason: string) => ({ name: `rule ${reason}`, state: 'failed' as const, failure: reason })
-    const values = "expected 'refused: b' to be 1"
-    const reasons = ['a: 1', values, 'a: 1', values, 'c', 'd', 'e', 'f']
-    const report = { ...(await run()), state: 'failed' as const, checks: reasons.map(failure) }
-    const shown = stripVTControlCharacters(renderReport(exercise, report)) // CI has colours
-    expect(shown).toContain('✗ rule a: 1 (same failure: a)\n')
-    expect(shown).toContain(`✗ rule ${values} (same failure: ${values})\n`)
-    expect(shown).toContain('✗ rule e\n  ✗ rule f\n  (2 failures are not shown in full; fix the others first)\n')
-  })
-
-  test('reports an unimplemented part once, with the number of checks that need it', async () => {
-    const names = ['a is empty', 'a is full', 'b is empty', 'a is closed', 'a is open']
-    const failure = (name: string) => `1.1${name[0]} is not written yet: Write it.\n  at ${mine}:1`
-    const waits = (name: string) => ({ name, state: 'failed' as const, failure: failure(name) })
-    const report = { ...(await run()), state: 'failed' as const, checks: names.map(waits) }
-    const shown = stripVTControlCharacters(renderReport(exercise, report))
-    const entry = (name: string, more: string) =>
-      `  ✗ ${name}\n      1.1${name[0]} is not written yet: Write it.\n        at ${mine}:1\n${more}`
-    const checks = entry('a is empty', '      3 more checks need this part\n') + entry('b is empty', '')
-    expect(shown).toContain(`\n\n${checks}\n  `)
-  })
-
-  test('shows the first simulated failure in full, however many failures precede it', {
-    tags: 'exhaustive',
-  }, async () => {
-    const failure = (reason: string) => ({ name: `rule ${reason}`, state: 'failed' as const, failure: reason })
-    const world = (reason: string) => ({ ...failure(reason), broken: { seed: 1, events: 70 } })
-    const checks = [...['a', 'b', 'c', 'd', 'e'].map(failure), world('two leaders'), world('three leaders')]
-    const report = { ...(await run()), state: 'failed' as const, checks }
-    const shown = stripVTControlCharacters(renderReport(exercise, report))
-    expect(shown).toContain('✗ rule e\n  ✗ rule two leaders\n      two leaders\n  ✗ rule three leaders\n')
-    expect(shown).toContain('(2 failures are not shown in full')
   })
 
   test('passes correct code that is slow, as all code is on a busy machine', { tags: 'exhaustive' }, async () => {
