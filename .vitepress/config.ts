@@ -18,6 +18,7 @@ import { estimateFor, formatMinutes, readCosts, readingMinutesOf } from './estim
 import { oneStaticBlockPerLine } from './lean-pages.ts'
 import { continuedLines, literalInlineCode, noHighlightTimeout, unstyledBlocks } from './markdown/code.ts'
 import { diagramFences } from './markdown/diagrams/fence.ts'
+import { runnableExamples } from './markdown/examples.ts'
 import { quotingFences } from './markdown/fences.ts'
 import { numberedTitles } from './markdown/heading.ts'
 import { listingsWithoutCopyButton, selectedRows } from './markdown/minikv.ts'
@@ -70,6 +71,7 @@ export default defineConfigWithTheme<BookTheme>({
       runItNotes(md)
       emptyCorners(md)
       unbrokenEquations(md)
+      runnableExamples(root)(md)
       quotingFences(root)(md)
       listingsWithoutCopyButton(md)
       diagramFences(root)(md)

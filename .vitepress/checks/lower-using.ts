@@ -1,72 +1,8 @@
-/**
- * Compiles `using` and `await using` for browsers that lack them. The enclosing block releases its resources on exit,
- * and every statement stays on its line.
- *
- *     { using lease = take(); use(lease) }
- *     { const $held = $hold(); try { const lease = $held.add(take()); use(lease) }
- *       catch (error) { $held.fail(error) } finally { $held.release() } }
- *
- * `$hold` is a global of the worker that runs checks, defined in `theme/checks/globals.ts`.
- */
+/** Compiles the `using` declarations of the book's modules, with Vite's parser. */
 import { parseSync } from 'vite'
-
-interface Node {
-  readonly type: string
-  readonly start: number
-  readonly end: number
-}
-
-interface Declaration extends Node {
-  readonly kind: string
-  readonly declarations: readonly (Node & { readonly init: Node })[]
-}
-
-interface Edit {
-  readonly start: number
-  readonly end: number
-  readonly text: string
-}
+import { hasUsing, rewriteUsing } from '../theme/checks/using-declarations.ts'
 
 /** Returns the JavaScript `code` with its `using` declarations compiled. */
 export function lowerUsing(path: string, code: string): string {
-  if (!/\busing\s+\w/.test(code)) return code
-  const edits = nodesOf(parseSync(`${path}.js`, code).program).flatMap(editsOf)
-  let lowered = code
-  for (const { start, end, text } of edits.toSorted((left, right) => right.start - left.start)) {
-    lowered = lowered.slice(0, start) + text + lowered.slice(end)
-  }
-  return lowered
-}
-
-/** Returns the edits for a block that contains `using` declarations. */
-function editsOf(block: Node): readonly Edit[] {
-  const body: unknown = block.type === 'BlockStatement' ? Reflect.get(block, 'body') : undefined
-  const held: readonly Declaration[] = Array.isArray(body) ? body.filter(isUsing) : []
-  if (held.length === 0) return []
-  const waits = held.some(({ kind }) => kind === 'await using')
-  const release = waits ? 'await $held.releaseAndWait()' : '$held.release()'
-  return [
-    insert(block.start + 1, ' const $held = $hold(); try {'),
-    ...held.flatMap(({ start, declarations }) => [
-      { start, end: declarations[0]?.start ?? start, text: 'const ' },
-      ...declarations.flatMap(({ init }) => [insert(init.start, '$held.add('), insert(init.end, ')')]),
-    ]),
-    insert(block.end - 1, `} catch (error) { $held.fail(error) } finally { ${release} } `),
-  ]
-}
-
-function insert(at: number, text: string): Edit {
-  return { start: at, end: at, text }
-}
-
-function isUsing(statement: Declaration): boolean {
-  return statement.type === 'VariableDeclaration' && statement.kind.endsWith('using')
-}
-
-/** Returns the node and all its descendants. */
-function nodesOf(node: object): readonly Node[] {
-  const below = Object.values(node).flatMap((value: unknown) =>
-    typeof value === 'object' && value !== null ? nodesOf(value) : [],
-  )
-  return 'type' in node && 'start' in node ? [node as Node, ...below] : below // every node with a `start` also has an `end`
+  return hasUsing(code) ? rewriteUsing(code, parseSync(`${path}.js`, code).program) : code
 }

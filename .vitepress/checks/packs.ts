@@ -6,13 +6,21 @@
 import type { Checked } from '../../chapters/commands/exercise-runner/failure.ts'
 import type { Exercise } from '../../chapters/commands/exercises.ts'
 import { DESIGNS_FOLDER } from '../challenges.ts'
-import type { CheckAssets, ExtraAssets, Pack } from '../theme/checks/check-assets.ts'
+import type { CheckAssets, ExtraAssets, ModuleIndex, Pack } from '../theme/checks/check-assets.ts'
+import type { ExampleAssets } from '../theme/examples/example-assets.ts'
 import { runModules } from '../theme/figures/reader-code/runs.ts'
 import { minifyModule } from './minify.ts'
 import { type BookModules, HARNESS } from './modules.ts'
 
 /** Emits a file into the packs' folder, and returns its name. */
-export type Write = (name: string, content: CheckAssets | ExtraAssets | Pack) => string
+export type Write = (name: string, content: CheckAssets | ExampleAssets | ExtraAssets | Pack) => string
+
+/** The examples that share an index file. */
+export interface ExampleGroup {
+  readonly name: string
+  readonly files: readonly string[]
+  assets(modulesOf: (file: string) => ModuleIndex): ExampleAssets
+}
 
 /** The chapter whose exercises need the most code. Their needs differ, so its packs are split by exercise. */
 const LARGEST = 7
@@ -23,11 +31,12 @@ const LARGEST = 7
  */
 const SMALL_MAX = 40_000
 
-/** Emits all packs. Returns the name of each exercise's index file by number, of the harness's, and of `others`. */
+/** Emits all packs. Returns the names of the index files: each exercise's and group's, the harness's, and `others`. */
 export function writePacks(
   exercises: readonly Exercise[],
   book: BookModules,
   write: Write,
+  examples: readonly ExampleGroup[] = [],
 ): Readonly<Record<string, string>> {
   const needed = exercises.map((exercise) => ({ exercise, ...book.neededBy(exercise) }))
   const names = book.names
@@ -39,6 +48,10 @@ export function writePacks(
     for (const path of Object.keys(modules)) users.set(path, [...(users.get(path) ?? []), exercise])
   }
   const codes = new Map([all, ...needed.map(({ modules }) => modules)].flatMap((modules) => Object.entries(modules)))
+  for (const [path, code] of Object.entries(book.from(examples.flatMap(({ files }) => files)).modules)) {
+    if (!codes.has(path)) packNames.set(path, `programs-${/^\w+\/(\d\d)-/.exec(path)?.[1] ?? path.split('/')[0]}`)
+    codes.set(path, code)
+  }
   const minified = new Map(Array.from(codes, ([path, code]) => [path, minifyModule(path, code)]))
   const shared = new Map<string, { readonly length: number; readonly joined: string }>()
   for (const [path, [first, ...rest]] of users) {
@@ -69,7 +82,12 @@ export function writePacks(
     exercise.number,
     write(exercise.number, buildCheckAssets(exercise, { packs: packsOf(modules), names, others })),
   ])
-  return { ...Object.fromEntries(own), others }
+  const modulesOf = (file: string): ModuleIndex => {
+    const { modules, names } = book.from([file])
+    return { packs: packsOf(modules), names, others }
+  }
+  const groups = examples.map(({ name, assets }) => [name, write(name, assets(modulesOf))])
+  return { ...Object.fromEntries([...own, ...groups]), others }
 }
 
 /** Finds the exercises whose modules each figure runs. */

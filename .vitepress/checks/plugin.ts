@@ -1,12 +1,13 @@
 /**
- * Provides the files that a page needs to run an exercise's checks or a challenge's levels. A build emits them as static
- * files, and the dev server generates them on request.
+ * Provides the files that a page needs to run an exercise's checks, a challenge's levels or an example. A build emits
+ * them as static files, and the dev server generates them on request.
  */
 import { createHash } from 'node:crypto'
 import type { Plugin } from 'vite'
 import { type Exercise, readBook, runsInBrowser } from '../../chapters/commands/exercises.ts'
 import { readStarters } from '../../chapters/commands/starters.ts'
 import { readDesigns } from '../challenges.ts'
+import { exampleGroups, serveExample } from '../examples/assets.ts'
 import { designsAsset } from '../theme/checks/check-assets.ts'
 import type { figuresOf } from './packs.ts'
 
@@ -14,8 +15,9 @@ const virtual = 'virtual:exercise-checks'
 const served = '/@checks/'
 const folder = 'assets/checks/'
 
-/** The worker's dependencies. If Vite only discovered them at the first run, it would reload the page. */
+/** The workers' dependencies. If Vite only discovered them at the first run, it would reload the page. */
 const packages = [
+  '@babel/parser',
   '@vitest/expect',
   '@vitest/runner',
   '@vitest/runner/utils',
@@ -47,7 +49,7 @@ export function exerciseChecks(root: string): Plugin {
         return file
       }
       const [{ BookModules }, { writePacks }] = await loadBuilders()
-      const files = { ...writePacks(exercisesOf(root), new BookModules(root), write) }
+      const files = { ...writePacks(exercisesOf(root), new BookModules(root), write, exampleGroups(root)) }
       for (const { name } of readStarters(root))
         files[designsAsset(name)] = write(designsAsset(name), readDesigns(root, name))
       return `const files = ${JSON.stringify(files)}
@@ -81,7 +83,7 @@ async function generate(root: string, file: string, figures: Figures): Promise<o
   if (challenge !== undefined) return readDesigns(root, challenge.name)
   const [, number, isPack] = /^(.+?)(\.pack)?\.json$/.exec(file) ?? []
   const exercise = [...exercisesOf(root), HARNESS].find((each) => each.number === number)
-  if (exercise === undefined) return undefined
+  if (exercise === undefined) return serveExample(root, book, file)
   const { modules, names } = book.neededBy(exercise)
   return isPack ? modules : materialOf(exercise, { packs: [`${number}.pack.json`], names, others: 'others.json' })
 }

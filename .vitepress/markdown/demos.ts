@@ -3,14 +3,13 @@
 import { DEMO_EDITS, type DemoEdit } from './demo-edits.ts'
 import { quoteLineEdits } from './line-edits.ts'
 import type { Quoted } from './quoted.ts'
+import { headingOf, scenesOf } from './scenes.ts'
 
 /** Returns the scene whose heading contains `words`, with that heading. Throws unless there is exactly one. */
 export function sceneOf(output: string, words: string): string {
-  const [scenes = ''] = output.split('\nTry next:')
-  const all = scenes.split(/^(?=.+\n-{3,}$)/m).filter((scene) => /^.+\n-{3}/.test(scene))
-  const headingOf = (scene: string) => scene.slice(0, scene.indexOf('\n'))
+  const all = scenesOf(output)
   const found = all.filter((scene) => headingOf(scene).includes(words))
-  if (found.length === 1 && found[0] !== undefined) return found[0].trimEnd()
+  if (found.length === 1 && found[0] !== undefined) return found[0]
   throw new Error(`"${words}" must be in exactly one of these headings: ${all.map(headingOf).join('; ')}`)
 }
 

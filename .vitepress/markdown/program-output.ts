@@ -15,12 +15,24 @@ const FIRST_LENGTH_MIN = 17
 
 const COLUMN_LINES_MIN = 3
 
-/** Returns the HTML for `text`, with a caption that names its source. */
-export function outputBlock(text: string, caption: string): string {
+/** Longer lines are not searched for columns, which takes quadratic time. A reader's program can print anything. */
+const TABLE_LENGTH_MAX = 400
+
+/** The element for a line that a reader's run has added to the original output, or that it lacks. */
+export type LineMark = 'ins' | 'del'
+
+/** Returns the HTML for `text`, with a caption that names its source. `marks` has an entry for each line. */
+export function outputBlock(text: string, caption: string, marks: readonly (LineMark | undefined)[] = []): string {
   const lines = text.split('\n')
   const isLong = lines.length > WHOLE_LINES_MAX
   const more = isLong ? `<span class="printed-more">; ${lines.length} lines, scroll for the rest</span>` : ''
-  const code = paragraphsOf(lines).map(paragraphHtml).join('')
+  const code = paragraphsOf(lines)
+    .flatMap(layOut)
+    .map(({ classes, html }, index) => {
+      const tag = marks[index] ?? 'span'
+      return `<${tag} class="${classes}">${html}\n</${tag}>`
+    })
+    .join('')
   return [
     `<figure class="printed${isLong ? ' is-long' : ''}"><div class="language-text">`,
     `<pre tabindex="0" v-pre><code>${code}</code></pre>`,
@@ -44,16 +56,17 @@ function paragraphsOf(lines: readonly string[]): readonly (readonly string[])[] 
   return paragraphs
 }
 
-function paragraphHtml(lines: readonly string[]): string {
+function layOut(lines: readonly string[]): readonly { readonly classes: string; readonly html: string }[] {
   const width = firstColumnOf(lines)
-  if (width === undefined) return lines.map((line) => `<span class="line">${escaped(line)}\n</span>`).join('')
+  if (width === undefined) return lines.map((line) => ({ classes: 'line', html: escaped(line) }))
   const rest = Math.max(...lines.map((line) => line.length)) - width
   const narrow = Math.min(width, Math.max(FIRST_LENGTH_MIN, PHONE_TABLE_LENGTH - rest))
   const style = `style="--first: ${narrow}ch"`
   const rows = lines.map((line) => [escaped(line.slice(0, width)), escaped(line.slice(width))])
-  return rows
-    .map(([first, rest]) => `<span class="line row"><span class="first" ${style}>${first}</span>${rest}\n</span>`)
-    .join('')
+  return rows.map(([first, rest]) => ({
+    classes: 'line row',
+    html: `<span class="first" ${style}>${first}</span>${rest}`,
+  }))
 }
 
 /**
@@ -63,7 +76,7 @@ function paragraphHtml(lines: readonly string[]): string {
  */
 function firstColumnOf(lines: readonly string[]): number | undefined {
   const longest = Math.max(...lines.map((line) => line.length))
-  if (lines.length < COLUMN_LINES_MIN || longest <= PHONE_LENGTH_MAX) return undefined
+  if (lines.length < COLUMN_LINES_MIN || longest <= PHONE_LENGTH_MAX || longest > TABLE_LENGTH_MAX) return undefined
   const isGap = (at: number) => lines.every((line) => (line[at] ?? ' ') === ' ')
   for (let at = 1; at < longest; at++) {
     if (!isGap(at) || !isGap(at + 1)) continue

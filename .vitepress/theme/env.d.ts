@@ -20,6 +20,7 @@ declare module 'sucrase' {
   export interface Options {
     readonly transforms: readonly ('typescript' | 'imports')[]
     readonly disableESTransforms?: boolean
+    readonly keepUnusedImports?: boolean
     readonly filePath?: string
   }
   export function transform(code: string, options: Options): { readonly code: string }

@@ -5,6 +5,7 @@ import { type Component, defineAsyncComponent } from 'vue'
 import Quiz from './components/Quiz.vue'
 import RunItNote from './components/RunItNote.vue'
 import YourTurn from './components/YourTurn.vue'
+import RunExample from './examples/RunExample.vue'
 import { figures } from './figures/index.ts'
 import { followRedirects } from './follow-redirects.ts'
 import Layout from './Layout.vue'
@@ -39,6 +40,7 @@ const theme: Theme = {
       ChallengeLevels,
       ChallengeList,
       Quiz,
+      RunExample,
       RunItNote,
       Layers,
       MinikvChecks,

@@ -1,9 +1,13 @@
 /** The static files that a page downloads to run an exercise's checks. They do not include the reader's files. */
 import type { Checked } from '../../../chapters/commands/exercise-runner/failure.ts'
 
-export interface CheckAssets {
+export interface CheckAssets extends ModuleIndex {
   readonly exercise: Checked
-  /** The names of the packs with the exercise's modules, relative to this file. Exercises share some packs. */
+}
+
+/** The part of an index file that says where the modules of an exercise or an example are. */
+export interface ModuleIndex {
+  /** The names of the packs with the modules, relative to this file. Some packs are shared. */
   readonly packs: readonly string[]
   /** Resolves the specifiers that these modules import, such as `'#message-passing/channel'`. */
   readonly names: Names

@@ -1,11 +1,19 @@
 /** Downloads the modules that a run needs, each file once. */
 import { addressOf } from 'virtual:exercise-checks'
-import { type CheckAssets, type ExtraAssets, fetchJson, type Names, namesIn, type Pack } from './check-assets.ts'
+import {
+  type CheckAssets,
+  type ExtraAssets,
+  fetchJson,
+  type ModuleIndex,
+  type Names,
+  namesIn,
+  type Pack,
+} from './check-assets.ts'
 import type { Texts } from './messages.ts'
 
 /** An index file, and the packs that it and the reader's files need. */
-export interface Fetched {
-  readonly material: CheckAssets
+export interface Fetched<Index = CheckAssets> {
+  readonly material: Index
   readonly packs: readonly Pack[]
 }
 
@@ -16,7 +24,11 @@ export class Downloads {
   /** Returns the checks of an exercise, or the challenges' harness, with the modules that these texts import. */
   async checks(exercise: string, mine: Texts): Promise<Fetched> {
     const address = new URL(addressOf(exercise), location.href)
-    const material = await this.file<CheckAssets>(address)
+    return this.packs(address, await this.file<CheckAssets>(address), mine)
+  }
+
+  /** Returns the packs of the index at this address, with the modules that these texts import. */
+  async packs<Index extends ModuleIndex>(address: URL, material: Index, mine: Texts): Promise<Fetched<Index>> {
     const all = (files: readonly string[]) => Promise.all(files.map((file) => this.file<Pack>(new URL(file, address))))
     const extraNames = namesIn(mine).filter((name) => material.names[name] === undefined)
     if (extraNames.length === 0) return { material, packs: await all(material.packs) }

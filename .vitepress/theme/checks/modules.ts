@@ -8,7 +8,7 @@ import { transpile } from './transpile.ts'
 export interface ModuleSources {
   readonly names: Names
   /** The modules that the reader's files replace. */
-  readonly modules: Checked['modules']
+  readonly modules: readonly Pick<Checked['modules'][number], 'mine' | 'reference'>[]
   readonly packs: readonly Pack[]
 }
 

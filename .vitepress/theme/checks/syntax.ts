@@ -27,7 +27,10 @@ export async function placeOfSyntaxError(path: string, text: string, error: unkn
   const worker = new Worker(address)
   try {
     const { lineno, colno } = await new Promise<ErrorEvent>((resolve, reject) => {
-      worker.onerror = resolve
+      worker.onerror = (event) => {
+        event.preventDefault() // or it would also count as an uncaught error of this thread
+        resolve(event)
+      }
       setTimeout(reject, requestTimeoutMs)
     })
     return syntaxErrorAt(path, text, { line: lineno, column: colno, reason: error.message })

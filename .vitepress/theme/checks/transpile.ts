@@ -6,10 +6,10 @@ import { transform } from 'sucrase'
 import { syntaxErrorAt } from './syntax.ts'
 
 /** Returns the JavaScript. Throws an error with the line number if the text has a syntax error. */
-export function transpile(path: string, text: string): string {
+export function transpile(path: string, text: string, { keepUnusedImports = false } = {}): string {
   if (path.endsWith('.json')) return `exports.__esModule = true; exports.default = ${text}`
   try {
-    return transform(text, { transforms: ['typescript', 'imports'], disableESTransforms: true }).code
+    return transform(text, { transforms: ['typescript', 'imports'], disableESTransforms: true, keepUnusedImports }).code
   } catch (error) {
     const [, reason, line, column] =
       /^(?:Error transforming.*?: )?(.*) \((\d+):(\d+)\)$/s.exec(String(messageOf(error))) ?? []

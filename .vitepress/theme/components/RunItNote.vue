@@ -6,5 +6,5 @@ const { served } = useLive()
 </script>
 
 <template>
-  <p v-if="!served" class="run-it-note">The commands in this section are for readers with a local copy of the book. You can follow it without one: try the changes that it suggests in the editor, and the checks run in your browser.</p>
+  <p v-if="!served" class="run-it-note">The commands in this section are for readers with a local copy of the book. You can follow it without one: the checks run in your browser, and so does each program that has a button.</p>
 </template>

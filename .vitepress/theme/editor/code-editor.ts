@@ -130,7 +130,7 @@ export function adoptText(view: EditorView, text: string, source: TextSource): v
 }
 
 /** Folds the code that the stub provides. */
-export function foldGiven(view: EditorView, stub: StubFile): void {
+export function foldGiven(view: EditorView, stub: Pick<StubFile, 'text' | 'parts'>): void {
   const given = findFoldRanges(textOf(view.state), stub)
   view.dispatch({ effects: given.map(({ from, to }) => foldEffect.of({ from, to })) })
 }

@@ -59,6 +59,11 @@ export function bodyOffsetOf(text: string, name: string): number | undefined {
   return item.from + (opening === null ? 0 : opening.index + opening[0].length)
 }
 
+/** Returns a file's top-level declarations, each with the comments above it. */
+export function declarationsOf(text: string): readonly Pick<Item, 'name' | 'from' | 'text'>[] {
+  return itemsOf(text, []).filter(({ name }) => name !== '' && name !== 'imports')
+}
+
 function textsOf(items: readonly Item[]): readonly string[] {
   return items.flatMap((item) => [item.text, ...textsOf(item.members)])
 }
@@ -99,7 +104,7 @@ function declarationIn(node: SyntaxNode): SyntaxNode {
 
 /** Returns the names of the outermost declarations in a range, such as `'size, closed'`. */
 export function namesBetween(tree: Tree, text: string, from: number, to: number): string {
-  const found = new Set(from === 0 ? ['about this file'] : [])
+  const found = new Set(from === 0 && text.startsWith('/') ? ['about this file'] : [])
   tree.iterate({
     from,
     to,

@@ -1,0 +1,121 @@
+<script setup lang="ts">
+/** An open example: its files, the buttons that run and reset it, and its output. */
+import { computed, nextTick, onMounted, ref, shallowRef, useId, watch } from 'vue'
+import editorStyle from '../editor/editor.css?inline'
+import FileTabs from '../editor/FileTabs.vue'
+import KeyboardHint from '../editor/KeyboardHint.vue'
+import { goToLine } from '../editor/navigation.ts'
+import ExampleOutput from './ExampleOutput.vue'
+import style from './example.css?inline'
+import type { Placement } from './placement.ts'
+import type { ExampleRunner } from './runner.ts'
+import type { Edits } from './scratch.ts'
+import { useExampleFiles } from './use-example-files.ts'
+import { useExampleRun } from './use-example-run.ts'
+
+const { placement, runner, storageKey, isRequested } = defineProps<{
+  readonly placement: Placement
+  readonly runner: ExampleRunner
+  readonly storageKey: string
+  /** Whether the reader has just pressed the button. An example that reopens after a reload neither runs nor scrolls. */
+  readonly isRequested: boolean
+}>()
+const emit = defineEmits<(event: 'close') => void>()
+
+const paths = runner.entry.files
+const help = useId()
+const panel = useId()
+const frame = ref<HTMLElement | null>(null)
+const fields = ref<HTMLElement | null>(null)
+const runButton = ref<HTMLElement | null>(null)
+const outputStart = ref<HTMLElement | null>(null)
+const shown = ref(Math.max(0, paths.indexOf(placement.opensAt?.file ?? '')))
+const whose = ref<'mine' | 'ours'>('mine')
+/** The edits that Reset has removed, until the reader edits again. */
+const discarded = shallowRef<Edits>()
+
+const { result, isRunning, start, stop, clear } = useExampleRun(runner)
+const parentOf = (index: number) => fields.value?.children[index]
+const { views, edits, isStored, replace } = useExampleFiles({
+  runner,
+  placement,
+  storageKey,
+  describedBy: help,
+  parentOf,
+  run,
+})
+const isEdited = computed(() => Object.keys(edits.value).length > 0)
+
+watch(isEdited, () => {
+  if (isEdited.value) discarded.value = undefined
+})
+
+function run(): void {
+  void start(edits.value, whose.value === 'mine' ? placement.exercises : undefined)
+  outputStart.value?.scrollIntoView({ block: 'nearest' })
+}
+
+function runOurs(): void {
+  whose.value = 'ours'
+  runButton.value?.focus({ preventScroll: true })
+  run()
+}
+
+function resetOrUndo(): void {
+  const next = discarded.value ?? {}
+  discarded.value = isEdited.value ? edits.value : undefined
+  clear()
+  replace(next)
+  focus()
+}
+
+/** On a touch screen, focusing the text would cover half of the page with a keyboard. */
+function focus(): void {
+  if (matchMedia('(pointer: coarse)').matches) runButton.value?.focus({ preventScroll: true })
+  else views.get(paths[shown.value] ?? '')?.focus()
+}
+
+async function goTo(file: string, line: number): Promise<void> {
+  shown.value = paths.indexOf(file)
+  await nextTick()
+  const view = views.get(file)
+  if (view !== undefined) goToLine(view, { path: file, line })
+  frame.value?.scrollIntoView({ block: 'nearest' })
+}
+
+onMounted(() => {
+  if (!isRequested) return
+  focus()
+  frame.value?.scrollIntoView({ block: 'nearest', behavior: 'instant' })
+  if (placement.exercises !== undefined) run()
+})
+</script>
+
+<template>
+  <div role="group" :aria-label="`Example ${placement.name}`">
+    <component :is="'style'">{{ editorStyle + style }}</component>
+    <div ref="frame" class="editor">
+      <header>
+        <FileTabs :paths="paths" :shown="shown" :panel="panel" @show="shown = $event" />
+        <button type="button" class="editor-action" @click="emit('close')">Close</button>
+      </header>
+      <div :id="panel" ref="fields" :role="paths.length > 1 ? 'tabpanel' : undefined" @keydown.stop>
+        <div v-for="(path, index) in paths" v-show="index === shown" :key="path" class="editor-field"></div>
+      </div>
+      <KeyboardHint :id="help">Control and Enter runs the program.</KeyboardHint>
+      <footer>
+        <button ref="runButton" type="button" class="editor-action is-main" aria-keyshortcuts="Control+Enter" @click="run">Run</button>
+        <select v-if="placement.exercises" v-model="whose" aria-label="Whose solution the program uses" @change="run">
+          <option value="mine">with your code</option>
+          <option value="ours">with our solution</option>
+        </select>
+        <button v-if="isRunning" type="button" class="editor-action" @click="stop(); focus()">Stop</button>
+        <kbd v-else>Ctrl+Enter</kbd>
+        <span class="example-storage">{{ !isEdited ? '' : isStored ? 'Edited in this tab' : 'Browser storage failed: copy your edits before you leave' }}</span>
+        <button type="button" class="editor-action" :disabled="!isEdited && !discarded && !result && !isRunning" @click="resetOrUndo">{{ discarded ? 'Undo reset' : 'Reset' }}</button>
+      </footer>
+    </div>
+    <div ref="outputStart" class="example-output-start"></div>
+    <ExampleOutput :placement="placement" :entry="runner.entry" :result="result" :is-running="isRunning" :is-stale="result ? result.edits !== edits : isEdited" @go-to="goTo" @run-ours="runOurs" />
+  </div>
+</template>

@@ -1,0 +1,51 @@
+<script setup lang="ts">
+/** The button below an example. Everything else loads at the first click, or if the tab has edits of this example. */
+import { useData } from 'vitepress'
+import { type Component, nextTick, onMounted, ref, shallowRef } from 'vue'
+import type { Placement } from './placement.ts'
+import type { ExampleRunner } from './runner.ts'
+import { loadEdits, scratchKey } from './scratch.ts'
+
+const { placement } = defineProps<{ readonly placement: Placement }>()
+
+const storageKey = scratchKey(useData().page.value.relativePath, placement.id)
+const button = ref<HTMLElement | null>(null)
+const opened = shallowRef<{ editor: Component; runner: ExampleRunner; isRequested: boolean }>()
+const isLoading = ref(false)
+const failure = ref('')
+const label = placement.exercises
+  ? `Run ${placement.replaces ? '' : `${placement.name} `}with your code`
+  : 'Edit and run'
+
+async function open(isRequested: boolean): Promise<void> {
+  if (isLoading.value) return
+  isLoading.value = true
+  failure.value = ''
+  try {
+    const loading = import('./runner.ts').then(({ ExampleRunner }) => ExampleRunner.load(placement))
+    const [{ default: editor }, runner] = await Promise.all([import('./ExampleEditor.vue'), loading])
+    opened.value = { editor, runner, isRequested }
+  } catch (error) {
+    failure.value = `The example could not be loaded. Reload the page to try again. ${error}`
+  }
+  isLoading.value = false
+}
+
+async function close(): Promise<void> {
+  opened.value = undefined
+  await nextTick()
+  button.value?.focus()
+}
+
+onMounted(() => {
+  if (Object.keys(loadEdits(storageKey)).length > 0) void open(false)
+})
+</script>
+
+<template>
+  <div class="example" :class="{ 'is-open': opened }" :data-example="placement.id" :data-replaces="placement.replaces">
+    <component :is="opened.editor" v-if="opened" :placement="placement" :runner="opened.runner" :storage-key="storageKey" :is-requested="opened.isRequested" @close="close" />
+    <button v-else ref="button" type="button" class="example-button" @click="open(true)">{{ isLoading ? 'Loading…' : label }}</button>
+    <p v-if="failure" role="alert">{{ failure }}</p>
+  </div>
+</template>

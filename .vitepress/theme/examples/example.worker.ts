@@ -1,0 +1,107 @@
+/** The worker that runs an example. It serves a single run, so no state leaks into the next one. */
+import { format } from '@vitest/utils/display'
+import * as stubs from '../../../chapters/commands/unimplemented.ts'
+import { addGlobals } from '../checks/globals.ts'
+import { Linker } from '../checks/linker.ts'
+import { finderOf } from '../checks/modules.ts'
+import { compile } from './compile.ts'
+import { EventLoop } from './event-loop.ts'
+import type { Job, Problem, WorkerMessage } from './messages.ts'
+import { describeError, explainImport } from './problems.ts'
+
+const PULSE_MS = 250
+const LINES_MAX = 2_000
+const CHARACTERS_MAX = 200_000
+
+const post = (message: WorkerMessage): void => self.postMessage(message)
+const end = (problem?: Problem): void => post({ kind: 'end', problem })
+
+self.onmessage = ({ data: job }: MessageEvent<Job>) => {
+  setInterval(() => post({ kind: 'pulse' }), PULSE_MS)
+  addGlobals(() => {
+    throw new Error('process.memoryUsage is not available in a browser')
+  })
+  const loop = new EventLoop()
+  const print = limitedPrinter()
+  Object.assign(console, { log: print, info: print, warn: print, error: print, debug: print })
+  let linker: Linker | undefined
+  const fail = (error: unknown): void => {
+    if (error instanceof Error && error.name === 'SceneStuck') {
+      print(`\n${error.message}`) // a result of the demo, which pages quote as output
+      end()
+      return
+    }
+    const stackOf = ({ stack = '' }: Error) => linker?.evaluator.withModulePaths(stack) ?? stack
+    end(describeError(error, [...job.entry.files, ...job.texts.keys()], stackOf))
+  }
+  onUncaught(fail)
+  link(job, loop)
+    .then((linked) => {
+      linker = linked
+      return run(job, linked, loop, print)
+    })
+    .then(end, fail)
+}
+post({ kind: 'pulse' })
+
+function run({ entry }: Job, linker: Linker, loop: EventLoop, print: Print): Promise<Problem | undefined> {
+  return loop.run(async (clock) => {
+    const program: unknown = Reflect.get(await linker.import(entry.file), entry.exportName)
+    post({ kind: 'loaded', paths: linker.evaluated })
+    if (typeof program === 'function') await program({ clock, print, seed: 1, options: {} })
+    else end({ message: `The page runs the function ${entry.exportName}, so ${entry.file} must export it.` })
+  })
+}
+
+async function link({ entry, packs, texts, modules }: Job, loop: EventLoop): Promise<Linker> {
+  const packages = {
+    'node:util': async () => ({ stripVTControlCharacters: (text: string) => text }), // demos print no colours
+    '#message-passing/macrotask': async () => ({ macrotask: loop.macrotask }),
+    '#unimplemented': async () => ({ ...stubs, unimplemented }),
+  }
+  const names = Object.fromEntries(Object.entries(entry.names).filter(([name]) => !(name in packages)))
+  const find = finderOf({ names, modules, packs: [...packs, await compile(texts, entry.files)] }, () => new Map())
+  const linker = new Linker({ find, packages, explain: (_path, name) => explainImport(name) })
+  await linker.prepare([entry.file]) // in WebKit this takes many turns, which must not count as waiting
+  return linker
+}
+
+/** Ends the run at once, because the program may catch the error, and print a misleading result. */
+function unimplemented(part: string, what: string): stubs.Unimplemented {
+  const error = stubs.unimplemented(part, what)
+  end({ message: `The program needs part ${error.exercise}, which you haven't written yet.`, isUnwritten: true })
+  return error
+}
+
+function onUncaught(fail: (error: unknown) => void): void {
+  self.addEventListener('unhandledrejection', (event) => {
+    event.preventDefault()
+    fail(event.reason)
+  })
+  self.addEventListener('error', (event) => {
+    event.preventDefault()
+    fail(event.error ?? new Error(event.message))
+  })
+}
+
+type Print = (...values: unknown[]) => void
+
+/** Returns a function that formats like `console.log`, and ends the run once the output is too large for a page. */
+function limitedPrinter(): Print {
+  let linesLeft = LINES_MAX
+  let charactersLeft = CHARACTERS_MAX
+  return (...values) => {
+    if (linesLeft < 0 || charactersLeft < 0) return
+    const text = values.length === 1 && typeof values[0] === 'string' ? values[0] : format(...values)
+    const lines = text.slice(0, charactersLeft).split('\n')
+    if (linesLeft > 0) post({ kind: 'printed', text: lines.slice(0, linesLeft).join('\n') })
+    linesLeft -= lines.length
+    charactersLeft -= text.length
+    if (linesLeft < 0) endFlood(LINES_MAX, 'lines')
+    else if (charactersLeft < 0) endFlood(CHARACTERS_MAX, 'characters')
+  }
+}
+
+function endFlood(limit: number, unit: string): void {
+  end({ message: `Stopped: the program printed more than ${limit.toLocaleString('en')} ${unit}.` })
+}

@@ -1,0 +1,33 @@
+/** Decides which declarations of an example's file are unfolded, and where the editor opens. */
+import { declarationsOf } from '../editor/fold-ranges.ts'
+import type { ExampleEntry } from './example-assets.ts'
+import type { Placement } from './placement.ts'
+
+export interface Opening {
+  /** The names of the declarations under discussion, and of those that they use. */
+  readonly unfolded: readonly string[]
+  /** The offset of the first declaration under discussion. */
+  readonly offset: number
+}
+
+/** In a file of which the page discusses no part, only the imports are folded. */
+export function openingOf(
+  path: string,
+  text: string,
+  { file, exportName }: Pick<ExampleEntry, 'file' | 'exportName'>,
+  { opensAt, line, scene }: Pick<Placement, 'opensAt' | 'line' | 'scene'>,
+): Opening {
+  const all = declarationsOf(text)
+  const find = (clue: string) => all.find(({ name }) => name === clue) ?? all.find((each) => each.text.includes(clue))
+  const clues = [
+    opensAt?.file === path ? opensAt.text : undefined,
+    ...(path === file ? [line, scene ?? exportName] : []),
+  ]
+  const discussed = clues.flatMap((clue) => (clue === undefined ? [] : (find(clue) ?? [])))
+  const unfolded = new Set(discussed.length > 0 ? discussed : all)
+  for (const declaration of unfolded) {
+    const words = new Set(declaration.text.match(/[\w$]+/g))
+    for (const other of all) if (words.has(other.name)) unfolded.add(other)
+  }
+  return { unfolded: Array.from(unfolded, ({ name }) => name), offset: discussed[0]?.from ?? 0 }
+}

@@ -1,0 +1,35 @@
+/** Words what a program has thrown, and finds the line in the reader's files that it came from. */
+import { inspect } from '@vitest/utils/display'
+import type { Problem } from './messages.ts'
+
+const CAUSES_MAX = 4
+const MESSAGE_LENGTH_MAX = 2_000
+
+/** `files` are those that the reader can see. `stackOf` returns an error's stack trace with the modules' paths. */
+export function describeError(error: unknown, files: readonly string[], stackOf: (error: Error) => string): Problem {
+  if (!(error instanceof Error)) {
+    return { message: `The program threw ${inspect(error)}. Throw an Error instead, to see its line here.` }
+  }
+  const [, file, line, reason] = /^a syntax error in (.*?), line (\d+), column \d+: (.*)/.exec(error.message) ?? []
+  if (file !== undefined) return { message: `Syntax error: ${reason}`, place: { file, line: Number(line) } }
+  const chain = causeChain(error)
+  const frames = chain.toReversed().flatMap((each) => [...stackOf(each).matchAll(/([\w./-]+\.ts):(\d+):\d+/g)])
+  const places = frames.map(([, path = '', number]) => ({ file: path, line: Number(number) }))
+  const message = chain.join('\nCaused by ').slice(0, MESSAGE_LENGTH_MAX)
+  return { message, place: places.find((place) => files.includes(place.file)) }
+}
+
+function causeChain(error: Error): readonly Error[] {
+  const chain = [error]
+  for (const each of chain) {
+    const cause: unknown = each instanceof AggregateError ? each.errors[0] : each.cause
+    if (cause instanceof Error && chain.length <= CAUSES_MAX) chain.push(cause)
+  }
+  return chain
+}
+
+/** Returns the message for an import that the page cannot provide. */
+export function explainImport(name: string): string {
+  if (name.startsWith('#')) return `cannot import '${name}': the book has no module with this name`
+  return `cannot import '${name}': in the page, you can add only the book's modules, such as '#message-passing/channel'`
+}

@@ -1,0 +1,28 @@
+/** Reads the reader's solutions of exercises: from the disk under `npm start`, and from the browser otherwise. */
+import { stubs } from 'virtual:stubs'
+import { BrowserFiles } from '../editor/browser-files.ts'
+import { diskFiles } from '../editor/disk-files.ts'
+import type { FileState } from '../editor/files.ts'
+import { stash } from '../editor/stash.ts'
+
+/** One of the reader's files, and the reference solution that it replaces. */
+export interface Solution {
+  readonly mine: string
+  readonly reference: string
+  readonly text: string
+}
+
+/** Returns the files of the first exercise, and those of the others that the reader has changed. */
+export async function readSolutions(exercises: readonly string[]): Promise<readonly Solution[]> {
+  const solutions: Solution[] = []
+  for (const exercise of exercises) {
+    for (const stub of (await stubs[exercise]?.())?.default ?? []) {
+      const files = import.meta.hot ? diskFiles : new BrowserFiles(import.meta.env.BASE_URL, () => stub.text)
+      const { text, problem }: Partial<FileState> = stash.find(stub.path) ?? (await files.read(stub.path))
+      if (text === undefined) throw new Error(problem)
+      const isUsed = exercise === exercises[0] || text !== stub.text
+      if (isUsed) solutions.push({ mine: stub.path, reference: stub.reference, text })
+    }
+  }
+  return solutions
+}

@@ -1,0 +1,85 @@
+/** The editors of an example's files, whose edits are kept in the tab and nowhere else. */
+import { EditorView, keymap } from '@codemirror/view'
+import { onBeforeUnmount, onMounted, type Ref, shallowRef } from 'vue'
+import { adoptText, codeState, foldGiven, textOf, unfold } from '../editor/code-editor.ts'
+import { openingOf } from './opening.ts'
+import type { Placement } from './placement.ts'
+import type { ExampleRunner } from './runner.ts'
+import { type Edits, loadEdits, saveEdits } from './scratch.ts'
+
+export interface FilesOptions {
+  readonly runner: ExampleRunner
+  readonly placement: Placement
+  readonly storageKey: string
+  /** The id of the element that explains the keys. */
+  readonly describedBy: string
+  /** Returns the element for the editor of the file with this index. */
+  parentOf(index: number): Element | undefined
+  run(): void
+}
+
+export interface ExampleFiles {
+  /** The editors, by path. */
+  readonly views: ReadonlyMap<string, EditorView>
+  readonly edits: Readonly<Ref<Edits>>
+  /** False if the browser refused to store the latest edits. */
+  readonly isStored: Readonly<Ref<boolean>>
+  /** Gives each file its text in `edits`, or else its original text, in one undo step. */
+  replace(edits: Edits): void
+}
+
+export function useExampleFiles(options: FilesOptions): ExampleFiles {
+  const { runner, storageKey, describedBy, run } = options
+  const views = new Map<string, EditorView>()
+  const edits = shallowRef<Edits>(loadEdits(storageKey))
+  const isStored = shallowRef(true)
+
+  function store(): void {
+    const texts = Array.from(views, ([path, view]) => [path, textOf(view.state)] as const)
+    edits.value = Object.fromEntries(texts.filter(([path, text]) => text !== runner.sources[path]))
+    isStored.value = saveEdits(storageKey, edits.value)
+  }
+
+  function replace(next: Edits): void {
+    for (const [path, view] of views) {
+      adoptText(view, next[path] ?? runner.sources[path] ?? '', 'reader')
+      showOpening(view, path, options)
+    }
+    store()
+  }
+
+  function onRunKey(): boolean {
+    run()
+    return true
+  }
+
+  onMounted(() => {
+    const keys = keymap.of(['Ctrl-Enter', 'Meta-Enter'].map((key) => ({ key, run: onRunKey })))
+    for (const [index, path] of runner.entry.files.entries()) {
+      const text = edits.value[path] ?? runner.sources[path] ?? ''
+      const state = codeState({ text, label: path, describedBy, typed: store, save: run }, keys)
+      const view = new EditorView({ state })
+      options.parentOf(index)?.append(view.dom)
+      views.set(path, view)
+      showOpening(view, path, options)
+    }
+    store()
+  })
+  onBeforeUnmount(() => {
+    for (const view of views.values()) view.destroy()
+  })
+  return { views, edits, isStored, replace }
+}
+
+/** Folds the unchanged code that the page doesn't discuss, and scrolls to the rest. */
+function showOpening(view: EditorView, path: string, { runner, placement }: FilesOptions): void {
+  const text = textOf(view.state)
+  const { unfolded, offset } = openingOf(path, text, runner.entry, placement)
+  unfold(view)
+  foldGiven(view, { text: runner.sources[path] ?? '', parts: unfolded })
+  const { line } = placement
+  const hasLine = line !== undefined && text.includes(line)
+  const anchor = hasLine ? text.indexOf(line) : offset
+  const head = hasLine ? anchor + line.length : anchor
+  view.dispatch({ selection: { anchor, head }, effects: EditorView.scrollIntoView(anchor, { y: 'start' }) })
+}

@@ -1,0 +1,88 @@
+/** The state of an example's latest run. */
+import { onBeforeUnmount, onMounted, type Ref, shallowRef } from 'vue'
+import type { Problem } from './messages.ts'
+import { readSolutions } from './reader-solutions.ts'
+import type { ExampleRunner } from './runner.ts'
+import type { Edits } from './scratch.ts'
+
+/** How often a long run shows its output so far. A shorter run replaces the previous output in one step. */
+const REFRESH_MS = 400
+
+export interface RunResult {
+  readonly output: string
+  readonly problem: Problem | undefined
+  /** The edits that ran. */
+  readonly edits: Edits
+  /** The reader's solutions that the program uses, if the run was with the reader's code. */
+  readonly solutions: readonly string[] | undefined
+}
+
+export interface ExampleRun {
+  readonly result: Readonly<Ref<RunResult | undefined>>
+  readonly isRunning: Readonly<Ref<boolean>>
+  /** Replaces any current run. Uses the reader's code for the `exercises`. */
+  start(edits: Edits, exercises: readonly string[] | undefined): Promise<void>
+  /** Ends the run, and keeps its output so far. */
+  stop(): void
+  /** Ends the run, and forgets its result. */
+  clear(): void
+}
+
+export function useExampleRun(runner: ExampleRunner): ExampleRun {
+  const result = shallowRef<RunResult>()
+  const isRunning = shallowRef(false)
+  let stop = (): void => {}
+
+  async function start(edits: Edits, exercises: readonly string[] | undefined): Promise<void> {
+    const previous = result.value
+    stop()
+    result.value = previous
+    const running = new AbortController()
+    const printed: string[] = []
+    let solutions: readonly string[] | undefined = exercises && []
+    const show = (problem?: Problem): void => {
+      result.value = { output: printed.join('\n').trimEnd(), problem, edits, solutions }
+    }
+    const refresh = setInterval(() => printed.length > 0 && show(), REFRESH_MS)
+    const finish = (problem: Problem | undefined): void => {
+      if (running.signal.aborted) return
+      running.abort()
+      clearInterval(refresh)
+      show(problem)
+      isRunning.value = false
+      runner.prepare()
+    }
+    stop = () => finish({ message: 'You stopped the program.' })
+    isRunning.value = true
+    try {
+      const modules = await readSolutions(exercises ?? [])
+      solutions &&= modules.map(({ mine }) => mine)
+      const texts = new Map([...Object.entries(edits), ...modules.map(({ mine, text }) => [mine, text] as const)])
+      const loaded = (paths: ReadonlySet<string>): void => {
+        solutions = solutions?.filter((path) => paths.has(path))
+      }
+      finish(await runner.run({ texts, modules }, { printed: (text) => printed.push(text), loaded }, running.signal))
+    } catch (error) {
+      finish({ message: `The program could not start: ${reasonOf(error)}` })
+    }
+  }
+
+  function clear(): void {
+    stop()
+    result.value = undefined
+  }
+
+  onMounted(() => runner.prepare())
+  onBeforeUnmount(() => {
+    stop()
+    runner.close()
+  })
+  return { result, isRunning, start, stop: () => stop(), clear }
+}
+
+/** `fetch` rejects with a `TypeError` if it can't reach the server. */
+function reasonOf(error: unknown): string {
+  const remedy = import.meta.hot ? 'Is npm start still running?' : 'Check your connection, and run it again.'
+  if (error instanceof TypeError) return `${error.message}. ${remedy}`
+  return error instanceof Error ? error.message : String(error)
+}
