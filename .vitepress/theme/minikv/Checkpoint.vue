@@ -69,7 +69,7 @@ watch(
     <Workspace v-if="state?.core?.checkpoint === step" :state="state" :core="state.core" @watch="open" @play="showPlayground" @continue="continueReading" />
     <template v-else-if="state">
       <div v-if="!position" class="your-turn"><Results :step="step" :state="state" @watch="open" /></div>
-      <OtherCheckpoint v-if="position || sections.withTask.includes(step)" :step="step" :state="state" @begin="focusPanel" />
+      <OtherCheckpoint v-if="(position && !sections.beforeFirstTask.includes(step)) || sections.withTask.includes(step)" :step="step" :state="state" @begin="focusPanel" />
     </template>
     <p v-if="rescued?.step === step" class="minikv-card checks-warning" role="alert">Your last edits here could not be saved to the program. They are in {{ rescued.backup }}, and among that file’s earlier versions.</p>
     <template v-if="opened">

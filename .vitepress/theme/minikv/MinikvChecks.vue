@@ -18,7 +18,7 @@ const commands = [
 
 <template>
   <Checkpoint v-if="Checkpoint" :step="step" />
-  <template v-else>
+  <template v-else-if="!sections.beforeFirstTask.includes(step)">
     <p v-if="hasTask" class="run-it-note">In <a :href="withBase(pageUrl('/your-copy'))">your copy of the book</a>, <code>npm start</code> opens an editor here. In a terminal, <code>next</code> supplies this task, and <code>check</code> tests your code. If you are stuck, <code>npm run minikv solve</code> gives you our solution.</p>
     <div class="language-sh"><pre tabindex="0"><code>{{ commands.join('\n') }}</code></pre></div>
   </template>
