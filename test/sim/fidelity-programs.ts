@@ -75,6 +75,10 @@ export const SAME: Readonly<Record<string, string>> = {
   'a large write to a slow reader': `const [a, b] = await pair(); a.end(Buffer.alloc(1e6)); let length = 0
     for await (const chunk of b) length += await new Promise((resolve) => setImmediate(resolve, chunk.length)); see(length)`,
   'an idle timeout': `const [a, b] = await pair(); await next(a.setTimeout(5), 'timeout'); see(a.destroyed); a.destroy(); b.destroy()`,
+  'an idle timeout during a write that progresses': `const [a, b] = await pair(); let hasLooked = false
+    a.write(Buffer.alloc(2 ** 25))
+    await new Promise((resolve) => b.on('data', () => b.bytesRead > 2 ** 23 && resolve(b.pause())))
+    a.setTimeout(50, () => (see(hasLooked), a.destroy(), b.destroy())); setTimeout(() => (hasLooked = true), 50)`,
   'reading into a buffer of its own': `const port = await listen(net.createServer((peer) => peer.end('abc')).unref())
     net.connect({ host, port, onread: { buffer: Buffer.alloc(2), callback: (n, bytes) => see(bytes.toString('utf8', 0, n)) } })`,
   'too many connections': `const server = net.createServer((peer) => peer.resume()); server.maxConnections = 1
@@ -118,6 +122,27 @@ export const DIFFERENT: Readonly<Record<string, readonly [program: string, simul
     `const [a, b] = await pair(); a.write(Buffer.alloc(2 ** 24)); a.destroy()
     await next(b.resume(), 'close'); see(b.bytesRead === 2 ** 24)`,
     true,
+  ],
+  'resetAndDestroy does not wait for the connection': [
+    `const port = await listen(net.createServer((peer) => peer.on('error', () => {}).resume()).unref())
+    see(net.connect(port, host).resetAndDestroy().destroyed)`,
+    true,
+  ],
+  'destroy with unread input sends no reset': [
+    `const [a, b] = await pair(); a.write(Buffer.alloc(2 ** 16))
+    while (b.readableLength < b.readableHighWaterMark) await new Promise((resolve) => setTimeout(resolve, 5))
+    a.write('unread', () => setTimeout(() => b.destroy(), 100))
+    a.on('error', (error) => see(error.code)).on('end', () => (see('end'), a.destroy())).resume()`,
+    'end',
+  ],
+  'a socket that has stopped reading notices a reset': [
+    `const [a, b] = await pair({ pauseOnConnect: true }); b.on('error', () => {}); a.resetAndDestroy()
+    setTimeout(() => (see(b.destroyed), b.destroy()), 100)`,
+    true,
+  ],
+  'a server ignores highWaterMark': [
+    `const [a, b] = await pair({ highWaterMark: 7 }); see(b.writableHighWaterMark === 7); a.destroy(); b.destroy()`,
+    false,
   ],
   'there are no Unix sockets': [
     `try { net.createServer().listen(__filename + '.sock').on('error', () => {}).close(); see('ok') } catch { see('throws') }`,

@@ -41,7 +41,6 @@ export class SocketHandle {
   reading = false
   bytesRead = 0
   bytesWritten = 0
-  readonly writeQueueSize = 0
   readonly #process: HostProcess
   readonly #socket: NodeSocket
   readonly #id: number
@@ -78,6 +77,11 @@ export class SocketHandle {
         return socket.destroy()
       },
     })
+  }
+
+  /** Node puts an idle timeout off if this has changed since the write began, or since it last looked. */
+  get writeQueueSize(): number {
+    return this.#onDrain === undefined ? 0 : (this.#connection?.unsentBytes ?? 0)
   }
 
   /** Attaches the established connection, and returns the callbacks for its events. */
@@ -136,6 +140,10 @@ export class SocketHandle {
   /** Reads a setting that Node keeps under a private symbol. */
   #option(name: string) {
     return Reflect.get(this.#socket, SOCKET_SYMBOLS.get(name) ?? name)
+  }
+
+  #setOption(name: string, value: unknown): void {
+    Reflect.set(this.#socket, SOCKET_SYMBOLS.get(name) ?? name, value)
   }
 
   setKeepAlive(isEnabled: boolean, idleSeconds: number): number {
@@ -214,8 +222,13 @@ export class SocketHandle {
       )
       this.bytesWritten += bytes.length
       this.#socket._unrefTimer()
-      if (bytes.length === 0 || connection.write(bytes)) done()
-      else this.#onDrain = done
+      if (bytes.length === 0 || connection.write(bytes)) return done()
+      this.#onDrain = (error) => {
+        this.#setOption('lastWriteQueueSize', 0)
+        if (!error) this.#socket._unrefTimer()
+        done(error)
+      }
+      this.#setOption('lastWriteQueueSize', this.writeQueueSize)
     })
   }
 
