@@ -8,6 +8,6 @@ const LINGER_MS = 500
  * that still gets input resets it, which destroys the replies that are on their way.
  */
 export function hangUp(socket: Socket): void {
-  socket.end()
-  socket.setTimeout(LINGER_MS, () => socket.destroy())
+  // Until `end` calls back, Node may hold replies, which `destroy` would discard.
+  socket.end(() => socket.setTimeout(LINGER_MS, () => socket.destroy()))
 }

@@ -38,15 +38,26 @@ function edited(text: string | undefined, find: string, replace: string): string
 }
 
 const reconnector = (find: string, replace: string) => edited(finished.get('reconnector.ts'), find, replace)
+const onceConnected = (close: string) =>
+  reconnector('socket.destroy(', `!socket.connecting ? socket.${close}() : socket.destroy(`)
 const shutdown = (find: string, replace: string) => edited(finished.get('shutdown.ts'), find, replace)
 const connection = (body: string) => `${IMPORTS}\nexport async function serveConnection(socket, respond) {\n${body}\n}`
 
 function loop(send: string, chunks = CHUNKS): string {
+  return eachChunk(`for await (const piece of respond(chunk)) { ${send} }`, chunks)
+}
+
+function eachChunk(answer: string, chunks = CHUNKS): string {
   return connection(`socket.on('error', () => {})
     try {
-      for await (const chunk of ${chunks}) for await (const piece of respond(chunk)) { ${send} }
+      for await (const chunk of ${chunks}) { ${answer} }
       socket.end()
     } catch (error) { if (!socket.destroyed) throw error }`)
+}
+
+function waitingForEach(combine: 'all' | 'allSettled'): string {
+  const wait = `Promise.${combine}([...this.#isBusy.keys()].map((socket) => once(socket, 'close'))).then(() => resolve(), () => resolve())`
+  return `${IMPORTS}\n${edited(other.get('shutdown.ts'), 'this.#finish = resolve', `this.#finish = () => {}; ${wait}`)}`
 }
 
 const ROWS: Readonly<Record<string, readonly Row[]>> = {
@@ -143,6 +154,21 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
       ),
       'resumes',
     ],
+    ['polling', loop('socket.write(piece); while (socket.writableNeedDrain) await sleep(1)')],
+    [
+      'a wait that leaves a listener for each chunk',
+      eachChunk(`const closed = new Promise((resolve) => socket.once('close', resolve))
+        for await (const piece of respond(chunk)) await Promise.race([closed, promisify(socket.write).call(socket, piece)])`),
+      'resumes',
+    ],
+    [
+      'a pipe, which reads ahead when the socket is full',
+      eachChunk(`const pieces = Readable.from(respond(chunk))
+        const giveUp = () => pieces.destroy()
+        pieces.pipe(socket.once('close', giveUp), { end: false })
+        await finished(pieces).finally(() => socket.off('close', giveUp))`),
+      'writesFirst',
+    ],
   ],
   '5a.3 reconnector.ts': [
     [
@@ -182,6 +208,10 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
       'keeps',
     ],
     ['end in place of destroy', reconnector('socket.destroy(', 'socket.end(void '), 'detectsSilence'],
+    ['resetAndDestroy', reconnector('socket.destroy(', 'socket.resetAndDestroy('), 'detectsSilence'],
+    ['resetAndDestroy once connected', onceConnected('resetAndDestroy')],
+    ['end once connected', onceConnected('end'), 'detectsSilence'],
+    ['destroySoon once connected', onceConnected('destroySoon'), 'detectsSilence'],
   ],
   '6c shutdown.ts': [
     [
@@ -198,6 +228,21 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ['destroy in place of hangUp', shutdown('this.#idle) hangUp(socket)', 'this.#idle) socket.destroy()'), 'refuses'],
     ['no flag', shutdown('this.#isStopping = true', ''), 'finishes'],
     ['always waiting for the deadline', shutdown('Promise.race', 'Promise.all'), 'waits'],
+    ["Promise.allSettled of each socket's 'close'", waitingForEach('allSettled')],
+    ["Promise.all of each socket's 'close'", waitingForEach('all'), 'waits'],
+    [
+      'a wait that ended when an earlier connection closed',
+      edited(
+        edited(other.get('shutdown.ts'), 'this.#finish?.();', '{ this.isDrained = true; this.#finish?.() }'),
+        '=== 0) return resolve()',
+        '=== 0 || this.isDrained) return resolve()',
+      ),
+      'waits',
+    ],
+    [
+      'destroy after hangUp, which no clause forbids',
+      shutdown('this.#idle) hangUp(socket)', 'this.#idle) { hangUp(socket); socket.destroy() }'),
+    ],
   ],
 }
 

@@ -114,6 +114,20 @@ async function failToWake(probe: Probe, receive: Watched<unknown>, takesAll: Dem
   once(false, 'let send(9) itself wake the waiting receive, without a timer', 'that took until a timer had fired')
 }
 
+/** The supervisor may give up on an actor that is slow to stop, but must not start another beside it. */
+async function checkSlowStop(probe: Probe, supervise: typeof Supervisor.supervise, stopsFirst: Demand): Promise<void> {
+  probe.begin('supervise', 'an actor whose handle() rejects, and whose stop() then takes minutes')
+  const forever = new Promise<never>(() => {})
+  let actors = 0
+  const start = async (): Promise<Actor<number>> => {
+    stopsFirst(++actors === 1, 'await stop(), however long it takes', 'actor 2 starts before actor 1 has stopped')
+    return { handle: () => Promise.reject(new Error('the disk is full')), stop: () => forever }
+  }
+  const batches = [[1]]
+  probe.watch(() => supervise({ receive: async () => batches.pop() ?? forever }, start), 'supervise')
+  await probe.stall()
+}
+
 /** The checks of the mailbox, and of the loop that reads it. */
 export const ACTOR_CONTRACTS: readonly Contract[] = [
   channels('1b.1', async (probe, { Channel }, { sends, takesAll, once }) => {
@@ -164,6 +178,11 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       isDeepStrictEqual(value, ['second']),
       "resolve the second channel's receive to [ 'second' ], so each instance needs a buffer of its own",
     )
+
+    probe.begin('Channel.receive', 'a channel that stays empty for minutes')
+    const idle = probe.watch(() => other.receive(), 'receive')
+    await probe.stall()
+    takesAll(idle.state === 'pending', 'keep the receive waiting until there is a message')
   }),
 
   channels('1b.2', async (probe, { Channel }, { bounded, waitsForRoom, inOrder }) => {
@@ -216,6 +235,13 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
         'all messages were received, but a send is still waiting',
       )
     }
+
+    probe.begin('Channel.send', 'a channel of capacity 1 gets two messages by send, and no receive for minutes')
+    const full = new Channel<number>(1)
+    await full.send(1)
+    const waiting = probe.watch(() => full.send(2), 'send(2)')
+    await probe.stall()
+    waitsForRoom(waiting.state === 'pending', 'keep send(2) waiting until there is room')
   }),
 
   supervisor('4a.1', async (probe, { supervise }, demands) => {
@@ -263,5 +289,6 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
         'The service would keep restarting, and the operator could not see that the disk is full.',
       )
     }
+    await checkSlowStop(probe, supervise, stopsFirst)
   }),
 ]

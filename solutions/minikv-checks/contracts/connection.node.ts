@@ -1,45 +1,31 @@
-/** The direct checks of `connection.ts`: clients that hurry, leave, or don't read. */
-import type * as Connection from '#minikv/connection'
-import { type Contract, contractsOf, type Demands } from '#minikv-checks/contracts/contract'
+/** The direct checks of `connection.ts` in stage 3: clients that hurry, idle or leave. */
+import {
+  type Context,
+  contract,
+  type Ending,
+  gate,
+  KIB,
+  LARGE_PIECE_BYTES,
+  NAME,
+  NOT_READING,
+  RESET,
+} from '#minikv-checks/contracts/connection-cases.node'
+import type { Contract } from '#minikv-checks/contracts/contract'
 import { product, range } from '#minikv-checks/contracts/inputs'
 import { SETTLE_MS, until } from '#minikv-checks/contracts/loopback.node'
-import { type Probe, show } from '#minikv-checks/contracts/probe.node'
-import { DESTROYED, type Serve, type ServedConnection, serving } from '#minikv-checks/contracts/served-connection.node'
-import type { Id } from '#minikv-checks/steps'
+import { show } from '#minikv-checks/contracts/probe.node'
+import { DESTROYED, type ServedConnection } from '#minikv-checks/contracts/served-connection.node'
 
-const NAME = 'serveConnection'
-const KIB = 1024
 /** Three of these stay below a socket's high-water mark, so even code that waits for 'drain' leaves them unsent. */
 const SMALL_PIECE_BYTES = 4 * KIB
-/** One of these reaches the high-water mark. */
-const LARGE_PIECE_BYTES = 64 * KIB
-/** Leaves room for the buffers of a few streams. */
-const BUFFERED_BYTES_MAX = 512 * KIB
-const WAITS = 6
 const SLOW_CLIENT = 'a client asks for more bytes than the network holds, and closes its sending side'
-const NOT_READING = "a client sends one chunk, and doesn't read. respond yields pieces of 64 KiB"
-
-type Context<At extends Id> = Demands<At> & { readonly probe: Probe; readonly serve: Serve }
-type Ending = readonly [text: string, happen: (served: ServedConnection) => void]
-
-const RESET: Ending = ['the client resets the connection', ({ client }) => client.resetAndDestroy()]
 const TIMEOUT: Ending = [
   'the socket fails with ETIMEDOUT',
   ({ socket }) => socket.destroy(Object.assign(new Error('read ETIMEDOUT'), { code: 'ETIMEDOUT', syscall: 'read' })),
 ]
-const DESTROY: Ending = ['the server destroys the socket, without an error', ({ socket }) => socket.destroy()]
-
-/** Holds up a call of `respond` until the check opens it. */
-function gate(): { readonly opened: Promise<void>; open(): void } {
-  let open = () => {}
-  const opened = new Promise<void>((resolve) => {
-    open = resolve
-  })
-  return { opened, open }
-}
 
 async function leave({ probe, staysOpen }: Context<'3a.1'>, served: ServedConnection): Promise<void> {
-  probe.note('the client closed the connection')
+  probe.note(`${served.name} closed the connection`)
   served.client.end()
   const isClosed = await until(probe, () => served.socket.closed)
   staysOpen(isClosed && served.call.state !== 'rejected', 'read to the end of the input, without an error')
@@ -63,25 +49,28 @@ async function checkOrder(context: Context<'3a.1'>): Promise<void> {
     await leave(context, served)
   }
 
-  probe.begin(NAME, "a client sends 'SET', which takes a while, and then 'GET', which is quick")
+  probe.begin(
+    NAME,
+    "a client sends 'SET', which takes minutes, and then 'GET', which is quick. Another client sends 'GET' too",
+  )
   const disk = gate()
   async function* slowSet(chunk: string): AsyncIterable<string> {
     if (chunk === 'SET') await disk.opened
     yield `(reply to ${chunk})`
   }
-  const [hurried, other] = [await serve(slowSet), await serve(slowSet)]
+  const [hurried, other] = [await serve(slowSet), await serve(slowSet, 'the other client')]
   hurried.client.write('SET')
   await until(probe, () => hurried.begun > 0)
   hurried.client.write('GET')
   other.client.write('GET')
   const isOtherServed = await until(probe, () => other.received !== '')
-  await probe.sleep(SETTLE_MS)
+  await probe.stall()
   const isOverlapping = hurried.begun > 1
   if (isOverlapping) probe.note("respond got 'GET' while it was still working on 'SET'")
   disk.open()
   await hurried.expectBytes(isOverlapping ? oneAtATime : answers, '(reply to SET)(reply to GET)')
   oneAtATime(!isOverlapping, "hold 'GET' back until respond has finished with 'SET'")
-  oneAtATime(isOtherServed, 'answer other connections meanwhile', "another client's 'GET' had to wait for that 'SET'")
+  oneAtATime(isOtherServed, 'answer other connections meanwhile', "the other client's 'GET' had to wait for that 'SET'")
   for (const served of [hurried, other]) await leave(context, served)
 }
 
@@ -95,22 +84,51 @@ async function checkClosing(context: Context<'3a.1'>): Promise<void> {
   })
   quitting.client.write('QUIT')
   await quitting.expectBytes(writesFirst, 'OK')
-  probe.note("the client got 'OK', and sent another chunk")
+  await probe.stall()
+  probe.note("the client got 'OK', and sent another chunk minutes later")
   quitting.client.write('PING')
   const { socket } = quitting
   const isRead = await until(probe, () => socket.bytesRead - socket.readableLength === 'QUITPING'.length)
   staysOpen(isRead && !socket.destroyed, 'read that chunk, and leave the socket open', 'it had stopped reading')
   await leave(context, quitting)
 
-  probe.begin(NAME, "a client sends 'GET', reads the reply, and then closes the connection")
+  probe.begin(NAME, "a client sends 'GET', reads the reply, and closes the connection minutes later")
   const brief = await serve(async function* () {
     yield '(reply to GET)'
   })
   brief.client.write('GET')
   await brief.expectBytes(answers, '(reply to GET)')
+  await probe.stall()
+  staysOpen(!brief.socket.destroyed, 'keep reading, however long the client is idle', DESTROYED)
   staysOpen(brief.call.state === 'pending', 'resolve only once the client has left', 'the client was still connected')
   await leave(context, brief)
   await brief.expectResolved(staysOpen)
+}
+
+/** A stream between `respond` and the socket may read ahead only once the socket is full. */
+async function checkQuitWhileFull(context: Context<'3a.1'>): Promise<void> {
+  const { probe, serve, writesFirst } = context
+  probe.begin(
+    NAME,
+    `${NOT_READING}, and then calls socket.end(), as for QUIT. Once the socket is full, the client reads`,
+  )
+  const served = await serve(async function* (_, self) {
+    const { client, socket } = self
+    let piecesWhenFull = 0
+    const pieces = self.flood(LARGE_PIECE_BYTES, () => {
+      if (socket.writableLength > LARGE_PIECE_BYTES || !client.isPaused()) piecesWhenFull++
+      const isAllWritten = socket.bytesWritten === self.yielded.length
+      if (!isAllWritten) probe.note('it asked for the next piece before it had written the previous one')
+      return isAllWritten && piecesWhenFull < 2
+    })
+    for (const piece of pieces) yield piece // yield* would end the socket a microtask later than the server does
+    socket.end()
+  })
+  served.client.pause().write('GET')
+  await served.filled()
+  served.client.resume()
+  await served.expectAllPieces(writesFirst)
+  await leave(context, served)
 }
 
 async function checkLongInput(context: Context<'3a.1'>): Promise<void> {
@@ -133,6 +151,7 @@ async function halfClosedAndFull({ probe, serve }: Context<'3b.3'>): Promise<Ser
       await probe.sleep(SETTLE_MS)
       yield* self.flood(SMALL_PIECE_BYTES, () => self.client.isPaused() && self.unsentBytes < 3 * SMALL_PIECE_BYTES)
     }
+    yield 'last' // shows a destroyed socket, although the simulator still delivers the write in progress
   })
   served.client.pause().end('GET')
   await served.filled()
@@ -166,8 +185,21 @@ async function checkHalfClose(context: Context<'3b.3'>): Promise<void> {
     await expectEnd(served)
   }
 
-  probe.begin(NAME, `${SLOW_CLIENT}. It begins to read a little later`)
+  probe.begin(NAME, "a client sends 'INCR', and closes its sending side. The reply takes minutes")
+  const disk = gate()
+  const patient = await serve(async function* () {
+    await disk.opened
+    yield '(reply to INCR)'
+  })
+  patient.client.end('INCR')
+  await probe.stall()
+  disk.open()
+  await patient.expectBytes(answersHalfClosed, '(reply to INCR)')
+  await expectEnd(patient)
+
+  probe.begin(NAME, `${SLOW_CLIENT}. It begins to read minutes later`)
   const slow = await halfClosedAndFull(context)
+  await probe.stall()
   slow.client.resume()
   await slow.expectAllPieces(answersHalfClosed)
   await expectEnd(slow)
@@ -215,107 +247,8 @@ async function checkErrors(context: Context<'3b.3'>): Promise<void> {
   }
 }
 
-/** Once the client reads, the pieces continue for as long as `continues` holds. */
-async function fill({ serve, waits }: Context<'4b'>, continues = () => false): Promise<ServedConnection> {
-  const served = await serve(async function* (_, self) {
-    if (self.begun > 1) return
-    const isWanted = () => self.client.isPaused() || continues()
-    yield* self.flood(LARGE_PIECE_BYTES, () => isWanted() && self.unsentBytes < BUFFERED_BYTES_MAX)
-    yield* ['one', 'two']
-  })
-  served.client.pause().write('GET')
-  await served.filled()
-  const seen = `it still asked for pieces when ${BUFFERED_BYTES_MAX / KIB} KiB were waiting in the server's memory`
-  waits(served.ended === 0, 'wait after the piece that fills the socket', seen)
-  return served
-}
-
-async function checkWaiting(context: Context<'4b'>): Promise<void> {
-  const { probe, serve, stopsReading, resumes } = context
-  const sendMore = async ({ client, socket }: ServedConnection) => {
-    client.write('x'.repeat(2 * BUFFERED_BYTES_MAX))
-    await until(probe, () => socket.bytesRead > BUFFERED_BYTES_MAX, 4 * SETTLE_MS)
-    const seen = `it read more than ${BUFFERED_BYTES_MAX / KIB} KiB of that into memory`
-    stopsReading(socket.bytesRead <= BUFFERED_BYTES_MAX, 'leave those bytes unread until the wait is over', seen)
-  }
-  const finish = async (served: ServedConnection) => {
-    const { client, socket } = served
-    await served.expectAllPieces(resumes)
-    const isRead = await until(probe, () => socket.bytesRead - socket.readableLength === client.bytesWritten)
-    resumes(isRead, 'read again once the wait is over', "it never read the client's later chunks")
-    client.end()
-    await served.outcome()
-  }
-
-  probe.begin(NAME, `${NOT_READING}. Later, the client reads them all`)
-  const listenerCounts: number[] = []
-  const slow = await fill(context, () => listenerCounts.length <= WAITS)
-  const { socket } = slow
-  socket.prependListener('drain', () => {
-    listenerCounts.push(socket.eventNames().reduce((sum, event) => sum + socket.listenerCount(event), 0))
-  })
-  slow.client.resume()
-  await finish(slow)
-  const growth = (listenerCounts[WAITS] ?? 0) - (listenerCounts[0] ?? 0)
-  resumes(
-    growth < WAITS,
-    "remove each wait's listeners, also for the events that did not come",
-    `${WAITS} waits left ${growth} listeners on the socket`,
-  )
-
-  probe.begin(NAME, `${NOT_READING}. When the socket is full, the client sends another 1 MiB`)
-  const full = await fill(context)
-  await sendMore(full)
-  full.client.resume()
-  await finish(full)
-
-  probe.begin(NAME, 'the client sends another 1 MiB while respond is working on a chunk')
-  const disk = gate()
-  const busy = await serve(async function* (chunk) {
-    await disk.opened
-    if (chunk === 'SET') yield 'OK'
-  })
-  busy.client.write('SET')
-  await until(probe, () => busy.begun > 0)
-  await sendMore(busy)
-  disk.open()
-  await finish(busy)
-}
-
-async function checkClosingWhileFull(context: Context<'4b'>): Promise<void> {
-  const { probe, serve, endsOnClose } = context
-  for (const [ending, happen] of [RESET, DESTROY]) {
-    probe.begin(NAME, `${NOT_READING}. When the socket is full, ${ending}`)
-    const waiting = await fill(context)
-    happen(waiting)
-    await waiting.expectResolved(endsOnClose)
-
-    probe.begin(NAME, `${ending} while respond is working on a chunk. respond then yields a piece`)
-    const working = await serve(async function* (_, self) {
-      happen(self)
-      await probe.sleep(SETTLE_MS)
-      yield 'OK'
-    })
-    working.client.write('INCR')
-    await working.expectResolved(endsOnClose)
-  }
-}
-
-function contract<At extends Id>(
-  checkpoint: At,
-  options: { allowHalfOpen: boolean },
-  parts: readonly ((context: Context<At>) => Promise<void>)[],
-): Contract {
-  return contractsOf<typeof Connection>('connection.ts')(checkpoint, (probe, module, demands) =>
-    serving(probe, module, options, async (serve) => {
-      for (const check of parts) await check({ ...demands, probe, serve })
-    }),
-  )
-}
-
 /** The checks of a connection's loop. */
 export const CONNECTION_CONTRACTS: readonly Contract[] = [
-  contract('3a.1', { allowHalfOpen: false }, [checkOrder, checkClosing, checkLongInput]),
+  contract('3a.1', { allowHalfOpen: false }, [checkOrder, checkClosing, checkQuitWhileFull, checkLongInput]),
   contract('3b.3', { allowHalfOpen: true }, [checkHalfClose, checkErrors]),
-  contract('4b', { allowHalfOpen: true }, [checkWaiting, checkClosingWhileFull]),
 ]

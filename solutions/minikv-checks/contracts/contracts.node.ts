@@ -1,5 +1,6 @@
 /** The direct checks of all tasks. */
 import { ACTOR_CONTRACTS } from '#minikv-checks/contracts/actors.node'
+import { BACKPRESSURE_CONTRACT } from '#minikv-checks/contracts/backpressure.node'
 import { CONNECTION_CONTRACTS } from '#minikv-checks/contracts/connection.node'
 import type { Contract } from '#minikv-checks/contracts/contract'
 import { ELECTION_CONTRACTS } from '#minikv-checks/contracts/election.node'
@@ -25,6 +26,7 @@ export const CONTRACTS: readonly Contract[] = [
   ...FILE_CONTRACTS,
   FRAMES_CONTRACT,
   ...CONNECTION_CONTRACTS,
+  BACKPRESSURE_CONTRACT,
   PIPELINE_CONTRACT,
   RECONNECTOR_CONTRACT,
   SHUTDOWN_CONTRACT,

@@ -10,6 +10,8 @@ import { diskOf } from '#minikv-checks/single/disk-faults.node'
 
 const FAULTS = { writes: 'the first write fails', syncs: 'the first sync fails' } as const
 const [LOG, DRAFT] = ['data/log', 'data/draft']
+/** Leaves a check enough time for a solution that syncs after every chunk. */
+const SLOW_SYNC_MS = 35_000
 const CHUNKS = ['one ', 'two ', 'three']
 const PASS_ERROR_ON = 'reject with that error: await every step, and neither swallow the error nor try again'
 const WRITE_ALL = 'write() may take only some of the bytes, whereas appendFile() and writeFile() take all'
@@ -90,6 +92,22 @@ async function perform(
   )
 }
 
+/** No clause forbids giving up on a slow sync with an error, but a promise that resolves must have waited for it. */
+async function checkSlowSync(probe: Probe, name: string, demand: Demand, call: () => Promise<void>): Promise<void> {
+  const { disk } = probe.lab.program()
+  diskOf(probe.lab).syncDelayMs = SLOW_SYNC_MS
+  probe.begin(name, `a disk on which a sync takes ${SLOW_SYNC_MS / 1_000} s`)
+  const startMs = performance.now()
+  const { state } = await probe.outcome(call)
+  const hasWaited = disk.pendingSyncs === 0 || performance.now() - startMs >= SLOW_SYNC_MS
+  demand(
+    state === 'rejected' || hasWaited,
+    'resolve only after the sync, however long that takes',
+    'the sync had not finished',
+  )
+  await probe.sleep(disk.pendingSyncs === 0 ? 0 : SLOW_SYNC_MS)
+}
+
 async function checkPublishing(
   probe: Probe,
   publishDraft: typeof Replace.publishDraft,
@@ -165,6 +183,8 @@ export const FILE_CONTRACTS: readonly Contract[] = [
       )
       await file.close()
     }
+    const file = await fs.promises.open(join(DIR, LOG), 'a')
+    await checkSlowSync(probe, 'appendDurably', survives, () => appendDurably(file, Buffer.from('new')))
   }),
 
   replace('7a.2', async (probe, { writeDraft, publishDraft }, demands) => {
@@ -213,5 +233,7 @@ export const FILE_CONTRACTS: readonly Contract[] = [
     }
 
     await checkPublishing(probe, publishDraft, demands)
+    await checkSlowSync(probe, 'writeDraft', holdsChunks, () => writeDraft(draft, [Buffer.from('new')]))
+    await checkSlowSync(probe, 'publishDraft', demands.atomic, () => publishDraft(draft, join(DIR, LOG), () => {}))
   }),
 ]

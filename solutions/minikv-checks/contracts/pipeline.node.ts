@@ -71,5 +71,25 @@ export const PIPELINE_CONTRACT: Contract = contractsOf<typeof Pipeline>('pipelin
     const bug = new TypeError('a typo in the server')
     const { error } = await probe.outcome(() => executePipeline([{ ...INCR }], () => Promise.reject(bug)))
     hidesNoBug(error === bug, 'reject with that TypeError')
+
+    probe.begin('executePipeline', 'the command INCR a, for which execute takes minutes')
+    let calls = 0
+    const stalled = probe.stall()
+    const executeSlowly = () => {
+      oneRequest(
+        ++calls === 1,
+        'call execute once, however long it takes',
+        'it called execute again',
+        'The first call may still take effect, so the INCR would count twice.',
+      )
+      return stalled.then(() => [replyAt(0)])
+    }
+    const { state, value } = await probe.outcome(() => executePipeline([{ ...INCR }], executeSlowly))
+    inPlace(
+      state === 'rejected' || isDeepStrictEqual(value, [replyAt(0)]),
+      'wait for the reply from execute',
+      undefined,
+      'The command may still take effect, so a reply that you make up may be false.',
+    )
   },
 )

@@ -20,6 +20,9 @@ export interface Watched<T> {
 export const NOTHING = 'nothing (undefined)'
 
 const EVENTS_SHOWN_MAX = 10
+/** Longer than the usual timeouts. A check has time for three of these. */
+const STALL_MS = 125_000
+const STALL_EVENTS_MAX = 2_500
 
 export class Probe {
   readonly lab: Lab
@@ -111,15 +114,17 @@ export class Probe {
   /** Makes an asynchronous call, and notes how it ends. An exception counts as a rejection. */
   watch<T>(run: () => Promise<T>, subject = 'it'): Watched<T> & { readonly done: Promise<void> } {
     const watched: Watched<T> = { state: 'pending' }
+    const events = this.#events
+    const noteInOwnCase = (event: Text) => events === this.#events && this.note(event)
     const done = (async () => run())().then(
       (value) => {
         Object.assign(watched, { state: 'resolved', value })
-        this.note(() => `${subject} resolved${value === undefined ? '' : ` to ${show(value)}`}`)
+        noteInOwnCase(() => `${subject} resolved${value === undefined ? '' : ` to ${show(value)}`}`)
       },
       (error) => {
         Object.assign(watched, { state: 'rejected', error })
         this.error = error
-        this.note(`${subject} rejected with ${describeThrown(error)}`)
+        noteInOwnCase(`${subject} rejected with ${describeThrown(error)}`)
       },
     )
     return Object.assign(watched, { done })
@@ -143,6 +148,21 @@ export class Probe {
   /** Waits in simulated time. With 0, all pending microtasks run. */
   sleep(durationMs: number): Promise<void> {
     return new Promise((resolve) => this.life.host.schedule(durationMs, resolve))
+  }
+
+  /** Waits for two minutes, to expose a timeout. It ends early if the code polls, because each event costs real time. */
+  stall(): Promise<void> {
+    return new Promise((resolve) => {
+      let events = 0
+      const finish = () => {
+        stopCounting()
+        resolve()
+      }
+      const stopCounting = this.lab.afterEachEvent(() => {
+        if (++events === STALL_EVENTS_MAX) this.life.host.schedule(0, finish)
+      })
+      this.life.host.schedule(STALL_MS, finish)
+    })
   }
 }
 

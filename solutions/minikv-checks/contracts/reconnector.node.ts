@@ -14,6 +14,8 @@ const SILENCE_MS = { least: 1_000, most: 2_200 } as const
 const REFUSALS = 12
 const OWN_WRITES =
   ', as it does when the link sends nothing. Each write restarts the timer of socket.setTimeout, so use a timer that only incoming data restarts'
+const ONLY_DESTROY =
+  '. Only destroy() always closes it at once: end() waits for the peer, and resetAndDestroy() for the connection to open'
 
 /** Opens a connection to a peer that behaves in one way. */
 type Peer = (loopback: Loopback) => Socket
@@ -23,6 +25,7 @@ interface Attempt {
   readonly socket: Socket
   readonly openedAtMs: number
   closedAtMs?: number
+  hadError?: boolean
 }
 
 function accepting(behave: (peer: Socket) => void): Peer {
@@ -32,7 +35,16 @@ function accepting(behave: (peer: Socket) => void): Peer {
   }
 }
 
-const unreachable: Peer = () => Object.assign(new Socket(), { connecting: true })
+/** Like Node's own socket while it connects, this one puts a reset off until the connection is open. */
+const unreachable: Peer = () => {
+  const socket = new Socket()
+  return Object.assign(socket, { connecting: true, resetAndDestroy: () => socket })
+}
+/** As behind a cut cable, a write never completes, so the end of the stream never leaves either. */
+const cutOff: Peer = (loopback) => {
+  const socket = accepting(() => {})(loopback)
+  return socket.once('connect', () => Object.assign(socket, { _write: () => {} }).write('message'))
+}
 const refusing: Peer = (loopback) => {
   const socket = unreachable(loopback)
   setTimeout(() => socket.destroy(Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })), 1)
@@ -48,10 +60,11 @@ const CLOSING: readonly (readonly [string, Peer])[] = [
   ['closes the connection, without an error', accepting((peer) => peer.end())],
   ['resets the connection', accepting((peer) => peer.resetAndDestroy())],
 ]
-const SILENT: readonly (readonly [string, Peer, isSending: boolean])[] = [
-  ['sends one byte, and then nothing', accepting((peer) => peer.write('.')), false],
-  ['never answers the attempt to connect', unreachable, false],
-  ['accepts the connection, and sends nothing', accepting(() => {}), true],
+const SILENT: readonly (readonly [string, Peer, isSending: boolean, advice: string])[] = [
+  ['sends one byte, and then nothing', accepting((peer) => peer.write('.')), false, ''],
+  ['never answers the attempt to connect', unreachable, false, `, counted from the call of connect${ONLY_DESTROY}`],
+  ['accepts the connection, and sends nothing', accepting(() => {}), true, OWN_WRITES],
+  ['accepts the connection, and is then cut off, so that nothing more can be sent', cutOff, false, ONLY_DESTROY],
 ]
 
 function traffic(isSending: boolean): string {
@@ -83,7 +96,9 @@ class FakeLink {
       this.#attempts.push(attempt)
       return socket
         .resume()
-        .on('error', () => {})
+        .on('error', () => {
+          attempt.hadError = true
+        })
         .on('close', () => {
           attempt.closedAtMs = performance.now()
         })
@@ -139,7 +154,8 @@ class FakeLink {
     await this.wait(isSending, () => this.hasClosed(number))
     await this.wait(isSending, () => this.#attempts.length > number, PAUSE_MS.most)
     this.send()
-    const seen = `${PAUSE_MS.most} ms after socket ${number} had closed, socket() still returned it`
+    const how = this.#attempts[number - 1]?.hadError ? "with an 'error' event" : "without an 'error' event"
+    const seen = `${PAUSE_MS.most} ms after socket ${number} had closed ${how}, socket() still returned it`
     this.#context.replaces(this.#attempts.length > number, 'call connect, and return the new socket', seen)
   }
 }
@@ -171,25 +187,25 @@ export const RECONNECTOR_CONTRACT: Contract = contractsOf<typeof Reconnecting>('
       )
       const recovered = startLink(refusing, healthy)
       await recovered.expectReplacement(1, false)
-      const isLost = await recovered.wait(false, () => recovered.hasClosed(2), 2 * SILENCE_MS.most)
+      await Promise.all([probe.sleep(2 * SILENCE_MS.most), probe.stall()])
       keeps(
-        !isLost,
+        !recovered.hasClosed(2),
         'keep that connection, because the peer is not silent',
         `it closed the second socket after ${recovered.lifetimeMs(2)} ms`,
       )
       recovered.send()
 
-      for (const [behaviour, peer, isSending] of SILENT) {
+      for (const [behaviour, peer, isSending, advice] of SILENT) {
         probe.begin(NAME, `the peer ${behaviour}. ${traffic(isSending)}`)
         // With two in a row, the replacement needs a timer too.
         const peers = peer === unreachable ? [peer, peer] : [peer]
         const link = startLink(...peers)
         for (let number = 1; number <= peers.length; number++) {
-          const expected = `destroy the socket after about 1,500 ms of silence${isSending ? OWN_WRITES : ''}`
+          const expected = 'destroy the socket after about 1,500 ms of silence'
           const isClosed = await link.wait(isSending, () => link.hasClosed(number), SILENCE_MS.most)
           detectsSilence(
             isClosed,
-            expected,
+            expected + advice,
             `socket ${number} was still open after ${SILENCE_MS.most.toLocaleString('en')} ms`,
           )
           detectsSilence(

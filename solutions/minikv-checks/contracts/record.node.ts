@@ -10,13 +10,14 @@ import { PROBED_VERSION } from '#minikv-checks/contracts/program.node'
 import { countOf } from '#minikv-checks/contracts/wording'
 
 const HEADER_BYTES = 13
-const VALUES: readonly unknown[] = [7, { key: 'é€\0' }, null, 'x'.repeat(70_000)]
+const LARGE_VALUE = 'x'.repeat(70_000)
+const VALUES: readonly unknown[] = [7, { key: 'é€\0' }, null, LARGE_VALUE]
 const PAIR: readonly unknown[] = [10, ['é']]
 const WITH_VERSION = `in this check, format.ts exports VERSION = ${PROBED_VERSION}`
 /** More than the call stack has room for, with one call for each record. */
 const MANY_RECORDS = 12_000
-/** More than a block of the disk. */
-const MANY_ZEROS = 5_000
+/** Likewise with one call for each zero, and few enough for a solution that takes quadratic time. */
+const MANY_ZEROS = 20_000
 /** The fields of a record, each with its first byte. */
 const FIELDS = [
   { start: 0, name: 'the version' },
@@ -190,7 +191,7 @@ export const RECORD_CONTRACTS: readonly Contract[] = [
     decoder.tryLongLog(decodes)
   }),
 
-  contract('2b', (probe, module, { dropsTail, noticesDamage }) => {
+  contract('2b', async (probe, module, { dropsTail, noticesDamage }) => {
     const decoder = new Decoder(probe, module, 'recoverRecords')
     for (const zeros of [0, 2, HEADER_BYTES, 100]) decoder.tryPrefixes(dropsTail, zeros)
     for (const zeros of [0, 100]) decoder.tryDamage(noticesDamage, zeros)
@@ -200,5 +201,14 @@ export const RECORD_CONTRACTS: readonly Contract[] = [
       Buffer.concat([logOf(PAIR), Buffer.alloc(MANY_ZEROS)]),
       PAIR,
     )
+    const torn = recordOf(LARGE_VALUE).subarray(0, -100)
+    decoder.expectValues(
+      dropsTail,
+      `two intact records, the first ${torn.length} bytes of a third${andZeros(100)}`,
+      Buffer.concat([logOf(PAIR), torn, Buffer.alloc(100)]),
+      PAIR,
+    )
+    await probe.sleep(0) // so that slow code is not taken for an endless loop
+    decoder.tryLongLog(dropsTail)
   }),
 ]

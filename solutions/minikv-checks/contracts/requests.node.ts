@@ -7,9 +7,9 @@ import type * as Deduplication from '#minikv/deduplication'
 import type * as Shedding from '#minikv/load-shedder'
 import type { Reply } from '#minikv/reply'
 import type { Session } from '#minikv/sessions'
-import { type Contract, contractsOf } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demands } from '#minikv-checks/contracts/contract'
 import { product, range, sequences } from '#minikv-checks/contracts/inputs'
-import { NOTHING, show } from '#minikv-checks/contracts/probe.node'
+import { NOTHING, type Probe, show } from '#minikv-checks/contracts/probe.node'
 import { areErrors } from '#minikv-checks/contracts/replies'
 import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
 
@@ -31,6 +31,25 @@ function newSession(): Session {
 
 function showSession({ oldest, applied }: Session): string {
   return `session.oldest is ${oldest}, and session.applied ${applied.size === 0 ? 'is empty' : `holds the ${applied.size === 1 ? 'number' : 'numbers'} ${listOf([...applied])}`}`
+}
+
+async function checkSlowRequest(
+  probe: Probe,
+  shedder: Shedding.LoadShedder,
+  { admits, refuses }: Pick<Demands<'6a.2'>, 'admits' | 'refuses'>,
+): Promise<void> {
+  probe.begin('LoadShedder.admit', 'the limit is 1, and request 2 arrives when request 1 has been running for minutes')
+  const admit = () => shedder.admit([{ name: 'INCR', key: 'n' }], () => new Promise(() => {}))
+  const first = probe.watch(admit, 'request 1')
+  await probe.stall()
+  admits(first.state === 'pending', 'wait for the outcome of run(), however long that takes')
+  const second = probe.watch(admit, 'request 2')
+  await probe.sleep(0)
+  refuses(
+    areErrors(second.value, 1, 'NOTDONE'),
+    'refuse request 2, because request 1 still holds its place',
+    'request 2 got no NOTDONE',
+  )
 }
 
 /** The checks of a request's deadline, its admission and its copies. */
@@ -130,6 +149,7 @@ export const REQUEST_CONTRACTS: readonly Contract[] = [
           )
       }
     }
+    await checkSlowRequest(probe, new LoadShedder(1), { admits, refuses })
   }),
 
   deduplication('7a.5', (probe, { shouldApply }, { once, refusesOld, remembers, deterministic }) => {

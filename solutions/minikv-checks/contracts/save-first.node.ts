@@ -11,6 +11,8 @@ import { codeOf } from '#minikv-checks/contracts/replies'
 import { countOf } from '#minikv-checks/contracts/wording'
 
 type Names = readonly (readonly Command['name'][])[]
+/** What an append or a save does. No clause forbids giving up on a slow one, but it must not count as done. */
+type Disk = 'takes 5 ms' | 'rejects' | 'takes minutes'
 
 /** What `handleBatch` has done. */
 interface Handled {
@@ -30,6 +32,10 @@ const LARGE_BATCH: Names = Array(150).fill(['SET'])
 
 const writeAhead = contractsOf<typeof WriteAhead>('write-ahead.ts')
 const turn = contractsOf<typeof Turn>('turn.ts')
+
+function waitFor(probe: Probe, disk: Disk): Promise<void> {
+  return disk === 'takes minutes' ? probe.stall() : probe.sleep(5)
+}
 
 function isWrite({ name }: Command): boolean {
   return name !== 'GET'
@@ -52,8 +58,9 @@ async function handle(
   module: typeof WriteAhead,
   names: Names,
   logsFirst: Demand,
-  fails: boolean,
+  disk: Disk,
 ): Promise<Handled> {
+  const fails = disk === 'rejects'
   let count = 0
   const requests = names.map((each) => {
     const commands = each.map((name): Command => ({ name, key: `k${++count}`, value: '1' }))
@@ -80,7 +87,7 @@ async function handle(
   const append = async (commands: Command[]) => {
     if (commands.length === 0) return
     probe.note(`log.append(${showCommands(commands)}) began`)
-    await probe.sleep(5)
+    await waitFor(probe, disk)
     probe.note(fails ? 'the append failed' : 'the append finished')
     if (fails) throw new Error('EIO')
     appends.push([...commands])
@@ -93,11 +100,13 @@ async function handle(
       `a batch of ${countOf(requests.length, 'request')}, with the commands ${requests
         .slice(0, 2)
         .map(({ commands }) => showCommands(commands))
-        .join(' and ')}${requests.length > 2 ? ' and so on' : ''}${remark}${fails ? '. log.append rejects' : ''}`,
+        .join(
+          ' and ',
+        )}${requests.length > 2 ? ' and so on' : ''}${remark}${disk === 'takes 5 ms' ? '' : `. log.append ${disk}`}`,
   )
   const batch = requests.map(({ commands, respond }) => ({ commands: [...commands], respond }))
   const { state, error } = await probe.outcome(() => module.handleBatch(batch, { apply }, { append }))
-  if (state === 'rejected' && !fails) throw error
+  if (state === 'rejected' && disk === 'takes 5 ms') throw error
   // After the replies, a rejection is the right ending, so the report must not point at its line.
   if (requests.every(({ responses }) => responses.length > 0)) probe.error = undefined
   return { requests, appends, applied, hasRejected: state === 'rejected' }
@@ -107,7 +116,7 @@ async function handle(
 export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
   writeAhead('2a.1', async (probe, module, { answers, logsFirst, oneAppend }) => {
     for (const names of [...BATCHES, LARGE_BATCH]) {
-      const { requests, appends, applied } = await handle(probe, module, names, logsFirst, false)
+      const { requests, appends, applied } = await handle(probe, module, names, logsFirst, 'takes 5 ms')
       const all = requests.flatMap(({ commands }) => commands)
       answers(
         showCommands(applied) === showCommands(all),
@@ -130,11 +139,12 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
         () => `log each write once, in the batch's order: ${showCommands(all.filter(isWrite))}`,
       )
     }
+    await handle(probe, module, [['SET']], logsFirst, 'takes minutes')
   }),
 
   writeAhead('4a.1', async (probe, module, { tellsTruth, escalates }) => {
     for (const names of BATCHES.filter((each) => each.flat().some((name) => name !== 'GET'))) {
-      const { requests, hasRejected } = await handle(probe, module, names, escalates, true)
+      const { requests, hasRejected } = await handle(probe, module, names, escalates, 'rejects')
       for (const { commands, responses } of requests) {
         const [replies] = responses
         const isAnswered = responses.length === 1 && replies?.length === commands.length
@@ -155,7 +165,8 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
   }),
 
   turn('5c', async (probe, { finishTurn }, { savesFirst, runsAll, stops }) => {
-    for (const fails of [false, true]) {
+    for (const disk of ['takes 5 ms', 'rejects', 'takes minutes'] as const) {
+      const fails = disk === 'rejects'
       const calls: string[] = []
       let isSaved = false
       const step = (name: string) => () => {
@@ -171,12 +182,12 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
       const save = async () => {
         probe.note('save() began')
         if (calls.push('save') > 1 && fails) stops(false, "reject with the first save's error, without saving again")
-        await probe.sleep(5)
+        await waitFor(probe, disk)
         probe.note(fails ? 'the save failed' : 'the save finished')
         if (fails) throw new Error('EIO')
         isSaved = true
       }
-      probe.begin('finishTurn', `a turn whose save ${fails ? 'fails after' : 'takes'} 5 ms`)
+      probe.begin('finishTurn', `a turn whose save ${fails ? 'fails after 5 ms' : disk}`)
       const steps = { save, send: step('send'), apply: step('apply'), report: step('report') }
       const { state } = await probe.outcome(() => finishTurn(steps))
       const hasRunAll = calls.toSorted().join() === 'apply,report,save,send'
@@ -185,7 +196,7 @@ export const SAVE_FIRST_CONTRACTS: readonly Contract[] = [
           state === 'rejected',
           "reject with the save's error, so that the supervisor restarts the node from its file",
         )
-      else {
+      else if (disk === 'takes 5 ms' || state !== 'rejected') {
         runsAll(
           state === 'resolved' && hasRunAll,
           'call each of save(), send(), apply() and report() exactly once, and then resolve',

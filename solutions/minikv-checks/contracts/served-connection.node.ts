@@ -14,8 +14,8 @@ export const DESTROYED = 'your code destroyed the socket (leaving a plain for aw
 
 /** Takes the place of the server's `respond`. */
 export type Respond = (chunk: string, served: ServedConnection) => AsyncIterable<string>
-/** Connects a new client to the reader's function. */
-export type Serve = (respond: Respond) => Promise<ServedConnection>
+/** Connects a new client to the reader's function. `name` tells a case's second client from its first. */
+export type Serve = (respond: Respond, name?: string) => Promise<ServedConnection>
 
 /** Runs a check with a listener that is set up like the given server's. */
 export function serving(
@@ -25,11 +25,13 @@ export function serving(
   check: (serve: Serve) => Promise<void>,
 ): Promise<void> {
   return Loopback.run(options, (loopback) =>
-    check(async (respond) => new ServedConnection(probe, module, await loopback.pair(), respond)),
+    check(async (respond, name) => new ServedConnection(probe, module, await loopback.pair(), respond, name)),
   )
 }
 
 export class ServedConnection {
+  /** What a report calls the client. */
+  readonly name: string
   readonly client: Socket
   readonly socket: Socket
   readonly call: Watched<void>
@@ -44,7 +46,14 @@ export class ServedConnection {
   unhandled: Error | undefined
   readonly #probe: Probe
 
-  constructor(probe: Probe, { serveConnection }: typeof Connection, { client, socket }: Pair, respond: Respond) {
+  constructor(
+    probe: Probe,
+    { serveConnection }: typeof Connection,
+    { client, socket }: Pair,
+    respond: Respond,
+    name?: string,
+  ) {
+    this.name = name ?? 'the client'
     this.#probe = probe
     this.client = client.on('data', (bytes) => {
       this.received += bytes
@@ -55,13 +64,18 @@ export class ServedConnection {
     })
     this.call = probe.watch(
       async () => void (await serveConnection(socket, (chunk) => this.#record(respond(chunk, this)))),
-      'the promise',
+      name === undefined ? 'the promise' : `the promise for ${name}`,
     )
   }
 
   /** The bytes that were yielded, and that the operating system has not taken. */
   get unsentBytes(): number {
     return this.yielded.length - this.socket.bytesWritten + this.socket.writableLength
+  }
+
+  /** The socket's listeners, for all events. */
+  get listenerCount(): number {
+    return this.socket.eventNames().reduce((sum, event) => sum + this.socket.listenerCount(event), 0)
   }
 
   /** Yields different pieces of one size, for as long as `continues` holds and the socket is open. */
@@ -88,6 +102,7 @@ export class ServedConnection {
   /** Demands that the first call of `respond` ends, and that the client gets all of its pieces. */
   async expectAllPieces(demand: Demand): Promise<void> {
     const hasEnded = await until(this.#probe, () => this.ended > 0)
+    if (!hasEnded) this.#explainLoss()
     demand(
       hasEnded,
       'send every piece that respond yields',

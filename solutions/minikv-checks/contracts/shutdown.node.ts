@@ -2,7 +2,7 @@
 import type * as Stopping from '#minikv/shutdown'
 import { type Contract, contractsOf, type Demand, type Demands } from '#minikv-checks/contracts/contract'
 import { fieldsOf } from '#minikv-checks/contracts/fields.node'
-import { range, sequences } from '#minikv-checks/contracts/inputs'
+import { product, range, sequences } from '#minikv-checks/contracts/inputs'
 import { Loopback, type Pair, SETTLE_MS, until } from '#minikv-checks/contracts/loopback.node'
 import type { Probe, Watched } from '#minikv-checks/contracts/probe.node'
 
@@ -13,11 +13,12 @@ const DEADLINE_MS = { least: 4_500, most: 5_500 } as const
 const DELAY_MS_MAX = 300
 const STATES = ['idle', 'busy', 'idle again after a command'] as const
 
-type State = (typeof STATES)[number]
+type State = (typeof STATES)[number] | 'closed'
 
 interface Connection extends Pair {
   readonly name: string
   readonly state: State
+  hasTimeout: boolean
 }
 
 /** Whether `value` is the target, or a collection or plain object that contains it. */
@@ -37,9 +38,28 @@ type Case = (
 ) => Promise<void>
 
 /** Only `hangUp` both ends a socket and limits the wait for its client. */
-function fateOf({ socket }: Connection): string {
+function fateOf({ socket, hasTimeout }: Connection): string {
   if (!socket.writableEnded) return socket.destroyed ? 'destroyed' : 'left open'
-  return socket.timeout ? 'hung up' : 'ended without hangUp'
+  return hasTimeout ? 'hung up' : 'ended without hangUp'
+}
+
+/** Watches the calls of `setTimeout`, because a destroyed socket keeps no trace of them. */
+function connectionOf(pair: Pair, state: State, name: string): Connection {
+  const connection = { ...pair, state, name, hasTimeout: false }
+  const setIdleTimeout = pair.socket.setTimeout.bind(pair.socket)
+  pair.socket.setTimeout = (timeoutMs, onTimeout) => {
+    connection.hasTimeout = timeoutMs > 0
+    return setIdleTimeout(timeoutMs, onTimeout)
+  }
+  return connection
+}
+
+/** Lets the reader's code react, and then `hangUp`, which sets its timeout only when `end` calls back. */
+async function settle(probe: Probe, connections: readonly Connection[]): Promise<void> {
+  await probe.sleep(0)
+  await until(probe, () =>
+    connections.every(({ socket }) => socket.writable || socket.writableFinished || socket.closed),
+  )
 }
 
 function expectFate(demand: Demand, connection: Connection, fate: 'hung up' | 'left open'): void {
@@ -68,7 +88,7 @@ function withServer({ probe, module, refuses }: Context, states: readonly State[
     const shutdown = new module.Shutdown()
     const connections: Connection[] = []
     for (const state of states) {
-      const connection = { ...(await loopback.pair()), state, name: `connection ${connections.length + 1}` }
+      const connection = connectionOf(await loopback.pair(), state, `connection ${connections.length + 1}`)
       const { socket } = connection
       connections.push(connection)
       socket
@@ -79,10 +99,11 @@ function withServer({ probe, module, refuses }: Context, states: readonly State[
       if (state !== 'idle') shutdown.onBusy(socket)
       if (state === 'idle again after a command') shutdown.onIdle(socket)
       refuses(socket.writable, 'close no connection before stop is called', `it closed ${connection.name} before stop`)
+      if (state === 'closed') await new Promise((resolve) => socket.destroy().once('close', resolve))
     }
     const stop = async () => {
       const stopping = probe.watch(() => shutdown.stop(loopback.listener), 'stop')
-      await probe.sleep(0)
+      await settle(probe, connections)
       refuses(!loopback.listener.listening, 'close the listener at once', 'the listener still accepted connections')
       return stopping
     }
@@ -109,7 +130,7 @@ async function checkDraining(context: Context): Promise<void> {
         probe.name = 'Shutdown.onIdle'
         probe.note(`after stop, ${busy.name} finished its command, and the server called onIdle`)
         shutdown.onIdle(busy.socket)
-        await probe.sleep(0)
+        await settle(probe, [busy])
         expectFate(finishes, busy, 'hung up')
         probe.name = NAME
       }
@@ -153,6 +174,61 @@ async function checkLeaving(context: Context): Promise<void> {
   }
 }
 
+/** The end of one connection, before or after the call of `stop`, must not end the wait for another. */
+async function checkRemaining(context: Context): Promise<void> {
+  const { probe, finishes, waits } = context
+  for (const [state, leaves] of [
+    ...product(['idle', 'busy'] as const, ['resets', 'closes']),
+    ['closed', ''] as const,
+  ]) {
+    probe.begin(
+      NAME,
+      state === 'closed'
+        ? 'connection 1 closes, and then connection 2 opens. While that is busy, stop is called'
+        : `stop is called while connection 1 is ${state}, and connection 2 is busy. The client of connection 1 then ${leaves} it`,
+    )
+    await withServer(context, [state, 'busy'], async (connections, stop, shutdown) => {
+      const [leaving, remaining] = connections as [Connection, Connection] // one for each state
+      const stopping = await stop()
+      if (leaves === 'resets') leaving.client.resetAndDestroy()
+      else leaving.client.end()
+      await until(probe, () => leaving.socket.closed)
+      await probe.sleep(SETTLE_MS)
+      const advice = leaves === 'resets' ? ". once(socket, 'close') rejects if that socket emits 'error'" : ''
+      waits(stopping.state === 'pending', `keep waiting, because ${remaining.name} has not had its reply${advice}`)
+      expectFate(finishes, remaining, 'left open')
+      shutdown.onIdle(remaining.socket)
+      remaining.client.end()
+      await expectEnd(context, connections, stopping)
+    })
+  }
+}
+
+async function checkLateStop(context: Context): Promise<void> {
+  const { probe, refuses, givesUp } = context
+  probe.begin(NAME, 'connection 1 is idle, and connection 2 is busy. Minutes later, stop is called')
+  await withServer(context, ['idle', 'busy'], async (connections, stop) => {
+    await probe.stall()
+    for (const { socket, name } of connections)
+      refuses(
+        socket.writable,
+        'close no connection before stop is called',
+        `it closed ${name} before stop`,
+        'A client keeps its connection for its next command, which would then fail on a healthy server.',
+      )
+    const stopping = await stop()
+    await probe.sleep(SETTLE_MS)
+    givesUp(
+      stopping.state === 'pending',
+      'count the 5 s from the call of stop',
+      'that was at once',
+      'The process exits then, so a command that is in progress would get no reply.',
+    )
+    for (const { client } of connections) client.end()
+    await expectEnd(context, connections, stopping)
+  })
+}
+
 async function checkDeadline(context: Context): Promise<void> {
   const { probe, finishes, givesUp } = context
   probe.begin(
@@ -176,6 +252,7 @@ async function checkDeadline(context: Context): Promise<void> {
 export const SHUTDOWN_CONTRACT: Contract = contractsOf<typeof Stopping>('shutdown.ts')(
   '6c',
   async (probe, module, demands) => {
-    for (const check of [checkDraining, checkLeaving, checkDeadline]) await check({ ...demands, probe, module })
+    for (const check of [checkDraining, checkLeaving, checkRemaining, checkDeadline, checkLateStop])
+      await check({ ...demands, probe, module })
   },
 )

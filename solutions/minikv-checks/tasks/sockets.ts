@@ -183,8 +183,7 @@ export const SOCKET_TASKS = [
         name: 'replaces',
         fault: 'A closed connection was not replaced.',
         text: 'The first call after that pause connects again, however the socket closed, and however often that has happened.',
-        reason:
-          'A peer that restarts must receive this node’s messages soon, and a connection can close without any error.',
+        reason: 'A peer that restarts must receive this node’s messages soon, or it stays cut off from this node.',
       },
       {
         name: 'detectsSilence',

@@ -10,6 +10,7 @@ import { root } from '../../../chapters/commands/root.ts'
 import { otherCoreAt } from '../other-core/files.ts'
 import { type Edit, MISTAKES } from '../other-core/mistakes.ts'
 import { SIZE_MISTAKES } from '../other-core/size-mistakes.ts'
+import { TIMEOUT_MISTAKES } from '../other-core/timeout-mistakes.ts'
 import { coreChecker } from './core-programs.ts'
 
 const check = coreChecker()
@@ -73,10 +74,36 @@ describe.for(TASKS)('task $checkpoint in $file', { timeout: 120_000 }, (task) =>
   })
 })
 
-describe('a mistake that only a large input shows', { timeout: 120_000 }, () => {
-  test.for(SIZE_MISTAKES)('breaks $clause in $file', async ({ checkpoint, file, clause, edit }) => {
-    expect((await checkAlone(checkpoint, file, planted(file, edit)))?.violation?.clause).toBe(clause)
-  })
+describe('a mistake that only a large input or a long wait shows', { timeout: 120_000 }, () => {
+  test.for([...SIZE_MISTAKES, ...TIMEOUT_MISTAKES])(
+    'breaks $clause in $file',
+    async ({ checkpoint, file, clause, edit }) => {
+      expect((await checkAlone(checkpoint, file, planted(file, edit)))?.violation?.clause).toBe(clause)
+    },
+  )
+})
+
+test('a recovery that takes quadratic time is no endless loop', async () => {
+  const edit: Edit = ['size -= 1;', 'bytes = Buffer.from(bytes.subarray(0, --size));']
+  expect(await checkAlone('2b', 'record.ts', planted('record.ts', edit))).toBeUndefined()
+})
+
+test("a report tells two connections' promises apart", async () => {
+  const text = `export async function serveConnection(socket, respond) {
+    socket.on('data', async (chunk) => { for await (const piece of respond(chunk)) socket.write(piece) })
+  }`
+  const { violation } = (await checkAlone('3a.1', 'connection.ts', text)) ?? {}
+  expect(violation?.actual).toMatch(/^The promise resolved; the promise for the other client resolved; respond/)
+})
+
+test.for([
+  ['with', 'once("close", () => socket.errored ||'],
+  ['without', 'once("error", () =>'],
+] as const)('a reconnector that misses a close %s an error is told so', async ([how, listener]) => {
+  const text = planted('reconnector.ts', ['once("close", () =>', listener])
+  const { violation } = (await checkAlone('5a.3', 'reconnector.ts', text)) ?? {}
+  expect(violation?.actual).toContain(`had closed ${how} an 'error' event`)
+  expect(violation?.reason).not.toContain('error')
 })
 
 test('a send that wakes no receiver gets the blame, and not the rule on timers', async () => {

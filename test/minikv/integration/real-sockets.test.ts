@@ -5,8 +5,10 @@ import { type AddressInfo, connect, Server as Listener } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
+import { hangUp } from '#minikv/hang-up'
 import type { Demand } from '#minikv-checks/contracts/contract'
 import { CONTRACTS } from '#minikv-checks/contracts/contracts.node'
+import { Loopback, SETTLE_MS } from '#minikv-checks/contracts/loopback.node'
 import { Probe } from '#minikv-checks/contracts/probe.node'
 import { tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
@@ -18,12 +20,12 @@ import { ANSWERS, type Answer } from '../socket-answers.ts'
 import { coreChecker } from './core-programs.ts'
 
 const check = coreChecker()
-const hangUp = programAfter(root, '6c').get('hang-up.ts') ?? ''
+const given = programAfter(root, '6c').get('hang-up.ts') ?? ''
 const scratch = mkdtempSync(join(tmpdir(), 'minikv-sockets-'))
 afterAll(() => rmSync(scratch, { recursive: true }))
 
 function filesOf({ file, text }: Answer): Map<string, string> {
-  return new Map(Object.entries({ 'hang-up.ts': hangUp, 'main.ts': `import './${file}'`, [file]: text }))
+  return new Map(Object.entries({ 'hang-up.ts': given, 'main.ts': `import './${file}'`, [file]: text }))
 }
 
 /** Runs the checks of the answer's task, and of the earlier tasks in its file, with real timers on loopback. */
@@ -33,6 +35,7 @@ async function realVerdict(answer: Answer): Promise<{ clause?: string; story?: s
   const module = await import(join(folder, answer.file))
   const host = { schedule: (delayMs: number, run: () => void) => setTimeout(run, delayMs) }
   const probe = new Probe(Object({ world: { recording: [] } }), Object({ host }), answer.checkpoint)
+  probe.stall = () => probe.sleep(SETTLE_MS) // only the simulator has minutes to spare
   let clause: string | undefined
   const demandOf =
     (name: string): Demand =>
@@ -79,6 +82,23 @@ test('real sockets confirm each verdict', { timeout: 300_000 }, async () => {
     )
   }
 })
+
+test('hangUp loses no reply that Node still holds, even if the client reads late and keeps sending', () =>
+  Loopback.run({ allowHalfOpen: true }, async (loopback) => {
+    const { client, socket } = await loopback.pair()
+    while (socket.writableLength < 2 ** 20) socket.write(Buffer.alloc(2 ** 16))
+    const written = socket.bytesWritten
+    hangUp(socket.resume())
+    // Node puts a timeout off while a write progresses, so let several idle connections linger in turn.
+    for (let count = 0; count < 3; count++) {
+      const idle = await loopback.pair()
+      hangUp(idle.socket)
+      await once(idle.socket, 'close')
+    }
+    client.on('data', () => client.write('PING'))
+    await once(client, 'end')
+    expect(client.bytesRead).toBe(written)
+  }))
 
 test('before 3b.3, given code survives a reset', { timeout: 120_000 }, async () => {
   const folder = mkdtempSync(join(scratch, 'program-'))

@@ -1,7 +1,8 @@
 /** Mistakes that keep their clause on small inputs, to plant in the files of this folder. */
 import type { Edit } from './mistakes.ts'
 
-interface SizeMistake {
+/** A mistake that only one case of a direct check finds. */
+export interface RareMistake {
   readonly checkpoint: string
   readonly file: string
   readonly clause: string
@@ -9,7 +10,7 @@ interface SizeMistake {
 }
 
 /** Only a direct check's large case finds each of these. */
-export const SIZE_MISTAKES: readonly SizeMistake[] = [
+export const SIZE_MISTAKES: readonly RareMistake[] = [
   { checkpoint: '1b.1', file: 'channel.ts', clause: 'takesAll', edit: ['splice(0, this.capacity)', 'splice(0, 100)'] },
   {
     checkpoint: '2a.1',
@@ -31,6 +32,30 @@ export const SIZE_MISTAKES: readonly SizeMistake[] = [
     file: 'record.ts',
     clause: 'dropsTail',
     edit: ['=== 0) size', '=== 0 && bytes.length - size < 4096) size'],
+  },
+  {
+    checkpoint: '2b',
+    file: 'record.ts',
+    clause: 'dropsTail',
+    edit: [
+      'while (bytes[size - 1] === 0) size -= 1;',
+      'const trim = (n) => (bytes[n - 1] === 0 ? trim(n - 1) : n); size = trim(size);',
+    ],
+  },
+  {
+    checkpoint: '2b',
+    file: 'record.ts',
+    clause: 'dropsTail',
+    edit: [
+      'return decodeRecords(',
+      'if (size - decodeRecords(bytes.subarray(0, size)).length > 65536) throw new Error("damaged"); return decodeRecords(',
+    ],
+  },
+  {
+    checkpoint: '2b',
+    file: 'record.ts',
+    clause: 'dropsTail',
+    edit: ['let size = bytes.length;', 'let size = [].push(...bytes);'],
   },
   {
     checkpoint: '3a.3',
