@@ -14,7 +14,10 @@ describe('withdrawing a wait', () => {
     const withdrawReceiver = waitFor(channel.receiving(), completion)
     const rule = 'the function that `wait` returns must work when called on its own; a bare method loses its `this`'
     expect(() => withdrawReceiver(), rule).not.toThrow()
-    expect(channel.trySend('a'), 'the receiver has withdrawn, so trySend must find no receiver').toBe(false)
+    expect(
+      channel.trySend('a'),
+      'the function that `wait` returns must remove the receiver from the wait queue, so that trySend finds none',
+    ).toBe(false)
     const withdrawSender = waitFor(channel.sending('b'), completion)
     expect(() => withdrawSender(), rule).not.toThrow()
     expect(channel.tryReceive(), 'the sender has withdrawn, so its message must not be received').toBe(EMPTY)
@@ -167,8 +170,10 @@ describe('an abort right after a wait ends, in the same turn', () => {
     empty.close()
     controller.abort('too late')
     await settle()
-    expect(sent.error, `the close came first, so the send must fail with it: ${hint}`).toBeInstanceOf(ChannelClosed)
-    expect(outcome(received), `the close came first, so the receiver must get CLOSED: ${hint}`).toBe(
+    expect(sent.error, 'close must fail every waiting sender with ChannelClosed, before it returns').toBeInstanceOf(
+      ChannelClosed,
+    )
+    expect(outcome(received), 'close must complete every waiting receiver with CLOSED, before it returns').toBe(
       'resolves with CLOSED',
     )
   })

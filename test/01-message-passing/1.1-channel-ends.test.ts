@@ -33,7 +33,7 @@ describe('closing', () => {
     channel.close()
     await settle()
     for (const receiver of receivers) {
-      expect(outcome(receiver), 'every waiting receiver must resolve to CLOSED, not reject').toBe(
+      expect(outcome(receiver), 'close must complete every waiting receiver with CLOSED, however many there are').toBe(
         'resolves with CLOSED',
       )
     }
@@ -76,15 +76,19 @@ describe('closing', () => {
     waitFor(channel.sending('a'), join('the first sender'))
     withdrawals.push(waitFor(channel.sending('b'), join('the second sender')))
     channel.close()
-    expect(notified, 'the first sender withdrew the second, which must not be notified').toEqual(['the first sender'])
+    expect(
+      notified,
+      'the first sender withdrew the second, which must not be notified: take each waiter from the queue only when its turn comes',
+    ).toEqual(['the first sender'])
 
     const empty = traced('empty', Channel<string>, 0)
     waitFor(empty.receiving(), join('the first receiver'))
     withdrawals.push(waitFor(empty.receiving(), join('the second receiver')))
     empty.close()
-    expect(notified.slice(1), 'the first receiver withdrew the second, which must not be notified').toEqual([
-      'the first receiver',
-    ])
+    expect(
+      notified.slice(1),
+      'the first receiver withdrew the second, which must not be notified: take each waiter from the queue only when its turn comes',
+    ).toEqual(['the first receiver'])
   })
 
   test('a waiter that retries when it is notified of the close finds the channel closed', async () => {

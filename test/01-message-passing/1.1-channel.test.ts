@@ -9,28 +9,44 @@ describe('without waiting', () => {
     const channel = traced('channel', Channel<string>, 3)
     for (const message of ['a', 'b', 'c']) channel.trySend(message)
     const received = [channel.tryReceive(), channel.tryReceive(), channel.tryReceive()]
-    expect(received, 'the oldest message leaves the buffer first').toEqual(['a', 'b', 'c'])
+    expect(
+      received,
+      'trySend must buffer a message while there is room, and tryReceive must remove and return the oldest one',
+    ).toEqual(['a', 'b', 'c'])
   })
 
   test('a full channel rejects a message and keeps its buffer', () => {
     const channel = traced('channel', Channel<string>, 2)
-    for (const message of ['a', 'b']) expect(channel.trySend(message), `there is room for ${message}`).toBe(true)
+    for (const message of ['a', 'b'])
+      expect(
+        channel.trySend(message),
+        `trySend must buffer ${message} and return true, because the buffer holds fewer than \`capacity\` messages`,
+      ).toBe(true)
     expect(channel.trySend('c'), 'trySend must return false when the buffer holds `capacity` messages').toBe(false)
     expect(channel.size, 'a rejected message must not be buffered').toBe(2)
     const received = [channel.tryReceive(), channel.tryReceive(), channel.tryReceive()]
-    expect(received, 'a and b were accepted, and c was not').toEqual(['a', 'b', EMPTY])
+    expect(received, 'tryReceive must return the accepted messages, and then EMPTY while the channel is open').toEqual([
+      'a',
+      'b',
+      EMPTY,
+    ])
   })
 
   test('an empty, open channel returns EMPTY', () => {
     const received = traced('received', Channel<string>, 1).tryReceive()
-    expect(received, 'the channel is open, so a message may still arrive').toBe(EMPTY)
+    expect(received, 'with no message available, tryReceive must return EMPTY, and CLOSED only after close').toBe(EMPTY)
   })
 
   test('any value can be a message, including undefined and null', () => {
     const channel = traced('channel', Channel<unknown>, 4)
     for (const message of [undefined, null, 0, '']) channel.trySend(message)
     const received = [1, 2, 3, 4].map(() => channel.tryReceive())
-    expect(received, 'is a message mistaken for "nothing" because it is falsy?').toEqual([undefined, null, 0, ''])
+    expect(received, 'any value can be a message, so only the size of the buffer tells whether it is empty').toEqual([
+      undefined,
+      null,
+      0,
+      '',
+    ])
   })
 })
 
@@ -42,9 +58,15 @@ describe('backpressure', () => {
       const messages = ['a', undefined, null, 0, '']
       const sends = messages.map((message) => observe(channel.send(message)))
       const received = messages.map(() => channel.tryReceive())
-      expect(received, 'test whether a sender is waiting, not whether it has a value').toEqual(messages)
+      expect(
+        received,
+        'tryReceive must return buffered messages first, and then take each waiting sender’s message, even with an empty buffer or a falsy value',
+      ).toEqual(messages)
       await settle()
-      expect(sends.map(outcome), 'every send must complete').toEqual(messages.map(() => 'resolves'))
+      expect(
+        sends.map(outcome),
+        'taking a waiting sender’s message must also complete its send, with `completion.complete()`',
+      ).toEqual(messages.map(() => 'resolves'))
     },
   )
 
@@ -55,22 +77,29 @@ describe('backpressure', () => {
     await settle()
     expect(second.state, 'the buffer is full: the second send must wait').toBe('waiting')
     const first = await expectImmediate(channel.receive(), 'the buffer holds a message: the receive must not wait')
-    expect(first, 'the buffered message is older than that of the waiting sender').toBe('a')
+    expect(first, 'a receive must return the buffered message before that of a waiting sender').toBe('a')
     await settle()
-    expect(second.state, 'a receive made room: the second send must complete now').toBe('done')
-    expect(channel.tryReceive(), 'its message must be in the buffer now').toBe('b')
+    expect(
+      second.state,
+      'a receive that frees a slot must move the first waiting sender’s message into the buffer, and complete that send',
+    ).toBe('done')
+    expect(channel.tryReceive(), 'the message of a completed send must be in the buffer').toBe('b')
   })
 
   test('a receive from an empty channel waits until a message is sent', async () => {
     const channel = traced('channel', Channel<string>, 1)
     const received = observe(channel.receive())
     await settle()
-    expect(received.state, 'there is no message yet: the receive must wait').toBe('waiting')
+    expect(
+      received.state,
+      'a receive from an empty channel must wait: its `attempt` returns NOT_READY, not EMPTY',
+    ).toBe('waiting')
     expect(channel.trySend('hello'), 'a receiver is waiting, so trySend must return true').toBe(true)
     await settle()
-    expect(outcome(received), 'the message must go to the waiting receiver, not into the buffer').toBe(
-      'resolves with hello',
-    )
+    expect(
+      outcome(received),
+      'a waiting receiver must be in the wait queue, and trySend must complete it with the message instead of buffering it',
+    ).toBe('resolves with hello')
     expect(channel.size, 'the message went to the receiver, and must not be in the buffer as well').toBe(0)
   })
 
@@ -81,7 +110,10 @@ describe('backpressure', () => {
     const states = senders.map((sender) => sender.state)
     expect(states, 'there is room for a, and b and c must wait').toEqual(['done', 'waiting', 'waiting'])
     expect(channel.tryReceive(), 'a is the oldest message').toBe('a')
-    expect(channel.trySend('late'), 'the freed slot belongs to b, so a new send must not take it').toBe(false)
+    expect(
+      channel.trySend('late'),
+      'tryReceive must give the freed slot to the waiting sender b, so that a new send finds the buffer full',
+    ).toBe(false)
     const received = [channel.tryReceive(), channel.tryReceive(), channel.tryReceive()]
     expect(received, 'waiting senders must be served in FIFO order').toEqual(['b', 'c', EMPTY])
   })
@@ -91,7 +123,10 @@ describe('backpressure', () => {
     for (let n = 0; n < 50; n++) observe(channel.send(`message ${n}`))
     await settle()
     for (let n = 0; n < 50; n++) {
-      expect(channel.size, `the buffer is over capacity before receive ${n}`).toBeLessThanOrEqual(2)
+      expect(
+        channel.size,
+        `each receive frees one slot, so it may admit only one waiting sender (the size before receive ${n})`,
+      ).toBeLessThanOrEqual(2)
       expect(channel.tryReceive(), 'messages must arrive in FIFO order').toBe(`message ${n}`)
     }
   })
@@ -111,7 +146,10 @@ describe('backpressure', () => {
     const channel = traced('channel', Channel<string>, 0)
     const received = observe(channel.receive())
     await settle()
-    expect(channel.trySend('hello'), 'a receiver is waiting, so trySend must succeed').toBe(true)
+    expect(
+      channel.trySend('hello'),
+      'trySend must look for a waiting receiver before it checks for room, because a handover needs no buffer',
+    ).toBe(true)
     await settle()
     expect(outcome(received), 'trySend returned true, so the receiver must have the message').toBe(
       'resolves with hello',
@@ -128,7 +166,10 @@ describe('many senders, many receivers', () => {
     channel.trySend('b')
     await settle()
     const received = receivers.map(({ value }) => value)
-    expect(received, 'the first receiver to wait must get the first message').toEqual(['a', 'b'])
+    expect(received, 'each message must go to the longest-waiting receiver, which then leaves the wait queue').toEqual([
+      'a',
+      'b',
+    ])
   })
 
   test('with five producers and one consumer, every message arrives in its producer’s order', async () => {
@@ -145,9 +186,16 @@ describe('many senders, many receivers', () => {
     const consume = async () => {
       for await (const { producer, n } of channel) received.set(producer, [...(received.get(producer) ?? []), n])
     }
-    await expectImmediate(Promise.all([produceAll(), consume()]), 'a sender, or the receiver, was left waiting')
+    await expectImmediate(
+      Promise.all([produceAll(), consume()]),
+      'a receive must wake a waiting sender, and a send or a close must wake a waiting receiver',
+    )
     expect(received.size, 'messages must arrive from all five producers').toBe(5)
     const inOrder = Array.from({ length: 20 }, (_, n) => n)
-    for (const [producer, numbers] of received) expect(numbers, `messages of producer ${producer}`).toEqual(inOrder)
+    for (const [producer, numbers] of received)
+      expect(
+        numbers,
+        `every message of producer ${producer} must arrive in order, including those still buffered at the close: CLOSED comes only after the buffer is drained`,
+      ).toEqual(inOrder)
   })
 })

@@ -18,11 +18,20 @@ describe('cancelling a select', () => {
     expect(describeSelect(selected), 'none of the three operations can complete yet').toBe('waits')
     controller.abort('enough')
     await settle()
-    expect(describeSelect(selected), 'select must reject with the signal’s reason').toBe('rejects: enough')
+    expect(
+      describeSelect(selected),
+      'when its signal is aborted, a waiting select must reject with `signal.reason`',
+    ).toBe('rejects: enough')
     jobs.trySend('a job')
-    expect(jobs.tryReceive(), 'the cancelled select has swallowed a message').toBe('a job')
-    expect(full.tryReceive(), 'the message of a cancelled select arrived').toBe(EMPTY)
-    expect(clock.pending, 'the timer of the cancelled select is still set').toBe(0)
+    expect(
+      jobs.tryReceive(),
+      'an abort must withdraw every operation, or the abandoned receive takes the next message',
+    ).toBe('a job')
+    expect(
+      full.tryReceive(),
+      'an abort must withdraw every operation, or the abandoned send still delivers its message',
+    ).toBe(EMPTY)
+    expect(clock.pending, 'an abort must withdraw every operation, including the timer').toBe(0)
   })
 
   test('a message sent right after the cancellation, in the same turn, is not lost', async () => {
@@ -75,7 +84,8 @@ describe('cancelling a select', () => {
     expect([earliest, last].map(describeSelect), 'there is a job for each').toEqual(['job: a job', 'job: another'])
     controller.abort('enough')
     await settle()
-    const rule = 'does one select replace or remove the abort listener of another?'
+    const rule =
+      'selects can share a signal, so each must add its own listener with addEventListener, and remove only that one'
     expect(waiting.map(describeSelect), rule).toEqual(['rejects: enough', 'rejects: enough'])
   })
 
@@ -93,7 +103,10 @@ describe('cancelling a select', () => {
       await settle()
       expect(describeSelect(selected), 'a job has arrived, and the signal is not aborted').toBe(`job: ${n}`)
     }
-    expect(listeners(), 'each select left a listener on the signal').toBe(0)
+    expect(
+      listeners(),
+      'a select must remove its abort listener when an operation completes, passing the same function that it added',
+    ).toBe(0)
   })
 
   test('a failed select removes its abort listener', async () => {
@@ -104,7 +117,12 @@ describe('cancelling a select', () => {
     await settle()
     full.close()
     await settle()
-    expect(selected.error, 'closing the channel must fail the waiting send').toBeInstanceOf(ChannelClosed)
-    expect(listeners(), 'the failed select left a listener on the signal').toBe(0)
+    expect(selected.error, 'when a waiting operation fails, the select must fail with the same error').toBeInstanceOf(
+      ChannelClosed,
+    )
+    expect(
+      listeners(),
+      'a failed operation ends the select like a completed one: it must withdraw the others and remove the abort listener',
+    ).toBe(0)
   })
 })

@@ -126,7 +126,7 @@ test('a loop of selects with a timeout leaves no timer behind', async () => {
   await settle()
   expect(names, '10 ms without a job, and then a job').toEqual(['job', 'idle', 'job'])
   expect(done.state, 'the loop must end after three selects').toBe('done')
-  expect(clock.pending, 'a timer is still set').toBe(0)
+  expect(clock.pending, 'the select must withdraw a timer that loses').toBe(0)
 })
 
 /** Returns a channel that holds 100 messages. */

@@ -29,7 +29,7 @@ describe('the losing operations are withdrawn', () => {
     await settle()
     expect(describeSelect(selected), 'the channel is full, and a reply has arrived').toBe('reply: wins')
     expect(full.tryReceive(), 'the buffered message must still be there').toBe('first')
-    expect(full.tryReceive(), 'another operation won, but the send happened anyway').toBe(EMPTY)
+    expect(full.tryReceive(), 'the select must withdraw a send that loses').toBe(EMPTY)
   })
 
   test('a losing timer is cancelled', async () => {
@@ -40,7 +40,7 @@ describe('the losing operations are withdrawn', () => {
     replies.trySend('in time')
     await settle()
     expect(describeSelect(selected), 'the reply came before the timer').toBe('reply: in time')
-    expect(clock.pending, 'a timer is still set: each request would leave one behind').toBe(0)
+    expect(clock.pending, 'the select must withdraw a timer that loses').toBe(0)
   })
 
   test('no timer is set when an operation is ready', async () => {
@@ -66,7 +66,9 @@ describe('the losing operations are withdrawn', () => {
       await settle()
       expect(describeSelect(selected), 'a job has arrived, and the signal is not aborted').toBe(`job: ${n}`)
     }
-    expect(listeners(), 'each select left a listener on the signal').toBe(0)
+    expect(listeners(), 'the select must withdraw an `aborted` operation that loses, which removes its listener').toBe(
+      0,
+    )
   })
 })
 
@@ -105,7 +107,10 @@ describe('when an operation fails', () => {
     jobs.trySend('a job')
     const selected = observe(select({ sent: closed.sending('a result'), job: jobs.receiving() }))
     await settle()
-    expect(selected.error, 'the first operation sends to a closed channel and must fail').toBeInstanceOf(ChannelClosed)
+    expect(
+      selected.error,
+      'an error that `attempt` throws must propagate, so that the select rejects with it',
+    ).toBeInstanceOf(ChannelClosed)
     expect(jobs.tryReceive(), 'the select has failed: it must not have taken the job').toBe('a job')
   })
 
@@ -129,10 +134,12 @@ describe('when an operation fails', () => {
     await settle()
     full.close()
     await settle()
-    expect(selected.error, 'the channel was closed while the send waited').toBeInstanceOf(ChannelClosed)
+    expect(selected.error, 'when a waiting operation fails, the select must fail with the same error').toBeInstanceOf(
+      ChannelClosed,
+    )
     jobs.trySend('a job')
-    expect(jobs.tryReceive(), 'the receive of a failed select has swallowed a message').toBe('a job')
-    expect(clock.pending, 'the timer of a failed select is still set').toBe(0)
+    expect(jobs.tryReceive(), 'when one operation fails, the select must withdraw all the others').toBe('a job')
+    expect(clock.pending, 'when one operation fails, the select must withdraw all the others').toBe(0)
   })
 
   test('a message sent right after the failure, in the same turn, is not lost', async () => {

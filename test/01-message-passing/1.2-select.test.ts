@@ -16,7 +16,10 @@ describe('when an operation is ready', () => {
       select({ order: orders.receiving(), return: returns.receiving() }),
       'a message is available',
     )
-    expect(selected, 'only the returns channel has a message').toEqual({ name: 'return', value: 'a lamp' })
+    expect(
+      selected,
+      'select must return the name and value of the first operation whose `attempt` does not return NOT_READY',
+    ).toEqual({ name: 'return', value: 'a lamp' })
   })
 
   test('when several are ready, the first in written order wins', async () => {
@@ -54,7 +57,9 @@ describe('when an operation is ready', () => {
       select({ result: results.sending('a result'), job: jobs.receiving() }),
       'there is room for the result',
     )
-    expect(selected, 'only NOT_READY means not ready: is undefined mistaken for it?').toEqual({ name: 'result' })
+    expect(selected, 'only NOT_READY means that an operation is not ready: a completed send returns undefined').toEqual(
+      { name: 'result' },
+    )
     expect(results.tryReceive(), 'the result was selected, and must have been sent').toBe('a result')
     expect(jobs.tryReceive(), 'the job was not selected, and must still be there').toBe('a job')
   })
@@ -66,7 +71,10 @@ describe('when an operation is ready', () => {
       await settle()
       channel.trySend(message)
       await settle()
-      expect(waiting.value, 'the message came during the wait').toEqual({ name: 'message', value: message })
+      expect(
+        waiting.value,
+        'when a waiting operation completes, the select must complete with its name and its value, even a falsy one',
+      ).toEqual({ name: 'message', value: message })
       channel.trySend(message)
       const selected = await expectImmediate(select({ message: channel.receiving() }), 'the message is there already')
       expect(selected, 'only NOT_READY means not ready').toEqual({ name: 'message', value: message })
@@ -98,10 +106,13 @@ describe('when no operation is ready', () => {
     const [a, b] = [traced('a', Channel<string>, 1), traced('b', Channel<string>, 1)]
     const selected = observe(select({ a: a.receiving(), b: b.receiving() }))
     await settle()
-    expect(describeSelect(selected), 'nothing can be received yet').toBe('waits')
+    expect(describeSelect(selected), 'if every `attempt` returns NOT_READY, the select must wait').toBe('waits')
     expect(b.trySend('hello'), 'there is room in b').toBe(true)
     await settle()
-    expect(describeSelect(selected), 'the receive from b completed, so the select must complete').toBe('b: hello')
+    expect(
+      describeSelect(selected),
+      'the select must wait on every operation, and complete with the name and value of the first that completes',
+    ).toBe('b: hello')
     expect(b.tryReceive(), 'the select must have taken the message from the channel').toBe(EMPTY)
   })
 
@@ -110,7 +121,7 @@ describe('when no operation is ready', () => {
     results.trySend('first')
     const selected = observe(select({ result: results.sending('second') }))
     await settle()
-    expect(describeSelect(selected), 'the channel is full').toBe('waits')
+    expect(describeSelect(selected), 'if every `attempt` returns NOT_READY, the select must wait').toBe('waits')
     expect(results.tryReceive(), 'the buffered message must come first').toBe('first')
     await settle()
     expect(describeSelect(selected), 'a receive made room').toBe('result: done')
@@ -126,7 +137,10 @@ describe('when no operation is ready', () => {
     await clock.advance(1)
     expect(describeSelect(selected), '100 ms have passed, and there is no reply').toBe('timeout: done')
     expect(replies.trySend('late'), 'there is room in the channel').toBe(true)
-    expect(replies.tryReceive(), 'the select has ended, so the late reply must stay in the channel').toBe('late')
+    expect(
+      replies.tryReceive(),
+      'when one operation wins, the select must withdraw all the others, so that the late reply stays in the channel',
+    ).toBe('late')
   })
 
   test('a signal that is aborted during the wait wins with its reason', async () => {

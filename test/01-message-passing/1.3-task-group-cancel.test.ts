@@ -27,7 +27,10 @@ describe('cancelling', () => {
     }
     group.cancel('shutting down')
     await settle()
-    expect(reasons.map(String), 'both running tasks must get the reason').toEqual(['shutting down', 'shutting down'])
+    expect(reasons.map(String), 'cancel must abort the signal of every running task, with the reason').toEqual([
+      'shutting down',
+      'shutting down',
+    ])
     expect(group.signal.reason, 'the group’s own signal must have the reason').toBe('shutting down')
   })
 
@@ -64,10 +67,10 @@ describe('cancelling', () => {
     const joined = observe(group.join())
     group.cancel('enough')
     await settle()
-    expect(joined.state, 'the only task has ended').not.toBe('waiting')
+    expect(joined.state, 'a cancelled task that ends must leave the group and wake join').not.toBe('waiting')
     expect(
       describeJoin(joined),
-      'the task was only cancelled, so join must reject with the reason, not with TaskGroupFailed',
+      'if the group was cancelled and no task failed, join must reject with the reason of the group’s signal',
     ).toBe('rejects: enough')
   })
 
@@ -116,9 +119,10 @@ describe('cancelling', () => {
     const joined = observe(group.join())
     group.cancel('enough')
     await settle()
-    expect(describeJoin(joined), 'Node’s functions, such as those in timers/promises, wrap the reason like this').toBe(
-      'rejects: enough',
-    )
+    expect(
+      describeJoin(joined),
+      'an AbortError whose `cause` is the signal’s reason is a cancellation, not a failure: Node’s timers/promises wrap the reason like this',
+    ).toBe('rejects: enough')
   })
 
   test('an AbortError with another cause is a failure, even in a cancelled group', async () => {
@@ -155,7 +159,9 @@ describe('cancelling', () => {
     group.cancel('first')
     const timers = clock.pending
     group.cancel('second')
-    expect(clock.pending, 'the second cancel must not set another timer').toBe(timers)
+    expect(clock.pending, 'cancel must do nothing if the group is already cancelled, so it sets no second timer').toBe(
+      timers,
+    )
     await settle()
     expect(group.signal.reason, 'the signal keeps the reason of the first cancellation').toBe('first')
     expect(describeJoin(joined), 'join rejects with the reason of the first cancellation').toBe('rejects: first')
@@ -170,10 +176,10 @@ describe('cancelling', () => {
     group.cancel('too late')
     expect(
       catchError(() => group.spawn('late', start)),
-      'spawn must throw the cancellation reason synchronously: is it an async function?',
+      'in a cancelled group, spawn must throw the signal’s reason synchronously',
     ).toBe('too late')
     await settle()
-    expect(started, 'spawn threw, but started the task anyway').toBe(false)
+    expect(started, 'spawn must check whether it may start the task before it starts it').toBe(false)
     expect(group.size, 'a task that was not started must not be counted').toBe(0)
   })
 })
@@ -211,7 +217,10 @@ describe('an external signal', () => {
     await expectImmediate(group.join(), 'its only task has ended')
     external.abort('too late')
     await settle()
-    expect(clock.pending, 'a finished group started a grace period: is its listener still registered?').toBe(0)
+    expect(
+      clock.pending,
+      'a group that is over must remove its listener from the external signal, and ignore cancel',
+    ).toBe(0)
   })
 })
 

@@ -40,7 +40,7 @@ describe('the deadline', () => {
     await clock.advance(99)
     expect(joined.state, 'its only task has ended in time').toBe('done')
     await clock.advance(1_000)
-    expect(group.signal.aborted, 'the group was done before its deadline').toBe(false)
+    expect(group.signal.aborted, 'a group that is over must cancel its deadline timer').toBe(false)
   })
 
   test('the deadline is missed if it passes before join is called, even if every task has ended', async () => {
@@ -74,10 +74,16 @@ describe('the grace period', () => {
     const joined = observe(group.join())
     group.cancel('enough')
     await clock.advance(199)
-    expect(joined.state, 'the grace period is not over yet').toBe('waiting')
+    expect(joined.state, 'the group must wait for its running tasks until `graceMs` after the cancellation').toBe(
+      'waiting',
+    )
     await clock.advance(1)
-    expect(joined.state, 'the group must stop waiting when the grace period ends').toBe('failed')
-    const rule = 'the error must name only the task that is still running'
+    expect(
+      joined.state,
+      'cancel must start a timer for the grace period, and when it fires, join must wake up and stop waiting for the tasks',
+    ).toBe('failed')
+    const rule =
+      'after the grace period, the group must record a TasksStillRunning that names only the tasks still running'
     expect(describeJoin(joined), rule).toBe('TaskGroupFailed: still running: stuck')
   })
 
@@ -91,9 +97,14 @@ describe('the grace period', () => {
     await clock.advance(150)
     group.cancel('I said enough')
     await clock.advance(49)
-    expect(joined.state, '199 ms after the cancellation').toBe('waiting')
+    expect(joined.state, 'the group must wait for its running tasks until `graceMs` after the cancellation').toBe(
+      'waiting',
+    )
     await clock.advance(1)
-    expect(joined.state, '200 ms after the first cancellation, and 50 ms after the second').toBe('failed')
+    expect(
+      joined.state,
+      'the grace period must end `graceMs` after the first call of cancel (200 ms after the first cancellation, and 50 ms after the second)',
+    ).toBe('failed')
   })
 
   test('it starts when the group is cancelled, not when join is called', async () => {
@@ -104,9 +115,14 @@ describe('the grace period', () => {
     await clock.advance(150)
     const joined = observe(group.join())
     await clock.advance(49)
-    expect(joined.state, '199 ms after the cancellation').toBe('waiting')
+    expect(joined.state, 'the group must wait for its running tasks until `graceMs` after the cancellation').toBe(
+      'waiting',
+    )
     await clock.advance(1)
-    expect(joined.state, '200 ms after the cancellation, and 50 ms after join was called').toBe('failed')
+    expect(
+      joined.state,
+      'the grace period must end `graceMs` after the first call of cancel (200 ms after the cancellation, and 50 ms after join was called)',
+    ).toBe('failed')
   })
 
   test('it is 5,000 ms by default', async () => {
@@ -116,9 +132,14 @@ describe('the grace period', () => {
     const joined = observe(group.join())
     group.cancel('enough')
     await clock.advance(4_999)
-    expect(joined.state, '4,999 of 5,000 ms have passed').toBe('waiting')
+    expect(joined.state, 'the group must wait for its running tasks until `graceMs` after the cancellation').toBe(
+      'waiting',
+    )
     await clock.advance(1)
-    expect(joined.state, '5,000 ms have passed').toBe('failed')
+    expect(
+      joined.state,
+      'the grace period must end `graceMs` after the first call of cancel (5,000 ms have passed)',
+    ).toBe('failed')
   })
 
   test('the failure that started it is reported first', async () => {
@@ -143,7 +164,10 @@ describe('the grace period', () => {
     for (let n = 0; n < 10; n++) turn = turn.then(() => group.spawn(`task ${n}`, async () => {}))
     turn.catch(() => {}) // a faulty group may be cancelled by now, and then spawn throws
     await settle()
-    expect(describeJoin(joined), 'all tasks have ended, and the group was never cancelled').toBe('resolves')
+    expect(
+      describeJoin(joined),
+      'after waking up, join must check again whether a task is running, because one may have been spawned meanwhile',
+    ).toBe('resolves')
   })
 })
 
@@ -172,7 +196,10 @@ describe('cleanup', () => {
     const joined = observe(group.join())
     while (joined.state === 'waiting' && clock.now() < 2_000) await clock.advance(1)
     expect(joined.state, 'join must have ended by now').not.toBe('waiting')
-    expect(clock.pending, 'a timer is still set: check the deadline and the grace period').toBe(0)
-    expect(listeners(), 'a listener on the external signal still keeps the group in memory').toBe(0)
+    expect(
+      clock.pending,
+      'a group that is over must have cancelled its timers, for both the deadline and the grace period',
+    ).toBe(0)
+    expect(listeners(), 'a group that is over must have removed its listener from the external signal').toBe(0)
   })
 })

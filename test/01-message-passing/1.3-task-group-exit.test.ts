@@ -27,11 +27,14 @@ describe('leaving an `await using` block', () => {
     }
     const exited = observe(leave())
     await clock.advance(99)
-    expect(reason, 'leaving the block did not cancel the task').toBeDefined()
-    expect(exited.state, 'the block must not exit while the task is cleaning up').toBe('waiting')
+    expect(reason, 'disposing of the group must cancel its tasks before it waits for them').toBeDefined()
+    expect(exited.state, 'disposing of the group must wait until the cancelled tasks have ended').toBe('waiting')
     await clock.advance(1)
-    expect(cleanedUp, 'the block was left before the task had cleaned up').toBe(true)
-    expect(outcome(exited), 'a cancelled task is not a failure').toBe('resolves with the answer')
+    expect(cleanedUp, 'disposing of the group must wait until the cancelled tasks have ended').toBe(true)
+    expect(
+      outcome(exited),
+      'unlike join, disposing of the group must not throw the cancellation reason: it throws only for a failure',
+    ).toBe('resolves with the answer')
   })
 
   test('an exception cancels the running tasks, waits for them and propagates', async () => {
@@ -49,7 +52,7 @@ describe('leaving an `await using` block', () => {
     }
     const exited = observe(leave())
     await settle()
-    expect(ended, 'the task outlived the block that started it').toBe(true)
+    expect(ended, 'disposing of the group must cancel its tasks and wait for them').toBe(true)
     expect(exited.state, 'the block’s exception must propagate').toBe('failed')
     expect(exited.error, 'the exception must not be wrapped').toBe(error)
   })
@@ -64,7 +67,10 @@ describe('leaving an `await using` block', () => {
     const exited = observe(leave())
     await clock.advance(100)
     expect(outcome(exited), 'join succeeded, so leaving the block must not fail').toBe('resolves')
-    expect(clock.pending, 'leaving the block has left a timer').toBe(0)
+    expect(
+      clock.pending,
+      'a group that is over must have cancelled its timers, for both the deadline and the grace period',
+    ).toBe(0)
   })
 
   test('a failure that no join has reported is reported', async () => {
@@ -77,7 +83,10 @@ describe('leaving an `await using` block', () => {
     const exited = observe(leave())
     await settle()
     await settle()
-    expect(exited.state, 'join was never called, so the failure is lost unless it is reported here').toBe('failed')
+    expect(
+      exited.state,
+      'disposing of the group must throw TaskGroupFailed for a failure that join has not reported',
+    ).toBe('failed')
     expect(describeJoin(exited), 'the report must contain the task’s error').toBe('TaskGroupFailed: disk full')
   })
 
@@ -137,9 +146,11 @@ describe('leaving an `await using` block', () => {
     }
     const exited = observe(leave())
     await clock.advance(199)
-    expect(exited.state, 'the task may still end: the grace period is not over').toBe('waiting')
+    expect(exited.state, 'the group must wait for its running tasks until `graceMs` after the cancellation').toBe(
+      'waiting',
+    )
     await clock.advance(1)
-    expect(exited.state, 'the grace period is over').toBe('failed')
+    expect(exited.state, 'disposing of the group must stop waiting when the grace period ends').toBe('failed')
     expect(describeJoin(exited), 'the task that never ended must be named').toBe(
       'TaskGroupFailed: still running: stuck',
     )
@@ -156,8 +167,11 @@ describe('leaving an `await using` block', () => {
     const exited = observe(leave())
     await settle()
     expect(exited.state, 'the only task ends when it is cancelled, so the block must exit now').toBe('done')
-    expect(clock.pending, 'a timer is still set: check the deadline, the grace period and the task’s sleep').toBe(0)
-    expect(listeners(), 'the group’s listener is still on the external signal').toBe(0)
+    expect(
+      clock.pending,
+      'a group that is over must have cancelled its timers, for both the deadline and the grace period',
+    ).toBe(0)
+    expect(listeners(), 'a group that is over must have removed its listener from the external signal').toBe(0)
   })
 
   test('an unused group is disposed of immediately', async () => {
@@ -168,6 +182,9 @@ describe('leaving an `await using` block', () => {
     const exited = observe(leave())
     await settle()
     expect(exited.state, 'there is no task to wait for').toBe('done')
-    expect(clock.pending, 'the timer of the deadline is still set').toBe(0)
+    expect(
+      clock.pending,
+      'a group that is over must have cancelled its timers, for both the deadline and the grace period',
+    ).toBe(0)
   })
 })

@@ -22,7 +22,7 @@ describe('a group that is over', () => {
         started = true
       })
     expect(spawnLate, 'join has finished, so spawn must throw: nothing could cancel the task').toThrow()
-    expect(started, 'spawn threw, but started the task anyway').toBe(false)
+    expect(started, 'spawn must check whether it may start the task before it starts it').toBe(false)
   })
 
   test('a group that has been joined can no longer be cancelled', async () => {
@@ -31,8 +31,8 @@ describe('a group that is over', () => {
     group.spawn('quick', async () => {})
     await expectImmediate(group.join(), 'its only task has ended')
     group.cancel('too late')
-    expect(clock.pending, 'cancel started a grace period in a group that is over').toBe(0)
-    expect(group.signal.aborted, 'the group was over before cancel was called').toBe(false)
+    expect(clock.pending, 'cancel must do nothing once the group is over').toBe(0)
+    expect(group.signal.aborted, 'cancel must do nothing once the group is over').toBe(false)
   })
 
   const endings: Record<string, (group: TaskGroup) => void> = {
@@ -96,6 +96,9 @@ describe('a task that outlasts the grace period', () => {
       report,
     )
     expect(outcome(exited), 'leaving the block must not report a failure after the group is over').toBe('resolves')
-    expect(clock.pending, 'a timer is still set').toBe(0)
+    expect(
+      clock.pending,
+      'a group that is over must have cancelled its timers, for both the deadline and the grace period',
+    ).toBe(0)
   })
 })

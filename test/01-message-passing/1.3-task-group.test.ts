@@ -57,7 +57,10 @@ describe('spawning', () => {
     sizes.push(group.size)
     await clock.advance(10)
     sizes.push(group.size)
-    expect(sizes, 'both tasks, then the long one, then none').toEqual([2, 1, 0])
+    expect(
+      sizes,
+      'a task must count as running from spawn until its promise settles (the sizes at 0, 10 and 20 ms)',
+    ).toEqual([2, 1, 0])
   })
 
   test('two tasks may have the same name', async () => {
@@ -82,9 +85,10 @@ describe('joining', () => {
     await clock.advance(19)
     expect(joined.state, 'one task is still running, so join must wait').toBe('waiting')
     await clock.advance(1)
-    expect(joined.state, 'all tasks have ended, but join is still waiting: does a task notify it when it ends?').toBe(
-      'done',
-    )
+    expect(
+      joined.state,
+      'join must resolve once all tasks have ended, so each task that ends must notify the waiters',
+    ).toBe('done')
   })
 
   test('join waits indefinitely unless the group is cancelled', async () => {
@@ -140,7 +144,7 @@ describe('failing', () => {
     })
     const failure = await rejected(group.join(), 'the only task has failed')
     expect(failure.errors, 'the report must hold the original error object').toEqual([error])
-    expect(group.signal.reason, 'a failure cancels the group, with the error itself as the reason').toBe(error)
+    expect(group.signal.reason, 'a failure must cancel the group, with the error itself as the reason').toBe(error)
     expect(failure.message, 'the message must name the task and its error').toContain(
       'fetch prices: connection refused',
     )
@@ -157,8 +161,14 @@ describe('failing', () => {
     group.spawn('reader', (signal) => sleep(clock, 1_000, signal))
     const joined = observe(group.join())
     await clock.advance(10)
-    expect(joined.state, 'the writer failed, so the reader is cancelled and nothing is left to wait for').toBe('failed')
-    expect(describeJoin(joined), 'only the writer failed: the reader was cancelled').toBe('TaskGroupFailed: disk full')
+    expect(
+      joined.state,
+      'a failure must abort the signal of every other task, and join must reject once they have ended',
+    ).toBe('failed')
+    expect(
+      describeJoin(joined),
+      'a task that throws its signal’s reason was cancelled, and must not be recorded as a failure',
+    ).toBe('TaskGroupFailed: disk full')
   })
 
   test('join waits for the tasks that a failure has cancelled', async () => {
@@ -174,7 +184,7 @@ describe('failing', () => {
     })
     const joined = observe(group.join())
     await settle()
-    expect(joined.state, 'a cancelled task is still cleaning up, and must not outlive the group').toBe('waiting')
+    expect(joined.state, 'join must wait for cancelled tasks to end, even after a failure').toBe('waiting')
     await clock.advance(10)
     expect(cleanedUp, 'the task has had 10 ms to clean up: has its signal been aborted?').toBe(true)
     expect(joined.state, 'a task has failed, so join must reject').toBe('failed')
@@ -195,9 +205,10 @@ describe('failing', () => {
     })
     const joined = observe(group.join())
     await clock.advance(20)
-    expect(describeJoin(joined), 'failures after the first must be reported too').toBe(
-      'TaskGroupFailed: first; second; third',
-    )
+    expect(
+      describeJoin(joined),
+      'every failure must be recorded in order, even if the group is already cancelled',
+    ).toBe('TaskGroupFailed: first; second; third')
   })
 
   test('a task that throws before its first await fails like any other', async () => {

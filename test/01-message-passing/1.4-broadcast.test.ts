@@ -12,7 +12,11 @@ describe('publishing', () => {
     const subscribers = [broadcast.subscribe(), broadcast.subscribe()]
     for (const message of ['a', 'b', 'c']) broadcast.publish(message)
     for (const subscriber of subscribers) {
-      await expectToReceive(subscriber, ['a', 'b', 'c'], 'does one subscriber take messages away from another?')
+      await expectToReceive(
+        subscriber,
+        ['a', 'b', 'c'],
+        'each subscriber must get every message from its own cursor on, with `missed` 0 while nothing was overwritten',
+      )
     }
   })
 
@@ -43,7 +47,7 @@ describe('publishing', () => {
   test('messages are counted even without subscribers', () => {
     const broadcast = traced('broadcast', Broadcast<string>, 2)
     for (const message of ['a', 'b', 'c']) broadcast.publish(message)
-    expect(broadcast.published, 'three messages were published').toBe(3)
+    expect(broadcast.published, '`published` must count every message, even without subscribers').toBe(3)
   })
 
   test('any value can be a message, including undefined and null', async () => {
@@ -61,9 +65,17 @@ describe('falling behind', () => {
     const [fast, slow] = [broadcast.subscribe(), broadcast.subscribe()]
     for (let n = 0; n < 10; n++) {
       broadcast.publish(n)
-      await expectToReceive(fast, [String(n)], 'the fast subscriber must not miss any message')
+      await expectToReceive(
+        fast,
+        [String(n)],
+        'a subscriber that keeps up must get every message, also after the ring wraps around at `capacity`',
+      )
     }
-    await expectToReceive(slow, ['8 (missed 8)'], 'messages 0 to 7 were overwritten, so 8 is the oldest')
+    await expectToReceive(
+      slow,
+      ['8 (missed 8)'],
+      'only the last `capacity` messages are retained: a subscriber that lags must get the oldest of them, and `missed` must count those that it skipped',
+    )
   })
 
   test('a subscriber can be `capacity` messages behind and miss none', async () => {
@@ -123,7 +135,7 @@ describe('closing', () => {
     for (const n of [0, 1, 2]) broadcast.publish(n)
     broadcast.close()
     expect(broadcast.closed, '`closed` must be true after close').toBe(true)
-    const rule = 'what was published before the close can still be received'
+    const rule = 'a subscriber must get CLOSED only after it has received the retained messages'
     await expectToReceive(subscriber, ['1 (missed 1)', '2', 'CLOSED', 'CLOSED'], rule)
   })
 
@@ -191,7 +203,7 @@ describe('no two tasks share an object', () => {
     broadcast.publish({ price: 1 })
     const first = await expectImmediate(careless.receive(), 'a message was published')
     if (first !== CLOSED) first.value.price = 2
-    await expectToReceive(careful, ['{"price":1}'], 'both subscribers were given the same object')
+    await expectToReceive(careful, ['{"price":1}'], 'each subscriber must receive its own copy of the message')
   })
 
   test('`copy` is called once per published message and once per received message', async () => {

@@ -53,7 +53,10 @@ describe('sending the message', () => {
     reply.send('42')
     await expectImmediate(reply.receive(), 'the message was sent')
     expect(
-      await expectImmediate(reply.receive(), 'there will never be another message'),
+      await expectImmediate(
+        reply.receive(),
+        'send must close the oneshot, because there will never be another message',
+      ),
       'the only message was already received, so the result must be CLOSED',
     ).toBe(CLOSED)
   })
@@ -71,7 +74,7 @@ describe('sending the message', () => {
   test('a second send is rejected', async () => {
     const reply = traced('reply', Oneshot<string>)
     reply.send('first')
-    expect(reply.closed, 'nothing more can be sent').toBe(true)
+    expect(reply.closed, 'send must close the oneshot').toBe(true)
     const second = await thrownBy(() => reply.send('second'))
     expect(second, 'a second send must throw ChannelClosed').toBeInstanceOf(ChannelClosed)
     expect(
@@ -81,7 +84,10 @@ describe('sending the message', () => {
     const third = await thrownBy(() => reply.send('third'))
     expect(third, 'send must still throw after the first message was received').toBeInstanceOf(ChannelClosed)
     expect(
-      await expectImmediate(reply.receive(), 'there will never be another message'),
+      await expectImmediate(
+        reply.receive(),
+        'send must close the oneshot, because there will never be another message',
+      ),
       'the rejected third message must not arrive',
     ).toBe(CLOSED)
   })

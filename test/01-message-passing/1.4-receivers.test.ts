@@ -39,7 +39,10 @@ function watchSource(): Source {
     close: () => watch.close(),
     receiver: async () => {
       const watcher = watch.watcher()
-      await expectImmediate(watcher.receive(), 'a new watcher receives the current value')
+      await expectImmediate(
+        watcher.receive(),
+        'a new watcher has seen no version yet, so it must receive the current value immediately',
+      )
       return watcher
     },
   }
@@ -63,7 +66,8 @@ describe.each(Object.entries(sources))('%s', (_name, source) => {
     await settle()
     change()
     await settle()
-    const rule = 'the first receive must get the only change, and the second must wait'
+    const rule =
+      'a change must wake the waiting receives, and count as seen once the first has taken it, so that the second keeps waiting'
     expectResults(receives.map(describeReceive), ['first', 'waits'], rule)
     change()
     await settle()
@@ -179,6 +183,9 @@ describe.each(Object.entries(sources))('%s', (_name, source) => {
     await settle()
     close()
     await settle()
-    expect(describeSelect(selected), 'a receive from a closed source must complete with CLOSED').toBe('change: CLOSED')
+    expect(
+      describeSelect(selected),
+      'close must wake the waiting receivers, and one that has seen every change must get CLOSED',
+    ).toBe('change: CLOSED')
   })
 })

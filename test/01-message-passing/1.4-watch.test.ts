@@ -11,7 +11,7 @@ describe('the value', () => {
     expect(watch.value, 'nothing was set yet: the initial value').toBe('a')
     watch.set('b')
     watch.set('c')
-    expect(watch.value, 'c was set last').toBe('c')
+    expect(watch.value, 'set must replace the value').toBe('c')
   })
 
   test('is received immediately by a new watcher', async () => {
@@ -119,7 +119,7 @@ describe('closing', () => {
       await expectImmediate(watcher.receive(), 'the last value'),
       await expectImmediate(watcher.receive(), 'the watch is closed'),
     ]
-    expect(received, 'the last change must arrive before CLOSED').toEqual(['b', CLOSED])
+    expect(received, 'a watcher must get CLOSED only after it has seen the latest value').toEqual(['b', CLOSED])
   })
 
   test('waiting watchers receive CLOSED', async () => {
@@ -150,7 +150,7 @@ describe('closing', () => {
     watch.close()
     expect(watch.closed, '`closed` must be true after close').toBe(true)
     expect(() => watch.set('b'), 'set must throw ChannelClosed once the watch is closed').toThrow(ChannelClosed)
-    expect(watch.value, 'set threw, but changed the value anyway').toBe('a')
+    expect(watch.value, 'set must check whether the watch is closed before it changes the value').toBe('a')
   })
 
   test('a loop over the changes ends when the watch is closed', async () => {

@@ -40,19 +40,29 @@ testDistributions(distributions)
 describe('inverse transform sampling', () => {
   test('a uniform draw of one half gives the median', () => {
     const middle = new FixedRandom(0.5)
-    expect(exponential(10)(middle), 'the median is mean · ln 2').toBeCloseTo(10 * Math.LN2, 9)
-    expect(pareto(10, 2)(middle), 'the median is least · 2^(1 / alpha)').toBeCloseTo(10 * Math.SQRT2, 9)
+    expect(
+      exponential(10)(middle),
+      'a sample must be computed from one `random.uniform()` of the given generator, and a draw of 0.5 must give mean · ln 2',
+    ).toBeCloseTo(10 * Math.LN2, 9)
+    expect(
+      pareto(10, 2)(middle),
+      'a sample must be computed from one `random.uniform()` of the given generator, and a draw of 0.5 must give least · 2^(1 / alpha)',
+    ).toBeCloseTo(10 * Math.SQRT2, 9)
   })
 
   test.each(EXTREMES)('a uniform draw of %d gives a finite value in range', (drawn) => {
     const random = new FixedRandom(drawn)
     const wait = exponential(10)(random)
-    expect(Number.isFinite(wait), `exponential gave ${wait}: uniform() draws 0, never 1, and log 0 is -Infinity`).toBe(
-      true,
-    )
+    expect(
+      Number.isFinite(wait),
+      `exponential gave ${wait}: uniform() can return 0 but never 1, so take the logarithm of 1 - uniform()`,
+    ).toBe(true)
     expect(wait, 'an exponential sample must not be negative').toBeGreaterThanOrEqual(0)
     const size = pareto(10, 2)(random)
-    expect(Number.isFinite(size), `pareto gave ${size}: uniform() draws 0, never 1, and 1 / 0 is Infinity`).toBe(true)
+    expect(
+      Number.isFinite(size),
+      `pareto gave ${size}: uniform() can return 0 but never 1, so compute with 1 - uniform()`,
+    ).toBe(true)
     expect(size, 'a Pareto sample must not be below `least`').toBeGreaterThanOrEqual(10)
   })
 

@@ -42,12 +42,18 @@ function fatesOf(link: Link, messages: number): readonly Fate[] {
 describe('latency', () => {
   test('a message arrives one latency after it is sent', () => {
     const link = tracedLink({ latenciesMs: [30, 5] })
-    expect(link.fate(100, 1), 'sent at 100 ms with a latency of 30 ms').toBe(130)
+    expect(
+      link.fate(100, 1),
+      'fate must return the arrival time, which is `nowMs` plus the latency if the bandwidth is infinite',
+    ).toBe(130)
     expect(link.fate(200, 1), 'each message must get a new latency sample').toBe(205)
   })
 
   test('a negative latency sample counts as 0', () => {
-    expect(linkWith({ latencyMs: constant(-5) }).fate(100, 1), 'nothing arrives before it was sent').toBe(100)
+    expect(
+      linkWith({ latencyMs: constant(-5) }).fate(100, 1),
+      'a negative latency sample must count as 0, because nothing arrives before it was sent',
+    ).toBe(100)
   })
 
   test('on an unordered link, the second of two simultaneous messages arrives first half of the time', () => {
@@ -59,7 +65,10 @@ describe('latency', () => {
       const [first, second] = [link.fate(sentAtMs, 1), link.fate(sentAtMs, 1)]
       if (Number(first) > Number(second)) overtaken++
     }
-    expect(overtaken, 'no message was reordered: is `ordered` ignored?').toBeGreaterThan(0)
+    expect(
+      overtaken,
+      'a message may be held back behind earlier ones only if the link is `ordered` (the number of reordered pairs)',
+    ).toBeGreaterThan(0)
     const rule = hitRule(`${overtaken} of ${pairs} pairs were reordered`, 0.5)
     expect(hitShare(overtaken, pairs, 0.5), rule).toBeLessThan(1)
   })
@@ -75,7 +84,10 @@ describe('latency', () => {
   test('on an ordered link a message waits for all earlier messages, not only the previous one', () => {
     const link = tracedLink({ latenciesMs: [50, 10, 5], ordered: true })
     const arrivals = [link.fate(0, 1), link.fate(1, 1), link.fate(2, 1)]
-    expect(arrivals, 'the second was held back until 50 ms: the third must not arrive before it').toEqual([50, 50, 50])
+    expect(
+      arrivals,
+      'an ordered link must remember the latest arrival time that it has returned, and return no earlier one',
+    ).toEqual([50, 50, 50])
   })
 })
 
@@ -111,7 +123,10 @@ describe('the order of the checks', () => {
 
   test('loss is decided before the queue is checked', () => {
     const link = tracedLink({ bytesPerMs: 1, queueBytesMax: 10, latenciesMs: [0] })
-    expect(link.fate(0, 10), '10 bytes fill the queue').toBe(10)
+    expect(
+      link.fate(0, 10),
+      'a message must be accepted if the queued bytes plus its own are at most `queueBytesMax`, and takes bytes / bytesPerMs to transmit',
+    ).toBe(10)
     link.change({ loss: 1 })
     expect(link.fate(0, 5), 'the message must be lost: draw for loss before you check the queue').toBe('lost')
   })
@@ -148,13 +163,19 @@ describe('a cut link', () => {
 describe('bandwidth', () => {
   test('a message takes size / bandwidth to transmit, plus the latency', () => {
     const link = tracedLink({ bytesPerMs: 10, latenciesMs: [5] })
-    expect(link.fate(100, 200), '20 ms of transmission plus 5 ms of latency').toBe(125)
+    expect(
+      link.fate(100, 200),
+      'a message must arrive after its transmission time, bytes / bytesPerMs, plus the latency',
+    ).toBe(125)
   })
 
   test('a message is transmitted after the earlier ones', () => {
     const link = tracedLink({ bytesPerMs: 10, latenciesMs: [5] })
     const arrivals = [link.fate(0, 100), link.fate(0, 100), link.fate(4, 10)]
-    expect(arrivals, 'the transmissions must end at 10, 20 and 21 ms').toEqual([15, 25, 26])
+    expect(
+      arrivals,
+      'a transmission must start when the previous one ends, and the latency does not occupy the link (the transmissions must end at 10, 20 and 21 ms)',
+    ).toEqual([15, 25, 26])
   })
 
   test('an idle link does not accumulate bandwidth', () => {
@@ -173,11 +194,23 @@ describe('bandwidth', () => {
 
   test('a message that does not fit in the queue is dropped and takes no space', () => {
     const link = tracedLink({ bytesPerMs: 1, queueBytesMax: 25, latenciesMs: [0] })
-    expect([link.fate(0, 10), link.fate(0, 10)], '20 bytes fit').toEqual([10, 20])
-    expect(link.fate(0, 10), '30 bytes do not fit into 25').toBe('queue full')
+    expect(
+      [link.fate(0, 10), link.fate(0, 10)],
+      'a message must be accepted if the queued bytes plus its own are at most `queueBytesMax`, and takes bytes / bytesPerMs to transmit',
+    ).toEqual([10, 20])
+    expect(
+      link.fate(0, 10),
+      'a message fits only if its bytes plus those not yet transmitted are at most `queueBytesMax` (30 bytes do not fit into 25)',
+    ).toBe('queue full')
     expect(link.fate(0, 5), 'a dropped message must take no space, so 5 more bytes fit exactly').toBe(25)
-    expect(link.fate(4, 5), '21 bytes are queued at 4 ms, so 5 more do not fit').toBe('queue full')
-    expect(link.fate(10, 10), '15 bytes are queued at 10 ms, so 10 more fit').toBe(35)
+    expect(
+      link.fate(4, 5),
+      'a message fits only if its bytes plus those not yet transmitted are at most `queueBytesMax` (21 bytes are queued at 4 ms, so 5 more do not fit)',
+    ).toBe('queue full')
+    expect(
+      link.fate(10, 10),
+      'a message fits only if its bytes plus those not yet transmitted are at most `queueBytesMax` (15 bytes are queued at 10 ms, so 10 more fit)',
+    ).toBe(35)
   })
 
   test.each([1, 3, 0.1, 0.3, 7, 1.7, 12.5])(
@@ -200,12 +233,16 @@ describe('bandwidth', () => {
 
   test('a link changed to infinite bandwidth has no queue and drops nothing', () => {
     const link = tracedLink({ bytesPerMs: 1, queueBytesMax: 10, latenciesMs: [0] })
-    expect(link.fate(0, 10), '10 bytes fill the queue').toBe(10)
+    expect(
+      link.fate(0, 10),
+      'a message must be accepted if the queued bytes plus its own are at most `queueBytesMax`, and takes bytes / bytesPerMs to transmit',
+    ).toBe(10)
     link.change({ bytesPerMs: Infinity })
     const fate = link.fate(5, 5)
-    expect(Number.isFinite(fate), `the result was ${fate}: 5 ms · Infinity is Infinity, and 0 · Infinity is NaN`).toBe(
-      true,
-    )
+    expect(
+      Number.isFinite(fate),
+      `with infinite bandwidth, no bytes are queued (the result was ${fate}: 5 ms · Infinity is Infinity, and 0 · Infinity is NaN)`,
+    ).toBe(true)
   })
 
   test('for any sequence of sends, a message is dropped exactly when it does not fit in the queue', () => {

@@ -31,7 +31,7 @@ describe('a failing program ends the run with its host and the time', () => {
     )
     expect(failure, '`host` is the name of the host that failed').toHaveProperty('host', 'printer')
     expect(failure, '`cause` is what the program threw').toHaveProperty('cause', outOfPaper)
-    expect(simulation.nowMs, 'nothing happens after the failure').toBe(atMs)
+    expect(simulation.nowMs, 'the loop must stop at the event that caused the failure').toBe(atMs)
   })
 
   test('a crashed program can no longer fail the run', async () => {

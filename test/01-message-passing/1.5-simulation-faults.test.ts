@@ -44,7 +44,10 @@ describe('a crash', () => {
     simulation.at(20, () => simulation.crash('a'))
     simulation.at(30, () => simulation.restart('a'))
     await runUntil(simulation, 200)
-    expect(fired, 'the timer set before the crash must not fire').toEqual(['timer of start 2 at 80'])
+    expect(
+      fired,
+      'a timer may fire only while the machine still runs the host that set it, and a restart creates a new host',
+    ).toEqual(['timer of start 2 at 80'])
   })
 
   test('loses messages that arrive while the machine is down, but not those that arrive after the restart', async () => {
@@ -137,7 +140,7 @@ describe('a pause', () => {
     })
     simulation.at(10, () => simulation.pause('a'))
     await runUntil(simulation, 99)
-    expect(happened, 'a paused machine must not run any event').toEqual([])
+    expect(happened, 'an event must not run if its machine holds it back, as a paused machine does').toEqual([])
     simulation.at(100, () => simulation.resume('a'))
     await runUntil(simulation, 200)
     const order = ['sent at 20 at 100', 'sent at 30 at 100', 'timer at 100', 'sent at 50 at 100']
@@ -181,7 +184,7 @@ describe('a pause', () => {
     simulation.at(30, () => simulation.restart('b'))
     sendAt(40, 'a', 'b', 'afterwards')
     await runUntil(simulation, 100)
-    expect(deliveries, 'the restarted machine must not be paused or have deferred events').toEqual([
+    expect(deliveries, 'a crash must end the pause, and discard the deferred events').toEqual([
       'b received afterwards from a at 41 ms',
     ])
   })

@@ -36,7 +36,7 @@ describe('Machine.deliver', () => {
     expect(delivered, 'deliver must succeed until the inbox is full').toBe(INBOX_MESSAGES_MAX)
     expect(
       machine.deliver('b', delivered),
-      'Host.deliver returned false, so the message is lost and needs a reason',
+      'if Host.deliver returns false, deliver must return the reason inbox full',
     ).toBe('inbox full')
   })
 

@@ -19,7 +19,10 @@ describe('time', () => {
     const times: number[] = []
     for (const atMs of [30, 10, 3_600_000]) simulation.at(atMs, () => times.push(simulation.nowMs))
     await runUntil(simulation, 4_000_000)
-    expect(times, 'events must run in time order').toEqual([10, 30, 3_600_000])
+    expect(
+      times,
+      'the loop must run every due event in time order, and move the time to each event before it runs',
+    ).toEqual([10, 30, 3_600_000])
   })
 
   test('stops at the end of the run, which includes events due exactly then', async () => {
@@ -31,7 +34,7 @@ describe('time', () => {
     expect(simulation.nowMs, 'a run to 100 ms must leave the time at 100 ms').toBe(100)
     await runUntil(simulation, 150)
     expect(happened, 'the next run must continue from there').toEqual([99, 100, 101])
-    expect(simulation.nowMs, 'time must advance even without events').toBe(150)
+    expect(simulation.nowMs, 'a run must end with the time at `untilMs`, even if the last event was earlier').toBe(150)
   })
 
   test('never goes backwards, even in a run to an earlier time', async () => {
@@ -40,7 +43,7 @@ describe('time', () => {
     for (const atMs of [100, 120]) simulation.at(atMs, () => happened.push(atMs))
     await runUntil(simulation, 100)
     await runUntil(simulation, 40)
-    expect(simulation.nowMs, 'it was 100 ms before the run to 40 ms, and must be 100 ms after it').toBe(100)
+    expect(simulation.nowMs, 'a run to an earlier time must not move the time backwards').toBe(100)
     expect(happened, 'what is due at 120 ms is not due by 40 ms').toEqual([100])
   })
 
@@ -71,9 +74,10 @@ describe('time', () => {
       }
     })
     await runUntil(simulation, 5_000)
-    expect(readings, 'clock and wall clock after each 1,000 ms sleep must show simulation time').toEqual([
-      1_000, 1_000, 2_000, 2_000, 3_000, 3_000,
-    ])
+    expect(
+      readings,
+      'a host’s timer must be an event of the simulation, due at `nowMs` plus the delay, and promises must settle after it fires',
+    ).toEqual([1_000, 1_000, 2_000, 2_000, 3_000, 3_000])
   })
 })
 
@@ -92,11 +96,10 @@ describe('between two events', () => {
     })
     simulation.at(11, () => happened.push('next'))
     await runUntil(simulation, 20)
-    expect(happened, 'the next event ran before the previous event’s promises had settled').toEqual([
-      'slow at 10',
-      'quick at 10',
-      'next',
-    ])
+    expect(
+      happened,
+      'all promises must settle before the next event runs, which takes a `macrotask()`: awaiting a promise advances a chain by only one step',
+    ).toEqual(['slow at 10', 'quick at 10', 'next'])
   })
 
   test('promises also settle after an event that belongs to no host', async () => {
@@ -110,10 +113,7 @@ describe('between two events', () => {
     simulation.at(10, () => door.resolve())
     simulation.at(10, () => happened.push('next'))
     await runUntil(simulation, 10)
-    expect(happened, 'an `at` callback resolved the promise, so a must continue before the next event').toEqual([
-      'a is through',
-      'next',
-    ])
+    expect(happened, 'promises must also settle after an event that has no host').toEqual(['a is through', 'next'])
   })
 })
 
@@ -164,7 +164,7 @@ describe('a program', () => {
       host.clock.schedule(5, cancel)
     })
     await runUntil(simulation, 100)
-    expect(fired, 'a cancelled timer must not fire').toBe(false)
+    expect(fired, 'the function that `schedule` returns must cancel the timer').toBe(false)
   })
 
   test('may wait forever without failing `run`', async () => {

@@ -22,13 +22,16 @@ describe('a local event', () => {
     expect(clock.tick(), 'the first event gets the reading and counter 0').toEqual({ wallMs: 1_000, counter: 0 })
     wall.ms = 1_007
     expect(clock.tick(), 'a new reading must reset the counter').toEqual({ wallMs: 1_007, counter: 0 })
-    expect(clock.time, 'the time of the latest event').toEqual({ wallMs: 1_007, counter: 0 })
+    expect(clock.time, 'tick must store the timestamp that it returns').toEqual({ wallMs: 1_007, counter: 0 })
   })
 
   test('increments the counter within the same millisecond', () => {
     const { clock } = hybrid()
     const counters = [clock.tick(), clock.tick(), clock.tick()].map(({ counter }) => counter)
-    expect(counters, 'three events at one reading').toEqual([0, 1, 2])
+    expect(
+      counters,
+      'the counter must restart at 0 only for a greater wall-clock reading, and otherwise increase by one',
+    ).toEqual([0, 1, 2])
     expect(clock.time.wallMs, 'wallMs must stay at the wall-clock reading').toBe(1_000)
   })
 
@@ -38,9 +41,15 @@ describe('a local event', () => {
     wall.ms = 400
     expect(clock.tick(), 'keep the greatest reading and increment the counter').toEqual({ wallMs: 1_000, counter: 1 })
     wall.ms = 999
-    expect(clock.tick(), 'the wall clock is still behind').toEqual({ wallMs: 1_000, counter: 2 })
+    expect(
+      clock.tick(),
+      'while the wall clock is behind, tick must keep the greatest reading and increment the counter',
+    ).toEqual({ wallMs: 1_000, counter: 2 })
     wall.ms = 1_001
-    expect(clock.tick(), 'the wall clock has caught up').toEqual({ wallMs: 1_001, counter: 0 })
+    expect(clock.tick(), 'a greater wall-clock reading must reset the counter to 0').toEqual({
+      wallMs: 1_001,
+      counter: 0,
+    })
   })
 })
 
@@ -88,9 +97,10 @@ describe('receiving a message', () => {
     for (let n = 0; n < 3; n++) clock.tick() // the local time is now 1,000 ms, counter 2
     wall.ms = wallMs
     const context = `the local time was ${formatTime(clock.time)}, the message was sent at ${formatTime(sentAt)}`
-    expect(formatTime(clock.receive(sentAt)), `${context}, and the wall clock reads ${wallMs} ms`).toBe(
-      formatTime(expected),
-    )
+    expect(
+      formatTime(clock.receive(sentAt)),
+      `receive must keep the greatest of the three readings, with a counter one above the highest counter at that reading, or 0 if only the wall clock has it (${context}, and the wall clock reads ${wallMs} ms)`,
+    ).toBe(formatTime(expected))
     expect(clock.time, '`time` must be the timestamp of the receive event').toEqual(expected)
   })
 
@@ -133,19 +143,28 @@ describe('the maximum clock offset', () => {
 
   test('a message exactly at it is accepted', () => {
     const received = hybrid(500).clock.receive({ wallMs: 1_500, counter: 0 })
-    expect(received, '500 ms ahead, and 500 are allowed').toEqual({ wallMs: 1_500, counter: 1 })
+    expect(received, 'a message must be rejected only if it is ahead by more than the maximum offset').toEqual({
+      wallMs: 1_500,
+      counter: 1,
+    })
   })
 
   test('is measured from the wall clock, not from the latest event', () => {
     const { clock } = hybrid(500)
     clock.receive({ wallMs: 1_400, counter: 0 })
     const receive = () => clock.receive({ wallMs: 1_800, counter: 0 })
-    expect(receive, 'otherwise clocks could drag each other into the future step by step').toThrow(ClockTooFarAhead)
+    expect(
+      receive,
+      'the offset must be measured from the wall clock, not from the latest timestamp, or clocks could drag each other into the future',
+    ).toThrow(ClockTooFarAhead)
   })
 
   test('does not apply to a message from the past', () => {
     const received = hybrid(0).clock.receive({ wallMs: 1, counter: 9 })
-    expect(received, 'the wall clock is ahead of the message').toEqual({ wallMs: 1_000, counter: 0 })
+    expect(received, 'the maximum offset must apply only to a message that is ahead of the wall clock').toEqual({
+      wallMs: 1_000,
+      counter: 0,
+    })
   })
 
   test('a message whose reading is NaN is rejected', () => {
@@ -196,7 +215,7 @@ describe('in any history', () => {
   test('if one event happened before another, its timestamp is smaller, despite clock skew', () =>
     checkProperty(run, 100, async ([steps, errors], log) => {
       const { events } = runWithSkew(steps, errors, log)
-      const rule = 'a cause does not have a smaller timestamp than its effect'
+      const rule = 'a cause must have a smaller timestamp than its effect'
       expectOfEachPair(events, rule, (a, b, relation) => relation !== 'before' || compareHybrid(a.stamp, b.stamp) < 0)
     }))
 

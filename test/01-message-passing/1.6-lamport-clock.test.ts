@@ -10,27 +10,33 @@ describe('a Lamport clock', () => {
   test('counts the events of its host', () => {
     const clock = traced('clock', LamportClock)
     expect(clock.time, 'nothing has happened yet').toBe(0)
-    expect([clock.tick(), clock.tick(), clock.tick()], 'each event must add one').toEqual([1, 2, 3])
+    expect([clock.tick(), clock.tick(), clock.tick()], 'tick must add one, and return the new time').toEqual([1, 2, 3])
     expect(clock.time, '`time` must be the latest timestamp').toBe(3)
   })
 
   test('jumps ahead when it receives a later timestamp', () => {
     const clock = traced('clock', LamportClock)
     clock.tick()
-    expect(clock.receive(10), 'the receive is a new event, so its timestamp must be above 10').toBe(11)
-    expect(clock.tick(), 'the next local event must come after the receive').toBe(12)
+    expect(
+      clock.receive(10),
+      'receive must set the time to one more than the greater of the local time and `sentAt`',
+    ).toBe(11)
+    expect(clock.tick(), 'receive must store the timestamp that it returns').toBe(12)
   })
 
   test('does not go backwards when it receives an earlier timestamp', () => {
     const clock = traced('clock', LamportClock)
     for (let n = 0; n < 5; n++) clock.tick()
-    expect(clock.receive(2), 'five events came before').toBe(6)
+    expect(
+      clock.receive(2),
+      'receive must set the time to one more than the greater of the local time and `sentAt`',
+    ).toBe(6)
     expect(clock.receive(6), 'an equal timestamp must also advance the clock').toBe(7)
     expect(clock.time, '`time` must be the latest timestamp').toBe(7)
   })
 
   test('accepts the timestamp 0', () => {
-    expect(new LamportClock().receive(0), 'the receive is the first event').toBe(1)
+    expect(new LamportClock().receive(0), '0 is a valid timestamp, and receiving it must count as an event').toBe(1)
   })
 
   test.each([-1, 1.5, Number.NaN, Infinity, 2 ** 53])('rejects the timestamp %d and stays unchanged', (sentAt) => {
@@ -47,7 +53,7 @@ describe('a Lamport clock', () => {
   test('in any history, if one event happened before another, its timestamp is smaller', () =>
     checkProperty(history, 100, async (steps, log) => {
       const events = runHistory(steps, log, () => new LamportClock())
-      const rule = 'a cause does not have a smaller timestamp than its effect'
+      const rule = 'a cause must have a smaller timestamp than its effect'
       expectOfEachPair(events, rule, (a, b, relation) => relation !== 'before' || a.stamp < b.stamp)
     }))
 

@@ -9,16 +9,22 @@ import { expectOfEachPair, formatEvent, history, runHistory } from './fixtures/m
 describe('a vector clock', () => {
   test('counts local events under its own host only', () => {
     const clock = traced('clock', VectorClock, 'a')
-    expect(compare(clock.time, {}), 'a new clock must have no counts').toBe('equal')
+    expect(
+      compare(clock.time, {}),
+      'compare must return equal if neither timestamp has a greater count for any host',
+    ).toBe('equal')
     clock.tick()
-    expect(clock.tick(), 'the second event of a').toEqual({ a: 2 })
-    expect(clock.time, 'the time of the latest event').toEqual({ a: 2 })
+    expect(clock.tick(), 'tick must add one to the count of its own host, which starts at 0').toEqual({ a: 2 })
+    expect(clock.time, 'tick must store the timestamp that it returns').toEqual({ a: 2 })
   })
 
   test('merges the sender’s timestamp and counts the receive event', () => {
     const clock = traced('clock', VectorClock, 'a')
     clock.tick()
-    expect(clock.receive({ b: 3, c: 1 }), 'the receive is an event of a').toEqual({ a: 2, b: 3, c: 1 })
+    expect(
+      clock.receive({ b: 3, c: 1 }),
+      'receive must merge the two timestamps, and then add one to its own host’s count for the receive event',
+    ).toEqual({ a: 2, b: 3, c: 1 })
   })
 
   test('keeps the highest count that it has seen for each host', () => {
@@ -26,7 +32,7 @@ describe('a vector clock', () => {
     clock.receive({ b: 5, c: 1 })
     expect(
       clock.receive({ b: 2, c: 4, d: 1 }),
-      'the message has an older count for b, and newer ones for c and d',
+      'a merge must keep the greater count for every host in either timestamp',
     ).toEqual({
       a: 2,
       b: 5,
@@ -38,7 +44,10 @@ describe('a vector clock', () => {
   test('ignores an outdated count for its own host', () => {
     const clock = traced('clock', VectorClock, 'a')
     for (let n = 0; n < 3; n++) clock.tick()
-    expect(clock.receive({ a: 1, b: 1 }), 'the receive is the fourth event of a, although b knew of only one').toEqual({
+    expect(
+      clock.receive({ a: 1, b: 1 }),
+      'a merge must keep the greater count for every host in either timestamp',
+    ).toEqual({
       a: 4,
       b: 1,
     })
@@ -51,14 +60,18 @@ describe('a vector clock', () => {
     clock.tick()
     clock.receive(incoming)
     clock.tick()
-    expect(sentAt, 'a timestamp returned by tick was changed later').toEqual({ a: 1 })
+    expect(
+      sentAt,
+      'each event must create a new timestamp object, because an earlier one may be part of a message in flight',
+    ).toEqual({ a: 1 })
     expect(incoming, 'the sender’s timestamp must not be mutated').toEqual({ b: 1 })
   })
 
   test('in any history, its order is exactly the happened-before relation', () =>
     checkProperty(history, 100, async (steps, log) => {
       const events = runHistory(steps, log, (host) => new VectorClock(host))
-      const rule = '`compare` returns the wrong relation for these events'
+      const rule =
+        '`compare` must consider every host in either timestamp, and return concurrent exactly if each is ahead for some host'
       expectOfEachPair(events, rule, (a, b, relation) => compare(a.stamp, b.stamp) === relation)
     }))
 
@@ -94,12 +107,18 @@ describe('comparing two timestamps', () => {
   ]
   test.each(cases)('%j and %j: %s', (a, b, causality) => {
     const reversed: Readonly<Record<string, string>> = { before: 'after', equal: 'equal', concurrent: 'concurrent' }
-    expect(compare(a, b), `compare(${show(a)}, ${show(b)})`).toBe(causality)
-    expect(compare(b, a), `compare(${show(b)}, ${show(a)})`).toBe(reversed[causality])
+    expect(
+      compare(a, b),
+      `compare(${show(a)}, ${show(b)}): a timestamp is before another if it is behind for some host and ahead for none, and concurrent if each is ahead for some host. A missing host counts as 0`,
+    ).toBe(causality)
+    expect(
+      compare(b, a),
+      `compare(${show(b)}, ${show(a)}): a timestamp is before another if it is behind for some host and ahead for none, and concurrent if each is ahead for some host. A missing host counts as 0`,
+    ).toBe(reversed[causality])
   })
 
   test('handles hosts named like Object.prototype members', () => {
-    const rule = 'a host may be named like an inherited property'
+    const rule = 'a host may be named like an inherited property, so read counts with `countOf`'
     expectCalls('compare', compare, [[[timeOf('constructor', 1), {}], 'after', rule]])
     expectCalls('merge', merge, [[[{}, timeOf('toString', 2)], { toString: 2 }, rule]])
     expect(new VectorClock('constructor').tick(), `the first tick of the host constructor (${rule})`).toEqual({
