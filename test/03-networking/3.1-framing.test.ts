@@ -10,13 +10,10 @@ const words = (frames: readonly Uint8Array[]) => frames.map((frame) => new TextD
 
 describe('a frame', () => {
   test("is the payload's length as four little-endian bytes, followed by the payload", () => {
-    expect([...encodeFrame(text('quorum'))], 'encodeFrame of the six bytes of quorum').toEqual([
-      6,
-      0,
-      0,
-      0,
-      ...text('quorum'),
-    ])
+    expect(
+      [...encodeFrame(text('quorum'))],
+      'a frame must be the payload’s length as four little-endian bytes, followed by the payload',
+    ).toEqual([6, 0, 0, 0, ...text('quorum')])
     expect([...frameHeader(0x0102_0304)], 'frameHeader(0x01020304)').toEqual([4, 3, 2, 1])
     expect([...frameHeader(0xffff_fffe)], 'frameHeader(0xfffffffe)').toEqual([0xfe, 0xff, 0xff, 0xff])
   })
@@ -33,7 +30,10 @@ describe('messages on a stream', () => {
     for (const [name, chunks] of allSplits(stream)) {
       const frames = traced('frames', Frames, { frameBytesMax: 9 })
       const arrived = chunks.flatMap((chunk) => [...frames.push(chunk)])
-      expect(words(arrived), `the frames 'one', '', 'three' and '', ${name}`).toEqual(['one', '', 'three', ''])
+      expect(
+        words(arrived),
+        `push must return every frame that a chunk completes, even an empty one at its very end, and keep a partial header or payload for the next chunk (${name})`,
+      ).toEqual(['one', '', 'three', ''])
     }
   })
 
@@ -43,7 +43,10 @@ describe('messages on a stream', () => {
       const frames = new Frames({ frameBytesMax: 300 })
       const arrived = [...cutInto(joined(messages.map(encodeFrame)), cuts)].flatMap((chunk) => frames.push(chunk))
       expect(arrived, 'each payload must be returned once, unchanged').toEqual(messages)
-      expect(frames.isWithinFrame, 'isWithinFrame, after the last complete frame').toBe(false)
+      expect(
+        frames.isWithinFrame,
+        'a completed frame must reset the decoder’s state, so that isWithinFrame is false',
+      ).toBe(false)
     }))
 
   test('are returned as soon as their last byte arrives', () => {
@@ -78,29 +81,44 @@ describe('messages on a stream', () => {
     const frames = traced('frames', Frames, { frameBytesMax: 5 })
     expect(frames.isWithinFrame, 'isWithinFrame, before any byte').toBe(false)
     frames.push(encodeFrame(text('whole')).subarray(0, 2))
-    expect(frames.isWithinFrame, 'isWithinFrame, after half of a header').toBe(true)
+    expect(
+      frames.isWithinFrame,
+      'the bytes of an incomplete frame must be recorded, so that isWithinFrame is true',
+    ).toBe(true)
     frames.push(encodeFrame(text('whole')).subarray(2, 8))
-    expect(frames.isWithinFrame, 'isWithinFrame, one byte before the end of the payload').toBe(true)
+    expect(
+      frames.isWithinFrame,
+      'the bytes of an incomplete frame must be recorded, so that isWithinFrame is true',
+    ).toBe(true)
     frames.push(encodeFrame(text('whole')).subarray(8))
-    expect(frames.isWithinFrame, 'isWithinFrame, after the last byte of the frame').toBe(false)
+    expect(
+      frames.isWithinFrame,
+      'a completed frame must reset the decoder’s state, so that isWithinFrame is false',
+    ).toBe(false)
   })
 })
 
 describe('a frame that is too long', () => {
   test('is rejected from its header alone, with its length and the limit', () => {
     const frames = traced('frames', Frames, { frameBytesMax: 1_000 })
-    expect(frames.push(frameHeader(1_001).subarray(0, 3)), 'the header is not complete yet').toEqual([])
+    expect(
+      frames.push(frameHeader(1_001).subarray(0, 3)),
+      'the length must not be used before all four bytes of the header have arrived',
+    ).toEqual([])
     const refused = expect.objectContaining({ name: 'FrameTooLong', length: 1_001, frameBytesMax: 1_000 })
     expect(
       () => frames.push(frameHeader(1_001).subarray(3)),
-      'the header declares 1,001 bytes, and the limit is 1,000',
+      'push must throw FrameTooLong, with the length and the limit, as soon as a complete little-endian header declares more than the limit',
     ).toThrow(refused)
     expect(
       () => frames.push(encodeFrame(text('whole'))),
       'every later push must throw too, because the start of the next frame is unknown',
     ).toThrow(FrameTooLong)
     const longest = traced('longest', Frames, { frameBytesMax: 1_000 })
-    expect(() => longest.push(frameHeader(0xffff_ffff)), 'a length of 2^32 - 1').toThrow(FrameTooLong)
+    expect(
+      () => longest.push(frameHeader(0xffff_ffff)),
+      'the length is unsigned, so 2^32 - 1 must exceed the limit. `<<` and `|` give signed results, which `>>> 0` makes unsigned',
+    ).toThrow(FrameTooLong)
   })
 
   test('is rejected with its exact length, whichever bit of the header is set', () => {
@@ -115,11 +133,11 @@ describe('a frame that is too long', () => {
     const longest = new Uint8Array(1_000).fill(7)
     expect(
       new Frames({ frameBytesMax: 1_000 }).push(encodeFrame(longest)),
-      'a payload of 1,000 bytes is within a limit of 1,000',
+      'a payload of exactly frameBytesMax bytes must be accepted',
     ).toEqual([longest])
     expect(
       () => new Frames({ frameBytesMax: 999 }).push(encodeFrame(longest)),
-      'a payload of 1,000 bytes exceeds a limit of 999',
+      'a payload above frameBytesMax must be rejected, even if it arrives whole',
     ).toThrow('1000 bytes')
   })
 })
@@ -132,10 +150,12 @@ describe('the cost of a frame', () => {
     const chunk = Uint8Array.of(7)
     for (let sent = 1; sent < length; sent++) frames.push(chunk)
     const [payload] = frames.push(chunk)
-    expect(payload?.length, 'the length of a payload that arrived byte by byte').toBe(length)
+    expect(payload?.length, 'a payload that arrives byte by byte must be returned whole, with its last byte').toBe(
+      length,
+    )
     expect(
       payload?.findIndex((byte) => byte !== 7),
-      'every byte was sent as 7: the offset of the first that differs',
+      'each part must be stored at its own offset in the payload (the first offset that differs)',
     ).toBe(-1)
   })
 
@@ -147,7 +167,7 @@ describe('the cost of a frame', () => {
     frames.push(Uint8Array.of(7))
     expect(
       process.memoryUsage().arrayBuffers - before,
-      'bytes allocated for a header that declares 1 GiB, and one byte of payload',
+      'the bytes allocated must depend on what has arrived, and not on the 1 GiB that the header declares',
     ).toBeLessThan(promised)
   })
 })

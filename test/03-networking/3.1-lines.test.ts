@@ -40,7 +40,10 @@ describe('lines are the same wherever the stream is split', () => {
     const bytes = typeof stream === 'string' ? bytesOf(stream) : Uint8Array.from(stream)
     for (const [name, chunks] of allSplits(bytes)) {
       showOnFailure(() => `Input: ${show(typeof stream === 'string' ? stream : bytes)}, ${name}`)
-      expect(read(chunks).lines, 'the complete lines').toEqual(lines)
+      expect(
+        read(chunks).lines,
+        'push must return every complete line, and keep the remaining bytes for the next chunk. A chunk can end inside a character, so decode only whole lines',
+      ).toEqual(lines)
     }
   })
 
@@ -66,7 +69,10 @@ describe('a line', () => {
     const reader = traced('reader', Lines, { lineBytesMax: 100 })
     const seen = Array.from(bytesOf('GET a\r\nGET b\n'), (byte) => reader.push(Uint8Array.of(byte)).length)
     const due = seen.flatMap((count, offset) => Array(count).fill(offset))
-    expect(due, 'GET a\\r\\nGET b\\n arrives byte by byte: the offsets at which a line is returned').toEqual([6, 12])
+    expect(
+      due,
+      'a line must be returned by the push that brings its line break (the offsets at which lines were returned)',
+    ).toEqual([6, 12])
   })
 
   test('takes linear time even when it arrives byte by byte', () => {
@@ -75,17 +81,18 @@ describe('a line', () => {
     const chunk = Uint8Array.of(0x61)
     for (let sent = 0; sent < length; sent++) reader.push(chunk)
     const [line] = reader.push(bytesOf('\n'))
-    expect(line?.length, 'the length of a line that arrived byte by byte').toBe(length)
+    expect(line?.length, 'a line that arrives byte by byte must be returned whole').toBe(length)
   })
 })
 
 describe('a line that is too long', () => {
   test('is rejected as soon as its first excess byte arrives', () => {
     const reader = traced('reader', Lines, { lineBytesMax: 5 })
-    expect(reader.push(bytesOf('abcde')), 'five bytes are within the limit').toEqual([])
-    expect(() => reader.push(bytesOf('f')), 'the line break may never arrive, so do not wait for it').toThrow(
-      LineTooLong,
-    )
+    expect(reader.push(bytesOf('abcde')), 'a line of exactly lineBytesMax bytes must be accepted').toEqual([])
+    expect(
+      () => reader.push(bytesOf('f')),
+      'a line must be rejected as soon as its bytes, including those from earlier chunks, exceed the limit, even without a line break',
+    ).toThrow(LineTooLong)
   })
 
   test.each([
@@ -98,13 +105,19 @@ describe('a line that is too long', () => {
   ])('is detected by its length: %s', (_, stream, lines, isRejected) => {
     for (const [name, chunks] of allSplits(bytesOf(stream))) {
       showOnFailure(() => `Input: ${show(stream)}, ${name}`)
-      expect(read(chunks, 5), 'with a limit of 5 bytes').toEqual({ lines, isRejected })
+      expect(
+        read(chunks, 5),
+        'each line may have 5 bytes, not counting its \\n. Buffered bytes count only for a chunk’s first line, and the lines before an overlong one must be kept',
+      ).toEqual({ lines, isRejected })
     }
   })
 
   test('makes every later push throw too', () => {
     const reader = traced('reader', Lines, { lineBytesMax: 5 })
-    expect(() => reader.push(bytesOf('a\nabcdef')), 'abcdef has more than 5 bytes').toThrow(LineTooLong)
+    expect(
+      () => reader.push(bytesOf('a\nabcdef')),
+      'a line above the limit must be rejected even before its line break arrives',
+    ).toThrow(LineTooLong)
     for (const later of ['\n', 'b\n']) {
       const rejection = expect.objectContaining({ name: 'LineTooLong', lineBytesMax: 5, linesBefore: [] })
       expect(() => reader.push(bytesOf(later)), 'the rest of an overlong line is not a new line').toThrow(rejection)
@@ -112,8 +125,9 @@ describe('a line that is too long', () => {
   })
 
   test('is reported with the limit', () => {
-    expect(() => new Lines({ lineBytesMax: 5 }).push(bytesOf('abcdef')), 'abcdef, with a limit of 5 bytes').toThrow(
-      'more than 5 bytes',
-    )
+    expect(
+      () => new Lines({ lineBytesMax: 5 }).push(bytesOf('abcdef')),
+      'a line above the limit must be rejected even before its line break arrives',
+    ).toThrow('more than 5 bytes')
   })
 })

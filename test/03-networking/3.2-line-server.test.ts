@@ -29,7 +29,11 @@ describe('a command', () => {
     ['anything else gets ERR', ['', ' ', 'hello', 'get a', 'DELETE a'], ['ERR', 'ERR', 'ERR', 'ERR', 'ERR']],
     ['invalid UTF-8 is not stored', ['SET a b\ufffd', 'GET a', 'SET \ufffd b'], ['ERR', 'nil', 'ERR']],
   ])('%s', (_, commands, answers) => {
-    expect(answersTo(...commands), `the responses to ${show(commands)}`).toEqual(answers)
+    showOnFailure(() => `Input: ${show(commands)}`)
+    expect(
+      answersTo(...commands),
+      'only `GET key` and `SET key value`, with exactly those words and no U+FFFD, are commands: GET returns the value or nil, SET returns OK, and all else ERR',
+    ).toEqual(answers)
   })
 })
 
@@ -37,13 +41,16 @@ describe('a client', () => {
   test('gets one line in response to each command, in order', () => {
     const client = new LineClient()
     client.send('SET a 1\nGET a\nhello\nGET b\r\n')
-    expect(client.writes.join(''), 'each command gets one line').toBe('OK\n1\nERR\nnil\n')
+    expect(
+      client.writes.join(''),
+      'each command must get one response, in order, and each response must end with a line break',
+    ).toBe('OK\n1\nERR\nnil\n')
   })
 
   test('that pipelines many commands gets all responses in one write', () => {
     const client = new LineClient()
     client.send('SET a 1\n'.repeat(100))
-    expect(client.writes, 'one write costs more than a hundred short responses, so batch them').toEqual([
+    expect(client.writes, 'the responses to one chunk must go out in one write, up to ANSWERS_LENGTH_MAX').toEqual([
       'OK\n'.repeat(100),
     ])
   })
@@ -51,11 +58,20 @@ describe('a client', () => {
   test('may send a command in parts, and gets the response once it is complete', () => {
     const client = new LineClient()
     client.send('SET a 1\nGE')
-    expect(client.answers, 'only the first command is complete').toEqual(['OK'])
+    expect(
+      client.answers,
+      'each command must be executed exactly once, when its line break arrives, whichever chunk brings it',
+    ).toEqual(['OK'])
     client.send('T a')
-    expect(client.answers, 'GET a may be the start of GET apple').toEqual(['OK'])
+    expect(
+      client.answers,
+      'each command must be executed exactly once, when its line break arrives, whichever chunk brings it',
+    ).toEqual(['OK'])
     client.send('\n')
-    expect(client.answers, 'the line break completes GET a').toEqual(['OK', '1'])
+    expect(
+      client.answers,
+      'each command must be executed exactly once, when its line break arrives, whichever chunk brings it',
+    ).toEqual(['OK', '1'])
   })
 
   test('shares the store with other clients, but not its partial commands', () => {
@@ -74,11 +90,17 @@ describe('a client that does not read its responses', () => {
     const client = new LineClient()
     client.isReading = false
     client.send('SET a 1\n')
-    expect(client.isPaused, '`write` returned false, so pause, or the responses fill the memory').toBe(true)
+    expect(
+      client.isPaused,
+      'when `write` returns false, the server must pause the connection, or the responses fill the memory',
+    ).toBe(true)
     client.read()
     expect(client.isPaused, 'the client has caught up, so resume in onDrain').toBe(false)
     client.send('GET a\n')
-    expect(client.answers, 'the client has caught up, so it must be served again').toEqual(['OK', '1'])
+    expect(
+      client.answers,
+      'onDrain must record that the client is no longer behind, so that it is served again',
+    ).toEqual(['OK', '1'])
   })
 
   test('gets no further responses, however many commands have already arrived', () => {
@@ -87,9 +109,10 @@ describe('a client that does not read its responses', () => {
     client.isReading = false
     client.send('GET a\n'.repeat(10_000)) // 60 KB of commands request 10 MB of responses
     const written = client.writes.join('').length
-    expect(written, 'a chunk can request 170 times its length, so write in batches').toBeLessThan(
-      2 * ANSWERS_LENGTH_MAX,
-    )
+    expect(
+      written,
+      'the server must write its responses once they reach ANSWERS_LENGTH_MAX, and run no more commands after `write` returns false (the bytes written)',
+    ).toBeLessThan(2 * ANSWERS_LENGTH_MAX)
     // the first write is the res'after `write` returns false, wait for onDrain'a write that was too much, wait for the drain').toBe(2)
   })
 
@@ -101,10 +124,13 @@ describe('a client that does not read its responses', () => {
     client.send(values.map((_, key) => `GET ${key}\n`.repeat(10)).join(''))
     let drains = 0
     for (; client.isPaused; drains++) client.read(false)
-    expect(drains, 'a megabyte of responses is too much for one write').toBeGreaterThan(5)
+    expect(
+      drains,
+      'each drain must resume the connection and then send the next batch, which pauses it again if `write` returns false (the number of drains)',
+    ).toBeGreaterThan(5)
     expect(
       client.answers.slice(10),
-      'each of ten values was requested ten times, and the responses must keep that order',
+      'after each drain, the server must continue with the first command that it has not answered',
     ).toEqual(values.flatMap((value) => Array(10).fill(value)))
   })
 
@@ -124,8 +150,14 @@ describe('when a client finishes sending', () => {
     client.send('SET a 1\nGET a\n')
     expect(client.hasEnded, 'the client may send more, so the server must not have ended').toBe(false)
     client.finish()
-    expect(client.answers, 'the responses').toEqual(['OK', '1'])
-    expect(client.hasEnded, 'the server must end too: a connection stays open until both sides have ended').toBe(true)
+    expect(client.answers, 'each command must get exactly one response, also when the client finishes').toEqual([
+      'OK',
+      '1',
+    ])
+    expect(
+      client.hasEnded,
+      'once the client has finished and has all its responses, the server must end its own side',
+    ).toBe(true)
   })
 
   test('an unterminated command is not executed', () => {
@@ -133,8 +165,13 @@ describe('when a client finishes sending', () => {
     const client = new LineClient(lineServer(store))
     client.send('SET a 1\nSET balance 10')
     client.finish()
-    expect([...store], 'the full command may have been SET balance 1000').toEqual([['a', '1']])
-    expect(client.answers, 'only the first command is complete').toEqual(['OK'])
+    expect([...store], 'a last line without a line break must not be executed, because it may be truncated').toEqual([
+      ['a', '1'],
+    ])
+    expect(
+      client.answers,
+      'a last line without a line break must not be executed, because it may be truncated',
+    ).toEqual(['OK'])
   })
 
   test('while it is behind, it still gets the remaining responses before the server ends', () => {
@@ -143,11 +180,17 @@ describe('when a client finishes sending', () => {
     client.isReading = false
     client.send('GET a\n'.repeat(6))
     client.finish()
-    expect(client.writes.length, 'the writes so far: onEnd does not mean that the client has caught up').toBe(2)
-    expect(client.hasEnded, 'responses are still pending, so the server must not have ended').toBe(false)
+    expect(client.writes.length, 'onEnd must write nothing while the client is behind (the number of writes)').toBe(2)
+    expect(client.hasEnded, 'the server must not end the connection while responses are pending').toBe(false)
     while (client.isPaused) client.read(false)
-    expect(client.answers.length, 'the responses to one SET and six GETs').toBe(7)
-    expect(client.hasEnded, 'all responses were sent, so the server must end').toBe(true)
+    expect(
+      client.answers.length,
+      'every pending response must still be sent as the client catches up (the number of responses)',
+    ).toBe(7)
+    expect(
+      client.hasEnded,
+      'if no more commands will arrive, the server must end the connection once the last response is written',
+    ).toBe(true)
   })
 })
 
@@ -155,8 +198,14 @@ describe('a line that is too long', () => {
   test('gets ERR after the earlier responses, and then the server ends', () => {
     const client = new LineClient()
     client.send(`SET a 1\nGET a\nSET b ${'v'.repeat(COMMAND_BYTES_MAX)}`)
-    expect(client.answers, 'the third line is too long').toEqual(['OK', '1', 'ERR'])
-    expect(client.hasEnded, 'the server must end after the ERR').toBe(true)
+    expect(
+      client.answers,
+      'the commands before an overlong line, in the error’s `linesBefore`, must get their responses first, and then the line gets ERR',
+    ).toEqual(['OK', '1', 'ERR'])
+    expect(
+      client.hasEnded,
+      'no more commands are accepted after an overlong line, so the server must end the connection after the ERR',
+    ).toBe(true)
   })
 
   test('gets its ERR only after the pending responses if the client is behind', () => {
@@ -164,11 +213,17 @@ describe('a line that is too long', () => {
     client.send(`SET a ${'v'.repeat(60_000)}\n`)
     client.isReading = false
     client.send(`${'GET a\n'.repeat(6)}SET b ${'v'.repeat(COMMAND_BYTES_MAX)}`)
-    expect(client.hasEnded, 'five responses are still pending').toBe(false)
+    expect(client.hasEnded, 'the server must not end the connection while responses are pending').toBe(false)
     while (client.isPaused) client.read(false)
-    expect(client.answers.length, 'the responses to one SET, six GETs and the overlong line').toBe(8)
-    expect(client.answers.at(-1), 'the last response').toBe('ERR')
-    expect(client.hasEnded, 'the server must end after the ERR').toBe(true)
+    expect(
+      client.answers.length,
+      'every pending response must still be sent as the client catches up (the number of responses)',
+    ).toBe(8)
+    expect(client.answers.at(-1), 'the ERR for an overlong line must come after all pending responses').toBe('ERR')
+    expect(
+      client.hasEnded,
+      'if no more commands will arrive, the server must end the connection once the last response is written',
+    ).toBe(true)
   })
 
   test('is the last input that is processed', () => {
@@ -177,7 +232,10 @@ describe('a line that is too long', () => {
     client.send('v'.repeat(COMMAND_BYTES_MAX + 1))
     client.send('vvv\nSET a 1\n')
     client.finish()
-    expect(client.answers, 'later input may be the rest of the overlong line').toEqual(['ERR'])
+    expect(
+      client.answers,
+      'all input after an overlong line must be ignored, because it may be the rest of that line',
+    ).toEqual(['ERR'])
     expect([...store], 'nothing after the overlong line may be executed').toEqual([])
   })
 

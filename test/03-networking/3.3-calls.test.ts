@@ -51,11 +51,10 @@ describe('a response', () => {
     const client = new CallsFixture()
     const [ada, grace, alan] = [client.call('ada'), client.call('grace'), client.call('alan')]
     for (const id of [alan, ada, grace]) client.answer('reply', id)
-    expect(client.delivered, "find the caller by the response's id, not by the order of the calls").toEqual([
-      `alan: reply ${alan}`,
-      `ada: reply ${ada}`,
-      `grace: reply ${grace}`,
-    ])
+    expect(
+      client.delivered,
+      'each call must have its own id, and a response must go to the caller with that id, whatever the order of the calls',
+    ).toEqual([`alan: reply ${alan}`, `ada: reply ${ada}`, `grace: reply ${grace}`])
   })
 
   test('is not delivered before it arrives', () => {
@@ -68,7 +67,8 @@ describe('a response', () => {
     const client = new CallsFixture()
     const id = client.call('ada')
     for (const kind of ['item', 'item', 'end', 'item'] as const) client.answer(kind, id)
-    const rule = 'an item is not a final response, but an end is'
+    const rule =
+      'a call must stay in flight after an item, and end with any other response. Later responses must be dropped'
     expect(client.delivered, rule).toEqual([`ada: item ${id}`, `ada: item ${id}`, `ada: end ${id}`])
   })
 
@@ -77,8 +77,13 @@ describe('a response', () => {
     const id = client.call('ada')
     client.answer('reply', id)
     client.answer('reply', id)
-    expect(client.delivered, 'a call gets only one final response').toHaveLength(1)
-    expect(client.calls.size, 'no call is in flight').toBe(0)
+    expect(
+      client.delivered,
+      'a final response must remove its call, so that later responses to it are dropped',
+    ).toHaveLength(1)
+    expect(client.calls.size, 'a final response must remove its call, so that later responses to it are dropped').toBe(
+      0,
+    )
   })
 
   test('may trigger another call synchronously', () => {
@@ -91,7 +96,7 @@ describe('a response', () => {
   test('to a call that was never made is a protocol violation', () => {
     const client = new CallsFixture()
     const id = client.call('ada')
-    const rule = 'no call has had this id, so no later response from this server can be trusted either'
+    const rule = 'a response with an id that no call has had yet must throw ProtocolBroken'
     expect(() => client.answer('reply', id + 1), rule).toThrow(ProtocolBroken)
     expect(client.delivered, 'the response belongs to no caller').toEqual([])
   })
@@ -101,7 +106,7 @@ describe('an id', () => {
   test('is sent with the call', () => {
     const client = new CallsFixture()
     const ids = [client.call('ada'), client.call('grace')]
-    expect(client.sent, 'the server needs the id for its response').toEqual(ids.map((id) => `call ${id}`))
+    expect(client.sent, 'start must send the call with the id that it returns').toEqual(ids.map((id) => `call ${id}`))
   })
 
   test('is not reused after its call has ended', () => {
@@ -112,7 +117,10 @@ describe('an id', () => {
       ids.push(id)
       client.answer('reply', id)
     }
-    expect(new Set(ids).size, 'each of 1,000 calls needs its own id').toBe(1_000)
+    expect(
+      new Set(ids).size,
+      'an id must never be reused, even after its call has ended, or a late response reaches the wrong caller',
+    ).toBe(1_000)
   })
 
   test('is not reused after its call was cancelled, because a late response would reach the wrong caller', () => {
@@ -121,7 +129,10 @@ describe('an id', () => {
     client.giveUp(ada)
     client.call('grace')
     client.answer('reply', ada)
-    expect(client.delivered, 'this response was for ada, whose call was cancelled').toEqual([])
+    expect(
+      client.delivered,
+      'an id must never be reused, even after its call has ended, or a late response reaches the wrong caller',
+    ).toEqual([])
   })
 })
 
@@ -132,7 +143,9 @@ describe('a cancelled call', () => {
     client.giveUp(ada)
     client.answer('reply', ada)
     client.answer('reply', grace)
-    expect(client.delivered, 'the late response to ada must be dropped').toEqual([`grace: reply ${grace}`])
+    expect(client.delivered, 'giveUp must remove the call, so that a late response to it is dropped').toEqual([
+      `grace: reply ${grace}`,
+    ])
   })
 
   test('sends the server one cancel', () => {
@@ -140,11 +153,11 @@ describe('a cancelled call', () => {
     const id = client.call('ada')
     client.giveUp(id)
     client.giveUp(id)
-    expect(client.sent, 'without a cancel, the server keeps working on the call').toEqual([
+    expect(client.sent, 'giveUp must send a cancel only if the call is still in flight, and therefore once').toEqual([
       `call ${id}`,
       `cancel ${id}`,
     ])
-    expect(client.calls.size, 'calls in flight, after the only one was cancelled').toBe(0)
+    expect(client.calls.size, 'giveUp must remove the call, so that a late response to it is dropped').toBe(0)
   })
 
   test('sends no cancel if its final response has already arrived', () => {
@@ -152,7 +165,9 @@ describe('a cancelled call', () => {
     const id = client.call('ada')
     client.answer('reply', id)
     client.giveUp(id)
-    expect(client.sent, 'the server has finished the call').toEqual([`call ${id}`])
+    expect(client.sent, 'giveUp must send a cancel only if the call is still in flight, and therefore once').toEqual([
+      `call ${id}`,
+    ])
   })
 
   test('sends no cancel if its caller is handling the final response', () => {
@@ -170,12 +185,13 @@ describe('when the connection closes', () => {
     client.answer('reply', grace)
     client.delivered.length = 0
     client.close('the connection is lost')
-    const rule = 'the server may have executed these calls, and without a failure their callers wait forever'
+    const rule =
+      'close must fail every call in flight with UNAVAILABLE and mayHaveHappened true, because the server may have executed it'
     expect(client.delivered, rule).toEqual([
       `ada: failure ${ada}, UNAVAILABLE, true`,
       `alan: failure ${alan}, UNAVAILABLE, true`,
     ])
-    expect(client.calls.size, 'no call is in flight').toBe(0)
+    expect(client.calls.size, 'close must remove each call that it fails, so that the call fails once').toBe(0)
   })
 
   test('each call fails once, however often close is called', () => {
@@ -183,7 +199,7 @@ describe('when the connection closes', () => {
     client.call('ada')
     client.close('this side has ended')
     client.close('the other side has ended too')
-    expect(client.delivered, 'the failures delivered to the only caller').toHaveLength(1)
+    expect(client.delivered, 'close must remove each call that it fails, so that the call fails once').toHaveLength(1)
   })
 
   test('a call that is cancelled by the failure callback of another call gets no failure', () => {
@@ -191,18 +207,19 @@ describe('when the connection closes', () => {
     client.call('ada', () => client.giveUp(grace))
     const grace = client.call('grace')
     client.close('the connection is lost')
-    expect(client.delivered, "grace's call was cancelled before its failure was delivered").toHaveLength(1)
+    expect(client.delivered, 'close must skip a call that an earlier callback has cancelled').toHaveLength(1)
   })
 
   test('new calls are not sent, and fail with a definite error', () => {
     const client = new CallsFixture()
     client.close('the server has stopped')
     const error = { code: 'UNAVAILABLE', mayHaveHappened: false }
-    expect(() => client.call('ada'), 'this call is safe to retry on another connection').toThrow(
-      expect.objectContaining(error),
-    )
+    expect(
+      () => client.call('ada'),
+      'after close, start must throw UNAVAILABLE with mayHaveHappened false, because nothing was sent',
+    ).toThrow(expect.objectContaining(error))
     expect(client.sent, 'nothing may be sent on a closed connection').toEqual([])
-    expect(client.calls.size, 'no call is in flight').toBe(0)
+    expect(client.calls.size, 'start must check whether the connection is closed before it records the call').toBe(0)
   })
 
   test('new calls are not sent, even if the reason is an empty string', () => {
@@ -223,7 +240,10 @@ describe('when the connection closes', () => {
       }
     })
     client.close('the connection is lost')
-    expect(second, 'a caller that retries immediately must learn that this connection is closed').toMatchObject({
+    expect(
+      second,
+      'close must mark the connection as closed before it notifies callers, so that an immediate retry throws',
+    ).toMatchObject({
       mayHaveHappened: false,
     })
   })

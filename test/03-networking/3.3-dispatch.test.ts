@@ -22,7 +22,10 @@ describe('a call', () => {
     const client = new OneClient((text) => text.length)
     client.call(1, 'four')
     client.call(2, 'seven')
-    expect(await client.answers(), 'each response must have the id of its call').toEqual(['1: 4', '2: 5'])
+    expect(
+      await client.answers(),
+      'the server must await the method’s result, and send it as the response to that call',
+    ).toEqual(['1: 4', '2: 5'])
   })
 
   test('that is fast overtakes a slow one', async () => {
@@ -52,7 +55,10 @@ describe('a call', () => {
     client.call(1, 'four', { method: 'size' })
     client.call(2, 'four')
     const [refusal = '', next] = await client.answers()
-    expect(refusal, 'no handler ran, so the error must be definite').toMatch(/^1: UNIMPLEMENTED, did not happen: /)
+    expect(
+      refusal,
+      'an unknown method must fail with a Refusal of UNIMPLEMENTED, which is definite because no handler ran',
+    ).toMatch(/^1: UNIMPLEMENTED, did not happen: /)
     expect(refusal, 'the message must name the method').toContain('size')
     expect(next, 'a client may be newer than its server, and must still be able to use the existing methods').toBe(
       '2: 4',
@@ -74,7 +80,10 @@ describe('a call', () => {
     client.call(1, Uint8Array.of(9, 65)) // the length says nine bytes, but only one follows
     client.call(2, 'four')
     const [refusal = ''] = await client.answers()
-    expect(refusal, 'the client was compiled with a different contract').toMatch(/^1: INTERNAL, did not happen: /)
+    expect(
+      refusal,
+      'a payload that cannot be decoded must fail with a Refusal of INTERNAL, which is definite because no handler ran',
+    ).toMatch(/^1: INTERNAL, did not happen: /)
     expect(refusal, 'the message must say what is wrong with the payload').toContain('offset 0')
     expect(seen, 'the handler must get only values of its request type').toEqual(['four'])
   })
@@ -86,7 +95,7 @@ describe('a call', () => {
     client.dispatch.receive({ kind: 'cancel', id: 1 })
     const early = await client.answers()
     slow.finish('four')
-    const rule = 'a server that is shutting down waits for the final response to each call'
+    const rule = 'every call must get exactly one final response, even if it was cancelled'
     expect([...early, ...(await client.answers())], rule).toHaveLength(1)
   })
 
@@ -97,7 +106,10 @@ describe('a call', () => {
     })
     for (const [index, text] of ['four', 'fail'].entries()) client.call(index + 1, text, { remainingMs: 1_000 })
     expect(await client.answers(), 'one call succeeds and one throws, and each gets a final response').toHaveLength(2)
-    expect(client.clock.pending, 'the handlers have finished, so their deadline timers must be cancelled').toBe(0)
+    expect(
+      client.clock.pending,
+      'a call must be ended with `call.end()` however its handler finishes, which cancels its deadline timer',
+    ).toBe(0)
   })
 })
 
@@ -114,8 +126,14 @@ describe('a handler that throws', () => {
     const client = new OneClient(length)
     client.call(1, 'four')
     const [failure = ''] = await client.answers()
-    expect(failure, 'the handler may have done part of its work').toMatch(/^1: UNKNOWN, may have happened: /)
-    expect(failure, "an error's message may be for internal use only").not.toContain('1234')
+    expect(
+      failure,
+      'a handler’s unexpected error, thrown or rejected, must be sent as an indefinite UNKNOWN, because the handler may have done part of its work',
+    ).toMatch(/^1: UNKNOWN, may have happened: /)
+    expect(
+      failure,
+      'an unexpected error’s message must not reach the client, because it may be for internal use only',
+    ).not.toContain('1234')
     expect(client.log, 'the error belongs in the server’s log').toEqual(['Error: the password is 1234'])
   })
 
@@ -124,9 +142,10 @@ describe('a handler that throws', () => {
       throw new Refusal('NOT_FOUND', `there is no ${text}`)
     })
     client.call(1, 'ada')
-    expect(await client.answers(), 'the handler threw a Refusal with NOT_FOUND').toEqual([
-      '1: NOT_FOUND, did not happen: there is no ada',
-    ])
+    expect(
+      await client.answers(),
+      'a Refusal must reach the client unchanged and definite, although it is an RpcError too',
+    ).toEqual(['1: NOT_FOUND, did not happen: there is no ada'])
     expect(client.log, 'the client gets the whole error, so it is not logged').toEqual([])
   })
 
@@ -136,13 +155,17 @@ describe('a handler that throws', () => {
       throw new RpcError('UNAVAILABLE', 'no connection to b:7000', { mayHaveHappened: false })
     })
     client.call(1, 'four')
-    const rule = 'the nested call did not happen, but the handler may have had other effects before it'
+    const rule =
+      'an RpcError that is not a Refusal must keep its code and message but become indefinite, because the handler may have had other effects'
     expect(await client.answers(), rule).toEqual(['1: UNAVAILABLE, may have happened: no connection to b:7000'])
   })
 
   test('a value that is not an Error causes UNKNOWN too', () => {
     for (const thrown of [undefined, null, 'text', 0]) {
-      expect(statusOf(thrown), `the handler threw ${thrown}`).toMatchObject({ code: 'UNKNOWN', mayHaveHappened: true })
+      expect(
+        statusOf(thrown),
+        `anything but an RpcError must become an indefinite UNKNOWN (the handler threw ${thrown})`,
+      ).toMatchObject({ code: 'UNKNOWN', mayHaveHappened: true })
     }
   })
 })
@@ -152,7 +175,8 @@ describe('an id that is used twice', () => {
     const client = new OneClient((text) => text.length)
     for (let id = 1; id <= 20; id++) client.call(id, 'four')
     await client.answers()
-    const rule = 'calls 1 to 20 have finished, but a response to call 7 may still be on its way to the client'
+    const rule =
+      'an id that is not greater than every earlier id must throw ProtocolBroken, even if its call finished long ago'
     expect(() => client.call(7, 'again'), rule).toThrow(ProtocolBroken)
   })
 
@@ -165,7 +189,7 @@ describe('an id that is used twice', () => {
       if (when === 'after the first call has finished') slow.finish('first')
       if (when === 'after another call in between') client.call(8, 'other')
       await client.answers()
-      const rule = 'two responses would have this id, and the client couldn’t tell them apart'
+      const rule = 'an id that equals an earlier one, including the latest, must throw ProtocolBroken'
       expect(() => client.call(7, 'second'), rule).toThrow(ProtocolBroken)
       slow.finish('second')
       expect((await client.answers()).join(), 'the second call must not run').not.toContain('7: 6')
@@ -181,10 +205,16 @@ describe('a call counts as running', () => {
     client.call(2, 'four', { method: 'size' })
     client.call(3, Uint8Array.of(9))
     await client.answers()
-    expect(client.dispatch.size, 'call 1 is running, and the others were rejected').toBe(1)
+    expect(
+      client.dispatch.size,
+      'a call must count as running from before it starts until its final response, whether that is a result or a failure',
+    ).toBe(1)
     slow.finish('four')
     await client.answers()
-    expect(client.dispatch.size, 'all calls have finished').toBe(0)
+    expect(
+      client.dispatch.size,
+      'a call must count as running from before it starts until its final response, whether that is a result or a failure',
+    ).toBe(0)
   })
 
   test('until its handler finishes, even if it was cancelled', async () => {
@@ -195,11 +225,15 @@ describe('a call counts as running', () => {
       client.dispatch.receive({ kind: 'cancel', id })
     }
     await client.answers()
-    const rule = 'cancelled calls must count, or a client could bypass the limit by cancelling each call'
+    const rule =
+      'a cancelled call must count as running until its handler finishes, or a client could bypass the limit by cancelling'
     expect(client.dispatch.size, rule).toBe(100)
     for (let id = 1; id <= 100; id++) slow.finish(`call ${id}`)
     await client.answers()
-    expect(client.dispatch.size, 'running calls, after all 100 handlers have finished').toBe(0)
+    expect(
+      client.dispatch.size,
+      'a call must count as running from before it starts until its final response, whether that is a result or a failure',
+    ).toBe(0)
   })
 })
 
@@ -213,5 +247,5 @@ test("a disconnect cancels all of the client's running calls", async () => {
   client.call(2, 'two')
   await client.answers()
   client.dispatch.close()
-  expect(stopped, 'the calls whose signal was aborted by close').toEqual(['one', 'two'])
+  expect(stopped, 'every call must be recorded as running, so that close can abort its signal').toEqual(['one', 'two'])
 })

@@ -22,15 +22,21 @@ function trackedSignal(): { readonly controller: AbortController; readonly liste
 
 describe('a deadline', () => {
   test('is the current time plus the timeout', async () => {
-    expect(dueMsOf(await clockAt(5_000), { timeoutMs: 100 }), 'dueMsOf with { timeoutMs: 100 }').toBe(5_100)
+    expect(
+      dueMsOf(await clockAt(5_000), { timeoutMs: 100 }),
+      'with only a timeout, here 100 ms, the deadline must be the current time plus the timeout',
+    ).toBe(5_100)
   })
 
   test('is Infinity when nothing limits the wait', async () => {
-    expect(dueMsOf(await clockAt(5_000), {}), 'dueMsOf with no limits').toBe(Infinity)
+    expect(dueMsOf(await clockAt(5_000), {}), 'a missing timeoutMs or dueMs must count as Infinity').toBe(Infinity)
   })
 
   test('that is passed in stays unchanged', async () => {
-    expect(dueMsOf(await clockAt(5_000), { dueMs: 5_040 }), 'dueMsOf with { dueMs: 5040 }').toBe(5_040)
+    expect(
+      dueMsOf(await clockAt(5_000), { dueMs: 5_040 }),
+      'dueMs is already a point in time, so without a timeout it must be returned unchanged',
+    ).toBe(5_040)
   })
 
   test.each([
@@ -38,7 +44,7 @@ describe('a deadline', () => {
     [{ timeoutMs: 10, dueMs: 5_040 }, 5_010],
     [{ timeoutMs: Infinity, dueMs: 5_040 }, 5_040],
   ])('can be shortened by a timeout, but never extended: %o', async (limits, dueMs) => {
-    const rule = 'the caller waits until 5040, so a later response is useless'
+    const rule = 'the deadline must be the earlier of dueMs and the current time plus timeoutMs'
     expect(dueMsOf(await clockAt(5_000), limits), rule).toBe(dueMs)
   })
 })
@@ -48,21 +54,24 @@ describe('the time that is sent with a call', () => {
     const clock = await clockAt(5_000)
     expect(
       remainingMsOf(clock, 5_100),
-      'the deadline is 5100. Send a duration, because the other machine’s clock does not show 5000',
+      'remainingMsOf must return the deadline, 5100, minus the current time, because another machine’s clock shows a different time',
     ).toBe(100)
     await clock.advance(60)
     expect(remainingMsOf(clock, 5_100), 'the remaining time shrinks as the clock advances').toBe(40)
   })
 
   test('is positive when less than a millisecond remains', async () => {
-    const rule = 'real clocks show fractions of a millisecond, and the deadline 5001 has not passed'
+    const rule = 'the remaining time must not be rounded down, because the deadline 5001 has not passed'
     const clock = await clockAt(5_000.75)
     expect(() => remainingMsOf(clock, 5_001), rule).not.toThrow()
     expect(remainingMsOf(clock, 5_001), rule).toBeGreaterThan(0)
   })
 
   test('is Infinity when there is no deadline', async () => {
-    expect(remainingMsOf(await clockAt(5_000), Infinity), 'remainingMsOf with a deadline of Infinity').toBe(Infinity)
+    expect(
+      remainingMsOf(await clockAt(5_000), Infinity),
+      'an infinite deadline must leave an infinite remaining time',
+    ).toBe(Infinity)
   })
 
   test.each([5_000, 4_999, 0])(
@@ -70,9 +79,10 @@ describe('the time that is sent with a call', () => {
     async (dueMs) => {
       const clock = await clockAt(5_000)
       const error = { code: 'DEADLINE_EXCEEDED', mayHaveHappened: false }
-      expect(() => remainingMsOf(clock, dueMs), 'nothing was sent, so nothing has happened').toThrow(
-        expect.objectContaining(error),
-      )
+      expect(
+        () => remainingMsOf(clock, dueMs),
+        'with 0 ms or less left, remainingMsOf must throw DEADLINE_EXCEEDED with mayHaveHappened false, because nothing was sent',
+      ).toThrow(expect.objectContaining(error))
     },
   )
 })
@@ -83,11 +93,12 @@ describe('a wait', () => {
     const reasons: unknown[] = []
     whenOver(clock, { dueMs: 5_100 }, (reason) => reasons.push(reason))
     await clock.advance(99)
-    expect(reasons, '1 ms remains').toEqual([])
+    expect(reasons, 'a wait must not end before its deadline, which is 1 ms away').toEqual([])
     await clock.advance(1)
-    expect(reasons, 'stop must be called once at the deadline, 5100').toEqual([
-      expect.objectContaining({ code: 'DEADLINE_EXCEEDED', mayHaveHappened: true }),
-    ])
+    expect(
+      reasons,
+      'when the clock reaches dueMs, stop must be called once, with DEADLINE_EXCEEDED and mayHaveHappened true, because the call may have run',
+    ).toEqual([expect.objectContaining({ code: 'DEADLINE_EXCEEDED', mayHaveHappened: true })])
   })
 
   test("ends with the signal's reason when the signal is aborted", async () => {
@@ -96,8 +107,8 @@ describe('a wait', () => {
     whenOver(clock, { dueMs: 5_100, signal: controller.signal }, (reason) => reasons.push(reason))
     const enough = new Error('enough')
     controller.abort(enough)
-    expect(reasons, 'pass on the same object, so that the code that aborted can recognize it').toEqual([enough])
-    expect(clock.pending, 'a timer was left behind, which keeps the process alive').toBe(0)
+    expect(reasons, 'an abort must call stop with `signal.reason` itself').toEqual([enough])
+    expect(clock.pending, 'an abort must cancel the deadline’s timer').toBe(0)
   })
 
   test('ends only once', async () => {
@@ -105,9 +116,9 @@ describe('a wait', () => {
     let times = 0
     whenOver(clock, { dueMs: 5_100, signal: controller.signal }, () => times++)
     await clock.advance(200)
-    expect(listeners(), 'a listener was left behind, and a long-lived signal accumulates them').toBe(0)
+    expect(listeners(), 'reaching the deadline must remove the abort listener').toBe(0)
     controller.abort()
-    expect(times, 'calls of stop, after the deadline passed and the signal was then aborted').toBe(1)
+    expect(times, 'stop must be called only once, even if the signal is aborted after the deadline').toBe(1)
   })
 
   test('that finishes in time leaves no timer or listener', async () => {
@@ -116,8 +127,8 @@ describe('a wait', () => {
     const forget = whenOver(clock, { dueMs: 5_100, signal: controller.signal }, () => times++)
     expect(clock.pending, 'the deadline needs a timer').toBe(1)
     forget()
-    expect(clock.pending, 'a timer was left behind').toBe(0)
-    expect(listeners(), 'a listener was left behind').toBe(0)
+    expect(clock.pending, 'the function that whenOver returns must cancel the timer').toBe(0)
+    expect(listeners(), 'the function that whenOver returns must remove the abort listener').toBe(0)
     controller.abort()
     await clock.advance(200)
     expect(times, 'the wait had already finished, so stop must not be called').toBe(0)
@@ -145,8 +156,8 @@ describe('work within limits', () => {
     const work = async ({ dueMs }: CallContext) => `due at ${dueMs}`
     const done = await within(clock, { timeoutMs: 100, signal: controller.signal }, work)
     expect(done, 'the work must get the deadline in its context').toBe('due at 5100')
-    expect(clock.pending, 'a timer was left behind').toBe(0)
-    expect(listeners(), 'a listener was left behind').toBe(0)
+    expect(clock.pending, 'within must cancel its wait, with the timer and the listener, however the work ends').toBe(0)
+    expect(listeners(), 'within must cancel its wait, with the timer and the listener, however the work ends').toBe(0)
   })
 
   test.each([
@@ -161,13 +172,19 @@ describe('work within limits', () => {
     }
     const outcome = observe(within(clock, { timeoutMs: 100, ...limits }, ignoresSignal))
     await clock.advance(99)
-    expect(outcome.state, '1 ms of the timeout of 100 ms remains').toBe('waiting')
+    expect(outcome.state, 'a wait must not end before its deadline, which is 1 ms away').toBe('waiting')
     expect(context?.signal.aborted, 'the signal of the work must not be aborted yet').toBe(false)
     await clock.advance(1)
-    expect(outcome.error, 'work that ignores its signal must not block the caller').toMatchObject({
+    expect(
+      outcome.error,
+      'within must reject at the deadline even if the work ignores its signal, so its wait must last until the work has settled',
+    ).toMatchObject({
       code: 'DEADLINE_EXCEEDED',
     })
-    expect(context?.signal.reason, 'the work and its caller must get the same reason').toBe(outcome.error)
+    expect(
+      context?.signal.reason,
+      'the work must get a signal of its own, which within aborts at the deadline with the error that the caller gets',
+    ).toBe(outcome.error)
   })
 
   test("is aborted when the caller's signal is", async () => {
@@ -183,7 +200,7 @@ describe('work within limits', () => {
     await settle()
     expect(outcome.error, 'the caller aborted, so within must reject with its reason').toEqual(enough)
     expect(signals[0]?.reason, 'the signal of the work must be aborted with the same reason').toEqual(enough)
-    expect(clock.pending, 'a timer was left behind').toBe(0)
+    expect(clock.pending, 'an abort must cancel the deadline’s timer').toBe(0)
   })
 
   const abortReason = new Error('enough')
@@ -195,8 +212,11 @@ describe('work within limits', () => {
     let started = 0
     const outcome = observe(within(clock, limits, async () => started++))
     await settle()
-    expect(outcome.error, `within must reject, given the limits ${show(limits)}`).toMatchObject(error)
-    expect(started, 'the caller is no longer waiting').toBe(0)
+    expect(
+      outcome.error,
+      `within must check the deadline and the signal before it starts the work, and reject if either is over (the limits are ${show(limits)})`,
+    ).toMatchObject(error)
+    expect(started, 'the work must not start if the deadline has passed or the signal is aborted').toBe(0)
   })
 
   test.each(['synchronously', 'later'])('that fails %s leaves no timer', async (when) => {
@@ -209,6 +229,6 @@ describe('work within limits', () => {
     const outcome = observe(within(clock, { timeoutMs: 100 }, work))
     await settle()
     expect(outcome.error, 'within must reject with the error of the work').toEqual(broken)
-    expect(clock.pending, 'a timer was left behind').toBe(0)
+    expect(clock.pending, 'within must cancel its wait, with the timer and the listener, however the work ends').toBe(0)
   })
 })

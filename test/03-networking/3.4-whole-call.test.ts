@@ -84,7 +84,7 @@ describe('a call that makes a nested call', () => {
     const client = await chain.start()
     const outcome = observe(client.call.find('seat 12', { timeoutMs: 100 }))
     await chain.clock.advance(99)
-    expect(outcome.state, '1 ms remains').toBe('waiting')
+    expect(outcome.state, 'a wait must not end before its deadline, which is 1 ms away').toBe('waiting')
     await chain.clock.advance(1)
     expect(outcome.error, 'the timeout of 100 ms has expired, while the servers were working').toMatchObject({
       code: 'DEADLINE_EXCEEDED',
@@ -139,7 +139,7 @@ describe('a server whose client has gone silent', () => {
     const client = new OneClient(untilStopped(codes))
     client.call(1, 'four', { remainingMs: 100 })
     await client.clock.advance(99)
-    expect(codes, '1 ms remains').toEqual([])
+    expect(codes, 'a wait must not end before its deadline, which is 1 ms away').toEqual([])
     await client.clock.advance(1)
     expect(codes, 'no cancel will arrive, so the server must enforce the deadline').toEqual(['DEADLINE_EXCEEDED'])
     expect(client.dispatch.size, 'a call still counts as running').toBe(0)
@@ -161,7 +161,10 @@ test.each([0, -5])('a call with %d ms left is not sent, and fails with a definit
   const client = await chain.start()
   const outcome = observe(client.call.find('seat 12', { timeoutMs }))
   await chain.clock.advance(50)
-  expect(outcome.error, `the timeout is ${timeoutMs} ms, so nothing is sent`).toMatchObject({
+  expect(
+    outcome.error,
+    `a call with no time left must fail with a definite error, and a timeout of 0 is a timeout too (the timeout is ${timeoutMs} ms, so nothing is sent)`,
+  ).toMatchObject({
     code: 'DEADLINE_EXCEEDED',
     mayHaveHappened: false,
   })

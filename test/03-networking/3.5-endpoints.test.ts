@@ -46,14 +46,20 @@ describe('round robin', () => {
   test('concurrent connections go to different endpoints', async () => {
     const service = new EndpointsFixture(['a', 'b', 'c'])
     const connected = await Promise.all([service.connect(), service.connect(), service.connect()])
-    expect(connected.join(' '), 'a pool opens many connections at once when it starts').toBe('a b c')
+    expect(
+      connected.join(' '),
+      'the rotation must advance when an attempt starts, so that concurrent connections go to different endpoints',
+    ).toBe('a b c')
   })
 
   test('when an endpoint is unreachable, the same call tries the next one', async () => {
     const service = new EndpointsFixture(['a', 'b', 'c'])
     service.down.add('a')
     const connected = await service.connect().catch((error: unknown) => `no connection: ${error}`)
-    expect(connected, 'a is down, but b is reachable').toBe('b')
+    expect(
+      connected,
+      'when `open` rejects, connect must try the next endpoint. A `catch` sees a rejection only if the call is awaited inside the `try`',
+    ).toBe('b')
     expect(service.attempts.join(' '), 'stop trying endpoints once a connection is open').toBe('a b')
   })
 
@@ -62,13 +68,18 @@ describe('round robin', () => {
     service.down.add('a')
     await service.connectOften(6)
     const failedAttempts = service.attempts.filter((endpoint) => endpoint === 'a').length
-    expect(failedAttempts, 'the first attempt at a failed, so skip it for a while').toBe(1)
+    expect(failedAttempts, 'an endpoint whose attempt failed must be skipped for passOverMs (the attempts at a)').toBe(
+      1,
+    )
   })
 
   test('the connections of an endpoint that is down are spread over the others', async () => {
     const service = new EndpointsFixture(['a', 'b', 'c'])
     service.down.add('a')
-    expect(await service.connectOften(6), 'b must not get both its own connections and those of a').toBe('b c b c b c')
+    expect(
+      await service.connectOften(6),
+      'the rotation must move past every endpoint that it tries or skips, so that the others share the connections evenly',
+    ).toBe('b c b c b c')
   })
 
   test('a skipped endpoint is tried again after passOverMs', async () => {
@@ -77,9 +88,15 @@ describe('round robin', () => {
     await service.connectOften(2)
     service.down.delete('a')
     await service.clock.advance(999)
-    expect(await service.connectOften(2), 'a is skipped for 1,000 ms, and only 999 have passed').toBe('b b')
+    expect(
+      await service.connectOften(2),
+      'an endpoint must be skipped for exactly passOverMs, measured from the time at which its attempt failed',
+    ).toBe('b b')
     await service.clock.advance(1)
-    expect(await service.connectOften(4), 'a has recovered, and the 1,000 ms have passed').toBe('a b a b')
+    expect(
+      await service.connectOften(4),
+      'an endpoint must be skipped for exactly passOverMs, measured from the time at which its attempt failed',
+    ).toBe('a b a b')
   })
 
   test('an endpoint is skipped for a time measured from the failure of its attempt', async () => {
@@ -88,12 +105,21 @@ describe('round robin', () => {
     service.refusingMs = 800
     const connecting = service.connect()
     await service.clock.advance(800)
-    expect(await connecting, 'a refused after 800 ms, and b is reachable').toBe('b')
+    expect(
+      await connecting,
+      'when `open` rejects, connect must try the next endpoint. A `catch` sees a rejection only if the call is awaited inside the `try`',
+    ).toBe('b')
     service.down.delete('a')
     await service.clock.advance(999)
-    expect(await service.connectOften(2), 'a failed 999 ms ago, after an attempt of 800 ms').toBe('b b')
+    expect(
+      await service.connectOften(2),
+      'an endpoint must be skipped for exactly passOverMs, measured from the time at which its attempt failed',
+    ).toBe('b b')
     await service.clock.advance(1)
-    expect(await service.connectOften(2), 'a failed 1,000 ms ago').toBe('a b')
+    expect(
+      await service.connectOften(2),
+      'an endpoint must be skipped for exactly passOverMs, measured from the time at which its attempt failed',
+    ).toBe('a b')
   })
 
   test('a skipped endpoint is still tried when no other is reachable', async () => {
@@ -103,7 +129,7 @@ describe('round robin', () => {
     service.down.delete('a')
     service.down.add('b')
     const connected = await service.connect().catch((error: unknown) => `no connection: ${error}`)
-    expect(connected, 'b is down, and the skipped endpoint a has recovered').toBe('a')
+    expect(connected, 'a skipped endpoint must still be tried when all the others have failed').toBe('a')
   })
 
   test('when no endpoint is reachable, the error contains every reason', async () => {

@@ -32,7 +32,10 @@ describe('capacity', () => {
       await undefined
       sizes.add(pool.size)
     }
-    expect([...sizes], 'there is always one connection, first being opened and then lent').toEqual([1])
+    expect(
+      [...sizes],
+      'the pool’s size must include a connection at all times, so no await may come between the end of its opening and its offer',
+    ).toEqual([1])
   })
 
   test("a connection's age is measured from when it was established", async () => {
@@ -41,7 +44,10 @@ describe('capacity', () => {
     const lease = await fixture.borrow()
     await fixture.clock.advance(50)
     lease.release()
-    expect(fixture.pool.idle, 'a1 took 90 ms to open, and has been open for 50 of its 100 ms').toBe(1)
+    expect(
+      fixture.pool.idle,
+      'a connection’s age must be measured from when it was established (a1 took 90 ms to open, and has been open for 50 of its 100 ms)',
+    ).toBe(1)
   })
 
   test('a failed attempt frees its slot', async () => {
@@ -49,8 +55,14 @@ describe('capacity', () => {
     fixture.servers.setBehaviour('a', 'refuses')
     const refused = fixture.ask()
     await fixture.clock.advance(fixture.servers.openingMs)
-    expect(outcomeOf(refused), 'the only endpoint refuses').toBe('rejects: NoEndpoint')
-    expect(fixture.pool.size, 'no connection was opened').toBe(0)
+    expect(
+      outcomeOf(refused),
+      'a failed attempt must stop counting as opening and pass its error on, so that the waiting call rejects',
+    ).toBe('rejects: NoEndpoint')
+    expect(
+      fixture.pool.size,
+      'a failed attempt must stop counting as opening and pass its error on, so that the waiting call rejects',
+    ).toBe(0)
     fixture.servers.setBehaviour('a', 'answers')
     expect((await fixture.borrow()).connection.name, 'the slot is free, and a has recovered').toBe('a1')
   })
@@ -64,10 +76,14 @@ describe('capacity', () => {
     const patient = fixture.ask()
     await fixture.clock.advance(fixture.servers.openingMs)
     expect(outcomeOf(impatient), 'the first call was aborted with the reason enough').toBe('rejects: enough')
-    expect(outcomeOf(patient), 'the second call must get the connection that was being opened for the first').toBe(
-      'resolves with a1',
-    )
-    expect(fixture.servers.attempts.length, 'one call is waiting, and one connection is already being opened').toBe(1)
+    expect(
+      outcomeOf(patient),
+      'a call that is cancelled or times out must leave the wait queue, so that the connection goes to the next call',
+    ).toBe('resolves with a1')
+    expect(
+      fixture.servers.attempts.length,
+      'a connection may be opened only if more calls are waiting than connections are being opened',
+    ).toBe(1)
   })
 })
 
@@ -77,7 +93,10 @@ describe('endpoints that are down', () => {
     fixture.servers.setBehaviour('a', 'refuses')
     const acquired = fixture.ask()
     await fixture.clock.advance(2 * fixture.servers.openingMs)
-    expect(outcomeOf(acquired), 'a refuses, and b accepts').toBe('resolves with b1')
+    expect(
+      outcomeOf(acquired),
+      'when `open` rejects, connect must try the next endpoint. A `catch` sees a rejection only if the call is awaited inside the `try`',
+    ).toBe('resolves with b1')
   })
 
   test('an attempt at a silent endpoint times out', async () => {
@@ -85,7 +104,10 @@ describe('endpoints that are down', () => {
     fixture.servers.setBehaviour('a', 'is silent')
     const acquired = fixture.ask()
     await fixture.clock.advance(200)
-    expect(fixture.servers.attempts, 'the attempt at a has timed out after 200 ms, so b is next').toEqual(['a', 'b'])
+    expect(
+      fixture.servers.attempts,
+      'each attempt must go through `#attempts.open`, which gives up after openMsMax',
+    ).toEqual(['a', 'b'])
     await fixture.clock.advance(fixture.servers.openingMs)
     expect(outcomeOf(acquired), 'b has had time to accept').toBe('resolves with b1')
   })
@@ -112,7 +134,9 @@ describe('endpoints that are down', () => {
     expect(outcomeOf(waiting), 'a accepts no more connections, but a1 will be released').toBe('waits')
     lease.release()
     await settle()
-    expect(outcomeOf(waiting), 'a1 was released').toBe('resolves with a1')
+    expect(outcomeOf(waiting), 'a released connection must go directly to the call that has waited longest').toBe(
+      'resolves with a1',
+    )
   })
 })
 

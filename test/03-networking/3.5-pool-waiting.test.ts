@@ -14,10 +14,10 @@ describe('the wait queue', () => {
     await settle()
     lease.release()
     await settle()
-    expect(waiting.map(outcomeOf), 'both calls are waiting, and the first one arrived first').toEqual([
-      'resolves with a1',
-      'waits',
-    ])
+    expect(
+      waiting.map(outcomeOf),
+      'a released connection must go directly to the call that has waited longest',
+    ).toEqual(['resolves with a1', 'waits'])
   })
 
   test('a later call can’t take a connection from a waiting one', async () => {
@@ -28,10 +28,10 @@ describe('the wait queue', () => {
     lease.release()
     const late = fixture.ask() // in the same turn
     await settle()
-    expect([patient, late].map(outcomeOf), 'a1 was released while the first call was waiting').toEqual([
-      'resolves with a1',
-      'waits',
-    ])
+    expect(
+      [patient, late].map(outcomeOf),
+      'a released connection must go directly to the call that has waited longest',
+    ).toEqual(['resolves with a1', 'waits'])
   })
 
   test('a call gets whichever is available first, a new connection or a released one', async () => {
@@ -41,7 +41,9 @@ describe('the wait queue', () => {
     await settle()
     lease.release()
     await settle()
-    expect(outcomeOf(waiting), 'a1 is released before a2 is open').toBe('resolves with a1')
+    expect(outcomeOf(waiting), 'a released connection must go directly to the call that has waited longest').toBe(
+      'resolves with a1',
+    )
     await fixture.clock.advance(fixture.servers.openingMs)
     expect(fixture.pool.idle, 'a2 was opened for a call that no longer needs it, and must be kept as idle').toBe(1)
   })
@@ -101,9 +103,10 @@ describe('a call that stops waiting', () => {
     lease.release()
     await settle()
     expect(outcomeOf(gone), 'the call has waited for 500 ms').toBe('rejects: PoolExhausted')
-    expect(outcomeOf(patient), 'a1 went to a call that had left the queue, and will never be released').toBe(
-      'resolves with a1',
-    )
+    expect(
+      outcomeOf(patient),
+      'a call that is cancelled or times out must leave the wait queue, so that the connection goes to the next call',
+    ).toBe('resolves with a1')
   })
 
   test('a released connection is not given to a call that was aborted', async () => {
@@ -116,9 +119,10 @@ describe('a call that stops waiting', () => {
     lease.release()
     await settle()
     expect(outcomeOf(gone), 'the call was aborted before a1 was released').toBe('rejects: enough')
-    expect(outcomeOf(patient), 'a1 went to a call that had left the queue, and will never be released').toBe(
-      'resolves with a1',
-    )
+    expect(
+      outcomeOf(patient),
+      'a call that is cancelled or times out must leave the wait queue, so that the connection goes to the next call',
+    ).toBe('resolves with a1')
   })
 
   test('an abort has no effect once the call has been given a connection', async () => {
@@ -142,13 +146,17 @@ describe('a call that stops waiting', () => {
     await settle()
     lease.release()
     await settle()
-    expect(outcomeOf(served), 'a1 was released, and this call is the first in the queue').toBe('resolves with a1')
+    expect(outcomeOf(served), 'a released connection must go directly to the call that has waited longest').toBe(
+      'resolves with a1',
+    )
     expect(fixture.clock.pending, 'one call is waiting, and has a timer').toBe(1)
     expect(listeners(), 'one call is waiting, and listens to its signal').toBe(1)
     await fixture.clock.advance(500)
     expect(outcomeOf(late), 'the second call has waited for 500 ms').toBe('rejects: PoolExhausted')
-    expect(fixture.pool.waiting, 'no call is waiting any more').toBe(0)
-    expect(fixture.clock.pending, 'no call is waiting any more').toBe(0)
-    expect(listeners(), 'no call is waiting any more').toBe(0)
+    expect(fixture.pool.waiting, 'a call that has stopped waiting must leave no queue entry, timer or listener').toBe(0)
+    expect(fixture.clock.pending, 'a call that has stopped waiting must leave no queue entry, timer or listener').toBe(
+      0,
+    )
+    expect(listeners(), 'a call that has stopped waiting must leave no queue entry, timer or listener').toBe(0)
   })
 })

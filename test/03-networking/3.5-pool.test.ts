@@ -11,14 +11,17 @@ describe('lending', () => {
     const first = await fixture.borrow()
     first.release()
     const second = await fixture.borrow()
-    expect(second.connection.name, 'a1 was idle, so no new connection was needed').toBe('a1')
+    expect(
+      second.connection.name,
+      'a released connection must become idle, and be lent again before a new one is opened',
+    ).toBe('a1')
   })
 
   test('a connection is lent to one borrower at a time', async () => {
     const fixture = new PoolFixture()
     const leases = [await fixture.borrow(), await fixture.borrow()]
     const names = leases.map((lease) => lease.connection.name)
-    expect(names, 'the first borrower has not released a1').toEqual(['a1', 'a2'])
+    expect(names, 'a lent connection must not be among the idle ones').toEqual(['a1', 'a2'])
   })
 
   test('the connection that has been idle longest is lent first, so that every endpoint gets requests', async () => {
@@ -31,7 +34,7 @@ describe('lending', () => {
       lent.push(lease.connection.endpoint)
       lease.release()
     }
-    expect(lent.join(' '), 'six sequential requests').toBe('a b c a b c')
+    expect(lent.join(' '), 'the connection that has been idle longest must be lent first').toBe('a b c a b c')
   })
 
   test('the pool reports its size, its idle connections and its waiting calls', async () => {
@@ -48,7 +51,7 @@ describe('lending', () => {
     seen.push(counts())
     expect(
       seen,
-      'three calls share two connections. The counts after acquiring, after opening, and after each of two releases',
+      'a connection must count from before the first await of its opening, and go to a waiting call before it becomes idle (after three acquires, the opening and two releases)',
     ).toEqual(['2 (0 idle), 3 wait', '2 (0 idle), 1 wait', '2 (0 idle), 0 wait', '2 (1 idle), 0 wait'])
   })
 })
@@ -60,7 +63,10 @@ describe('unusable connections', () => {
     const { connection } = lease
     connection.state = 'broken'
     lease.release()
-    expect(connection.state, 'a1 is broken, so it must be closed').toBe('closed')
+    expect(
+      connection.state,
+      'a released connection that is broken or too old must be closed, and neither kept nor lent',
+    ).toBe('closed')
     expect(fixture.pool.size, 'a closed connection doesn’t count').toBe(0)
     expect((await fixture.borrow()).connection.name, 'the next borrower needs a working connection').toBe('a2')
   })
@@ -71,8 +77,11 @@ describe('unusable connections', () => {
     for (const lease of leases) lease.release()
     const [first] = fixture.servers.connections
     if (first !== undefined) first.state = 'broken'
-    expect((await fixture.borrow()).connection.name, 'a1 is broken, and b1 is idle').toBe('b1')
-    expect(first?.state, 'a1 must be closed, or it leaks').toBe('closed')
+    expect(
+      (await fixture.borrow()).connection.name,
+      'an idle connection must be checked before it is lent, and skipped for the next one if it is broken or too old',
+    ).toBe('b1')
+    expect(first?.state, 'an unusable idle connection must be closed when it is skipped, or it leaks').toBe('closed')
     expect(fixture.pool.size, 'only b1 is left').toBe(1)
   })
 
@@ -84,9 +93,12 @@ describe('unusable connections', () => {
     lease.connection.state = 'broken'
     lease.release()
     await settle()
-    expect(outcomeOf(waiting), 'a1 is broken, and a2 is being opened').toBe('waits')
+    expect(outcomeOf(waiting), 'a released connection must be checked before it goes to a waiting call').toBe('waits')
     await fixture.clock.advance(fixture.servers.openingMs)
-    expect(outcomeOf(waiting), 'the pool has room for a new connection, and a call is waiting').toBe('resolves with a2')
+    expect(
+      outcomeOf(waiting),
+      'dropping a connection frees a slot, so the pool must open a new one for a waiting call',
+    ).toBe('resolves with a2')
   })
 
   test('a discarded connection is closed, even if it looks healthy', async () => {
@@ -104,9 +116,18 @@ describe('unusable connections', () => {
     idle.release()
     await fixture.clock.advance(1_001)
     lent.release()
-    expect(fixture.servers.connections[0]?.state, 'a1 was released after more than 1,000 ms').toBe('closed')
-    expect((await fixture.borrow()).connection.name, 'the idle connection a2 is equally old').toBe('a3')
-    expect(fixture.servers.connections[1]?.state, 'a2 must be closed, or it leaks').toBe('closed')
+    expect(
+      fixture.servers.connections[0]?.state,
+      'a released connection that is broken or too old must be closed, and neither kept nor lent',
+    ).toBe('closed')
+    expect(
+      (await fixture.borrow()).connection.name,
+      'an idle connection must be checked before it is lent, and skipped for the next one if it is broken or too old',
+    ).toBe('a3')
+    expect(
+      fixture.servers.connections[1]?.state,
+      'an unusable idle connection must be closed when it is skipped, or it leaks',
+    ).toBe('closed')
   })
 })
 

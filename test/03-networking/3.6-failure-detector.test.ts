@@ -52,11 +52,14 @@ describe('phi', () => {
     [150, 2.8665e-7],
   ])('after intervals of 90 and 110 ms, a silence of %d ms has a probability of %d', (silenceMs, probability) => {
     const server = after(90, 110, 90, 110)
-    expect(10 ** -server.phiAfter(silenceMs), 'phi must be -log10 of the probability').toBeCloseTo(probability, 5)
-    expect(server.phiAfter(silenceMs), `phi after a silence of ${silenceMs} ms`).toBeCloseTo(
-      -Math.log10(probability),
-      3,
-    )
+    expect(
+      10 ** -server.phiAfter(silenceMs),
+      'phi must be -log10 of the normal tail probability at (silence - mean) / standard deviation, over only the last windowSize intervals, with the variance divided by their count',
+    ).toBeCloseTo(probability, 5)
+    expect(
+      server.phiAfter(silenceMs),
+      'phi must be -log10 of the normal tail probability at (silence - mean) / standard deviation, over only the last windowSize intervals, with the variance divided by their count',
+    ).toBeCloseTo(-Math.log10(probability), 3)
   })
 
   test('grows with the silence', () => {
@@ -67,53 +70,72 @@ describe('phi', () => {
       if (!(phi >= last)) expect.fail(`phi is ${last} after ${silenceMs - 1} ms, and ${phi} after ${silenceMs} ms`)
       last = phi
     }
-    expect(last, 'the server has been silent for two seconds, after heartbeats every 100 ms').toBeGreaterThan(100)
+    expect(last, 'phi must keep growing with the time since the last heartbeat').toBeGreaterThan(100)
   })
 
   test('drops when a heartbeat arrives', () => {
     const server = after(90, 110, 90, 110)
-    expect(server.phiAfter(500), 'phi after a silence of 500 ms').toBeGreaterThan(8)
+    expect(server.phiAfter(500), 'phi must keep growing with the time since the last heartbeat').toBeGreaterThan(8)
     server.heartbeats(500)
-    expect(server.phiAfter(0), 'a heartbeat arrived 0 ms ago').toBeLessThan(0.1)
+    expect(server.phiAfter(0), 'every heartbeat must restart the silence, even one that ends an outage').toBeLessThan(
+      0.1,
+    )
   })
 
   test('is higher for the same silence on a network with regular intervals', () => {
     const punctual = after(99, 101, 99, 101).phiAfter(200)
     const unsteady = after(20, 180, 50, 150).phiAfter(200)
-    expect(punctual, 'the silence is 200 ms, and all intervals were within 1 ms of 100').toBeGreaterThan(8)
-    expect(unsteady, 'the silence is 200 ms, and an interval of 180 ms was normal').toBeLessThan(2)
+    expect(
+      punctual,
+      'phi must measure the silence in standard deviations of the recorded intervals (the silence is 200 ms, and all intervals were within 1 ms of 100)',
+    ).toBeGreaterThan(8)
+    expect(
+      unsteady,
+      'phi must measure the silence in standard deviations of the recorded intervals (the silence is 200 ms, and an interval of 180 ms was normal)',
+    ).toBeLessThan(2)
   })
 
   test('is still finite after a year of silence', () => {
     const server = after(100, 100, 100, 100)
     const yearMs = 365 * 86_400_000
-    expect(server.phiAfter(yearMs), 'phi after a year must exceed phi after half a year').toBeGreaterThan(
-      server.phiAfter(yearMs / 2),
-    )
-    expect(server.phiAfter(yearMs), 'with infinite values, two silent servers could not be compared').toBeLessThan(
-      Infinity,
-    )
+    expect(
+      server.phiAfter(yearMs),
+      'phi must stay finite and keep growing, so the deviation must be at least deviationMsMin, and the probability must not underflow to 0',
+    ).toBeGreaterThan(server.phiAfter(yearMs / 2))
+    expect(
+      server.phiAfter(yearMs),
+      'phi must stay finite and keep growing, so the deviation must be at least deviationMsMin, and the probability must not underflow to 0',
+    ).toBeLessThan(Infinity)
   })
 
   test("does not change the detector's state", () => {
     const server = after(90, 110, 90, 110)
     const first = server.phiAfter(120)
     server.phiAfter(100_000)
-    expect(server.phiAfter(120), 'several parts of a program may call phi, at any time').toBe(first)
+    expect(server.phiAfter(120), 'phi must not change the detector’s state').toBe(first)
   })
 })
 
 describe('the first heartbeats', () => {
   test('a server that never sends a heartbeat is suspected', () => {
     const detector = traced('detector', FailureDetector, 5_000, { intervalMs: 100 })
-    expect(detector.phi(5_050), 'the first heartbeat is not due yet').toBeLessThan(1)
-    expect(detector.phi(6_000), 'ten heartbeats should have arrived').toBeGreaterThan(8)
+    expect(
+      detector.phi(5_050),
+      'before the first heartbeat, the silence must be measured from the detector’s creation, against the initial intervals (the first heartbeat is not due yet)',
+    ).toBeLessThan(1)
+    expect(
+      detector.phi(6_000),
+      'before the first heartbeat, the silence must be measured from the detector’s creation, against the initial intervals (ten heartbeats should have arrived)',
+    ).toBeGreaterThan(8)
   })
 
   test('one heartbeat is not enough to assume regular intervals', () => {
     const detector = traced('detector', FailureDetector, 0, { intervalMs: 100 })
     detector.heartbeat(100)
-    expect(detector.phi(250), 'only one interval was observed, and the next is 50% longer').toBeLessThan(8)
+    expect(
+      detector.phi(250),
+      'the initial intervals must stay in the window until it is full (only one interval was observed, and the next is 50% longer)',
+    ).toBeLessThan(8)
     expect(detector.phi(1_100), 'ten heartbeats should have arrived').toBeGreaterThan(8)
   })
 })
@@ -122,15 +144,24 @@ describe('the window of intervals', () => {
   test('keeps only the latest intervals', () => {
     const server = new MonitoredServer({ windowSize: 4, deviationMsMin: 1 }).heartbeats(300, 500, 300, 500, 300)
     server.heartbeats(90, 110, 90, 110)
-    expect(server.phiAfter(120), 'the network was slow, but the last four intervals are normal').toBeCloseTo(1.643, 3)
+    expect(
+      server.phiAfter(120),
+      'the window must hold exactly the last windowSize intervals, so each new one replaces the oldest',
+    ).toBeCloseTo(1.643, 3)
     server.heartbeats(90, 110)
-    expect(server.phiAfter(120), 'the oldest two of four intervals were replaced').toBeCloseTo(1.643, 3)
+    expect(
+      server.phiAfter(120),
+      'the window must hold exactly the last windowSize intervals, so each new one replaces the oldest',
+    ).toBeCloseTo(1.643, 3)
   })
 
   test('does not record an outage as a normal interval', () => {
     const server = new MonitoredServer({ windowSize: 10, outageMs: 1_000 }).heartbeats(...repeated(10, 100))
     server.heartbeats(60_000, 100) // the server was down for a minute
-    expect(server.phiAfter(500), 'the server is silent again, for five times the usual interval').toBeGreaterThan(8)
+    expect(
+      server.phiAfter(500),
+      'an interval above outageMs must not be recorded, or phi stays low during the next silence',
+    ).toBeGreaterThan(8)
   })
 
   test.each([
@@ -144,7 +175,9 @@ describe('the window of intervals', () => {
 
   test('a server that returns after an outage is no longer suspected', () => {
     const server = new MonitoredServer({ outageMs: 1_000 }).heartbeats(100, 100, 60_000)
-    expect(server.phiAfter(100), 'the last heartbeat was 100 ms ago, as usual').toBeLessThan(1)
+    expect(server.phiAfter(100), 'every heartbeat must restart the silence, even one that ends an outage').toBeLessThan(
+      1,
+    )
   })
 
   test('adapts to a network that becomes slower', () => {
@@ -158,8 +191,14 @@ describe('the window of intervals', () => {
 describe('unusual intervals', () => {
   test('after perfectly regular heartbeats, a slightly late one is not a failure', () => {
     const server = new MonitoredServer({ windowSize: 50, deviationMsMin: 10 }).heartbeats(...repeated(50, 100))
-    expect(server.phiAfter(100), 'the measured deviation is 0, so use deviationMsMin').toBeCloseTo(0.301, 3)
-    expect(server.phiAfter(110), 'with deviationMsMin, 110 ms is one deviation above the mean').toBeCloseTo(0.8, 2)
+    expect(
+      server.phiAfter(100),
+      'the standard deviation must be the greater of the measured one and deviationMsMin',
+    ).toBeCloseTo(0.301, 3)
+    expect(
+      server.phiAfter(110),
+      'the standard deviation must be the greater of the measured one and deviationMsMin',
+    ).toBeCloseTo(0.8, 2)
   })
 
   test('one lost heartbeat is not a failure, but three are', () => {

@@ -51,7 +51,9 @@ describe('a pause-aware clock', () => {
       await clock.run(durationMs)
       seen.push(time.now())
     }
-    expect(seen, 'the time after 0, 30, 60 and 1,060 ms, including between samples').toEqual([0, 30, 60, 1_060])
+    expect(seen, 'now must return the time counted so far, plus the time since the last sample').toEqual([
+      0, 30, 60, 1_060,
+    ])
   })
 
   test('counts at most passesMsMax of a pause', async () => {
@@ -59,7 +61,7 @@ describe('a pause-aware clock', () => {
     const time = new WakingTime(clock, SAMPLING)
     await clock.run(1_000)
     clock.pauseFor(60_000)
-    expect(time.now(), 'the limit must apply immediately, before the next sample').toBe(1_100)
+    expect(time.now(), 'now must count at most passesMsMax of the time since the last sample').toBe(1_100)
     await clock.run(1_000)
     expect(time.now(), 'the clock must continue from there').toBeLessThanOrEqual(2_100)
     expect(time.now(), 'the process has run for 2,000 ms in all').toBeGreaterThanOrEqual(2_000)
@@ -72,7 +74,7 @@ describe('a pause-aware clock', () => {
       clock.pauseFor(20) // every timer is 20 ms late, as on a busy machine
       await clock.run(50)
     }
-    expect(time.now(), 'ten samples are 70 ms apart, and up to 100 ms count between two samples').toBe(700)
+    expect(time.now(), 'up to passesMsMax must count between two samples, even if that exceeds lookEveryMs').toBe(700)
   })
 
   test('never goes backward', async () => {

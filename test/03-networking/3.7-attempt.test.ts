@@ -13,9 +13,9 @@ describe('post', () => {
   test('sends the payload as JSON with its idempotency key, and returns the approval', () =>
     inShop(async (bank) => {
       await expectResult(authorize(), APPROVED, 'the bank approves a POST with a JSON body and that content type')
-      expect(bank.requests.length, 'the number of requests').toBe(1)
-      expect(bank.requests[0]?.key, 'the Idempotency-Key header').toBe('key-1')
-      expect(bank.ledger.records.get(PAYMENT.order), 'the bank’s record').toMatchObject(PAYMENT)
+      expect(bank.requests.length, 'post must send exactly one request').toBe(1)
+      expect(bank.requests[0]?.key, 'the request’s key must be sent in the Idempotency-Key header').toBe('key-1')
+      expect(bank.ledger.records.get(PAYMENT.order), 'the body must be the payload as JSON').toMatchObject(PAYMENT)
       bank.script = [reply(200, 'OK')]
       await expectResult(authorize(), APPROVED, 'status 200 is an approval, even if its body is not JSON')
     }))
@@ -34,8 +34,14 @@ describe('post', () => {
       for (const status of [503, 500, 504, 429, 408, 404, 302, 202]) {
         for (const body of ['{"reason":"try-later"}', '<html>Try later</html>']) {
           bank.script = [reply(status, body)]
-          const { value } = await expectRejection(authorize(), `status ${status} is no decision, so post must reject`)
-          expect(String(value), `the error for status ${status} with the body ${body}`).toContain(String(status))
+          const { value } = await expectRejection(
+            authorize(),
+            `only 200 and the statuses in REFUSALS are decisions, so post must reject on ${status}`,
+          )
+          expect(
+            String(value),
+            `the error’s message must contain the status, whatever the body is (${body})`,
+          ).toContain(String(status))
         }
       }
     }))
@@ -60,7 +66,7 @@ describe('post', () => {
       for (const status of [503, 200, 400]) {
         bank.script = [reply(status, LARGE_PAGE)]
         await settle(authorize(pool))
-        const rule = `the pool’s only connection must be free after a large response with status ${status}; was its body read?`
+        const rule = `post must read the body of every response, also with status ${status}, or the connection stays occupied`
         await expectResult(authorize(pool), APPROVED, rule)
       }
     }))
@@ -70,7 +76,7 @@ describe('post', () => {
       const pool = new Pool(BANK, { connections: 1 })
       for (const treatment of [silence, drip(402)]) {
         bank.script = [treatment]
-        const rule = 'the signal was aborted after 500 ms, which must end the request; does undici get the signal?'
+        const rule = 'post must pass its signal to undici, so that the abort after 500 ms ends the request'
         const { afterMs } = await expectRejection(authorize(pool, AbortSignal.timeout(500)), rule)
         expect(afterMs, rule).toBeLessThan(550)
         await expectResult(authorize(pool), APPROVED, rule)
@@ -97,18 +103,21 @@ describe('withDeadline', () => {
             return work()
           }),
         )
-        expect(outcome, `the outcome of work that ${how} after 100 ms`).toEqual(expected)
-        expect(afterMs, `the wait for work that ${how} after 100 ms`).toBeLessThan(150)
+        expect(outcome, `withDeadline must settle like work that ${how} in time`).toEqual(expected)
+        expect(afterMs, `withDeadline must settle as soon as the work ${how}, after 100 ms here`).toBeLessThan(150)
         await sleep(1_000)
-        expect(signals.length, 'how often the work was called').toBe(1)
-        expect(signals[0]?.aborted, `the signal was aborted after work that ${how}; is the timer cleared?`).toBe(false)
+        expect(signals.length, 'withDeadline must call the work exactly once').toBe(1)
+        expect(
+          signals[0]?.aborted,
+          `the timer must be cleared when the work ${how}, so that its signal is never aborted afterwards`,
+        ).toBe(false)
       }
     }))
 
   test('rejects at the deadline, even if the work ignores its signal', () =>
     inShop(async () => {
       const rule =
-        'the work ignores its signal, as a request in undici’s queue does, but the caller must get an error at 500 ms'
+        'withDeadline must itself reject after 500 ms, because the work may ignore its signal, as a request in undici’s queue does'
       const { afterMs } = await expectRejection(
         withDeadline(500, () => sleep(5_000, 'too late')),
         rule,

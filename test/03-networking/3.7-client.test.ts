@@ -14,21 +14,22 @@ describe('a client', () => {
   test('uses another idempotency key for each order and each operation', () =>
     inShop(async (bank) => {
       const client = new BankClient(BANK, { connections: 1 })
-      const rule = 'the bank refuses a key that it has seen with another order or another path'
+      const rule =
+        'the idempotency key must contain both the path and the order, because the bank refuses a key that it has seen with others'
       const { afterMs } = await expectResult(client.authorize(PAYMENT), APPROVED, HEALTHY)
       expect(afterMs, 'a call whose first attempt succeeds needs no pause; its time in ms').toBeLessThan(100)
       await expectResult(client.authorize({ ...PAYMENT, order: 'ben-1' }), APPROVED, rule)
       await expectResult(client.capture(order), APPROVED, rule)
       await expectResult(client.cancel('ben-1'), APPROVED, rule)
-      expect(bank.requests.length, 'the requests for four calls').toBe(4)
-      expect(bank.connections, 'the connections for four calls, which should share the pool’s').toBe(1)
+      expect(bank.requests.length, 'a call must stop at its first decision, so four calls need four requests').toBe(4)
+      expect(bank.connections, 'all calls must share the client’s pool (the number of connections)').toBe(1)
     }))
 
   test('accepts an order with any characters', () =>
     inShop(async () => {
       const client = new BankClient(BANK)
       for (const order of ['李-1', '王-1', 'a\r\nb', 'a', 'a ', 'A']) {
-        const rule = `the order ${JSON.stringify(order)} needs a key of its own that is a valid header value`
+        const rule = `the order ${JSON.stringify(order)} must be encoded into a key of its own that is a valid header value`
         await expectResult(client.authorize({ ...PAYMENT, order }), APPROVED, rule)
       }
     }))
@@ -63,7 +64,7 @@ describe('a client', () => {
       for (const status of [400, 404, 302, 202]) {
         for (const body of ['<html>Proxy error</html>', '{}']) {
           bank.script = [reply(status, body)]
-          const rule = `status ${status} with the body ${body} is no decision, and a second attempt would succeed`
+          const rule = `every attempt that rejects must be awaited and retried, whatever its error (status ${status} with the body ${body})`
           await expectResult(client.authorize(PAYMENT), APPROVED, rule)
         }
       }
@@ -106,21 +107,25 @@ describe('a client', () => {
       const client = new BankClient(BANK, { attemptsMax: 4, pauseMs: 700 })
       const { value } = await expectRejection(client.authorize(PAYMENT), `attemptsMax is 4, and ${UNKNOWN}`)
       if (!(value instanceof OutcomeUnknown)) expect.fail(`${UNKNOWN}, but it rejected with ${value}`)
-      expect(bank.requests.length, 'the attempts, with an attemptsMax of 4').toBe(4)
+      expect(bank.requests.length, 'a call must make exactly attemptsMax attempts, 4 here').toBe(4)
       expect(String(value.cause), 'the cause must be the last attempt’s error').toContain('504')
       const times = bank.requests.map(({ atMs }) => atMs)
       for (const [index, atMs] of times.slice(1).entries()) {
         const gapMs = Math.round(atMs - (times[index] ?? 0))
-        expect(gapMs, `the time before attempt ${index + 2}, with a pauseMs of 700`).toBeCloseTo(700, -2)
+        expect(gapMs, `a call must wait pauseMs, 700 here, before attempt ${index + 2}`).toBeCloseTo(700, -2)
       }
-      expect(performance.now() - Math.max(...times), 'the wait after the last attempt, in ms').toBeLessThan(50)
+      expect(
+        performance.now() - Math.max(...times),
+        'a call must not pause after its last attempt (the wait in ms)',
+      ).toBeLessThan(50)
     }))
 
   test('gives each attempt its own deadline, which a silent or dripping response can’t outlast', () =>
     inShop(async (bank) => {
       bank.script = [silence, drip(402)]
       const client = new BankClient(BANK, { connections: 1, attemptMs: 2_000, pauseMs: 0 })
-      const rule = 'two attempts must be aborted after an attemptMs of 2,000 each, and the third would succeed'
+      const rule =
+        'each attempt must have its own deadline of attemptMs, whose signal aborts the request: two hang for 2,000 ms each, and the third succeeds'
       const { afterMs } = await expectResult(client.authorize(PAYMENT), APPROVED, rule)
       expect(afterMs, rule).toBeCloseTo(4_000, -3)
     }))
@@ -149,7 +154,10 @@ describe('a client', () => {
       }
       sim.heal()
       await sleep(5_000)
-      expect(bank.requests.length, 'the requests that were sent after their deadline').toBe(0)
+      expect(
+        bank.requests.length,
+        'a request must get the attempt’s signal, so that it is never sent after its deadline',
+      ).toBe(0)
     }))
 
   test('reaches a bank that restarts during the call', () =>

@@ -13,9 +13,9 @@ describe('connecting', () => {
     withFeed({}, async ({ view }) => {
       const ada = await view('ada')
       expect(ada.isOpen, `the handshake must complete (${ada.error ?? 'no error'})`).toBe(true)
-      expect(ada.messages, 'a new viewer needs a snapshot, even an empty one').toEqual([EMPTY])
+      expect(ada.messages, 'a new viewer must be sent a snapshot as JSON, even an empty one').toEqual([EMPTY])
       await view('ben')
-      expect(ada.messages.length, 'Ada’s messages after Ben has connected').toBe(1)
+      expect(ada.messages.length, 'a snapshot must go only to the new viewer (the number of Ada’s messages)').toBe(1)
     }))
 
   test('a page from another site is refused with status 403, before the handshake', () =>
@@ -29,8 +29,11 @@ describe('connecting', () => {
       ]
       for (const origin of ['https://evil.example', ...lookalikes, 'http://shop', 'null', '']) {
         const { error = 'no refusal' } = await view('ben', { headers: { origin } })
-        expect(error, `only ${SITE} is allowed, and the Origin header was "${origin}"`).toContain('403')
-        expect(feed.viewerCount, 'the viewers after a refusal').toBe(0)
+        expect(
+          error,
+          `an Origin header that is present must equal one of \`origins\` exactly, or be refused with 403 (it was "${origin}", and ${SITE} is allowed)`,
+        ).toContain('403')
+        expect(feed.viewerCount, 'a refused request must not go on to the handshake (the number of viewers)').toBe(0)
       }
     }))
 
@@ -61,8 +64,14 @@ describe('broadcasting', () => {
       const viewers = await Promise.all([view('ada'), sleep(20).then(() => view('ben'))])
       const seats = await selling
       for (const viewer of viewers) {
-        expect(viewer.messages[0]?.type, 'the first message; nothing may delay the snapshot').toBe('snapshot')
-        expect(viewer.seats.join(), 'the seats in the snapshot and in the later sales').toBe(seats.join())
+        expect(
+          viewer.messages[0]?.type,
+          'the snapshot must be sent synchronously when the handshake completes, so that it is the first message',
+        ).toBe('snapshot')
+        expect(
+          viewer.seats.join(),
+          'every sale must reach every viewer once, in its snapshot or in a later message',
+        ).toBe(seats.join())
       }
     }))
 
@@ -74,7 +83,8 @@ describe('broadcasting', () => {
         upgrade(...args)
         feed.publish({ seat: 'A2', buyer: 'Cy' })
       }
-      const rule = 'A1 was sold just before Ada connected, and A2 just after; is a broadcast or the snapshot delayed?'
+      const rule =
+        'broadcasts and snapshots must be sent synchronously, or a sale around the handshake arrives twice or never'
       expect((await view('ada')).seats, rule).toEqual(['A1', 'A2'])
     }))
 
@@ -91,11 +101,13 @@ describe('broadcasting', () => {
         mostBytes = Math.max(mostBytes, sockets[0]?.writableLength ?? 0)
       }, 5)
       const seats = await sell(feed, 100, 20, LONG_NAME)
-      expect(mostBytes, 'the bytes that the shop buffered for Ben, with a bufferedBytesMax of 100,000').toBeLessThan(
-        125_000,
-      )
-      expect(ada.seats.join(), 'Ada reads, so she must receive every sale').toBe(seats.join())
-      const rule = 'Ben must be dropped: skipping sales leaves his map wrong, and close() waits for him to read'
+      expect(
+        mostBytes,
+        'a viewer whose bufferedAmount exceeds bufferedBytesMax, 100,000 here, must be dropped (the bytes buffered for Ben)',
+      ).toBeLessThan(125_000)
+      expect(ada.seats.join(), 'dropping one viewer must not keep a message from the others').toBe(seats.join())
+      const rule =
+        'a viewer over the limit must be dropped with terminate(): skipping sales leaves its map wrong, and close() waits for it to read'
       expect(feed.viewerCount, `${rule}; the viewers`).toBe(1)
     }))
 
@@ -107,7 +119,7 @@ describe('broadcasting', () => {
       await onHost('ada', () => ada.socket.resume())
       await sleep(2_000)
       expect(ada.isOpen, 'Ada was 2 MB behind, with a bufferedBytesMax of 2.5 MB, so she must stay').toBe(true)
-      expect(ada.seats.join(), 'the seats that Ada received').toBe(seats.join())
+      expect(ada.seats.join(), 'a viewer within bufferedBytesMax must be sent every message').toBe(seats.join())
     }))
 })
 
@@ -117,10 +129,16 @@ describe('heartbeats', () => {
       const viewers = [await view('ada'), await view('ben')]
       await sleep(5_300)
       for (const { isOpen, pings, messages } of viewers) {
-        expect(isOpen, 'a viewer that answers every ping must stay; is it pinged, and is its pong noticed?').toBe(true)
-        expect(pings, 'the pings in five intervals').toBeGreaterThanOrEqual(5)
+        expect(
+          isOpen,
+          'a viewer that answers every ping must stay, so each pong must clear the record of the unanswered ping',
+        ).toBe(true)
+        expect(pings, 'every viewer must get a ping in each of the five intervals').toBeGreaterThanOrEqual(5)
         const heartbeats = messages.filter(({ type }) => type === 'heartbeat')
-        expect(heartbeats.length, 'a page can’t see pings; the heartbeat messages in five intervals').toBe(5)
+        expect(
+          heartbeats.length,
+          'every viewer must get one heartbeat message in each of the five intervals, because a page can’t see pings',
+        ).toBe(5)
       }
     }))
 
@@ -133,7 +151,8 @@ describe('heartbeats', () => {
       sim.partition(['ben', 'cy'])
       await sleep(2_000)
       expect(ada.isOpen, 'Ada answers every ping, so she must stay').toBe(true)
-      const rule = 'Ben and Cy answer nothing, not even close(), so only Ada may be left'
+      const rule =
+        'a viewer that has not answered the previous ping must be dropped with terminate(), because it won’t answer close() either'
       expect(feed.viewerCount, `${rule}; the viewers`).toBe(1)
       expect(sockets.filter(({ destroyed }) => !destroyed).length, `${rule}; the open sockets`).toBe(1)
       expect(ada.messages.length, 'Ada’s messages: a snapshot and four heartbeats').toBe(5)
@@ -145,7 +164,7 @@ describe('heartbeats', () => {
       await onHost('ben', () => ben.socket.pause())
       await sell(feed, 100, 0, LONG_NAME)
       await sleep(2_000)
-      const rule = 'Ben is 2 MB behind, which is within the limit, but he answers no ping'
+      const rule = 'a viewer with unsent data must also be pinged, and dropped if it does not answer'
       expect(feed.viewerCount, `${rule}; the viewers after two intervals`).toBe(0)
     }))
 

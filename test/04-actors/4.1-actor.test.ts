@@ -19,12 +19,10 @@ describe('one message at a time', () => {
     worker.tell('a')
     worker.tell('b')
     await clock.advance(20)
-    expect(lines, 'b started before a had finished: wait for the handler’s promise').toEqual([
-      'a begins',
-      'a ends',
-      'b begins',
-      'b ends',
-    ])
+    expect(
+      lines,
+      'only one loop may handle messages, and when a handler returns a promise, the loop must wait for it and then continue',
+    ).toEqual(['a begins', 'a ends', 'b begins', 'b ends'])
   })
 
   test('a thenable is awaited like a native promise', async () => {
@@ -43,9 +41,12 @@ describe('one message at a time', () => {
     worker.tell('a')
     worker.tell('b')
     await clock.advance(5)
-    expect(lines, 'the query of a is still pending').toEqual(['a'])
+    expect(
+      lines,
+      'any result with a `then` method must be awaited, and not only a native promise: use isPending',
+    ).toEqual(['a'])
     await clock.advance(10)
-    expect(lines, 'the query of a finished at 10 ms, so b must have started').toEqual(['a', 'b'])
+    expect(lines, 'the loop must continue once the handler’s result has settled').toEqual(['a', 'b'])
   })
 
   test('no message is handled within `tell`', async () => {
@@ -58,7 +59,10 @@ describe('one message at a time', () => {
     listener.tell('handled')
     log('told')
     await settle()
-    expect(lines, 'the sender’s code must finish before the message is handled').toEqual(['told', 'handled'])
+    expect(
+      lines,
+      'wake must start the loop in a later microtask, after the sender’s code, and must work again after the actor has been idle',
+    ).toEqual(['told', 'handled'])
   })
 
   test('an actor that sends itself a message finishes the current one first', async () => {
@@ -73,7 +77,7 @@ describe('one message at a time', () => {
     )
     worker.tell(1)
     await settle()
-    expect(lines, 'the handler of 1 sends 0 to its own actor, and must finish first').toEqual([
+    expect(lines, 'wake must not start a second loop while the actor is awake').toEqual([
       '1 begins',
       '1 ends',
       '0 begins',
@@ -111,7 +115,10 @@ describe('one message at a time', () => {
     for (let n = 0; n < 900; n++) counter.tell(n)
     let turns = 0
     for (; handled < 900 && turns < 5_000; turns++) await undefined
-    expect(turns, '900 messages took too many microtasks: is there an await after each?').toBeLessThan(100)
+    expect(
+      turns,
+      'a message that completes synchronously must cost no promise or await (the microtasks for 900 messages)',
+    ).toBeLessThan(100)
   })
 
   test('an actor with thousands of messages yields to other actors', async () => {
@@ -122,10 +129,10 @@ describe('one message at a time', () => {
     for (let n = 0; n < 5_000; n++) busy.tell(n)
     other.tell('the other is done')
     await settle()
-    expect(lines, 'one message should not wait for 5,000 of another actor').toEqual([
-      'the other is done',
-      'busy is done',
-    ])
+    expect(
+      lines,
+      'after MESSAGES_A_TURN messages, the loop must yield to other actors, and continue in a later microtask',
+    ).toEqual(['the other is done', 'busy is done'])
   })
 })
 
@@ -142,7 +149,10 @@ describe('a message that fails', () => {
     )
     for (const message of ['a', 'bad', 'b']) worker.tell(message)
     await settle()
-    expect(lines, 'a failing message must not stop the loop').toEqual(['a', 'b'])
+    expect(
+      lines,
+      'a handler’s error, thrown or rejected, must go to `work.fail`, and the loop must continue with the next message',
+    ).toEqual(['a', 'b'])
   })
 
   test('the supervisor gets the error exactly once', async () => {
@@ -157,7 +167,7 @@ describe('a message that fails', () => {
     await settle()
     expect(
       failures.map(({ actor, error }) => `${actor}: ${error}`),
-      'the handler rejected once',
+      'a handler’s rejection must be passed to `work.fail` exactly once',
     ).toEqual(['/worker: Error: a bad message'])
   })
 })

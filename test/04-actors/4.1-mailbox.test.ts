@@ -39,7 +39,7 @@ describe('a mailbox with room', () => {
     const { mailbox } = newMailbox({ capacity: 3 })
     for (const message of ['a', 'b', 'c']) mailbox.put(message)
     expect(takeAll(mailbox), 'the oldest message comes first').toEqual(['a', 'b', 'c'])
-    expect(mailbox.take(), 'all three were taken').toBe(EMPTY)
+    expect(mailbox.take(), 'take must return EMPTY when no message is left').toBe(EMPTY)
   })
 
   test('any value can be a message, including undefined and null', () => {
@@ -54,14 +54,19 @@ describe('a mailbox with room', () => {
 
   test('put returns no promise', () => {
     const { mailbox } = newMailbox({ capacity: 1 })
-    expect(mailbox.put('a'), 'there was room for it').toBeUndefined()
+    expect(mailbox.put('a'), 'put may return a promise only if the sender has to wait').toBeUndefined()
   })
 
   test('an urgent system message is taken before all queued messages', () => {
     const { mailbox } = newMailbox({ capacity: 3 })
     for (const message of ['a', 'b', 'c']) mailbox.put(message)
     mailbox.putFirst(new SystemMessage(() => {}))
-    expect(takeAll(mailbox), 'the system message was put first').toEqual(['a system message', 'a', 'b', 'c'])
+    expect(takeAll(mailbox), 'take must return urgent system messages before any queued message').toEqual([
+      'a system message',
+      'a',
+      'b',
+      'c',
+    ])
   })
 
   test('after close, new messages become dead letters and queued ones are kept', () => {
@@ -69,8 +74,11 @@ describe('a mailbox with room', () => {
     mailbox.put('a')
     mailbox.close()
     mailbox.put('b')
-    expect(lost, 'b was put after the close').toEqual(['b: stopped'])
-    expect(takeAll(mailbox), 'a was queued before the close').toEqual(['a'])
+    expect(
+      lost,
+      'a message that is put into a closed mailbox must become a dead letter, with the reason stopped',
+    ).toEqual(['b: stopped'])
+    expect(takeAll(mailbox), 'a closed mailbox must still return its queued messages, and then EMPTY').toEqual(['a'])
   })
 })
 
@@ -82,13 +90,13 @@ describe('a full mailbox', () => {
     await settle()
     expect(
       [second, third].map((sent) => sent && outcome(sent)),
-      'there is no room yet',
+      'under `wait`, put must return a promise that stays pending until there is room',
     ).toEqual(['waits', 'waits'])
     expect(mailbox.take(), 'a is the oldest message').toBe('a')
     await settle()
     expect(
       [second, third].map((sent) => sent && outcome(sent)),
-      'there is room for b',
+      'each freed slot must complete the put that has waited longest',
     ).toEqual(['resolves', 'waits'])
     expect(takeAll(mailbox), 'the waiting senders keep their order').toEqual(['b', 'c'])
   })
@@ -100,8 +108,12 @@ describe('a full mailbox', () => {
     const sent = observe(Promise.resolve(mailbox.put('b', controller.signal)))
     controller.abort('enough')
     await settle()
-    expect(outcome(sent), 'the put of b was aborted with the reason enough').toBe('rejects: enough')
-    expect(takeAll(mailbox), 'the put of b was cancelled').toEqual(['a'])
+    expect(outcome(sent), 'under `wait`, put must pass its signal on, so that an abort cancels the put').toBe(
+      'rejects: enough',
+    )
+    expect(takeAll(mailbox), 'under `wait`, put must pass its signal on, so that an abort cancels the put').toEqual([
+      'a',
+    ])
   })
 
   test('`wait`: closing the mailbox releases a waiting sender, and its message becomes a dead letter', async () => {
@@ -116,15 +128,26 @@ describe('a full mailbox', () => {
   test('`drop newest`: the new message becomes a dead letter', () => {
     const { mailbox, lost } = newMailbox({ capacity: 2, whenFull: 'drop newest' })
     for (const message of ['a', 'b', 'c']) expect(mailbox.put(message), 'put must not wait').toBeUndefined()
-    expect(lost, 'c found the mailbox full').toEqual(['c: mailbox full'])
-    expect(takeAll(mailbox), 'the older messages are kept').toEqual(['a', 'b'])
+    expect(
+      lost,
+      '`drop newest` must keep the queue, and make the new message a dead letter with the reason mailbox full',
+    ).toEqual(['c: mailbox full'])
+    expect(
+      takeAll(mailbox),
+      '`drop newest` must keep the queue, and make the new message a dead letter with the reason mailbox full',
+    ).toEqual(['a', 'b'])
   })
 
   test('`drop oldest`: the oldest message becomes a dead letter', () => {
     const { mailbox, lost } = newMailbox({ capacity: 2, whenFull: 'drop oldest' })
     for (const message of ['a', 'b', 'c']) expect(mailbox.put(message), 'put must not wait').toBeUndefined()
-    expect(lost, 'c found the mailbox full, and a was the oldest').toEqual(['a: mailbox full'])
-    expect(takeAll(mailbox), 'the newer messages are kept').toEqual(['b', 'c'])
+    expect(lost, '`drop oldest` must make the oldest message a dead letter, and then queue the new one').toEqual([
+      'a: mailbox full',
+    ])
+    expect(
+      takeAll(mailbox),
+      '`drop oldest` must make the oldest message a dead letter, and then queue the new one',
+    ).toEqual(['b', 'c'])
   })
 
   test('`drop oldest`: the new message is queued even if a waiting system message takes the freed slot', async () => {
@@ -134,14 +157,19 @@ describe('a full mailbox', () => {
     mailbox.put('b')
     await settle()
     expect(lost, 'only a may be dropped').toEqual(['a: mailbox full'])
-    expect(takeAll(mailbox), 'b must be queued after the system message').toEqual(['a system message', 'b'])
+    expect(
+      takeAll(mailbox),
+      'after dropping the oldest message, put must start over, because a waiting system message may have taken the freed slot',
+    ).toEqual(['a system message', 'b'])
   })
 
   test('`fail`: put throws an error that names the actor, and queued messages are kept', () => {
     const { mailbox, lost } = newMailbox({ capacity: 2, whenFull: 'fail' })
     mailbox.put('a')
     mailbox.put('b')
-    expect(() => mailbox.put('c'), 'the mailbox of /orders is full').toThrow('the mailbox of /orders is full')
+    expect(() => mailbox.put('c'), 'under `fail`, put must throw MailboxFull with the actor’s path').toThrow(
+      'the mailbox of /orders is full',
+    )
     expect(lost, 'the sender got an error, so c must not be a dead letter').toEqual([])
     expect(takeAll(mailbox), 'the queued messages are kept').toEqual(['a', 'b'])
   })

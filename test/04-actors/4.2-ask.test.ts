@@ -51,14 +51,17 @@ describe('a request', () => {
     const { ask } = open()
     const request = ask('a', 0, 100)
     await settle()
-    expect(outcome(request), 'the actor has replied').toBe('resolves with a!')
+    expect(
+      outcome(request),
+      'ask must send the message that `question` builds, and the first reply must complete its promise',
+    ).toBe('resolves with a!')
   })
 
   test('gets its own reply, even if replies arrive out of order', async () => {
     const { fixture, ask } = open()
     const request = [ask('a', 30, 100), ask('b', 10, 100), ask('c', 20, 50)]
     await fixture.clock.advance(40)
-    expect(request.map(outcome), 'all three replies were in time').toEqual([
+    expect(request.map(outcome), 'each request must have its own Reply, which completes only that request').toEqual([
       'resolves with a!',
       'resolves with b!',
       'resolves with c!',
@@ -74,19 +77,31 @@ describe('a request', () => {
       ask<Recipient<string>, string>(prompt, (reply) => reply, new Deadlines(clock, 100), deadLetters),
     )
     await settle()
-    expect(letters, 'start the wait before you send the request').toEqual([])
-    expect(outcome(request), 'the actor replied from within tell').toBe('resolves with at once')
+    expect(
+      letters,
+      'the wait must begin before the message is sent, because the reply can arrive before `tell` returns',
+    ).toEqual([])
+    expect(
+      outcome(request),
+      'the wait must begin before the message is sent, because the reply can arrive before `tell` returns',
+    ).toBe('resolves with at once')
     await settle()
-    expect(clock.pending, 'a timer is still set after the reply').toBe(0)
+    expect(
+      clock.pending,
+      'the wait must begin before the message is sent, and the reply must end it with `deadlines.end`, or a timer stays set',
+    ).toBe(0)
   })
 
   test('without a reply rejects at its deadline with an error that names the actor', async () => {
     const { fixture, ask } = open()
     const request = ask('a', Infinity, 100)
     await fixture.clock.advance(99)
-    expect(outcome(request), 'the deadline is 1 ms away').toBe('waits')
+    expect(outcome(request), 'a request must keep waiting until its reply or its deadline').toBe('waits')
     await fixture.clock.advance(1)
-    expect(outcome(request), 'the deadline has come').toBe('rejects: NoReply')
+    expect(
+      outcome(request),
+      'ask must begin a wait with `deadlines.begin` and leave it running, so that the request rejects at its deadline',
+    ).toBe('rejects: NoReply')
     expect(String(request.error), 'the error must name the actor and the timeout').toContain(
       '/oracle did not reply within 100 ms',
     )
@@ -108,7 +123,10 @@ describe('a request', () => {
     await oracle.stop()
     const request = ask('a', 0, 100)
     await fixture.clock.advance(100)
-    expect(outcome(request), 'the actor had stopped before the request, so no reply came').toBe('rejects: NoReply')
+    expect(
+      outcome(request),
+      'ask must begin a wait with `deadlines.begin` and leave it running, so that the request rejects at its deadline',
+    ).toBe('rejects: NoReply')
   })
 })
 
@@ -119,7 +137,7 @@ describe('a late reply', () => {
     await fixture.clock.advance(200)
     expect(
       fixture.letters.map(({ message, reason }) => `${message} ${reason}`),
-      'the dead letters',
+      'a reply whose wait has already ended must become a dead letter with the reason too late: `deadlines.end` returns false for it',
     ).toEqual(['a! too late'])
   })
 
@@ -140,10 +158,10 @@ describe('a late reply', () => {
     })
     const request = observe(eager.ask<string>((reply) => reply, 100))
     await settle()
-    expect(outcome(request), 'the actor replied with first, and then with second').toBe('resolves with first')
+    expect(outcome(request), 'only the first reply may complete the request').toBe('resolves with first')
     expect(
       letters.map(({ message }) => message),
-      'the dead letters, after the replies first and second',
+      'a reply whose wait has already ended must become a dead letter with the reason too late: `deadlines.end` returns false for it',
     ).toEqual(['second'])
   })
 })
@@ -155,7 +173,7 @@ describe('cleanup', () => {
     ask('b', 0, 200)
     await settle()
     await settle() // the timer may stay until the turn is over
-    expect(fixture.clock.pending, 'a leftover timer keeps the process alive').toBe(0)
+    expect(fixture.clock.pending, 'a reply must end its wait with `deadlines.end`, or a timer stays set').toBe(0)
   })
 
   test('if `tell` throws, ask rejects immediately and leaves no timer', async () => {
@@ -165,17 +183,24 @@ describe('cleanup', () => {
     full.tell({ tell: () => undefined })
     const request = observe(full.ask<string>((reply) => reply, 100))
     await settle()
-    expect(outcome(request), 'the mailbox is full, so tell throws MailboxFull').toBe('rejects: MailboxFull')
-    expect(clock.pending, 'the request was not sent, so its wait must be ended').toBe(0)
+    expect(outcome(request), 'if `tell` throws, ask must reject immediately with that error').toBe(
+      'rejects: MailboxFull',
+    )
+    expect(clock.pending, 'if `tell` throws, ask must end the wait that it began, or a timer stays set').toBe(0)
   })
 
   test('if `question` throws, ask rejects immediately and leaves no timer', async () => {
     const { fixture, oracle } = open()
     const request = observe(askWithThrowingQuestion(oracle))
     await settle()
-    expect(outcome(request), 'question throws a RangeError').toBe('rejects: RangeError')
+    expect(outcome(request), 'if `question` throws, ask must reject immediately with that error').toBe(
+      'rejects: RangeError',
+    )
     await settle()
-    expect(fixture.clock.pending, 'the request was not sent, so its wait must be ended').toBe(0)
+    expect(
+      fixture.clock.pending,
+      'if `question` throws, ask must end any wait that it began, or a timer stays set',
+    ).toBe(0)
   })
 
   test('after `question` has thrown, later requests still complete or time out, and leave no timer', async () => {
@@ -191,6 +216,6 @@ describe('cleanup', () => {
     ask('c', 0, 100)
     await settle()
     await settle()
-    expect(fixture.clock.pending, 'every wait must be started once and ended once').toBe(0)
+    expect(fixture.clock.pending, 'every wait must begin only once, and then be ended').toBe(0)
   })
 })

@@ -60,24 +60,26 @@ describe('directives', () => {
   test('restart: the child gets fresh state and continues with the next message', async () => {
     const { fixture, tell } = await open({ decide: () => 'restart' })
     await tell('a', 'one', 'fail', 'two')
-    expect(fixture.lines, 'only the failed message may be dropped').toEqual([
-      'a has counted 1',
-      'a starts',
-      'a has counted 1',
-    ])
+    expect(
+      fixture.lines,
+      'a restart within the limit must restart the failed child, which continues with the next message',
+    ).toEqual(['a has counted 1', 'a starts', 'a has counted 1'])
   })
 
   test('resume: the child keeps its state', async () => {
     const { fixture, tell } = await open({ decide: () => 'resume' })
     await tell('a', 'one', 'fail', 'two')
-    expect(fixture.lines, 'a must keep its count after the failure').toEqual(['a has counted 1', 'a has counted 2'])
+    expect(fixture.lines, '`resume` must leave the child alone, so that it keeps its state').toEqual([
+      'a has counted 1',
+      'a has counted 2',
+    ])
   })
 
   test('stop: the child terminates, and its messages become dead letters', async () => {
     const { fixture, tell } = await open({ decide: () => 'stop' })
     await tell('a', 'one', 'fail', 'two')
     await tell('a', 'three')
-    expect(fixture.lines, 'a must handle nothing after the failure').toEqual(['a has counted 1'])
+    expect(fixture.lines, '`stop` must abandon the child, so that it handles nothing more').toEqual(['a has counted 1'])
     expect(fixture.lost, 'the messages after the failure must be dead letters').toEqual([
       'two to /parent/a: stopped',
       'three to /parent/a: stopped',
@@ -88,7 +90,7 @@ describe('directives', () => {
     const { fixture, tell } = await open({ decide: () => 'escalate' }, ['a', 'b'])
     await tell('a', 'fail')
     await tell('b', 'one')
-    expect(fixture.lines, 'the parent must restart, and start both children again').toEqual([
+    expect(fixture.lines, 'an escalation must fail the parent with the child’s error').toEqual([
       'parent starts',
       'a starts',
       'b starts',
@@ -103,7 +105,9 @@ describe('directives', () => {
   test('escalate: the child handles no more messages', async () => {
     const { fixture, tell } = await open({ decide: () => 'escalate' }, ['a'], 'resume')
     await tell('a', 'fail', 'one')
-    expect(fixture.lost, 'a must stop, even though the parent resumes').toEqual(['one to /parent/a: stopped'])
+    expect(fixture.lost, 'an escalation must also abandon the failed child, because the parent may resume').toEqual([
+      'one to /parent/a: stopped',
+    ])
   })
 
   test('the directive depends on the error', async () => {
@@ -113,7 +117,10 @@ describe('directives', () => {
     ])
     await tell('a', 'fail', 'one')
     await tell('b', 'fail', 'one')
-    expect(fixture.lines, 'decide resumes a, and stops b').toEqual(['a has counted 1'])
+    expect(
+      fixture.lines,
+      'the directive must come from calling `decide` with the error (it resumes a, and stops b)',
+    ).toEqual(['a has counted 1'])
   })
 })
 
@@ -123,7 +130,11 @@ describe('the scope', () => {
     await tell('b', 'one')
     await tell('a', 'fail')
     await tell('b', 'two')
-    expect(fixture.lines, 'only a may be restarted').toEqual(['b has counted 1', 'a starts', 'b has counted 2'])
+    expect(fixture.lines, 'under one-for-one, a restart must apply only to the failed child').toEqual([
+      'b has counted 1',
+      'a starts',
+      'b has counted 2',
+    ])
   })
 
   test('all-for-one: all children are restarted', async () => {
@@ -131,7 +142,7 @@ describe('the scope', () => {
     await tell('b', 'one')
     await tell('a', 'fail')
     await tell('b', 'two')
-    expect(fixture.lines, 'b must be restarted along with a').toEqual([
+    expect(fixture.lines, 'under all-for-one, a restart must apply to every child of the parent').toEqual([
       'b has counted 1',
       'a starts',
       'b starts',
@@ -143,7 +154,9 @@ describe('the scope', () => {
     const { fixture, tell } = await open({ scope: 'all-for-one', decide: () => 'stop' }, ['a', 'b'])
     await tell('a', 'fail')
     await tell('b', 'one')
-    expect(fixture.lost, 'b must be stopped along with a').toEqual(['one to /parent/b: stopped'])
+    expect(fixture.lost, 'under all-for-one, a stop must apply to every child of the parent').toEqual([
+      'one to /parent/b: stopped',
+    ])
   })
 
   test('all-for-one: all children get the same delay, and count as one restart', async () => {
@@ -152,7 +165,10 @@ describe('the scope', () => {
     for (const delayMs of [100, 200]) {
       await tell('a', 'fail')
       await fixture.clock.advance(delayMs)
-      expect(fixture.lines.splice(0), `both must restart after ${delayMs} ms`).toEqual(['a starts', 'b starts'])
+      expect(
+        fixture.lines.splice(0),
+        `one failure must count as one restart, with one delay for all children: backoffMs at first, and then twice that (${delayMs} ms now)`,
+      ).toEqual(['a starts', 'b starts'])
     }
   })
 
@@ -160,7 +176,9 @@ describe('the scope', () => {
     const { fixture, tell } = await open({ scope: 'all-for-one', decide: () => 'escalate' }, ['a', 'b'], 'resume')
     await tell('a', 'fail')
     await tell('b', 'one')
-    expect(fixture.lines, 'the parent resumes, so b must keep running').toEqual(['b has counted 1'])
+    expect(fixture.lines, 'an escalation must abandon only the failed child, whatever the scope').toEqual([
+      'b has counted 1',
+    ])
   })
 })
 
@@ -172,7 +190,7 @@ describe('the restart limit', () => {
     for (let failure = 0; failure < 3; failure++) await tell('a', 'fail')
     expect(
       fixture.failures.map(({ directive }) => directive),
-      'the third failure must escalate, which restarts the parent',
+      'a restart must become an escalation exactly when restartsMax restarts are already in the window, each recorded once',
     ).toEqual(['restart', 'restart', 'escalate', 'restart'])
   })
 
@@ -184,7 +202,7 @@ describe('the restart limit', () => {
     }
     expect(
       fixture.failures.map(({ directive }) => directive),
-      'failures at 0, 60, 120 and 180 ms: never three within 100 ms',
+      'exactly the restarts of the last windowMs before a failure must count toward the limit (failures at 0, 60, 120 and 180 ms: never three within 100 ms)',
     ).toEqual(['restart', 'restart', 'restart', 'restart'])
   })
 
@@ -197,7 +215,7 @@ describe('the restart limit', () => {
     }
     expect(
       fixture.failures.map(({ directive }) => directive),
-      'failures at 80, 110 and 140 ms',
+      'exactly the restarts of the last windowMs before a failure must count toward the limit (failures at 80, 110 and 140 ms)',
     ).toContain('escalate')
   })
 
@@ -206,7 +224,7 @@ describe('the restart limit', () => {
     for (const name of ['a', 'b', 'c']) await tell(name, 'fail')
     expect(
       fixture.failures.map(({ directive }) => directive),
-      'three children failed once each, and the limit is two restarts',
+      'the restarts of all children must count toward one limit',
     ).toContain('escalate')
   })
 
@@ -216,7 +234,7 @@ describe('the restart limit', () => {
     for (const name of ['a', 'b']) await tell(name, 'fail')
     expect(
       fixture.failures.map(({ directive }) => directive),
-      'decide resumes a and stops b, and neither is a restart',
+      'the limit must apply only if `decide` returns restart: any other directive must be returned unchanged',
     ).toEqual(['resume', 'stop'])
   })
 })
@@ -233,7 +251,10 @@ describe('backoff', () => {
       while (fixture.lines.length === 0) await fixture.clock.advance(10)
       waitsMs.push(fixture.clock.now() - failedAtMs)
     }
-    expect(waitsMs, 'the delays before four restarts').toEqual([100, 200, 300, 300])
+    expect(
+      waitsMs,
+      'the delay must start at backoffMs, and double with each earlier restart in the window, up to backoffMsMax',
+    ).toEqual([100, 200, 300, 300])
   })
 
   test('the delay is reset after a window without restarts', async () => {
@@ -246,7 +267,9 @@ describe('backoff', () => {
     fixture.lines.length = 0
     await tell('a', 'fail')
     await fixture.clock.advance(100)
-    expect(fixture.lines, 'forget the restarts that have left the window').toEqual(['a starts'])
+    expect(fixture.lines, 'the delay must depend only on the restarts that are still in the window').toEqual([
+      'a starts',
+    ])
   })
 
   test('messages that arrive during the delay are handled after the restart', async () => {
@@ -281,7 +304,10 @@ test('for any restart limit and failure times, the directives and delays follow 
       supervisor.carryOut(supervisor.directiveFor('failed'), child, 'failed')
       const recent = restartsAtMs.filter((atMs) => atMs > nowMs - windowMs).length
       const expected = recent < restartsMax ? `restart after ${Math.min(500, 2 ** recent)} ms` : 'escalate'
-      expect(actual, `a failure at ${nowMs} ms, with ${recent} restarts in the window`).toBe(expected)
+      expect(
+        actual,
+        `below restartsMax, the delay must be backoffMs * 2 ** restarts up to the maximum, without overflow, and at the limit a failure must escalate (a failure at ${nowMs} ms, with ${recent} restarts in the window)`,
+      ).toBe(expected)
       if (recent < restartsMax) restartsAtMs.push(nowMs)
     }
   })

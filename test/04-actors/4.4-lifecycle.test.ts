@@ -38,10 +38,14 @@ describe('a graceful stop', () => {
     for (const message of ['a', 'b']) worker.tell(message)
     const stopped = observe(worker.stop(1_000))
     await fixture.clock.advance(15)
-    expect(outcome(stopped), 'b is being handled').toBe('waits')
+    expect(outcome(stopped), 'stop must not resolve before the mailbox is drained, unless the deadline has come').toBe(
+      'waits',
+    )
     await fixture.clock.advance(10)
-    expect(outcome(stopped), 'both messages were handled by 20 ms').toBe('resolves')
-    expect(fixture.lines, 'the actor must handle its messages before it ends').toEqual([
+    expect(outcome(stopped), 'stop must resolve as soon as the mailbox is drained and the actor has ended').toBe(
+      'resolves',
+    )
+    expect(fixture.lines, 'a stop must first await the actor’s `drain`, and then its `end`').toEqual([
       'worker handled a',
       'worker handled b',
       'worker ends',
@@ -58,7 +62,7 @@ describe('a graceful stop', () => {
     await stopped
     expect(
       fixture.lines.filter((line) => line.includes('ends')),
-      'a and b are children of the parent, and must end first',
+      'a stop must stop every child, and wait for them before the parent ends',
     ).toEqual(['a ends', 'b ends', 'parent ends'])
     expect(fixture.lost, 'no message may be lost before the deadline').toEqual([])
   })
@@ -80,7 +84,10 @@ describe('a graceful stop', () => {
     const stopped = parent.stop(1_000)
     await fixture.clock.advance(100)
     await stopped
-    expect(fixture.lines, 'the parent must accept messages until its children have stopped').toEqual(['a is done'])
+    expect(
+      fixture.lines,
+      'the parent must wait for its children to stop before it drains its mailbox, because they may still send to it',
+    ).toEqual(['a is done'])
   })
 
   test('turns a message that arrives during the drain into a dead letter', async () => {
@@ -100,7 +107,7 @@ describe('a graceful stop', () => {
     const stopped = traceCalls('stopped', fixture.system.spawn('worker', slow(fixture, 'worker'))).stop(1_000)
     await settle()
     await stopped
-    expect(fixture.clock.pending, 'a leftover timer keeps the process alive').toBe(0)
+    expect(fixture.clock.pending, 'stop must cancel its deadline timer once the actor has stopped').toBe(0)
   })
 })
 
@@ -111,8 +118,14 @@ describe('the stop deadline', () => {
     for (const message of ['a', 'b', 'c']) worker.tell(message)
     const stopped = observe(worker.stop(15))
     await fixture.clock.advance(15)
-    expect(outcome(stopped), 'the deadline has come, while b is being handled').toBe('resolves')
-    expect(fixture.lost, 'c had not started by the deadline').toEqual(['c to /worker: stopped'])
+    expect(
+      outcome(stopped),
+      'at the deadline, stop must give up every wait, even for a running handler or a child',
+    ).toBe('resolves')
+    expect(
+      fixture.lost,
+      'messages that have not started by the deadline must be discarded, before the watchers are notified',
+    ).toEqual(['c to /worker: stopped'])
   })
 
   test('a deadline of 0 ms is enforced', async () => {
@@ -124,7 +137,7 @@ describe('the stop deadline', () => {
     worker.tell('a')
     const stopped = observe(worker.stop(0))
     await fixture.clock.advance(1)
-    expect(outcome(stopped), 'is 0 mistaken for "no deadline"?').toBe('resolves')
+    expect(outcome(stopped), 'a deadline of 0 ms must be enforced like any other').toBe('resolves')
   })
 
   test('no message starts after the watchers have been notified', async () => {
@@ -135,7 +148,10 @@ describe('the stop deadline', () => {
     void worker.stop(5)
     await fixture.clock.advance(100)
     const handled = fixture.lines.slice(fixture.lines.indexOf('notified') + 1)
-    expect(handled, 'only a, which had already started, may finish').toEqual(['worker handled a'])
+    expect(
+      handled,
+      'messages that have not started by the deadline must be discarded, before the watchers are notified',
+    ).toEqual(['worker handled a'])
   })
 
   test('the stop hook still runs after the deadline', async () => {
@@ -144,9 +160,10 @@ describe('the stop deadline', () => {
     worker.tell('a')
     void worker.stop(5)
     await fixture.clock.advance(5)
-    expect(fixture.lines, 'the deadline has come while a is being handled, so the stop hook must run now').toEqual([
-      'worker ends',
-    ])
+    expect(
+      fixture.lines,
+      'the actor’s `end` must be called even after the deadline, so that its stop hook runs',
+    ).toEqual(['worker ends'])
   })
 
   test('hanging children are abandoned before their parent', async () => {
@@ -165,11 +182,14 @@ describe('the stop deadline', () => {
     await settle()
     const stopped = observe(parent.stop(100))
     await fixture.clock.advance(100)
-    expect(outcome(stopped), 'the handler of the child never finishes, and the deadline has come').toBe('resolves')
-    expect(fixture.lines, 'the child must end first, even at the deadline').toEqual([
-      'the child has ended',
-      'the parent has ended',
-    ])
+    expect(
+      outcome(stopped),
+      'at the deadline, stop must give up every wait, even for a running handler or a child',
+    ).toBe('resolves')
+    expect(
+      fixture.lines,
+      'the children’s stops must start before the parent sets its timer, so that they end first at the deadline',
+    ).toEqual(['the child has ended', 'the parent has ended'])
   })
 
   test('a second stop with an earlier deadline shortens the wait', async () => {
@@ -183,10 +203,10 @@ describe('the stop deadline', () => {
     await fixture.clock.advance(10)
     const second = observe(worker.stop(50))
     await fixture.clock.advance(50)
-    expect([first, second].map(outcome), 'both calls must resolve at the earliest deadline').toEqual([
-      'resolves',
-      'resolves',
-    ])
+    expect(
+      [first, second].map(outcome),
+      'every call of stop must set its own deadline, and all calls must resolve at the earliest one',
+    ).toEqual(['resolves', 'resolves'])
   })
 
   test('a second stop with an earlier deadline also reaches the children', async () => {
@@ -205,7 +225,9 @@ describe('the stop deadline', () => {
     await fixture.clock.advance(10)
     void parent.stop(50)
     await fixture.clock.advance(50)
-    expect(fixture.lines, 'the earliest deadline must apply to the whole subtree').toEqual(['the child has ended'])
+    expect(fixture.lines, 'every call of stop must pass its deadline on to the children').toEqual([
+      'the child has ended',
+    ])
   })
 })
 
@@ -217,7 +239,10 @@ describe('a watcher', () => {
     await settle()
     expect(fixture.lines, 'the actor is still running').toEqual([])
     await Promise.all([worker.stop(100), worker.stop(100)])
-    expect(fixture.lines, 'stop was called twice, but the actor ends once').toEqual(['worker ends', 'notified'])
+    expect(
+      fixture.lines,
+      'however often stop is called, the actor must end once, and then notify each watcher once',
+    ).toEqual(['worker ends', 'notified'])
   })
 
   test('is notified even if it registers after the stop', async () => {
@@ -227,10 +252,10 @@ describe('a watcher', () => {
     worker.watch(() => fixture.log('notified'))
     expect(fixture.lines, '`watch` must not call `onEnd` synchronously').toEqual(['worker ends'])
     await settle()
-    expect(fixture.lines, 'the actor had already stopped, so the watcher is notified soon').toEqual([
-      'worker ends',
-      'notified',
-    ])
+    expect(
+      fixture.lines,
+      'a watcher that registers after the actor has stopped must still be notified, in a later microtask',
+    ).toEqual(['worker ends', 'notified'])
   })
 
   test('is not notified after it has cancelled the watch', async () => {
@@ -240,7 +265,7 @@ describe('a watcher', () => {
     unwatch()
     await worker.stop(100)
     await settle()
-    expect(fixture.lines, 'the watch was cancelled before the stop').toEqual(['worker ends'])
+    expect(fixture.lines, 'the function that watch returns must remove the watcher').toEqual(['worker ends'])
   })
 
   test('is not notified if it registers after the stop and cancels immediately', async () => {
@@ -253,7 +278,10 @@ describe('a watcher', () => {
     })
     unwatch()
     await settle()
-    expect(notifications, 'a cancelled watcher must not be notified').toBe(0)
+    expect(
+      notifications,
+      'a watcher that registers after the stop must not be notified if it cancels before its notification runs',
+    ).toBe(0)
   })
 
   test('is not notified if an earlier watcher cancels it during the stop', async () => {
@@ -267,7 +295,10 @@ describe('a watcher', () => {
     const unwatches = [life.watch(() => cancelAll()), life.watch(() => cancelAll())]
     await life.stop(100)
     await settle()
-    expect(notifications, 'a cancelled watcher was notified: do you loop over a copy of the set?').toBe(1)
+    expect(
+      notifications,
+      'a watcher that an earlier watcher cancels must not be notified, although a copy of the set would still contain it',
+    ).toBe(1)
   })
 
   test('is not notified of a restart', async () => {

@@ -61,9 +61,9 @@ describe('a batch', () => {
     const { clock, sent, deliveries, add } = open('exactly one effect')
     add('a', 'b', 'c')
     await settle()
-    expect(sent, 'b must not wait for the acknowledgement of a').toEqual(['a', 'b', 'c'])
+    expect(sent, 'all messages of a batch must be sent before any acknowledgement is awaited').toEqual(['a', 'b', 'c'])
     await clock.advance(ROUND_TRIP_MS)
-    expect(deliveries.isIdle, 'all three were delivered, so the deliveries must be idle').toBe(true)
+    expect(deliveries.isIdle, 'once the queue is empty, sending must finish and reset #isSending').toBe(true)
   })
 
   test('is sent only after the previous batch has settled', async () => {
@@ -72,9 +72,9 @@ describe('a batch', () => {
     await settle()
     add('c')
     await clock.advance(ROUND_TRIP_MS - 1)
-    expect(sent, 'c must wait, because b may have to be resent').toEqual(['a', 'b'])
+    expect(sent, 'the next batch must wait until every message of this one has settled').toEqual(['a', 'b'])
     await clock.advance(1)
-    expect(sent, 'c must be sent as soon as a and b are acknowledged').toEqual(['a', 'b', 'c'])
+    expect(sent, 'the next batch must be sent without a delay if nothing has to be resent').toEqual(['a', 'b', 'c'])
   })
 
   test('has a size limit, and the excess goes into the next batch', async () => {
@@ -92,8 +92,12 @@ describe('at most once', () => {
     const { clock, sent, lost, add } = open('at most once', { b: ['ack'] })
     add('a', 'b', 'c')
     await clock.advance(10_000)
-    expect(sent, 'b may have arrived, so it must not be resent').toEqual(['a', 'b', 'c'])
-    expect(lost, 'only b was not acknowledged').toEqual(['b'])
+    expect(sent, 'under `at most once`, a failed message must not be resent, because it may have arrived').toEqual([
+      'a',
+      'b',
+      'c',
+    ])
+    expect(lost, 'under `at most once`, exactly the messages whose send failed must be reported as lost').toEqual(['b'])
   })
 
   test('later messages are still sent', async () => {
@@ -111,17 +115,25 @@ describe('exactly one effect', () => {
     const { clock, sent, arrived, lost, add } = open('exactly one effect', { a: ['message', 'message', 'ack'] })
     add('a')
     await clock.advance(10_000)
-    expect(sent, 'two lost messages and one lost acknowledgement need four attempts').toEqual([...'aaaa'])
+    expect(
+      sent,
+      'under `exactly one effect`, a message must be resent until it is acknowledged, which takes four attempts here',
+    ).toEqual([...'aaaa'])
     expect(arrived, 'the message must arrive once').toEqual(['a'])
-    expect(lost, 'the message must not be reported as lost').toEqual([])
+    expect(lost, 'a message that will be resent must not be reported as lost').toEqual([])
   })
 
   test('messages rejected after a lost one are resent too, in order', async () => {
     const { clock, arrived, lost, add } = open('exactly one effect', { b: ['message'] })
     add('a', 'b', 'c', 'd')
     await clock.advance(10_000)
-    expect(arrived, 'c and d were rejected because b was missing, and must be resent').toEqual(['a', 'b', 'c', 'd'])
-    expect(lost, 'nothing may be lost').toEqual([])
+    expect(arrived, 'every failed message of a batch must be resent, in the original order').toEqual([
+      'a',
+      'b',
+      'c',
+      'd',
+    ])
+    expect(lost, 'a message that will be resent must not be reported as lost').toEqual([])
   })
 
   test('resent messages go before those added in the meantime', async () => {
@@ -132,7 +144,12 @@ describe('exactly one effect', () => {
     await clock.advance(ROUND_TRIP_MS)
     add('c')
     await clock.advance(10_000)
-    expect(sent, 'a must be resent before b and c are sent').toEqual(['a', 'a', 'b', 'c'])
+    expect(sent, 'messages to resend must go to the front of the queue, before newer ones').toEqual([
+      'a',
+      'a',
+      'b',
+      'c',
+    ])
   })
 
   test('resends to an unreachable host are delayed', async () => {
@@ -150,7 +167,10 @@ describe('exactly one effect', () => {
     add('c')
     deliveries.end()
     await clock.advance(10_000)
-    expect(lost.toSorted(), 'a and b (in flight) and c (queued) must each be reported once').toEqual(['a', 'b', 'c'])
+    expect(
+      lost.toSorted(),
+      'if the actor stops while a batch is in flight, that batch’s failed messages must also be reported as lost, once each, and not resent',
+    ).toEqual(['a', 'b', 'c'])
     expect(sent, 'nothing may be sent after `end`').toEqual(['a', 'b'])
   })
 })

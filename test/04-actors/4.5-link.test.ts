@@ -29,26 +29,35 @@ function expectRefusal(receive: () => void, why: string): void {
     if (error instanceof Refusal) return
     throw new Error(`${why}: the error must be a Refusal`, { cause: error })
   }
-  expect.fail(`${why}: reject it to preserve the order`)
+  expect.fail(`a gapless link must throw a Refusal for a serial that skips a number (${why})`)
 }
 
 describe('the receiving end of a link', () => {
   test('delivers each message once, however often it arrives', () => {
     const { arrived, receive } = open(false)
     receive(1, 2, 2, 1, 3, 3)
-    expect(arrived, 'duplicates must be dropped').toEqual(['1', '2', '3'])
+    expect(
+      arrived,
+      'a message must be delivered only if its serial is above that of the last delivered one, and otherwise be dropped',
+    ).toEqual(['1', '2', '3'])
   })
 
   test('drops a message that arrives after a later one', () => {
     const { arrived, receive } = open(false)
     receive(1, 3, 2, 4)
-    expect(arrived, '2 arrived after 3, so it must be dropped').toEqual(['1', '3', '4'])
+    expect(
+      arrived,
+      'a message must be delivered only if its serial is above that of the last delivered one, and otherwise be dropped',
+    ).toEqual(['1', '3', '4'])
   })
 
   test('drops every late or duplicate message after a long gap', () => {
     const { arrived, receive } = open(false)
     receive(1, 6, 3, 6, 2, 5, 4, 1, 7)
-    expect(arrived, 'after 6, only higher sequence numbers may be delivered').toEqual(['1', '6', '7'])
+    expect(
+      arrived,
+      'a message must be delivered only if its serial is above that of the last delivered one, and otherwise be dropped',
+    ).toEqual(['1', '6', '7'])
   })
 
   test('rejects a gap on a gapless link, and then accepts the missing message', () => {
@@ -56,7 +65,11 @@ describe('the receiving end of a link', () => {
     receive(1)
     expectRefusal(() => receive(3), 'message 3 arrived before 2')
     receive(2, 3)
-    expect(arrived, 'the resent 2 and 3 must be delivered').toEqual(['1', '2', '3'])
+    expect(arrived, 'a refused message must not change the last serial, so that its resend is delivered').toEqual([
+      '1',
+      '2',
+      '3',
+    ])
   })
 
   test('rejects every message after a gap until the gap is filled', () => {
@@ -78,7 +91,10 @@ describe('the receiving end of a link', () => {
     expect(() => link.receive(1, 'a'), 'the error from `tell` must reach the sender').toThrow('full')
     hasRoom = true
     link.receive(1, 'a')
-    expect(arrived, 'the resend is not a duplicate: the actor never got the message').toEqual(['a'])
+    expect(
+      arrived,
+      'a serial may be recorded only after `tell` has accepted the message, or the resend is dropped as a duplicate',
+    ).toEqual(['a'])
   })
 
   test('makes the sender wait while the mailbox is full', () => {

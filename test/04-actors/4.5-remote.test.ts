@@ -57,7 +57,10 @@ describe('a watcher of a remote actor', () => {
       const notified: number[] = []
       orders.watch(() => notified.push(clock.now()))
       await sleep(clock, 5_000)
-      expect(notified, 'the actor is alive and sends heartbeats').toEqual([])
+      expect(
+        notified,
+        'a watch may end only when phi exceeds PHI_MAX, which it does not while heartbeats arrive',
+      ).toEqual([])
       await local().stop()
       await sleep(clock, 5_000)
       expect(notified.length, 'the watcher must be notified exactly once').toBe(1)
@@ -73,7 +76,10 @@ describe('a watcher of a remote actor', () => {
       await sleep(clock, 5_000)
       simulation.network.partition(['client'], ['server'])
       await sleep(clock, 2_500)
-      expect(notified, 'the failure detector must suspect the host after two seconds of silence').toBe(1)
+      expect(
+        notified,
+        'a watch must check phi again every LOOK_MS, and end once it exceeds PHI_MAX (the number of notifications)',
+      ).toBe(1)
       simulation.network.repair()
       await sleep(clock, 30_000)
       orders.tell('too late')

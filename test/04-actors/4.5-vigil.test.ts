@@ -20,7 +20,10 @@ describe('a death watch', () => {
   test('does not end while heartbeats arrive', async () => {
     const { beatFor, endedAtMs } = open()
     await beatFor(60_000)
-    expect(endedAtMs, 'a heartbeat arrived every 500 ms').toEqual([])
+    expect(
+      endedAtMs,
+      'a watch may end only when phi exceeds PHI_MAX, which it does not while heartbeats arrive',
+    ).toEqual([])
   })
 
   test('ends within 2,500 ms of the last heartbeat', async () => {
@@ -38,7 +41,10 @@ describe('a death watch', () => {
   test('ends even if no heartbeat ever arrives', async () => {
     const { clock, endedAtMs } = open()
     await clock.advance(2_500)
-    expect(endedAtMs.length, 'calls of onEnd, after 2,500 ms without any heartbeat').toBe(1)
+    expect(
+      endedAtMs.length,
+      'a watch must check phi again every LOOK_MS, and end once it exceeds PHI_MAX (the number of notifications)',
+    ).toBe(1)
   })
 
   test('calls `onEnd` once and leaves no timer', async () => {
@@ -47,6 +53,9 @@ describe('a death watch', () => {
     vigil.end()
     await clock.advance(10_000)
     expect(endedAtMs, '`onEnd` must be called at the first `end`, and never again').toEqual([0])
-    expect(clock.pending, 'a timer is still set after the watch has ended').toBe(0)
+    expect(
+      clock.pending,
+      'the timer of the next check must be stored in #cancelTimer, so that `end` can cancel it',
+    ).toBe(0)
   })
 })

@@ -22,8 +22,11 @@ describe('a node', () => {
     const { node, events } = open()
     const connected = await node.connect()
     connected.sendMessage('one')
-    connected.sendMessage('two')
-    expect(events, "after connect, sendMessage('one') and sendMessage('two')").toEqual([
+    expect(
+      () => connected.sendMessage('two'),
+      'sendMessage must not consume the node, which stays connected',
+    ).not.toThrow()
+    expect(events, 'connect must open one wire, and sendMessage must send on it').toEqual([
       'wire 1 opened',
       'wire 1: one',
       'wire 1: two',
@@ -35,7 +38,7 @@ describe('a node', () => {
     const again = (await node.connect()).disconnect()
     const connected = await again.connect()
     connected.sendMessage('one')
-    expect(events, "after connect, disconnect, connect and sendMessage('one')").toEqual([
+    expect(events, 'disconnect must close the wire, and return a new node that can connect again').toEqual([
       'wire 1 opened',
       'wire 1 closed',
       'wire 2 opened',
@@ -56,18 +59,25 @@ describe('a consumed object', () => {
   test('cannot connect again, even while the first connect is pending', async () => {
     const { node, events } = open()
     const first = node.connect()
-    await expect(node.connect(), 'the first connect has consumed this object').rejects.toThrow(UsedUp)
+    await expect(
+      node.connect(),
+      'connect must consume the node before it opens a wire, so that a second call rejects and opens none',
+    ).rejects.toThrow(UsedUp)
     await first
-    expect(events, 'a second wire was opened, and would leak').toEqual(['wire 1 opened'])
+    expect(
+      events,
+      'connect must consume the node before it opens a wire, so that a second call rejects and opens none',
+    ).toEqual(['wire 1 opened'])
   })
 
   test('cannot send after disconnect', async () => {
     const { node, events } = open()
     const connected = await node.connect()
     connected.disconnect()
-    expect(() => connected.sendMessage('one'), 'disconnect has consumed this object').toThrow(
-      'this connected node was used up by disconnect',
-    )
+    expect(
+      () => connected.sendMessage('one'),
+      "disconnect must consume the node with `take('disconnect')`, so that any later use throws",
+    ).toThrow('this connected node was used up by disconnect')
     expect(events, 'nothing may be sent after disconnect').toEqual(['wire 1 opened', 'wire 1 closed'])
   })
 
@@ -75,7 +85,10 @@ describe('a consumed object', () => {
     const { node, events } = open()
     const connected = await node.connect()
     connected.disconnect()
-    expect(() => connected.disconnect(), 'the first disconnect has consumed this object').toThrow(UsedUp)
+    expect(
+      () => connected.disconnect(),
+      "disconnect must consume the node with `take('disconnect')`, so that any later use throws",
+    ).toThrow(UsedUp)
     expect(events, 'the wire must be closed only once').toEqual(['wire 1 opened', 'wire 1 closed'])
   })
 })

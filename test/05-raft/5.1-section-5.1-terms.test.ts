@@ -48,8 +48,10 @@ describe('Figure 2, All Servers 2: a higher term', () => {
   test('a new term has no known leader until an append arrives', () => {
     for (const [role, inTerm3] of roles) {
       const server = inTerm3().receives('b', refusal(9))
-      const why = `the server was ${role}. Term 9 has no leader yet, so clients would be redirected to a deposed leader`
-      expect(server.leader, `${why}, and the real leader would be ignored`).toBeUndefined()
+      expect(
+        server.leader,
+        `entering a new term must clear the known leader, or the real leader of term 9 would be ignored (the server was ${role})`,
+      ).toBeUndefined()
       server.receives('c', append(9))
       expect(server.leader, `the server was ${role}, and c has won term 9`).toBe('c')
     }
@@ -58,21 +60,32 @@ describe('Figure 2, All Servers 2: a higher term', () => {
   test('a server has not voted in a new term, regardless of its previous vote', () => {
     for (const [role, inTerm3] of roles) {
       const server = inTerm3().receives('b', refusal(9))
-      expect(server.state.votedFor, `the server was ${role}, and a vote is valid for one term only`).toBeUndefined()
+      expect(
+        server.state.votedFor,
+        `entering a new term must clear votedFor, because a vote is valid for one term only (the server was ${role})`,
+      ).toBeUndefined()
       server.receives('c', { kind: 'requestVote', term: 9, lastIndex: 9, lastTerm: 8 })
-      expect(server.replies, `the server was ${role}, and is free to vote in term 9`).toEqual(['yes to c in term 9'])
+      expect(
+        server.replies,
+        `a server that has not voted must grant its vote to a candidate whose log is at least as up to date, and reply with its current term (it was ${role})`,
+      ).toEqual(['yes to c in term 9'])
     }
   })
 
   test('a new term is persisted before any message reports it', () => {
     const server = new OneServer({ log: [1, 2], term: 3, votedFor: 'b' })
     server.receives('c', { kind: 'requestVote', term: 4, lastIndex: 1, lastTerm: 1 })
-    expect(server.replies, "c's log is less up to date, so the vote is denied, with the new term").toEqual([
-      'no to c in term 4',
-    ])
-    const asked = 'a new term must be saved, or after a crash the server could vote again in an earlier term'
+    expect(
+      server.replies,
+      'a candidate whose log is less up to date must get a denial, which carries the voter’s current term',
+    ).toEqual(['no to c in term 4'])
+    const asked =
+      'a new term must be saved with markVote, or after a crash the server could vote again in an earlier term'
     expect(server.save?.term, asked).toBe(4)
-    expect(server.sends[0]?.afterSave, 'the reply reports term 4, so it must wait for the save').toBe(server.save?.save)
+    expect(
+      server.sends[0]?.afterSave,
+      'a denial also reports the term, so it must wait for the save: use sendWhenSaved',
+    ).toBe(server.save?.save)
   })
 
   test('a message of the current term starts no new term and causes no save', () => {
@@ -93,7 +106,8 @@ describe('Raft basics: a higher term alone does not reset the election timer', (
     const server = new OneServer({ term: 3, log: [3] }).passes(100)
     const dueMs = server.node.wakeAtMs
     server.receives('b', { kind: 'requestVote', term: 4, lastIndex: 0, lastTerm: 0 })
-    const rule = 'b cannot win, and its request must not delay the election of a server that can'
+    const rule =
+      'a follower must keep its election deadline when it enters a new term or denies a vote, or a candidate that cannot win delays one that can'
     expect(server.node.wakeAtMs, rule).toBe(dueMs)
   })
 
@@ -101,9 +115,10 @@ describe('Raft basics: a higher term alone does not reset the election timer', (
     const server = new OneServer({ term: 3 }).startsElection().passes(100)
     const dueMs = server.node.wakeAtMs
     server.receives('b', { kind: 'vote', term: 5, granted: false })
-    expect(server.node.wakeAtMs, 'a denied vote is not a message from a leader, so keep the current deadline').toBe(
-      dueMs,
-    )
+    expect(
+      server.node.wakeAtMs,
+      'only a former leader draws a new election deadline when it enters a term: a candidate must keep its own',
+    ).toBe(dueMs)
   })
 
   test('a leader that steps down starts its election timer', () => {
@@ -122,7 +137,10 @@ describe('Raft basics: a message from an earlier term', () => {
       const server = new OneServer({ term: 3 }).winsElection()
       const before = server.roleAndTerm
       server.receives('b', message)
-      expect(server.roleAndTerm, `received ${message.kind} with the stale term 2`).toBe(before)
+      expect(
+        server.roleAndTerm,
+        `a message from an earlier term must not change the role or the term (received ${message.kind} with the stale term 2)`,
+      ).toBe(before)
     }
   })
 
@@ -139,7 +157,10 @@ describe('Raft basics: a message from an earlier term', () => {
   test('gets a reply with the current term if it is a vote request', () => {
     const server = new OneServer({ term: 3 })
     server.receives('b', { kind: 'requestVote', term: 2, lastIndex: 9, lastTerm: 2 })
-    expect(server.replies, 'the reply must make b give up its election').toEqual(['no to b in term 3'])
+    expect(
+      server.replies,
+      'a request from an earlier term must get a denial that carries the voter’s own term, so that the candidate gives up',
+    ).toEqual(['no to b in term 3'])
     expect(server.state.votedFor, 'a stale request must not use up the vote of term 3').toBeUndefined()
   })
 })

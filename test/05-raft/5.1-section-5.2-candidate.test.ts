@@ -19,8 +19,10 @@ function append(term: Term): Message {
 describe('Figure 2, Candidates 1: on conversion to candidate, start election', () => {
   test('a server whose election timeout expires becomes a candidate in the next term, and votes for itself', () => {
     const server = new OneServer({ term: 3, votedFor: 'b' }).timesOut()
-    expect(server.roleAndTerm, 'the server was in term 3').toBe('candidate in term 4')
-    expect(server.state.votedFor, 'the server must vote for itself in term 4').toBe('a')
+    expect(server.roleAndTerm, 'startElection must increment the term, and make the server a candidate').toBe(
+      'candidate in term 4',
+    )
+    expect(server.state.votedFor, 'a candidate must record its vote for itself in votedFor').toBe('a')
   })
 
   test('a candidate resets its election timer, in case there is no winner', () => {
@@ -42,7 +44,7 @@ describe('Figure 2, Candidates 1: on conversion to candidate, start election', (
     const server = new OneServer({ members, log: [1, 3], term: 3 }).timesOut()
     const requests = server.messages.filter(({ kind }) => kind === 'requestVote')
     const request = { kind: 'requestVote', term: 4, lastIndex: 2, lastTerm: 3 }
-    const rule = 'one request to each other member, none to itself'
+    const rule = 'every other member must get one request, with the new term and the index and term of the last entry'
     expect(
       [...requests].sort((x, y) => (x.to < y.to ? -1 : 1)),
       rule,
@@ -69,7 +71,10 @@ describe('Figure 2, Candidates 1: on conversion to candidate, start election', (
 
   test('a candidate sends its own vote to itself, and counts it on arrival', () => {
     const server = new OneServer({ term: 3, members: ['a', 'b'] }).timesOut()
-    expect(server.messages, "the candidate's own vote is an ordinary message").toContainEqual({
+    expect(
+      server.messages,
+      'a candidate must send its own vote to itself, as a granted vote in the new term',
+    ).toContainEqual({
       to: 'a',
       ...granted(4),
     })
@@ -77,13 +82,19 @@ describe('Figure 2, Candidates 1: on conversion to candidate, start election', (
     const early =
       "the candidate's own vote is not on disk yet, and b is one of two. Do not count the own vote in startElection"
     expect(server.roleAndTerm, early).toBe('candidate in term 4')
-    expect(server.settles().roleAndTerm, "the candidate's own vote has now arrived too").toBe('leader in term 4')
+    expect(
+      server.settles().roleAndTerm,
+      'a candidate must become leader as soon as its votes, including its own, reach the quorum',
+    ).toBe('leader in term 4')
   })
 
   test('the server of a single-node cluster becomes leader as soon as its own vote is on disk', () => {
     const server = new OneServer({ members: ['a'] }).timesOut()
     expect(server.roleAndTerm, 'the vote is not on disk yet').toBe('candidate in term 1')
-    expect(server.settles().roleAndTerm, 'one vote of one is a majority').toBe('leader in term 1')
+    expect(
+      server.settles().roleAndTerm,
+      'a candidate must become leader as soon as its votes, including its own, reach the quorum',
+    ).toBe('leader in term 1')
   })
 })
 
@@ -102,7 +113,10 @@ describe('Figure 2, Candidates 2: votes of a majority', () => {
       expect(server.roleAndTerm, enough).toBe('candidate in term 1')
       server.receives(names[votes - 1] ?? '', granted(1))
     }
-    expect(server.roleAndTerm, `${quorum} of ${size} votes are a majority`).toBe('leader in term 1')
+    expect(
+      server.roleAndTerm,
+      `a candidate must become leader as soon as its votes reach the quorum (${quorum} of ${size} votes are a majority)`,
+    ).toBe('leader in term 1')
   })
 
   test('a vote counts once, however often it arrives', () => {
@@ -114,7 +128,7 @@ describe('Figure 2, Candidates 2: votes of a majority', () => {
 
   test('a candidate counts its own vote once, even if it started two elections before the first save completed', () => {
     const server = new OneServer({}).timesOut().timesOut().settles()
-    expect(server.roleAndTerm, 'the candidate has only its own votes, one from term 1 and one from term 2').toBe(
+    expect(server.roleAndTerm, 'a vote may count only if its term is the candidate’s current term').toBe(
       'candidate in term 2',
     )
   })
@@ -122,7 +136,7 @@ describe('Figure 2, Candidates 2: votes of a majority', () => {
   test('a denial does not count as a vote', () => {
     const server = new OneServer({}).startsElection()
     for (const from of ['b', 'c']) server.receives(from, refused(1))
-    expect(server.roleAndTerm, 'both servers denied their votes').toBe('candidate in term 1')
+    expect(server.roleAndTerm, 'a reply may count as a vote only if `granted` is true').toBe('candidate in term 1')
   })
 
   test('a denial does not revoke an earlier vote', () => {
@@ -142,14 +156,14 @@ describe('Figure 2, Candidates 2: votes of a majority', () => {
 
   test('counting a vote causes no save', () => {
     const server = new OneServer({ members: names.slice(0, 5) }).startsElection().receives('b', granted(1))
-    const rule = "this server's term and vote are unchanged, and b persists its own vote"
+    const rule = "counting a vote must cause no save, because this server's own term and vote are unchanged"
     expect(server.save, rule).toBeUndefined()
   })
 
   test('a vote from an earlier term does not count in the current term', () => {
     const server = new OneServer({ term: 3 }).startsElection().startsElection()
     for (const from of ['b', 'c']) server.receives(from, granted(4))
-    expect(server.roleAndTerm, 'these votes were for term 4, and b and c are free to vote again in term 5').toBe(
+    expect(server.roleAndTerm, 'a vote may count only if its term is the candidate’s current term').toBe(
       'candidate in term 5',
     )
   })
@@ -176,16 +190,16 @@ describe('Figure 2, Candidates 2: votes of a majority', () => {
 
   test('votes do not elect a server that is no longer a candidate', () => {
     const server = new OneServer({}).startsElection().receives('c', append(1)).receives('b', granted(1))
-    expect(server.roleAndTerm, 'c was elected in term 1').toBe('follower in term 1')
+    expect(server.roleAndTerm, 'a server that is no longer a candidate must ignore votes').toBe('follower in term 1')
   })
 
   test('a leader ignores a late vote', () => {
     const server = new OneServer({}).winsElection()
     const before = server.logTerms
     server.receives('c', granted(1))
-    expect(server.roleAndTerm, 'the server is already the leader').toBe('leader in term 1')
-    expect(server.logTerms, 'a term starts once, with one no-op').toEqual(before)
-    expect(server.effects, 'a late vote must have no effects').toEqual([])
+    expect(server.roleAndTerm, 'a server that is no longer a candidate must ignore votes').toBe('leader in term 1')
+    expect(server.logTerms, 'a server that is no longer a candidate must ignore votes').toEqual(before)
+    expect(server.effects, 'a server that is no longer a candidate must ignore votes').toEqual([])
   })
 
   test('a new leader sends an append to all followers immediately, to prevent another election', () => {

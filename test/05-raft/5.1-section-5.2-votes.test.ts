@@ -18,64 +18,81 @@ describe('Figure 2, RequestVote, receiver 1: reply false if term < currentTerm',
   test('a request from an earlier term is denied, even if the candidate got the vote in that term', () => {
     const server = new OneServer({ term: 2 }).receives('b', requestVote(3)).settles()
     server.receives('c', requestVote(5)).settles().receives('b', requestVote(3))
-    expect(server.replies, 'term 3 has ended, so the reply reports term 5').toEqual(['no to b in term 5'])
+    expect(
+      server.replies,
+      'a request from an earlier term must be denied, and the reply must carry the voter’s own term',
+    ).toEqual(['no to b in term 5'])
   })
 
   test('a request from an earlier term is denied, even if the server has not voted in the current term', () => {
     const server = new OneServer({ term: 4 }).receives('b', requestVote(2))
-    expect(server.replies, 'with this vote b could win term 2, which may already have had a leader').toEqual([
-      'no to b in term 4',
-    ])
-    expect(server.state.votedFor, 'the server must still be free to vote').toBeUndefined()
+    expect(
+      server.replies,
+      'a request from an earlier term must be denied, and the reply must carry the voter’s own term',
+    ).toEqual(['no to b in term 4'])
+    expect(server.state.votedFor, 'votedFor may change only when the vote is granted').toBeUndefined()
   })
 })
 
 describe('Figure 2, RequestVote, receiver 2: votedFor is null or candidateId', () => {
   test('only the first candidate that asks gets the vote in a term', () => {
     const server = new OneServer({ term: 2 }).receives('b', requestVote(3))
-    expect(server.replies, 'the server has not voted in term 3, and both logs are empty').toEqual([
-      'yes to b in term 3',
-    ])
+    expect(
+      server.replies,
+      'a server that has not voted must grant its vote if the candidate’s log is at least as up to date, which includes an equal log',
+    ).toEqual(['yes to b in term 3'])
     server.receives('c', requestVote(3))
-    expect(server.replies, 'the server has already voted for b, and a second vote could elect two leaders').toEqual([
-      'no to c in term 3',
-    ])
+    expect(
+      server.replies,
+      'a server votes for one candidate per term: it must record the vote in votedFor, and deny every other candidate',
+    ).toEqual(['no to c in term 3'])
     expect(server.state.votedFor, 'a denial must not change votedFor').toBe('b')
   })
 
   test('a server can vote again in a higher term', () => {
     const server = new OneServer({ term: 2 }).receives('b', requestVote(3)).receives('c', requestVote(4))
-    expect(server.replies, 'the vote for b was for term 3').toEqual(['yes to c in term 4'])
+    expect(server.replies, 'entering a new term must clear votedFor, so that the server can vote again').toEqual([
+      'yes to c in term 4',
+    ])
   })
 
   test('a candidate has voted for itself, and denies all other requests', () => {
     const server = new OneServer({ term: 2 }).timesOut().receives('b', requestVote(3))
-    expect(server.replies, 'the server is a candidate in term 3, so it has already voted').toEqual([
-      'no to b in term 3',
-    ])
+    expect(
+      server.replies,
+      'a server votes for one candidate per term: it must record the vote in votedFor, and deny every other candidate',
+    ).toEqual(['no to b in term 3'])
     expect(server.roleAndTerm, 'a rival in the same term does not end the election').toBe('candidate in term 3')
   })
 
   test('a leader has voted for itself, and denies all other requests', () => {
     const server = new OneServer({ term: 2 }).winsElection().receives('c', requestVote(3, 9, 3))
-    expect(server.replies, 'the leader voted for itself in term 3').toEqual(['no to c in term 3'])
+    expect(
+      server.replies,
+      'a server votes for one candidate per term: it must record the vote in votedFor, and deny every other candidate',
+    ).toEqual(['no to c in term 3'])
     expect(server.roleAndTerm, 'a request from the same term does not depose a leader').toBe('leader in term 3')
   })
 
   test('a restarted server honours the vote on its disk', () => {
     const server = new OneServer({ term: 3, votedFor: 'b' }).receives('c', requestVote(3))
-    expect(server.replies, 'the disk records a vote for b in term 3').toEqual(['no to c in term 3'])
+    expect(
+      server.replies,
+      'a server votes for one candidate per term: it must record the vote in votedFor, and deny every other candidate',
+    ).toEqual(['no to c in term 3'])
     server.receives('b', requestVote(3))
-    expect(server.replies, 'b may not have received the reply that was sent before the crash').toEqual([
-      'yes to b in term 3',
-    ])
+    expect(
+      server.replies,
+      'the candidate in votedFor must get the vote again if it repeats its request, because the first reply may have been lost',
+    ).toEqual(['yes to b in term 3'])
   })
 
   test('a repeated request is granted again', () => {
     const server = new OneServer({ term: 2 }).receives('b', requestVote(3)).settles().receives('b', requestVote(3))
-    expect(server.replies, 'the first reply may have been lost, so the second must be the same').toEqual([
-      'yes to b in term 3',
-    ])
+    expect(
+      server.replies,
+      'the candidate in votedFor must get the vote again if it repeats its request, because the first reply may have been lost',
+    ).toEqual(['yes to b in term 3'])
   })
 })
 
@@ -124,7 +141,7 @@ describe('Figure 2, State: on stable storage before responding', () => {
 describe('Figure 2, Followers 2: what resets the election timer', () => {
   test('granting a vote resets the election timer', () => {
     const server = new OneServer({ term: 3 }).passes(140).receives('b', requestVote(3))
-    const rule = 'b may win, so give it a full election timeout'
+    const rule = 'granting a vote must draw a new election deadline, to give the candidate time to win'
     expect(server.waitMs, rule).toBeGreaterThanOrEqual(150)
     expect(server.waitMs, rule).toBeLessThanOrEqual(300)
   })
@@ -139,8 +156,12 @@ describe('Figure 2, Followers 2: what resets the election timer', () => {
     const server = new OneServer(setup).passes(100)
     const dueMs = server.node.wakeAtMs
     server.receives('b', message)
-    expect(server.replies, `this vote must be denied: ${why}`).toEqual([`no to b in term ${server.state.term}`])
-    const rule = 'a candidate that cannot win could otherwise block all elections by repeating its request'
+    expect(
+      server.replies,
+      `this vote must be denied: ${why}. A vote needs the current term, no vote for another server, and an up-to-date log, where the last term decides before the length`,
+    ).toEqual([`no to b in term ${server.state.term}`])
+    const rule =
+      'only a granted vote may reset the election timer, or a candidate that cannot win could block all elections'
     expect(server.node.wakeAtMs, rule).toBe(dueMs)
   })
 

@@ -26,7 +26,10 @@ describe('a server with a compacted log', () => {
       const last = log.length === 0 ? 'entry 5 of term 2, which is in its snapshot' : 'entry 7 of term 3'
       voter.receives('b', { kind: 'requestVote', term: 5, lastIndex, lastTerm })
       const seen = `The voter's last entry is ${last}, and the candidate's is ${lastIndex} of term ${lastTerm}`
-      expect(voter.replies, `${seen}. ${counted}`).toEqual([`${answer} to b in term 5`])
+      expect(
+        voter.replies,
+        `the last index and the last term must decide even if the log has no entries, because a snapshot counts too. ${seen}. ${counted}`,
+      ).toEqual([`${answer} to b in term 5`])
     },
   )
 
@@ -37,6 +40,9 @@ describe('a server with a compacted log', () => {
     const request = compacted(...log)
       .timesOut()
       .messages.find(({ kind }) => kind === 'requestVote')
-    expect(request, 'voters compare this with their whole logs').toMatchObject({ lastIndex, lastTerm })
+    expect(
+      request,
+      'a RequestVote must describe the end of the log with lastIndexOf and lastTermOf, which also work after a snapshot',
+    ).toMatchObject({ lastIndex, lastTerm })
   })
 })

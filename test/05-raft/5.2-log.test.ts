@@ -38,11 +38,14 @@ describe('matchesAt', () => {
       [2, 1],
       [3, 4],
     ] as const) // makes each pair a tuple
-      expect(matchesAt(logOf(1, 1, 4), index, term), `the log 1 1 4 has term ${term} at index ${index}`).toBe(true)
+      expect(
+        matchesAt(logOf(1, 1, 4), index, term),
+        `a log must match if its entry at the index has the given term, where the first entry has index 1 (the log 1 1 4 has term ${term} at index ${index})`,
+      ).toBe(true)
   })
 
   test('an entry with this index but a different term does not match', () => {
-    const rule = 'a different term means a different entry, and the entries before it may differ too'
+    const rule = 'the entry at the index must also have exactly this term'
     expectMatch([1, 1, 4], 2, 4, false, rule)
     expectMatch([1, 1, 4], 3, 1, false, rule)
     expectMatch([1, 1, 4], 3, 5, false, rule)
@@ -94,7 +97,10 @@ describe('appendAfter', () => {
     showAppend(has, prev, adds)
     const log = logOf(...has)
     const changedFrom = appendAfter(log, prev, entriesOf(prev + 1, ...adds))
-    expect(termsOf(log), `${rule}: the terms of the log's entries`).toBe(becomes.join(' '))
+    expect(
+      termsOf(log),
+      `the sent entries must go right after prevIndex, and the first one whose term differs must replace the entry there and delete all later ones (${rule})`,
+    ).toBe(becomes.join(' '))
     expect(log.entries, `${rule}: the log must contain the entries that were sent`).toEqual(logOf(...becomes).entries)
     expect(changedFrom, 'return the first index that changed, because the log must be saved from there').toBe(from)
   })
@@ -112,7 +118,7 @@ describe('appendAfter', () => {
       showAppend(has, prev, adds)
       const log = logOf(...has)
       const changedFrom = appendAfter(log, prev, entriesOf(prev + 1, ...adds))
-      const why = `${rule}: the later entries were acknowledged, and may be committed`
+      const why = `only an entry with the same index and a different term may truncate the log, because later entries may be committed (${rule})`
       expect(termsOf(log), why).toBe(termsOf(logOf(...has)))
       expect(changedFrom, 'return undefined, because nothing needs to be saved').toBeUndefined()
     },
@@ -171,7 +177,7 @@ describe('conflictAt', () => {
   test.each(named(inTheWay, ({ has, index }) => `${has.join(' ')}, prevIndex ${index}`))(
     'reports the term of a conflicting entry, and the first index of that term: %s',
     (_, { has, index, ...conflict }) => {
-      const rule = 'the whole term may conflict, so the leader needs to know where it starts'
+      const rule = 'a conflict must report the term of the entry at the index, and the first index that has this term'
       expect(conflictAt(logOf(...has), index), rule).toEqual(conflict)
     },
   )
@@ -181,7 +187,7 @@ describe('nextAfterConflict', () => {
   test.each([1, 2, 3])('retries after the end of a log that is too short: %i', (end) => {
     showRejection([1, 1, 2, 2], 4, { conflictIndex: end })
     const next = nextAfterConflict(logOf(1, 1, 2, 2), 4, { conflictIndex: end })
-    expect(next, 'the follower cannot accept any entry past conflictIndex').toBe(end)
+    expect(next, 'without a conflictTerm, the leader must retry at conflictIndex').toBe(end)
   })
 
   const shared = [
@@ -192,7 +198,7 @@ describe('nextAfterConflict', () => {
     "retries after the leader's last entry of the conflicting term, if it has one: %s",
     (_, { has, prev, conflict, next }) => {
       showRejection(has, prev, conflict)
-      const rule = 'the logs may match up to that entry, and shared entries need not be resent'
+      const rule = 'a leader that has entries of conflictTerm must retry at the index after the last of them'
       expect(nextAfterConflict(logOf(...has), prev, conflict), rule).toBe(next)
     },
   )
@@ -225,11 +231,8 @@ describe('nextAfterConflict', () => {
       story.record(`the leader has ${termsOf(log)}, and is rejected at prevIndex ${prev}: ${JSON.stringify(conflict)}`)
       const next = nextAfterConflict(log, prev, conflict)
       story.record(`the leader retries at ${next}`)
-      expect(next, 'the first index is 1').toBeGreaterThanOrEqual(1)
-      expect(
-        next,
-        'each attempt must start before the previous one, or the leader retries forever',
-      ).toBeLessThanOrEqual(prev)
+      expect(next, 'the result must be at least 1, whatever the follower reports').toBeGreaterThanOrEqual(1)
+      expect(next, 'the result must be at most prevIndex, or the leader retries forever').toBeLessThanOrEqual(prev)
     })
   })
 })

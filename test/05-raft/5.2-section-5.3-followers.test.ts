@@ -15,7 +15,8 @@ describe('Figure 2, AppendEntries RPC, receiver 1: an append from an earlier ter
   test("is rejected with the receiver's term, and changes nothing", () => {
     const server = new OneServer({ term: 4, log: [1, 2] })
     server.receives('b', append({ term: 3, after: 2, of: 2, adds: [3], committed: 2 }))
-    const rule = "the sender doesn't know that it was deposed, so reply with the current term"
+    const rule =
+      "an append from an earlier term must be refused with the receiver's own term, so that its sender steps down"
     expect(describeSentTerms(server), rule).toBe('to b: refused, term 4')
     expect(server.logTerms, 'entries from a deposed leader must not be appended').toEqual([1, 2])
     const rest = 'the commit index of a rejected append must be ignored'
@@ -29,7 +30,8 @@ describe('Figure 2, AppendEntries RPC, receiver 1: an append from an earlier ter
     const server = make()
     const log = server.logTerms
     server.receives('c', append({ term: 3, after: 2, of: 2, adds: [3] }))
-    const rule = 'c was deposed and is waiting for a reply. Only a second leader of the SAME term gets none'
+    const rule =
+      'an append from an earlier term must be refused before any other check. Only a second leader of the same term gets no reply'
     expect(describeSentTerms(server), rule).toBe('to c: refused, term 4')
     expect(server.logTerms, 'entries from a deposed leader must not be appended').toEqual(log)
   })
@@ -40,7 +42,10 @@ describe('Figure 2, AppendEntries RPC, receiver 1: an append from an earlier ter
     server.nowMs = 100
     server.receives('b', append({ term: 3, after: 0, of: 0 }))
     expect(server.node.wakeAtMs, 'only the leader of the current term resets the election timer').toBe(wakeAtMs)
-    expect(server.state.role, 'b was the leader of term 3').toMatchObject({ leader: undefined })
+    expect(
+      server.state.role,
+      'an append from an earlier term must be rejected before its sender is recorded as the leader',
+    ).toMatchObject({ leader: undefined })
   })
 })
 
@@ -81,7 +86,8 @@ describe('receiver 2: an append that fails the consistency check', () => {
     ),
   )('is rejected with a description of the conflict: %s', (_, { log, after, of, says }) => {
     const server = followerOfB(log).receives('b', append({ term: 4, after, of, adds: [4], committed: 5 }))
-    const rule = 'both prevIndex and prevTerm must match, and the conflict lets the leader backtrack'
+    const rule =
+      'unless the log has an entry of prevTerm at prevIndex, the append must be refused with the result of conflictAt'
     expect(describeSentTo('b', server), rule).toBe(says)
     expect(server.logTerms, 'a rejected append must neither append nor truncate entries').toEqual(log)
     const unknown = "the follower doesn't know how far the logs match, so it must not commit anything"
@@ -93,13 +99,15 @@ describe('receiver 2: an append that fails the consistency check', () => {
     const save = server.save?.save
     expect(save, 'a new term must be saved').toBeDefined()
     const waitsFor = server.sends.map(({ afterSave }) => afterSave)
-    expect(
-      waitsFor,
-      'the reply reports term 4, but without the save a crash would return this server to term 3',
-    ).toEqual([save])
+    expect(waitsFor, 'a rejection reports the term, so it must wait for any pending save: use sendWhenSaved').toEqual([
+      save,
+    ])
     server.receives('c', append({ term: 3, after: 0, of: 0 }))
     const secondWaitsFor = server.sends.map(({ afterSave }) => afterSave)
-    expect(secondWaitsFor, 'the reply to c also reports term 4, whose save is still in progress').toEqual([save])
+    expect(
+      secondWaitsFor,
+      'a rejection reports the term, so it must wait for any pending save: use sendWhenSaved',
+    ).toEqual([save])
   })
 
   test('still resets the election timer, because it comes from the leader', () => {
@@ -108,15 +116,21 @@ describe('receiver 2: an append that fails the consistency check', () => {
     server.receives('b', append({ term: 4, after: 3, of: 2 }))
     expect(
       server.waitMs,
-      'the leader is alive, so wait a full election timeout for the next append',
+      'an append from the current term shows that its leader is alive, so call `follow` even if the logs do not match',
     ).toBeGreaterThanOrEqual(150)
-    expect(server.state.role, 'b is the leader of term 4').toMatchObject({ kind: 'follower', leader: 'b' })
+    expect(
+      server.state.role,
+      'an append from the current term shows that its leader is alive, so call `follow` even if the logs do not match',
+    ).toMatchObject({ kind: 'follower', leader: 'b' })
   })
 
   test('makes a candidate of the same term a follower', () => {
     const server = new OneServer({ term: 3, log: [1] }).startsElection()
     server.receives('b', append({ term: 4, after: 3, of: 2 }))
-    expect(server.roleAndTerm, 'b has won the election in which this server is a candidate').toBe('follower in term 4')
+    expect(
+      server.roleAndTerm,
+      'an append from the current term shows that its leader is alive, so call `follow` even if the logs do not match',
+    ).toBe('follower in term 4')
   })
 })
 
@@ -160,7 +174,9 @@ describe('receiver 3: an entry that conflicts with a new one', () => {
 describe('receiver 4, and the reply', () => {
   test('new entries are appended, and known entries are skipped', () => {
     const server = followerOfB([1, 1]).receives('b', append({ term: 4, after: 1, of: 1, adds: [1, 3, 4] }))
-    expect(server.logTerms, 'the first entry is known, and the others are new').toEqual([1, 1, 3, 4])
+    expect(server.logTerms, 'entries that the log already has must be skipped, and the others appended').toEqual([
+      1, 1, 3, 4,
+    ])
     expect(server.state.log.entries, 'the log must contain the entries that were sent').toEqual(
       entriesOf(1, 1, 1, 3, 4),
     )
@@ -173,22 +189,25 @@ describe('receiver 4, and the reply', () => {
     { after: 2, adds: [2, 2, 4], covers: 5 },
   ])('the reply acknowledges only what the append covered: $covers', ({ after, adds, covers }) => {
     const server = followerOfB([1, 1, 2, 2]).receives('b', append({ term: 4, after, of: 1, adds }))
-    const rule = "the follower's later entries may not be in the leader's log, so they must not be counted"
+    const rule =
+      "matchIndex must be prevIndex plus the number of entries in the append, because the follower's later entries may not be in the leader's log"
     expect(describeSentTo('b', server), rule).toBe(`matches up to ${covers}`)
   })
 
   test('the reply acknowledges entries that were committed long ago', () => {
     const server = followerOfB([1, 1, 1]).receives('b', append({ term: 4, after: 3, of: 1, committed: 3 }))
     server.receives('b', append({ term: 4, after: 1, of: 1, committed: 3 }))
-    const rule = 'a probing leader also sends old indexes, and waits for the reply'
+    const rule = 'a matching append must always be acknowledged, even if its entries are already committed'
     expect(describeSentTo('b', server), rule).toBe('matches up to 1')
   })
 
   test('the reply is sent once the entries are on disk', () => {
     const server = followerOfB([1]).receives('b', append({ term: 4, after: 1, of: 1, adds: [4] }))
     const waitsFor = server.sends.map(({ afterSave }) => afterSave)
-    expect(server.save, 'a new entry must be saved').toBeDefined()
-    expect(waitsFor, 'an acknowledged entry must survive a crash').toEqual([server.save?.save])
+    expect(server.save, 'a change of the log must be marked as unsaved, with markLog').toBeDefined()
+    expect(waitsFor, 'an acknowledgement must wait until the entries are on disk: use sendWhenSaved').toEqual([
+      server.save?.save,
+    ])
   })
 
   test('the reply to a duplicate append also waits for the save that is in progress', () => {
@@ -244,7 +263,7 @@ describe("receiver 5: the leader's commit index", () => {
   test('does not move back when a delayed append has a lower one', () => {
     const server = followerOfB([1, 1, 1]).receives('b', append({ term: 4, after: 3, of: 1, committed: 3 }))
     server.receives('b', append({ term: 4, after: 3, of: 1, committed: 1 }))
-    expect(server.state.commitIndex, 'the append was delayed').toBe(3)
+    expect(server.state.commitIndex, 'the commit index must never decrease: set it only through commitUpTo').toBe(3)
     expect(appliedIn(server.effects), 'no entry may be applied twice').toBe('nothing')
   })
 })
@@ -253,7 +272,10 @@ describe('a follower ignores, without a reply, what no correct leader sends', ()
   function isIgnored(server: OneServer, happen: () => void, rule: string): void {
     const before = formatLog(server.state)
     happen()
-    expect(describeSent(server), `${rule}, so the append must get no reply`).toBe('nothing')
+    expect(
+      describeSent(server),
+      `an append that contradicts the known leader or a committed entry, or has impossible terms, must get no reply (${rule})`,
+    ).toBe('nothing')
     const unchanged = `${rule}, so neither the log nor the commit index (the bar) may change`
     expect(formatLog(server.state), unchanged).toBe(before)
   }
@@ -265,7 +287,9 @@ describe('a follower ignores, without a reply, what no correct leader sends', ()
       () => server.receives('c', append({ term: 4, after: 1, of: 1, adds: [4] })),
       'b is the leader of term 4',
     )
-    expect(server.state.role, 'a term has only one leader').toMatchObject({ leader: 'b' })
+    expect(server.state.role, 'a term has only one leader, so check `contradictsLeader` before `follow`').toMatchObject(
+      { leader: 'b' },
+    )
   })
 
   test('an append to a leader from its own term', () => {
@@ -275,7 +299,9 @@ describe('a follower ignores, without a reply, what no correct leader sends', ()
       () => server.receives('b', append({ term: 4, after: 1, of: 1, adds: [4] })),
       'this server is the leader of term 4',
     )
-    expect(server.roleAndTerm, 'this server won the election, so no other server did').toBe('leader in term 4')
+    expect(server.roleAndTerm, 'a term has only one leader, so check `contradictsLeader` before `follow`').toBe(
+      'leader in term 4',
+    )
   })
 
   test.each(

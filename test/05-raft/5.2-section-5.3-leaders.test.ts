@@ -25,7 +25,7 @@ function progressOfB({ state: { role } }: OneServer): Progress | undefined {
 describe('at the start of a term', () => {
   test('the leader sends each follower the no-op, after its last earlier entry', () => {
     const leader = leaderOf4([1, 1, 3])
-    const rule = 'the leader starts at the end of its own log, and backtracks from there if needed'
+    const rule = 'a probing leader that is not waiting for a reply must send one append, with up to entriesMax entries'
     const first = 'append an entry of term 4 after 3 of term 3, committed 0'
     expect(describeSentTo('b', leader), rule).toBe(first)
     expect(describeSentTo('c', leader), rule).toBe(first)
@@ -41,7 +41,8 @@ describe('at the start of a term', () => {
 describe('while the leader is probing', () => {
   test('only one append is in flight to a follower, whatever is proposed', () => {
     const leader = leaderOf4([1, 1]).proposes('x')
-    const rule = 'if the probe is rejected, later appends are rejected too, so wait for the reply'
+    const rule =
+      'after sending a probe, the leader must set isWaiting, and send no more entries until the reply arrives'
     expect(describeSentTo('b', leader), rule).toBe('nothing')
     leader.proposes('y')
     expect(describeSentTo('b', leader), rule).toBe('nothing')
@@ -50,15 +51,20 @@ describe('while the leader is probing', () => {
   test('a rejection causes one probe further back', () => {
     const leader = leaderOf4([1, 1, 3, 3]).receives('b', refused(4, 2, 2))
     const rule =
-      'the follower has term 2 from index 2, and the leader has no entry of that term, so retry after index 1'
+      'a rejection must move nextIndex back to nextAfterConflict, switch to probing with isWaiting false, and send the next probe'
     expect(describeSentTo('b', leader), rule).toBe('append entries of terms 1 3 3 4 after 1 of term 1, committed 0')
-    expect(describeSentTo('c', leader), 'c has not replied').toBe('nothing')
-    leader.receives('b', refused(1, 1))
-    expect(describeSentTo('b', leader), "the follower's log is empty").toBe(
-      'append entries of terms 1 1 3 3 4 after the beginning, committed 0',
+    expect(describeSentTo('c', leader), 'a rejection must cause a probe only to the follower that sent it').toBe(
+      'nothing',
     )
+    leader.receives('b', refused(1, 1))
+    expect(
+      describeSentTo('b', leader),
+      'the rejection of the latest probe, whose prevIndex is nextIndex - 1, must cause a new probe further back',
+    ).toBe('append entries of terms 1 1 3 3 4 after the beginning, committed 0')
     leader.proposes('x')
-    expect(describeSentTo('b', leader), 'the leader is still probing, with one append at a time').toBe('nothing')
+    expect(describeSentTo('b', leader), 'after a rejection the leader must probe, with only one append in flight').toBe(
+      'nothing',
+    )
   })
 
   test('after a rejection with a term, the leader retries after its own last entry of that term', () => {
@@ -86,11 +92,14 @@ describe('while the leader is probing', () => {
       leader.receives('b', late)
       expect(
         describeSent(leader),
-        'the rejection is a duplicate or delayed, and the probe after index 1 is still in flight',
+        'while probing, the leader must ignore a rejection unless its prevIndex is nextIndex - 1',
       ).toBe('nothing')
     }
     leader.receives('b', appended(5))
-    expect(progressOfB(leader)?.matchIndex, 'the reply to the latest probe must count').toBe(5)
+    expect(
+      progressOfB(leader)?.matchIndex,
+      'an acknowledgement must raise the follower’s matchIndex to the index in the reply',
+    ).toBe(5)
   })
 
   test('a rejection from further back than the latest probe is ignored', () => {
@@ -102,25 +111,28 @@ describe('while the leader is probing', () => {
 
   test('if the probe is lost, the acknowledgement of a heartbeat ends the probing', () => {
     const leader = leaderOf4([1, 1]).proposes('x').timesOut()
-    expect(describeSentTo('b', leader), 'the heartbeat has the same prevIndex as the probe').toBe(
-      'append nothing after 2 of term 1, committed 0',
-    )
+    expect(
+      describeSentTo('b', leader),
+      'sending a probe must not advance nextIndex, so the heartbeat has the same prevIndex',
+    ).toBe('append nothing after 2 of term 1, committed 0')
     leader.receives('b', appended(2))
-    expect(describeSentTo('b', leader), 'the logs match at index 2, so the missing entries must be sent').toBe(
-      'append entries of terms 4 4 after 2 of term 1, committed 0',
-    )
+    expect(
+      describeSentTo('b', leader),
+      'an acknowledgement must end the probing, and the leader must then send the entries that follow the matchIndex in the reply',
+    ).toBe('append entries of terms 4 4 after 2 of term 1, committed 0')
   })
 
   test('if the probe is lost, the rejection of a heartbeat causes the next probe', () => {
     const leader = leaderOf4([1, 1]).timesOut().receives('b', refused(2, 1))
-    expect(describeSentTo('b', leader), "the follower's log is empty").toBe(
-      'append entries of terms 1 1 4 after the beginning, committed 0',
-    )
+    expect(
+      describeSentTo('b', leader),
+      'the rejection of the latest probe, whose prevIndex is nextIndex - 1, must cause a new probe further back',
+    ).toBe('append entries of terms 1 1 4 after the beginning, committed 0')
   })
 
   test('no append has more than entriesMax entries', () => {
     const leader = leaderOf4([1, 1, 3, 3], { entriesMax: 2 }).receives('b', refused(4, 1))
-    expect(describeSentTo('b', leader), 'five entries are missing, and entriesMax is 2').toBe(
+    expect(describeSentTo('b', leader), 'a probe must carry at most entriesMax entries').toBe(
       'append entries of terms 1 1 after the beginning, committed 0',
     )
   })
@@ -138,13 +150,16 @@ describe("the leader's record of a follower's progress", () => {
 
   test('matchIndex never decreases', () => {
     const leader = leaderOf4([1, 1]).receives('b', appended(3)).receives('b', appended(2))
-    expect(progressOfB(leader)?.matchIndex, 'the second reply is older, and acknowledged entries stay on disk').toBe(3)
+    expect(
+      progressOfB(leader)?.matchIndex,
+      'matchIndex must never decrease, because an older reply can arrive late',
+    ).toBe(3)
   })
 
   test('acknowledged entries are never resent, whatever a rejection says', () => {
     const leader = leaderOf4([1, 1, 1]).proposes('x').receives('b', appended(4))
     leader.receives('b', refused(5, 1))
-    const rule = 'the follower has acknowledged 4 entries, so the gap is after them'
+    const rule = 'a rejection above matchIndex must cause a new probe, with nextIndex no lower than matchIndex + 1'
     expect(describeSentTo('b', leader), rule).toBe('append an entry of term 4 after 4 of term 4, committed 0')
     expect(progressOfB(leader)?.matchIndex, `${rule}, and matchIndex must not change`).toBe(4)
   })
@@ -153,7 +168,10 @@ describe("the leader's record of a follower's progress", () => {
     const leader = leaderOf4([1, 1, 1]).proposes('x').receives('b', appended(4)).receives('b', refused(5, 1))
     leader.receives('b', appended(3))
     const again = leader.messages.filter((message) => message.kind === 'append' && message.prevIndex < 4)
-    expect(again.length, `b has acknowledged 4 entries, but now gets: ${describeSentTo('b', leader)}`).toBe(0)
+    expect(
+      again.length,
+      `streaming must resume after the highest acknowledged index, even if this reply has a lower one (b has acknowledged 4 entries, but now gets: ${describeSentTo('b', leader)})`,
+    ).toBe(0)
     expect(progressOfB(leader)?.nextIndex, 'nextIndex must be past all acknowledged entries').toBeGreaterThan(4)
   })
 
@@ -161,12 +179,16 @@ describe("the leader's record of a follower's progress", () => {
     const leader = leaderOf4([1, 1, 1]).receives('b', appended(4))
     for (const late of [refused(3, 1), refused(4, 2, 1)]) {
       leader.receives('b', late)
-      expect(describeSent(leader), 'the follower has since acknowledged that index').toBe('nothing')
+      expect(
+        describeSent(leader),
+        'a rejection whose prevIndex is at or below matchIndex is stale, and must change nothing',
+      ).toBe('nothing')
     }
     leader.proposes('x')
-    expect(describeSentTo('b', leader), 'the leader must keep streaming').toBe(
-      'append an entry of term 4 after 4 of term 4, committed 0',
-    )
+    expect(
+      describeSentTo('b', leader),
+      'a rejection whose prevIndex is at or below matchIndex is stale, and must change nothing',
+    ).toBe('append an entry of term 4 after 4 of term 4, committed 0')
   })
 
   test.each([
@@ -174,15 +196,22 @@ describe("the leader's record of a follower's progress", () => {
     ['a rejection', refused(2, 1, undefined, 3)],
   ])('%s from an earlier term is ignored', (_, answer) => {
     const leader = leaderOf4([1, 1]).receives('b', answer)
-    expect(describeSent(leader), 'the reply is to an append of term 3, and the logs may have changed since').toBe(
-      'nothing',
-    )
-    expect(progressOfB(leader)?.matchIndex, 'b has acknowledged nothing in term 4').toBe(0)
+    expect(
+      describeSent(leader),
+      'a reply from another term must be ignored, because the logs may have changed since',
+    ).toBe('nothing')
+    expect(
+      progressOfB(leader)?.matchIndex,
+      'a reply from another term must be ignored, because the logs may have changed since',
+    ).toBe(0)
   })
 
   test("an acknowledgement past the end of the leader's log is ignored", () => {
     const leader = leaderOf4([1, 1]).receives('b', appended(9))
-    expect(progressOfB(leader)?.matchIndex, 'the leader has 3 entries, so no follower can have 9 of them').toBe(0)
+    expect(
+      progressOfB(leader)?.matchIndex,
+      'an acknowledgement whose matchIndex is past the end of the leader’s log must be ignored',
+    ).toBe(0)
   })
 
   test('a server that is no longer the leader ignores replies', () => {
@@ -196,7 +225,10 @@ describe("the leader's record of a follower's progress", () => {
 describe('an entry that a majority has acknowledged', () => {
   test('is committed as soon as the deciding reply arrives', () => {
     const leader = leaderOf4([1, 1]).settles().receives('b', appended(3))
-    expect(leader.state.commitIndex, 'a and b have 3 entries, and are two of three servers').toBe(3)
+    expect(
+      leader.state.commitIndex,
+      'an acknowledgement may commit entries, so the leader must call onMatch after it updates matchIndex',
+    ).toBe(3)
   })
 
   test('is committed even if the follower lacks later entries', () => {

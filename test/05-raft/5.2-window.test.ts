@@ -35,17 +35,23 @@ describe('a streaming leader sends appends without waiting for replies', () => {
   test('each proposal is sent immediately', () => {
     const server = leader()
     const sent = ['x', 'y', 'z'].map((command) => appendsToB(server.proposes(command)))
-    expect(sent, 'three proposals were made, with no reply in between').toEqual(['2-2', '3-3', '4-4'])
+    expect(
+      sent,
+      'a streaming leader must send each new entry at once, and advance nextIndex past it without waiting for a reply',
+    ).toEqual(['2-2', '3-3', '4-4'])
   })
 
   test('many entries are sent in consecutive appends of entriesMax entries', () => {
-    const rule = `13 entries, ${entriesMax} per append and ${inFlightMax} appends in flight: no entry may be repeated or skipped`
+    const rule = `a streaming leader must send consecutive appends of entriesMax (${entriesMax}) entries until exactly inFlightMax (${inFlightMax}) are in flight`
     expect(appendsToB(leader().proposes(...twelve)), rule).toBe('2-3, 4-5, 6-7')
   })
 
   test('entries proposed during probing are sent after the acknowledgement', () => {
     const server = new OneServer({ entriesMax, inFlightMax }).winsElection().proposes('x', 'y', 'z')
-    expect(acknowledges(server, 1), 'the probe had only entry 1, and there are three more').toBe('2-3, 4-4')
+    expect(
+      acknowledges(server, 1),
+      'an acknowledgement must end the probing, and the leader must then send the entries that follow the matchIndex in the reply',
+    ).toBe('2-3, 4-4')
   })
 
   test('each append identifies the entry before its first', () => {
@@ -64,15 +70,22 @@ describe('at most inFlightMax appends are in flight', () => {
 
   test('each acknowledgement makes room for one append', () => {
     const server = leader().proposes(...twelve)
-    expect(acknowledges(server, 3), 'the first of three appends is acknowledged').toBe('8-9')
-    expect(acknowledges(server, 5), 'the second append is acknowledged too').toBe('10-11')
+    expect(
+      acknowledges(server, 3),
+      'an acknowledgement must remove every append whose last index is at most matchIndex from inFlight, and the leader must then fill the window again',
+    ).toBe('8-9')
+    expect(
+      acknowledges(server, 5),
+      'an acknowledgement must remove every append whose last index is at most matchIndex from inFlight, and the leader must then fill the window again',
+    ).toBe('10-11')
   })
 
   test('acknowledging an append also acknowledges all earlier ones', () => {
     const server = leader().proposes(...twelve)
-    expect(acknowledges(server, 5), 'matchIndex 5 also covers index 3, so two appends are acknowledged').toBe(
-      '8-9, 10-11',
-    )
+    expect(
+      acknowledges(server, 5),
+      'an acknowledgement must remove every append whose last index is at most matchIndex from inFlight, and the leader must then fill the window again',
+    ).toBe('8-9, 10-11')
   })
 
   test('a partly acknowledged append stays in the window', () => {
@@ -84,8 +97,14 @@ describe('at most inFlightMax appends are in flight', () => {
   test('a duplicate acknowledgement makes room only once', () => {
     const server = leader().proposes(...twelve)
     acknowledges(server, 3)
-    expect(acknowledges(server, 3), 'appends 4-5, 6-7 and 8-9 are still in flight').toBe('nothing')
-    expect(acknowledges(server, 1), 'an older acknowledgement frees nothing').toBe('nothing')
+    expect(
+      acknowledges(server, 3),
+      'an acknowledgement must free only the appends whose last index it covers, so a duplicate frees none',
+    ).toBe('nothing')
+    expect(
+      acknowledges(server, 1),
+      'an acknowledgement must free only the appends whose last index it covers, so a duplicate frees none',
+    ).toBe('nothing')
   })
 
   test('a heartbeat is sent even if the window is full, and follows the last entry sent', () => {
@@ -99,14 +118,26 @@ describe('at most inFlightMax appends are in flight', () => {
 describe('when a message was lost', () => {
   test('the rejection of a later append returns the leader to probing', () => {
     const server = leader().proposes(...twelve)
-    expect(rejects(server, 3, 1), 'append 2-3 was lost, and 4-5 is rejected').toBe('2-3')
-    expect(rejects(server, 5, 1), 'the rejection of 6-7 has no new information').toBe('nothing')
-    expect(appendsToB(server.proposes('one more')), 'a probing leader sends one append at a time').toBe('nothing')
+    expect(
+      rejects(server, 3, 1),
+      'while streaming, any rejection above matchIndex must return the leader to probing, and send a probe',
+    ).toBe('2-3')
+    expect(
+      rejects(server, 5, 1),
+      'while probing, the leader must ignore a rejection unless its prevIndex is nextIndex - 1',
+    ).toBe('nothing')
+    expect(
+      appendsToB(server.proposes('one more')),
+      'after a rejection the leader must probe, with only one append in flight',
+    ).toBe('nothing')
   })
 
   test('the rejection of a heartbeat reveals that the last append was lost', () => {
     const server = leader().proposes('x').timesOut()
-    expect(rejects(server, 2, 1), 'the heartbeat follows entry 2, which never arrived').toBe('2-2')
+    expect(
+      rejects(server, 2, 1),
+      'while streaming, any rejection above matchIndex must return the leader to probing, and send a probe',
+    ).toBe('2-2')
   })
 
   test('the whole window is free again after probing', () => {

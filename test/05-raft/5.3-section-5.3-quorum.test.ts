@@ -16,14 +16,14 @@ describe('the quorum index', () => {
   test("counts only the durable part of the leader's own log", () => {
     const { raft, role } = leaderWith({ term: 1, terms: [1, 1, 1, 1], durable: 1, matched: [4, 2] })
     const rule =
-      'the followers have 4 and 2 entries, and the leader has 4 in memory but 1 on disk, so a majority has 2. ' +
-      'Entries that are not on disk are lost in a crash: use state.durableIndex'
+      'the quorum index must be the highest index on a majority of the disks: the matchIndex of each follower (4 and 2), ' +
+      'and state.durableIndex for the leader (1, although its log has 4 entries)'
     expect(quorumIndex(raft, role), rule).toBe(2)
   })
 
   test("may be ahead of the leader's disk, if the followers alone form a majority", () => {
     const { raft, role } = leaderWith({ term: 1, terms: [1, 1, 1], durable: 0, matched: [3, 3] })
-    expect(quorumIndex(raft, role), "two of three disks have all entries, and neither is the leader's").toBe(3)
+    expect(quorumIndex(raft, role), 'any majority of the disks must count, even one without the leader’s').toBe(3)
   })
 
   test('counts what a follower has acknowledged, even while the leader is probing it', () => {
@@ -49,7 +49,10 @@ describe('the quorum index', () => {
   ]
   test.each(rows)('%s', (_rule, disks, expected) => {
     const seen = `the disks have ${listed(disks)}, the leader's first, so a majority has ${expected}`
-    expect(quorumOfDisks(disks), seen).toBe(expected)
+    expect(
+      quorumOfDisks(disks),
+      `the quorum index must be the highest index that more than half of the disks have (${seen})`,
+    ).toBe(expected)
   })
 
   test('is the highest index that more than half of the disks have, for any disks', () => {

@@ -49,12 +49,18 @@ describe('a leader that checks what a majority has', () => {
     const seen =
       `the leader of term ${known.term} has entries of the terms ${listed(known.terms)}, with ${known.durable} on its disk ` +
       `and ${listed(known.matched)} on the followers' disks, so the commit index should be ${expected}`
-    expect(committed, seen).toBe(expected)
+    expect(
+      committed,
+      `a leader must commit up to the quorum index only if the entry at that index is from its current term, and never lower the commit index (${seen})`,
+    ).toBe(expected)
   })
 
   test('applies newly committed entries, including those from earlier terms', () => {
     const { applied } = runOnMatch({ term: 4, terms: [1, 2, 4, 4], durable: 4, matched: [3, 0], committed: 1 })
-    expect(applied, 'entry 1 was applied before, 2 and 3 are committed now, 4 is not').toBe('2 of term 2, 3 of term 4')
+    expect(
+      applied,
+      'the apply effect must start at appliedIndex + 1, and hold every entry up to and including the new commit index. Note that `entriesFrom` takes a first index and a count',
+    ).toBe('2 of term 2, 3 of term 4')
   })
 })
 
@@ -95,7 +101,10 @@ test('for any acknowledgements, a leader commits as in Figure 2, never uncommits
       const rule = `commitIndex should be ${expected}: of the entries of term ${term}, ${why} on a majority of the disks`
       expect(raft.state.commitIndex, rule).toBe(expected)
       const inOrder = terms.slice(0, expected).map((each, before) => `${before + 1} of term ${each}`)
-      expect(applied, 'each committed entry must be applied once, in order').toEqual(inOrder)
+      expect(
+        applied,
+        'each committed entry must be applied once, in order, so appliedIndex must record how far the log has been applied',
+      ).toEqual(inOrder)
     }
   })
 })
@@ -104,9 +113,15 @@ describe('commitUpTo', () => {
   test('applies entries in order, from the first unapplied one up to the index', () => {
     const { raft } = leaderWith({ term: 2, terms: [1, 1, 2, 2], durable: 4, matched: [0, 0] })
     commitUpTo(raft, 1)
-    expect(appliedIn(raft.finish()), 'committed up to 1').toBe('1 of term 1')
+    expect(
+      appliedIn(raft.finish()),
+      'the apply effect must start at appliedIndex + 1, and hold every entry up to and including the new commit index. Note that `entriesFrom` takes a first index and a count',
+    ).toBe('1 of term 1')
     commitUpTo(raft, 3)
-    expect(appliedIn(raft.finish()), 'committed up to 3, and 1 was applied before').toBe('2 of term 1, 3 of term 2')
+    expect(
+      appliedIn(raft.finish()),
+      'the apply effect must start at appliedIndex + 1, and hold every entry up to and including the new commit index. Note that `entriesFrom` takes a first index and a count',
+    ).toBe('2 of term 1, 3 of term 2')
     expect(raft.state.commitIndex, 'state.commitIndex must be the last committed index').toBe(3)
     expect(raft.state.appliedIndex, 'state.appliedIndex must be the last index passed to the state machine').toBe(3)
   })
@@ -125,7 +140,10 @@ describe('commitUpTo', () => {
     const { raft } = leaderWith({ term: 1, terms: Array.from({ length: 200 }, () => 1), durable: 200, matched: [0, 0] })
     commitUpTo(raft, 190)
     const count = raft.finish().reduce((sum, each) => sum + (each.kind === 'apply' ? each.entries.length : 0), 0)
-    expect(count, '190 entries are new, and state.appliedIndex says that all were applied').toBe(190)
+    expect(
+      count,
+      'all newly committed entries must be applied, however many there are: entriesMax limits only appends',
+    ).toBe(190)
     commitUpTo(raft, 191)
     expect(appliedIn(raft.finish()), 'entry 191 is next').toBe('191 of term 1')
   })
@@ -133,13 +151,15 @@ describe('commitUpTo', () => {
   test('emits no apply effect, not even an empty one, if nothing is newly committed', () => {
     const { raft } = leaderWith({ term: 1, terms: [1, 1], durable: 2, matched: [0, 0] })
     commitUpTo(raft, 0)
-    expect(raft.finish(), 'nothing is committed yet').toEqual([])
+    expect(raft.finish(), 'commitUpTo must emit no effect unless the index is above the commit index').toEqual([])
     commitUpTo(raft, 2)
     raft.finish()
     for (const old of [2, 1]) {
       commitUpTo(raft, old)
       const rule = `2 entries were already applied and a heartbeat says ${old}, so an apply effect would be empty`
-      expect(raft.finish(), rule).toEqual([])
+      expect(raft.finish(), `commitUpTo must do nothing unless the index is above the commit index (${rule})`).toEqual(
+        [],
+      )
     }
   })
 
@@ -149,8 +169,14 @@ describe('commitUpTo', () => {
     raft.finish()
     for (const late of [2, 0, 3]) {
       commitUpTo(raft, late)
-      expect(raft.state.commitIndex, `3 entries were committed, and then commitUpTo got ${late}`).toBe(3)
-      expect(raft.state.appliedIndex, `3 entries were applied, and then commitUpTo got ${late}`).toBe(3)
+      expect(
+        raft.state.commitIndex,
+        `commitUpTo must do nothing unless the index is above the commit index (3 entries were committed, and then commitUpTo got ${late})`,
+      ).toBe(3)
+      expect(
+        raft.state.appliedIndex,
+        `commitUpTo must do nothing unless the index is above the commit index (3 entries were applied, and then commitUpTo got ${late})`,
+      ).toBe(3)
       expect(appliedIn(raft.finish()), 'every entry was applied before').toBe('nothing')
     }
   })

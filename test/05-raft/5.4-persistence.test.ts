@@ -13,9 +13,10 @@ describe('a message waits for the save that makes it true', () => {
     a.receives('b', request)
     expect(
       savesIn(a.effects),
-      'term 5 and the vote for b must be in one save, because the server could crash between two',
+      'take must return one save, numbered from 1, with both the current term and the vote, and no entries if the log is unchanged',
     ).toEqual(['save 1: term 5, vote for b, log unchanged'])
-    const rule = 'a server that crashes before its vote is on disk may vote again, for another candidate'
+    const rule =
+      'while there are unsaved changes, afterSave must be the number of the next save, which will contain them'
     expect(sendsOf(a), rule).toEqual(['vote to b after save 1'])
   })
 
@@ -37,23 +38,29 @@ describe('a message waits for the save that makes it true', () => {
     a.receives('b', { ...request, lastIndex: 1, lastTerm: 1 })
     expect(a.save, 'the server has entered term 5 without voting').toMatchObject({ term: 5 })
     expect(a.save?.votedFor, 'neither a vote from an earlier term nor a denied vote may be saved').toBeUndefined()
-    expect(sendsOf(a), 'the reply reports that a is in term 5').toEqual(['vote to b after save 1'])
+    expect(sendsOf(a), 'a message must wait for the save that will contain the changes of its step').toEqual([
+      'vote to b after save 1',
+    ])
   })
 
   test('entries are acknowledged once they are on disk, in one save with the new term', () => {
     const a = new OneServer({ log: [1, 1, 2] })
     a.receives('b', { ...fourth, term: 6, entries: [entryOf(6, 4), entryOf(6, 5)] })
-    const rule = "if the term is saved separately, a crash can leave entries from a term that the server doesn't know"
+    const rule =
+      'every save must have the current term and vote, along with the entries from the first changed index on, where the first entry has index 1'
     expect(savesIn(a.effects), rule).toEqual([
       'save 1: term 6, vote for no server, from 4 on: 4 of term 6, 5 of term 6',
     ])
-    expect(sendsOf(a), 'the leader will count this server toward a majority').toEqual(['appended to b after save 1'])
+    expect(sendsOf(a), 'a message must wait for the save that will contain the changes of its step').toEqual([
+      'appended to b after save 1',
+    ])
   })
 
   test('entries that are already being saved are acknowledged after that save', () => {
     const a = new OneServer({ log: [1, 1, 2] })
     a.receives('b', fourth)
-    const rule = 'nothing changed, but save 1 is still in progress, so the entry is not on disk yet'
+    const rule =
+      'with no new changes, afterSave must be the number of the last requested save, which may still be in flight'
     a.receives('b', fourth)
     expect(sendsOf(a), `the append is a duplicate; ${rule}`).toEqual(['appended to b after save 1'])
     a.receives('b', { ...heartbeat, prevIndex: 4 })
@@ -63,16 +70,17 @@ describe('a message waits for the save that makes it true', () => {
   test('a vote that is granted twice waits for the same save', () => {
     const a = new OneServer({ log: [1, 1, 2] })
     a.receives('b', request).receives('b', request)
-    expect(sendsOf(a), 'the request is a duplicate, and the vote is not on disk yet').toEqual([
-      'vote to b after save 1',
-    ])
+    expect(
+      sendsOf(a),
+      'with no new changes, afterSave must be the number of the last requested save, which may still be in flight',
+    ).toEqual(['vote to b after save 1'])
   })
 })
 
 describe('a save', () => {
   test('is requested only when something has changed', () => {
     const a = new OneServer({ log: [1, 1, 2] })
-    const rule = 'the term, the vote and the log are unchanged, and a needless sync costs milliseconds'
+    const rule = 'take must return undefined if the term, the vote and the log are unchanged'
     a.receives('b', heartbeat)
     expect(a.save, `a heartbeat; ${rule}`).toBeUndefined()
     a.receives('b', { ...heartbeat, prevIndex: 0, prevTerm: 0, entries: [entryOf(1, 1)] })
@@ -90,7 +98,7 @@ describe('a save', () => {
     for (const message of [fourth, fifth, { ...request, lastIndex: 5 }] as const) {
       requested.push(...savesIn(a.receives('b', message).effects))
     }
-    const rule = 'a save has the entries from the first changed index, or none if the log is unchanged'
+    const rule = 'each save must have the next number, and only the entries that changed since the previous take'
     expect(requested, rule).toEqual([
       'save 1: term 2, vote for no server, from 4 on: 4 of term 2',
       'save 2: term 2, vote for no server, from 5 on: 5 of term 2',
@@ -103,11 +111,14 @@ describe('a save', () => {
     write(state, unsaved, 4, [2])
     write(state, unsaved, 2, [3, 3])
     write(state, unsaved, 4, [3])
-    const rule = 'entries 4, 2 and 4 were replaced in one step, so the save must start at index 2'
+    const rule = 'a save must start at the lowest index that markLog got since the previous take (it got 4, 2 and 4)'
     expect([formatSave(unsaved.take())], rule).toEqual([
       'save 1: term 1, vote for no server, from 2 on: 2 of term 3, 3 of term 3, 4 of term 3',
     ])
-    expect(unsaved.take(), 'nothing has changed since the last save').toBeUndefined()
+    expect(
+      unsaved.take(),
+      'take must forget the changes that it returns, so that the next call returns undefined',
+    ).toBeUndefined()
   })
 })
 
@@ -129,19 +140,28 @@ describe('a leader', () => {
     a.receives('b', { kind: 'appended', term: 3, matchIndex: 4 })
     expect(
       a.state.commitIndex,
-      'entry 4 is on the disk of b, but the save of a is in progress, so it is on one of three disks',
+      'durableIndex may advance only when a save completes, and not when it is requested',
     ).toBe(0)
     a.proposes('x = 1')
     a.saves()
-    expect(a.state.commitIndex, 'the save of entry 4 is complete, and a and b are a majority').toBe(4)
-    expect(a.state.durableIndex, 'entry 5 was appended after that save was requested').toBe(4)
+    expect(
+      a.state.commitIndex,
+      'a completed save must advance durableIndex to the last index that take recorded for it in state.pending',
+    ).toBe(4)
+    expect(
+      a.state.durableIndex,
+      'a completed save must advance durableIndex only to its own lastIndex in state.pending, because the log may have grown since',
+    ).toBe(4)
   })
 
   test('commits with two followers an entry that is not yet on its own disk', () => {
     const a = new OneServer({ log: [1, 1, 2] })
     a.winsElection()
     for (const from of ['b', 'c']) a.receives(from, { kind: 'appended', term: 3, matchIndex: 4 })
-    expect(a.state.durableIndex, "the leader's save is in progress").toBe(3)
+    expect(
+      a.state.durableIndex,
+      'durableIndex may advance only when a save completes, and not when it is requested',
+    ).toBe(3)
     expect(a.state.commitIndex, "b and c are a majority of three, so the leader's disk may finish last").toBe(4)
   })
 })

@@ -16,20 +16,35 @@ describe('durableIndex', () => {
     unsaved.take()
     append(state, unsaved, 3)
     unsaved.take()
-    expect(state.durableIndex, 'both saves are in progress').toBe(2)
+    expect(
+      state.durableIndex,
+      'durableIndex may advance only when a save completes, and not when it is requested',
+    ).toBe(2)
     noteSaved(state, 1)
-    expect(state.durableIndex, 'save 1 is complete and ends at entry 3, and entries 4 to 6 were appended later').toBe(3)
+    expect(
+      state.durableIndex,
+      'a completed save must advance durableIndex only to its own lastIndex in state.pending, because the log may have grown since',
+    ).toBe(3)
     noteSaved(state, 2)
-    expect(state.durableIndex, 'save 2 is complete').toBe(6)
+    expect(
+      state.durableIndex,
+      'a completed save must advance durableIndex to the last index that take recorded for it in state.pending',
+    ).toBe(6)
   })
 
   test('moves back when the log is truncated', () => {
     const { state, unsaved } = startedServer([1, 1, 1, 1, 1])
     write(state, unsaved, 3, [2, 2, 2])
-    expect(state.durableIndex, 'the entries from index 3 on were replaced, so the disk has outdated ones').toBe(2)
+    expect(
+      state.durableIndex,
+      'markLog must lower durableIndex to the entry before the change, because the disk’s later entries are outdated',
+    ).toBe(2)
     unsaved.take()
     noteSaved(state, 1)
-    expect(state.durableIndex, 'the disk now has the new entries').toBe(5)
+    expect(
+      state.durableIndex,
+      'a completed save must advance durableIndex to the last index that take recorded for it in state.pending',
+    ).toBe(5)
   })
 
   test('does not count a pending save for entries that were replaced in the meantime', () => {
@@ -40,9 +55,15 @@ describe('durableIndex', () => {
     unsaved.take()
     noteSaved(state, 1)
     const rule = 'save 1 wrote five entries, and then entries 3 to 5 were replaced'
-    expect(state.durableIndex, `${rule}, so only entries 1 and 2 are both in the log and on disk`).toBe(2)
+    expect(
+      state.durableIndex,
+      `markLog must lower the lastIndex of every pending save to the entry before the change (${rule})`,
+    ).toBe(2)
     noteSaved(state, 2)
-    expect(state.durableIndex, 'save 2 has the new entries').toBe(5)
+    expect(
+      state.durableIndex,
+      'a completed save must advance durableIndex to the last index that take recorded for it in state.pending',
+    ).toBe(5)
   })
 
   test('does not count any of several pending saves for replaced entries', () => {
@@ -59,7 +80,10 @@ describe('durableIndex', () => {
       expect(state.durableIndex, `${rule}. Save ${save} is complete: lower the lastIndex of every pending save`).toBe(1)
     }
     noteSaved(state, 4)
-    expect(state.durableIndex, 'save 4 has the current entry').toBe(2)
+    expect(
+      state.durableIndex,
+      'a completed save must advance durableIndex to the last index that take recorded for it in state.pending',
+    ).toBe(2)
   })
 
   test('treats a completed save as completing all earlier ones', () => {
@@ -74,7 +98,9 @@ describe('durableIndex', () => {
     expect(state.durableIndex, 'saves reach the disk in order, so saves 1 to 3 and their entries are durable too').toBe(
       6,
     )
-    expect(state.pending, 'all four saves are complete, and any that remains in state.pending is leaked').toEqual([])
+    expect(state.pending, 'noteSaved must remove the completed save and all earlier ones from state.pending').toEqual(
+      [],
+    )
   })
 
   test('is correct when saves complete together and a later one replaces entries of an earlier one', () => {

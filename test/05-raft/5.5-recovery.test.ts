@@ -14,7 +14,7 @@ describe('recovery', () => {
     const disk = new SimulatedDisk()
     const { segment, nextRecord, saved } = await recover(disk.open())
     expect(saved, 'nothing was ever saved').toBeUndefined()
-    expect({ segment, nextRecord }, 'the directory was empty, so record 1 is next').toEqual({
+    expect({ segment, nextRecord }, 'a new segment must be named after its first record, and have length 0').toEqual({
       segment: { name: FIRST, length: 0 },
       nextRecord: 1,
     })

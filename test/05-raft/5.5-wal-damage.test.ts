@@ -84,15 +84,19 @@ describe('damage that a crash cannot cause', () => {
         disk.flip(name, bit)
         const corruption = await corruptionOf(disk)
         const when = `bit ${bit & 7} of byte ${bit >>> 3} of ${name} was flipped`
-        expect(corruption, `${when}. An acknowledged record is damaged, so the server must not start`).toBeDefined()
+        expect(
+          corruption,
+          `${when}. A corrupt record must make recovery reject with WalCorrupt, even in the last segment`,
+        ).toBeDefined()
         expect(corruption?.file, `${when}. The error must name the file`).toBe(name)
         const damaged = records.findLast(({ offset }) => offset <= bit >>> 3)
         expect(corruption?.offset, `${when}. The error must have the offset of the damaged record`).toBe(
           damaged?.offset,
         )
-        expect(corruption?.reason, `${when}. The error must have the reason from readRecords`).toBe(
-          reasonIn(disk.file(name).visible),
-        )
+        expect(
+          corruption?.reason,
+          `${when}. A segment that ends in a corrupt record must be rejected with WalCorrupt, with the reason from readRecords`,
+        ).toBe(reasonIn(disk.file(name).visible))
       }
     }
   })
@@ -104,7 +108,10 @@ describe('damage that a crash cannot cause', () => {
       const whole = readRecords(file.subarray(0, length)).end.offset
       const corruption = await corruptionOf(diskOf(files, [FIRST, file.slice(0, length)]))
       const when = `${FIRST} was truncated to ${length} of ${file.length} bytes, and ${SECOND} follows`
-      expect(corruption, `${when}, so the missing records were acknowledged`).toBeDefined()
+      expect(
+        corruption,
+        `${when}. Only the last segment may be torn, so recovery must reject with WalCorrupt`,
+      ).toBeDefined()
       expect(
         `${corruption?.file} ${corruption?.offset}`,
         `${when}. The error must point to where the records are missing`,
@@ -155,7 +162,7 @@ describe('damage that a crash cannot cause', () => {
     for (const [when, ...bytes] of cases) {
       const disk = diskOf(files, [FIRST, bytes[0]], [SECOND, bytes[1]])
       const before = filesOf(disk)
-      expect(await corruptionOf(disk), when).toBeDefined()
+      expect(await corruptionOf(disk), `recovery must reject with WalCorrupt (${when})`).toBeDefined()
       expect(
         filesOf(disk),
         `${when}. Reject the log before you truncate anything, so that an operator can inspect it`,

@@ -21,10 +21,11 @@ describe('a failed sync', () => {
     disk.failSyncs(1)
     await saveAndSettle(wal, second, doneSaves)
     await saveAndSettle(wal, long, doneSaves)
-    const rule = "save 2 was never confirmed as durable, and after a failure the disk's contents are unknown"
+    const rule =
+      "after a failed sync, neither that save nor any later one may be acknowledged, because the disk's contents are unknown"
     expect(doneSaves, rule).toEqual([1])
     expect(failures.length, 'onFatal must be called once, to stop the server').toBe(1)
-    expect(failures[0], 'the error passed to onFatal').toBeInstanceOf(WalFailed)
+    expect(failures[0], 'onFatal must get a WalFailed that wraps the disk’s error').toBeInstanceOf(WalFailed)
     expect(failures[0]?.file, 'the error must name the segment that was being written').toBe('0000000000000001.wal')
   })
 
@@ -36,13 +37,18 @@ describe('a failed sync', () => {
     await saveAndSettle(wal, second, doneSaves)
     const { length } = crashing.operations
     const syncs = crashing.operations.slice(before).filter((operation) => operation.startsWith('sync'))
-    expect(syncs.length, 'the number of syncs for a save whose first sync failed').toBe(1)
+    expect(
+      syncs.length,
+      'a failed sync must not be retried, because the retry can succeed although the data is lost (the number of syncs)',
+    ).toBe(1)
     await saveAndSettle(wal, second, doneSaves)
-    expect(crashing.operations.slice(length), 'disk operations after the failure').toEqual([])
-    expect(doneSaves, 'after a failed sync, Linux marks the pages as clean although they were not written').toEqual([1])
+    expect(crashing.operations.slice(length), 'after a failure, nothing more may be written').toEqual([])
+    expect(doneSaves, 'a save whose sync failed must never be acknowledged').toEqual([1])
     disk.crash(() => 0)
     const again = await Wal.open(disk.open(), { onFatal: () => {} })
-    expect(formatState(again.saved), 'the state after a power failure').toBe('term 1, vote for a: no entries')
+    expect(formatState(again.saved), 'a power failure must leave exactly the acknowledged saves').toBe(
+      'term 1, vote for a: no entries',
+    )
   })
 
   test('also fails the saves that are waiting for the next group', async () => {
@@ -67,7 +73,7 @@ describe('a failed sync', () => {
       for (const save of [second, long]) wal.save(save, () => doneSaves.push(save.save))
     })
     await new Promise((resolve) => setImmediate(resolve))
-    expect(doneSaves, 'two saves were written together, and their sync failed').toEqual([1])
+    expect(doneSaves, 'a save whose sync failed must never be acknowledged').toEqual([1])
     expect(failures.length, 'onFatal must be called once, not once per waiting save').toBe(1)
   })
 
@@ -76,7 +82,7 @@ describe('a failed sync', () => {
     await saveAndSettle(wal, second, doneSaves)
     disk.failSyncs(1) // the long save starts a new segment
     await saveAndSettle(wal, long, doneSaves)
-    expect(doneSaves, 'the directory was not synced').toEqual([2])
+    expect(doneSaves, 'a failure to start a new segment must be fatal, like a failed write').toEqual([2])
     expect(failures.length, 'onFatal must be called once').toBe(1)
   })
 
@@ -85,7 +91,9 @@ describe('a failed sync', () => {
     await saveAndSettle(wal, first, doneSaves)
     disk.failSyncs(1)
     const opening = Wal.open(disk.open(), { onFatal: () => {} })
-    await expect(opening, 'the recovered records may not be on disk').rejects.toThrow(/EIO/)
+    await expect(opening, 'recovery must await the sync of the last segment, and reject if it fails').rejects.toThrow(
+      /EIO/,
+    )
   })
 })
 

@@ -80,10 +80,10 @@ describe('a save', () => {
     await pass(clock, 9)
     expect(
       doneSaves,
-      'the record was written, but the sync takes 10 ms, so a power failure could still lose it',
+      '`done` may be called only after the record has been appended and its sync has completed, which takes 10 ms here',
     ).toEqual([])
     await pass(clock, 1)
-    expect(doneSaves, 'the sync has completed').toEqual([1])
+    expect(doneSaves, '`done` must be called once the record’s sync has completed').toEqual([1])
   })
 
   test('writes the term, the vote and the entries in one record', async () => {
@@ -105,7 +105,7 @@ describe('saves that are requested during a sync', () => {
     await pass(clock, 5)
     expect(
       doneSaves,
-      'only the first save is durable, because the others were requested after its record was written',
+      'a sync must acknowledge only the saves in its own record, and not those that were requested meanwhile',
     ).toEqual([1])
     await pass(clock, 10)
     const rule = 'one more sync must acknowledge all saves, in the order of their requests'
@@ -128,7 +128,8 @@ describe('saves that are requested during a sync', () => {
     await pass(clock, 20)
     const found = formatState((await reopened(disk)).saved)
     const expected = 'term 3, vote for b: 1 one, 2 zwei, 3 trois'
-    const rule = 'all saves are in one group, and each replaces the earlier entries from its first index on'
+    const rule =
+      'a record must hold each change of its group separately and in order, because a later one may replace entries of an earlier one'
     expect(found, comparing(rule, found, expected)).toBe(expected)
   })
 
@@ -185,14 +186,19 @@ describe('a segment', () => {
     )
     await runHistory(new CrashingDisk(disk.open()), historyOf(...saves.map((save) => [save])), 120)
     for (const name of disk.names) {
-      expect(disk.file(name).visible.length, `${name} must have at most segmentBytesMax bytes`).toBeLessThanOrEqual(120)
-      expect(disk.file(name).visible.length, `${name} must hold as many records as fit`).toBeGreaterThan(80)
+      expect(
+        disk.file(name).visible.length,
+        `a new segment must start before a record would make the current one too long, so every write must update the segment’s length (${name} must have at most segmentBytesMax bytes)`,
+      ).toBeLessThanOrEqual(120)
+      expect(
+        disk.file(name).visible.length,
+        `a new segment may start only if the record would exceed segmentBytesMax (${name} must hold as many records as fit)`,
+      ).toBeGreaterThan(80)
     }
-    expect(disk.names, 'four records of 30 bytes fit in 120, and a segment is named after its first record').toEqual([
-      FIRST,
-      '0000000000000005.wal',
-      '0000000000000009.wal',
-    ])
+    expect(
+      disk.names,
+      'a segment must take records up to exactly segmentBytesMax, and be named after its first record, so every write must advance the record number',
+    ).toEqual([FIRST, '0000000000000005.wal', '0000000000000009.wal'])
     const { names } = disk
     disk.crash(() => 0)
     const rule =
@@ -207,7 +213,7 @@ describe('a segment', () => {
       await runHistory(new CrashingDisk(disk.open()), history, limit)
       showOnFailure(() => `Input: three saves, with segmentBytesMax ${limit}`)
       const longest = Math.max(...disk.names.map((name) => disk.file(name).visible.length))
-      const rule = `each record has 30 bytes, including its header, and all of them count (${filesOf(disk)})`
+      const rule = `a new segment must start if the segment’s length plus the whole record, 30 bytes with its header, would exceed segmentBytesMax (${filesOf(disk)})`
       expect(longest, rule).toBeLessThanOrEqual(limit)
     }
   })
@@ -223,7 +229,7 @@ describe('a segment', () => {
         wal.save({ kind: 'save', save: from, term: 1, votedFor: undefined, from, entries }, resolve),
       )
     }
-    expect(disk.names, 'eight records of nearly 8 MiB fit in 64 MiB').toEqual([FIRST, '0000000000000009.wal'])
+    expect(disk.names, 'segmentBytesMax must default to SEGMENT_BYTES_MAX').toEqual([FIRST, '0000000000000009.wal'])
   })
 
   test('may exceed its limit with a single record', async () => {
@@ -231,7 +237,10 @@ describe('a segment', () => {
     const commands = ['x'.repeat(500)]
     const history = historyOf([{ term: 1, from: 1, commands }], [{ term: 1, from: 2, commands }])
     await runHistory(new CrashingDisk(disk.open()), history, 100)
-    expect(disk.names, 'no empty segment may precede the record').toEqual([FIRST, '0000000000000002.wal'])
+    expect(disk.names, 'an empty segment must take the next record, even one that exceeds segmentBytesMax').toEqual([
+      FIRST,
+      '0000000000000002.wal',
+    ])
     expect((await opened(disk, 100)).saved?.log.entries.length, 'both entries must be recovered').toBe(2)
   })
 })

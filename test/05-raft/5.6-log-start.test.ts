@@ -23,7 +23,10 @@ describe('when a server compacts its log', () => {
   test("the log starts after the snapshot's last entry, and keeps the later entries", () => {
     const a = follower({ log: [1, 1, 2, 2, 3] }, 4)
     a.step({ kind: 'compact', index: 3 })
-    expect(logOf(a), 'the snapshot covers entries 1 to 3').toBe('after 3 of term 2: 2 3')
+    expect(
+      logOf(a),
+      'compacting must drop the entries up to and including the index, and record the index and the term of that entry as the log’s start',
+    ).toBe('after 3 of term 2: 2 3')
     const committed = absoluteIndex(a.state, a.state.commitIndex)
     expect(committed, 'the cluster-wide commit index must not change').toBe(4)
   })
@@ -32,7 +35,7 @@ describe('when a server compacts its log', () => {
     const a = follower({ log: [1, 1, 2, 2, 3] }, 4)
     a.step({ kind: 'compact', index: 3 })
     const saves = a.effects.filter(({ kind }) => kind === 'save')
-    expect(saves, 'the old log can be deleted only after this save completes').toHaveLength(1)
+    expect(saves, 'compacting must save the remaining log once, with saveWindow').toHaveLength(1)
     expect(a.save, 'the save must have the new start, and the two entries after it').toMatchObject({
       from: 1,
       start: { index: 3, term: 2 },
@@ -43,9 +46,10 @@ describe('when a server compacts its log', () => {
   test('a second snapshot continues from the first, and has a cluster-wide index', () => {
     const a = follower({ snapshot: [3, 2], log: [2, 3, 3] }, 5)
     a.step({ kind: 'compact', index: 5 })
-    expect(logOf(a), 'the log started after index 3, and the new snapshot also covers entries 4 and 5').toBe(
-      'after 5 of term 3: 3',
-    )
+    expect(
+      logOf(a),
+      'the index is cluster-wide, so the number of entries to drop is its distance from state.start.index',
+    ).toBe('after 5 of term 3: 3')
   })
 
   test("an empty compacted log still reports the term of the snapshot's last entry", () => {
@@ -66,8 +70,14 @@ describe('when a server compacts its log', () => {
       [9, 'there is no entry 9'],
     ] as const) {
       a.step({ kind: 'compact', index })
-      expect(logOf(a), why).toBe(before)
-      expect(a.save, `${why}, so nothing may be saved`).toBeUndefined()
+      expect(
+        logOf(a),
+        `compact must do nothing unless the index is after the log’s start and already applied (${why})`,
+      ).toBe(before)
+      expect(
+        a.save,
+        `compact must do nothing unless the index is after the log’s start and already applied (${why}, so nothing may be saved)`,
+      ).toBeUndefined()
     }
   })
 })
@@ -78,8 +88,11 @@ describe("when a server installs its leader's snapshot", () => {
 
   test('a log that is too short is discarded, and the new log starts after the snapshot', () => {
     const a = installs(follower({ log: [1, 1, 2] }, 2), 7, 3)
-    expect(logOf(a), 'the log ended at entry 3, and the snapshot ends at entry 7').toBe('after 7 of term 3: nothing')
-    expect(a.save, 'the log must be discarded on disk too').toMatchObject({
+    expect(
+      logOf(a),
+      'a log that lacks the snapshot’s last entry must be discarded, and must then start after that entry',
+    ).toBe('after 7 of term 3: nothing')
+    expect(a.save, 'installing must save the log after its start has moved, with saveWindow').toMatchObject({
       from: 1,
       entries: [],
       start: { index: 7, term: 3 },
@@ -89,25 +102,28 @@ describe("when a server installs its leader's snapshot", () => {
   test("a log that has the snapshot's last entry keeps all later entries", () => {
     const a = installs(follower({ log: [1, 1, 2, 2, 3] }, 1), 3, 2)
     const rule =
-      'entry 3 is from term 2 in both, so the logs match up to there, and the leader may have counted the later entries'
+      'a log that has the snapshot’s last entry, with the same term, must keep its later entries, because the leader may have counted them'
     expect(logOf(a), rule).toBe('after 3 of term 2: 2 3')
   })
 
   test('a log with a different entry at that index is discarded', () => {
     const a = installs(follower({ log: [1, 1, 1, 1, 1] }, 1), 3, 2)
     const rule =
-      'entry 3 is from term 1 here but from term 2 in the snapshot, so the later entries came from another leader'
+      'a log that has a different term at the snapshot’s last index has diverged, and must be discarded entirely'
     expect(logOf(a), rule).toBe('after 3 of term 2: nothing')
   })
 
   test('the snapshot is acknowledged to the leader once the new log is on disk', () => {
     const a = installs(follower({ log: [1] }, 1), 7, 3)
     const [sent] = a.sends
-    expect(sent?.message, 'the leader must be able to continue with entry 8').toMatchObject({
+    expect(sent?.message, 'installing must acknowledge the snapshot’s last index to the leader').toMatchObject({
       kind: 'appended',
       matchIndex: 7,
     })
-    expect(sent?.afterSave, 'acknowledged entries must survive a crash').toBe(a.save?.save)
+    expect(
+      sent?.afterSave,
+      'the acknowledgement must wait for the save of the new log, so request that save first',
+    ).toBe(a.save?.save)
   })
 
   test('a snapshot of entries that are already committed changes nothing', () => {
@@ -115,7 +131,7 @@ describe("when a server installs its leader's snapshot", () => {
     const before = logOf(a)
     for (const index of [2, 3, 4, 5]) {
       installs(a, index, 2)
-      const rule = `entry 5 is committed and applied, and the snapshot ends with entry ${index}`
+      const rule = `a snapshot that ends at or before the commit index must change nothing (entry 5 is committed, and it ends at ${index})`
       expect(logOf(a), rule).toBe(before)
       expect(a.save, rule).toBeUndefined()
     }
@@ -136,7 +152,7 @@ describe("when a server installs its leader's snapshot", () => {
           const kept = log[index - 1] === term ? log.slice(index) : []
           expect(
             logOf(a),
-            `the log ${log.join(' ')}, committed up to ${committed}, installs a snapshot up to ${index} of term ${term}`,
+            `entries after the snapshot must be kept exactly if the log has the snapshot’s last entry (the log ${log.join(' ')}, committed up to ${committed}, installs a snapshot up to ${index} of term ${term})`,
           ).toBe(`after ${index} of term ${term}: ${kept.join(' ') || 'nothing'}`)
         },
       ),

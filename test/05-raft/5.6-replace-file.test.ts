@@ -42,13 +42,21 @@ async function contentsAfterPowerFailures(
 
 test('after a power failure at any point, the file is the complete old one or the complete new one', async () => {
   const found = await contentsAfterPowerFailures({ state: OLD })
-  for (const [text, when] of found) expect([OLD, NEW], `${when}, and the file contains "${text}"`).toContain(text)
+  for (const [text, when] of found)
+    expect(
+      [OLD, NEW],
+      `the bytes must be written to an empty draft and synced before the draft is renamed (${when}, and the file contains "${text}")`,
+    ).toContain(text)
   expect([...found.keys()].toSorted(), 'both outcomes must occur').toEqual([NEW, OLD])
 })
 
 test('after a power failure at any point, a new file is complete or absent', async () => {
   const found = await contentsAfterPowerFailures({})
-  for (const [text, when] of found) expect(['no file', NEW], `${when}, and the file contains "${text}"`).toContain(text)
+  for (const [text, when] of found)
+    expect(
+      ['no file', NEW],
+      `the bytes must be written to an empty draft and synced before the draft is renamed (${when}, and the file contains "${text}")`,
+    ).toContain(text)
 })
 
 test('once replaceFile resolves, no power failure brings back the old file', async () => {
@@ -56,7 +64,10 @@ test('once replaceFile resolves, no power failure brings back the old file', asy
     const disk = diskWith({ state: OLD })
     await replaceFile(disk.open(), 'state', encoded(NEW))
     disk.crash(choose)
-    expect(textOf(disk), 'a rename changes the directory, which needs its own sync').toBe(NEW)
+    expect(
+      textOf(disk),
+      'replaceFile must await a sync of the directory after the rename, or a power failure can undo the rename',
+    ).toBe(NEW)
   })
 })
 
@@ -64,8 +75,14 @@ test('a draft left by an earlier crash neither blocks the write nor ends up in t
   const left = { state: OLD, [draftOf('state')]: 'a longer text than the one that is to be written' }
   const disk = diskWith(left)
   await replaceFile(disk.open(), 'state', encoded(NEW))
-  expect(textOf(disk), 'an earlier crash left a longer draft, and none of it may remain').toBe(NEW)
+  expect(
+    textOf(disk),
+    'a draft that an earlier crash left behind must be emptied before the new bytes are appended',
+  ).toBe(NEW)
   for (const [text, when] of await contentsAfterPowerFailures(left)) {
-    expect([OLD, NEW], `${when}, and the file contains "${text}"`).toContain(text)
+    expect(
+      [OLD, NEW],
+      `the bytes must be written to an empty draft and synced before the draft is renamed (${when}, and the file contains "${text}")`,
+    ).toContain(text)
   }
 })

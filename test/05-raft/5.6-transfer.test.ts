@@ -17,9 +17,11 @@ describe('a leader', () => {
     const a = await leader()
     expect((await a.settles()).takeSent(), 'the follower has not replied yet').toEqual([])
     await a.receives('b', received(7, 3))
-    expect(a.takeSent(), 'b has 3 bytes, so the next chunk starts there').toEqual(['to b: def, from 3 of 7'])
+    expect(a.takeSent(), 'the leader must send the chunk that starts at the offset in the reply').toEqual([
+      'to b: def, from 3 of 7',
+    ])
     await a.receives('b', received(7, 6))
-    expect(a.takeSent(), 'b has 6 bytes, so only the last chunk is missing').toEqual([
+    expect(a.takeSent(), 'the leader must send the chunk that starts at the offset in the reply').toEqual([
       'to b: gh, from 6 of 7, the last',
     ])
   })
@@ -29,14 +31,18 @@ describe('a leader', () => {
     for (const offset of [3, 6]) await a.receives('b', received(7, offset))
     a.takeSent()
     await a.receives('b', received(7, 0))
-    expect(a.takeSent(), 'b has restarted and lost its partial snapshot').toEqual(['to b: abc, from 0 of 7'])
+    expect(
+      a.takeSent(),
+      'the leader must continue at the offset in the reply even if it is lower, because a restarted follower starts over',
+    ).toEqual(['to b: abc, from 0 of 7'])
   })
 
   test('sends a chunk once even if the previous reply is duplicated', async () => {
     const a = await leader()
     await a.receives('b', received(7, 3))
     await a.receives('b', received(7, 3))
-    const rule = 'a duplicate chunk would get a reply too, so every later chunk would be sent twice'
+    const rule =
+      'a reply with the offset that was sent last is a duplicate, and must be ignored, or every later chunk is sent twice'
     expect(a.takeSent(), rule).toEqual(['to b: def, from 3 of 7'])
     await a.waits('b')
     expect(a.takeSent(), 'a lost chunk must be resent after a timeout').toEqual(['to b: def, from 3 of 7'])
@@ -46,27 +52,38 @@ describe('a leader', () => {
     const a = await leader()
     await a.receives('b', received(5, 6))
     await a.receives('c', received(7, 3))
-    expect(a.takeSent(), 'the transfer is of snapshot 7, and only to b').toEqual([])
+    expect(
+      a.takeSent(),
+      'a reply must be ignored unless the snapshot with its index is being sent to that follower',
+    ).toEqual([])
   })
 })
 
 describe('a follower', () => {
   test('replies to each chunk with the number of bytes that it has', async () => {
     const b = await new SnapshotTransferFixture().receives('a', piece(7, 0, 'abc'))
-    expect(b.takeSent(), 'the reply must count the bytes so far').toEqual(['to a: has 3 of 7'])
+    expect(
+      b.takeSent(),
+      'the follower must keep one draft for the snapshot, and reply with its length after appending the chunk',
+    ).toEqual(['to a: has 3 of 7'])
     await b.receives('a', piece(7, 3, 'def'))
-    expect(b.takeSent(), 'the reply must count the bytes so far').toEqual(['to a: has 6 of 7'])
+    expect(
+      b.takeSent(),
+      'the follower must keep one draft for the snapshot, and reply with its length after appending the chunk',
+    ).toEqual(['to a: has 6 of 7'])
   })
 
   test('stores only the next chunk, and replies to any other with its offset', async () => {
     const b = await new SnapshotTransferFixture().receives('a', piece(7, 3, 'def'))
-    expect(b.takeSent(), 'the follower has no bytes of this snapshot yet').toEqual(['to a: has 0 of 7'])
+    expect(
+      b.takeSent(),
+      'a chunk may be appended only if its offset is the draft’s length. Any other chunk, even a last one, must get a reply with that length',
+    ).toEqual(['to a: has 0 of 7'])
     for (const each of [piece(7, 0, 'abc'), piece(7, 0, 'abc'), piece(7, 6, 'gh', true)]) await b.receives('a', each)
-    expect(b.takeSent(), 'a duplicate chunk and a chunk that is too far ahead must change nothing').toEqual([
-      'to a: has 3 of 7',
-      'to a: has 3 of 7',
-      'to a: has 3 of 7',
-    ])
+    expect(
+      b.takeSent(),
+      'a chunk may be appended only if its offset is the draft’s length. Any other chunk, even a last one, must get a reply with that length',
+    ).toEqual(['to a: has 3 of 7', 'to a: has 3 of 7', 'to a: has 3 of 7'])
     for (const each of [piece(7, 3, 'def'), piece(7, 6, 'gh', true)]) await b.receives('a', each)
     expect(b.events, 'each chunk must be stored once, in order').toContain('read abcdefgh')
   })
@@ -74,7 +91,8 @@ describe('a follower', () => {
   test('starts over when another server sends a snapshot with the same last entry', async () => {
     const b = await new SnapshotTransferFixture().receives('a', piece(7, 0, 'abc'))
     await b.receives('c', piece(7, 3, 'EFG'))
-    const rule = 'two servers may encode the same state differently, so their chunks must not be mixed'
+    const rule =
+      'a chunk from another server must start a new draft, because two servers may encode the same state differently'
     expect(b.takeSent().at(-1), rule).toBe('to c: has 0 of 7')
     for (const each of [piece(7, 0, 'CBA'), piece(7, 3, 'EFG', true)]) await b.receives('c', each)
     expect(b.events, 'the snapshot must consist only of the chunks from c').toContain('read CBAEFG')
@@ -83,8 +101,10 @@ describe('a follower', () => {
   test('starts over when the leader sends a later snapshot', async () => {
     const b = await new SnapshotTransferFixture().receives('a', piece(7, 0, 'abc'))
     await b.receives('a', piece(9, 3, 'uvw', true))
-    expect(b.takeSent().at(-1), 'the bytes of snapshot 7 do not count for snapshot 9').toBe('to a: has 0 of 9')
-    expect(b.events, 'no snapshot is complete').toEqual([])
+    expect(b.takeSent().at(-1), 'a chunk of a snapshot with another index must start a new draft').toBe(
+      'to a: has 0 of 9',
+    )
+    expect(b.events, 'a chunk of a snapshot with another index must start a new draft').toEqual([])
   })
 
   test('installs a snapshot only after it is on disk and has been loaded', async () => {
@@ -94,7 +114,7 @@ describe('a follower', () => {
     })
     const b = new SnapshotTransferFixture({ finish: () => isOnDisk })
     await b.receives('a', piece(7, 0, 'abc', true))
-    expect(b.events, 'the snapshot is not durable yet, so only the log would survive a power failure').toEqual([])
+    expect(b.events, 'a snapshot may be loaded and installed only after `finish` has resolved').toEqual([])
     finish()
     await b.settles()
     expect(b.events, 'finish the snapshot, then load it, then install it').toEqual([
@@ -110,7 +130,7 @@ describe('a follower', () => {
     await b.receives('a', piece(9, 0, 'xyz', true))
     expect(
       b.events.filter((event) => event.startsWith('read')),
-      'both snapshots arrived whole',
+      'a finished draft must be forgotten, so that the next snapshot starts a new one',
     ).toEqual(['read abc', 'read xyz'])
   })
 })

@@ -9,10 +9,11 @@ const promises = { promiseMs: 150, driftMax: 0 }
 describe('a lease', () => {
   test('is measured from when the request was sent, not from when the reply arrived', () => {
     const lease = traced('lease', Lease)
-    expect(lease.isHeld(0), 'no follower has acknowledged anything').toBe(false)
+    expect(lease.isHeld(0), 'a lease must not be held before it is first extended').toBe(false)
     lease.extend(1_000, promises)
-    expect(lease.isHeld(1_149), 'each follower received the request at 1,000 or later').toBe(true)
-    const rule = 'a follower that received the request at 1,000 may vote again at 1,150, however late its reply arrived'
+    expect(lease.isHeld(1_149), 'without drift, a lease must be held until sentAtMs + promiseMs').toBe(true)
+    const rule =
+      'without drift, a lease must already have expired at exactly sentAtMs + promiseMs, when a follower may vote again'
     expect(lease.isHeld(1_150), rule).toBe(false)
   })
 
@@ -20,23 +21,26 @@ describe('a lease', () => {
     const lease = traced('lease', Lease)
     lease.extend(1_100, promises)
     lease.extend(1_000, promises)
-    expect(lease.isHeld(1_200), 'a majority has promised until 1,250').toBe(true)
+    expect(
+      lease.isHeld(1_200),
+      'extend must never move the end of the lease back, because acknowledgements arrive in any order',
+    ).toBe(true)
   })
 
   test('that was given up is not restored by an acknowledgement', () => {
     const lease = traced('lease', Lease)
     lease.extend(1_000, promises)
     lease.giveUp()
-    expect(lease.isHeld(1_001), 'a leadership transfer has started').toBe(false)
+    expect(lease.isHeld(1_001), 'a lease must not be held after giveUp').toBe(false)
     lease.extend(1_100, promises)
-    expect(lease.isHeld(1_101), 'the target may start an election at any time').toBe(false)
+    expect(lease.isHeld(1_101), 'giveUp must be permanent: no later extend may restore the lease').toBe(false)
   })
 
   test("allows for drift of both clocks: the leader's may be slow while the followers' are fast", () => {
     const lease = traced('lease', Lease)
     lease.extend(0, { promiseMs: 1_100, driftMax: 0.1 })
     const rule =
-      'after 1,000 ms, a clock that is 10% fast shows 1,100 and its follower may vote, while a clock that is 10% slow shows 900'
+      'a lease must allow for both drifts: a fast follower may vote after promiseMs / (1 + driftMax), and a slow leader’s clock shows only (1 - driftMax) of that time'
     expect(lease.isHeld(900), rule).toBe(false)
   })
 
@@ -55,9 +59,10 @@ describe('a lease', () => {
           const freeAtMs = promiseMs / (1 + driftMax * other) // the earliest moment, in real time
           const clockMs = freeAtMs * (1 + driftMax * own) // on the leader's clock
           const clocks = `the leader's clock runs at ${1 + driftMax * own}, and the follower's at ${1 + driftMax * other}`
-          expect(lease.isHeld(clockMs + 1e-6), `${clocks}, so a follower may vote while the lease is still held`).toBe(
-            false,
-          )
+          expect(
+            lease.isHeld(clockMs + 1e-6),
+            `a lease may last at most promiseMs · (1 - driftMax) / (1 + driftMax) (${clocks}, so a follower may vote while the lease is still held)`,
+          ).toBe(false)
         },
       ),
     )
@@ -70,13 +75,19 @@ describe('a lease', () => {
       lease.extend(1_000, { promiseMs: 150, driftMax })
       const freeAtMs = 1_000 + (150 / (1 + driftMax)) * (1 - driftMax)
       const rule = `with a drift of ${driftMax}, a follower may vote when the leader's clock shows ${freeAtMs}`
-      expect(lease.isHeld(freeAtMs + 1e-6), rule).toBe(false)
+      expect(
+        lease.isHeld(freeAtMs + 1e-6),
+        `a lease may last at most promiseMs · (1 - driftMax) / (1 + driftMax), and must not be rounded up (${rule})`,
+      ).toBe(false)
     }
   })
 
   test('lasts for most of the promised time when the drift is small', () => {
     const lease = traced('lease', Lease)
     lease.extend(0, { promiseMs: 150, driftMax: 0.01 })
-    expect(lease.isHeld(145), 'clocks that differ by at most 2% cost only 3 of the 150 ms').toBe(true)
+    expect(
+      lease.isHeld(145),
+      'a lease must be shortened only by what the drift of the two clocks can cost, about 3 of 150 ms here',
+    ).toBe(true)
   })
 })

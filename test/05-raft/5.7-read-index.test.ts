@@ -27,7 +27,10 @@ describe('a leader that gets a ReadIndex request', () => {
   test('queries all followers in a new round, and confirms nothing yet', () => {
     const a = requestRead(leader(), 7)
     expect(roundsOf(a), 'each follower must get a request for round 1').toBe('b 1, c 1')
-    expect(resultsOf(a), 'the followers may have elected another leader since their last replies').toEqual([])
+    expect(
+      resultsOf(a),
+      'a request may be confirmed only after a majority has replied to its round, because another leader may have been elected',
+    ).toEqual([])
     expect(roundsOf(requestRead(a, 8)), 'each request needs a new round, so that replies can be matched to it').toBe(
       'b 2, c 2',
     )
@@ -35,18 +38,30 @@ describe('a leader that gets a ReadIndex request', () => {
 
   test('confirms the request once a majority, including itself, has replied', () => {
     const a = requestRead(leader({ members: ['a', 'b', 'c', 'd', 'e'] }), 7)
-    expect(resultsOf(a.receives('b', confirmed(1))), 'two of five are not a majority').toEqual([])
-    expect(resultsOf(a.receives('b', confirmed(1))), 'the reply from b is a duplicate').toEqual([])
-    expect(resultsOf(a.receives('d', confirmed(1))), 'three of five are a majority').toEqual(['request 7 at 3'])
-    expect(resultsOf(a.receives('e', confirmed(1))), 'the request was already confirmed').toEqual([])
+    expect(
+      resultsOf(a.receives('b', confirmed(1))),
+      'a request may be confirmed only after a majority has replied to its round, because another leader may have been elected',
+    ).toEqual([])
+    expect(resultsOf(a.receives('b', confirmed(1))), 'each server must count once, however often it replies').toEqual(
+      [],
+    )
+    expect(
+      resultsOf(a.receives('d', confirmed(1))),
+      'a request must be confirmed, once, as soon as a majority has replied to its round or a later one',
+    ).toEqual(['request 7 at 3'])
+    expect(
+      resultsOf(a.receives('e', confirmed(1))),
+      'a confirmed request must be removed, so that it is confirmed only once',
+    ).toEqual([])
   })
 
   test('confirms it immediately in a single-node cluster', () => {
     const a = new OneServer({ members: ['a'], log: [1] }).startsElection()
     a.settles()
-    expect(resultsOf(requestRead(a, 7)), 'one of one is a majority, and the no-op at 2 is committed').toEqual([
-      'request 7 at 2',
-    ])
+    expect(
+      resultsOf(requestRead(a, 7)),
+      'ask must itself check whether the request is confirmed, because a single server gets no replies',
+    ).toEqual(['request 7 at 2'])
   })
 
   test('confirms nothing until an entry from its own term is committed', () => {
@@ -54,7 +69,7 @@ describe('a leader that gets a ReadIndex request', () => {
     requestRead(a, 7)
     for (const from of ['b', 'c']) {
       const rule =
-        'entries 1 and 2 may be committed and acknowledged to clients, which a new leader learns only through its no-op'
+        'a leader must ignore read requests until it has committed an entry of its own term, because its commit index may be out of date'
       expect(resultsOf(a.receives(from, confirmed(1))), rule).toEqual([])
     }
   })
@@ -64,7 +79,8 @@ describe('a leader that gets a ReadIndex request', () => {
     a.proposes('x = 1').settles()
     a.receives('b', { kind: 'appended', term: 2, matchIndex: 4 })
     requestRead(a, 8)
-    const rule = 'entry 4 was committed between the two requests'
+    const rule =
+      'a reply must confirm every request up to its round, oldest first, each with the commit index from the time of the request'
     expect(resultsOf(a.receives('b', confirmed(2))), rule).toEqual(['request 7 at 3', 'request 8 at 4'])
   })
 })
@@ -90,21 +106,22 @@ describe('a leader with a compacted log', () => {
 describe('an acknowledgement', () => {
   test('counts for its own round and those before, and not for later ones', () => {
     const a = requestRead(requestRead(leader(), 7), 8)
-    const rule = 'b replied to round 1, and another leader may have been elected before round 2 started'
+    const rule =
+      'a reply must count only for the round that it names and earlier ones, because another leader may have been elected since'
     expect(resultsOf(a.receives('b', confirmed(1))), rule).toEqual(['request 7 at 3'])
     expect(
       resultsOf(a.receives('c', confirmed(2))),
-      'a and c have confirmed round 2, and request 7 was completed before',
+      'a request must be confirmed, once, as soon as a majority has replied to its round or a later one',
     ).toEqual(['request 8 at 3'])
   })
 
   test('that is delayed does not lower the recorded round', () => {
     const a = requestRead(requestRead(leader({ members: ['a', 'b', 'c', 'd', 'e'] }), 7), 8)
     a.receives('b', confirmed(2)).receives('b', confirmed(1))
-    expect(resultsOf(a.receives('c', confirmed(2))), 'b has already acknowledged round 2').toEqual([
-      'request 7 at 3',
-      'request 8 at 3',
-    ])
+    expect(
+      resultsOf(a.receives('c', confirmed(2))),
+      'a server’s recorded round must never decrease, because an older reply can arrive late',
+    ).toEqual(['request 7 at 3', 'request 8 at 3'])
   })
 
   test('from an earlier term of the same leader does not count', () => {
@@ -113,9 +130,7 @@ describe('an acknowledgement', () => {
     a.winsElection().settles()
     for (const from of ['b', 'c']) a.receives(from, { kind: 'appended', term: 4, matchIndex: 4 })
     requestRead(a, 8)
-    expect(resultsOf(a.receives('b', confirmed(2, 2))), 'the current term is 4, and this reply is from term 2').toEqual(
-      [],
-    )
+    expect(resultsOf(a.receives('b', confirmed(2, 2))), 'a reply from another term must be ignored').toEqual([])
     expect(
       resultsOf(a.receives('b', confirmed(2, 4))),
       'the request from term 2 must be dropped, because its client retries',
@@ -126,6 +141,12 @@ describe('an acknowledgement', () => {
 test('a server that is not the leader neither confirms requests nor queries other servers', () => {
   const a = requestRead(leader(), 7)
   a.receives('b', { kind: 'append', term: 3, prevIndex: 3, prevTerm: 2, entries: [], commitIndex: 3 })
-  expect(resultsOf(a.receives('c', confirmed(1))), 'b is the leader of term 3').toEqual([])
-  expect(requestRead(a, 8).effects, 'reads must be confirmed by b').toEqual([])
+  expect(
+    resultsOf(a.receives('c', confirmed(1))),
+    'a server that is not the leader must ignore read requests and their replies',
+  ).toEqual([])
+  expect(
+    requestRead(a, 8).effects,
+    'a server that is not the leader must ignore read requests and their replies',
+  ).toEqual([])
 })

@@ -32,20 +32,23 @@ function reads(appliedIndex: number) {
 test('a read is served immediately if its index is already applied', () => {
   const { served, wait } = reads(5)
   wait('one', 5)
-  expect(served, 'entry 5 is applied').toEqual(['one'])
+  expect(served, 'wait must call the read immediately if its index is at most the applied index').toEqual(['one'])
   wait('two', 3)
-  expect(served, 'entry 3 is applied too').toEqual(['one', 'two'])
+  expect(served, 'wait must call the read immediately if its index is at most the applied index').toEqual([
+    'one',
+    'two',
+  ])
 })
 
 test('a read waits until its index is applied', () => {
   const { served, wait, applied } = reads(5)
   wait('one', 7)
   applied(6)
-  expect(served, 'entry 7 was committed before the read, but is not applied yet').toEqual([])
+  expect(served, 'a read must not run before the applied index has reached its index').toEqual([])
   applied(7)
-  expect(served, 'entry 7 is now applied').toEqual(['one'])
+  expect(served, 'noteApplied must run every waiting read whose index is at most the applied index').toEqual(['one'])
   applied(8)
-  expect(served, 'a read is served only once').toEqual(['one'])
+  expect(served, 'a read that has run must be removed, so that it runs only once').toEqual(['one'])
 })
 
 test('a read does not wait for another read with a higher index', () => {
@@ -53,9 +56,15 @@ test('a read does not wait for another read with a higher index', () => {
   wait('far', 9)
   wait('near', 6)
   applied(6)
-  expect(served, 'near needs only entry 6, although far arrived first').toEqual(['near'])
+  expect(
+    served,
+    'a read must run once its own index is applied, even if an earlier read waits for a higher one',
+  ).toEqual(['near'])
   applied(20)
-  expect(served, 'a snapshot may apply many entries at once').toEqual(['near', 'far'])
+  expect(served, 'noteApplied must run every waiting read whose index is at most the applied index').toEqual([
+    'near',
+    'far',
+  ])
 })
 
 test('reads with the same index are served in order of arrival', () => {
@@ -104,7 +113,7 @@ test('for any order of events, each read is served once, and never before its in
           const isDue = appliedIndex >= (needed[place] ?? 0)
           expect(
             at.length,
-            `times served, for a read with index ${needed[place]}, when ${appliedIndex} is applied`,
+            `a read must run exactly once, as soon as the latest applied index reaches its own (times served, for a read with index ${needed[place]}, when ${appliedIndex} is applied)`,
           ).toBe(isDue ? 1 : 0)
         }
       }

@@ -11,7 +11,10 @@ function leader(options: OneServerOptions = {}): OneServer {
   for (const id of others) a.receives(id, { kind: 'vote', term: 1, granted: true })
   a.settles()
   for (const id of others) a.receives(id, { kind: 'appended', term: 1, matchIndex: 1 })
-  expect(a.roleAndTerm, 'all other members have granted their pre-votes and their votes').toBe('leader in term 1')
+  expect(
+    a.roleAndTerm,
+    'PreVote must leave the term unchanged, and a majority of granted pre-votes for that term must start exactly one election',
+  ).toBe('leader in term 1')
   return a
 }
 
@@ -27,17 +30,24 @@ describe('a leader', () => {
   test('stays in office as long as a majority responds', () => {
     const a = leader({ members: ['a', 'b', 'c', 'd', 'e'] })
     beats(a, 2_000, ['b', 'c'])
-    expect(a.roleAndTerm, 'a, b and c are three of five').toBe('leader in term 1')
+    expect(
+      a.roleAndTerm,
+      'a leader must stay in office while a majority has responded recently, and it always counts itself as responding',
+    ).toBe('leader in term 1')
   })
 
   test('steps down when no majority has responded for the maximum election timeout', () => {
     const a = leader({ members: ['a', 'b', 'c', 'd', 'e'] })
     beats(a, 300, ['b'])
-    expect(a.roleAndTerm, '300 ms have not been exceeded').toBe('leader in term 1')
+    expect(
+      a.roleAndTerm,
+      'a response must count as recent for up to and including electionTimeoutMsMax, 300 ms here',
+    ).toBe('leader in term 1')
     a.passes(50)
-    expect(a.roleAndTerm, 'only b has replied for 350 ms, so c, d and e may be following another leader').toBe(
-      'follower in term 1',
-    )
+    expect(
+      a.roleAndTerm,
+      'hearsMajority must be false once no majority has responded within electionTimeoutMsMax (only b has replied for 350 ms)',
+    ).toBe('follower in term 1')
     expect(a.leader, 'a leader that steps down knows no leader').toBeUndefined()
     expect(a.messages, 'further heartbeats would keep followers from electing a new leader').toEqual([])
   })
@@ -52,10 +62,14 @@ describe('a leader', () => {
 
   test('is not deposed by a vote request while a majority responds', () => {
     const a = leader().receives('c', { kind: 'requestVote', term: 8, lastIndex: 9, lastTerm: 7 })
-    expect(a.roleAndTerm, 'b and c replied a moment ago, so the term of the request must be ignored').toBe(
-      'leader in term 1',
-    )
-    expect(a.replies, 'a working leader denies the vote, in its own term').toEqual(['no to c in term 1'])
+    expect(
+      a.roleAndTerm,
+      'isLoyal must be true for the leader itself, so that it denies the vote and ignores the request’s term',
+    ).toBe('leader in term 1')
+    expect(
+      a.replies,
+      'isLoyal must be true for the leader itself, so that it denies the vote and ignores the request’s term',
+    ).toEqual(['no to c in term 1'])
   })
 
   test('is deposed by a rejected append with a higher term, because that server could otherwise never rejoin', () => {
@@ -68,15 +82,19 @@ describe('a leader that transfers its leadership', () => {
   const handOver = { kind: 'handOver', to: 'b' } as const
 
   test('sends TimeoutNow to a target that has the whole log', () => {
-    expect(leader().step(handOver).messages, 'b has the only entry, so it can win now').toEqual([
-      { to: 'b', kind: 'timeoutNow', term: 1 },
-    ])
+    expect(
+      leader().step(handOver).messages,
+      'the leader must send TimeoutNow once the target’s known match index equals its own last index',
+    ).toEqual([{ to: 'b', kind: 'timeoutNow', term: 1 }])
   })
 
   test('records the transfer, because TimeoutNow may arrive at any time in this term', () => {
     const a = leader().proposes('x').settles().step(handOver)
     const transferTerm = () => a.state.handedOverIn
-    expect(transferTerm(), 'b lacks entry 2 and has not been sent TimeoutNow, so handedOverIn must stay 0').toBe(0)
+    expect(
+      transferTerm(),
+      'until the target has the whole log, the leader must neither send TimeoutNow nor set handedOverIn',
+    ).toBe(0)
     a.receives('b', { kind: 'appended', term: 1, matchIndex: 2 })
     const rule =
       'b may now be elected, so this leader must not serve reads from a lease: record the term in handedOverIn'
@@ -85,11 +103,20 @@ describe('a leader that transfers its leadership', () => {
 
   test('waits until the target has the whole log, so that it can win without losing entries', () => {
     const a = leader().proposes('x', 'y').settles()
-    expect(a.step(handOver).messages, 'b has one of three entries').toEqual([])
+    expect(
+      a.step(handOver).messages,
+      'until the target has the whole log, the leader must neither send TimeoutNow nor set handedOverIn',
+    ).toEqual([])
     a.receives('b', { kind: 'appended', term: 1, matchIndex: 2 })
-    expect(a.replies, 'b still lacks one entry').not.toContain('timeoutNow to b in term 1')
+    expect(
+      a.replies,
+      'until the target has the whole log, the leader must neither send TimeoutNow nor set handedOverIn',
+    ).not.toContain('timeoutNow to b in term 1')
     a.receives('b', { kind: 'appended', term: 1, matchIndex: 3 })
-    expect(a.replies, 'b now has all three entries').toContain('timeoutNow to b in term 1')
+    expect(
+      a.replies,
+      'the leader must send TimeoutNow once the target’s known match index equals its own last index',
+    ).toContain('timeoutNow to b in term 1')
   })
 
   test('does not send TimeoutNow to a target that lacks compacted entries', () => {
@@ -104,7 +131,10 @@ describe('a leader that transfers its leadership', () => {
 
   test('repeats TimeoutNow with each heartbeat, because it may be lost', () => {
     const a = leader().step(handOver).timesOut()
-    expect(a.replies, 'a heartbeat is due, and b has not taken over yet').toContain('timeoutNow to b in term 1')
+    expect(
+      a.replies,
+      'TimeoutNow may be lost, so it must be sent again on every call, even if handedOverIn is already set',
+    ).toContain('timeoutNow to b in term 1')
   })
 
   test('declines commands during the transfer, and names its successor', () => {

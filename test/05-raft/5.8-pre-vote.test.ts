@@ -18,26 +18,37 @@ describe('a server whose election timeout expires', () => {
   test('requests pre-votes from all other members, without starting a term', () => {
     const a = server().timesOut()
     const requests = a.messages.filter(({ to }) => to !== 'a')
-    expect(requests, 'each request must describe the end of the log').toEqual([
+    expect(
+      requests,
+      'every other member must get a request with the current term, not the next, and the index and term of the last entry',
+    ).toEqual([
       { to: 'b', ...REQUEST },
       { to: 'c', ...REQUEST },
     ])
     expect(a.roleAndTerm, 'the server must stay a follower in the same term').toBe('follower in term 3')
-    expect(a.save, 'no persistent state has changed').toBeUndefined()
+    expect(a.save, 'PreVote must save nothing, because it changes neither the term nor the vote').toBeUndefined()
   })
 
   test('starts an election as soon as a majority has granted its pre-vote', () => {
     const a = server().timesOut().settles()
-    expect(a.roleAndTerm, 'its own pre-vote is one of three').toBe('follower in term 3')
+    expect(a.roleAndTerm, 'an election may start only once a majority has granted its pre-vote').toBe(
+      'follower in term 3',
+    )
     a.receives('b', { kind: 'preVote', term: 3, granted: true })
-    expect(a.roleAndTerm, 'a and b are a majority').toBe('candidate in term 4')
+    expect(
+      a.roleAndTerm,
+      'an election must start once a majority has granted its pre-vote, including the one that the server sends to itself',
+    ).toBe('candidate in term 4')
   })
 
   test('starts an election immediately in a single-node cluster', () => {
     const a = server({ members: ['a'] })
       .timesOut()
       .settles()
-    expect(a.roleAndTerm, 'its own pre-vote is a majority, and so is its own vote').toBe('leader in term 4')
+    expect(
+      a.roleAndTerm,
+      'an election must start once a majority has granted its pre-vote, including the one that the server sends to itself',
+    ).toBe('leader in term 4')
   })
 
   test('does not count denials, replies from other terms, or duplicates', () => {
@@ -48,9 +59,15 @@ describe('a server whose election timeout expires', () => {
     a.receives('b', { kind: 'preVote', term: 3, granted: true })
     a.receives('c', { kind: 'preVote', term: 3, granted: false })
     a.receives('d', { kind: 'preVote', term: 2, granted: true })
-    expect(a.roleAndTerm, 'a and b are two of five').toBe('follower in term 3')
+    expect(
+      a.roleAndTerm,
+      'a pre-vote may count only if it is granted and from the current term, and only once for each server',
+    ).toBe('follower in term 3')
     a.receives('e', { kind: 'preVote', term: 3, granted: true })
-    expect(a.roleAndTerm, 'a, b and e are three of five').toBe('candidate in term 4')
+    expect(
+      a.roleAndTerm,
+      'an election must start once a majority has granted its pre-vote, including the one that the server sends to itself',
+    ).toBe('candidate in term 4')
   })
 
   test('discards the old pre-votes when it retries', () => {
@@ -60,21 +77,23 @@ describe('a server whose election timeout expires', () => {
     a.receives('b', { kind: 'preVote', term: 3, granted: true })
     a.timesOut().settles()
     a.receives('c', { kind: 'preVote', term: 3, granted: true })
-    expect(a.roleAndTerm, 'the pre-vote from b was for the previous attempt').toBe('follower in term 3')
+    expect(a.roleAndTerm, 'each PreVote attempt must start with an empty set of pre-votes').toBe('follower in term 3')
   })
 
   test('forgets its leader, so that clients are not redirected to a server that may be down', () => {
     const a = following()
     expect(a.leader, 'b has sent a heartbeat in term 3').toBe('b')
     a.timesOut()
-    expect(a.leader, 'b has been silent for a whole election timeout').toBeUndefined()
+    expect(a.leader, 'a server that starts PreVote must forget its leader').toBeUndefined()
   })
 
   test('starts no election if the leader contacts it in the meantime', () => {
     const a = following().timesOut().settles()
     a.receives('b', { kind: 'append', term: 3, prevIndex: 2, prevTerm: 2, entries: [], commitIndex: 0 })
     a.receives('c', { kind: 'preVote', term: 3, granted: true })
-    expect(a.roleAndTerm, 'a majority granted the pre-vote, but there is a leader again').toBe('follower in term 3')
+    expect(a.roleAndTerm, 'a pre-vote may count only while the server is a follower that knows no leader').toBe(
+      'follower in term 3',
+    )
     expect(a.leader, 'b has sent a heartbeat in term 3').toBe('b')
   })
 
@@ -97,9 +116,10 @@ describe('a server that receives a pre-vote request', () => {
     ['denies it for an earlier term, and reports its own term', { ...REQUEST, term: 1 }, false],
   ] as const)('%s', (_, ask, granted) => {
     const a = server().passes(150)
-    expect(a.receives('b', ask).messages, `a real RequestVote would be ${granted ? 'granted' : 'denied'}`).toEqual([
-      { to: 'b', kind: 'preVote', term: 3, granted },
-    ])
+    expect(
+      a.receives('b', ask).messages,
+      'every request must get a reply with the receiver’s own term, granted only if the request is from that term and its log is up to date',
+    ).toEqual([{ to: 'b', kind: 'preVote', term: 3, granted }])
   })
 
   test('takes its snapshot into account, as for a real vote', () => {
@@ -118,8 +138,11 @@ describe('a server that receives a pre-vote request', () => {
     expect(a.receives('c', REQUEST).messages, 'a pre-vote is not binding, so c must get one too').toEqual([
       { to: 'c', kind: 'preVote', term: 3, granted: true },
     ])
-    expect(a.state.votedFor, 'a pre-vote is not a vote').toBeUndefined()
-    expect(a.waitMs, 'the sender may never start an election, so keep the deadline').toBe(waitMs)
+    expect(a.state.votedFor, 'granting a pre-vote must not change votedFor').toBeUndefined()
+    expect(
+      a.waitMs,
+      'granting a pre-vote must not reset the election timer, because the sender may never start an election',
+    ).toBe(waitMs)
   })
 })
 
@@ -129,9 +152,10 @@ describe('a server with an active leader (leader stickiness)', () => {
     ['a vote request', { ...REQUEST, kind: 'requestVote', term: 9 }, 'vote'],
   ] as const)('denies %s, and does not adopt its higher term', (_, message, kind) => {
     const a = following().passes(140)
-    expect(a.receives('c', message).messages, 'the minimum election timeout, 150 ms, has not passed').toEqual([
-      { to: 'c', kind, term: 3, granted: false },
-    ])
+    expect(
+      a.receives('c', message).messages,
+      'isLoyal must be true before `loyalUntilMs`, whether or not a leader is known, so that the request is denied',
+    ).toEqual([{ to: 'c', kind, term: 3, granted: false }])
     expect([a.roleAndTerm, a.leader], 'b must remain the leader').toEqual(['follower in term 3', 'b'])
   })
 
@@ -140,7 +164,7 @@ describe('a server with an active leader (leader stickiness)', () => {
     a.nowMs += 150
     expect(
       a.receives('c', { ...REQUEST, kind: 'requestVote', term: 9 }).replies,
-      'b has been silent for 150 ms',
+      'a follower’s isLoyal must be false from `loyalUntilMs` on',
     ).toEqual(['yes to c in term 9'])
   })
 
@@ -149,7 +173,7 @@ describe('a server with an active leader (leader stickiness)', () => {
     expect(a.receives('c', REQUEST).replies, 'the server started 100 ms ago').toEqual(['preVote to c in term 3'])
     expect(
       a.messages[0],
-      'the server may have heard from a leader less than 150 ms ago, before its restart',
+      'isLoyal must be true before `loyalUntilMs`, whether or not a leader is known, so that the request is denied',
     ).toMatchObject({ granted: false })
   })
 })

@@ -18,21 +18,25 @@ describe('the newest configuration in a log', () => {
 
   test('is that of the last configuration entry, committed or not', () => {
     showLog(entries, 5)
-    const rule = 'entries 2 and 4 have configurations, and a server uses the newest in its log'
+    const rule =
+      'newestIn must return the last configuration up to `upTo` with its index, where the first entry has index 1'
     expect(newestIn({ entries }, 5), rule).toEqual({ index: 4, configuration: configurationOf(['a', 'b', 'c']) })
   })
 
   test('is the previous one after the log is truncated', () => {
     showLog(entries.slice(0, 3), 3)
     const found = newestIn({ entries: entries.slice(0, 3) }, 3)
-    expect(found?.index, 'entry 4 was truncated, so the configuration at 2 applies again').toBe(2)
+    expect(found?.index, 'newestIn must search only the entries from index `upTo` down to 1').toBe(2)
   })
 
   test('is searched for only up to the given index', () => {
     showLog(entries, 3)
-    expect(newestIn({ entries }, 3)?.index, 'the change at 4 comes after entry 3').toBe(2)
+    expect(newestIn({ entries }, 3)?.index, 'newestIn must search only the entries from index `upTo` down to 1').toBe(2)
     showLog(entries, 1)
-    expect(newestIn({ entries }, 1), 'the log has no configuration up to that index').toBeUndefined()
+    expect(
+      newestIn({ entries }, 1),
+      'newestIn must search only the entries from index `upTo` down to 1',
+    ).toBeUndefined()
   })
 })
 
@@ -48,14 +52,26 @@ function leader(committed: number, configurationIndex: number, configuration: Pa
 describe('a leader may start a membership change', () => {
   const committedEntry = 'an entry from the current term 3, at index 2 or later, must be committed'
   test.each([
-    ['when the last change and an entry from its own term are committed', 3, 3, true, 'no change is in progress'],
-    ['when there was no earlier change, and its no-op is committed', 2, 0, true, 'no change is in progress'],
+    [
+      'when the last change and an entry from its own term are committed',
+      3,
+      3,
+      true,
+      'a change must be allowed once the commit index has reached both the last change and an entry of the current term',
+    ],
+    [
+      'when there was no earlier change, and its no-op is committed',
+      2,
+      0,
+      true,
+      'a change must be allowed once the commit index has reached both the last change and an entry of the current term',
+    ],
     [
       'but not while the last change is uncommitted',
       2,
       3,
       false,
-      'two overlapping single-server changes can produce disjoint majorities',
+      'the last change must be committed first, because two overlapping changes can produce disjoint majorities',
     ],
     [
       'but not before an entry from its own term is committed',
@@ -78,7 +94,10 @@ describe('a leader may start a membership change', () => {
     const rule = 'entry 7, from the current term 3, is committed and in the snapshot: use committedTerm(state)'
     expect(mayChange(state), rule).toBe(true)
     state.start = { index: 7, term: 2 }
-    expect(mayChange(state), 'entry 7 is from term 2, and no entry from term 3 is committed').toBe(false)
+    expect(
+      mayChange(state),
+      'a change may start only if the last committed entry is from the current term, even if that entry is in the snapshot',
+    ).toBe(false)
   })
 })
 
@@ -96,16 +115,22 @@ describe('changing the voters', () => {
       formerVoters.length === 0
         ? `every majority of a, b, c overlaps every majority of ${voters.join(', ')}, so formerVoters must be empty`
         : `a majority of a, b, c and a majority of ${voters.join(', ')} may be disjoint, so formerVoters must be a, b, c`
-    expect([next.voters, next.formerVoters], rule).toEqual([voters, formerVoters])
+    expect(
+      [next.voters, next.formerVoters],
+      `a change needs joint consensus exactly if the added and the removed voters together are more than one (${rule})`,
+    ).toEqual([voters, formerVoters])
   })
 
   test('a learner that is promoted through joint consensus is no longer a learner', () => {
-    const rule = 'd replaces c, so d is a voter in the joint configuration, and only e is still a learner'
+    const rule = 'a learner that becomes a voter must leave `learners`, in a joint configuration too (d replaces c)'
     expect(towards(now, ['a', 'b', 'd']).learners, rule).toEqual(['e'])
   })
 
   test('a promoted learner is no longer a learner, and the others remain learners', () => {
-    expect(towards(now, ['a', 'b', 'c', 'd']).learners, 'd and e were learners, and d is now a voter').toEqual(['e'])
+    expect(
+      towards(now, ['a', 'b', 'c', 'd']).learners,
+      'a learner that becomes a voter must leave `learners`, and the others must stay',
+    ).toEqual(['e'])
   })
 })
 
@@ -121,20 +146,29 @@ describe('a learner has caught up', () => {
   }
 
   test('when it has the whole log, or lacks no more than fits in one append', () => {
-    expect(learner({ matchIndex: 3 }), 'b has all three entries, and replied a moment ago').toBe(true)
-    expect(learner({ matchIndex: 2 }), 'b lacks one entry, and an append holds up to 64').toBe(true)
+    expect(
+      learner({ matchIndex: 3 }),
+      'a responsive learner has caught up exactly if it lacks at most entriesMax entries (b has all three entries, and replied a moment ago)',
+    ).toBe(true)
+    expect(
+      learner({ matchIndex: 2 }),
+      'a responsive learner has caught up exactly if it lacks at most entriesMax entries (b lacks one entry, and an append holds up to 64)',
+    ).toBe(true)
   })
 
   test('but not when it has been silent for longer than the minimum election timeout', () => {
     const rule =
-      'b has the whole log, but has been silent for 151 ms. It may be down, and a majority could depend on it'
+      'a learner must have replied within electionTimeoutMsMin, because it may otherwise be down (b has been silent for 151 ms)'
     expect(learner({ matchIndex: 3 }, { silentMs: 151 }), rule).toBe(false)
-    expect(learner({ matchIndex: 3 }, { silentMs: 150 }), 'the minimum election timeout is 150 ms').toBe(true)
+    expect(
+      learner({ matchIndex: 3 }, { silentMs: 150 }),
+      'a learner may be silent for up to and including electionTimeoutMsMin, 150 ms here',
+    ).toBe(true)
   })
 
   test('but not when it lacks compacted entries, however short the log is', () => {
     const rule =
-      'entries 1 to 900 are in a snapshot, which no append can deliver. b has acknowledged nothing, so knownMatchIndex is -1'
+      'a learner whose knownMatchIndex is -1 has not caught up, because no append can deliver the entries in the snapshot'
     expect(learner({ matchIndex: 0 }, { start: 900 }), rule).toBe(false)
   })
 
@@ -142,26 +176,39 @@ describe('a learner has caught up', () => {
     const terms = Array.from({ length: 100 }, () => 3)
     const { raft, role } = leaderWith({ term: 3, terms, durable: 100, matched: [35, 36] })
     for (const id of ['b', 'c']) raft.state.heardAtMs.set(id, 0)
-    expect(hasCaughtUp(raft, role, 'b'), 'b has 35 of 100 entries, and an append holds only 64').toBe(false)
-    expect(hasCaughtUp(raft, role, 'c'), 'c has 36 of 100 entries, so the other 64 fit in one append').toBe(true)
+    expect(
+      hasCaughtUp(raft, role, 'b'),
+      'a responsive learner has caught up exactly if it lacks at most entriesMax entries (b has 35 of 100 entries, and an append holds only 64)',
+    ).toBe(false)
+    expect(
+      hasCaughtUp(raft, role, 'c'),
+      'a responsive learner has caught up exactly if it lacks at most entriesMax entries (c has 36 of 100 entries, so the other 64 fit in one append)',
+    ).toBe(true)
   })
 })
 
 describe('once a change is committed, the leader', () => {
   test('leaves joint consensus, and changes nothing else', () => {
     const { raft, role } = leader(3, 3, { formerVoters: ['a', 'x', 'y'], learners: ['b'] })
-    const rule = 'joint consensus must end before any learner is promoted'
+    const rule =
+      'a joint configuration must be followed by the same one with empty formerVoters, before any learner is promoted'
     expect(nextConfiguration(raft, role), rule).toEqual({ ...raft.state.configuration, formerVoters: [] })
   })
 
   test('promotes a learner that has caught up', () => {
     const { raft, role } = leader(3, 3, { voters: ['a', 'b'], learners: ['x', 'c'] })
     raft.state.heardAtMs.set('c', 0)
-    expect(nextConfiguration(raft, role)?.voters, 'x has never replied').toEqual(['a', 'b', 'c'])
+    expect(
+      nextConfiguration(raft, role)?.voters,
+      'the leader must promote the first learner that has caught up, and skip those that have not (x has never replied)',
+    ).toEqual(['a', 'b', 'c'])
   })
 
   test('does nothing if no step remains', () => {
     const { raft, role } = leader(3, 3)
-    expect(nextConfiguration(raft, role), 'there are no learners and no former voters').toBeUndefined()
+    expect(
+      nextConfiguration(raft, role),
+      'with no former voters and no learner to promote, the result must be undefined',
+    ).toBeUndefined()
   })
 })

@@ -28,7 +28,10 @@ describe('the value that a majority has reached', () => {
     ['ignores non-voters', { a: 1, b: 2, c: 3, x: 9, y: 9 }, 'abc', 2],
   ] as const)('%s', (_, reached, voters, expected) => {
     const rule = `the servers have ${format(reached)}, and the voters are ${[...voters].join(', ')}, so a majority has ${expected}`
-    expect(majority(reached, voters), rule).toBe(expected)
+    expect(
+      majority(reached, voters),
+      `without former voters, the result must be the highest value that more than half of the voters have reached (${rule})`,
+    ).toBe(expected)
   })
 })
 
@@ -40,7 +43,10 @@ describe('during joint consensus', () => {
   ] as const)('both majorities are needed: %s', (_, reached, voters, former, expected) => {
     const groups = `the voters are ${[...voters].join(', ')}, and the former voters are ${[...former].join(', ')}`
     const rule = `the servers have ${format(reached)}; ${groups}, so a majority of each group has ${expected}`
-    expect(majority(reached, voters, former), rule).toBe(expected)
+    expect(
+      majority(reached, voters, former),
+      `each group needs its own majority, so the result must be the lower of the two groups’ values (${rule})`,
+    ).toBe(expected)
   })
 
   test('a majority of all servers together is not enough', () => {
