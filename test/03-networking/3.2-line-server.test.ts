@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ANSWERS_LENGTH_MAX, answerTo, COMMAND_BYTES_MAX, lineServer } from '#networking/line-server'
-import { show } from '../harness/input.ts'
+import { show, showOnFailure } from '../harness/input.ts'
 import { checkProperty } from '../harness/property.ts'
 import { cutInto } from './fixtures/all-splits.ts'
 import { LineClient } from './fixtures/line-client.ts'
@@ -113,7 +113,6 @@ describe('a client that does not read its responses', () => {
       written,
       'the server must write its responses once they reach ANSWERS_LENGTH_MAX, and run no more commands after `write` returns false (the bytes written)',
     ).toBeLessThan(2 * ANSWERS_LENGTH_MAX)
-    // the first write is the res'after `write` returns false, wait for onDrain'a write that was too much, wait for the drain').toBe(2)
   })
 
   test('gets the remaining responses in order, one batch after each drain', () => {

@@ -17,9 +17,10 @@ function draws(backoff: Backoff, { failures = 3, lastMs = 100, count = 1_000 } =
 
 test('the delay doubles with each failure and never exceeds the cap', () => {
   const waits = [1, 2, 3, 4, 5, 6, 7, 8].map((failures) => exponential(LIMITS, { failures }))
-  expect(waits, 'the delays after 1 to 8 failures, with baseMs 50 and capMs 2,000').toEqual([
-    50, 100, 200, 400, 800, 1_600, 2_000, 2_000,
-  ])
+  expect(
+    waits,
+    'the delay must be baseMs (50) after the first failure, and double with each further one, up to capMs (2,000)',
+  ).toEqual([50, 100, 200, 400, 800, 1_600, 2_000, 2_000])
 })
 
 test.each([
@@ -33,31 +34,66 @@ test.each([
   for (let failures = 1; failures <= 10_000; failures++) {
     lastMs = backoff(LIMITS, { failures, lastMs }, random)
     if (!(lastMs >= 0 && lastMs <= LIMITS.capMs))
-      expect.fail(`after ${failures} failures the delay is ${lastMs} ms, which is not between 0 and the cap`)
+      expect.fail(
+        `every delay must be between 0 and capMs, but it is ${lastMs} ms after ${failures} failures. Note that a bit shift overflows at 32 bits, and ** does not`,
+      )
   }
 })
 
 describe('jitter', () => {
   test('full jitter is uniform between 0 and the exponential delay', () => {
     const waits = draws(fullJitter)
-    expect(waits.at(-1), 'the exponential delay is 200 ms').toBeLessThanOrEqual(200)
-    expect(waits[100], 'a tenth of the delays should be below 20 ms').toBeLessThan(30)
-    expect(waits[900], 'a tenth of the delays should be above 180 ms').toBeGreaterThan(170)
+    expect(
+      waits.at(-1),
+      'full jitter must be uniform between 0 and the exponential delay (the exponential delay is 200 ms)',
+    ).toBeLessThanOrEqual(200)
+    expect(
+      waits[100],
+      'full jitter must be uniform between 0 and the exponential delay (a tenth of the delays should be below 20 ms)',
+    ).toBeLessThan(30)
+    expect(
+      waits[900],
+      'full jitter must be uniform between 0 and the exponential delay (a tenth of the delays should be above 180 ms)',
+    ).toBeGreaterThan(170)
   })
 
   test('equal jitter is at least half of the exponential delay', () => {
     const waits = draws(equalJitter)
-    expect(waits[0], 'half of the exponential delay is 100 ms').toBeGreaterThanOrEqual(100)
-    expect(waits.at(-1), 'the exponential delay is 200 ms').toBeLessThanOrEqual(200)
-    expect(waits[100], 'a tenth of the delays should be below 110 ms').toBeLessThan(115)
-    expect(waits[900], 'a tenth of the delays should be above 190 ms').toBeGreaterThan(185)
+    expect(
+      waits[0],
+      'equal jitter must be uniform between half of the exponential delay and all of it (half of the exponential delay is 100 ms)',
+    ).toBeGreaterThanOrEqual(100)
+    expect(
+      waits.at(-1),
+      'equal jitter must be uniform between half of the exponential delay and all of it (the exponential delay is 200 ms)',
+    ).toBeLessThanOrEqual(200)
+    expect(
+      waits[100],
+      'equal jitter must be uniform between half of the exponential delay and all of it (a tenth of the delays should be below 110 ms)',
+    ).toBeLessThan(115)
+    expect(
+      waits[900],
+      'equal jitter must be uniform between half of the exponential delay and all of it (a tenth of the delays should be above 190 ms)',
+    ).toBeGreaterThan(185)
   })
 
   test('decorrelated jitter is between the base and three times the previous delay', () => {
     const waits = draws(decorrelatedJitter, { lastMs: 100 })
-    expect(waits[0], 'the base is 50 ms').toBeGreaterThanOrEqual(50)
-    expect(waits.at(-1), 'the previous delay was 100 ms').toBeLessThanOrEqual(300)
-    expect(waits[100], 'a tenth of the delays should be below 75 ms').toBeLessThan(90)
-    expect(waits[900], 'a tenth of the delays should be above 275 ms').toBeGreaterThan(260)
+    expect(
+      waits[0],
+      'decorrelated jitter must be uniform between baseMs and three times the previous delay (the base is 50 ms)',
+    ).toBeGreaterThanOrEqual(50)
+    expect(
+      waits.at(-1),
+      'decorrelated jitter must be uniform between baseMs and three times the previous delay (the previous delay was 100 ms)',
+    ).toBeLessThanOrEqual(300)
+    expect(
+      waits[100],
+      'decorrelated jitter must be uniform between baseMs and three times the previous delay (a tenth of the delays should be below 75 ms)',
+    ).toBeLessThan(90)
+    expect(
+      waits[900],
+      'decorrelated jitter must be uniform between baseMs and three times the previous delay (a tenth of the delays should be above 275 ms)',
+    ).toBeGreaterThan(260)
   })
 })

@@ -12,23 +12,29 @@ const spendAll = (budget: RetryBudget) => {
 
 test('a new budget allows exactly retriesMax retries', () => {
   const budget = traced('budget', RetryBudget, { callsPerRetry: 10, retriesMax: 3 })
-  expect(spendAll(budget), 'the retries that a full budget allows').toBe(3)
+  expect(spendAll(budget), 'a full budget must allow exactly retriesMax retries').toBe(3)
 })
 
 test('ten calls earn one retry', () => {
   const budget = traced('budget', RetryBudget, { callsPerRetry: 10, retriesMax: 3 })
   spendAll(budget)
   for (let call = 0; call < 9; call++) budget.earn()
-  expect(budget.spend(), 'nine calls must not earn a retry').toBe(false)
+  expect(
+    budget.spend(),
+    'exactly callsPerRetry calls must earn one retry, with no rounding error, and a refused `spend` must leave the balance unchanged',
+  ).toBe(false)
   budget.earn()
-  expect(budget.spend(), 'the tenth call must earn a retry').toBe(true)
-  expect(budget.spend(), 'the earned retry was already spent').toBe(false)
+  expect(
+    budget.spend(),
+    'exactly callsPerRetry calls must earn one retry, with no rounding error, and a refused `spend` must leave the balance unchanged',
+  ).toBe(true)
+  expect(budget.spend(), 'an allowed retry must be deducted from the balance').toBe(false)
 })
 
 test('a budget saves at most retriesMax retries, however many calls succeed', () => {
   const budget = traced('budget', RetryBudget, { callsPerRetry: 10, retriesMax: 3 })
   for (let call = 0; call < 1_000; call++) budget.earn()
-  expect(spendAll(budget), 'the retries that are allowed after 1,000 calls, with retriesMax 3').toBe(3)
+  expect(spendAll(budget), '`earn` must save at most retriesMax retries').toBe(3)
 })
 
 test('any sequence of calls gets at most retriesMax retries, plus one per callsPerRetry calls', () =>

@@ -53,21 +53,23 @@ describe('mayRetry', () => {
   test('allows a retry after an indefinite error only if the request is idempotent', () => {
     expect(
       mayRetry(indefinite('UNAVAILABLE'), false),
-      'an indefinite UNAVAILABLE, not idempotent: a retry could pay the bill twice',
+      'a call that may have happened must not be retried unless it is idempotent, or a bill could be paid twice',
     ).toBe(false)
-    expect(mayRetry(indefinite('UNAVAILABLE'), true), 'an indefinite UNAVAILABLE, idempotent: a retry is safe').toBe(
-      true,
-    )
+    expect(
+      mayRetry(indefinite('UNAVAILABLE'), true),
+      'an idempotent call may be retried after a transient error, even if it may have happened',
+    ).toBe(true)
   })
 
   test('forbids a retry after an error that is not transient', () => {
     expect(
       mayRetry(definite('INVALID_ARGUMENT'), true),
-      'a definite INVALID_ARGUMENT, idempotent: the request would fail again',
+      'only a transient error may be retried, even for an idempotent call, and INVALID_ARGUMENT is not transient',
     ).toBe(false)
-    expect(mayRetry(new TypeError('x is undefined'), true), 'a TypeError, idempotent: a bug is not transient').toBe(
-      false,
-    )
+    expect(
+      mayRetry(new TypeError('x is undefined'), true),
+      'only a transient error may be retried, even for an idempotent call, and a TypeError is not transient',
+    ).toBe(false)
   })
 })
 
@@ -75,17 +77,26 @@ describe('attempts', () => {
   test('a call that succeeds is made once', async () => {
     const { clock, service, call } = setUp(['four'])
     expect(await call('how many?', waiting()), 'the caller must get the response').toBe('four')
-    expect(service.calledAtMs, 'the times of the attempts').toEqual([0])
-    expect(clock.pending, 'a timer is still pending').toBe(0)
+    expect(
+      service.calledAtMs,
+      'the first attempt must start at once, and a success must end the call (the times of the attempts)',
+    ).toEqual([0])
+    expect(clock.pending, 'a call that has ended must leave no timer').toBe(0)
   })
 
   test('a call that fails is retried until it succeeds', async () => {
     const { clock, service, call } = setUp([unavailable, unavailable, 'four'])
     const answer = observe(call('how many?', waiting()))
     await clock.advance(199)
-    expect(outcome(answer), 'the third attempt is not due until 200 ms').toBe('waits')
+    expect(
+      outcome(answer),
+      'a failed attempt must be retried after an awaited delay, up to attemptsMax attempts. A `catch` sees a rejection only if the call is awaited inside the `try`',
+    ).toBe('waits')
     await clock.advance(1)
-    expect(outcome(answer), 'the third attempt succeeds at 200 ms').toBe('resolves with four')
+    expect(
+      outcome(answer),
+      'a call must make up to attemptsMax attempts, one backoff delay apart, and resolve with the first response',
+    ).toBe('resolves with four')
     expect(service.calledAtMs, 'each delay must be 100 ms').toEqual([0, 100, 200])
   })
 
@@ -93,7 +104,10 @@ describe('attempts', () => {
     const { clock, service, call } = setUp([unavailable], { attemptsMax })
     const answer = observe(call('how many?', waiting()))
     await clock.runUntilIdle()
-    expect(service.calledAtMs, 'the first attempt counts towards attemptsMax').toHaveLength(attemptsMax)
+    expect(
+      service.calledAtMs,
+      'a failing call must make exactly attemptsMax attempts, including the first (the times of the attempts)',
+    ).toHaveLength(attemptsMax)
     expect(answer.error, 'the caller must get the last attempt’s error').toBe(unavailable)
   })
 
@@ -102,8 +116,14 @@ describe('attempts', () => {
     const { service, call } = setUp([error, 'four'])
     const answer = observe(call('pay 30', waiting()))
     await settle()
-    expect(answer.error, 'the bill may already have been paid').toBe(error)
-    expect(service.calledAtMs, 'the times of the attempts, of which there must be only one').toHaveLength(1)
+    expect(
+      answer.error,
+      'unless mayRetry allows a retry for this error and `isIdempotent(request)`, the call must reject at once with that error',
+    ).toBe(error)
+    expect(
+      service.calledAtMs,
+      'unless mayRetry allows a retry for this error and `isIdempotent(request)`, the call must reject at once with that error',
+    ).toHaveLength(1)
   })
 
   test('isIdempotent is called with the request that failed', async () => {
@@ -112,7 +132,10 @@ describe('attempts', () => {
     const answer = observe(call('get seat', waiting()))
     await clock.runUntilIdle()
     expect(outcome(answer), 'isIdempotent is true for this request, so it must be retried').toBe('resolves with four')
-    expect(service.calledAtMs, 'the times of the attempts').toHaveLength(2)
+    expect(
+      service.calledAtMs,
+      'an idempotent request must be retried until it succeeds (the times of the attempts)',
+    ).toHaveLength(2)
   })
 })
 
@@ -133,7 +156,10 @@ describe('waits', () => {
       { failures: 2, lastMs: 30 },
     ]
     const ofWaits = received.filter(({ failures }) => failures < 3) // no delay follows the last failure
-    expect(ofWaits, 'the second call must not inherit the first call’s state').toEqual([...ofOneCall, ...ofOneCall])
+    expect(
+      ofWaits,
+      'the backoff must get this call’s failure count, from 1, and the delay that it returned last time, which is baseMs at first',
+    ).toEqual([...ofOneCall, ...ofOneCall])
   })
 
   test('a retry waits at least as long as the service requested', async () => {
@@ -141,17 +167,28 @@ describe('waits', () => {
     const { clock, service, call } = setUp([busy, 'four'])
     const answer = observe(call('how many?', waiting()))
     await clock.advance(699)
-    expect(service.calledAtMs, 'the service requested a delay of 700 ms').toEqual([0])
+    expect(
+      service.calledAtMs,
+      'the wait must include the delay that the error requests, `retryAfterMsOf(error)`, 700 ms here (the times of the attempts)',
+    ).toEqual([0])
     await clock.runUntilIdle()
-    expect(outcome(answer), 'the second attempt succeeds').toBe('resolves with four')
+    expect(outcome(answer), 'the call must be retried after its delay, and resolve with the response').toBe(
+      'resolves with four',
+    )
   })
 
   test('a call fails without waiting if the next attempt would miss the deadline', async () => {
     const { clock, service, call } = setUp([unavailable])
     const answer = observe(call('how many?', waiting({ dueMs: 150 })))
     await clock.advance(100)
-    expect(answer.error, 'the next attempt would be at 200 ms').toBe(unavailable)
-    expect(service.calledAtMs, 'the times of the attempts before the deadline').toEqual([0, 100])
+    expect(
+      answer.error,
+      'a call must reject at once with its last error exactly if the current time plus the wait would reach the deadline',
+    ).toBe(unavailable)
+    expect(
+      service.calledAtMs,
+      'a call must reject at once with its last error exactly if the current time plus the wait would reach the deadline',
+    ).toEqual([0, 100])
   })
 
   test('the deadline check includes the delay that the service requested', async () => {
@@ -160,7 +197,10 @@ describe('waits', () => {
     await clock.advance(5_000)
     const answer = observe(call('how many?', waiting({ dueMs: 5_500 })))
     await settle()
-    expect(answer.error, 'the service requested 700 ms but only 500 ms remain, so do not wait').toBe(busy)
+    expect(
+      answer.error,
+      'the deadline check must add the whole wait to the current time, including the delay that the error requests (700 ms, with 500 ms left)',
+    ).toBe(busy)
     await clock.runUntilIdle()
     expect(service.calledAtMs, 'no attempt may start after the deadline').toEqual([5_000])
   })
@@ -172,8 +212,10 @@ describe('waits', () => {
     await clock.advance(50)
     controller.abort('enough')
     await settle()
-    expect(outcome(answer), 'the signal was aborted at 50 ms, during the delay').toBe('rejects: enough')
-    expect(clock.pending, 'a timer is still pending').toBe(0)
+    expect(outcome(answer), 'the delay must take the caller’s signal, so that an abort rejects the call at once').toBe(
+      'rejects: enough',
+    )
+    expect(clock.pending, 'a call that has ended must leave no timer').toBe(0)
     await clock.runUntilIdle()
     expect(service.calledAtMs, 'a cancelled call must not be retried').toEqual([0])
   })
@@ -184,9 +226,11 @@ describe('waits', () => {
     const listeners = countListeners(signal)
     const answer = observe(call('how many?', waiting({ signal })))
     await clock.runUntilIdle()
-    expect(outcome(answer), 'the second attempt succeeds').toBe('resolves with four')
-    expect(clock.pending, 'a timer is still pending').toBe(0)
-    expect(listeners(), 'a listener is still attached to the signal').toBe(0)
+    expect(outcome(answer), 'the call must be retried after its delay, and resolve with the response').toBe(
+      'resolves with four',
+    )
+    expect(clock.pending, 'a call that has ended must leave no timer').toBe(0)
+    expect(listeners(), 'a call that has ended must leave no listener on its signal').toBe(0)
   })
 })
 
@@ -196,10 +240,14 @@ describe('the retry budget', () => {
     const { clock, service, call } = setUp([unavailable], { budget })
     const answers = Array.from({ length: 5 }, () => observe(call('how many?', waiting())))
     await clock.runUntilIdle()
-    expect(answers.map(outcome), 'every attempt fails, so all five calls must reject').toEqual(
-      Array(5).fill('rejects: RpcError'),
-    )
-    expect(service.calledAtMs, 'expected five first attempts and the budget’s three retries').toHaveLength(8)
+    expect(
+      answers.map(outcome),
+      'a call that the budget does not allow to retry must reject with its last error',
+    ).toEqual(Array(5).fill('rejects: RpcError'))
+    expect(
+      service.calledAtMs,
+      'every retry must spend one retry from the budget, and first attempts none, so five calls with a budget of three make eight attempts',
+    ).toHaveLength(8)
   })
 
   test.each([
@@ -230,7 +278,7 @@ describe('the retry budget', () => {
     }
     expect(
       service.calledAtMs,
-      'expected six calls, the initial retry, and one retry earned by three calls',
+      'each call must earn once, before its first attempt, and the budget saves at most retriesMax retries: with 1 saved and 3 calls per retry, six calls make eight attempts',
     ).toHaveLength(6 + 2)
   })
 })

@@ -39,11 +39,17 @@ test('an admitted call returns the service’s response or error', async () => {
 test('no call reaches the service while the circuit is open', async () => {
   const { clock, service, send } = setUp(indefinite('UNAVAILABLE'))
   for (let calls = 0; calls < 5; calls++) await send()
-  expect(service.calledAtMs, 'two failures must open the circuit').toHaveLength(2)
-  expect(outcome(await send()), 'the circuit is open').toBe('rejects: CallRefused')
+  expect(
+    service.calledAtMs,
+    'the layer must await each call and settle its outcome, and the circuit must open exactly when both callsMin and failureRate are reached (the calls that got through)',
+  ).toHaveLength(2)
+  expect(outcome(await send()), 'an open circuit must reject calls with CallRefused').toBe('rejects: CallRefused')
   await clock.advance(1_000)
   await send()
-  expect(service.calledAtMs, 'a probe must be admitted after openMs').toEqual([0, 0, 1_000])
+  expect(
+    service.calledAtMs,
+    'an open circuit must admit a probe as soon as openMs has passed since it opened (the times of the calls)',
+  ).toEqual([0, 0, 1_000])
 })
 
 test('the circuit closes when the service has recovered', async () => {
@@ -51,8 +57,13 @@ test('the circuit closes when the service has recovered', async () => {
   await send()
   await send()
   await clock.advance(1_000)
-  expect(outcome(await send()), 'openMs has passed, so this call is the probe').toBe('resolves with four')
-  expect(breaker.state.kind, 'the probe has succeeded').toBe('closed')
+  expect(outcome(await send()), 'an open circuit must admit a probe as soon as openMs has passed').toBe(
+    'resolves with four',
+  )
+  expect(
+    breaker.state.kind,
+    'each successful probe must be settled and counted, and the circuit must close once probesMax of them have succeeded',
+  ).toBe('closed')
 })
 
 test('a rejected call does not free a probe slot', async () => {
@@ -68,14 +79,17 @@ test('a rejected call does not free a probe slot', async () => {
   for (let calls = 0; calls < 5; calls++) observe(silent('how many?', waiting()))
   await settle()
   const rule =
-    'one probe is in flight, so the other calls must be rejected. Settle only the calls that the breaker admitted'
+    'a half-open circuit must count every probe and admit at most probesMax, 1 here, and the layer must not settle a call that was rejected'
   expect(probes, rule).toBe(1)
 })
 
 test('rejecting an invalid request does not count as a failure of the service', async () => {
   const { breaker, send } = setUp(definite('INVALID_ARGUMENT'))
   for (let calls = 0; calls < 5; calls++) await send()
-  expect(breaker.state.kind, 'INVALID_ARGUMENT is the caller’s error, and must not open the circuit').toBe('closed')
+  expect(
+    breaker.state.kind,
+    'the layer must classify errors with outcomeOf, because the caller’s own error, such as INVALID_ARGUMENT, must not open the circuit',
+  ).toBe('closed')
 })
 
 test('a cancelled call does not count as a failure of the service', async () => {
@@ -87,8 +101,10 @@ test('a cancelled call does not count as a failure of the service', async () => 
   const answers = Array.from({ length: 5 }, () => observe(silent('how many?', waiting({ signal: controller.signal }))))
   controller.abort('enough')
   await settle()
-  expect(answers.map(outcome), 'five calls were cancelled with the reason enough').toEqual(
+  expect(answers.map(outcome), 'the layer must pass the context on, and rethrow the call’s error').toEqual(
     Array(5).fill('rejects: enough'),
   )
-  expect(breaker.state.kind, 'five calls were cancelled, which must not open the circuit').toBe('closed')
+  expect(breaker.state.kind, 'a cancelled call has the outcome unknown, which must not count as a failure').toBe(
+    'closed',
+  )
 })

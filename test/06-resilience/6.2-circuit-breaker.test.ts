@@ -63,29 +63,35 @@ describe('a closed circuit', () => {
   test('admits every call', () => {
     const fixture = new BreakerFixture()
     fixture.call(...Array(100).fill('success'))
-    expect(fixture.kind, 'no call has failed').toBe('closed')
+    expect(fixture.kind, 'successes must never open the circuit').toBe('closed')
   })
 
   test('opens when half of the calls have failed', () => {
     const fixture = new BreakerFixture()
     fixture.call('success', 'success', 'success', 'failure', 'failure')
-    expect(fixture.kind, 'two of five calls failed').toBe('closed')
+    expect(
+      fixture.kind,
+      'the window must count successes and failures, including the latest, and the circuit must open exactly when failureRate is reached (two of five calls failed)',
+    ).toBe('closed')
     fixture.call('failure')
-    expect(fixture.kind, 'three of six calls failed').toBe('open')
+    expect(
+      fixture.kind,
+      'the window must count successes and failures, including the latest, and the circuit must open exactly when failureRate is reached (three of six calls failed)',
+    ).toBe('open')
   })
 
   test('stays closed until it has seen callsMin calls', () => {
     const fixture = new BreakerFixture({ callsMin: 4 })
     fixture.call('failure', 'failure', 'failure')
-    expect(fixture.kind, 'three calls are fewer than callsMin').toBe('closed')
+    expect(fixture.kind, 'the circuit may open only once the window has at least callsMin calls').toBe('closed')
     fixture.call('failure')
-    expect(fixture.kind, 'the fourth call reaches callsMin').toBe('open')
+    expect(fixture.kind, 'the circuit may open only once the window has at least callsMin calls').toBe('open')
   })
 
   test('does not count a call whose outcome is unknown', () => {
     const fixture = new BreakerFixture()
     fixture.call('failure', 'failure', 'failure', 'unknown', 'unknown')
-    expect(fixture.kind, 'two outcomes were unknown, so only three calls count').toBe('closed')
+    expect(fixture.kind, 'an unknown outcome must not be added to the window').toBe('closed')
     fixture.call('unknown', 'unknown', 'unknown', 'unknown', 'unknown', 'failure')
     const rule = 'all four counted calls failed. The seven unknown outcomes must not count as successes'
     expect(fixture.kind, rule).toBe('open')
@@ -97,18 +103,25 @@ describe('an open circuit', () => {
     const fixture = new BreakerFixture()
     fixture.call('failure', 'failure', 'failure', 'failure')
     await fixture.clock.advance(300)
-    expect(() => fixture.start(), 'the circuit opened 300 ms ago, so 700 ms remain').toThrow(
-      expect.objectContaining({ name: 'CallRefused', mayHaveHappened: false, retryAfterMs: 700 }),
-    )
+    expect(
+      () => fixture.start(),
+      'an open circuit must throw CallRefused with the time that remains of openMs as retryAfterMs',
+    ).toThrow(expect.objectContaining({ name: 'CallRefused', mayHaveHappened: false, retryAfterMs: 700 }))
   })
 
   test('admits a call once openMs has elapsed', async () => {
     const fixture = new BreakerFixture()
     fixture.call('failure', 'failure', 'failure', 'failure')
     await fixture.clock.advance(999)
-    expect(fixture.admits(), 'only 999 of 1,000 ms have elapsed').toBeUndefined()
+    expect(
+      fixture.admits(),
+      'an open circuit must reject calls for exactly openMs, and then admit one and return the new half-open state',
+    ).toBeUndefined()
     await fixture.clock.advance(1)
-    expect(fixture.admits()?.kind, 'the state that admits a call after 1,000 ms').toBe('half-open')
+    expect(
+      fixture.admits()?.kind,
+      'an open circuit must reject calls for exactly openMs, and then admit one and return the new half-open state',
+    ).toBe('half-open')
   })
 
   test('stays open for exactly openMs, even if earlier calls fail meanwhile', async () => {
@@ -118,7 +131,10 @@ describe('an open circuit', () => {
     await fixture.clock.advance(900)
     fixture.settle(slow, 'failure')
     await fixture.clock.advance(100)
-    expect(fixture.admits()?.kind, 'the circuit opened 1,000 ms ago').toBe('half-open')
+    expect(
+      fixture.admits()?.kind,
+      'the outcome of a call that was admitted in an earlier state must be ignored, so it cannot extend the open period',
+    ).toBe('half-open')
   })
 
   test('leaves no timer', () => {
@@ -133,34 +149,46 @@ describe('a half-open circuit', () => {
     const fixture = new BreakerFixture({ probesMax })
     await fixture.openAndWait()
     const admitted = Array.from({ length: 20 }, () => fixture.admits()).filter((state) => state !== undefined)
-    expect(admitted, 'number admitted out of 20 concurrent calls').toHaveLength(probesMax)
+    expect(
+      admitted,
+      'a half-open circuit must admit exactly probesMax calls, including the one that made it half-open',
+    ).toHaveLength(probesMax)
   })
 
   test('closes when all probes have succeeded', async () => {
     const fixture = new BreakerFixture({ probesMax: 2 })
     await fixture.openAndWait()
     fixture.call('success')
-    expect(fixture.kind, 'only one of two probes has succeeded').toBe('half-open')
+    expect(fixture.kind, 'the circuit must stay half-open until probesMax probes have succeeded').toBe('half-open')
     fixture.call('success')
-    expect(fixture.kind, 'both probes have succeeded').toBe('closed')
+    expect(
+      fixture.kind,
+      'each successful probe must be settled and counted, and the circuit must close once probesMax of them have succeeded',
+    ).toBe('closed')
   })
 
   test('opens again for openMs when a probe fails', async () => {
     const fixture = new BreakerFixture({ probesMax: 2 })
     await fixture.openAndWait()
     fixture.call('success', 'failure')
-    expect(fixture.kind, 'the second probe has failed').toBe('open')
+    expect(fixture.kind, 'any failed probe must open the circuit again').toBe('open')
     await fixture.clock.advance(999)
     expect(fixture.admits(), 'the failed probe must restart openMs').toBeUndefined()
     await fixture.clock.advance(1)
-    expect(fixture.admits()?.kind, 'the state that admits a call 1,000 ms after the failed probe').toBe('half-open')
+    expect(
+      fixture.admits()?.kind,
+      'an open circuit must reject calls for exactly openMs, and then admit one and return the new half-open state',
+    ).toBe('half-open')
   })
 
   test('admits another probe if a probe’s outcome is unknown', async () => {
     const fixture = new BreakerFixture()
     await fixture.openAndWait()
     fixture.call('unknown')
-    expect(fixture.admits()?.kind, 'a cancelled probe must free its slot').toBe('half-open')
+    expect(
+      fixture.admits()?.kind,
+      'a probe whose outcome is unknown must free its slot, and leave the circuit half-open',
+    ).toBe('half-open')
   })
 
   test('admits a new probe if a probe never finishes', async () => {
@@ -168,7 +196,10 @@ describe('a half-open circuit', () => {
     await fixture.openAndWait()
     fixture.start() // this probe is never settled
     await fixture.clock.advance(1_000)
-    expect(fixture.admits()?.kind, 'without a new probe the circuit could never close').toBe('half-open')
+    expect(
+      fixture.admits()?.kind,
+      'a half-open circuit must admit new probes after another openMs, because a probe may never finish',
+    ).toBe('half-open')
   })
 })
 
@@ -179,7 +210,10 @@ describe('an outcome from an earlier state', () => {
     await fixture.openAndWait()
     fixture.start()
     fixture.settle(slow, 'success')
-    expect(fixture.kind, 'the probe is still in flight').toBe('half-open')
+    expect(
+      fixture.kind,
+      'the outcome of a call that was admitted in an earlier state must be ignored: it is not a probe',
+    ).toBe('half-open')
   })
 
   test('a failure from before the circuit opened doesn’t open it again', async () => {
@@ -188,9 +222,15 @@ describe('an outcome from an earlier state', () => {
     await fixture.openAndWait()
     const probe = fixture.start()
     fixture.settle(slow, 'failure')
-    expect(fixture.kind, 'the probe is still in flight').toBe('half-open')
+    expect(
+      fixture.kind,
+      'the outcome of a call that was admitted in an earlier state must be ignored: it is not a probe',
+    ).toBe('half-open')
     fixture.settle(probe, 'success')
-    expect(fixture.kind, 'the probe has succeeded').toBe('closed')
+    expect(
+      fixture.kind,
+      'each successful probe must be settled and counted, and the circuit must close once probesMax of them have succeeded',
+    ).toBe('closed')
   })
 
   test('a circuit that closes again starts with an empty window', async () => {
@@ -200,6 +240,9 @@ describe('an outcome from an earlier state', () => {
     fixture.call('success')
     for (const admitted of slow) fixture.settle(admitted, 'failure')
     fixture.call('success', 'success', 'failure')
-    expect(fixture.kind, 'only one of the three calls since the circuit closed has failed').toBe('closed')
+    expect(
+      fixture.kind,
+      'a call from an earlier closed period must not count: an outcome belongs only to the very state object that admitted it, and not to any of that kind',
+    ).toBe('closed')
   })
 })

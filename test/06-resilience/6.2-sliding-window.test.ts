@@ -7,16 +7,25 @@ import { traced } from '../harness/traced.ts'
 test('a window counts finished calls and failures', () => {
   const window = traced('window', TimeWindow, 1_000)
   for (const isFailure of [true, false, true]) window.add(isFailure, 0)
-  expect(window.tally(0), 'two of three calls have failed').toEqual({ calls: 3, failures: 2 })
+  expect(window.tally(0), 'every call must count in `calls`, and a failed one in `failures` too').toEqual({
+    calls: 3,
+    failures: 2,
+  })
 })
 
 test('a call expires when it is older than the window', () => {
   const window = traced('window', TimeWindow, 1_000)
   window.add(true, 50)
   window.add(true, 500)
-  expect(window.tally(950), 'both calls are less than 1,000 ms old').toEqual({ calls: 2, failures: 2 })
-  expect(window.tally(1_100), 'the first call is 1,050 ms old').toEqual({ calls: 1, failures: 1 })
-  expect(window.tally(5_000), 'both calls have expired, even though add was not called again').toEqual({
+  expect(window.tally(950), 'tally must add up all of the last ten slices').toEqual({ calls: 2, failures: 2 })
+  expect(
+    window.tally(1_100),
+    'each call must go into the slice of its own time, and tally must count only the last ten slices at `nowMs`, even if add was not called since',
+  ).toEqual({ calls: 1, failures: 1 })
+  expect(
+    window.tally(5_000),
+    'each call must go into the slice of its own time, and tally must count only the last ten slices at `nowMs`, even if add was not called since',
+  ).toEqual({
     calls: 0,
     failures: 0,
   })
@@ -26,7 +35,10 @@ test('expired calls stay expired when new calls are added', () => {
   const window = traced('window', TimeWindow, 1_000)
   for (let nowMs = 0; nowMs < 10_000; nowMs += 50) window.add(true, nowMs)
   window.add(false, 20_000)
-  expect(window.tally(20_000), 'all other calls are more than 10,000 ms old').toEqual({ calls: 1, failures: 0 })
+  expect(
+    window.tally(20_000),
+    'each call must go into the slice of its own time, and tally must count only the last ten slices at `nowMs`, even if add was not called since',
+  ).toEqual({ calls: 1, failures: 0 })
 })
 
 test('a window’s memory does not grow over time', () => {
@@ -36,7 +48,7 @@ test('a window’s memory does not grow over time', () => {
     for (let ms = 0; ms < 1_000; ms += 50) window.add(true, 1_000 * second + ms)
     kept = longestFilteredArray(() => window.tally(1_000 * (second + 1)))
   }
-  const rule = 'after a minute of calls, tally scans too many slices. Drop expired slices'
+  const rule = 'add must drop expired slices, so that their number stays bounded (the slices after a minute of calls)'
   expect(kept, rule).toBeLessThanOrEqual(40)
 })
 

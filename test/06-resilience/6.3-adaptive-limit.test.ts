@@ -20,12 +20,19 @@ function limitsAfterRounds(limit: AdaptiveLimit, rounds: number, capacityAt: (ro
 describe('an adaptive limit', () => {
   test('grows by about one per round of timely responses', () => {
     const limits = limitsAfterRounds(new AdaptiveLimit({ least: 1, most: 100 }), 20, () => Infinity)
-    expect(limits[0], 'the limit started at 1, and the first round had one timely response').toBe(2)
+    expect(
+      limits[0],
+      'each timely response must add 1 / limit to the limit, without rounding (the limit started at 1, and the first round had one timely response)',
+    ).toBe(2)
     const steps = limits.slice(1).map((limit, round) => limit - (limits[round] ?? 0))
-    expect(Math.max(...steps), `the limit must grow by at most one per round: ${limits.join(' ')}`).toBeLessThanOrEqual(
-      1,
-    )
-    expect(limits.at(-1), 'the limit after 20 rounds of timely responses, starting at 1').toBeGreaterThanOrEqual(15)
+    expect(
+      Math.max(...steps),
+      `each timely response must add 1 / limit to the limit, without rounding (the limit must grow by at most one per round: ${limits.join(' ')})`,
+    ).toBeLessThanOrEqual(1)
+    expect(
+      limits.at(-1),
+      'each timely response must add 1 / limit to the limit, without rounding (the limit after 20 rounds of timely responses, starting at 1)',
+    ).toBeGreaterThanOrEqual(15)
   })
 
   test('decreases only once for calls that were in flight together', () => {
@@ -35,9 +42,9 @@ describe('an adaptive limit', () => {
     for (let call = 0; call < before; call++) {
       limit.note({ beganAtMs: 1_000, endedAtMs: 1_100 + call, isOverloaded: true, underWay: before })
     }
-    const rule = `${before} calls were late for the same reason, so the limit must decrease only once`
+    const rule = `only a call that began after the last decrease may decrease the limit again (${before} calls were in flight together)`
     expect(limit.callsMax, rule).toBeGreaterThanOrEqual(Math.floor(before * 0.6))
-    expect(limit.callsMax, 'overload must decrease the limit').toBeLessThan(before)
+    expect(limit.callsMax, 'overload must multiply the limit by DECREASE').toBeLessThan(before)
     limit.note({ beganAtMs: 2_000, endedAtMs: 2_100, isOverloaded: true, underWay: limit.callsMax })
     expect(limit.callsMax, 'a late call that started after the decrease must decrease the limit again').toBeLessThan(
       before * 0.7,
@@ -50,10 +57,22 @@ describe('an adaptive limit', () => {
     const [large, small] = [limits.slice(100, 200), limits.slice(300)]
     const [at40, at12] = ['rounds 100 to 199, at a capacity of 40', 'rounds 300 to 399, at a capacity of 12']
     showOnFailure(() => `The limits in ${at40}: ${large.join(' ')}\nThe limits in ${at12}: ${small.join(' ')}`)
-    expect(Math.min(...large), `the lowest limit in ${at40}`).toBeGreaterThanOrEqual(24)
-    expect(Math.max(...large), `the highest limit in ${at40}`).toBeLessThanOrEqual(42)
-    expect(Math.min(...small), `the lowest limit in ${at12}`).toBeGreaterThanOrEqual(7)
-    expect(Math.max(...small), `the highest limit in ${at12}`).toBeLessThanOrEqual(14)
+    expect(
+      Math.min(...large),
+      `the limit must stay near the capacity, by growing slowly and shrinking once for each overloaded round (the lowest limit in ${at40})`,
+    ).toBeGreaterThanOrEqual(24)
+    expect(
+      Math.max(...large),
+      `the limit must stay near the capacity, by growing slowly and shrinking once for each overloaded round (the highest limit in ${at40})`,
+    ).toBeLessThanOrEqual(42)
+    expect(
+      Math.min(...small),
+      `the limit must stay near the capacity, by growing slowly and shrinking once for each overloaded round (the lowest limit in ${at12})`,
+    ).toBeGreaterThanOrEqual(7)
+    expect(
+      Math.max(...small),
+      `the limit must stay near the capacity, by growing slowly and shrinking once for each overloaded round (the highest limit in ${at12})`,
+    ).toBeLessThanOrEqual(14)
   })
 
   test('does not grow while it is mostly unused', () => {
@@ -61,18 +80,18 @@ describe('an adaptive limit', () => {
     for (let call = 0; call < 1_000; call++) {
       limit.note({ beganAtMs: call, endedAtMs: call + 1, isOverloaded: false, underWay: 1 })
     }
-    expect(limit.callsMax, 'one call at a time is no evidence that the service can handle eleven').toBe(10)
+    expect(limit.callsMax, 'the limit may grow only while at least half of it is in use (one call of ten is)').toBe(10)
   })
 
   test('stays within its range', () => {
     const limit = new AdaptiveLimit({ least: 2, most: 5 })
     expect(
       Math.max(...limitsAfterRounds(limit, 50, () => Infinity)),
-      'the highest limit in 50 rounds of timely responses, with most 5',
+      'the limit must grow up to `most`, 5 here, and no further',
     ).toBe(5)
     expect(
       Math.min(...limitsAfterRounds(limit, 50, () => 0)),
-      'the lowest limit in 50 overloaded rounds, with least 2',
+      'the limit must shrink down to `least`, 2 here, and no further',
     ).toBe(2)
   })
 })

@@ -25,30 +25,48 @@ describe('places', () => {
     const { clock, service, bulkhead, send } = setUp({ callsMax: 2 })
     const calls = ['a', 'b', 'c', 'd', 'e'].map((name) => send(name))
     await settle()
-    expect(service.requests, 'there are two slots').toEqual(['a', 'b'])
-    expect(countsOf(bulkhead), 'five calls have arrived').toBe('2 in flight, 3 waiting')
+    expect(
+      service.requests,
+      'a call may start only while fewer than callsMax are in flight, and must hold its slot until its work has been awaited',
+    ).toEqual(['a', 'b'])
+    expect(
+      countsOf(bulkhead),
+      'a call may start only while fewer than callsMax are in flight, and must hold its slot until its work has been awaited',
+    ).toBe('2 in flight, 3 waiting')
     await clock.advance(10)
-    expect(service.requests, 'c and d must get the slots of a and b').toEqual(['a', 'b', 'c', 'd'])
+    expect(
+      service.requests,
+      'a call that finishes must free its slot first, and then admit one waiting call for each free slot',
+    ).toEqual(['a', 'b', 'c', 'd'])
     await clock.advance(20)
-    expect(calls.map(outcome), 'all five calls have had time to finish').toEqual(
-      [...'abcde'].map((name) => `resolves with ${name} is done`),
-    )
-    expect(countsOf(bulkhead), 'all calls have finished, so every slot must be free').toBe('0 in flight, 0 waiting')
+    expect(
+      calls.map(outcome),
+      'every waiting call must get a slot in turn, and resolve with the result of its work',
+    ).toEqual([...'abcde'].map((name) => `resolves with ${name} is done`))
+    expect(
+      countsOf(bulkhead),
+      'each call must be counted once and released once: a waiting call is counted when it is admitted, before it wakes up',
+    ).toBe('0 in flight, 0 waiting')
   })
 
   test('a slot is released when the work throws or rejects', async () => {
     const { bulkhead, send, service } = setUp()
     traceStep('a call arrives whose work rejects')
-    await expect(bulkhead.run(() => Promise.reject(new Error('no response')))).rejects.toThrow('no response')
+    await expect(
+      bulkhead.run(() => Promise.reject(new Error('no response'))),
+      'run must reject with the error of its work',
+    ).rejects.toThrow('no response')
+    await settle()
+    expect(bulkhead.underWay, 'a call must release its slot even if its work rejects').toBe(0)
     traceStep('a call arrives whose work throws')
     const thrown = bulkhead.run(() => {
       throw new Error('a bug')
     })
-    await expect(thrown).rejects.toThrow('a bug')
-    expect(bulkhead.underWay, 'the failed calls must release their slot').toBe(0)
+    await expect(thrown, 'run must reject with the error of its work').rejects.toThrow('a bug')
+    expect(bulkhead.underWay, 'a call must release its slot even if its work throws or rejects').toBe(0)
     send('next')
     await settle()
-    expect(service.requests, 'the only slot should be free').toEqual(['next'])
+    expect(service.requests, 'a call must release its slot even if its work throws or rejects').toEqual(['next'])
   })
 
   test('a new call cannot take a slot that was handed to a waiting call', async () => {
@@ -65,8 +83,11 @@ describe('places', () => {
     })
     await clock.advance(10)
     sample()
-    expect(service.requests, 'b was next in the queue, so c must wait').toEqual(['a', 'b'])
-    expect(most, 'maximum number of calls in flight').toBe(1)
+    expect(
+      service.requests,
+      'a waiting call must be counted before it is woken, so that a new call cannot take its slot',
+    ).toEqual(['a', 'b'])
+    expect(most, 'a waiting call must be counted before it is woken, so that a new call cannot take its slot').toBe(1)
   })
 
   test('a raised limit admits a waiting call for every free slot', async () => {
@@ -75,7 +96,10 @@ describe('places', () => {
     limit.callsMax = 3
     traceStep('callsMax becomes 3')
     await clock.advance(10)
-    expect(service.requests, 'a has finished, and there are now three slots').toEqual(['a', 'b', 'c', 'd'])
+    expect(
+      service.requests,
+      'a call that finishes must admit waiting calls until every slot is taken, because the limit may have grown',
+    ).toEqual(['a', 'b', 'c', 'd'])
   })
 
   test('a lowered limit lets running calls finish, and admits none until a slot is free', async () => {
@@ -89,7 +113,10 @@ describe('places', () => {
       'resolves with b is done',
       'resolves with c is done',
     ])
-    expect(service.requests, 'there is now only one slot').toEqual(['a', 'b', 'c', 'd'])
+    expect(
+      service.requests,
+      'a waiting call may be admitted only while fewer than the current callsMax are in flight',
+    ).toEqual(['a', 'b', 'c', 'd'])
   })
 })
 
@@ -102,8 +129,10 @@ describe('a cancelled call', () => {
     send('c')
     controller.abort('b was cancelled')
     await settle()
-    expect(outcome(given), 'a cancelled call must reject without waiting for a slot').toBe('rejects: b was cancelled')
-    expect(bulkhead.waiting, 'only c should be waiting').toBe(1)
+    expect(outcome(given), 'the wait for a slot must take the call’s signal, so that an abort rejects it at once').toBe(
+      'rejects: b was cancelled',
+    )
+    expect(bulkhead.waiting, 'a cancelled call must leave the queue at once (the number of waiting calls)').toBe(1)
     await clock.advance(10)
     expect(service.requests, 'b was cancelled, so it must not run').toEqual(['a', 'c'])
   })
@@ -117,9 +146,15 @@ describe('a cancelled call', () => {
       controller.abort('enough')
     }
     await clock.advance(100)
-    expect(countsOf(bulkhead), 'twenty calls were cancelled, one every 3 ms').toBe('0 in flight, 0 waiting')
+    expect(
+      countsOf(bulkhead),
+      'a call that is cancelled while it waits never had a slot, so it must neither take nor release one',
+    ).toBe('0 in flight, 0 waiting')
     send('last')
     await settle()
-    expect(service.requests.at(-1), 'the only slot should be free').toBe('last')
+    expect(
+      service.requests.at(-1),
+      'a call that is cancelled while it waits never had a slot, so it must neither take nor release one',
+    ).toBe('last')
   })
 })

@@ -45,26 +45,32 @@ async function waiting(calls: readonly string[]): Promise<{ readonly served: str
 describe('when the queue is full', () => {
   test('the oldest call is shed', async () => {
     const { served, refused } = await waiting(['usual a', 'usual b', 'usual c', 'usual d', 'usual e'])
-    expect(refused, 'a and b have the least time left').toBe('a b')
+    expect(
+      refused,
+      'a full queue must shed the oldest call of the lowest priority, even if the new call has that priority too (the calls that were shed)',
+    ).toBe('a b')
     expect(served, 'the other calls must keep their order').toBe('c d e')
   })
 
   test('the least important call is shed, even if it is newer', async () => {
     const { served, refused } = await waiting(['critical a', 'usual b', 'background c', 'critical d', 'usual e'])
-    expect(refused, 'c is the least important, and then b is the older of two equally important calls').toBe('b c')
-    expect(served, 'the calls that ran, the most important first').toBe('a d e')
+    expect(
+      refused,
+      'a full queue must shed the oldest call of the lowest priority, even if the new call has that priority too (the calls that were shed)',
+    ).toBe('b c')
+    expect(served, 'the most important waiting call must run first, and the oldest among equals').toBe('a d e')
   })
 
   test('a new call is rejected if all waiting calls are more important', async () => {
     const { served, refused } = await waiting(['usual a', 'usual b', 'critical c', 'background d'])
-    expect(refused, 'd is the least important').toBe('d')
-    expect(served, 'the calls that ran, the most important first').toBe('c a b')
+    expect(refused, 'a call must never be shed for a less important one: the new call is rejected instead').toBe('d')
+    expect(served, 'the most important waiting call must run first, and the oldest among equals').toBe('c a b')
   })
 })
 
 test('the most important call runs first, and the oldest among equals', async () => {
   const { served } = await waiting(['background a', 'critical b', 'critical c'])
-  expect(served, 'the calls that ran, the most important first').toBe('b c a')
+  expect(served, 'the most important waiting call must run first, and the oldest among equals').toBe('b c a')
 })
 
 test('with waitingMax 0, a call that finds no free slot is rejected immediately', async () => {
@@ -72,6 +78,6 @@ test('with waitingMax 0, a call that finds no free slot is rejected immediately'
   observe(bulkhead.run(() => new Promise(() => {})))
   await expect(
     bulkhead.run(async () => 'late'),
-    'the only slot is taken, and no call may wait',
+    'with waitingMax 0, a call that finds no free slot must be rejected',
   ).rejects.toMatchObject({ code: 'RESOURCE_EXHAUSTED' })
 })

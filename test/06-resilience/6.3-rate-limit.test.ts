@@ -15,19 +15,20 @@ const every = (stepMs: number, untilMs: number) => Array.from({ length: untilMs 
 
 describe('a token bucket', () => {
   test('allows a burst, and then one call per added token', () => {
-    const rule = 'the bucket starts with three tokens, and gains one every 100 ms'
+    const rule =
+      'every take, even a rejected one, must add the tokens for the time since the last take, with fractions and up to `burst`. Only an allowed call costs a token (the allowed times)'
     const passed = allowedTimes({ perSecond: 10, burst: 3 }, [0, 0, 0, 0, ...every(50, 350)])
     expect(passed, rule).toEqual([0, 0, 0, 100, 200, 300])
   })
 
   test('holds at most burst tokens, however long it is idle', () => {
     const passed = allowedTimes({ perSecond: 10, burst: 3 }, [3_600_000, 3_600_000, 3_600_000, 3_600_000])
-    expect(passed, 'after an hour the bucket must hold three tokens, not 36,000').toHaveLength(3)
+    expect(passed, 'the bucket must hold at most `burst` tokens, however long it was idle').toHaveLength(3)
   })
 
   test('returns the time until the next token', () => {
     const bucket = traced('bucket', TokenBucket, { perSecond: 4, burst: 1 })
-    const rule = 'a token is added every 250 ms, and a rejected call takes none'
+    const rule = 'take must return the time until the missing part of a token is added, and a rejected call takes none'
     for (const [atMs, waitMs] of [
       [0, 0],
       [0, 250],
@@ -44,7 +45,7 @@ describe('a token bucket', () => {
       const off = Math.abs(count - 2 - 20 * perSecond)
       expect(
         off,
-        `${count} calls were allowed in 20 s, at ${perSecond} per second with a burst of 2`,
+        `the bucket must keep fractions of a token, so that the rate is off by at most one token (${count} calls were allowed in 20 s, at ${perSecond} per second with a burst of 2)`,
       ).toBeLessThanOrEqual(1)
     }
   })
@@ -53,9 +54,12 @@ describe('a token bucket', () => {
     const bucket = traced('bucket', TokenBucket, { perSecond: 10, burst: 2 })
     const calls = (atMs: number, count: number) =>
       Array.from({ length: count }, () => (bucket.take(atMs) === 0 ? 'allowed' : 'waits')).join(', ')
-    expect(calls(1_000_000, 3), 'the burst is two').toBe('allowed, allowed, waits')
+    expect(calls(1_000_000, 3), 'the bucket must hold at most `burst` tokens').toBe('allowed, allowed, waits')
     expect(calls(0, 1), 'setting the clock back must not add a token').toBe('waits')
-    expect(calls(100, 2), 'the clock was set back to 0, so one token is due 100 ms later').toBe('allowed, waits')
+    expect(
+      calls(100, 2),
+      'a clock that was set back must neither add nor remove tokens, and refilling must continue from its new time',
+    ).toBe('allowed, waits')
     expect(calls(9_000_000, 3), 'setting the clock forward must allow only one burst').toBe('allowed, allowed, waits')
   })
 })

@@ -30,12 +30,14 @@ const countOf = (name: string, all: readonly string[]) => all.filter((each) => e
 
 describe('weighted round robin', () => {
   test('picks each server in order, and then starts over', () => {
-    const rule = 'with equal weights, every server must get one turn before any gets a second'
+    const rule =
+      'on each pick, every server must gain its weight in credit, and the first one with the most credit must win and pay the sum of all weights'
     expect(picks(inTurn, servers([0, 0, 0]), 7).join(' '), rule).toBe('a b c a b c a')
   })
 
   test('gives a server with more weight more turns, spread over the round', () => {
-    const round = 'a must get two of three turns, one before b and one after'
+    const round =
+      'turns must be spread by weight: every server first gains its weight in credit, and the one with the most then pays the sum of all weights'
     expect(picks(inTurn, servers([0, 0], [2, 1]), 6).join(' '), round).toBe('a b a a b a')
     const rule = 'a must get five of seven turns, but not consecutively'
     expect(picks(inTurn, servers([0, 0, 0], [5, 1, 1]), 7).join(' '), rule).toBe('a a b a c a a')
@@ -54,19 +56,23 @@ describe('weighted round robin', () => {
         )
         const turns = picks(inTurn, all, 3 * round)
         story.record(`turns: ${turns.join(' ')}`)
-        for (const { name, weight } of all) expect(countOf(name, turns), `number of turns for ${name}`).toBe(3 * weight)
+        for (const { name, weight } of all)
+          expect(
+            countOf(name, turns),
+            `in three rounds, ${name} must get three times as many turns as its weight`,
+          ).toBe(3 * weight)
       },
     ))
 })
 
 describe('least loaded', () => {
   test('picks the server with the fewest calls', () => {
-    const rule = 'a has three calls, b one, and c two'
+    const rule = 'leastLoaded must pick a server with the lowest load'
     expect(picks(leastLoaded, servers([3, 1, 2]), 5), rule).toEqual(['b', 'b', 'b', 'b', 'b'])
   })
 
   test('compares calls relative to weight', () => {
-    const rule = 'a has four calls and four times the weight of b, which has two'
+    const rule = 'servers must be compared by their calls relative to their weight, as loadOf computes'
     expect(picks(leastLoaded, servers([4, 2], [4, 1]), 3), rule).toEqual(['a', 'a', 'a'])
   })
 
@@ -76,14 +82,20 @@ describe('least loaded', () => {
       const rule = `${name} is one of three idle servers, but is picked too rarely. Break ties at random`
       expect(countOf(name, picked), rule).toBeGreaterThan(60)
     }
-    expect(countOf('a', picked), 'the picks of a, the only busy server').toBe(0)
+    expect(
+      countOf('a', picked),
+      'a tie must be broken only among the least loaded servers (the picks of the busy server a)',
+    ).toBe(0)
   })
 })
 
 describe('power of two choices', () => {
   test('never picks the server with the most calls', () => {
     const picked = picks(betterOfTwo, servers([1, 9, 1, 1]), 500)
-    expect(countOf('b', picked), 'b loses against every other server. Draw two different servers').toBe(0)
+    expect(
+      countOf('b', picked),
+      'the two servers must be different, and the less loaded one must win, so the busiest is never picked (the picks of b)',
+    ).toBe(0)
   })
 
   test('picks the server with the fewest calls only when it is drawn', () => {
@@ -94,7 +106,7 @@ describe('power of two choices', () => {
   })
 
   test('compares calls relative to weight', () => {
-    const rule = 'a has four calls and four times the weight of b, which has two'
+    const rule = 'servers must be compared by their calls relative to their weight, as loadOf computes'
     expect(picks(betterOfTwo, servers([4, 2], [4, 1]), 3), rule).toEqual(['a', 'a', 'a'])
   })
 
@@ -110,7 +122,10 @@ describe('power of two choices', () => {
   })
 
   test('returns the only server if there is one', () => {
-    expect(picks(betterOfTwo, servers([7]), 2), 'there is no second server to compare with').toEqual(['a', 'a'])
+    expect(picks(betterOfTwo, servers([7]), 2), 'a single server must be returned without drawing a second').toEqual([
+      'a',
+      'a',
+    ])
   })
 
   test('spreads calls much more evenly than a random choice', () => {

@@ -18,9 +18,13 @@ describe('a server that fails', () => {
   test('is ejected after exactly failuresMax consecutive failures', () => {
     const { fail, inUse } = setUp()
     fail('b', 2, 0)
-    expect(inUse(0), 'b has failed twice').toBe('a b c d')
+    expect(inUse(0), 'a server must be ejected at exactly failuresMax consecutive failures (the servers in use)').toBe(
+      'a b c d',
+    )
     fail('b', 1, 0)
-    expect(inUse(0), 'b has failed three times').toBe('a c d')
+    expect(inUse(0), 'a server must be ejected at exactly failuresMax consecutive failures (the servers in use)').toBe(
+      'a c d',
+    )
   })
 
   test('has its failure count reset by a success', () => {
@@ -28,23 +32,34 @@ describe('a server that fails', () => {
     fail('b', 2, 0)
     outliers.note('b', false, 1)
     fail('b', 2, 2)
-    expect(inUse(2), 'two failures, a success and two more failures are not three consecutive failures').toBe('a b c d')
+    expect(
+      inUse(2),
+      'a success must reset the server’s failure count, because only consecutive failures eject it',
+    ).toBe('a b c d')
   })
 
   test('returns after outMs', () => {
     const { fail, inUse } = setUp()
     fail('b', 3, 0)
-    expect(inUse(99), 'b was ejected at 0 ms, for 100 ms').toBe('a c d')
-    expect(inUse(100), 'b must get calls again, or its recovery could not be detected').toBe('a b c d')
+    expect(inUse(99), 'a first ejection must last exactly outMs, and the server must then be used again').toBe('a c d')
+    expect(inUse(100), 'a first ejection must last exactly outMs, and the server must then be used again').toBe(
+      'a b c d',
+    )
   })
 
   test('is ejected for longer each time, until a call succeeds', () => {
     const { outliers, fail, inUse } = setUp()
     fail('b', 3, 0)
     fail('b', 3, 100)
-    expect([inUse(299), inUse(300)], 'the second ejection must last 200 ms').toEqual(['a c d', 'a b c d'])
+    expect(
+      [inUse(299), inUse(300)],
+      'the nth ejection in a row must last n times outMs (the second ejection must last 200 ms)',
+    ).toEqual(['a c d', 'a b c d'])
     fail('b', 3, 300)
-    expect([inUse(599), inUse(600)], 'the third ejection must last 300 ms').toEqual(['a c d', 'a b c d'])
+    expect(
+      [inUse(599), inUse(600)],
+      'the nth ejection in a row must last n times outMs (the third ejection must last 300 ms)',
+    ).toEqual(['a c d', 'a b c d'])
     outliers.note('b', false, 900)
     fail('b', 3, 1_000)
     expect([inUse(1_099), inUse(1_100)], 'a success must reset the ejection count').toEqual(['a c d', 'a b c d'])
@@ -57,10 +72,10 @@ describe('a server that fails', () => {
     outliers.note('b', false, 60)
     expect(
       [inUse(99), inUse(100)],
-      'these calls started before the ejection, so their outcomes must be ignored',
+      'every outcome that arrives during an ejection, even a success, must be ignored, because its call started earlier',
     ).toEqual(['a c d', 'a b c d'])
     fail('b', 2, 100)
-    expect(inUse(100), 'a returning server must start with no failures').toBe('a b c d')
+    expect(inUse(100), 'an ejection must reset the failure count, so that the server returns with none').toBe('a b c d')
   })
 })
 
@@ -69,9 +84,10 @@ describe('when many servers fail', () => {
     const { fail, inUse } = setUp()
     fail('a', 3, 0)
     fail('b', 3, 0)
-    expect(inUse(0), 'half of the servers may be ejected').toBe('c d')
+    expect(inUse(0), 'ejected servers must be left out as long as their share is at most shareMax').toBe('c d')
     fail('c', 3, 0)
-    const rule = 'more than half are ejected, so all must be returned: one server cannot do the work of four'
+    const rule =
+      'if the ejected share exceeds shareMax, all servers must be returned, because the rest could not handle the load'
     expect(inUse(0), rule).toBe('a b c d')
   })
 
@@ -80,18 +96,18 @@ describe('when many servers fail', () => {
     fail('a', 2, 0)
     fail('b', 3, 0)
     fail('c', 3, 0)
-    const rule = 'b and c are ejected, which is half. a has failed only twice, and must not count'
+    const rule = 'only servers that are ejected now count towards shareMax, and not one that has merely failed, like a'
     expect(inUse(0), rule).toBe('a d')
     fail('d', 3, 150)
-    expect(inUse(150), 'b and c have returned, so only d is ejected').toBe('a b c')
+    expect(inUse(150), 'a server whose ejection has ended must not count towards shareMax').toBe('a b c')
   })
 
   test('at least one server remains', () => {
     const { fail, inUse } = setUp(0)
     fail('a', 3, 0)
-    expect(inUse(0), 'with shareMax 0, no server may be excluded').toBe('a b c d')
+    expect(inUse(0), 'if the ejected share exceeds shareMax, all servers must be returned').toBe('a b c d')
     const all = setUp()
     for (const server of SERVERS) all.fail(server, 3, 0)
-    expect(all.inUse(0), 'all four servers fail, but callers still need a server').toBe('a b c d')
+    expect(all.inUse(0), 'if the ejected share exceeds shareMax, all servers must be returned').toBe('a b c d')
   })
 })

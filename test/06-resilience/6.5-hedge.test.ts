@@ -45,12 +45,13 @@ describe('a call that responds before delayMs', () => {
     const { clock, log, send } = setUp([19])
     const answer = send()
     await clock.advance(19)
-    expect(outcome(answer), 'the response arrived after 19 ms, before the hedge was due at 20 ms').toBe(
-      'resolves with read 1',
-    )
-    expect(clock.pending, 'the timer for the second attempt is still pending').toBe(0)
+    expect(
+      outcome(answer),
+      'the call must resolve with the first response, even if that comes from the first attempt',
+    ).toBe('resolves with read 1')
+    expect(clock.pending, 'a response must cancel the timer of the second attempt').toBe(0)
     await clock.advance(100)
-    expect(log, 'no attempt may start after the response').toEqual(['0 ms: read 1'])
+    expect(log, 'a response must cancel the timer of the second attempt').toEqual(['0 ms: read 1'])
   })
 })
 
@@ -59,21 +60,24 @@ describe('a slow call', () => {
     const { clock, log, send } = setUp([500, 10])
     const answer = send()
     await clock.advance(30)
-    expect(outcome(answer), 'the second attempt responded after 10 ms').toBe('resolves with read 2')
-    expect(log, 'the slower attempt must be cancelled').toEqual([
-      '0 ms: read 1',
-      '20 ms: read 2',
-      '30 ms: read 1 is cancelled',
-    ])
+    expect(
+      outcome(answer),
+      'a second attempt must start after delayMs, and the call must resolve with whichever response arrives first',
+    ).toBe('resolves with read 2')
+    expect(
+      log,
+      'the second attempt must start after exactly delayMs, and the first response must cancel the slower attempt',
+    ).toEqual(['0 ms: read 1', '20 ms: read 2', '30 ms: read 1 is cancelled'])
   })
 
   test('returns the first attempt’s response if that arrives first', async () => {
     const { clock, log, send } = setUp([25, 500])
     const answer = send()
     await clock.advance(25)
-    expect(outcome(answer), 'the first attempt responded after 25 ms, while the second was in flight').toBe(
-      'resolves with read 1',
-    )
+    expect(
+      outcome(answer),
+      'the call must resolve with the first response, even if that comes from the first attempt',
+    ).toBe('resolves with read 1')
     expect(log.at(-1), 'the second attempt must be cancelled').toBe('25 ms: read 2 is cancelled')
   })
 
@@ -89,7 +93,10 @@ describe('a slow call', () => {
     for (let call = 0; call < 20; call++) send()
     await clock.advance(400)
     const rule = 'when every call is slow, hedging all of them would double the load'
-    expect(log.length, `attempts for 20 calls, with a budget of one hedge (${rule})`).toBe(20 + 1)
+    expect(
+      log.length,
+      `a second attempt may start only if \`budget.spend()\` allows it: ${rule} (the attempts of 20 calls)`,
+    ).toBe(20 + 1)
   })
 })
 
@@ -98,9 +105,12 @@ describe('an attempt that fails', () => {
     const { clock, log, send } = setUp([[5, definite()], 10])
     const answer = send()
     await clock.advance(100)
-    expect(outcome(answer), 'retrying after a failure is the job of the retry layer').toBe('rejects: RpcError')
-    expect(log, 'the call has failed, so no second attempt may start').toHaveLength(1)
-    expect(clock.pending, 'the timer for the second attempt is still pending').toBe(0)
+    expect(
+      outcome(answer),
+      'if the only attempt fails before delayMs, the call must reject without a second attempt',
+    ).toBe('rejects: RpcError')
+    expect(log, 'a call that has failed must cancel the timer of the second attempt').toHaveLength(1)
+    expect(clock.pending, 'a call that has failed must cancel the timer of the second attempt').toBe(0)
   })
 
   test('after the budget denied a hedge fails the call', async () => {
@@ -117,9 +127,11 @@ describe('an attempt that fails', () => {
     const { clock, send } = setUp([[30, definite()], 40])
     const answer = send()
     await clock.advance(30)
-    expect(outcome(answer), 'the second attempt is still in flight').toBe('waits')
+    expect(outcome(answer), 'a failed attempt may reject the call only if no other attempt is in flight').toBe('waits')
     await clock.advance(30)
-    expect(outcome(answer), 'the first attempt failed, but the second responded').toBe('resolves with read 2')
+    expect(outcome(answer), 'the response of one attempt must resolve the call, even if the other has failed').toBe(
+      'resolves with read 2',
+    )
   })
 
   test.each([
@@ -135,7 +147,8 @@ describe('an attempt that fails', () => {
     const { clock, send } = setUp([first, second])
     const answer = send()
     await clock.advance(50)
-    const rule = 'one attempt may have taken effect, so the error must be indefinite'
+    const rule =
+      'if either attempt fails with an indefinite error, the call must reject with that one, whichever fails last'
     expect(answer.error, rule).toMatchObject({ mayHaveHappened: true })
   })
 })

@@ -47,7 +47,7 @@ describe('a request to several nodes', () => {
       ['b', "b's part"],
       ['c', "c's part"],
     ])
-    expect(gathered.value, 'all three nodes responded within 30 ms').toEqual({
+    expect(gathered.value, 'if every node responds, the result must be complete, with each node’s part').toEqual({
       kind: 'complete',
       parts,
     })
@@ -59,14 +59,19 @@ describe('a request to several nodes', () => {
     await clock.advance(40)
     const { value } = gathered
     if (value?.kind !== 'partial')
-      return expect.fail(`three of five nodes responded, so the result must be partial, not ${value?.kind}`)
-    const rule = 'a responded last, but is the first node, so its part must come first'
+      return expect.fail(
+        `scatter must wait for every node and never reject, and a result with both parts and failures must be partial, not ${value?.kind}`,
+      )
+    const rule = 'parts must be listed in the order of the nodes, and not in the order of arrival'
     expect([...value.parts], rule).toEqual([
       ['a', "a's part"],
       ['c', "c's part"],
       ['e', "e's part"],
     ])
-    expect([...value.failures], 'b failed after d, but comes before d in the node list').toEqual([
+    expect(
+      [...value.failures],
+      'failures must be listed in the order of the nodes, and not in the order of arrival',
+    ).toEqual([
       ['b', noDisk],
       ['d', noMemory],
     ])
@@ -86,7 +91,9 @@ describe('a request to several nodes', () => {
   test('fails when no node responds, and reports every error', async () => {
     const { gathered } = send({ a: new Error('no disk'), b: new Error('no memory') })
     await settle()
-    expect(gathered.value, 'neither a nor b responded').toMatchObject({ kind: 'failed' })
+    expect(gathered.value, 'if there are failures and no parts, the result must have the kind failed').toMatchObject({
+      kind: 'failed',
+    })
     const reasons = gathered.value?.kind === 'failed' ? [...gathered.value.failures.values()].map(String) : []
     expect(reasons, 'each node’s error must be reported').toEqual(['Error: no disk', 'Error: no memory'])
   })
@@ -94,14 +101,25 @@ describe('a request to several nodes', () => {
   test('cancels a node’s call when it times out', async () => {
     const { clock, stopped, gathered } = send({ a: 10, b: 5_000 })
     await clock.advance(99)
-    expect(gathered.state, 'b has not timed out yet').toBe('waiting')
+    expect(
+      gathered.state,
+      'each call must run within the limits, and one that times out must be listed with DEADLINE_EXCEEDED',
+    ).toBe('waiting')
     await clock.advance(1)
     const { value } = gathered
     if (value?.kind !== 'partial')
-      return expect.fail(`a responded in time, so the result must be partial, not ${value?.kind}`)
-    expect(value.failures.get('b'), 'b timed out after 100 ms').toMatchObject({ code: 'DEADLINE_EXCEEDED' })
-    expect(stopped, 'the call to b must be cancelled').toEqual(['b'])
-    expect(clock.pending, 'a timer is still pending').toBe(0)
+      return expect.fail(
+        `a node that has not responded within the limits must count as failed, so the result must be partial, not ${value?.kind}`,
+      )
+    expect(
+      value.failures.get('b'),
+      'each call must run within the limits, and one that times out must be listed with DEADLINE_EXCEEDED',
+    ).toMatchObject({ code: 'DEADLINE_EXCEEDED' })
+    expect(
+      stopped,
+      'each call must get the context that `within` provides, so that its signal cancels the call',
+    ).toEqual(['b'])
+    expect(clock.pending, 'a finished request must leave no timer').toBe(0)
   })
 
   test('returns the parts received so far when the caller cancels', async () => {
@@ -110,9 +128,13 @@ describe('a request to several nodes', () => {
     await clock.advance(20)
     controller.abort('enough')
     await settle()
-    const rule = 'a responded before the cancellation, while b was in flight'
+    const rule =
+      'the caller’s signal must cancel the calls in flight, and the result must keep the parts that have arrived'
     expect(gathered.value, rule).toMatchObject({ kind: 'partial', failures: new Map([['b', 'enough']]) })
-    expect(stopped, 'the call to b must be cancelled').toEqual(['b'])
+    expect(
+      stopped,
+      'each call must get the context that `within` provides, so that its signal cancels the call',
+    ).toEqual(['b'])
   })
 
   test('counts undefined and other falsy values as responses', async () => {
@@ -125,6 +147,9 @@ describe('a request to several nodes', () => {
   test('is complete, with no parts, if the node list is empty', async () => {
     const { gathered } = send({})
     await settle()
-    expect(gathered.value, 'with no nodes, no response is missing').toEqual({ kind: 'complete', parts: new Map() })
+    expect(gathered.value, 'a result without failures must be complete, even if it has no parts').toEqual({
+      kind: 'complete',
+      parts: new Map(),
+    })
   })
 })

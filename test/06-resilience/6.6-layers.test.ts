@@ -24,14 +24,10 @@ describe('layers', () => {
     const notes: string[] = []
     const call = layered([recording('a', notes), recording('b', notes), recording('c', notes)], shout)
     expect(await call('hello', waiting()), 'the response must pass through the layers a, b and c').toBe('hello!')
-    expect(notes, 'the layers are a, b and c, and the first is the outermost').toEqual([
-      'a sees hello',
-      'b sees hello',
-      'c sees hello',
-      'c sees hello!',
-      'b sees hello!',
-      'a sees hello!',
-    ])
+    expect(
+      notes,
+      'the first layer in the list must be the outermost, so the call is wrapped from the last layer to the first',
+    ).toEqual(['a sees hello', 'b sees hello', 'c sees hello', 'c sees hello!', 'b sees hello!', 'a sees hello!'])
   })
 
   test('a list of layers nests in the same order when it is used again', async () => {
@@ -58,7 +54,7 @@ describe('layers', () => {
     const call = layered([layer], shout)
     await call('hello', waiting())
     await call('hello', waiting())
-    expect(times, 'a layer that is recreated per request loses its state').toBe(1)
+    expect(times, 'layers must be applied once, and not for each request, or they lose their state').toBe(1)
   })
 })
 
@@ -79,18 +75,22 @@ describe('a timeout', () => {
     const { clock, received, call } = setUp(100)
     const answer = observe(call('hello', waiting()))
     await clock.advance(99)
-    expect(outcome(answer), '1 ms of the timeout remains').toBe('waits')
+    expect(outcome(answer), 'a call must fail with DEADLINE_EXCEEDED exactly timeoutMs after it starts').toBe('waits')
     await clock.advance(1)
-    expect(answer.error, 'the timeout has expired').toMatchObject({ code: 'DEADLINE_EXCEEDED' })
-    expect(received, 'the service must receive the deadline').toEqual([100])
-    expect(clock.pending, 'a timer is still pending').toBe(0)
+    expect(answer.error, 'a call must fail with DEADLINE_EXCEEDED exactly timeoutMs after it starts').toMatchObject({
+      code: 'DEADLINE_EXCEEDED',
+    })
+    expect(received, 'the wrapped call must get the new context, with the timeout’s deadline and signal').toEqual([100])
+    expect(clock.pending, 'a call that has ended must leave no timer or listener').toBe(0)
   })
 
   test('never extends the caller’s deadline', async () => {
     const { clock, received, call } = setUp(100)
     const answer = observe(call('hello', waiting({ dueMs: 30 })))
     await clock.advance(30)
-    expect(answer.error, 'the caller’s deadline was at 30 ms').toMatchObject({ code: 'DEADLINE_EXCEEDED' })
+    expect(answer.error, 'the timeout must keep the caller’s deadline if that is earlier, 30 ms here').toMatchObject({
+      code: 'DEADLINE_EXCEEDED',
+    })
     expect(received, 'the service must receive the earlier of the two deadlines').toEqual([30])
   })
 
@@ -101,7 +101,9 @@ describe('a timeout', () => {
     await settle()
     controller.abort('enough')
     await settle()
-    expect(outcome(answer), 'the caller aborted its signal with the reason enough').toBe('rejects: enough')
+    expect(outcome(answer), 'the timeout must keep the caller’s signal, so that an abort rejects the call').toBe(
+      'rejects: enough',
+    )
   })
 
   test('leaves no timer or listener when the response arrives in time', async () => {
@@ -110,10 +112,10 @@ describe('a timeout', () => {
     const listeners = countListeners(signal)
     expect(
       await layered([timeout(clock, 100)], shout)('hello', waiting({ signal })),
-      'the service responds immediately',
+      'a response that arrives in time must be returned',
     ).toBe('hello!')
-    expect(clock.pending, 'timers that are pending after the response').toBe(0)
-    expect(listeners(), 'listeners on the signal after the response').toBe(0)
+    expect(clock.pending, 'a call that has ended must leave no timer or listener').toBe(0)
+    expect(listeners(), 'a call that has ended must leave no timer or listener').toBe(0)
   })
 })
 
@@ -122,9 +124,10 @@ describe('a fallback', () => {
     const service = new ScriptedService(new TracedClock(), 'news', indefinite('UNAVAILABLE'))
     const call = layered([fallback((request) => `old ${request}`)], service.call)
     expect(await call('news', waiting()), 'the service responded, so the fallback must not be used').toBe('news')
-    expect(await call('news', waiting()), 'the service failed with UNAVAILABLE, so the fallback must be used').toBe(
-      'old news',
-    )
+    expect(
+      await call('news', waiting()),
+      'a failed call must get the fallback response. A `catch` sees a rejection only if the call is awaited inside the `try`',
+    ).toBe('old news')
   })
 
   test('receives the call’s error', async () => {
@@ -149,7 +152,10 @@ describe('a fallback', () => {
     const call = layered([fallback(() => 'old news')], service.call)
     const answer = observe(call('news', waiting({ signal: AbortSignal.abort('enough') })))
     await settle()
-    expect(answer.state, 'a cancelled call must reject').toBe('failed')
+    expect(
+      answer.state,
+      'if the caller’s signal is aborted, the error must be rethrown, and the fallback must not be used',
+    ).toBe('failed')
   })
 })
 

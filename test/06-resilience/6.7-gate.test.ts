@@ -7,10 +7,10 @@ import { noDeadline, SlowService } from './fixtures/call-fixture.ts'
 describe('an open gate', () => {
   test('settles with the outcome of the work', async () => {
     const gate = traced('gate', Gate)
-    expect(await gate.pass(async () => 'paid'), 'the work resolves with paid').toBe('paid')
+    expect(await gate.pass(async () => 'paid'), 'pass must resolve with the result of its work').toBe('paid')
     await expect(
       gate.pass(() => Promise.reject(new Error('no money'))),
-      'the work rejects with no money',
+      'pass must reject with the error of its work',
     ).rejects.toThrow('no money')
   })
 
@@ -23,12 +23,21 @@ describe('an open gate', () => {
     const thrown = gate.pass(() => {
       throw new Error('a bug before the first await')
     })
-    expect(gate.underWay, 'three tasks have started').toBeGreaterThanOrEqual(1)
+    expect(
+      gate.underWay,
+      'work must count as in flight until its promise settles. A `finally` waits for it only if it is awaited inside the `try`',
+    ).toBeGreaterThanOrEqual(1)
     await expect(thrown, 'work that throws before its first await must reject too').rejects.toThrow('a bug')
     await settle()
-    expect(gate.underWay, 'two tasks failed, and one is still in flight').toBe(1)
+    expect(
+      gate.underWay,
+      'work must stop counting as in flight when it ends, whether it resolves, rejects or throws',
+    ).toBe(1)
     await clock.advance(10)
-    expect(gate.underWay, 'all tasks have finished').toBe(0)
+    expect(
+      gate.underWay,
+      'work must stop counting as in flight when it ends, whether it resolves, rejects or throws',
+    ).toBe(0)
   })
 })
 
@@ -40,7 +49,8 @@ describe('a closed gate', () => {
     const late = gate.pass(async () => {
       hasBegun = true
     })
-    const rule = 'the error must be definite, so that the client can safely retry on another server'
+    const rule =
+      'once close is called, pass must reject new work with a definite UNAVAILABLE, so that the client can retry on another server'
     await expect(late, rule).rejects.toMatchObject({ code: 'UNAVAILABLE', mayHaveHappened: false })
     expect(hasBegun, 'rejected work must not start').toBe(false)
   })
@@ -56,19 +66,22 @@ describe('a closed gate', () => {
     const closed = observe(gate.close())
     observe(gate.pass(() => long.call('c', noDeadline)))
     await clock.advance(29)
-    expect(outcome(closed), 'b is still in flight').toBe('waits')
+    expect(outcome(closed), 'close must not resolve until all admitted work has finished').toBe('waits')
     await clock.advance(1)
     expect(inside.map(outcome), 'admitted work must get its response').toEqual([
       'resolves with a is done',
       'resolves with b is done',
     ])
-    expect(outcome(closed), 'close must resolve once no work is in flight').toBe('resolves')
+    expect(
+      outcome(closed),
+      'close must resolve once the last admitted work has finished, and rejected work must not be counted',
+    ).toBe('resolves')
   })
 
   test('resolves close immediately if no work is in flight', async () => {
     const closed = observe(new Gate().close())
     await settle()
-    expect(outcome(closed), 'an idle service can stop immediately').toBe('resolves')
+    expect(outcome(closed), 'close must resolve immediately if no work is in flight').toBe('resolves')
   })
 
   test('resolves every pending call to close', async () => {
@@ -77,7 +90,7 @@ describe('a closed gate', () => {
     observe(gate.pass(() => new SlowService(clock, 10).call('a', noDeadline)))
     const closed = [observe(gate.close()), observe(gate.close())]
     await clock.advance(10)
-    expect(closed.map(outcome), 'close was called twice, and the only work has finished').toEqual([
+    expect(closed.map(outcome), 'every call of close must resolve when the work has finished').toEqual([
       'resolves',
       'resolves',
     ])

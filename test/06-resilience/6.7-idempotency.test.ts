@@ -26,7 +26,7 @@ describe('a known key', () => {
     const again = pay('order 1')
     await settle()
     expect(outcome(again), 'the second request must get the stored response').toBe('resolves with order 1 is done')
-    expect(service.requests, 'order 1 must be paid once').toEqual(['order 1'])
+    expect(service.requests, 'the work must run only once for a key').toEqual(['order 1'])
   })
 
   test('waits for the first response while the work is in flight', async () => {
@@ -35,10 +35,14 @@ describe('a known key', () => {
     await clock.advance(5)
     const copy = pay('order 1')
     await settle()
-    expect(service.requests, 'the duplicate arrived while the work was in flight, and must not start it again').toEqual(
-      ['order 1'],
-    )
-    expect(outcome(copy), 'the work has not finished yet').toBe('waits')
+    expect(
+      service.requests,
+      'a key must be stored with its promise as soon as the work starts, so that a duplicate waits for that promise',
+    ).toEqual(['order 1'])
+    expect(
+      outcome(copy),
+      'a key must be stored with its promise as soon as the work starts, so that a duplicate waits for that promise',
+    ).toBe('waits')
     await clock.advance(5)
     expect([first, copy].map(outcome), 'the work has finished, so both requests must get its response').toEqual([
       'resolves with order 1 is done',
@@ -52,7 +56,7 @@ describe('a known key', () => {
     await clock.advance(10)
     const other = pay('order 1', 'pay 50')
     await settle()
-    const rule = '"pay 50" must neither get the response to "pay 30" nor be executed'
+    const rule = 'a known key that comes with a different request must be rejected with a definite INVALID_ARGUMENT'
     expect(other.error, rule).toMatchObject({ code: 'INVALID_ARGUMENT', mayHaveHappened: false })
     expect(service.requests, 'the work must run only for the first request').toHaveLength(1)
   })
@@ -87,12 +91,14 @@ describe('work that fails', () => {
   }
 
   test('runs again after a definite error', async () => {
-    const rule = 'the error is definite, so the retry must run the work'
+    const rule =
+      'after an error that says that nothing has happened, the key must be forgotten, so that a retry runs the work'
     expect(await attempts(definite()), rule).toEqual(['rejects: RpcError', 'resolves with attempt 2'])
   })
 
   test('does not run again after an indefinite error', async () => {
-    const rule = 'order 1 may have been paid, so it must not be paid again'
+    const rule =
+      'after any error for which mayHaveHappened is true, the key must be kept, so that a retry gets the same error'
     expect(await attempts(indefinite()), rule).toEqual(['rejects: RpcError', 'rejects: RpcError'])
     expect(await attempts(new Error('no response from the bank')), rule).toEqual(['rejects: Error', 'rejects: Error'])
   })
@@ -106,12 +112,21 @@ describe('a stored response', () => {
     pay('order 1')
     await clock.advance(1 + 7)
     pay('order 1')
-    expect(service.requests, 'the response arrived at 10 ms, so it must be kept until 18 ms').toEqual(['order 1'])
+    expect(
+      service.requests,
+      'a response must be kept for keepMs from when the work finished (the response arrived at 10 ms, so it must be kept until 18 ms)',
+    ).toEqual(['order 1'])
     await clock.advance(1)
     pay('order 1')
     await settle()
-    expect(service.requests, 'the response must expire at 18 ms').toEqual(['order 1', 'order 1'])
-    expect(answers.size, 'stored keys, after order 1 expired and was sent again').toBe(1)
+    expect(
+      service.requests,
+      'a key must expire keepMs after its work finished, and `once` must forget expired keys before it looks at any',
+    ).toEqual(['order 1', 'order 1'])
+    expect(
+      answers.size,
+      'a key must expire keepMs after its work finished, and `once` must forget expired keys before it looks at any',
+    ).toBe(1)
   })
 
   test('is never evicted for a new key, which is rejected instead', async () => {
@@ -122,7 +137,10 @@ describe('a stored response', () => {
     const third = pay('order 3')
     const again = pay('order 1')
     await settle()
-    expect(third.error, 'two keys are stored, so a third must be rejected with a definite error').toMatchObject({
+    expect(
+      third.error,
+      'with keysMax keys stored, a new key must be rejected with a definite RESOURCE_EXHAUSTED',
+    ).toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
       mayHaveHappened: false,
     })
@@ -130,10 +148,16 @@ describe('a stored response', () => {
       'resolves with order 1 is done',
     )
     expect(service.requests, 'the work must run only for the first two keys').toHaveLength(2)
-    expect(answers.size, 'stored keys').toBe(2)
+    expect(
+      answers.size,
+      'with keysMax keys stored, a new key must be rejected with a definite RESOURCE_EXHAUSTED',
+    ).toBe(2)
     await clock.advance(100)
     pay('order 3')
     await settle()
-    expect(service.requests, 'expired keys must free their space').toContain('order 3')
+    expect(
+      service.requests,
+      'a key must expire keepMs after its work finished, and `once` must forget expired keys before it looks at any',
+    ).toContain('order 3')
   })
 })

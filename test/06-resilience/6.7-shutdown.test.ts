@@ -56,10 +56,12 @@ describe('a shutdown', () => {
     }
     const ends = observe(new Shutdown(stop.clock, [fails, throws, stop.step('close', 0)]).begin())
     await stop.clock.advance(0)
-    expect(stop.log, 'the last step must run even if the others failed').toEqual(['0 ms: close'])
+    expect(stop.log, 'a step that rejects or throws must not keep the later steps from running').toEqual([
+      '0 ms: close',
+    ])
     expect(
       ends.value?.map(({ failure }) => failure),
-      'the first step rejects, the second throws, and the third succeeds',
+      'each step must report its own error as `failure`, or undefined if it succeeded',
     ).toEqual([new Error('no successor'), new Error('a bug'), undefined])
   })
 
@@ -67,12 +69,13 @@ describe('a shutdown', () => {
     const stop = new StepRecorder()
     const ends = observe(new Shutdown(stop.clock, [stop.step('drain', 500, 50), stop.step('close', 5)]).begin())
     await stop.clock.advance(55)
-    expect(stop.log, 'drain must be cancelled at its limit, and close must start then').toEqual([
-      '0 ms: drain',
-      '50 ms: drain is cancelled',
-      '50 ms: close',
-    ])
-    expect(ends.value?.[0]?.failure, 'drain has timed out').toMatchObject({ code: 'DEADLINE_EXCEEDED' })
+    expect(
+      stop.log,
+      'each step must get a signal that is aborted after its msMax, and the next step must start then',
+    ).toEqual(['0 ms: drain', '50 ms: drain is cancelled', '50 ms: close'])
+    expect(ends.value?.[0]?.failure, 'a step that exceeds its msMax must report DEADLINE_EXCEEDED').toMatchObject({
+      code: 'DEADLINE_EXCEEDED',
+    })
   })
 
   test('finishes within msMax, even if no step ever finishes', async () => {
@@ -82,11 +85,9 @@ describe('a shutdown', () => {
     expect(shutdown.msMax, 'three steps of 50 ms').toBe(150)
     const ends = observe(shutdown.begin())
     await clock.advance(149)
-    expect(outcome(ends), 'three steps never finish, and 149 of their 150 ms have passed').toBe('waits')
+    expect(outcome(ends), 'each step must be given exactly its own msMax, even if it ignores its signal').toBe('waits')
     await clock.advance(1)
-    expect(ends.state, 'the shutdown must finish within msMax, after which a supervisor may kill the process').toBe(
-      'done',
-    )
+    expect(ends.state, 'each step must be given exactly its own msMax, even if it ignores its signal').toBe('done')
   })
 
   test('leaves no timer', async () => {
@@ -94,6 +95,9 @@ describe('a shutdown', () => {
     const ends = observe(new Shutdown(stop.clock, [stop.step('drain', 10), stop.step('close', 0)]).begin())
     await stop.clock.advance(10)
     expect(ends.state, 'both steps have finished').toBe('done')
-    expect(stop.clock.pending, 'a pending timer keeps the process from exiting').toBe(0)
+    expect(
+      stop.clock.pending,
+      'a step that finishes must cancel its timer, which would keep the process from exiting',
+    ).toBe(0)
   })
 })

@@ -18,5 +18,8 @@ test('of several concurrent compare-and-swap writes, exactly one succeeds', asyn
   })
   await simulation.run(2_000)
   const kinds = outcomes.map(({ kind }) => kind).toSorted()
-  expect(kinds, 'three clients read 7, and each tries to write 6').toEqual(['absent', 'absent', 'done'])
+  expect(
+    kinds,
+    'a set must write only if its condition holds, and otherwise return absent, so only one of three swaps from 7 to 6 succeeds',
+  ).toEqual(['absent', 'absent', 'done'])
 })

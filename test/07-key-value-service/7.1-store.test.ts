@@ -14,13 +14,17 @@ const unchanged = (revision: number): Precondition => ({ kind: 'unchanged', revi
 describe('set', () => {
   test('writes a value, and overwrites an existing one', () => {
     const fixture = new RecordedFixture().at(0, set('a', '1'), set('b', '2'), set('a', '3'))
-    expect(fixture.answers, 'the results').toEqual(['done', 'done', 'done'])
-    expect(fixture.state, 'the keys').toBe('a=3 b=2')
+    expect(fixture.answers, 'a set without a condition must write its value, and return done').toEqual([
+      'done',
+      'done',
+      'done',
+    ])
+    expect(fixture.state, 'a set without a condition must write its value, and return done').toBe('a=3 b=2')
   })
 
   test('without a TTL discards the key’s previous expiration time', () => {
     const fixture = new RecordedFixture().at(1_000, set('a', '1', soon), set('a', '2')).at(1_010, nothing)
-    expect(fixture.get('a'), 'the second set had no TTL, so the key must not expire').toBe('"2"')
+    expect(fixture.get('a'), 'a set without a TTL must discard the key’s previous expiration time').toBe('"2"')
   })
 
   test('with a TTL restarts the key’s lifetime', () => {
@@ -28,7 +32,10 @@ describe('set', () => {
       .at(1_000, set('a', '1', soon))
       .at(1_006, set('a', '2', soon))
       .at(1_012, nothing)
-    expect(fixture.get('a'), 'at 1,012, for a key that was set again at 1,006 for 10 ms').toBe('"2"')
+    expect(
+      fixture.get('a'),
+      'a set with a TTL must replace the expiration time with the store’s time plus that TTL',
+    ).toBe('"2"')
   })
 
   test('rejects a value that is too long, and leaves the key unchanged', () => {
@@ -81,67 +88,95 @@ describe('a condition', () => {
     const fixture = new RecordedFixture().at(1_000, countRevisions, set('a', '1', soon))
     const before = [fixture.store.revision, fixture.modified('a')]
     fixture.at(1_000, set('a', '2', { condition: absent }))
-    expect(fixture.get('a'), 'the value of a').toBe('"1"')
-    expect(fixture.timeToLive('a'), 'the TTL of a').toBe('10')
+    expect(
+      fixture.get('a'),
+      'a set whose condition fails must change neither the value, nor the TTL, nor any revision',
+    ).toBe('"1"')
+    expect(
+      fixture.timeToLive('a'),
+      'a set whose condition fails must change neither the value, nor the TTL, nor any revision',
+    ).toBe('10')
     expect(
       [fixture.store.revision, fixture.modified('a')],
-      'the revisions of the store and of a (a failed condition must not create a revision)',
+      'a set whose condition fails must change neither the value, nor the TTL, nor any revision',
     ).toEqual(before)
   })
 
   test('treats an expired key as absent', () => {
     const fixture = new RecordedFixture().at(1_000, set('lock', 'anna', soon))
     fixture.at(1_010, set('lock', 'ben', { condition: absent }))
-    expect(fixture.get('lock'), 'anna’s lock has expired').toBe('"ben"')
+    expect(
+      fixture.get('lock'),
+      'a key must count as missing from its expiration time on, by the store’s time, which comes only from the updates’ timestamps',
+    ).toBe('"ben"')
   })
 
   test('on a revision admits only one of two clients that read that revision', () => {
     const fixture = new RecordedFixture().at(0, countRevisions, set('seats', '7'))
     const condition = unchanged(fixture.modified('seats'))
     fixture.at(0, set('seats', '6', { condition }), set('seats', '6', { condition }))
-    expect(fixture.answers.slice(2), 'both read 7, and each tries to write 6').toEqual(['done', 'absent'])
+    expect(
+      fixture.answers.slice(2),
+      '`unchanged` must hold exactly if its revision is that of the key’s last change',
+    ).toEqual(['done', 'absent'])
   })
 
   test('on a revision fails if the key was deleted and recreated with the same value', () => {
     const fixture = new RecordedFixture().at(0, countRevisions, set('a', '1'))
     const condition = unchanged(fixture.modified('a'))
     fixture.at(0, remove('a'), set('a', '1'), set('a', '2', { condition }))
-    expect(fixture.lastAnswer, 'the last result (the key has a new revision)').toBe('absent')
+    expect(fixture.lastAnswer, '`unchanged` must hold exactly if its revision is that of the key’s last change').toBe(
+      'absent',
+    )
   })
 
   test('on revision 0 holds only for a missing key', () => {
     const fixture = new RecordedFixture().at(0, countRevisions, set('a', '1', { condition: unchanged(0) }))
-    expect(fixture.lastAnswer, 'the result (a was missing)').toBe('done')
-    expect(fixture.at(0, set('a', '2', { condition: unchanged(0) })).lastAnswer, 'the last result (a exists)').toBe(
-      'absent',
+    expect(fixture.lastAnswer, 'for `unchanged`, a missing key has revision 0, and an existing key never has').toBe(
+      'done',
     )
+    expect(
+      fixture.at(0, set('a', '2', { condition: unchanged(0) })).lastAnswer,
+      'for `unchanged`, a missing key has revision 0, and an existing key never has',
+    ).toBe('absent')
   })
 })
 
 describe('increment', () => {
   test('starts from 0, adds positive and negative amounts, and returns the sum', () => {
     const fixture = new RecordedFixture().at(0, increment('n'), increment('n', 9n), increment('n', -12n))
-    expect(fixture.answers, 'the results').toEqual(['1', '10', '-2'])
-    expect(fixture.state, 'the keys').toBe('n=-2')
+    expect(fixture.answers, 'an increment must count a missing key as 0, store the sum, and return it').toEqual([
+      '1',
+      '10',
+      '-2',
+    ])
+    expect(fixture.state, 'an increment must count a missing key as 0, store the sum, and return it').toBe('n=-2')
   })
 
   test('keeps the key’s expiration time', () => {
     const fixture = new RecordedFixture().at(1_000, set('visits', '1', soon)).at(1_004, increment('visits'))
-    expect(fixture.timeToLive('visits'), 'the TTL of visits at 1,004').toBe('6')
+    expect(fixture.timeToLive('visits'), 'an increment must keep the key’s expiration time (the TTL at 1,004)').toBe(
+      '6',
+    )
   })
 
   test('is exact above 2^53', () => {
     const fixture = new RecordedFixture().at(0, set('n', '9007199254740993'), increment('n'))
-    expect(fixture.get('n'), '9007199254740993 + 1').toBe('"9007199254740994"')
+    expect(fixture.get('n'), 'an increment must be exact above 2^53, so the sum must stay a bigint').toBe(
+      '"9007199254740994"',
+    )
   })
 
   test('rejects a non-integer and a sum that overflows 64 bits, and leaves the value unchanged', () => {
     const fixture = new RecordedFixture().at(0, set('text', '1 '), set('n', '9223372036854775807'))
     fixture.at(0, increment('text'), increment('n'))
-    expect(fixture.answers.slice(2), 'the results of the two increments').toEqual([
-      'refused: not an integer',
-      'refused: overflow',
-    ])
-    expect(fixture.state, 'the keys').toBe('n=9223372036854775807 text=1 ')
+    expect(
+      fixture.answers.slice(2),
+      'an increment that addInteger refuses must return that refusal, and leave the key unchanged',
+    ).toEqual(['refused: not an integer', 'refused: overflow'])
+    expect(
+      fixture.state,
+      'an increment that addInteger refuses must return that refusal, and leave the key unchanged',
+    ).toBe('n=9223372036854775807 text=1 ')
   })
 })

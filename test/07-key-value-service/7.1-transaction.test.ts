@@ -9,18 +9,24 @@ const isFree = guard('b', { kind: 'absent' })
 
 test('a transaction runs its steps in order, and each step sees the effects of the earlier ones', () => {
   const fixture = new RecordedFixture().at(0, transaction([set('a', '1'), get('a'), increment('a'), get('a')]))
-  expect(fixture.lastAnswer, 'the result').toBe('[done, "1", 2, "2"]')
+  expect(
+    fixture.lastAnswer,
+    'a transaction must run its steps in order, queries and changes alike, and return each step’s result',
+  ).toBe('[done, "1", 2, "2"]')
 })
 
 test('a transaction runs `steps` if every guard holds, and `otherwise` if not', () => {
   const fixture = new RecordedFixture().at(0, set('a', '1'))
   const move = transaction([set('b', '1'), remove('a')], { guards: [hasOne, isFree], otherwise: [get('b')] })
   fixture.at(0, move, move)
-  expect(fixture.answers.slice(1), 'on the second run, a is missing and b exists').toEqual([
-    '[done, 1]',
-    'otherwise ["1"]',
-  ])
-  expect(fixture.state, 'the keys').toBe('b=1')
+  expect(
+    fixture.answers.slice(1),
+    'a transaction must run `steps` if every guard holds and `otherwise` if not, and report which in isHeld',
+  ).toEqual(['[done, 1]', 'otherwise ["1"]'])
+  expect(
+    fixture.state,
+    'a transaction must run `steps` if every guard holds and `otherwise` if not, and report which in isHeld',
+  ).toBe('b=1')
 })
 
 test('one failing guard is enough to skip the steps', () => {
@@ -48,8 +54,12 @@ test('all changes of a transaction share one revision, and are reported together
     revision,
     ...changes.map(({ key, value }) => `${inText(key)}=${value === undefined ? 'gone' : inText(value)}`),
   ])
-  expect(summary, 'the change feed, if a transaction then runs [set b "1", set b "2", delete a]').toEqual([
-    [3, 'b=2', 'a=gone'],
-  ])
-  expect(answer.kind === 'transaction' && answer.revision, 'the result must contain that revision').toBe(3)
+  expect(
+    summary,
+    'all changes of a transaction must share one revision (it ran set b "1", set b "2", delete a)',
+  ).toEqual([[3, 'b=2', 'a=gone']])
+  expect(
+    answer.kind === 'transaction' && answer.revision,
+    'a transaction’s result must have the store’s revision after its last step',
+  ).toBe(3)
 })

@@ -24,13 +24,22 @@ beforeEach(() => {
 describe('a retried command', () => {
   test('takes effect once, and returns the original response', () => {
     fixture.at(0, command(1, 1), command(1, 1), command(1, 1))
-    expect(fixture.answers.slice(1), 'the results of the commands').toEqual(['1', '1', '1'])
-    expect(fixture.state, 'the keys').toBe('n=1')
+    expect(
+      fixture.answers.slice(1),
+      'a command of an open session must be executed once and its result cached, and a retry of its serial must get that result',
+    ).toEqual(['1', '1', '1'])
+    expect(
+      fixture.state,
+      'a command of an open session must be executed once and its result cached, and a retry of its serial must get that result',
+    ).toBe('n=1')
   })
 
   test('returns its own response, not that of the latest command', () => {
     fixture.at(0, command(1, 1), command(1, 2), command(1, 3), command(1, 2), command(1, 1))
-    expect(fixture.answers.slice(1), 'serials 1, 2, 3, 2, 1').toEqual(['1', '2', '3', '2', '1'])
+    expect(
+      fixture.answers.slice(1),
+      'a session must cache a result for each unacknowledged serial, and not only for the latest',
+    ).toEqual(['1', '2', '3', '2', '1'])
   })
 
   test('returns its original error, even if it would succeed now', () => {
@@ -41,7 +50,9 @@ describe('a retried command', () => {
   test('returns the values that the original read', () => {
     const read = transaction([get('n'), increment('n')]) as Write // a transaction is a write
     fixture.at(0, command(1, 1, read), set('n', '7'), command(1, 1, read))
-    expect(fixture.lastAnswer, 'the result of the retry').toBe('[absent, 1]')
+    expect(fixture.lastAnswer, 'a retry must get the cached result, even if the keys have changed since').toBe(
+      '[absent, 1]',
+    )
   })
 
   test('returns a placeholder if the original response was too large to store', () => {
@@ -49,8 +60,13 @@ describe('a retried command', () => {
     const value = 'x'.repeat(ANSWER_BYTES_MAX)
     fixture.at(0, set('long', value), command(1, 1, read), command(1, 1, read))
     const [first, second] = fixture.answers.slice(2)
-    expect(first === `["${value}"]`, 'the original response must contain the whole value').toBe(true)
-    expect(second, 'the result of the retry (the response exceeds `ANSWER_BYTES_MAX`)').toBe('refused: answer not kept')
+    expect(
+      first === `["${value}"]`,
+      'the first execution must return the whole result: only the cache gets the placeholder from keptAnswerOf',
+    ).toBe(true)
+    expect(second, 'the cache must hold `keptAnswerOf` the result, which is a placeholder for a large one').toBe(
+      'refused: answer not kept',
+    )
   })
 
   test('is deduplicated by a replica that was restored from a snapshot', async () => {
@@ -64,11 +80,11 @@ describe('a retried command', () => {
     )
     expect(
       formatResult(store.apply(0, command(1, 1))),
-      'a retry of serial 1, on a replica that was then restored from a snapshot',
+      'a session and its cached results must be part of a snapshot, so that a restored replica gives the same results',
     ).toBe('1')
     expect(
       formatResult(store.apply(0, command(1, 3))),
-      'serial 3 (increment n), on a replica that was then restored from a snapshot',
+      'a session and its cached results must be part of a snapshot, so that a restored replica gives the same results',
     ).toBe('3')
   })
 })
@@ -76,12 +92,20 @@ describe('a retried command', () => {
 describe('concurrent commands', () => {
   test('all take effect, in whatever order they arrive', () => {
     fixture.at(0, command(1, 3), command(1, 1), command(1, 2))
-    expect(fixture.state, 'none of the three commands is a duplicate').toBe('n=3')
+    expect(
+      fixture.state,
+      'commands may arrive out of order, so a serial that is neither cached nor acknowledged must be executed',
+    ).toBe('n=3')
   })
 
   test('in different sessions are independent', () => {
     fixture.at(0, open, command(1, 1), command(2, 1))
-    expect(fixture.answers, 'the two session IDs, and the two sums').toEqual(['1', '2', '1', '2'])
+    expect(fixture.answers, 'each session must have its own ID, counted from 1, and its own cached results').toEqual([
+      '1',
+      '2',
+      '1',
+      '2',
+    ])
   })
 })
 
@@ -93,7 +117,10 @@ describe('an acknowledgement', () => {
 
   test('keeps the response to the command `firstOpen` itself', () => {
     fixture.at(0, command(1, 1), command(1, 2), command(1, 3, increment('n'), 2), command(1, 2))
-    expect(fixture.lastAnswer, 'the client acknowledged response 1, and still waits for response 2').toBe('2')
+    expect(
+      fixture.lastAnswer,
+      'an acknowledgement must drop only the results below firstOpen, and keep that of firstOpen itself',
+    ).toBe('2')
   })
 
   test('is not undone by an older command with a lower `firstOpen`', () => {
@@ -116,7 +143,10 @@ describe('an acknowledgement', () => {
         sent.push(`${serial}/${firstOpen}`)
         replica.at(1_000, command(1, serial, increment('n'), firstOpen))
         const expected = serial < acknowledged ? 'refused: acknowledged' : sums.get(serial)
-        expect(replica.lastAnswer, `the last of these commands (serial/firstOpen): ${sent.join(' ')}`).toBe(expected)
+        expect(
+          replica.lastAnswer,
+          'an acknowledgement must drop every cached result below firstOpen, in whatever order they were cached, and those serials must then be refused',
+        ).toBe(expected)
       }
     }
   })
@@ -124,33 +154,44 @@ describe('an acknowledgement', () => {
   test('makes room in a session that stores the maximum number of responses', () => {
     for (let serial = 1; serial <= ANSWERS_MAX; serial++) fixture.at(0, command(1, serial))
     fixture.at(0, command(1, ANSWERS_MAX + 1))
-    expect(fixture.lastAnswer, 'nothing was acknowledged').toBe('refused: too many answers')
-    expect(fixture.at(0, command(1, 1)).lastAnswer, 'a duplicate needs no room: its response is stored').toBe('1')
+    expect(fixture.lastAnswer, 'a session that has ANSWERS_MAX cached results must refuse a new command').toBe(
+      'refused: too many answers',
+    )
+    expect(
+      fixture.at(0, command(1, 1)).lastAnswer,
+      'a duplicate must get its cached result even if the session is full, so look for that result first',
+    ).toBe('1')
     for (const serial of [1, 2, 3]) fixture.at(0, command(1, ANSWERS_MAX + serial, increment('n'), 4))
     const sums = [1, 2, 3].map((more) => String(ANSWERS_MAX + more))
-    expect(fixture.answers.slice(-3), 'acknowledging three responses makes room for three commands').toEqual(sums)
+    expect(
+      fixture.answers.slice(-3),
+      'a command must acknowledge results before the session is checked for room',
+    ).toEqual(sums)
   })
 })
 
 describe('a session', () => {
   test('that has expired rejects commands, and is not recreated by them', () => {
     fixture.at(0, command(1, 1)).at(SESSION_MS, command(1, 2), command(1, 2))
-    expect(fixture.answers.slice(2), `the last two results (a session expires after ${SESSION_MS} ms)`).toEqual([
-      'refused: no session',
-      'refused: no session',
-    ])
-    expect(fixture.state, 'the keys').toBe('n=1')
+    expect(
+      fixture.answers.slice(2),
+      'a session must be gone exactly SESSION_MS after its last use, and its commands must then be refused, without renewing or recreating it',
+    ).toEqual(['refused: no session', 'refused: no session'])
+    expect(
+      fixture.state,
+      'a session must be gone exactly SESSION_MS after its last use, and its commands must then be refused, without renewing or recreating it',
+    ).toBe('n=1')
   })
 
   test('that was never opened rejects commands', () => {
-    expect(fixture.at(0, command(7, 1)).lastAnswer, 'the last result (only session 1 exists)').toBe(
+    expect(fixture.at(0, command(7, 1)).lastAnswer, 'a command whose session does not exist must be refused').toBe(
       'refused: no session',
     )
   })
 
   test('lives for an hour after its last command', () => {
     fixture.at(SESSION_MS - 1, command(1, 1)).at(2 * SESSION_MS - 2, command(1, 2))
-    expect(fixture.lastAnswer, 'less than an hour has passed since the last command').toBe('2')
+    expect(fixture.lastAnswer, 'every command must renew its session for SESSION_MS').toBe('2')
   })
 
   test.each<[string, Update]>([
@@ -159,7 +200,7 @@ describe('a session', () => {
   ])('lives for an hour after %s, which shows that its client is alive', (_, activity) => {
     fixture.at(0, command(1, 1), command(1, 2, increment('n'), 2))
     fixture.at(SESSION_MS - 1, activity).at(2 * SESSION_MS - 2, command(1, 3))
-    expect(fixture.lastAnswer, `the last result (a session expires ${SESSION_MS} ms after its last command)`).toBe('3')
+    expect(fixture.lastAnswer, 'a duplicate or a refused command must renew its session too').toBe('3')
   })
 
   test('expires by the timestamps in the log, and so at the same entry on every replica', () => {
@@ -174,20 +215,24 @@ describe('a session', () => {
 
   test('has an ID that is never reused', () => {
     fixture.at(0, { kind: 'closeSession', session: 1 }, open).at(SESSION_MS, open)
-    expect(fixture.answers, 'the results (each new session needs a new ID)').toEqual(['1', '1', '2', '3'])
+    expect(fixture.answers, 'a session ID must never be reused, even after its session has ended').toEqual([
+      '1',
+      '1',
+      '2',
+      '3',
+    ])
   })
 
   test('frees its slot when it expires, even if an older session is still in use', () => {
     for (let id = 2; id <= SESSIONS_MAX; id++) fixture.at(0, open)
     fixture.at(1, open)
-    expect(fixture.lastAnswer, `the result of opening one more than ${SESSIONS_MAX} sessions`).toBe(
+    expect(fixture.lastAnswer, 'with SESSIONS_MAX live sessions, open must refuse another').toBe(
       'refused: too many sessions',
     )
     fixture.at(1, command(1, 1)).at(SESSION_MS, open, command(1, 2), command(2, 1))
-    expect(fixture.answers.slice(-3), 'only session 1 is alive, because it was used later').toEqual([
-      String(SESSIONS_MAX + 1),
-      '2',
-      'refused: no session',
-    ])
+    expect(
+      fixture.answers.slice(-3),
+      'open must first remove all expired sessions, even those opened after one that is still in use. A Map moves a key to its end only if it is deleted first',
+    ).toEqual([String(SESSIONS_MAX + 1), '2', 'refused: no session'])
   })
 })

@@ -52,7 +52,10 @@ describe('a history is linearizable', () => {
       ],
     ],
   ])('%s', (_, history) => {
-    expect(explainVerdict(keyModel, verdictOn(history)), 'the verdict').toBe('linearizable')
+    const rule = history.some(({ answeredAt }) => answeredAt === Infinity)
+      ? 'any number of unanswered operations, including none, may take effect before each answered one'
+      : 'the search must try both orders of operations that overlap, even if one is called exactly when the other is answered'
+    expect(explainVerdict(keyModel, verdictOn(history)), rule).toBe('linearizable')
   })
 
   test('if a write with an unknown outcome is read', () => {
@@ -60,7 +63,7 @@ describe('a history is linearizable', () => {
     history.begin('Ada', set('1'))({ kind: 'perhaps done' })
     history.begin('Ben', get)({ kind: 'done', output: '1' })
     const verdict = explainVerdict(keyModel, verdictOn(history.operations))
-    expect(verdict, 'Ada’s write took effect, although she got no response').toBe('linearizable')
+    expect(verdict, 'an unanswered operation may take effect at any time after its call').toBe('linearizable')
   })
 })
 
@@ -85,14 +88,20 @@ describe('a history is not linearizable', () => {
       ],
     ],
   ])('%s', (_, history) => {
-    expect(verdictOn(history).kind, 'the verdict').toBe('not linearizable')
+    expect(
+      verdictOn(history).kind,
+      'an operation must come after every operation that was answered before its call, and each may take effect only once',
+    ).toBe('not linearizable')
   })
 
   test('and the verdict contains the longest valid order and the operations that do not fit after it', () => {
     const write = operation(0, 1, set('1'), true)
     const read = operation(2, 3, get, null)
     const elsewhere = operation(0, 1, { kind: 'get', key: 'y' }, null)
-    expect(verdictOn([elsewhere, read, write]), 'the verdict').toEqual({
+    expect(
+      verdictOn([elsewhere, read, write]),
+      'the verdict must have the longest valid order, and the operations that do not fit after it',
+    ).toEqual({
       kind: 'not linearizable',
       part: 'x',
       order: [write],
@@ -124,7 +133,10 @@ test('the checker agrees with a brute-force search on small random histories', (
     const history = Array.from({ length: 1 + Math.floor(run / 600) }, () => randomOperation(random))
     const isLinearizable = hasOrder(keyModel, history)
     counts[`${isLinearizable}`] += 1
-    expect(verdictOn(history).kind, 'the verdict').toBe(isLinearizable ? 'linearizable' : 'not linearizable')
+    expect(
+      verdictOn(history).kind,
+      'the search must backtrack through exactly the orders in which no operation precedes one that was answered before its call',
+    ).toBe(isLinearizable ? 'linearizable' : 'not linearizable')
   }
   expect(Math.min(counts.true, counts.false), 'the sample must contain many histories of both kinds').toBeGreaterThan(
     300,

@@ -66,7 +66,9 @@ function countedModel(stepsMax = Infinity) {
     step: (...args) => {
       count.steps += 1
       if (count.steps > stepsMax)
-        throw new Error(`the search took more than ${stepsMax} model steps: does it revisit positions?`)
+        throw new Error(
+          `the search took more than ${stepsMax} model steps. It must skip every position that it has searched, including those reached by unanswered operations`,
+        )
       return keyModel.step(...args)
     },
   }
@@ -80,8 +82,14 @@ test.each<Size>([
 ])('$count operations by $clients clients on one key take few steps each', (size) => {
   showOnFailure(() => `Input: a history of reads and writes that one machine has executed, with ${show(size)}`)
   const { model, count } = countedModel()
-  expect(checkLinearizability(model, historyOf(size).operations), 'the verdict').toEqual({ kind: 'linearizable' })
-  expect(count.steps / size.count, 'model steps per operation').toBeLessThan(STEPS_MAX)
+  expect(
+    checkLinearizability(model, historyOf(size).operations),
+    'a history that one machine executed is linearizable, so the search must backtrack until it finds the order',
+  ).toEqual({ kind: 'linearizable' })
+  expect(
+    count.steps / size.count,
+    'the search must record the positions that it visits, and skip those that it has searched (model steps per operation)',
+  ).toBeLessThan(STEPS_MAX)
 })
 
 test('one stale read among 2,000 operations is found, although that takes an exhaustive search', () => {
@@ -91,9 +99,12 @@ test('one stale read among 2,000 operations is found, although that takes an exh
   const stale = operations.map((operation, index) => (index === last ? { ...operation, output: '3' } : operation))
   expect(
     checkLinearizability(model, stale),
-    'the verdict on 2,000 operations by 6 clients, whose last read returns the long overwritten value 3',
+    'a read of a long overwritten value must make the history not linearizable',
   ).toMatchObject({ kind: 'not linearizable', part: key })
-  expect(count.steps / operations.length, 'model steps per operation').toBeLessThan(STEPS_MAX)
+  expect(
+    count.steps / operations.length,
+    'the search must record the positions that it visits, and skip those that it has searched (model steps per operation)',
+  ).toBeLessThan(STEPS_MAX)
 })
 
 test('a single machine’s history is linearizable, even with repeated values and unanswered operations', () => {
@@ -101,7 +112,10 @@ test('a single machine’s history is linearizable, even with repeated values an
     const size = { clients: 3 + (seed % 4), count: 8 + (seed % 17), lost: 1 + (seed % 6), values: 2 + (seed % 2), seed }
     const { operations } = historyOf(size)
     showOnFailure(() => formatHistory(operations))
-    expect(checkLinearizability(keyModel, operations).kind, 'the verdict').toBe('linearizable')
+    expect(
+      checkLinearizability(keyModel, operations).kind,
+      'a position may be skipped only after a visit with the same state and placed operations that had used no unanswered operation besides this one’s',
+    ).toBe('linearizable')
   }
 })
 
@@ -112,10 +126,16 @@ test('10,000 writes by 40 concurrent clients take few steps each', () => {
       : operation,
   )
   const { model, count } = countedModel()
-  expect(checkLinearizability(model, operations), 'the verdict on a history that has only writes').toEqual({
+  expect(
+    checkLinearizability(model, operations),
+    'a history that one machine executed is linearizable, so the search must backtrack until it finds the order',
+  ).toEqual({
     kind: 'linearizable',
   })
-  expect(count.steps / operations.length, 'model steps per operation').toBeLessThan(STEPS_MAX)
+  expect(
+    count.steps / operations.length,
+    'the search must record the positions that it visits, and skip those that it has searched (model steps per operation)',
+  ).toBeLessThan(STEPS_MAX)
 })
 
 test('unanswered operations are not tried in every order', () => {
@@ -124,7 +144,10 @@ test('unanswered operations are not tried in every order', () => {
   for (const output of ['1', '2', '1']) history.begin('reader', { kind: 'get', key })({ kind: 'done', output })
   showOnFailure(() => formatHistory(history.operations))
   const { model } = countedModel(10_000)
-  expect(checkLinearizability(model, history.operations), '1 was written only once').toMatchObject({
+  expect(
+    checkLinearizability(model, history.operations),
+    'an unanswered write may take effect only once',
+  ).toMatchObject({
     kind: 'not linearizable',
   })
 })
@@ -149,7 +172,7 @@ test('the search does not recurse once per operation, which would overflow the s
   }
   expect(
     checkLinearizability({ ...keyModel, step }, history.operations),
-    'the verdict on 200 writes, one after another',
+    'a history that one machine executed is linearizable, so the search must backtrack until it finds the order',
   ).toEqual({ kind: 'linearizable' })
   const growth = Math.max(...depths) - Math.min(...depths)
   expect(growth, 'call stack growth over 200 operations: keep the path in an array').toBeLessThan(50)

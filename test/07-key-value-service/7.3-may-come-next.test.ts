@@ -25,30 +25,42 @@ function nextAmong(...[all, placed]: Parameters<typeof mayComeNext>): readonly n
 
 describe('mayComeNext', () => {
   test('returns all concurrent operations', () => {
-    expect(nextAmong(operations([0, 9], [1, 8], [2, 7]), nonePlaced), 'all three overlap').toEqual([0, 1, 2])
+    expect(
+      nextAmong(operations([0, 9], [1, 8], [2, 7]), nonePlaced),
+      'every unplaced operation must be returned, unless another was answered before its call',
+    ).toEqual([0, 1, 2])
   })
 
   test('omits an operation that was called after an unplaced one returned', () => {
     expect(
       nextAmong(operations([0, 9], [1, 3], [2, 8], [4, 5]), nonePlaced),
-      'operation 1 returned before operation 3 was called',
+      'an operation must be left out if it was called after the earliest answer of any unplaced operation',
     ).toEqual([0, 1, 2])
   })
 
   test('includes an operation that was called exactly when another returned', () => {
     expect(
       nextAmong(operations([0, 3], [3, 5]), nonePlaced),
-      'operation 0 was not answered before operation 1 was called',
+      'an operation that is called exactly when another is answered overlaps it, and must be included',
     ).toEqual([0, 1])
   })
 
   test('omits placed operations, and includes those that only they had to precede', () => {
     const all = operations([0, 9], [1, 3], [2, 8], [4, 5])
-    expect(nextAmong(all, { first: 0, ahead: [1] }), 'only operation 1 had to precede operation 3').toEqual([0, 2, 3])
-    expect(nextAmong(all, { first: 1, ahead: [2] }), 'operation 1 must still precede operation 3').toEqual([1])
+    expect(
+      nextAmong(all, { first: 0, ahead: [1] }),
+      'a placed operation must be left out, and must not hold back later ones',
+    ).toEqual([0, 2, 3])
+    expect(
+      nextAmong(all, { first: 1, ahead: [2] }),
+      'an operation must be left out if it was called after the earliest answer of any unplaced operation',
+    ).toEqual([1])
   })
 
   test('returns nothing when all operations are placed', () => {
-    expect(nextAmong(operations([0, 1], [2, 3]), { first: 2, ahead: [] }), 'both are placed').toEqual([])
+    expect(
+      nextAmong(operations([0, 1], [2, 3]), { first: 2, ahead: [] }),
+      'operations below `first` are placed, and must be left out',
+    ).toEqual([])
   })
 })

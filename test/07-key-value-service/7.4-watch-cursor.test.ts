@@ -8,12 +8,23 @@ describe('a watcher', () => {
   test('receives each change once, in revision order', () => {
     const history = new RecordedHistory(0)
     const cursor = watching(history)
-    expect(formatNotifications(cursor.next()), 'nothing has happened yet').toBe('nothing | up to 0')
+    expect(
+      formatNotifications(cursor.next()),
+      'a watcher that has missed nothing must get an empty batch: only a revision below the last discarded one is compacted',
+    ).toBe('nothing | up to 0')
     addAll(history, 'a', 'b')
-    expect(formatNotifications(cursor.next()), 'the last batch').toBe('1: a, 2: b | up to 2')
-    expect(formatNotifications(cursor.next()), 'both changes were already delivered').toBe('nothing | up to 2')
+    expect(
+      formatNotifications(cursor.next()),
+      'a batch must have the updates after the watcher’s revision, starting with revision + 1, and the revision of the last one',
+    ).toBe('1: a, 2: b | up to 2')
+    expect(formatNotifications(cursor.next()), 'each batch must continue where the previous one ended').toBe(
+      'nothing | up to 2',
+    )
     addAll(history, 'a')
-    expect(formatNotifications(cursor.next()), 'the last batch').toBe('3: a | up to 3')
+    expect(
+      formatNotifications(cursor.next()),
+      'a batch must have the updates after the watcher’s revision, starting with revision + 1, and the revision of the last one',
+    ).toBe('3: a | up to 3')
   })
 
   test('receives all changes of one update together', () => {
@@ -22,7 +33,7 @@ describe('a watcher', () => {
     const expected = '1: a b, 2: c | up to 2'
     expect(
       formatNotifications(watching(history).next()),
-      'a watcher that sees half of a transfer sees money that does not exist',
+      'all watched changes of one update must stay together, as one entry of the batch',
     ).toBe(expected)
   })
 
@@ -30,7 +41,10 @@ describe('a watcher', () => {
     const history = new RecordedHistory(0)
     addAll(history, 'ab', 'b', 'ca', 'b')
     const batch = watching(history, 'a').next()
-    expect(formatNotifications(batch), 'the cursor must also advance past revision 4').toBe('1: a, 3: a | up to 4')
+    expect(
+      formatNotifications(batch),
+      'a batch must have only watched changes and no empty updates, but its revision must be that of the last update examined',
+    ).toBe('1: a, 3: a | up to 4')
   })
 
   test('receives only keys that start with its whole prefix', () => {
@@ -41,7 +55,10 @@ describe('a watcher', () => {
       created: 0,
     }))
     history.add({ revision: 1, changes: keys })
-    expect(formatNotifications(watching(history, 'user:').next()), 'the batch').toBe('1: user: user:1 | up to 1')
+    expect(
+      formatNotifications(watching(history, 'user:').next()),
+      'a change is watched only if its key starts with the whole prefix',
+    ).toBe('1: user: user:1 | up to 1')
   })
 
   test('advances past changes to other keys, so compaction does not overtake it while its keys are idle', () => {
@@ -50,9 +67,10 @@ describe('a watcher', () => {
     for (let round = 0; round < 5; round++) {
       addAll(history, 'b', 'b')
       const expected = `nothing | up to ${history.revision}`
-      expect(formatNotifications(cursor.next()), 'the cursor must advance even if no watched key changed').toBe(
-        expected,
-      )
+      expect(
+        formatNotifications(cursor.next()),
+        'a watcher that keeps up must not be compacted: its cursor advances past unwatched updates, and the history counts only the bytes that it retains',
+      ).toBe(expected)
     }
   })
 
@@ -64,7 +82,7 @@ describe('a watcher', () => {
     const after = first === 'compacted' ? 0 : first.revision
     expect(
       formatNotifications(watching(there, 'a', after).next()),
-      `the last batch was ${formatNotifications(first)}`,
+      'a batch must have the updates after the watcher’s revision, starting with revision + 1, and the revision of the last one',
     ).toBe('4: a | up to 4')
   })
 
@@ -72,25 +90,34 @@ describe('a watcher', () => {
     const history = new RecordedHistory(0)
     addAll(history, 'a', 'a')
     const cursor = watching(history, '', 4)
-    expect(formatNotifications(cursor.next()), 'the watcher is at revision 4, and this node is at 2').toBe(
-      'nothing | up to 4',
-    )
+    expect(
+      formatNotifications(cursor.next()),
+      'a watcher that is ahead of this node must get an empty batch, and keep its own revision',
+    ).toBe('nothing | up to 4')
     addAll(history, 'a', 'a', 'b')
-    expect(formatNotifications(cursor.next()), 'the last batch (the watcher has seen revisions 3 and 4)').toBe(
-      '5: b | up to 5',
-    )
+    expect(
+      formatNotifications(cursor.next()),
+      'a batch must have the updates after the watcher’s revision, starting with revision + 1, and the revision of the last one',
+    ).toBe('5: b | up to 5')
   })
 
   test('that has missed a compacted change gets `compacted` on every call', () => {
     const history = new RecordedHistory(0, 2 * updateBytes(update(1, 'a')))
     const cursor = watching(history)
     addAll(history, 'a', 'a', 'a')
-    expect(formatNotifications(cursor.next()), 'revision 1 was discarded, so 2 and 3 would hide a gap').toBe(
-      'compacted',
-    )
-    expect(formatNotifications(cursor.next()), 'the watcher still lacks revision 1').toBe('compacted')
+    expect(
+      formatNotifications(cursor.next()),
+      'a full history must discard its oldest updates, and a watcher that needs one of them must get compacted',
+    ).toBe('compacted')
+    expect(
+      formatNotifications(cursor.next()),
+      'reporting compacted must not move the cursor, because the watcher still lacks those changes',
+    ).toBe('compacted')
     addAll(history, 'a')
-    expect(formatNotifications(cursor.next()), 'the watcher still lacks revision 1').toBe('compacted')
+    expect(
+      formatNotifications(cursor.next()),
+      'reporting compacted must not move the cursor, because the watcher still lacks those changes',
+    ).toBe('compacted')
   })
 
   test('receives batches of bounded size that never split an update', () => {
@@ -98,10 +125,13 @@ describe('a watcher', () => {
     const third = BATCH_BYTES / 3
     for (let revision = 1; revision <= 5; revision++) history.add(update(revision, 'ab', third / 2))
     const cursor = watching(history)
-    expect(formatNotifications(cursor.next()), 'the third update brings the batch to BATCH_BYTES').toBe(
-      '1: a b, 2: a b, 3: a b | up to 3',
+    expect(
+      formatNotifications(cursor.next()),
+      'a batch must end with the update that brings it to BATCH_BYTES, and have that update’s revision',
+    ).toBe('1: a b, 2: a b, 3: a b | up to 3')
+    expect(formatNotifications(cursor.next()), 'each batch must continue where the previous one ended').toBe(
+      '4: a b, 5: a b | up to 5',
     )
-    expect(formatNotifications(cursor.next()), 'the second batch').toBe('4: a b, 5: a b | up to 5')
   })
 
   test('scans a long history in several batches, even if no watched key changed', () => {

@@ -9,7 +9,7 @@ import { RecordedHistory } from './fixtures/recorded-history.ts'
 function expectAfter(history: History, revision: number, expected: string, why: string): void {
   const next = history.after(revision)
   const found = next === undefined || next === 'compacted' ? String(next) : formatUpdates([next])
-  expect(found, `after(${revision}) (${why})`).toBe(expected)
+  expect(found, `${why} (the result of after(${revision}))`).toBe(expected)
 }
 
 /** Returns the capacity for `count` updates of one key each. */
@@ -19,7 +19,7 @@ describe('a history', () => {
   test('returns the update that directly follows a revision', () => {
     const history = new RecordedHistory(0)
     addAll(history, 'a', 'b', 'c')
-    expectAfter(history, 0, '1: a', 'after revision 0 comes 1')
+    expectAfter(history, 0, '1: a', 'after must return the update with the next revision')
     expectAfter(history, 2, '3: c', 'after revision 2 comes 3, not 2 again')
   })
 
@@ -31,7 +31,12 @@ describe('a history', () => {
   })
 
   test('reports changes from before its start as compacted', () => {
-    expectAfter(new RecordedHistory(7), 6, 'compacted', 'the history lacks revision 7')
+    expectAfter(
+      new RecordedHistory(7),
+      6,
+      'compacted',
+      'a revision from before the start of the history must be reported as compacted',
+    )
     const history = new RecordedHistory(7)
     addAll(history, 'a')
     expectAfter(history, 3, 'compacted', 'returning 8 would silently skip revisions 4 to 7')
@@ -40,24 +45,24 @@ describe('a history', () => {
   test('returns undefined for a revision that this node has not reached', () => {
     const history = new RecordedHistory(0)
     addAll(history, 'a', 'b')
-    expectAfter(history, 5, 'undefined', 'this node lags, and will get revision 6 later')
+    expectAfter(history, 5, 'undefined', 'a revision that this node has not reached must give undefined')
   })
 
   test('discards the oldest updates when it is over capacity, and no more than necessary', () => {
     const history = new RecordedHistory(0, roomFor(3))
     addAll(history, 'a', 'b', 'c')
-    expectAfter(history, 0, '1: a', 'there is room for three')
+    expectAfter(history, 0, '1: a', 'updates that total exactly the capacity must all be kept')
     addAll(history, 'd')
     for (const [revision, expected] of ['compacted', '2: b', '3: c', '4: d'].entries())
-      expectAfter(history, revision, expected, 'there is room for the latest three')
+      expectAfter(history, revision, expected, 'the oldest updates must be discarded only until the rest fit')
   })
 
   test('keeps the newest update, even if that alone exceeds the capacity', () => {
     const history = new RecordedHistory(0, roomFor(3))
     addAll(history, 'a', 'b')
     history.add(update(3, 'c', roomFor(4)))
-    expectAfter(history, 2, '3: c', 'otherwise no watcher could ever receive this update')
-    expectAfter(history, 1, 'compacted', 'revision 3 leaves no room for revision 2')
+    expectAfter(history, 2, '3: c', 'the newest update must be kept even if it alone exceeds the capacity')
+    expectAfter(history, 1, 'compacted', 'one add must discard as many old updates as it takes')
     addAll(history, 'd', 'e')
     expectAfter(history, 3, '4: d', 'the bytes of the discarded update must no longer count')
   })
@@ -81,7 +86,8 @@ describe('a history', () => {
           expect(kept.length, 'the newest update must be retained').toBeGreaterThan(0)
           const bytes = kept.map((revision) => updateBytes(update(revision + 1, 'a', sizes[revision - begin])))
           const sum = bytes.reduce((all, each) => all + each, 0)
-          if (kept.length > 1) expect(sum, 'retained bytes').toBeLessThanOrEqual(room)
+          if (kept.length > 1)
+            expect(sum, 'the retained updates must total at most the capacity').toBeLessThanOrEqual(room)
           const next = revisions.at(-kept.length - 1)
           const isFull = next === undefined || sum + updateBytes(update(next + 1, 'a', sizes[next - begin])) > room
           expect(isFull, `revision ${(next ?? 0) + 1} was discarded, although it fits`).toBe(true)

@@ -20,28 +20,35 @@ describe('the leader', () => {
   test('is the node that reports itself as leader', () => {
     expect(
       leaderIn([report('a', 'follower', 3), report('b', 'leader', 3), report('c', 'follower', 3)]),
-      'the leader',
+      'only a node that reports the role leader may be chosen, whatever the terms of the others',
     ).toBe('b')
   })
 
   test('is the node with the higher term if two claim the role', () => {
     expect(
       leaderIn([report('a', 'leader', 3), report('b', 'leader', 5), report('c', 'follower', 5)]),
-      'a is a former leader',
+      'of several nodes that report the role leader, the one with the highest term must be chosen',
     ).toBe('b')
-    expect(leaderIn([report('a', 'leader', 5), report('b', 'leader', 3)]), 'the order of reports must not matter').toBe(
-      'a',
-    )
+    expect(
+      leaderIn([report('a', 'leader', 5), report('b', 'leader', 3)]),
+      'of several nodes that report the role leader, the one with the highest term must be chosen',
+    ).toBe('a')
   })
 
   test('is still the last known leader while another node is a candidate', () => {
     const reports = [report('a', 'candidate', 6), report('b', 'leader', 5), report('c', 'follower', 6)]
-    expect(leaderIn(reports), 'no node has won term 6 yet').toBe('b')
+    expect(
+      leaderIn(reports),
+      'only a node that reports the role leader may be chosen, whatever the terms of the others',
+    ).toBe('b')
     expect(leaderIn(reports.toReversed()), 'the order of reports must not matter').toBe('b')
   })
 
   test('is unknown if no node claims the role', () => {
-    expect(leaderIn([report('a', 'candidate', 4), report('b', 'follower', 3)]), 'the leader').toBeUndefined()
+    expect(
+      leaderIn([report('a', 'candidate', 4), report('b', 'follower', 3)]),
+      'only a node that reports the role leader may be chosen, whatever the terms of the others',
+    ).toBeUndefined()
   })
 })
 
@@ -68,7 +75,7 @@ describe('a session', () => {
     for (let command = 0; command < 3; command++) run()
     expect(
       headers.map(({ session, serial }) => [session, serial]),
-      'the session and the serial of three concurrent commands in session 7',
+      'each command must carry the session’s ID and take the next serial at once, starting at 1',
     ).toEqual([
       [7, 1],
       [7, 2],
@@ -87,7 +94,7 @@ describe('a session', () => {
     run()
     expect(
       headers.map(({ firstOpen }) => firstOpen),
-      '`firstOpen` of four commands, if 1 and 2 start, 2 ends, 3 starts, 1 ends, and 4 starts',
+      'firstOpen must be the lowest serial whose `send` has not settled, including the new one (1 and 2 start, 2 ends, 3 starts, 1 ends, 4 starts)',
     ).toEqual([1, 1, 1, 3])
   })
 
@@ -98,7 +105,10 @@ describe('a session', () => {
     for (let serial = 1; serial <= 120; serial++) {
       open.set(serial, run())
       const serials = [...open.keys()]
-      expect(headers.at(-1), `with commands ${serials.join(', ')} open`).toMatchObject({
+      expect(
+        headers.at(-1),
+        `firstOpen must be the numerically lowest open serial, and a command that succeeds or fails is no longer open (open: ${serials.join(', ')})`,
+      ).toMatchObject({
         serial,
         firstOpen: serials[0],
       })
@@ -121,7 +131,7 @@ describe('a session', () => {
     const { firstOpen } = await session.run(async (header) => header)
     expect(
       firstOpen,
-      '`firstOpen` of command 2, after `send` of command 1 threw synchronously (call `send` inside the `try` block)',
+      'a command must stop being open even if `send` throws synchronously, so call it inside the `try` (firstOpen of command 2)',
     ).toBe(2)
   })
 
@@ -131,7 +141,7 @@ describe('a session', () => {
     failed.end('failed')
     expect(await failed.ended, 'the caller must receive the error').toBe('failed')
     run()
-    expect(headers[1]?.firstOpen, '`firstOpen` of command 2 (command 1 failed, and will not be retried)').toBe(2)
+    expect(headers[1]?.firstOpen, 'a command that fails must stop being open (firstOpen of command 2)').toBe(2)
   })
 })
 
@@ -172,18 +182,28 @@ async function outcomeOf(...attempts: readonly ('answer' | 'certain' | 'uncertai
 
 describe('a retried call', () => {
   test('returns the response of the attempt that succeeded', async () => {
-    expect(await outcomeOf('uncertain', 'certain', 'answer'), 'the outcome').toBe('204')
+    expect(
+      await outcomeOf('uncertain', 'certain', 'answer'),
+      'a successful attempt must return its response, whatever happened to earlier ones',
+    ).toBe('204')
   })
 
   test('definitely failed if every attempt definitely failed', async () => {
-    expect(await outcomeOf('certain', 'certain', 'certain'), 'the outcome').toBe('not done')
+    expect(
+      await outcomeOf('certain', 'certain', 'certain'),
+      'if no attempt may have taken effect, the error must stay definite',
+    ).toBe('not done')
   })
 
   test('may have taken effect if any attempt may have, not only the last', async () => {
-    expect(await outcomeOf('uncertain', 'certain', 'certain'), 'the first attempt may have arrived').toBe(
-      'perhaps done',
-    )
-    expect(await outcomeOf('certain', 'certain', 'uncertain'), 'the last attempt may have arrived').toBe('perhaps done')
+    expect(
+      await outcomeOf('uncertain', 'certain', 'certain'),
+      'once any awaited attempt may have taken effect, the call’s error must be indefinite, whatever later attempts report',
+    ).toBe('perhaps done')
+    expect(
+      await outcomeOf('certain', 'certain', 'uncertain'),
+      'once any awaited attempt may have taken effect, the call’s error must be indefinite, whatever later attempts report',
+    ).toBe('perhaps done')
   })
 
   test('is not affected by the attempts of an earlier call', async () => {
@@ -191,11 +211,17 @@ describe('a retried call', () => {
     const call = rememberingAttempts(threeTimes)(async () => {
       throw new RpcError('UNAVAILABLE', 'lost', { mayHaveHappened: !isCertain })
     })
-    await expect(call(request, context), 'a call whose three attempts may have taken effect').rejects.toMatchObject({
+    await expect(
+      call(request, context),
+      'once any awaited attempt may have taken effect, the call’s error must be indefinite, whatever later attempts report',
+    ).rejects.toMatchObject({
       mayHaveHappened: true,
     })
     isCertain = true
-    await expect(call(request, context), 'a second call, none of whose attempts took effect').rejects.toMatchObject({
+    await expect(
+      call(request, context),
+      'each call must keep its own record of attempts, so that an earlier call cannot make its error indefinite',
+    ).rejects.toMatchObject({
       mayHaveHappened: false,
     })
   })

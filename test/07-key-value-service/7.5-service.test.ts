@@ -52,7 +52,7 @@ test('each increment is counted once, despite lost requests, lost responses and 
     }
     while (ended < 2 && simulation.nowMs < DEADLINE_MS) await simulation.run(simulation.nowMs + 100)
     expect(ended, 'clients that finished before the deadline').toBe(2)
-    expect(latest, 'an acknowledged increment was lost').toBeGreaterThanOrEqual(counted.done)
-    expect(latest, 'an increment was counted twice').toBeLessThanOrEqual(counted.done + counted.perhaps)
+    expect(latest, 'every acknowledged increment must be counted').toBeGreaterThanOrEqual(counted.done)
+    expect(latest, 'a retried increment must be counted only once').toBeLessThanOrEqual(counted.done + counted.perhaps)
   })
 })

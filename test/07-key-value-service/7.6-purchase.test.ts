@@ -14,8 +14,14 @@ describe('a claim', () => {
       const first = { order: 'ada-1', buyer: 'Ada "A" O\\Neil' }
       await expectResult(shop.claim('C12', first), true, 'C12 is free, so Ada gets it.')
       await expectResult(shop.claim('C12', claimOf(BEN)), false, 'Ada has C12, so Ben cannot get it.')
-      expect(scenario.owners.get('C12'), 'the order in the key seat:C12').toBe('ada-1')
-      expect(JSON.parse(scenario.values.get('seat:C12') ?? ''), 'the value of seat:C12').toEqual(first)
+      expect(
+        scenario.owners.get('C12'),
+        'the key seat:C12 must hold the first claim, as JSON with its order and buyer',
+      ).toBe('ada-1')
+      expect(
+        JSON.parse(scenario.values.get('seat:C12') ?? ''),
+        'the key seat:C12 must hold the first claim, as JSON with its order and buyer',
+      ).toEqual(first)
     }))
 
   test('has one winner when another shop writes the seat a moment earlier', () =>
@@ -24,7 +30,8 @@ describe('a claim', () => {
         if (name === 'SET' && subject === 'seat:C12') scenario.claimElsewhere(BEN)
         return undefined
       }
-      const rule = "Another process took C12 for Ben just before Ada's SET arrived. Test and write in one command."
+      const rule =
+        "Another process took C12 for Ben just before Ada's SET arrived. Test and write in one command, with NX."
       await expectResult(shop.claim('C12', claimOf(ADA)), false, rule)
       expect(scenario.owners.get('C12'), rule).toBe(BEN.order)
     }))
@@ -32,7 +39,8 @@ describe('a claim', () => {
   test('recognizes its own order from an attempt at another shop', () =>
     withShop(async (shop, scenario) => {
       scenario.claimElsewhere(ADA)
-      const rule = 'This very order took C12 earlier, in another process. (nil) says that a seat is taken, not by whom.'
+      const rule =
+        '(nil) says that a seat is taken, not by whom, so claim must read the owner. This very order took C12 earlier.'
       await expectResult(shop.claim('C12', claimOf(ADA)), true, rule)
     }))
 
@@ -72,7 +80,7 @@ describe('a claim', () => {
       scenario.fail('GET', 'refused')
       await expectRejection(
         shop.claim('C12', claimOf(ADA)),
-        'C12 is taken and every GET fails, so the owner is unknown.',
+        'C12 is taken and every GET fails, so the owner is unknown, and claim must reject.',
       )
     }))
 })
@@ -82,7 +90,10 @@ describe('a purchase', () => {
     withShop(async (shop, scenario) => {
       await scenario.expectReply(shop, ADA, [200], 'C12 is free, the card is valid, and nothing fails.')
       const payment = { seat: ADA.seat, card: ADA.card, cents: ADA.cents, charges: 1 }
-      expect(scenario.paymentOf(ADA), 'the bank’s record of the order').toMatchObject(payment)
+      expect(
+        scenario.paymentOf(ADA),
+        'the bank must authorize the order’s seat, card and amount, and capture it once before the reply',
+      ).toMatchObject(payment)
       const stored = JSON.parse(scenario.values.get('seat:C12') ?? '')
       expect(stored, 'seat:C12 must hold only the order’s ID and the buyer, and no card').toEqual(claimOf(ADA))
     }))
@@ -131,7 +142,7 @@ describe('a purchase', () => {
       scenario.claimElsewhere({ ...BEN, seat: 'A2' })
       for (const state of ['is not paid yet', 'is paid']) {
         for (const change of [{ seat: 'A1' }, { seat: 'A2' }, { card: BEN.card }]) {
-          const rule = `Order ada-1 has C12, and ${state}. Its ID comes again with ${JSON.stringify(change)}.`
+          const rule = `Order ada-1 has C12, and ${state}. Its ID comes again with ${JSON.stringify(change)}. Every order must go to the bank first, and a refusal other than a declined card must get 422.`
           await scenario.expectReply(shop, { ...ADA, ...change }, [422], rule)
           expect([...scenario.owners.keys()], `${rule} The seats that are taken`).toEqual(['C12', 'A2'])
         }
@@ -180,7 +191,7 @@ describe('reading the claims', () => {
         const order = { ...ADA, order: `zoe-${seat}`, buyer: 'Zoë', seat }
         scenario.claimElsewhere(order)
         expected.set(seat, claimOf(order))
-        const rule = `Other processes have taken ${[...expected.keys()].join(', ')}. Only the store knows of that.`
+        const rule = `Other processes have taken ${[...expected.keys()].join(', ')}. Only the store knows of that, so readClaims must await a read of every seat on every call.`
         await expectResult(shop.readClaims(SEATS), expected, rule)
       }
     }))
@@ -228,7 +239,8 @@ describe('recovery', () => {
       for (let round = 0; round < 12; round++) await resultOf(shop.recover([claimOf(ADA)]), NEVER_REJECTS)
       scenario.heal()
       await resultOf(shop.recover([claimOf(ADA)]), NEVER_REJECTS)
-      const rule = 'The capture failed in 12 rounds, and then the bank recovered. Ada’s charges after the next round'
+      const rule =
+        'recover must try an unpaid order again on every call, however often it has failed (the charges after 12 failed rounds and a good one)'
       expect(scenario.paymentOf(ADA)?.charges, rule).toBe(1)
     }))
 })

@@ -81,8 +81,11 @@ function openingNight(sim: Sim): void {
     }
     const { discrepancies, unpaid } = tallyOf(receipts, bank.ledger.records, owners)
     if (discrepancies.length > 0) expect.fail(discrepancies.map(({ text }) => text).join('\n'))
-    expect(unpaid, 'the seats that recovery has left taken and unpaid').toEqual([])
-    for (const shop of SHOPS) expect(await seatsOnMap(shop), `the seats on the map of ${shop}`).toEqual(seats)
+    expect(unpaid, 'recovery must collect the payment for every seat that is taken (the unpaid seats)').toEqual([])
+    for (const shop of SHOPS)
+      expect(await seatsOnMap(shop), `the map of ${shop} must show every seat that the store has a claim for`).toEqual(
+        seats,
+      )
   })
 }
 
