@@ -45,14 +45,17 @@ export class Deadlines {
     this.#cancelTimer ??= this.#clock.schedule(this.timeoutMs, this.#onTimer)
   }
 
-  /** Ends a wait before its deadline. Returns false if it had already ended. */
+  /** Ends a wait before its deadline, whether or not it has begun. Returns false if it had already ended. */
   end(wait: Wait<never>): boolean {
-    if (wait.isOver) return false
+    const wasOver = wait.isOver
     wait.isOver = true
-    wait.leave()
-    this.#size -= 1
-    if (this.#size === 0 && this.#isTurnOver) this.#cancelTimerAtTurnEnd()
-    return true
+    const isQueued = wait.next !== wait
+    if (isQueued) {
+      wait.leave()
+      this.#size -= 1
+      if (this.#size === 0 && this.#isTurnOver) this.#cancelTimerAtTurnEnd()
+    }
+    return !wasOver
   }
 
   #cancelTimerAtTurnEnd(): void {
@@ -74,8 +77,7 @@ export class Deadlines {
         this.#cancelTimer ??= this.#clock.schedule(remainingMs, this.#onTimer)
         return
       }
-      this.end(first)
-      first.expire()
+      if (this.end(first)) first.expire()
     }
   }
 }

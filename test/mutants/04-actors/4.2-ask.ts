@@ -58,15 +58,14 @@ export const mutants: readonly Mutant[] = [
     caughtBy: 'if `question` throws, ask rejects immediately and leaves no timer',
   },
   {
-    name: 'ends a wait that was never started',
+    name: 'starts the wait after sending the request',
     file,
     find: `    deadlines.begin(reply)
     try {
       to.tell(question(reply))`,
     replace: `    try {
-      const message = question(reply)
-      deadlines.begin(reply)
-      to.tell(message)`,
-    caughtBy: 'after `question` has thrown, later requests still complete or time out, and leave no timer',
+      to.tell(question(reply))
+      deadlines.begin(reply)`,
+    caughtBy: 'accepts a reply that arrives before `tell` returns',
   },
 ]

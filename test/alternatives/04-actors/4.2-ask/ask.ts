@@ -28,9 +28,9 @@ export async function ask<M, Answer>(
     fail: (why: unknown) => settle.fail?.(why),
   }
   const reply = new Reply<Answer>(completion, to, deadlines, deadLetters)
-  const message = question(reply)
-  deadlines.begin(reply)
   try {
+    const message = question(reply)
+    deadlines.begin(reply)
     void to.tell(message)
   } catch (error) {
     deadlines.end(reply)
