@@ -33,7 +33,7 @@ describe('without waiting', () => {
   })
 
   test('an empty, open channel returns EMPTY', () => {
-    const received = traced('received', Channel<string>, 1).tryReceive()
+    const received = traced('channel', Channel<string>, 1).tryReceive()
     expect(received, 'with no message available, tryReceive must return EMPTY, and CLOSED only after close').toBe(EMPTY)
   })
 

@@ -23,8 +23,14 @@ describe('readVarint', () => {
   test('advances past each varint, and no further', () => {
     const source = sourceOf('ff ff ac 02 00 80 80 80 80 80 01 7f ff', 2)
     const read = () => ({ value: readVarint(source), at: source.at })
-    expect(read(), 'reading must start at source.at').toEqual({ value: 300, at: 4 })
-    expect(read(), '00 is the number 0, and takes one byte').toEqual({ value: 0, at: 5 })
+    expect(read(), 'reading must start at source.at, and move it to the offset after the varint’s last byte').toEqual({
+      value: 300,
+      at: 4,
+    })
+    expect(read(), 'a single 00 is the number 0, and source.at must advance past a one-byte varint too').toEqual({
+      value: 0,
+      at: 5,
+    })
     expect(read(), '2^35 takes six bytes').toEqual({ value: 2 ** 35, at: 11 })
     expect(read(), 'source.at must be the offset after the varint’s last byte').toEqual({ value: 127, at: 12 })
   })
@@ -32,7 +38,7 @@ describe('readVarint', () => {
   test('does not modify the input', () => {
     const source = sourceOf('ac 02')
     readVarint(source)
-    expect(hex(source.bytes), 'the input bytes were changed').toBe('ac 02')
+    expect(hex(source.bytes), 'the input must not be modified').toBe('ac 02')
   })
 })
 
@@ -42,17 +48,19 @@ describe('a truncated varint is rejected at its start offset', () => {
   })
 
   test('if it extends past source.end, even when the buffer continues', () => {
-    const { bytes } = sourceOf('00 80 80 01 01')
-    const source: Source = { bytes, at: 1, end: 3 }
+    const source = sourceOf('00 80 80 01 01', 1, 3)
     const { offset } = expectMalformed(
       () => readVarint(source),
-      'the source ends at 3, and the bytes after it belong to another message',
+      'no byte at or after source.end may be read, because it belongs to another message',
     )
-    expect(offset, 'the varint starts at offset 1').toBe(1)
-    const empty: Source = { bytes, at: 4, end: 4 }
     expect(
-      expectMalformed(() => readVarint(empty), 'no bytes are left').offset,
-      'the missing varint would start at offset 4',
+      offset,
+      'the error must have the offset at which the varint starts, and not the one at which reading stopped',
+    ).toBe(1)
+    const empty = sourceOf('00 80 80 01 01', 4, 4)
+    expect(
+      expectMalformed(() => readVarint(empty), 'not even the first byte may be read at source.end').offset,
+      'the error must have the offset at which the varint starts, and not the one at which reading stopped',
     ).toBe(4)
   })
 })
@@ -60,8 +68,14 @@ describe('a truncated varint is rejected at its start offset', () => {
 describe('a varint above 2^53 - 1 is rejected at its start offset', () => {
   test.each(largeForms)('%s (%s), with the exact value in the error', (name, bytes, value) => {
     const { offset, found } = expectMalformed(() => readVarint(sourceOf(`00 ${bytes}`, 1)), `${name} is above 2^53 - 1`)
-    expect(offset, 'the varint starts at offset 1').toBe(1)
-    expect(found, 'a `number` is inexact above 2^53, so report the value as a bigint').toContain(`${value}`)
+    expect(
+      offset,
+      'the error must have the offset at which the varint starts, and not the one at which reading stopped',
+    ).toBe(1)
+    expect(
+      found,
+      'the error’s `found` must have the exact digits, and a `number` is inexact above 2^53, so the value must be computed as a bigint',
+    ).toContain(`${value}`)
   })
 
   test('however long it is', () => {
@@ -69,14 +83,17 @@ describe('a varint above 2^53 - 1 is rejected at its start offset', () => {
       const rule = `${name}: a varint has at most ten bytes, and the tenth can only be 01`
       expect(
         expectMalformed(() => readVarint(sourceOf(`00 ${bytes}`, 1)), rule).offset,
-        'the varint starts at offset 1',
+        'the error must have the offset at which the varint starts, and not the one at which reading stopped',
       ).toBe(1)
     }
   })
 
   test('after at most ten bytes, even if a million continuation bytes follow', () => {
     const { offset } = expectMalformed(() => readVarint(endlessSource(3)), 'a varint has at most ten bytes')
-    expect(offset, 'the varint starts at offset 3').toBe(3)
+    expect(
+      offset,
+      'the error must have the offset at which the varint starts, and not the one at which reading stopped',
+    ).toBe(3)
   })
 })
 
@@ -86,7 +103,7 @@ describe('a padded varint', () => {
       const rule = `${name} (${bytes}): a trailing 00 is padding, which is not allowed`
       expect(
         expectMalformed(() => readVarint(sourceOf(`00 ${bytes}`, 1)), rule).offset,
-        'the varint starts at offset 1',
+        'the error must have the offset at which the varint starts, and not the one at which reading stopped',
       ).toBe(1)
     }
   })

@@ -31,7 +31,7 @@ describe('writeVarint writes seven bits per byte, lowest group first', () => {
       const [form, counted] = [written(number), varintLength(number)]
       story.record(`writeVarint writes ${number} as ${form}`)
       story.record(`varintLength(${number}) returns ${counted}`)
-      expect(form.split(' ').length, 'number of bytes written').toBe(length)
+      expect(form.split(' ').length, 'a varint must take one byte per seven bits, and at least one byte').toBe(length)
       expect(counted, 'varintLength must equal the number of bytes that writeVarint writes').toBe(length)
     }))
 })
@@ -44,9 +44,14 @@ describe('writeVarint at an offset', () => {
       expect(writeVarint(bytes, 5, value), `${value}, written at offset 5: return the offset after the varint`).toBe(
         5 + length,
       )
-      expect(hex(bytes.subarray(0, 5)), `${value}: bytes before the varint were changed`).toBe('aa aa aa aa aa')
+      expect(
+        hex(bytes.subarray(0, 5)),
+        `writing ${value} must change only the varint’s own bytes, from offset \`at\` on`,
+      ).toBe('aa aa aa aa aa')
       const behind = hex(bytes.subarray(5 + length, 10 + length))
-      expect(behind, `${value}: bytes after the varint were changed`).toBe('aa aa aa aa aa')
+      expect(behind, `writing ${value} must change only the varint’s own bytes, from offset \`at\` on`).toBe(
+        'aa aa aa aa aa',
+      )
     }
   })
 
@@ -65,7 +70,10 @@ describe('a value that is not a non-negative safe integer', () => {
   test.each([-1, 0.5, 2 ** 53, Infinity, Number.NaN])('%d is rejected with an error that names it', (value) => {
     const bytes = new Uint8Array(16).fill(0xaa)
     const write = () => writeVarint(bytes, 3, value)
-    expect(write, `${value} cannot be encoded, so throw a RangeError`).toThrow(RangeError)
+    expect(
+      write,
+      `writeVarint must throw a RangeError for anything but a non-negative safe integer, such as ${value}`,
+    ).toThrow(RangeError)
     expect(write, 'the error must include the rejected number').toThrow(String(value))
     expect(hex(bytes), 'nothing may be written: validate the number first').toBe(hex(new Uint8Array(16).fill(0xaa)))
   })

@@ -25,7 +25,10 @@ describe('writeVarint64', () => {
 
   test('writes the same bytes as writeVarint for safe integers', () => {
     for (const [name, bytes, value] of safeForms)
-      expect(written(value), `writeVarint64 of ${name}, ${value}n`).toBe(bytes)
+      expect(
+        written(value),
+        `writeVarint64 must write ${name} in seven-bit groups, lowest first, with the continuation bit in every byte but the last`,
+      ).toBe(bytes)
   })
 
   test('does not modify the surrounding bytes', () => {
@@ -34,8 +37,12 @@ describe('writeVarint64', () => {
       writeVarint64(bytes, 5, 2n ** 64n - 1n),
       '2^64 - 1 takes ten bytes from offset 5: return the offset after the varint',
     ).toBe(5 + VARINT_BYTES_MAX)
-    expect(hex(bytes.subarray(0, 5)), 'bytes before the varint were changed').toBe('aa aa aa aa aa')
-    expect(hex(bytes.subarray(15, 20)), 'bytes after the varint were changed').toBe('aa aa aa aa aa')
+    expect(hex(bytes.subarray(0, 5)), 'writing must change only the varint’s own bytes, from offset `at` on').toBe(
+      'aa aa aa aa aa',
+    )
+    expect(hex(bytes.subarray(15, 20)), 'writing must change only the varint’s own bytes, from offset `at` on').toBe(
+      'aa aa aa aa aa',
+    )
   })
 
   test.each([-1n, 2n ** 64n, -(2n ** 63n) - 1n])('rejects %s with an error that names it', (value) => {
@@ -58,7 +65,10 @@ describe('readVarint64', () => {
 
   test('reads the same values as readVarint for safe integers', () => {
     for (const [name, bytes, value] of safeForms)
-      expect(readVarint64(sourceOf(bytes)), `readVarint64 of ${name}`).toBe(value)
+      expect(
+        readVarint64(sourceOf(bytes)),
+        `readVarint64 must add up the low seven bits of each byte, lowest group first (${name})`,
+      ).toBe(value)
   })
 
   test('rejects a varint that is truncated after any number of bytes', () => {
@@ -66,12 +76,15 @@ describe('readVarint64', () => {
   })
 
   test('does not read past source.end', () => {
-    const source: Source = { bytes: sourceOf('00 80 80 01 01').bytes, at: 1, end: 3 }
+    const source = sourceOf('00 80 80 01 01', 1, 3)
     const { offset } = expectMalformed(
       () => readVarint64(source),
-      'the source ends at 3, and the bytes after it belong to another message',
+      'no byte at or after source.end may be read, because it belongs to another message',
     )
-    expect(offset, 'the varint starts at offset 1').toBe(1)
+    expect(
+      offset,
+      'the error must have the offset at which the varint starts, and not the one at which reading stopped',
+    ).toBe(1)
   })
 
   test('rejects a varint with more than 64 bits', () => {
@@ -79,14 +92,17 @@ describe('readVarint64', () => {
       const rule = `${name}: a varint has at most ten bytes, and the tenth can only be 01`
       expect(
         expectMalformed(() => readVarint64(sourceOf(`00 ${bytes}`, 1)), rule).offset,
-        'the varint starts at offset 1',
+        'the error must have the offset at which the varint starts, and not the one at which reading stopped',
       ).toBe(1)
     }
   })
 
   test('examines at most ten bytes, even if a million continuation bytes follow', () => {
     const { offset } = expectMalformed(() => readVarint64(endlessSource(3)), 'a varint has at most ten bytes')
-    expect(offset, 'the varint starts at offset 3').toBe(3)
+    expect(
+      offset,
+      'the error must have the offset at which the varint starts, and not the one at which reading stopped',
+    ).toBe(3)
   })
 
   test('rejects a padded varint', () => {
@@ -94,7 +110,7 @@ describe('readVarint64', () => {
       const rule = `${name}: a trailing 00 is padding, and each number has only one encoding`
       expect(
         expectMalformed(() => readVarint64(sourceOf(`00 ${bytes}`, 1)), rule).offset,
-        'the varint starts at offset 1',
+        'the error must have the offset at which the varint starts, and not the one at which reading stopped',
       ).toBe(1)
     }
   })

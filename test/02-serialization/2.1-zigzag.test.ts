@@ -22,16 +22,11 @@ const signed = fc
 
 describe('zigzag', () => {
   test.each(folds)('maps %s to %s', (value, folded) => {
-    expect(
-      zigzag(value),
-      'non-negative numbers are doubled, and negative numbers map to the odd numbers in between',
-    ).toBe(folded)
+    expect(zigzag(value), 'zigzag must map n to 2n if n is not negative, and otherwise to -2n - 1').toBe(folded)
   })
 
   test.each(folds)('unzigzag recovers %s from %s', (value, folded) => {
-    expect(unzigzag(folded), 'even numbers map back to non-negative numbers, and odd numbers to negative ones').toBe(
-      value,
-    )
+    expect(unzigzag(folded), 'unzigzag must map an even n to n / 2, and an odd n to -(n + 1) / 2').toBe(value)
   })
 
   test.each([2n ** 63n, -(2n ** 63n) - 1n])('rejects %s with an error that names it', (value) => {

@@ -17,11 +17,11 @@ function shown(text: string): string {
 describe('a length', () => {
   test('is returned if that many bytes remain', () => {
     const reader = traced('reader', Reader, input('ff 03 aa bb cc dd'), 1)
-    expect(reader.length(), 'the prefix is 03').toBe(3)
+    expect(reader.length(), 'length must read and return a varint').toBe(3)
     expect(reader.at, 'length() must advance past the prefix only, not past the part').toBe(2)
     expect(new Reader(input('02 aa bb')).length(), 'a length may equal the number of remaining bytes').toBe(2)
     expect(new Reader(input('00')).length(), 'the input may end with an empty part').toBe(0)
-    expect(new Reader(input(`80 01${'aa'.repeat(128)}`)).length(), 'a length is a varint').toBe(128)
+    expect(new Reader(input(`80 01${'aa'.repeat(128)}`)).length(), 'length must read and return a varint').toBe(128)
   })
 
   test('is rejected at the offset of the prefix if fewer bytes remain', () => {
@@ -32,22 +32,28 @@ describe('a length', () => {
         () => reader.length(),
         `${lie}: compare the length with the bytes that remain after the prefix`,
       )
-      expect(offset, 'the prefix is at offset 2').toBe(2)
+      expect(offset, 'the error must have the offset of the length prefix, from before it was read').toBe(2)
     }
   })
 
   test('is checked against the reader’s end, not the end of the buffer', () => {
     const reader = traced('reader', Reader, input('03 aa bb cc dd ee'), 0, 3)
     expect(
-      expectMalformed(() => reader.length(), 'only 2 bytes remain before the end at 3').offset,
-      'the prefix is at offset 0',
+      expectMalformed(
+        () => reader.length(),
+        'a length must fit before the reader’s `end`, even if the buffer continues',
+      ).offset,
+      'the error must have the offset of the length prefix, from before it was read',
     ).toBe(0)
   })
 
   test('of four billion bytes is rejected before anything is allocated', () => {
     for (const read of ['prefixed', 'string'] as const) {
       const claim = () => new Reader(input('ff ff ff ff 0f'))[read]()
-      expect(expectMalformed(claim, `${read}() must reject the length`).offset, 'the prefix is at offset 0').toBe(0)
+      expect(
+        expectMalformed(claim, `${read}() must reject the length`).offset,
+        'the error must have the offset of the length prefix, from before it was read',
+      ).toBe(0)
     }
   })
 })
@@ -71,8 +77,14 @@ describe('a part', () => {
     const reader = traced('reader', Reader, input('00 01 02 03 04 05'), 1)
     const part = reader.part(3)
     const { at, end, remaining } = part
-    expect({ at, end, remaining }, 'the part must span offsets 1 to 4').toEqual({ at: 1, end: 4, remaining: 3 })
-    expect([part.u8(), part.u8(), part.u8()], 'the part’s three bytes').toEqual([1, 2, 3])
+    expect(
+      { at, end, remaining },
+      'a part must read the same input, from the current position to that position plus `count`',
+    ).toEqual({ at: 1, end: 4, remaining: 3 })
+    expect(
+      [part.u8(), part.u8(), part.u8()],
+      'a part must read the same input, from the current position to that position plus `count`',
+    ).toEqual([1, 2, 3])
     expect(expectMalformed(() => part.u8(), 'the part has ended').offset, 'offsets must refer to the whole input').toBe(
       4,
     )
@@ -80,7 +92,7 @@ describe('a part', () => {
 
   test('is a view of the input, not a copy', () => {
     const bytes = input('00 01 02 03 04 05')
-    const taken = traced('taken', Reader, bytes, 1).part(4).take(2)
+    const taken = traced('reader', Reader, bytes, 1).part(4).take(2)
     expect(taken.buffer === bytes.buffer, 'a part must share the input’s bytes, with its own position and end').toBe(
       true,
     )
@@ -90,8 +102,14 @@ describe('a part', () => {
     const reader = traced('reader', Reader, input('00 01 02 03 04 05'))
     const part = reader.part(4)
     part.u8()
-    expect(reader.at, 'reading from the part must not move the parent').toBe(4)
-    expect(reader.u8(), 'the parent must continue after the part').toBe(4)
+    expect(
+      reader.at,
+      'part must advance its parent past the whole part at once, and the two positions are then independent',
+    ).toBe(4)
+    expect(
+      reader.u8(),
+      'part must advance its parent past the whole part at once, and the two positions are then independent',
+    ).toBe(4)
     expect(part.u8(), 'the part must continue at its own position').toBe(1)
   })
 
@@ -114,7 +132,7 @@ describe('a part', () => {
         () => read(part),
         `${name} must not extend past the end of the part, at ${1 + length}`,
       )
-      expect(offset, `${name} starts at offset 1`).toBe(1)
+      expect(offset, `the error for ${name} must have the offset at which it starts`).toBe(1)
     }
   })
 
@@ -122,7 +140,7 @@ describe('a part', () => {
     const reader = traced('reader', Reader, input('00 01 02 03 04'), 2, 4)
     expect(
       expectMalformed(() => reader.part(3), 'only 2 bytes remain').offset,
-      'the part would start at offset 2',
+      'the error must have the offset at which the read would start',
     ).toBe(2)
     const rest = traced('rest', Reader, input('00 01 02 03 04'), 2, 4).part(2)
     expect(rest.remaining, 'a part may take all remaining bytes').toBe(2)
@@ -139,7 +157,7 @@ describe('a part', () => {
           continue
         }
         part = outer.part(count)
-        expect(part.remaining, 'bytes remaining in the new part').toBe(count)
+        expect(part.remaining, 'a part must have exactly `count` bytes, at any depth').toBe(count)
       }
       const left = part.remaining
       expect(part.take(left).length, 'all remaining bytes must be readable').toBe(left)
@@ -162,13 +180,16 @@ describe('a string', () => {
     ['e with a combining accent', '03 65 cc 81', 'e\u0301'],
   ]
   const rules: Readonly<Record<string, string>> = {
-    '04 ef bb bf 61': 'U+FEFF must be preserved, as readUtf8 does',
+    '04 ef bb bf 61': 'a leading U+FEFF must be preserved, which readUtf8 does and a default TextDecoder does not',
     '03 ef bf bd': 'U+FFFD is a valid character. Validate the bytes, not the decoded string',
     '03 65 cc 81': 'the string must not be normalized',
   }
   test.each(texts)('of %s is read from %s', (_name, bytes, text) => {
     const reader = traced('reader', Reader, input(`99 ${bytes} 99`), 1)
-    expect(shown(reader.string()), rules[bytes] ?? 'the length prefix counts bytes').toBe(shown(text))
+    expect(
+      shown(reader.string()),
+      rules[bytes] ?? 'a string must be decoded as UTF-8, from as many bytes as its length prefix says',
+    ).toBe(shown(text))
     expect(reader.remaining, 'string() must advance exactly past the string’s bytes').toBe(1)
   })
 
@@ -195,7 +216,7 @@ describe('a string', () => {
 
   test('is not affected by later writes to the input', () => {
     const bytes = input('03 41 64 61')
-    const text = traced('text', Reader, bytes).string()
+    const text = traced('reader', Reader, bytes).string()
     bytes.fill(0x58)
     expect(text, 'the string must not change').toBe('Ada')
     expect(hex(bytes), 'the input was overwritten').toBe('58 58 58 58')

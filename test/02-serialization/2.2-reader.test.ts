@@ -14,17 +14,20 @@ class NodeLikeBuffer extends Uint8Array<ArrayBuffer> {
 describe('a byte', () => {
   test('is read, and the position advances', () => {
     const reader = traced('reader', Reader, input('07 ff'))
-    expect(reader.u8(), 'the first byte').toBe(0x07)
-    expect(reader.at, 'the position after one byte').toBe(1)
-    expect(reader.u8(), 'the second byte').toBe(0xff)
-    expect(reader.remaining, 'the bytes that remain after both').toBe(0)
+    expect(reader.u8(), 'u8 must return the byte at the current position, and then advance by one').toBe(0x07)
+    expect(reader.at, 'u8 must return the byte at the current position, and then advance by one').toBe(1)
+    expect(reader.u8(), 'u8 must return the byte at the current position, and then advance by one').toBe(0xff)
+    expect(reader.remaining, 'u8 must return the byte at the current position, and then advance by one').toBe(0)
   })
 
   test('is not read past the end', () => {
     const reader = traced('reader', Reader, input('07 ff 01'), 1, 2)
     reader.u8()
-    const { offset } = expectMalformed(() => reader.u8(), 'the reader ends at 2, even though the buffer continues')
-    expect(offset, 'the missing byte is at offset 2').toBe(2)
+    const { offset } = expectMalformed(
+      () => reader.u8(),
+      'no byte at or after the reader’s `end` may be read, even if the buffer continues',
+    )
+    expect(offset, 'the error must have the offset at which the read would start').toBe(2)
   })
 })
 
@@ -46,13 +49,18 @@ const doubles: readonly (readonly [string, string, number])[] = [
 describe('an eight-byte float', () => {
   test.each(doubles)('%s is read from %s', (name, bytes, value) => {
     const reader = traced('reader', Reader, input(`99 ${bytes} 99`), 1)
-    expect(reader.f64(), `${name}: read 64 bits, little-endian, and account for the view's byteOffset`).toBe(value)
+    expect(
+      reader.f64(),
+      `${name}: read all 64 bits without rounding, little-endian, and account for the view's byteOffset`,
+    ).toBe(value)
     expect(reader.at, 'f64() must advance by eight bytes').toBe(9)
   })
 
   test('is read at the reader’s current position', () => {
     const reader = traced('reader', Reader, input('00 00 00 00 00 00 f8 3f 2a 00 00 00 00 00 00 00 c0'))
-    expect([reader.f64(), reader.u8(), reader.f64()], '1.5, then a byte, then -2').toEqual([1.5, 42, -2])
+    expect([reader.f64(), reader.u8(), reader.f64()], 'f64 must read at the current position on every call').toEqual([
+      1.5, 42, -2,
+    ])
   })
 
   test('is read from the right input when several share a buffer', () => {
@@ -72,7 +80,7 @@ describe('an eight-byte float', () => {
     for (let count = 0; count < 8; count++) {
       const reader = traced('reader', Reader, input('00'.repeat(20)), 3, 3 + count)
       const { offset } = expectMalformed(() => reader.f64(), `only ${count} bytes remain, and a float takes eight`)
-      expect(offset, 'the float would start at offset 3').toBe(3)
+      expect(offset, 'the error must have the offset at which the read would start').toBe(3)
     }
   })
 })
@@ -80,15 +88,24 @@ describe('an eight-byte float', () => {
 describe('take', () => {
   test('returns the next bytes and advances past them', () => {
     const reader = traced('reader', Reader, input('00 01 02 03 04 05'), 1)
-    expect(hex(reader.take(3)), 'three bytes from offset 1').toBe('01 02 03')
+    expect(
+      hex(reader.take(3)),
+      'take must return `count` bytes from the current position and advance past them. The input may be a view with its own byteOffset',
+    ).toBe('01 02 03')
     expect(hex(reader.take(0)), 'take(0) returns no bytes').toBe('nothing')
-    expect(hex(reader.take(2)), 'the last two bytes').toBe('04 05')
-    expect(reader.at, 'the reader must be at its end').toBe(6)
+    expect(
+      hex(reader.take(2)),
+      'take must return `count` bytes from the current position and advance past them. The input may be a view with its own byteOffset',
+    ).toBe('04 05')
+    expect(
+      reader.at,
+      'take must return `count` bytes from the current position and advance past them. The input may be a view with its own byteOffset',
+    ).toBe(6)
   })
 
   test('returns a view of the input, not a copy', () => {
     const bytes = input('00 01 02 03')
-    const taken = traced('taken', Reader, bytes, 1).take(2)
+    const taken = traced('reader', Reader, bytes, 1).take(2)
     expect(taken.buffer === bytes.buffer, 'the result must share the input’s buffer').toBe(true)
     bytes[1] = 0xee
     expect(hex(taken), 'a view must reflect later writes to the input').toBe('ee 02')
@@ -97,9 +114,14 @@ describe('take', () => {
   test('throws if too few bytes remain', () => {
     const bytes = input('00 01 02 03 04 05 06 07')
     for (const count of [4, 5, 8, 2 ** 32, Number.MAX_SAFE_INTEGER]) {
-      const { offset } = expectMalformed(() => new Reader(bytes, 2, 5).take(count), `only 3 bytes remain, not ${count}`)
-      expect(offset, 'the bytes would start at offset 2').toBe(2)
+      const { offset } = expectMalformed(
+        () => traced('reader', Reader, bytes, 2, 5).take(count),
+        `only 3 bytes remain, not ${count}`,
+      )
+      expect(offset, 'the error must have the offset at which the read would start').toBe(2)
     }
-    expect(hex(new Reader(bytes, 2, 5).take(3)), 'take must accept exactly the remaining bytes').toBe('02 03 04')
+    expect(hex(traced('reader', Reader, bytes, 2, 5).take(3)), 'take must accept exactly the remaining bytes').toBe(
+      '02 03 04',
+    )
   })
 })

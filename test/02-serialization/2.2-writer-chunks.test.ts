@@ -116,7 +116,10 @@ describe('a chunk', () => {
       messages.push(writer.finish())
     }
     const spoiled = messages.findIndex((message, n) => message.length !== 500 || message.some((byte) => byte !== n))
-    expect(spoiled, 'of 200 messages of 500 bytes, the index of the first that changed (-1 if none)').toBe(-1)
+    expect(
+      spoiled,
+      'a full chunk must be replaced and never reused, so that no finished message changes (the first of 200 that did)',
+    ).toBe(-1)
   })
 
   test('holds a message of exactly its size, and a longer message moves to a new chunk', () => {
@@ -130,7 +133,7 @@ describe('a chunk', () => {
       const wrong = message.findIndex((byte, index) => byte !== (index & 0xff))
       expect(
         wrong,
-        `index of the first wrong byte of ${length} (-1 if none). Was the message copied to the new chunk?`,
+        `a message that outgrows its chunk must be copied to the start of the new one (the first wrong byte of ${length})`,
       ).toBe(-1)
     }
   })

@@ -25,10 +25,19 @@ describe('a part whose length is not known in advance', () => {
     writer.u8(0xbb)
     const message = writer.finish()
     const from = 1 + prefix.split(' ').length
-    expect(hex(message.subarray(0, from)), 'the preceding byte and the length prefix').toBe(`aa ${prefix}`)
+    expect(
+      hex(message.subarray(0, from)),
+      'endPart must write the part’s length, without the prefix itself, as a varint directly in front of the part',
+    ).toBe(`aa ${prefix}`)
     const part = message.subarray(from, from + length)
-    expect(differenceOf(part, pattern(length)), 'the part must be moved intact').toBe('nowhere')
-    expect(hex(message.subarray(from + length)), 'only the byte written after the part may follow it').toBe('bb')
+    expect(
+      differenceOf(part, pattern(length)),
+      'if the prefix needs more than one byte, the part must be moved intact to make room before the prefix is written',
+    ).toBe('nowhere')
+    expect(
+      hex(message.subarray(from + length)),
+      'the position must end up directly after the part, even if the part was moved',
+    ).toBe('bb')
   })
 
   test('can contain nested parts', () => {
@@ -41,9 +50,10 @@ describe('a part whose length is not known in advance', () => {
     const empty = writer.beginPart()
     writer.endPart(empty)
     writer.endPart(outer)
-    expect(hex(writer.finish()), 'the outer part has four bytes: 1, a one-byte part, and an empty part').toBe(
-      '04 01 01 02 00',
-    )
+    expect(
+      hex(writer.finish()),
+      'each part must get its length from its own mark, including the prefixes of nested parts',
+    ).toBe('04 01 01 02 00')
   })
 
   test('can contain a nested part that had to move', () => {
@@ -56,11 +66,18 @@ describe('a part whose length is not known in advance', () => {
     writer.u8(0xdd)
     writer.endPart(outer)
     const message = writer.finish()
-    expect(hex(message.subarray(0, 5)), 'the outer length of 204, then cc, then the two-byte inner length').toBe(
-      'cc 01 cc c8 01',
-    )
-    expect(differenceOf(message.subarray(5, 205), pattern(200)), 'the contents of the inner part').toBe('nowhere')
-    expect(hex(message.subarray(205)), 'the byte after the inner part').toBe('dd')
+    expect(
+      hex(message.subarray(0, 5)),
+      'each part must get its length from its own mark, including the prefixes of nested parts',
+    ).toBe('cc 01 cc c8 01')
+    expect(
+      differenceOf(message.subarray(5, 205), pattern(200)),
+      'if the prefix needs more than one byte, the part must be moved intact to make room before the prefix is written',
+    ).toBe('nowhere')
+    expect(
+      hex(message.subarray(205)),
+      'the position must end up directly after the part, even if the part was moved',
+    ).toBe('dd')
   })
 
   test('gets its length prefix in every message, not only the first', () => {

@@ -39,19 +39,23 @@ describe('a message', () => {
 
   test('may be empty', () => {
     const writer = traced('writer', Writer)
-    expect(hex(writer.finish()), 'nothing was written').toBe('nothing')
+    expect(hex(writer.finish()), 'finish must return exactly the bytes written since the previous finish').toBe(
+      'nothing',
+    )
     writer.u8(1)
     writer.finish()
-    expect(hex(writer.finish()), 'nothing was written since the last finish()').toBe('nothing')
+    expect(hex(writer.finish()), 'finish must return exactly the bytes written since the previous finish').toBe(
+      'nothing',
+    )
   })
 
   test('reports its length', () => {
     const writer = traced('writer', Writer)
     writer.raw(new Uint8Array(300))
-    expect(writer.length, '300 bytes were written').toBe(300)
+    expect(writer.length, 'raw must advance the position by the number of bytes').toBe(300)
     writer.u8(1)
-    expect(writer.finish().length, '301 bytes were written').toBe(301)
-    expect(writer.length, 'the next message must start with length 0').toBe(0)
+    expect(writer.finish().length, 'finish must return exactly the bytes written since the previous finish').toBe(301)
+    expect(writer.length, 'finish must start the next message where this one ends').toBe(0)
   })
 
   test('contains nothing from the previous message', () => {
@@ -89,7 +93,7 @@ describe('an eight-byte float', () => {
   test.each(doubles)('%s is written exactly', (name, value, bytes) => {
     expect(
       messageOf((writer) => writer.f64(value)),
-      `${name}: write 64 bits, little-endian`,
+      `${name} must be written unchanged, with its sign, as 64 bits in little-endian order`,
     ).toBe(bytes)
   })
 
@@ -170,7 +174,10 @@ describe('text', () => {
       writer.string('é'.repeat(count))
       const message = writer.finish()
       const digits = length.split(' ').length
-      expect(hex(message.subarray(0, digits)), `${count} copies of é take ${2 * count} bytes`).toBe(length)
+      expect(
+        hex(message.subarray(0, digits)),
+        `the length prefix must be a varint (${count} copies of é take ${2 * count} bytes)`,
+      ).toBe(length)
       expect(new TextDecoder().decode(message.subarray(digits)), 'the string must follow the prefix').toBe(
         'é'.repeat(count),
       )
@@ -185,7 +192,10 @@ describe('text', () => {
   ])('with a lone surrogate is rejected, and nothing is written: %s', (_name, text) => {
     const writer = traced('writer', Writer)
     writer.u8(1)
-    expect(writer.tryString(text), 'tryString must return false').toBe(false)
+    expect(
+      writer.tryString(text),
+      'tryString must return false for a lone surrogate, for which utf8Length is negative',
+    ).toBe(false)
     expect(() => writer.string(text), 'string() must throw when tryString() returns false').toThrow(RangeError)
     writer.u8(2)
     expect(hex(writer.finish()), 'nothing may be written: validate the string first').toBe('01 02')

@@ -13,14 +13,17 @@ function numbersIn(shape: Shape, reserved: readonly number[] = []): string {
 
 describe('a literal', () => {
   test('keeps its values in the given order', () => {
-    expect(literal('get', 'put', 'delete'), 'binary formats write the index of a value').toEqual({
+    expect(
+      literal('get', 'put', 'delete'),
+      'a literal must keep its values in the given order, because binary formats write their index',
+    ).toEqual({
       kind: 'literal',
       values: ['get', 'put', 'delete'],
     })
   })
 
   test('can have similar values of different types', () => {
-    expect(literal(1, '1', true, 'true', '').values, 'a number, a string and a boolean are never equal').toEqual([
+    expect(literal(1, '1', true, 'true', '').values, 'values of different types are never duplicates').toEqual([
       1,
       '1',
       true,
@@ -30,7 +33,7 @@ describe('a literal', () => {
   })
 
   test('needs at least one value', () => {
-    expectRejected(() => literal(), 'an empty literal has no valid values')
+    expectRejected(() => literal(), 'a literal without values must be rejected')
   })
 
   test.each([
@@ -40,7 +43,7 @@ describe('a literal', () => {
     [true, [true, true]],
   ])('rejects a duplicate value: %s', (twice, values) => {
     showOnFailure(() => `Input: literal(${values.map(show).join(', ')})`)
-    expectRejected(() => literal(...values), 'one of the two indexes could never be written', [twice])
+    expectRejected(() => literal(...values), 'a literal must reject a value that occurs twice', [twice])
   })
 
   test.each([Number.NaN, Infinity, 1.5, 2 ** 53, -(2 ** 53), -0])('rejects the number %s', (value) => {
@@ -63,8 +66,11 @@ describe('a struct', () => {
   test('lists its fields in order, each with its schema and optionality', () => {
     const item = list(u32)
     const { kind, fields } = struct({ value: string, items: optional(item), others: item })
-    expect(kind, 'the kind of what struct returns').toBe('struct')
-    expect(fields, 'encoders read `fields`, so it must not contain `optional` or `numbered` wrappers').toEqual([
+    expect(kind, 'struct must return a schema of the kind struct').toBe('struct')
+    expect(
+      fields,
+      'fields must be listed in order, numbered from 1, each with its schema outside any `optional` or `numbered` wrapper',
+    ).toEqual([
       { name: 'value', number: 1, optional: false, schema: string },
       { name: 'items', number: 2, optional: true, schema: item },
       { name: 'others', number: 3, optional: false, schema: item },
@@ -74,7 +80,7 @@ describe('a struct', () => {
   test('keeps its shape and its reserved numbers', () => {
     const shape = { key: string, ttlMs: numbered(7, optional(u32)) }
     const made = struct(shape, { reserved: Object.freeze([9, 4, 10]) })
-    expect(made.shape, '`Infer` derives the type from the shape').toEqual(shape)
+    expect(made.shape, 'the schema must keep the given shape, from which `Infer` derives the type').toEqual(shape)
     expect(
       listed(made.reserved),
       'reserved must keep the given order, 9, 4, 10, because versions are compared by it',
@@ -97,9 +103,12 @@ describe('a struct', () => {
 
   test('depends only on its arguments, even if the same shape was used before', () => {
     const shape = { key: string, owner: string }
-    expect(numbersIn(shape), 'nothing is reserved yet').toBe('key 1, owner 2')
+    expect(
+      numbersIn(shape),
+      'a field without an explicit number must get the previous number plus one, starting at 1',
+    ).toBe('key 1, owner 2')
     showOnFailure(() => 'Input: struct({ key: string, owner: string }), then with { reserved: [2] }, then without')
-    const rule = 'owner gets the reserved number 2, even though the same shape was valid without the reservation'
+    const rule = 'a field whose number is reserved, like owner’s 2, must be rejected on every call'
     expectRejected(() => struct(shape, { reserved: [2] }), rule, ['owner', 2])
     expect(numbersIn(shape), 'the reservation must not carry over to the next struct').toBe('key 1, owner 2')
   })
@@ -115,9 +124,10 @@ describe('a struct', () => {
 
 describe('a field number', () => {
   test('defaults to the field’s position, starting at 1', () => {
-    expect(numbersIn({ first: u32, second: u32, third: u32 }), 'no field has an explicit number').toBe(
-      'first 1, second 2, third 3',
-    )
+    expect(
+      numbersIn({ first: u32, second: u32, third: u32 }),
+      'a field without an explicit number must get the previous number plus one, starting at 1',
+    ).toBe('first 1, second 2, third 3')
   })
 
   test('continues from the previous field, even after an explicit number', () => {
@@ -161,7 +171,7 @@ describe('a field number', () => {
     ],
   ]
   test.each(twice)('must be unique: %s', (_how, shape, name, number) => {
-    const rule = `the field ${name} reuses the number ${number}, which makes the encoding ambiguous`
+    const rule = `a field must be rejected if an earlier one has its number, explicit or automatic (${name} reuses ${number})`
     showOnFailure(() => `Input: struct(${show(shape)})`)
     expectRejected(() => struct(shape), rule, [name, number])
   })
@@ -209,7 +219,11 @@ describe('a field number', () => {
       story.record(`fields with the numbers ${listed(fields.map(({ number }) => number ?? 'automatic'))}`)
       story.record(`reserved: ${listed(gone)}`)
       const make = () => struct(Object.fromEntries(parts), { reserved: gone }).fields.map(({ number }) => number)
-      if (isValid) expect(make(), 'the field numbers').toEqual(expectedNumbers)
+      if (isValid)
+        expect(
+          make(),
+          'a field without an explicit number must get the previous number plus one, starting at 1',
+        ).toEqual(expectedNumbers)
       else expectRejected(make, 'a field would get a duplicate or reserved number')
     }))
 })

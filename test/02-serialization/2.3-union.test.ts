@@ -21,7 +21,7 @@ describe('a union', () => {
     const get = struct({ key: string })
     const put = struct({ key: string, value: string })
     const { kind, discriminator, cases } = union('kind', { get, put: numbered(7, put), clear: struct({}) })
-    expect({ kind, discriminator }, "the result of union('kind', cases)").toEqual({
+    expect({ kind, discriminator }, 'union must return a schema of the kind union, with its discriminator').toEqual({
       kind: 'union',
       discriminator: 'kind',
     })
@@ -43,7 +43,10 @@ describe('a union', () => {
 
   test('keeps its shape', () => {
     const shape = { get: struct({ key: string }), put: numbered(7, struct({ key: string })) }
-    expect(union('kind', shape).shape, '`Infer` derives the type from the shape').toEqual(shape)
+    expect(
+      union('kind', shape).shape,
+      'the schema must keep the given shape, from which `Infer` derives the type',
+    ).toEqual(shape)
   })
 
   test('keeps its reserved numbers in the given order', () => {
@@ -70,7 +73,7 @@ describe('a union', () => {
   test.each(guarded)('rejects a case with the reserved number of a removed case: %s', (_how, cases) => {
     showOnFailure(() => `Input: union('kind', ${show(cases())}, { reserved: [9, 3] })`)
     const make = () => union('kind', cases(), { reserved: [9, 3] })
-    const rule = '3 is reserved because old data has another case there. Reject it instead of skipping it'
+    const rule = 'a case whose number is reserved must be rejected, whether that number is explicit or automatic'
     expectRejected(make, rule, ['late', 3])
   })
 
@@ -113,7 +116,7 @@ describe('a union', () => {
   })
 
   test('needs at least one case', () => {
-    expectRejected(() => union('kind', {}), 'an empty union has no valid values')
+    expectRejected(() => union('kind', {}), 'a union without cases must be rejected')
   })
 
   test.each(['', '1', 'a-b', '__proto__', 'constructor'])('rejects the discriminator %j', (discriminator) => {
@@ -125,7 +128,7 @@ describe('a union', () => {
   test('rejects a case with a field that is named like the discriminator', () => {
     const valid = struct({ key: string })
     const doubtful = struct({ key: string, type: u32 })
-    const rule = 'the property type would be both the case name and a u32'
+    const rule = 'a case with a field that is named like the discriminator must be rejected'
     expectRejected(() => union('type', { valid, doubtful }), rule, ['doubtful'])
     expectRejected(() => union('type', { doubtful, valid }), `${rule}, in the first of two cases`, ['doubtful'])
     const given = numbered(7, doubtful)

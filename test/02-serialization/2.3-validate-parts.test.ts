@@ -60,7 +60,12 @@ describe('a list', () => {
 
   test('reports its first invalid item', () => {
     const expectedFault = { path: '[2]', expected: expectation(u32), found: '-3' }
-    expectFault(list(u32), [1, 2, -3, -4], expectedFault, 'the third of four items is the first invalid one')
+    expectFault(
+      list(u32),
+      [1, 2, -3, -4],
+      expectedFault,
+      'a list must report its first invalid item, with that index in the path',
+    )
     const rule = 'the second of two items is NaN, which indexOf never finds'
     expectFault(list(u32), [1, Number.NaN], { path: '[1]', found: 'NaN' }, rule)
     expectFault(
@@ -169,7 +174,12 @@ describe('a struct', () => {
       [{ x: 1, y: undefined, tags: [] }, 'y', f64],
       [{ x: 1, y: 1 }, 'tags', list(string)],
     ] as const) {
-      expectFault(point, value, { path, expected: expectation(part), found: 'undefined' }, `${path} is missing`)
+      expectFault(
+        point,
+        value,
+        { path, expected: expectation(part), found: 'undefined' },
+        `the missing field ${path} is required, so it must be a fault`,
+      )
     }
     const expectedFault = { path: 'y', found: 'null' }
     expectFault(point, { x: 1, y: null, tags: [] }, expectedFault, 'null is an invalid value, not an absent one')
@@ -180,7 +190,12 @@ describe('a struct', () => {
     expectValid(entry, { key: 'a' }, 'ttlMs is absent')
     expectValid(entry, { key: 'a', ttlMs: undefined }, 'ttlMs is undefined, which counts as absent')
     expectValid(entry, { key: 'a', ttlMs: 0 }, 'ttlMs is 0, which is not absent')
-    expectFault(entry, { key: 'a', ttlMs: null }, { path: 'ttlMs' }, 'null is not absent')
+    expectFault(
+      entry,
+      { key: 'a', ttlMs: null },
+      { path: 'ttlMs' },
+      'only undefined counts as absent, so null must be checked like any other value',
+    )
     const expectedFault = { path: 'ttlMs', expected: expectation(u32), found: '-1' }
     expectFault(entry, { key: 'a', ttlMs: -1 }, expectedFault, 'an optional field must be checked if it is present')
     const more = struct({ ttlMs: optional(u32), ownerId: optional(u32), key: string })

@@ -27,26 +27,38 @@ const Note = struct({ id: u32, text: optional(string) })
 const rejectedRows = decodeChecksFor(compact)
 
 describe('a count that the remaining input cannot hold is rejected at its offset', () => {
-  rejectedRows('check the count against the remaining bytes before you use it', [
-    ['4 items of at least one byte, in 3 bytes', list(u32), '04 01 02 03', 'rejected at 0'],
-    ['four billion items in an input of 5 bytes', list(u32), 'ff ff ff ff 0f', 'rejected at 0'],
-    ['2^53 - 1 items', list(string), 'ff ff ff ff ff ff ff 0f 00', 'rejected at 0'],
-    ['2 items of eight bytes, in 15 bytes', list(f64), `02 ${'00 '.repeat(15)}`, 'rejected at 0'],
-    ['2 structs of at least two bytes, in 3 bytes', list(Entry), '02 00 00 00', 'rejected at 0'],
-    ['a count in a field, with the path', Log, '05 03 00 00', 'rejected at 1, in entries'],
-    ['a count in a list item', list(list(bool)), '02 00 7f', 'rejected at 2, in [1]'],
-    ['2 entries of at least two bytes, in 3 bytes', map(string, u32), '02 00 01 00', 'rejected at 0'],
-    ['four billion entries', map(u32, struct({})), 'ff ff ff ff 0f 00', 'rejected at 0'],
-    ['a truncated count', list(u32), '80', 'rejected at 0'],
-    ['a padded count', list(u32), '80 00', 'rejected at 0'],
-  ])
+  rejectedRows(
+    'before any item is read, the count times the minimum size of an item or entry must fit in the remaining bytes',
+    [
+      ['4 items of at least one byte, in 3 bytes', list(u32), '04 01 02 03', 'rejected at 0'],
+      ['four billion items in an input of 5 bytes', list(u32), 'ff ff ff ff 0f', 'rejected at 0'],
+      ['2^53 - 1 items', list(string), 'ff ff ff ff ff ff ff 0f 00', 'rejected at 0'],
+      ['2 items of eight bytes, in 15 bytes', list(f64), `02 ${'00 '.repeat(15)}`, 'rejected at 0'],
+      ['2 structs of at least two bytes, in 3 bytes', list(Entry), '02 00 00 00', 'rejected at 0'],
+      ['a count in a field, with the path', Log, '05 03 00 00', 'rejected at 1, in entries'],
+      ['a count in a list item', list(list(bool)), '02 00 7f', 'rejected at 2, in [1]'],
+      ['2 entries of at least two bytes, in 3 bytes', map(string, u32), '02 00 01 00', 'rejected at 0'],
+      ['four billion entries', map(u32, struct({})), 'ff ff ff ff 0f 00', 'rejected at 0'],
+      ['a truncated count', list(u32), '80', 'rejected at 0'],
+      ['a padded count', list(u32), '80 00', 'rejected at 0'],
+    ],
+  )
 
   test('but a count that fits is accepted', () => {
-    expect(decodeResultOf(compact(list(u32)), '03 01 02 03'), 'three items in three bytes').toBe('accepted [1,2,3]')
+    expect(
+      decodeResultOf(compact(list(u32)), '03 01 02 03'),
+      'a count must be accepted if the remaining bytes can hold exactly that many items of the minimum size (three items in three bytes)',
+    ).toBe('accepted [1,2,3]')
     const two = compact(list(f64)).decode(Uint8Array.of(2, ...new Uint8Array(16)))
-    expect(two, 'two items of eight bytes, in 16 bytes').toEqual({ ok: true, value: [0, 0] })
+    expect(
+      two,
+      'a count must be accepted if the remaining bytes can hold exactly that many items of the minimum size (two items of eight bytes, in 16 bytes)',
+    ).toEqual({ ok: true, value: [0, 0] })
     const entries = compact(map(u32, struct({}))).decode(Uint8Array.of(2, 1, 2))
-    expect(entries, 'a key takes a byte, and an empty struct none').toMatchObject({ ok: true })
+    expect(
+      entries,
+      'a count must be accepted if the remaining bytes can hold exactly that many items of the minimum size (a key takes a byte, and an empty struct none)',
+    ).toMatchObject({ ok: true })
   })
 
   test('using the minimum size of this item schema, not of its kind', () => {
@@ -68,25 +80,33 @@ describe('a length that exceeds the input is rejected at its offset', () => {
 })
 
 describe('a map has one encoding', () => {
-  rejectedRows('two encodings of one map would be different messages with the same meaning', [
-    ['a duplicate key is rejected', map(string, u32), '02 01 61 01 01 61 02', 'rejected at 4'],
-    ['an out-of-order string key is rejected', map(string, u32), '02 01 62 01 01 61 02', 'rejected at 4'],
-    ['an out-of-order u32 key is rejected', map(u32, u32), '02 0a 00 09 00', 'rejected at 3'],
-    ['a negative key after a positive one is rejected', map(i64, u32), '02 02 00 01 00', 'rejected at 3'],
-    ['false after true is rejected', map(bool, u32), '02 01 05 00 06', 'rejected at 3'],
-    ['a duplicate false is rejected', map(bool, u32), '02 00 05 00 06', 'rejected at 3'],
-    ['a duplicate 0 is rejected', map(u64, u32), '02 00 05 00 06', 'rejected at 3'],
-    ['an out-of-order u53 key is rejected', map(u53, bool), '02 0a 00 09 00', 'rejected at 3'],
-    ['U+FFFD after U+1F600 is rejected', map(string, u32), '02 04 f0 9f 98 80 01 03 ef bf bd 02', 'rejected at 7'],
-    ['an out-of-order third key is rejected', map(u32, u32), '03 01 00 03 00 02 00', 'rejected at 5'],
-    ['a misplaced key is rejected before its value is read', map(string, u32), '02 01 62 01 01 61 80', 'rejected at 4'],
+  rejectedRows(
+    'each key must be strictly after the previous one by compareKeys, or be rejected before its value is read',
     [
-      'a misplaced key in a nested map is reported with the map’s path',
-      struct({ a: u32, b: map(u32, u32) }),
-      '07 02 01 00 01 00',
-      'rejected at 4, in b',
+      ['a duplicate key is rejected', map(string, u32), '02 01 61 01 01 61 02', 'rejected at 4'],
+      ['an out-of-order string key is rejected', map(string, u32), '02 01 62 01 01 61 02', 'rejected at 4'],
+      ['an out-of-order u32 key is rejected', map(u32, u32), '02 0a 00 09 00', 'rejected at 3'],
+      ['a negative key after a positive one is rejected', map(i64, u32), '02 02 00 01 00', 'rejected at 3'],
+      ['false after true is rejected', map(bool, u32), '02 01 05 00 06', 'rejected at 3'],
+      ['a duplicate false is rejected', map(bool, u32), '02 00 05 00 06', 'rejected at 3'],
+      ['a duplicate 0 is rejected', map(u64, u32), '02 00 05 00 06', 'rejected at 3'],
+      ['an out-of-order u53 key is rejected', map(u53, bool), '02 0a 00 09 00', 'rejected at 3'],
+      ['U+FFFD after U+1F600 is rejected', map(string, u32), '02 04 f0 9f 98 80 01 03 ef bf bd 02', 'rejected at 7'],
+      ['an out-of-order third key is rejected', map(u32, u32), '03 01 00 03 00 02 00', 'rejected at 5'],
+      [
+        'a misplaced key is rejected before its value is read',
+        map(string, u32),
+        '02 01 62 01 01 61 80',
+        'rejected at 4',
+      ],
+      [
+        'a misplaced key in a nested map is reported with the map’s path',
+        struct({ a: u32, b: map(u32, u32) }),
+        '07 02 01 00 01 00',
+        'rejected at 4, in b',
+      ],
     ],
-  ])
+  )
 })
 
 describe('an invalid encoding is rejected at its offset', () => {
@@ -138,20 +158,30 @@ describe('truncated input and trailing bytes are rejected', () => {
     const message = codec.encode(value)
     for (let length = 0; length < message.length; length++) {
       const result = decodeResultOf(codec, message.subarray(0, length))
-      expect(result, `only ${length} of ${message.length} bytes are present`).toMatch(/^rejected at \d+/)
+      expect(
+        result,
+        `a truncated message must be rejected (only ${length} of ${message.length} bytes are present)`,
+      ).toMatch(/^rejected at \d+/)
     }
   })
 
   test('the path names the first missing part', () => {
     const codec = compact(Note)
-    expect(decodeResultOf(codec, ''), 'the first field is missing').toBe('rejected at 0, in id')
-    expect(decodeResultOf(codec, '05'), 'the presence byte of text is missing').toBe('rejected at 1, in text')
+    expect(
+      decodeResultOf(codec, ''),
+      'a part must be entered before its first byte is read, so that the error’s path names it (the first field is missing)',
+    ).toBe('rejected at 0, in id')
+    expect(
+      decodeResultOf(codec, '05'),
+      'a part must be entered before its first byte is read, so that the error’s path names it (the presence byte of text is missing)',
+    ).toBe('rejected at 1, in text')
     expect(decodeResultOf(compact(Log), '05 01 00'), 'an item needs at least two bytes, but only one remains').toBe(
       'rejected at 1, in entries',
     )
-    expect(decodeResultOf(compact(Entry), '01 61'), 'the value after the key is missing').toBe(
-      'rejected at 2, in value',
-    )
+    expect(
+      decodeResultOf(compact(Entry), '01 61'),
+      'a part must be entered before its first byte is read, so that the error’s path names it (the value after the key is missing)',
+    ).toBe('rejected at 2, in value')
   })
 
   rejectedRows(

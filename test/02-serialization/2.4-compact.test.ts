@@ -70,7 +70,11 @@ const values: readonly Row[] = [
 describe('the compact encoding', () => {
   test.each(values)('%s', (_name, { value, bytes: form, encoded, decoded }) => {
     expect(encoded(), 'the parts must be written in sequence, as in the table at the top of compact.ts').toBe(form)
-    expectRead(decoded(), value, 'the bytes must decode to the same value')
+    expectRead(
+      decoded(),
+      value,
+      'decoding must read the parts in schema order, with a count before a list or map and a presence byte before an optional field',
+    )
   })
 
   test('omits an absent field instead of setting it to undefined', () => {
@@ -178,15 +182,19 @@ describe('a compact codec', () => {
     const received = codec.encode(value).slice()
     const decoded = codec.decode(received)
     received.fill(0xee)
-    expect(decoded, 'the input buffer was reused, which must not change the value').toEqual({ ok: true, value })
+    expect(decoded, 'decoded bytes must be copies, because the input buffer may be reused').toEqual({ ok: true, value })
   })
 
   test('creates a new list and a new map for each message', () => {
     const codec = compact(struct({ parts: list(bytes), scores: map(u32, u32) }))
     const [first, second] = [codec.decode(Uint8Array.of(0, 0)), codec.decode(Uint8Array.of(0, 0))]
     if (!first.ok || !second.ok) return expect.fail('two counts of 0 must decode to an empty list and an empty map')
-    expect(first.value.parts, 'the caller may modify it, so messages must not share it').not.toBe(second.value.parts)
-    expect(first.value.scores, 'the caller may modify it, so messages must not share it').not.toBe(second.value.scores)
+    expect(first.value.parts, 'every message must get its own list or map, because the caller may modify it').not.toBe(
+      second.value.parts,
+    )
+    expect(first.value.scores, 'every message must get its own list or map, because the caller may modify it').not.toBe(
+      second.value.scores,
+    )
   })
 
   test('decodes a view of a larger buffer', () => {

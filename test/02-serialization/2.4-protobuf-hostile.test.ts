@@ -43,19 +43,22 @@ describe('an invalid tag is rejected at its offset', () => {
 })
 
 describe('a second value for a singular field is rejected at its tag', () => {
-  rejectedRows('two decoders could disagree on which of the values counts', [
-    ['another number', Point, '08 01 08 02', 'rejected at 2, in x'],
-    ['the same number', Point, '08 01 10 01 08 01', 'rejected at 4, in x'],
-    ['a default after another value', Point, '08 01 08 00', 'rejected at 2, in x'],
-    ['another value after a default', Point, '08 00 08 01', 'rejected at 2, in x'],
-    ['before the second value is read', Point, '08 01 08 80', 'rejected at 2, in x'],
-    ['a string', Text, '0a 00 0a 01 61', 'rejected at 2, in text'],
-    ['a struct', Line, '0a 02 08 01 0a 02 10 02', 'rejected at 4, in from'],
-    ['an optional field', Line, '12 01 61 12 01 61', 'rejected at 3, in label'],
-    ['a field of a nested struct', Line, '0a 04 08 01 08 02', 'rejected at 4, in from.x'],
-    ['the same case of a union', Command, '12 00 12 00', 'rejected at 2'],
-    ['another case of a union', Command, '0a 00 12 00', 'rejected at 2'],
-  ])
+  rejectedRows(
+    'only a list or a map may occur twice: a second value of any other field must be rejected, even if the first was falsy',
+    [
+      ['another number', Point, '08 01 08 02', 'rejected at 2, in x'],
+      ['the same number', Point, '08 01 10 01 08 01', 'rejected at 4, in x'],
+      ['a default after another value', Point, '08 01 08 00', 'rejected at 2, in x'],
+      ['another value after a default', Point, '08 00 08 01', 'rejected at 2, in x'],
+      ['before the second value is read', Point, '08 01 08 80', 'rejected at 2, in x'],
+      ['a string', Text, '0a 00 0a 01 61', 'rejected at 2, in text'],
+      ['a struct', Line, '0a 02 08 01 0a 02 10 02', 'rejected at 4, in from'],
+      ['an optional field', Line, '12 01 61 12 01 61', 'rejected at 3, in label'],
+      ['a field of a nested struct', Line, '0a 04 08 01 08 02', 'rejected at 4, in from.x'],
+      ['the same case of a union', Command, '12 00 12 00', 'rejected at 2'],
+      ['another case of a union', Command, '0a 00 12 00', 'rejected at 2'],
+    ],
+  )
 
   test('a duplicate map key', () => {
     const twice = '0a 05 0a 01 61 10 01 0a 05 0a 01 61 10 02'
@@ -66,7 +69,7 @@ describe('a second value for a singular field is rejected at its tag', () => {
 })
 
 describe('a wrong wire type is rejected at its tag', () => {
-  rejectedRows('the writer’s schema has a different kind of field with this number', [
+  rejectedRows('a field’s wire type must be checked against its schema before its value is read', [
     ['a string instead of a number', Point, '0a 01 61', 'rejected at 0, in x'],
     ['a string instead of a number, before its length is read', Point, '0a 05 61', 'rejected at 0, in x'],
     ['four bytes instead of a number', Point, '08 01 15 01 00 00 00', 'rejected at 2, in y'],

@@ -36,37 +36,40 @@ function acceptedRows(rule: string, rows: readonly Row[]): void {
 }
 
 describe('the Protobuf decoder accepts', () => {
-  acceptedRows('other writers may produce this encoding', [
-    ['fields in any order', Point, '10 02 08 01', { x: 1, y: 2 }],
-    ['an explicitly written default', Point, '08 00 10 02', { x: 0, y: 2 }],
-    ['unpacked numbers', Sizes, '08 01 08 02 08 ac 02', { sizes: [1, 2, 300] }],
-    ['packed numbers in two parts', Sizes, '0a 01 01 0a 02 02 03', { sizes: [1, 2, 3] }],
-    ['a mix of packed and unpacked numbers', Sizes, '08 01 0a 02 02 03 08 04', { sizes: [1, 2, 3, 4] }],
-    ['an empty packed part', Sizes, '0a 00', { sizes: [] }],
-    ['unpacked doubles', struct({ a: list(f64) }), '09 00 00 00 00 00 00 f0 3f', { a: [1] }],
-    ['unpacked literals', struct({ a: list(literal('x', 'y')) }), '08 01 08 00', { a: ['y', 'x'] }],
+  acceptedRows(
+    'fields may come in any order, and each occurrence of a list or map, packed or not, must add to the earlier ones',
     [
-      'list items with another field between them',
-      struct({ names: list(string), id: u32 }),
-      '0a 01 61 10 05 0a 01 62',
-      { names: ['a', 'b'], id: 5 },
+      ['fields in any order', Point, '10 02 08 01', { x: 1, y: 2 }],
+      ['an explicitly written default', Point, '08 00 10 02', { x: 0, y: 2 }],
+      ['unpacked numbers', Sizes, '08 01 08 02 08 ac 02', { sizes: [1, 2, 300] }],
+      ['packed numbers in two parts', Sizes, '0a 01 01 0a 02 02 03', { sizes: [1, 2, 3] }],
+      ['a mix of packed and unpacked numbers', Sizes, '08 01 0a 02 02 03 08 04', { sizes: [1, 2, 3, 4] }],
+      ['an empty packed part', Sizes, '0a 00', { sizes: [] }],
+      ['unpacked doubles', struct({ a: list(f64) }), '09 00 00 00 00 00 00 f0 3f', { a: [1] }],
+      ['unpacked literals', struct({ a: list(literal('x', 'y')) }), '08 01 08 00', { a: ['y', 'x'] }],
+      [
+        'list items with another field between them',
+        struct({ names: list(string), id: u32 }),
+        '0a 01 61 10 05 0a 01 62',
+        { names: ['a', 'b'], id: 5 },
+      ],
+      ['a NaN with any bit pattern', struct({ a: f64 }), '09 01 00 00 00 00 00 f8 ff', { a: Number.NaN }],
+      [
+        'map entries in any order',
+        Scores,
+        '0a 05 0a 01 62 10 02 0a 05 0a 01 61 10 01',
+        {
+          scores: new Map([
+            ['b', 2],
+            ['a', 1],
+          ]),
+        },
+      ],
+      ['an entry whose value comes before its key', Scores, '0a 05 10 01 0a 01 61', { scores: new Map([['a', 1]]) }],
+      ['an entry without a key', Scores, '0a 02 10 05', { scores: new Map([['', 5]]) }],
+      ['an entry without a value', Scores, '0a 03 0a 01 61', { scores: new Map([['a', 0]]) }],
     ],
-    ['a NaN with any bit pattern', struct({ a: f64 }), '09 01 00 00 00 00 00 f8 ff', { a: Number.NaN }],
-    [
-      'map entries in any order',
-      Scores,
-      '0a 05 0a 01 62 10 02 0a 05 0a 01 61 10 01',
-      {
-        scores: new Map([
-          ['b', 2],
-          ['a', 1],
-        ]),
-      },
-    ],
-    ['an entry whose value comes before its key', Scores, '0a 05 10 01 0a 01 61', { scores: new Map([['a', 1]]) }],
-    ['an entry without a key', Scores, '0a 02 10 05', { scores: new Map([['', 5]]) }],
-    ['an entry without a value', Scores, '0a 03 0a 01 61', { scores: new Map([['a', 0]]) }],
-  ])
+  )
 })
 
 test('half a million packed items are decoded without a stack overflow', () => {
@@ -108,7 +111,9 @@ describe('a missing Protobuf field', () => {
     const codec = protobuf(Sizes)
     const [first, second] = [codec.decode(fromHex('')), codec.decode(fromHex(''))]
     if (!first.ok || !second.ok) return expect.fail('an empty message is valid')
-    expect(first.value.sizes, 'the caller may modify it, so messages must not share it').not.toBe(second.value.sizes)
+    expect(first.value.sizes, 'every message must get its own list or map, because the caller may modify it').not.toBe(
+      second.value.sizes,
+    )
   })
 })
 
@@ -135,9 +140,10 @@ describe('unknown Protobuf fields', () => {
     ['four bytes', four],
     ['a group, which ends with a tag instead of having a length', group],
   ])('are preserved, and written after the known fields: %s', (_wireType, unknown) => {
-    expect(forwarded(Point, `${unknown} 08 05 10 06`), 'an older program must not lose what a newer one wrote').toBe(
-      `08 05 10 06 ${unknown}`,
-    )
+    expect(
+      forwarded(Point, `${unknown} 08 05 10 06`),
+      'unknown fields must be kept under UNKNOWN_FIELDS when reading, and written back after the known fields',
+    ).toBe(`08 05 10 06 ${unknown}`)
   })
 
   test('keep their order, and are not duplicated', () => {

@@ -83,7 +83,7 @@ const defaults: readonly (readonly [rule: string, row: Row])[] = [
     ),
   ],
   [
-    'otherwise a reader could not distinguish 0 from absent',
+    'a present optional field must be written even if it has the default value, or it would be read as absent',
     example('a present optional field is written, even if it is 0', struct({ a: optional(u32) }), { a: 0 }, '08 00'),
   ],
   [
@@ -107,7 +107,7 @@ const defaults: readonly (readonly [rule: string, row: Row])[] = [
     example('a struct that has no fields is written', struct({ a: struct({}) }), { a: {} }, '0a 00'),
   ],
   [
-    'an omitted item would be missing from the list',
+    'every list item must be written, even if it has the default value',
     example(
       'default list items are written',
       struct({ a: list(u32), b: list(string), c: list(Inner) }),
@@ -205,13 +205,20 @@ function checkRows(rule: string, rows: readonly Row[]): void {
 
 function checkRow(rule: string, { value, bytes: form, encoded, decoded }: Example): void {
   expect(encoded(), rule).toBe(form)
-  expectRead(decoded(), value, 'the bytes must decode to the same value')
+  expectRead(
+    decoded(),
+    value,
+    'decoding must find each field by the number in its tag, collect repeated ones, and give a missing required field its default',
+  )
 }
 
 describe('a Protobuf message is written', () => {
   test('without the fields that have their default value', () => {
     const written = inHex(protobuf(struct({ a: u32, b: u32, c: optional(string) })).encode({ a: 0, b: 150 }))
-    expect(written, 'b is field 2, with the tag 10; a is 0, and c is absent').toBe('10 96 01')
+    expect(
+      written,
+      'a field must be omitted if it is absent, or required and at its default, and otherwise written with its tag (a is 0, b is 150, c is absent)',
+    ).toBe('10 96 01')
   })
 
   test('with packed numbers, and one field per string and per map entry', () => {
@@ -223,7 +230,10 @@ describe('a Protobuf message is written', () => {
 })
 
 describe('a Protobuf field is a tag followed by a value', () => {
-  checkRows('the tag is eight times the field number, plus the wire type', fields)
+  checkRows(
+    'fields must be written in the numeric order of their numbers, each with a tag of eight times its number plus the wire type',
+    fields,
+  )
 })
 
 describe('defaults in Protobuf', () => {
@@ -264,7 +274,7 @@ describe('a Protobuf codec', () => {
     const received = codec.encode(value).slice()
     const decoded = codec.decode(received)
     received.fill(0xee)
-    expect(decoded, 'the input buffer was reused, which must not change the value').toEqual({ ok: true, value })
+    expect(decoded, 'decoded bytes must be copies, because the input buffer may be reused').toEqual({ ok: true, value })
   })
 
   test('decodes a view of a larger buffer', () => {

@@ -63,15 +63,19 @@ describe('defaultOf', () => {
     ],
     ['a struct without fields: an empty object', struct({}), {}],
   ])('%s', (_, schema, value) => {
-    expect(defaultOf(schema), `defaultOf(${formatSchema(schema)}), which a reader sees for a missing field`).toEqual(
-      value,
-    )
+    expect(
+      defaultOf(schema),
+      `the default of ${formatSchema(schema)} must be its own type’s zero or empty value, a literal’s first value, or a struct of defaults`,
+    ).toEqual(value)
   })
 
   test('omits optional fields from a struct’s default', () => {
     const value = defaultShown(struct({ key: string, ttlMs: optional(u32), at: optional(Point) }))
     const rule = 'an optional field must have no property: a TTL of 0 ms is different from no TTL'
-    expect(value, 'key must default to an empty string').toEqual({ key: '' })
+    expect(
+      value,
+      'a struct’s default must have the default of each required field, and omit the optional ones',
+    ).toEqual({ key: '' })
     expect(Object.keys(Object(value)), rule).toEqual(['key'])
   })
 
@@ -81,12 +85,18 @@ describe('defaultOf', () => {
     ['a struct that must contain a union', struct({ x: u32, shape: Shape })],
     ['a struct whose nested struct must contain a union', struct({ inner: struct({ shape: Shape }) })],
   ])('%s has no default', (_, schema) => {
-    expect(defaultShown(schema), 'return undefined, so that the decoder can reject the message').toBe(undefined)
+    expect(
+      defaultShown(schema),
+      'a union has no default, and neither has a struct with a required field that has none: the result must be undefined',
+    ).toBe(undefined)
   })
 
   test('a struct has a default if its unions are optional or in a list', () => {
     const value = defaultShown(struct({ shape: optional(Shape) }))
-    expect(value, 'the optional union can be omitted').toEqual({})
+    expect(
+      value,
+      'a struct’s default must have the default of each required field, and omit the optional ones',
+    ).toEqual({})
     expect(Object.keys(Object(value)), 'an omitted field must have no property').toEqual([])
     const none = defaultShown(struct({ shapes: list(Shape) }))
     expect(none, 'an empty list needs no default for its items').toEqual({ shapes: [] })
@@ -136,7 +146,10 @@ describe('isDefault', () => {
     ['an empty map', map(string, u32), new Map()],
   ])('%s', (_, schema, value) => {
     showOnFailure(() => `Input: isDefault(${formatSchema(schema)}, ${show(value)})`)
-    expect(isDefault(schema, value), 'a reader gets this value for a missing field, so the writer omits it').toBe(true)
+    expect(
+      isDefault(schema, value),
+      'isDefault must be true for a value that equals the default: bytes, lists and maps by being empty, and an integer’s -0 as 0',
+    ).toBe(true)
   })
 
   test.each<[name: string, schema: Schema, value: unknown]>([
@@ -159,7 +172,10 @@ describe('isDefault', () => {
     ['a union whose case has no fields', Shape, { kind: 'dot' }],
   ])('is false for %s', (_, schema, value) => {
     showOnFailure(() => `Input: isDefault(${formatSchema(schema)}, ${show(value)})`)
-    expect(isDefault(schema, value), 'this value must be written, or a reader would see a different one').toBe(false)
+    expect(
+      isDefault(schema, value),
+      'isDefault must be false for every struct and union, for an f64’s -0, and for any other value that is not exactly the default',
+    ).toBe(false)
   })
 
   test('for any value, omitting it does not change what the reader sees', () =>

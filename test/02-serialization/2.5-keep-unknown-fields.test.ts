@@ -3,6 +3,7 @@ import { EIGHT_BYTES, FOUR_BYTES, LENGTH_PREFIXED, readTag, VARINT, type WireTyp
 import { Reader } from '#serialization/reader'
 import { skipValue, UnknownFields } from '#serialization/unknown-fields'
 import { showOnFailure } from '../harness/input.ts'
+import { traced } from '../harness/traced.ts'
 import { fromHex, hex } from './fixtures/hex.ts'
 import { differenceOf, expectMalformed, input } from './fixtures/input.ts'
 
@@ -21,7 +22,10 @@ describe('skipValue', () => {
   test.each(values)('%s: advances to the next field', (_, wireType, digits) => {
     const reader = new Reader(input(`${digits} 55`))
     skipValue(reader, wireType)
-    expect(reader.remaining, 'exactly one byte must remain after the value').toBe(1)
+    expect(
+      reader.remaining,
+      'skipValue must consume exactly one value of its wire type, including a length prefix and its bytes (the bytes left)',
+    ).toBe(1)
   })
 
   test.each(values)('%s: is rejected if it is truncated', (name, wireType, digits) => {
@@ -37,7 +41,7 @@ describe('skipValue', () => {
 
   test.each(values)('%s: is rejected if it extends past its message', (name, wireType, digits) => {
     const bytes = input(digits)
-    const inner = new Reader(bytes, 0, bytes.length - 1)
+    const inner = traced('reader', Reader, bytes, 0, bytes.length - 1)
     const rule = `the message ends before the last byte of ${name}, and what follows belongs to another message`
     expectMalformed(() => skipValue(inner, wireType), rule)
   })
@@ -51,8 +55,14 @@ describe('a skipped varint', () => {
     ['eleven bytes long', 'ff ff ff ff ff ff ff ff ff ff 01'],
   ])('is still rejected if it is %s', (_, digits) => {
     const rule = 'a newer program would reject this varint, so an older one must not forward it'
-    const { offset } = expectMalformed(() => skipValue(new Reader(input(`55 ${digits}`), 1), VARINT), rule)
-    expect(offset, 'the varint starts at offset 1').toBe(1)
+    const { offset } = expectMalformed(
+      () => skipValue(traced('reader', Reader, input(`55 ${digits}`), 1), VARINT),
+      rule,
+    )
+    expect(
+      offset,
+      'the error must have the offset at which the varint starts, and not the one at which reading stopped',
+    ).toBe(1)
   })
 })
 
@@ -60,9 +70,7 @@ const linearTimeRule = 'keep must take time proportional to its own field, so do
 
 describe('the unknown fields of a message', () => {
   test('are undefined if there are none', () => {
-    expect(new UnknownFields().finish(), 'a message without unknown fields must not get a property for them').toBe(
-      undefined,
-    )
+    expect(new UnknownFields().finish(), 'finish must return undefined if no field was kept').toBe(undefined)
   })
 
   test.each([
@@ -72,7 +80,10 @@ describe('the unknown fields of a message', () => {
     ['a repeated field number', '0a 01 61 0a 01 62 0a 00'],
     ['a two-byte tag', '82 01 01 61'],
   ])('are preserved byte for byte, with their tags: %s', (_, digits) => {
-    expect(hex(kept(input(digits))), 'the preserved bytes must equal the received bytes').toBe(digits)
+    expect(
+      hex(kept(input(digits))),
+      'keep must preserve each field from its tag at `tagAt` to the end of its value, and finish must join them in order',
+    ).toBe(digits)
   })
 
   test('do not include the known fields between them', () => {
@@ -84,16 +95,20 @@ describe('the unknown fields of a message', () => {
       if (isKnown) skipValue(reader, wireType)
       else unknown.keep(reader, wireType, tagAt)
     }
-    expect(hex(unknown.finish() ?? new Uint8Array(0)), 'field 2 is known, so it must not be preserved').toBe(
-      '08 01 18 03',
-    )
+    expect(
+      hex(unknown.finish() ?? new Uint8Array(0)),
+      'only the kept fields may be preserved, and not the known fields between them',
+    ).toBe('08 01 18 03')
   })
 
   test.each(['08 96 01', '08 96 01 12 01 61'])('do not change when the input buffer is reused: %s', (digits) => {
     const received = input(digits)
     const fields = kept(received)
     received.fill(0)
-    expect(hex(fields), 'copy the bytes, because a view reflects later writes').toBe(digits)
+    expect(
+      hex(fields),
+      'finish must return a copy of the bytes, because a view reflects later writes to the input',
+    ).toBe(digits)
   })
 
   test.each(['08 96 01', '08 96 01 12 01 61'])('do not change when the input is a reused Buffer: %s', (digits) => {
@@ -108,7 +123,9 @@ describe('the unknown fields of a message', () => {
     received.set(fromHex('0a c0 84 3d')) // field 1, with a million bytes
     const rule = 'an unknown field can be large, and spreading its bytes exceeds the argument limit'
     expect(() => kept(received), rule).not.toThrow()
-    expect(differenceOf(kept(received), received), 'first difference between the copy and the input').toBe('nowhere')
+    expect(differenceOf(kept(received), received), 'the copy must equal the input (the first difference)').toBe(
+      'nowhere',
+    )
   })
 
   test('take linear time when many alternate with known fields', () => {
@@ -151,7 +168,7 @@ describe('the unknown fields of a message', () => {
     const rule = 'the message ends inside an unknown field'
     expect(
       expectMalformed(() => kept(input('08 01 12 05 61')), rule).offset,
-      'the offset of the length that exceeds the input',
+      'the error must have the offset of the length that exceeds the input',
     ).toBe(3)
   })
 })

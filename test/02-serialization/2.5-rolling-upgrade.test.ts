@@ -127,7 +127,7 @@ describe('an unknown field survives when an older program changes another field'
       story.record(`a newer program writes ${fc.stringify(value)}`)
       const codec = protobuf(current) as Codec<object> // the schema's type is not known statically
       const back = forwarded(protobuf(old) as Codec<object>, codec.encode(value), {}) // nor is this schema's type
-      expect(decodedBy(codec, back), 'the older program lost data').toEqual(value)
+      expect(decodedBy(codec, back), 'an older program must preserve every field that it does not know').toEqual(value)
     }))
 })
 

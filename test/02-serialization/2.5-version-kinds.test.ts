@@ -62,7 +62,8 @@ describe('a change of kind', () => {
     ['map to list: both are repeated messages', map(u32, u32), list(Point), 'misreads, misreads'],
   ]
   test.each(rows)('%s', (_, older, newer, expected) => {
-    const rule = 'a reader detects only a different wire type, and only wire-compatible kinds are read correctly'
+    const rule =
+      'only unsigned integers are compatible with each other, and bytes with a string if they are UTF-8. Other kinds are refused if the wire types differ, and otherwise misread'
     expectOfPart(older, newer, [expected], rule)
   })
 

@@ -101,7 +101,7 @@ describe('an added field', () => {
   test('that reuses a reserved number is misread', () => {
     const older = struct({ key: string }, { reserved: [2] })
     const rule =
-      'the older version reserved the number, so earlier data may have another field there. Pass the newer fields to compareReserved, so that the number is reported only once'
+      'new readers misread an added field whose number the older version reserved. Pass the newer fields to compareReserved, so that the number is reported only once'
     expectChanges(older, struct({ key: string, owner: string }), ['owner: keeps, misreads'], rule)
   })
 
@@ -132,8 +132,14 @@ describe('a removed field', () => {
     const fields = { key: string, ttlMs: u32 }
     const descriptionOf = (older: Schema, reserved: readonly number[]) =>
       changesBetween(older, struct({ key: string }, { reserved }))[0]?.what
-    expect(descriptionOf(struct(fields), [9, 2]), '2 is one of two reserved numbers').not.toContain('not reserved')
-    expect(descriptionOf(struct(fields), [9]), '9 is reserved, but 2 is not').toContain('not reserved')
+    expect(
+      descriptionOf(struct(fields), [9, 2]),
+      'the description must say `not reserved` exactly if the newer version does not reserve the removed number (2 is one of two reserved numbers)',
+    ).not.toContain('not reserved')
+    expect(
+      descriptionOf(struct(fields), [9]),
+      'the description must say `not reserved` exactly if the newer version does not reserve the removed number (9 is reserved, but 2 is not)',
+    ).toContain('not reserved')
     const rule = 'the older version’s reservations do not apply to a field that it still had'
     expect(descriptionOf(struct(fields, { reserved: [9] }), []), rule).toContain('not reserved')
   })
@@ -228,8 +234,14 @@ describe('a reservation', () => {
       'data from before the older version has another case with this number',
     )
     const gone = changesBetween(older, union('kind', { get: Key }, { reserved: [7, 2] }))
-    expect(gone.map(({ what }) => what).join(), 'number 2 is reserved').not.toContain('not reserved')
+    expect(
+      gone.map(({ what }) => what).join(),
+      'the description must say `not reserved` exactly if the newer version does not reserve the removed number (number 2 is reserved)',
+    ).not.toContain('not reserved')
     const unguarded = changesBetween(older, union('kind', { get: Key }, { reserved: [7] }))
-    expect(unguarded.map(({ what }) => what).join(), 'number 2 is not reserved').toContain('not reserved')
+    expect(
+      unguarded.map(({ what }) => what).join(),
+      'the description must say `not reserved` exactly if the newer version does not reserve the removed number (number 2 is not reserved)',
+    ).toContain('not reserved')
   })
 })

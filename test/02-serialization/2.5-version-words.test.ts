@@ -60,16 +60,28 @@ describe('the list of changes', () => {
   test('names the default that old readers see for a removed field', () => {
     const older = struct({ key: string, ttlMs: u32, mode: literal('fast', 'slow') })
     const [ttlMs, mode] = changesBetween(older, before)
-    expect(ttlMs?.oldReaders.text, 'the default of a u32').toContain('0')
-    expect(mode?.oldReaders.text, 'the default of a literal').toContain('fast')
+    expect(
+      ttlMs?.oldReaders.text,
+      'the text must contain the default that old readers see for the removed field',
+    ).toContain('0')
+    expect(
+      mode?.oldReaders.text,
+      'the text must contain the default that old readers see for the removed field',
+    ).toContain('fast')
   })
 
   test('names no default for an optional field', () => {
     const newer = struct({ key: string, mode: optional(literal('fast', 'slow')) })
     const [isNew] = changesBetween(before, newer)
-    expect(isNew?.newReaders.text, 'new readers see the field as absent').not.toContain('fast')
+    expect(
+      isNew?.newReaders.text,
+      'a missing optional field is absent, so the text must name no default',
+    ).not.toContain('fast')
     const [isGone] = changesBetween(newer, before)
-    expect(isGone?.oldReaders.text, 'old readers see the field as absent').not.toContain('fast')
+    expect(
+      isGone?.oldReaders.text,
+      'a missing optional field is absent, so the text must name no default',
+    ).not.toContain('fast')
   })
 
   test('says whether a field may be absent in the newer version', () => {
@@ -95,9 +107,9 @@ describe('the list of changes', () => {
 
   test('names the old kind before the new kind', () => {
     const [change] = changesBetween(struct({ at: u32 }), struct({ at: string }))
-    expect(change?.what, 'the field changed from u32 to string').toMatch(/u32.*string/)
+    expect(change?.what, 'the description must name the old kind first, and then the new kind').toMatch(/u32.*string/)
     const [items] = changesOf(list(u32), list(string))
-    expect(items?.what, 'the items changed from u32 to string').toMatch(/u32.*string/)
+    expect(items?.what, 'the description must name the old kind first, and then the new kind').toMatch(/u32.*string/)
     const [greater] = changesOf(list(u32), list(u53))
     expect(
       greater?.what,
@@ -114,17 +126,35 @@ describe('the list of changes', () => {
     const [change] = changesOf(older, newer)
     const areLists = older.kind === 'list' && newer.kind === 'list'
     const [oldKind, newKind] = areLists ? [older.item.kind, newer.item.kind] : [older.kind, newer.kind]
-    expect(change?.oldReaders.text, 'old readers misread the data as the old kind').toContain(oldKind)
-    expect(change?.newReaders.text, 'new readers misread the data as the new kind').toContain(newKind)
+    expect(
+      change?.oldReaders.text,
+      'a misread must name the reader’s own kind: the old one for old readers, and the new one for new readers',
+    ).toContain(oldKind)
+    expect(
+      change?.newReaders.text,
+      'a misread must name the reader’s own kind: the old one for old readers, and the new one for new readers',
+    ).toContain(newKind)
   })
 
   test('names the rejected kind or wire type', () => {
     const [change] = changesOf(string, u32)
-    expect(change?.oldReaders.text, 'old readers expect a string but get a number').toMatch(/varint|u32/)
-    expect(change?.newReaders.text, 'new readers expect a number but get a string').toMatch(/length|string/)
+    expect(
+      change?.oldReaders.text,
+      'a rejection must name what the writer wrote (old readers expect a string but get a number)',
+    ).toMatch(/varint|u32/)
+    expect(
+      change?.newReaders.text,
+      'a rejection must name what the writer wrote (new readers expect a number but get a string)',
+    ).toMatch(/length|string/)
     const [texts] = changesOf(u32, list(string))
-    expect(texts?.oldReaders.text, 'old readers expect a number but get strings').toMatch(/length|list|string/)
-    expect(texts?.newReaders.text, 'new readers expect a list of strings but get a number').toMatch(/varint|u32/)
+    expect(
+      texts?.oldReaders.text,
+      'a rejection must name what the writer wrote (old readers expect a number but get strings)',
+    ).toMatch(/length|list|string/)
+    expect(
+      texts?.newReaders.text,
+      'a rejection must name what the writer wrote (new readers expect a list of strings but get a number)',
+    ).toMatch(/varint|u32/)
   })
 
   test('can be formatted as sentences', () => {

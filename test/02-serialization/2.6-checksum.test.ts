@@ -74,7 +74,10 @@ describe('the checksum of damaged bytes', () => {
   test('changes for every single-bit error', () => {
     const sum = crc32c(upwards)
     for (let bit = 0; bit < upwards.length * 8; bit++) {
-      expect(crc32c(flipped(upwards, bit)), `bit ${bit & 7} of byte ${bit >>> 3} was flipped`).not.toBe(sum)
+      expect(
+        crc32c(flipped(upwards, bit)),
+        `every bit of the input must affect the checksum (bit ${bit & 7} of byte ${bit >>> 3} was flipped)`,
+      ).not.toBe(sum)
     }
   })
 
@@ -98,6 +101,6 @@ describe('the checksum of damaged bytes', () => {
   test('does not modify its input', () => {
     const bytes = text('123456789')
     crc32c(bytes)
-    expect(hex(bytes), 'the input bytes were changed').toBe('31 32 33 34 35 36 37 38 39')
+    expect(hex(bytes), 'the input must not be modified').toBe('31 32 33 34 35 36 37 38 39')
   })
 })

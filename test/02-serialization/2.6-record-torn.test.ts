@@ -7,10 +7,12 @@ describe('a file that ends in zeros', () => {
   test('is torn where the zeros start, because that space was preallocated but never written', () => {
     const file = fileOf(filled(7), filled(20))
     for (const length of [1, HEADER_BYTES, 100, 10_000]) {
-      const rule = `two records are followed by ${length} zeros, and the last sector ends with the file. Appending must resume where the zeros start`
+      const rule = `a wrong checksum must be torn if a sector is all zeros from the record’s start to its own end or the file’s (two records and ${length} zeros)`
       expect(summaryOf(joined(file, zeros(length))), rule).toBe(`2 records, torn at ${file.length}`)
     }
-    expect(summaryOf(zeros(4_096)), 'a new, preallocated file').toBe('0 records, torn at 0')
+    expect(summaryOf(zeros(4_096)), 'a file of zeros was never written, so it must be torn at 0').toBe(
+      '0 records, torn at 0',
+    )
   })
 
   test('keeps a preceding empty record, whose header is not all zeros', () => {
@@ -26,7 +28,10 @@ describe('a file that ends in zeros', () => {
     for (const sectors of [1, 2]) {
       const rule = `${sectors} of 3 sectors were written, and the rest reads as zeros`
       const crashed = zeroed(file, sectors * SECTOR_BYTES, file.length)
-      expect(summaryOf(crashed), rule).toBe(`1 records, torn at ${synced.length}`)
+      expect(
+        summaryOf(crashed),
+        `a last record with a wrong checksum must be torn if any sector that it overlaps is all zeros from the record’s start on (${rule})`,
+      ).toBe(`1 records, torn at ${synced.length}`)
     }
   })
 })
@@ -88,7 +93,7 @@ describe('a last record that contains zeros', () => {
     const file = written()
     const from = Math.max(sector * SECTOR_BYTES, start)
     const crashed = zeroed(file, from, Math.min((sector + 1) * SECTOR_BYTES, file.length))
-    const rule = 'the record has its full length and a wrong checksum, and its bytes in one sector are all zeros'
+    const rule = 'a last record with a wrong checksum must be torn if its bytes in any one sector are all zeros'
     expect(summaryOf(crashed), rule).toBe(`1 records, torn at ${start}`)
   })
 
@@ -100,8 +105,14 @@ describe('a last record that contains zeros', () => {
       const rule = `${inFirst} bytes of the header are in one sector, ${HEADER_BYTES - inFirst} in the next`
       const lostFirst = zeroed(joined(before, record), start, SECTOR_BYTES)
       const lostSecond = zeroed(joined(before, record), SECTOR_BYTES, start + record.length)
-      expect(summaryOf(lostFirst), `${rule}, and the first was not written`).toBe(`1 records, torn at ${start}`)
-      expect(summaryOf(lostSecond), `${rule}, and the second was not written`).toBe(`1 records, torn at ${start}`)
+      expect(
+        summaryOf(lostFirst),
+        `a last record with a wrong checksum must be torn if any sector that it overlaps is all zeros from the record’s start on (${rule}, and the first was not written)`,
+      ).toBe(`1 records, torn at ${start}`)
+      expect(
+        summaryOf(lostSecond),
+        `a last record with a wrong checksum must be torn if any sector that it overlaps is all zeros from the record’s start on (${rule}, and the second was not written)`,
+      ).toBe(`1 records, torn at ${start}`)
     }
   })
 })
@@ -126,7 +137,8 @@ describe('a zeroed sector followed by a record', () => {
     const from = Math.max(sector * SECTOR_BYTES, start)
     const to = Math.min((sector + 1) * SECTOR_BYTES, start + HEADER_BYTES + second.length)
     showOnFailure(() => `Input: payloads of 100, 1,400 and 30 bytes, and zeros from offset ${from} to ${to}`)
-    const rule = 'a later record was written, so this one was once complete. Truncating here would lose both'
+    const rule =
+      'a zeroed sector must be corrupt if a valid header follows anywhere after it, because its record was once complete'
     expect(summaryOf(zeroed(written(), from, to)), rule).toBe(`1 records, corrupt at ${start}`)
   })
 

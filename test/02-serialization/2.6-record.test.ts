@@ -75,15 +75,21 @@ describe('recordAt', () => {
   test('returns a complete record', () => {
     showOnFailure(() => `Input: recordAt(file, 25), where the file is ${hex(knownFile)}`)
     const record = recordAt(knownFile, 25)
-    expect(record?.offset, 'the offset must be that of the header').toBe(25)
-    expect(hex(record?.payload ?? new Uint8Array(0)), 'the payload starts after the header').toBe('71 75 6f 72 75 6d')
+    expect(
+      record?.offset,
+      'recordAt must return a record whose checksums match, with the offset of its header, even if it ends exactly where the file does',
+    ).toBe(25)
+    expect(
+      hex(record?.payload ?? new Uint8Array(0)),
+      'the payload must start after the header, and have the length that the header gives',
+    ).toBe('71 75 6f 72 75 6d')
   })
 
   test('returns undefined where no header starts', () => {
     for (const offset of [1, 11, 13, 24, 26, knownFile.length - 1, knownFile.length]) {
       expect(
         recordAt(knownFile, offset),
-        `the records start at 0, 12 and 25, so none starts at ${offset}`,
+        `recordAt must return undefined if the header is incomplete or its checksum is wrong, as at offset ${offset}`,
       ).toBeUndefined()
     }
   })
@@ -98,11 +104,17 @@ describe('recordAt', () => {
       const record = fromHex(bytes)
       for (let length = 0; length < record.length; length++) {
         const rule = `${what}: only ${length} of the record's ${record.length} bytes are present`
-        expect(recordAt(record.subarray(0, length), 0), rule).toBeUndefined()
+        expect(
+          recordAt(record.subarray(0, length), 0),
+          `recordAt must return undefined unless the header and the payload are both complete (${rule})`,
+        ).toBeUndefined()
       }
       for (let bit = 0; bit < record.length * 8; bit++) {
         const rule = `${what}: bit ${bit & 7} of byte ${bit >>> 3} of its record was flipped`
-        expect(recordAt(flipped(record, bit), 0), rule).toBeUndefined()
+        expect(
+          recordAt(flipped(record, bit), 0),
+          `recordAt must verify both checksums: the header’s, in bytes 0 to 11, and the payload’s (${rule})`,
+        ).toBeUndefined()
       }
     }
   })
@@ -110,9 +122,11 @@ describe('recordAt', () => {
 
 describe('an intact file', () => {
   test('is read to its last record, and has a clean end', () => {
-    const rule = 'the file has three records, and the first is empty'
+    const rule = 'every record must be read, even an empty one, and a file that ends after a record must be clean'
     expect(formatLog(readRecords(knownFile)), rule).toBe('0: nothing, 12: 61, 25: 71 75 6f 72 75 6d; clean at 43')
-    expect(formatLog(readRecords(new Uint8Array(0))), 'an empty file').toBe('no records; clean at 0')
+    expect(formatLog(readRecords(new Uint8Array(0))), 'an empty file must have a clean end').toBe(
+      'no records; clean at 0',
+    )
   })
 
   test('is read from the offset `from`', () => {
@@ -159,9 +173,10 @@ describe('a truncated file', () => {
       const whole = boundaries.findLastIndex((boundary) => boundary <= length)
       const offset = boundaries[whole] ?? 0
       const rule = `only ${length} of ${file.length} bytes are present, and a record starts at ${offset}`
-      expect(summaryOf(file.subarray(0, length)), rule).toBe(
-        `${whole} records, ${offset === length ? 'clean' : 'torn'} at ${offset}`,
-      )
+      expect(
+        summaryOf(file.subarray(0, length)),
+        `a file that ends inside a header or a payload must be torn at that record’s start, and one that ends between records clean (${rule})`,
+      ).toBe(`${whole} records, ${offset === length ? 'clean' : 'torn'} at ${offset}`)
     }
   })
 
@@ -177,7 +192,7 @@ describe('a truncated file', () => {
 
   test('reports why it is torn', () => {
     const { end } = readRecords(written().subarray(0, 5))
-    expect(end.kind, 'the file ends inside a header').toBe('torn')
+    expect(end.kind, 'a file that ends inside a header must be torn').toBe('torn')
     expect(reasonOf(end), `the reason is “${reasonOf(end)}”, but it must describe what is missing`).toMatch(/\w/)
   })
 })
@@ -192,7 +207,7 @@ function expectCorrupt(file: Uint8Array, bit: number, payloads: readonly Uint8Ar
   const reserved = file.length - (boundaries.at(-1) ?? 0)
   const behind = ', as preallocated space. Only the record’s own sectors can indicate a torn write'
   const where = `bit ${bit & 7} of byte ${bit >>> 3} was flipped, and ${reserved} zeros follow the records`
-  const rule = 'A flipped bit must never be reported as a torn write'
+  const rule = 'A wrong checksum must be reported as corrupt unless one of the record’s sectors is all zeros'
   expect(seen, `${where}${reserved > 0 ? behind : ''}. ${rule}`).toBe(expected)
 }
 
@@ -228,7 +243,7 @@ describe('a file with a flipped bit', () => {
 
   test('reports why it is corrupt', () => {
     const { end } = readRecords(flipped(fileOf(filled(7)), 3))
-    expect(end.kind, 'a bit of the length was flipped').toBe('corrupt')
+    expect(end.kind, 'a wrong checksum without an all-zero sector must be corrupt').toBe('corrupt')
     expect(reasonOf(end), `the reason is “${reasonOf(end)}”, but it must describe what is wrong`).toMatch(/\w/)
   })
 })
@@ -237,17 +252,19 @@ describe('a length in a valid header', () => {
   test('is torn if it extends past the end of the file but is within the limit', () => {
     for (const length of [1, 1_000, PAYLOAD_BYTES_MAX]) {
       const file = joined(fileOf(filled(2)), headerOf(length, 0x1234))
-      expect(formatLog(readRecords(file)), `the header is valid, and ${length} bytes should follow`).toBe(
-        '0: 01 02; torn at 14',
-      )
+      expect(
+        formatLog(readRecords(file)),
+        `a record whose length is within the limit but extends past the file must be torn (the header is valid, and ${length} bytes should follow)`,
+      ).toBe('0: 01 02; torn at 14')
     }
   })
 
   test.each([PAYLOAD_BYTES_MAX + 1, 0xffffffff])('is corrupt if it is %d, which exceeds the limit', (length) => {
     const { end } = readRecords(joined(fileOf(filled(2)), headerOf(length, 0x1234)))
-    expect(`${end.kind} at ${end.offset}`, 'encodeRecord rejects this length, so a crash cannot have left it').toBe(
-      'corrupt at 14',
-    )
+    expect(
+      `${end.kind} at ${end.offset}`,
+      'a valid header whose unsigned length exceeds PAYLOAD_BYTES_MAX must be corrupt, even if the file ends early',
+    ).toBe('corrupt at 14')
     const rule = `the reason is “${reasonOf(end)}”, but it must include the length ${length}`
     expect(reasonOf(end), rule).toContain(String(length))
   })

@@ -27,10 +27,10 @@ describe('the generated encoder', () => {
       const expected = expectedOf(schema, value)
       const shown = abbreviated(value)
       const encoded = code.encode(value)
-      expect(encoded.outcome, `the encoding of ${shown} as ${name}, in hex; ${code.shown}`).toEqual(expected)
-      expectEncodedWithoutFallback(encoded, code.shown)
+      expect(encoded.outcome, `the generated code must write ${name} with the same bytes as compact`).toEqual(expected)
+      expectEncodedWithoutFallback(encoded)
       const rule = `encoding modified ${shown}, which is no longer ${name} with these bytes`
-      expect(expectedOf(schema, value), `${rule}; ${code.shown}`).toEqual(expected)
+      expect(expectedOf(schema, value), rule).toEqual(expected)
     }
   })
 
@@ -40,7 +40,7 @@ describe('the generated encoder', () => {
       const expected = expectedOf(schema, value)
       const rule = `${abbreviated(value)} is not ${name}. The generated code must return false, so that compact reports the error`
       const { outcome } = code.encode(value)
-      expect(outcome, `${rule}; ${code.shown}`).toEqual(expected)
+      expect(outcome, rule).toEqual(expected)
     }
   })
 })
@@ -135,7 +135,7 @@ describe('a value whose getters may return different results', () => {
     const code = writingCode(schema)
     code.encode(recordingReads(value, reads))
     const rule = 'read a property into a variable, and then check and write that variable'
-    expect(reads.toSorted(), `${rule}; ${code.shown}`).toEqual(each.toSorted())
+    expect(reads.toSorted(), rule).toEqual(each.toSorted())
   })
 
   test('has each list item read once', () => {
@@ -143,7 +143,7 @@ describe('a value whose getters may return different results', () => {
     const code = writingCode(list(struct({ key: string })))
     code.encode(recordingReads([{ key: 'a' }, { key: 'b' }], reads))
     const rule = 'read each item into a variable, like a field'
-    expect(reads, `${rule}; ${code.shown}`).toEqual(['0', '0.key', '1', '1.key'])
+    expect(reads, rule).toEqual(['0', '0.key', '1', '1.key'])
   })
 
   test('is written as it was when it was checked', () => {
@@ -156,7 +156,7 @@ describe('a value whose getters may return different results', () => {
     }
     const code = writingCode(struct({ count: optional(u32) }))
     const rule = 'the getter returned 5 and then undefined, but the presence byte and the value must agree'
-    expect(code.encode(unstable).outcome, `${rule}; ${code.shown}`).toBe('01 05')
+    expect(code.encode(unstable).outcome, rule).toBe('01 05')
   })
 })
 
@@ -170,7 +170,7 @@ test('encoding stops at the first invalid field, and reads no later field', () =
   const code = writingCode(schema)
   const value = Object.defineProperties({ a: -1 }, Object.getOwnPropertyDescriptors(behind))
   const rule = 'compact stops at a and never reads b, whose getter throws. Read each field only when you write it'
-  expect(code.encode(value).outcome, `${rule}; ${code.shown}`).toEqual(expectedOf(schema, value))
+  expect(code.encode(value).outcome, rule).toEqual(expectedOf(schema, value))
 })
 
 describe('a map with a key of the wrong type', () => {
@@ -196,7 +196,7 @@ describe('a map with a key of the wrong type', () => {
       const value = new Map<unknown, unknown>(entries)
       expect(
         code.encode(value).outcome,
-        `the error must name the key in its path, and nothing else may be thrown; ${code.shown}`,
+        'the error must name the key in its path, and nothing else may be thrown',
       ).toEqual(expectedOf(schema, value))
     }
   })

@@ -15,15 +15,17 @@ describe('the generated decoder', () => {
     for (const value of inside) {
       const message = messageOf(schema, value)
       const read = code.decode(message)
-      expect(read.outcome, `decoding ${name}; ${code.shown}`).toStrictEqual(compact(schema).decode(message))
-      expectDecodedWithoutFallback(read, code.shown)
+      expect(read.outcome, `the generated code must read ${name} as compact does`).toStrictEqual(
+        compact(schema).decode(message),
+      )
+      expectDecodedWithoutFallback(read)
     }
   })
 
   test('omits an absent field instead of setting it to undefined', () => {
     const schema = struct({ a: optional(u32), b: bool })
     const { outcome } = readingCode(schema).decode(Uint8Array.of(0, 1))
-    expect(outcome, 'the presence byte is 0, so the value must have only one property').toStrictEqual({
+    expect(outcome, 'a field whose presence byte is 0 must get no property, not even an undefined one').toStrictEqual({
       ok: true,
       value: { b: true },
     })
@@ -61,11 +63,11 @@ describe('invalid input', () => {
     ['a map with a duplicate first key', map(bool, u32), [2, 0, 5, 0, 6]],
     ['a trailing byte', Pair, [1, 0x61, 0, 0]],
     ['empty input', Pair, []],
-  ])('%s: is rejected with the same error as in compact', (_name, schema, given) => {
+  ])('%s: is rejected with the same error as in compact', (name, schema, given) => {
     const code = readingCode(schema)
     const message = Uint8Array.from(given)
     expect(compact(schema).decode(message).ok, 'compact must reject these bytes').toBe(false)
-    const rule = `the generated code must return undefined, or its reader must throw Malformed, so that compact reports the error; ${code.shown}`
+    const rule = `the generated code must check for ${name} and return undefined, unless its reader throws Malformed`
     expect(code.decode(message).outcome, rule).toStrictEqual(compact(schema).decode(message))
   })
 
@@ -76,7 +78,7 @@ describe('invalid input', () => {
       for (const whole of inside.map((value) => messageOf(schema, value))) {
         for (let length = 0; length < whole.length; length++) {
           const cut = whole.subarray(0, length)
-          const rule = `${name}, truncated to ${length} of ${whole.length} bytes; ${code.shown}`
+          const rule = `${name}, truncated to ${length} of ${whole.length} bytes`
           expect(code.decode(cut).outcome, rule).toStrictEqual(interpreter.decode(cut))
         }
       }
@@ -92,8 +94,11 @@ describe('invalid input', () => {
           const damaged = flipped(message, bit)
           const read = code.decode(damaged)
           const expected = interpreter.decode(damaged)
-          expect(read.outcome, `${name}, bit ${bit} flipped; ${code.shown}`).toStrictEqual(expected)
-          if (expected.ok) expectDecodedWithoutFallback(read, code.shown)
+          expect(
+            read.outcome,
+            `the generated code must accept and reject the same bytes as compact (${name}, with bit ${bit} flipped)`,
+          ).toStrictEqual(expected)
+          if (expected.ok) expectDecodedWithoutFallback(read)
         }
       }
     }
@@ -113,7 +118,7 @@ describe('a list whose count is one more than fits', () => {
       const overflow = `101 items take ${101 * lengthMin} bytes, but only ${100 * lengthMin} remain`
       expect(outcome.ok, overflow).toBe(false)
       const rule = 'compare the count times the minimum item size with reader.remaining before the loop'
-      expect(`${count} numbers were read`, `${overflow}: ${rule}; ${code.shown}`).toBe('0 numbers were read')
+      expect(`${count} numbers were read`, `${overflow}: ${rule}`).toBe('0 numbers were read')
     }
   })
 })
@@ -142,8 +147,7 @@ describe('byte arrays in a decoded value', () => {
     const input = messageOf(Blob, value).slice()
     const decoded = compileDecoder(Blob)(input)
     input.fill(0xee)
-    const rule = 'the input buffer was reused, which must not change the value'
-    expect(decoded, rule).toEqual({ ok: true, value })
+    expect(decoded, 'decoded bytes must be copies, because the input buffer may be reused').toEqual({ ok: true, value })
   })
 
   test('are views of the input if the views option is set', () => {

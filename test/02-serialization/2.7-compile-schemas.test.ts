@@ -26,11 +26,11 @@ import {
 function expectCompiledRoundTrip(schema: Schema, value: unknown, rule: string): void {
   const [writing, reading] = [writingCode(schema), readingCode(schema)]
   const encoded = writing.encode(value)
-  expect(encoded.outcome, `${rule}; ${writing.shown}`).toEqual(expectedOf(schema, value))
-  expectEncodedWithoutFallback(encoded, `${rule}; ${writing.shown}`)
+  expect(encoded.outcome, rule).toEqual(expectedOf(schema, value))
+  expectEncodedWithoutFallback(encoded, rule)
   const read = reading.decode(messageOf(schema, value))
-  expect(read.outcome, `${rule}; ${reading.shown}`).toEqual({ ok: true, value })
-  expectDecodedWithoutFallback(read, `${rule}; ${reading.shown}`)
+  expect(read.outcome, rule).toEqual({ ok: true, value })
+  expectDecodedWithoutFallback(read, rule)
 }
 
 /** Returns a struct with fields of the given names, alternately required and optional, and a value of it. */
@@ -168,6 +168,7 @@ describe('a schema cannot inject code', () => {
     for (const text of dangerous) {
       const schema = struct({ first: literal(text), second: literal(true, 'b', text) })
       const rule = `${JSON.stringify(text)} must be escaped with JSON.stringify in the generated code`
+      expect(() => [compileEncoder(schema), compileDecoder(schema)], rule).not.toThrow()
       expectCompiledRoundTrip(schema, { first: text, second: text }, rule)
       expect(Reflect.get(globalThis, 'stolen'), `${rule}, but it was executed`).toBe(undefined)
     }

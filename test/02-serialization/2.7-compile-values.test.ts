@@ -74,10 +74,11 @@ describe('the generated encoder handles everything that compact accepts', () => 
   test.each(rows)('%s', (_name, schema, value) => {
     const code = writingCode(schema)
     const encoded = code.encode(value)
-    expect(encoded.outcome, `the encoding of ${abbreviated(value)}, in hex; ${code.shown}`).toEqual(
-      expectedOf(schema, value),
-    )
-    expectEncodedWithoutFallback(encoded, code.shown)
+    expect(
+      encoded.outcome,
+      `the generated code must accept ${abbreviated(value)}, and write the same bytes as compact`,
+    ).toEqual(expectedOf(schema, value))
+    expectEncodedWithoutFallback(encoded)
   })
 })
 
@@ -97,9 +98,9 @@ describe('a list of a million items', () => {
     const code = readingCode(list(bool))
     const { outcome } = code.decode(message)
     const items = outcome.ok && Array.isArray(outcome.value) ? outcome.value : []
-    expect(items.length, `the list must have as many items as the count says; ${code.shown}`).toBe(COUNT)
+    expect(items.length, 'the list must have as many items as the count says').toBe(COUNT)
     const wrong = items.findIndex((item) => item !== true)
-    expect(wrong, `every item must be true, and this is the index of the first that is not; ${code.shown}`).toBe(-1)
+    expect(wrong, 'every item must be true, and this is the index of the first that is not').toBe(-1)
   })
 })
 
@@ -109,7 +110,7 @@ test('a list of a hundred thousand structs is decoded without recursion', () => 
   const code = readingCode(schema)
   const { outcome } = code.decode(Buffer.concat([Uint8Array.of(0xa0, 0x8d, 0x06), Buffer.alloc(count, 1)]))
   const items = outcome.ok && Array.isArray(outcome.value) ? outcome.value : []
-  expect(items.length, `emit a loop around the item's code instead of a recursive function; ${code.shown}`).toBe(count)
+  expect(items.length, `emit a loop around the item's code instead of a recursive function`).toBe(count)
 })
 
 /** Modifies every part of a value. Returns the path of the first read-only part, if there is one. */
@@ -146,10 +147,10 @@ test('a decoded value can be modified without affecting the next one', () => {
   const message = messageOf(schema, value)
   const code = readingCode(schema)
   const first = code.decode(message).outcome
-  expect(first, `the decoded value must equal the original; ${code.shown}`).toStrictEqual({ ok: true, value })
+  expect(first, 'the decoded value must equal the original').toStrictEqual({ ok: true, value })
   if (!first.ok) return
   const closed = overwrite(first.value, 'value')
-  expect(closed, `a part of the value is read-only; ${code.shown}`).toBe(undefined)
+  expect(closed, 'a part of the value is read-only').toBe(undefined)
   const rule = 'this value shares a part with the previous one, which was modified. Create new parts for each message'
-  expect(code.decode(message).outcome, `${rule}; ${code.shown}`).toStrictEqual({ ok: true, value })
+  expect(code.decode(message).outcome, rule).toStrictEqual({ ok: true, value })
 })

@@ -104,7 +104,7 @@ describe('a graceful stop', () => {
 
   test('cancels its deadline timer', async () => {
     const fixture = new ActorFixture()
-    const stopped = traceCalls('stopped', fixture.system.spawn('worker', slow(fixture, 'worker'))).stop(1_000)
+    const stopped = traceCalls('worker', fixture.system.spawn('worker', slow(fixture, 'worker'))).stop(1_000)
     await settle()
     await stopped
     expect(fixture.clock.pending, 'stop must cancel its deadline timer once the actor has stopped').toBe(0)

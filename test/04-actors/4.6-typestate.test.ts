@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { DisconnectedNode, UsedUp } from '#actors/typestate'
+import { settled } from '../harness/observe.ts'
 import { traceCalls, traceSetup } from '../harness/traced.ts'
 
 /** Creates a node and a log of the events on its wires. The first `failures` attempts to connect fail. */
@@ -48,7 +49,7 @@ describe('a node', () => {
 
   test('rejects when its connection can’t be opened', async () => {
     const { node, events } = open(1)
-    await expect(node.connect(), 'open rejects, so connect must reject with the same error').rejects.toThrow(
+    expect(await settled(node.connect()), 'open rejects, so connect must reject with the same error').toThrow(
       'connection refused',
     )
     expect(events, 'no wire was opened').toEqual([])
@@ -59,10 +60,10 @@ describe('a consumed object', () => {
   test('cannot connect again, even while the first connect is pending', async () => {
     const { node, events } = open()
     const first = node.connect()
-    await expect(
-      node.connect(),
+    expect(
+      await settled(node.connect()),
       'connect must consume the node before it opens a wire, so that a second call rejects and opens none',
-    ).rejects.toThrow(UsedUp)
+    ).toThrow(UsedUp)
     await first
     expect(
       events,

@@ -7,7 +7,7 @@ import { type Saved, savedAfter } from '#raft/disk/storage'
 import { noteSaved, type Unsaved } from '#raft/persistence'
 import { type CaseLog, checkProperty } from '../harness/property.ts'
 import { append, formatSave, replace, startedServer, vote, write } from './fixtures/log-changes.ts'
-import { comparing, formatState } from './fixtures/wal-history.ts'
+import { formatState } from './fixtures/wal-history.ts'
 
 describe('durableIndex', () => {
   test('advances to the end of the completed save, not to the current end of the log', () => {
@@ -182,9 +182,7 @@ function takeSave(
   let later: Saved = { ...disk, log: { entries: [...disk.log.entries] } }
   for (const each of [...pendingSaves, ...saves]) later = savedAfter(later, each)
   const [found, expected] = [formatState(later), formatState(state)]
-  expect(found, comparing("once all saves complete, the disk must have the server's state", found, expected)).toBe(
-    expected,
-  )
+  expect(found, "once all saves complete, the disk must have the server's state").toBe(expected)
   return saves
 }
 

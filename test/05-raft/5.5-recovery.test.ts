@@ -3,6 +3,7 @@ import { type Change, recordOf } from '#raft/disk/wal-format'
 import { SimulatedDisk } from '#raft/simulated/disk'
 import { recover, startSegment } from '#raft/wal-recovery'
 import { showOnFailure } from '../harness/input.ts'
+import { settled } from '../harness/observe.ts'
 import { entryOf } from './fixtures/one-server.ts'
 import { CrashingDisk, formatState } from './fixtures/wal-history.ts'
 
@@ -38,7 +39,12 @@ describe('recovery', () => {
     for (const before of [recordOf([begun]), new Uint8Array(0)]) {
       const disk = diskOf(Uint8Array.from([...before, ...torn]))
       const crashing = new CrashingDisk(disk.open())
-      const { saved, segment } = await recover(crashing)
+      const recovered = await settled(recover(crashing))
+      expect(
+        recovered,
+        'a crash can tear the last record of the last segment, so recovery must truncate it and succeed',
+      ).not.toThrow()
+      const { saved, segment } = recovered()
       const when = `${before.length} valid bytes are followed by a torn record`
       expect(saved?.term, `${when}, which was never acknowledged`).toBe(before.length === 0 ? undefined : 1)
       expect(segment.length, `${when}, so the next record starts where the torn one did`).toBe(before.length)
@@ -59,10 +65,10 @@ describe('recovery', () => {
       failure.catch(() => {}) // avoids an unhandled rejection if the code under test doesn't await the sync
       return failure
     }
-    await expect(
-      recover(disk),
-      "the segment's directory entry may not be durable, so await the directory's sync",
-    ).rejects.toThrow(/EIO/)
+    expect(
+      await settled(recover(disk)),
+      "recovery must await a sync of the directory, because the last segment's entry may not be durable",
+    ).toThrow(/EIO/)
   })
 })
 

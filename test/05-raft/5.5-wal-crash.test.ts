@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest'
 import { SimulatedDisk } from '#raft/simulated/disk'
 import {
   CrashingDisk,
-  comparing,
   everyChoice,
   filesOf,
   type History,
@@ -58,7 +57,7 @@ describe('after a power failure', () => {
         const { found: later = '' } = await runHistory(new CrashingDisk(disk.open()), [], SEGMENT_BYTES_MAX)
         const expected = found.replace(/^.*?(:|$)/, 'term 4, vote for c:').replace(/:$/, ': no entries')
         const rule = `${when}, and a save was acknowledged. It must survive a second power failure (${filesOf(disk)})`
-        expect(later, comparing(rule, later, expected)).toBe(expected)
+        expect(later, rule).toBe(expected)
       })
     })
   })
@@ -95,7 +94,7 @@ describe('a server that is killed while the machine keeps running', () => {
       const when = `the server was killed ${lastOf(crashing)}`
       const why = 'The server reports recovered entries to other servers, so sync the segment first'
       const rule = `${when} and restarted, and then the power failed. ${why}`
-      expect(later, comparing(rule, later ?? 'nothing', found)).toBe(found)
+      expect(later, rule).toBe(found)
     })
   })
 

@@ -8,7 +8,6 @@ import { flipped } from '../02-serialization/fixtures/log-file.ts'
 import { show, showOnFailure } from '../harness/input.ts'
 import {
   CrashingDisk,
-  comparing,
   filesOf,
   formatState,
   historyOf,
@@ -50,7 +49,7 @@ describe('the last segment is incomplete', () => {
       )
       const rule = `${when}. A torn record was never acknowledged, so the server must start`
       const expected = states[3 + whole.records.length]
-      expect(found, comparing(rule, found ?? 'nothing', expected)).toBe(expected)
+      expect(found, rule).toBe(expected)
       expect(done, `${when}, and a new save must succeed`).toBe(1)
       const [kept, ...trailing] = readRecords(disk.file(SECOND).visible.subarray(whole.end.offset)).records
       expect(kept, `${when}. The torn record must be truncated, and the next one written at its offset`).toBeDefined()

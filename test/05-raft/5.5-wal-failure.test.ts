@@ -4,6 +4,7 @@ import { WalFailed } from '#raft/disk/wal-errors'
 import { SimulatedDisk } from '#raft/simulated/disk'
 import { Wal } from '#raft/wal'
 import { showOnFailure } from '../harness/input.ts'
+import { settled } from '../harness/observe.ts'
 import { CrashingDisk, formatState, historyOf } from './fixtures/wal-history.ts'
 
 const SEGMENT_BYTES_MAX = 100
@@ -91,7 +92,7 @@ describe('a failed sync', () => {
     await saveAndSettle(wal, first, doneSaves)
     disk.failSyncs(1)
     const opening = Wal.open(disk.open(), { onFatal: () => {} })
-    await expect(opening, 'recovery must await the sync of the last segment, and reject if it fails').rejects.toThrow(
+    expect(await settled(opening), 'recovery must await the sync of the last segment, and reject if it fails').toThrow(
       /EIO/,
     )
   })

@@ -12,7 +12,6 @@ import { checkProperty } from '../harness/property.ts'
 import { traceSetup, traceStep } from '../harness/traced.ts'
 import {
   CrashingDisk,
-  comparing,
   filesOf,
   formatState,
   historyOf,
@@ -60,7 +59,7 @@ describe('a log that is opened', () => {
         story.record(`reopen the log: ${filesOf(disk)}`)
         const wal = await opened(disk, segmentBytesMax)
         const [found, expected] = [formatState(wal.saved), statesOf(history).at(-1)]
-        expect(found, comparing('replay the saves in order', found, expected)).toBe(expected)
+        expect(found, 'replay the saves in order').toBe(expected)
       },
     ))
 
@@ -130,7 +129,7 @@ describe('saves that are requested during a sync', () => {
     const expected = 'term 3, vote for b: 1 one, 2 zwei, 3 trois'
     const rule =
       'a record must hold each change of its group separately and in order, because a later one may replace entries of an earlier one'
-    expect(found, comparing(rule, found, expected)).toBe(expected)
+    expect(found, rule).toBe(expected)
   })
 
   test('may be requested from a `done` callback', async () => {
@@ -161,7 +160,7 @@ describe('saves that are requested during a sync', () => {
     const found = await opened(disk, 1e9).then(({ saved }) => formatState(saved), String)
     const oldest = 'write the oldest first: a group ends at the first save that does not fit, even if a later one would'
     const expected = statesOf(history).at(-1)
-    expect(found, comparing(oldest, found, expected)).toBe(expected)
+    expect(found, oldest).toBe(expected)
   })
 
   test('are written alone if `lengthMax` exceeds the limit', async () => {

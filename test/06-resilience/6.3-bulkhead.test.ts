@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { Bulkhead, type Entrant } from '#resilience/bulkhead'
-import { type Observed, observe, outcome, settle } from '../harness/observe.ts'
+import { type Observed, observe, outcome, settle, settled } from '../harness/observe.ts'
 import { TracedClock, traceSetup, traceStep } from '../harness/traced.ts'
 import { noDeadline, SlowService } from './fixtures/call-fixture.ts'
 
@@ -52,17 +52,17 @@ describe('places', () => {
   test('a slot is released when the work throws or rejects', async () => {
     const { bulkhead, send, service } = setUp()
     traceStep('a call arrives whose work rejects')
-    await expect(
-      bulkhead.run(() => Promise.reject(new Error('no response'))),
+    expect(
+      await settled(bulkhead.run(() => Promise.reject(new Error('no response')))),
       'run must reject with the error of its work',
-    ).rejects.toThrow('no response')
+    ).toThrow('no response')
     await settle()
     expect(bulkhead.underWay, 'a call must release its slot even if its work rejects').toBe(0)
     traceStep('a call arrives whose work throws')
     const thrown = bulkhead.run(() => {
       throw new Error('a bug')
     })
-    await expect(thrown, 'run must reject with the error of its work').rejects.toThrow('a bug')
+    expect(await settled(thrown), 'run must reject with the error of its work').toThrow('a bug')
     expect(bulkhead.underWay, 'a call must release its slot even if its work throws or rejects').toBe(0)
     send('next')
     await settle()

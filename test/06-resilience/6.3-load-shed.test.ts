@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { Bulkhead } from '#resilience/bulkhead'
 import type { Importance } from '#resilience/load-shed'
 import { showOnFailure } from '../harness/input.ts'
-import { observe, outcome, settle } from '../harness/observe.ts'
+import { observe, outcome, settle, settled } from '../harness/observe.ts'
 import { traced } from '../harness/traced.ts'
 
 /**
@@ -76,8 +76,8 @@ test('the most important call runs first, and the oldest among equals', async ()
 test('with waitingMax 0, a call that finds no free slot is rejected immediately', async () => {
   const bulkhead = traced('bulkhead', Bulkhead, { callsMax: 1 }, { waitingMax: 0 })
   observe(bulkhead.run(() => new Promise(() => {})))
-  await expect(
-    bulkhead.run(async () => 'late'),
+  expect(
+    await settled(bulkhead.run(async () => 'late')),
     'with waitingMax 0, a call that finds no free slot must be rejected',
-  ).rejects.toMatchObject({ code: 'RESOURCE_EXHAUSTED' })
+  ).toThrow(expect.objectContaining({ code: 'RESOURCE_EXHAUSTED' }))
 })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { Gate, gated } from '#resilience/gate'
-import { observe, outcome, settle } from '../harness/observe.ts'
+import { observe, outcome, settle, settled } from '../harness/observe.ts'
 import { TracedClock, traced } from '../harness/traced.ts'
 import { noDeadline, SlowService } from './fixtures/call-fixture.ts'
 
@@ -8,10 +8,10 @@ describe('an open gate', () => {
   test('settles with the outcome of the work', async () => {
     const gate = traced('gate', Gate)
     expect(await gate.pass(async () => 'paid'), 'pass must resolve with the result of its work').toBe('paid')
-    await expect(
-      gate.pass(() => Promise.reject(new Error('no money'))),
+    expect(
+      await settled(gate.pass(() => Promise.reject(new Error('no money')))),
       'pass must reject with the error of its work',
-    ).rejects.toThrow('no money')
+    ).toThrow('no money')
   })
 
   test('counts work until it resolves, rejects or throws', async () => {
@@ -27,7 +27,7 @@ describe('an open gate', () => {
       gate.underWay,
       'work must count as in flight until its promise settles. A `finally` waits for it only if it is awaited inside the `try`',
     ).toBeGreaterThanOrEqual(1)
-    await expect(thrown, 'work that throws before its first await must reject too').rejects.toThrow('a bug')
+    expect(await settled(thrown), 'work that throws before its first await must reject too').toThrow('a bug')
     await settle()
     expect(
       gate.underWay,
@@ -51,7 +51,7 @@ describe('a closed gate', () => {
     })
     const rule =
       'once close is called, pass must reject new work with a definite UNAVAILABLE, so that the client can retry on another server'
-    await expect(late, rule).rejects.toMatchObject({ code: 'UNAVAILABLE', mayHaveHappened: false })
+    expect(await settled(late), rule).toThrow(expect.objectContaining({ code: 'UNAVAILABLE', mayHaveHappened: false }))
     expect(hasBegun, 'rejected work must not start').toBe(false)
   })
 
@@ -111,8 +111,10 @@ test('the gated layer passes on the request and the context', async () => {
     'rejects: b was cancelled',
   ])
   observe(gate.close())
-  await expect(call('c', noDeadline), 'the gate is closed, so the error must be definite').rejects.toMatchObject({
-    mayHaveHappened: false,
-  })
+  expect(await settled(call('c', noDeadline)), 'the gate is closed, so the error must be definite').toThrow(
+    expect.objectContaining({
+      mayHaveHappened: false,
+    }),
+  )
   expect(service.requests, 'c arrived after the gate was closed').toEqual(['a', 'b'])
 })

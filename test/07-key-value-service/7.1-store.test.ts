@@ -71,7 +71,15 @@ describe('a condition', () => {
   ])('%s', (_, state, condition, holds) => {
     const fixture = new RecordedFixture().at(0, ...(state === '' ? [] : [set('a', state.slice(2))]))
     fixture.at(0, set('a', 'new', { condition }))
-    fixture.expectLast(holds ? 'done' : 'absent', holds ? 'a=new' : state)
+    const meaning =
+      condition.kind === 'equal'
+        ? '`equal` needs an existing key with exactly the same bytes'
+        : 'a key is present if it has a record, even with an empty value'
+    fixture.expectLast(
+      holds ? 'done' : 'absent',
+      holds ? 'a=new' : state,
+      `a set must write and return done only if its condition holds, and ${meaning}`,
+    )
   })
 
   test('equal holds for a value that an increment produced', () => {
@@ -81,7 +89,11 @@ describe('a condition', () => {
       increment('a'),
       set('a', 'new', { condition: equal('42') }),
     )
-    fixture.expectLast('done', 'a=new')
+    fixture.expectLast(
+      'done',
+      'a=new',
+      'an increment must store `digitsOf` its sum, and `equal` must compare with isValue',
+    )
   })
 
   test('that fails changes nothing, not even the expiration time', () => {

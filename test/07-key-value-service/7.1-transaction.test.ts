@@ -32,17 +32,17 @@ test('a transaction runs `steps` if every guard holds, and `otherwise` if not', 
 test('one failing guard is enough to skip the steps', () => {
   const fixture = new RecordedFixture().at(0, set('a', '1'), set('b', '1'))
   fixture.at(0, transaction([remove('a', 'b')], { guards: [hasOne, isFree] }))
-  fixture.expectLast('otherwise []', 'a=1 b=1')
+  fixture.expectLast('otherwise []', 'a=1 b=1', 'the steps may run only if every guard holds')
 })
 
 test('guards are evaluated before the first step', () => {
   const fixture = new RecordedFixture().at(0, transaction([set('b', '1'), set('b', '2')], { guards: [isFree] }))
-  fixture.expectLast('[done, done]', 'b=2')
+  fixture.expectLast('[done, done]', 'b=2', 'the guards must be evaluated once, before the first step')
 })
 
 test('a rejected step changes nothing, and the other steps take effect', () => {
   const fixture = new RecordedFixture().at(0, transaction([set('a', 'x'), increment('a'), increment('b')]))
-  fixture.expectLast('[done, refused: not an integer, 1]', 'a=x b=1')
+  fixture.expectLast('[done, refused: not an integer, 1]', 'a=x b=1', 'every step must run, even after one is refused')
 })
 
 test('all changes of a transaction share one revision, and are reported together', () => {

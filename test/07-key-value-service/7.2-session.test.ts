@@ -44,7 +44,11 @@ describe('a retried command', () => {
 
   test('returns its original error, even if it would succeed now', () => {
     fixture.at(0, set('n', 'text'), command(1, 1), set('n', '5'), command(1, 1))
-    fixture.expectLast('refused: not an integer', 'n=5')
+    fixture.expectLast(
+      'refused: not an integer',
+      'n=5',
+      'a refusal that `perform` returns must be cached like any other result',
+    )
   })
 
   test('returns the values that the original read', () => {
@@ -112,7 +116,11 @@ describe('concurrent commands', () => {
 describe('an acknowledgement', () => {
   test('discards the response, and a late duplicate of the command is rejected', () => {
     fixture.at(0, command(1, 1), command(1, 2, increment('n'), 2), command(1, 1))
-    fixture.expectLast('refused: acknowledged', 'n=2')
+    fixture.expectLast(
+      'refused: acknowledged',
+      'n=2',
+      'a serial below the session’s firstOpen must lose its cached result, and be refused without being executed',
+    )
   })
 
   test('keeps the response to the command `firstOpen` itself', () => {
@@ -125,7 +133,7 @@ describe('an acknowledgement', () => {
 
   test('is not undone by an older command with a lower `firstOpen`', () => {
     fixture.at(0, command(1, 1), command(1, 3, increment('n'), 2), command(1, 2, increment('n'), 1), command(1, 1))
-    fixture.expectLast('refused: acknowledged', 'n=3')
+    fixture.expectLast('refused: acknowledged', 'n=3', 'a session’s firstOpen must never decrease')
   })
 
   test('discards exactly the lower responses, in whatever order commands and duplicates arrive', () => {
@@ -133,14 +141,12 @@ describe('an acknowledgement', () => {
       const random = new Random(seed)
       const replica = new RecordedFixture().at(1_000, open)
       const sums = new Map<number, string>()
-      const sent: string[] = []
       let acknowledged = 1
       for (let step = 0; step < 40; step++) {
         const serial = 1 + Math.floor(step / 2) + random.integer(0, 6)
         const firstOpen = Math.max(1, serial - 1 - (seed % 4)) // a duplicate repeats the original's value
         acknowledged = Math.max(acknowledged, firstOpen)
         if (serial >= acknowledged && !sums.has(serial)) sums.set(serial, String(sums.size + 1))
-        sent.push(`${serial}/${firstOpen}`)
         replica.at(1_000, command(1, serial, increment('n'), firstOpen))
         const expected = serial < acknowledged ? 'refused: acknowledged' : sums.get(serial)
         expect(

@@ -6,7 +6,7 @@ import { Random } from '#message-passing/random'
 import { RpcError } from '#networking/rpc/status'
 import type { Layer } from '#resilience/call'
 import { showOnFailure } from '../harness/input.ts'
-import { settle } from '../harness/observe.ts'
+import { settle, settled } from '../harness/observe.ts'
 
 describe('the leader', () => {
   const report = (node: string, role: Report['role'], term: number): Report => ({ node, role, term })
@@ -127,7 +127,7 @@ describe('a session', () => {
       session.run(() => {
         throw new Error('invalid request')
       })
-    await expect(failing(), 'the caller must receive the error that `send` throws').rejects.toThrow('invalid request')
+    expect(await settled(failing()), 'the caller must receive the error that `send` throws').toThrow('invalid request')
     const { firstOpen } = await session.run(async (header) => header)
     expect(
       firstOpen,
@@ -211,18 +211,22 @@ describe('a retried call', () => {
     const call = rememberingAttempts(threeTimes)(async () => {
       throw new RpcError('UNAVAILABLE', 'lost', { mayHaveHappened: !isCertain })
     })
-    await expect(
-      call(request, context),
+    expect(
+      await settled(call(request, context)),
       'once any awaited attempt may have taken effect, the call’s error must be indefinite, whatever later attempts report',
-    ).rejects.toMatchObject({
-      mayHaveHappened: true,
-    })
+    ).toThrow(
+      expect.objectContaining({
+        mayHaveHappened: true,
+      }),
+    )
     isCertain = true
-    await expect(
-      call(request, context),
+    expect(
+      await settled(call(request, context)),
       'each call must keep its own record of attempts, so that an earlier call cannot make its error indefinite',
-    ).rejects.toMatchObject({
-      mayHaveHappened: false,
-    })
+    ).toThrow(
+      expect.objectContaining({
+        mayHaveHappened: false,
+      }),
+    )
   })
 })

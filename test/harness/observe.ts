@@ -47,6 +47,18 @@ export async function expectImmediate<T>(promise: Promise<T>, rule: string): Pro
   return promise
 }
 
+/**
+ * Waits for `promise`, and returns a function that returns its value or throws its error. Use it with `toThrow` in place
+ * of `rejects`, which drops the assertion's message if the promise resolves.
+ */
+export async function settled<T>(promise: Promise<T>): Promise<() => T> {
+  const [result] = await Promise.allSettled([promise])
+  return () => {
+    if (result.status === 'rejected') throw result.reason
+    return result.value
+  }
+}
+
 /** Waits for an operation that is not ready, like `perform`, but calls `completion` synchronously. */
 export function waitFor<T>(operation: Operation<T>, completion: Completion<T>): Withdraw {
   if (operation.attempt() !== NOT_READY)
