@@ -243,7 +243,7 @@ export const SERVER_TASKS = [
       },
       {
         name: 'stopsFirst',
-        fault: 'A failed actor was not reported and stopped before the work went on.',
+        fault: 'A failed actor was not reported and stopped before the next batch.',
         text: 'An actor whose `handle` fails gets no further batch, and has finished stopping before its successor starts. The error is reported on standard error.',
         reason:
           'A failed actor may have left half a record, so it would corrupt the log if it continued or overlapped with its successor.',
