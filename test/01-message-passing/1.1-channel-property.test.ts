@@ -40,7 +40,7 @@ test('in any sequence of sends, receives, aborts and closes, each message arrive
     await driver.end()
     if (listed(driver.arrived) !== listed(driver.sent)) {
       expect.fail(
-        `the received messages differ from those sent\n  sent:    ${listed(driver.sent)}\n  arrived: ${listed(driver.arrived)}`,
+        `exactly the messages whose send succeeded must arrive, once each and in order\n  sent:    ${listed(driver.sent)}\n  arrived: ${listed(driver.arrived)}`,
       )
     }
   }))
@@ -84,7 +84,8 @@ class Driver {
     else if (action.kind === 'trySend') this.#trySend()
     else if (action.kind === 'tryReceive') this.#tryReceive()
     else this.#close()
-    if (this.#channel.size > this.#channel.capacity) expect.fail('the buffer holds more messages than its capacity')
+    if (this.#channel.size > this.#channel.capacity)
+      expect.fail('the buffer must never hold more messages than its capacity')
   }
 
   /** Closes the channel and drains it. */

@@ -56,7 +56,7 @@ test('for any tasks, each has ended or is named when join settles, and every fai
       expect(joined.error, 'without a failure, join rejects only with the cancellation reason').toBe(atEnd.reason)
     }
     expect(atEnd.timers, 'only tasks that are still running may have a timer after join').toBe(named.length)
-    expect(atEnd.listeners, 'the group’s listener is still on the external signal').toBe(0)
+    expect(atEnd.listeners, 'a group that is over must have removed its listener from the external signal').toBe(0)
   }))
 
 function* describeScenario({ tasks, deadlineMs, graceMs, cancelMs }: Scenario): Generator<string> {

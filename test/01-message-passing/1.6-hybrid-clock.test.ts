@@ -96,10 +96,10 @@ describe('receiving a message', () => {
     const { wall, clock } = hybrid()
     for (let n = 0; n < 3; n++) clock.tick() // the local time is now 1,000 ms, counter 2
     wall.ms = wallMs
-    const context = `the local time was ${formatTime(clock.time)}, the message was sent at ${formatTime(sentAt)}`
+    const context = `the local time was ${formatTime(clock.time)}`
     expect(
       formatTime(clock.receive(sentAt)),
-      `receive must keep the greatest of the three readings, with a counter one above the highest counter at that reading, or 0 if only the wall clock has it (${context}, and the wall clock reads ${wallMs} ms)`,
+      `receive must keep the greatest of the three readings, with a counter one above the highest counter at that reading, or 0 if only the wall clock has it (${context})`,
     ).toBe(formatTime(expected))
     expect(clock.time, '`time` must be the timestamp of the receive event').toEqual(expected)
   })

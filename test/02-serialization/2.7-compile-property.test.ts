@@ -47,7 +47,10 @@ describe('the generated code gives the same result as compact', () => {
       const wrong = spoiled(value, place, oddity)
       story.record(code.shown)
       story.record(`encode ${fc.stringify(wrong)}`)
-      expect(code.encode(wrong).outcome, 'the bytes in hex, or the error').toEqual(expectedOf(schema, wrong))
+      expect(
+        code.encode(wrong).outcome,
+        'the generated code must give the same bytes or the same error as compact',
+      ).toEqual(expectedOf(schema, wrong))
     })
   })
 
@@ -63,7 +66,9 @@ describe('the generated code gives the same result as compact', () => {
       story.record(`decode ${inHex(wrong)}, which is ${inHex(message)} damaged at offset ${at}`)
       const expected = compact(schema).decode(wrong)
       const read = code.decode(wrong)
-      expect(read.outcome, 'the value, or the error').toStrictEqual(expected)
+      expect(read.outcome, 'the generated code must give the same value or the same error as compact').toStrictEqual(
+        expected,
+      )
       if (expected.ok) expectDecodedWithoutFallback(read)
     })
   })

@@ -7,9 +7,6 @@ function compacted(...log: readonly number[]): OneServer {
   return new OneServer({ snapshot: [5, 2], log, term: 4 })
 }
 
-const counted =
-  "Your functions see the log from entry 6 on, and the candidate's lastIndex is converted to match, so compare them as usual"
-
 describe('a server with a compacted log', () => {
   test.each([
     ['ends at the snapshot', [5, 2], [], 'yes'],
@@ -28,7 +25,7 @@ describe('a server with a compacted log', () => {
       const seen = `The voter's last entry is ${last}, and the candidate's is ${lastIndex} of term ${lastTerm}`
       expect(
         voter.replies,
-        `the last index and the last term must decide even if the log has no entries, because a snapshot counts too. ${seen}. ${counted}`,
+        `the last term and index must decide as usual, even if a snapshot has left the log empty. ${seen}`,
       ).toEqual([`${answer} to b in term 5`])
     },
   )

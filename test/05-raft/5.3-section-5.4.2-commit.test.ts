@@ -46,12 +46,9 @@ describe('a leader that checks what a majority has', () => {
   ]
   test.each(rows)('%s', (_rule, known, expected) => {
     const { committed } = runOnMatch(known)
-    const seen =
-      `the leader of term ${known.term} has entries of the terms ${listed(known.terms)}, with ${known.durable} on its disk ` +
-      `and ${listed(known.matched)} on the followers' disks, so the commit index should be ${expected}`
     expect(
       committed,
-      `a leader must commit up to the quorum index only if the entry at that index is from its current term, and never lower the commit index (${seen})`,
+      'a leader must commit up to the quorum index only if the entry at that index is from its current term, and never lower the commit index',
     ).toBe(expected)
   })
 

@@ -93,7 +93,7 @@ test.each<Size>([
 })
 
 test('one stale read among 2,000 operations is found, although that takes an exhaustive search', () => {
-  const { model, count } = countedModel()
+  const { model, count } = countedModel(2_000 * STEPS_MAX)
   const { operations } = historyOf({ clients: 6, count: 2_000, lost: 0 })
   const last = operations.findLastIndex(({ input }) => input.kind === 'get')
   const stale = operations.map((operation, index) => (index === last ? { ...operation, output: '3' } : operation))
