@@ -50,7 +50,7 @@ export async function buildSites(folder: string): Promise<readonly [site: string
 }
 
 /** Builds a copy as `npm run site` does, unless the folder has a build. Rejects with VitePress's output. */
-async function build(makeCopy: () => ProjectCopy, folder: string, ...flags: readonly string[]): Promise<void> {
+export async function build(makeCopy: () => ProjectCopy, folder: string, ...flags: readonly string[]): Promise<void> {
   if (existsSync(join(folder, 'hashmap.json'))) return // VitePress writes it after the pages
   const { root, remove } = makeCopy()
   const args = [

@@ -6,6 +6,7 @@ import { resetChallenge } from '../../chapters/commands/reset.ts'
 import { starterOf } from '../../chapters/commands/starters.ts'
 import { gateRuns } from '../harness/exhaustive.ts'
 import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from './challenge-page.ts'
+import { openExample, replaceCode, resultOf, run, visit } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
 import { followExamples } from './redirect-examples.ts'
 import { serveSite } from './served-site.ts'
@@ -118,3 +119,20 @@ test('the levels follow saves from the page and from another editor, until the c
   await summaryIs(page, 'Not started')
   expect(readProgress(site.root)).toEqual({})
 }, 300_000)
+
+test('an example runs on the reader’s file on disk, and its edits change no file', async () => {
+  const { site } = local
+  const program = 'test/02-serialization/programs/kept-digits.ts'
+  const original = site.read(program)
+  const { page } = await local.openWithoutTypes()
+  site.write(
+    'chapters/02-serialization/varint.ts',
+    site.read('solutions/02-serialization/varint.ts').replaceAll('\n', '\r\n'),
+  )
+  await visit(page, `${site.address}/02-serialization/2.1-varint.html`)
+  const example = await openExample(page, 'kept-digits-1')
+  expect((await resultOf(example)).status).toBe('Ran with your varint.ts. Same output as the original.')
+  await replaceCode(example, `${original}\n{ using last = { [Symbol.dispose]: () => console.log('edited') } }`)
+  expect((await run(example)).output).toMatch(/^edited\n/)
+  expect(site.read(program)).toBe(original)
+}, 240_000)

@@ -3,13 +3,14 @@ import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { watch } from './browser.ts'
 import { builtSite } from './built-sites.ts'
+import { codeOf, openExample, run, visit } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
 import { followExamples } from './redirect-examples.ts'
 import { loadTypes, openEditor } from './typist.ts'
 
 const book = inBrowser(builtSite)
 
-test('pages, the editor and redirects work offline after the first visit, and TypeScript after its first use', async () => {
+test('pages, the editor, examples and redirects work offline after the first visit, and TypeScript after its first use', async () => {
   const { address } = book.site
   const { page: first } = await book.open({ serviceWorkers: 'allow' })
   await first.goto(`${address}/01-message-passing/1.1-channel.html`)
@@ -22,6 +23,10 @@ test('pages, the editor and redirects work offline after the first visit, and Ty
   await second.goto(`${address}/05-raft/5.1-election.html`)
   await second.getByRole('heading', { name: 'Leader election' }).waitFor()
   await openEditor(second)
+  await visit(second, `${address}/04-actors/tour.html`)
+  const demo = await openExample(second, 'demo-04-1')
+  await codeOf(demo).press('Enter') // an edited file with `using` also needs the parser
+  expect((await run(demo)).status).toBe('Same output as the original.')
   await followExamples(second, address)
   expect(await second.evaluate(async (url) => (await fetch(url)).ok, `${address}/favicon.svg?v=2`)).toBe(true)
   expect(complaints).toEqual([])

@@ -1,7 +1,8 @@
-/** Takes one exercise from its stub to passing checks in Firefox and in WebKit. The other browser tests use Chromium. */
+/** Solves an exercise and edits a demo in Firefox and in WebKit. The other browser tests use Chromium. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { editOf } from '../../.vitepress/markdown/demos.ts'
 import { builtSite } from './built-sites.ts'
 import { clicking, type DrivenBrowser, Key, launchFirefox, launchWebKit, typing } from './webdriver.ts'
 
@@ -30,10 +31,12 @@ function paste(browser: DrivenBrowser, text: string) {
   return browser.evaluate(`document.querySelector('.cm-content').dispatchEvent(${event})`)
 }
 
-test.each([
+const BROWSERS = [
   ['Firefox', launchFirefox],
   ['WebKit', launchWebKit],
-])(
+] as const
+
+test.each(BROWSERS)(
   'in %s, a solution passes, a runtime error names its line, and undo removes the error',
   async (_, launch) => {
     const browser = await launch()
@@ -61,6 +64,38 @@ test.each([
     const isUndone = `/ChannelClosed\\(\\)\\s*const receiver/.test(document.querySelector('.cm-content').textContent)`
     while (!(await browser.evaluate(isUndone))) await browser.perform(typing('z', Key.control))
     await shows(browser, '.checks', ALL_PASS)
+  },
+  300_000,
+)
+
+test.each(BROWSERS)(
+  'in %s, an edited demo with `using` prints its page’s answer, and errors name their line',
+  async (_, launch) => {
+    const browser = await launch()
+    onTestFinished(() => browser.close(), 60_000)
+    const read = (file: string) => readFileSync(join(import.meta.dirname, '../..', file), 'utf8')
+    const demo = read('chapters/04-actors/demo.ts')
+    expect(demo).toContain('await using ')
+    await browser.goto(`${builtSite().address}/04-actors/tour.html`)
+    await expect
+      .poll(() => browser.evaluate(`'__vue_app__' in document.querySelector('#app')`), { timeout: 90_000 })
+      .toBe(true)
+    await browser.evaluate(`document.querySelector('.is-step + .example button').click()`)
+    const { line } = editOf('04-actors')
+    await shows(browser, '.cm-activeLine', line)
+    await browser.evaluate(`document.querySelector('.cm-content').focus()`)
+    const runAfterTyping = async (text: string) => {
+      await browser.perform(typing(text))
+      await browser.perform(typing(Key.enter, Key.control))
+    }
+
+    await runAfterTyping(' ') // replaces the selected line
+    await shows(browser, '.example pre', read('test/04-actors/golden/demo-edited.txt'))
+    const lineNumber = demo.split('\n').findIndex((each) => each.includes(line)) + 1
+    await runAfterTyping('Promise.reject(new Error())')
+    await shows(browser, '.example-problem', new RegExp(`demo\\.ts, line ${lineNumber}\\s*Error`))
+    await runAfterTyping('; let a; let a')
+    await shows(browser, '.example-problem', new RegExp(`demo\\.ts, line ${lineNumber}\\s*Syntax error`))
   },
   300_000,
 )

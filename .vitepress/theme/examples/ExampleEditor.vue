@@ -10,6 +10,7 @@ import style from './example.css?inline'
 import type { Placement } from './placement.ts'
 import type { ExampleRunner } from './runner.ts'
 import type { Edits } from './scratch.ts'
+import TouchKeys from './TouchKeys.vue'
 import { useExampleFiles } from './use-example-files.ts'
 import { useExampleRun } from './use-example-run.ts'
 
@@ -44,6 +45,7 @@ const { views, edits, isStored, replace } = useExampleFiles({
   parentOf,
   run,
 })
+const shownView = () => views.get(paths[shown.value] ?? '')
 const isEdited = computed(() => Object.keys(edits.value).length > 0)
 
 watch(isEdited, () => {
@@ -72,7 +74,7 @@ function resetOrUndo(): void {
 /** On a touch screen, focusing the text would cover half of the page with a keyboard. */
 function focus(): void {
   if (matchMedia('(pointer: coarse)').matches) runButton.value?.focus({ preventScroll: true })
-  else views.get(paths[shown.value] ?? '')?.focus()
+  else shownView()?.focus()
 }
 
 async function goTo(file: string, line: number): Promise<void> {
@@ -103,6 +105,7 @@ onMounted(() => {
         <div v-for="(path, index) in paths" v-show="index === shown" :key="path" class="editor-field"></div>
       </div>
       <KeyboardHint :id="help">Control and Enter runs the program.</KeyboardHint>
+      <TouchKeys :view="shownView" />
       <footer>
         <button ref="runButton" type="button" class="editor-action is-main" aria-keyshortcuts="Control+Enter" @click="run">Run</button>
         <select v-if="placement.exercises" v-model="whose" aria-label="Whose solution the program uses" @change="run">

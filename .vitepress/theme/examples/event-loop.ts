@@ -4,7 +4,7 @@ import { macrotask } from '#message-passing/macrotask'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import type { Problem } from './messages.ts'
 
-const WAKE_UPS_MAX = 100_000
+const WAKE_UPS_MAX = 250_000
 const POLL_MS = 10
 /** Leaves time for work that no timer announces, such as that of `crypto.subtle`. */
 const IDLE_POLLS_MAX = 100

@@ -7,7 +7,7 @@ import { finderOf } from '../checks/modules.ts'
 import { compile } from './compile.ts'
 import { EventLoop } from './event-loop.ts'
 import type { Job, Problem, WorkerMessage } from './messages.ts'
-import { describeError, explainImport } from './problems.ts'
+import { describeError, explainImport, findMissingExport } from './problems.ts'
 
 const PULSE_MS = 250
 const LINES_MAX = 2_000
@@ -44,10 +44,14 @@ self.onmessage = ({ data: job }: MessageEvent<Job>) => {
 }
 post({ kind: 'pulse' })
 
-function run({ entry }: Job, linker: Linker, loop: EventLoop, print: Print): Promise<Problem | undefined> {
+function run({ entry, texts }: Job, linker: Linker, loop: EventLoop, print: Print): Promise<Problem | undefined> {
   return loop.run(async (clock) => {
     const program: unknown = Reflect.get(await linker.import(entry.file), entry.exportName)
     post({ kind: 'loaded', paths: linker.evaluated })
+    for (const file of entry.files.filter((path) => texts.has(path))) {
+      const problem = await findMissingExport(file, linker)
+      if (problem !== undefined) return end(problem)
+    }
     if (typeof program === 'function') await program({ clock, print, seed: 1, options: {} })
     else end({ message: `The page runs the function ${entry.exportName}, so ${entry.file} must export it.` })
   })

@@ -6,7 +6,7 @@ import type { Placement } from './placement.ts'
 export interface Opening {
   /** The names of the declarations under discussion, and of those that they use. */
   readonly unfolded: readonly string[]
-  /** The offset of the first declaration under discussion. */
+  /** The offset of the line that prints the scene's heading, or else of the first declaration under discussion. */
   readonly offset: number
 }
 
@@ -19,9 +19,10 @@ export function openingOf(
 ): Opening {
   const all = declarationsOf(text)
   const find = (clue: string) => all.find(({ name }) => name === clue) ?? all.find((each) => each.text.includes(clue))
+  const heading = scene && text.split('\n').find((each) => each.includes('heading(') && each.includes(scene))
   const clues = [
     opensAt?.file === path ? opensAt.text : undefined,
-    ...(path === file ? [line, scene ?? exportName] : []),
+    ...(path === file ? [line, heading ?? scene ?? exportName] : []),
   ]
   const discussed = clues.flatMap((clue) => (clue === undefined ? [] : (find(clue) ?? [])))
   const unfolded = new Set(discussed.length > 0 ? discussed : all)
@@ -29,5 +30,6 @@ export function openingOf(
     const words = new Set(declaration.text.match(/[\w$]+/g))
     for (const other of all) if (words.has(other.name)) unfolded.add(other)
   }
-  return { unfolded: Array.from(unfolded, ({ name }) => name), offset: discussed[0]?.from ?? 0 }
+  const offset = heading ? text.indexOf(heading) : (discussed[0]?.from ?? 0)
+  return { unfolded: Array.from(unfolded, ({ name }) => name), offset }
 }

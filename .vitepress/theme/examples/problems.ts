@@ -1,5 +1,6 @@
 /** Words what a program has thrown, and finds the line in the reader's files that it came from. */
 import { inspect } from '@vitest/utils/display'
+import type { Linker } from '../checks/linker.ts'
 import type { Problem } from './messages.ts'
 
 const CAUSES_MAX = 4
@@ -32,4 +33,24 @@ function causeChain(error: Error): readonly Error[] {
 export function explainImport(name: string): string {
   if (name.startsWith('#')) return `cannot import '${name}': the book has no module with this name`
   return `cannot import '${name}': in the page, you can add only the book's modules, such as '#message-passing/channel'`
+}
+
+/**
+ * Finds the first use of an imported name that its module lacks. Node rejects such an import, but in transpiled code
+ * the name is only undefined, and the error for calling it doesn't mention it.
+ */
+export async function findMissingExport(file: string, linker: Linker): Promise<Problem | undefined> {
+  const module = linker.find(file)
+  if (module === undefined) return undefined
+  for (const [, variable, specifier = ''] of module.code.matchAll(/var (_\w+) = require\('([^']+)'\)/g)) {
+    const path = module.resolve(specifier)
+    if (path === undefined || !linker.evaluated.has(path)) continue
+    const exported = await linker.import(path)
+    for (const { 1: name = '', index } of module.code.matchAll(new RegExp(`\\b${variable}\\.([\\w$]+)`, 'g'))) {
+      if (name in exported) continue
+      const message = `'${specifier}' has no export '${name}'. It exports ${Object.keys(exported).join(', ')}.`
+      return { message, place: { file, line: module.code.slice(0, index).split('\n').length } }
+    }
+  }
+  return undefined
 }

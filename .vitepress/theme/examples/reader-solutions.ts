@@ -3,7 +3,7 @@ import { stubs } from 'virtual:stubs'
 import { BrowserFiles } from '../editor/browser-files.ts'
 import { diskFiles } from '../editor/disk-files.ts'
 import type { FileState } from '../editor/files.ts'
-import { stash } from '../editor/stash.ts'
+import { BEFORE_LEAVING, stash } from '../editor/stash.ts'
 
 /** One of the reader's files, and the reference solution that it replaces. */
 export interface Solution {
@@ -14,6 +14,7 @@ export interface Solution {
 
 /** Returns the files of the first exercise, and those of the others that the reader has changed. */
 export async function readSolutions(exercises: readonly string[]): Promise<readonly Solution[]> {
+  dispatchEvent(new Event(BEFORE_LEAVING)) // the exercise's editor stashes what it has yet to save
   const solutions: Solution[] = []
   for (const exercise of exercises) {
     for (const stub of (await stubs[exercise]?.())?.default ?? []) {

@@ -1,0 +1,63 @@
+/** The parts of the pages' examples that need no browser. */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { goldenOutput } from '../../.vitepress/examples/assets.ts'
+import { needsNode, readExamples } from '../../.vitepress/examples/catalog.ts'
+import { compareLines, excerptsOf, summarize } from '../../.vitepress/theme/examples/compare-output.ts'
+import { openingOf } from '../../.vitepress/theme/examples/opening.ts'
+import { findPrograms } from '../../chapters/commands/example-programs.ts'
+import { root } from '../../chapters/commands/root.ts'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
+
+const examples = readExamples(root)
+
+test('two programs with one name are rejected, with both files', () => {
+  const book = temporaryFolder('programs')
+  onTestFinished(() => rmSync(book, { recursive: true }))
+  for (const folder of ['01-a', '02-b']) {
+    mkdirSync(join(book, 'test', folder, 'programs'), { recursive: true })
+    writeFileSync(join(book, 'test', folder, 'programs/p.ts'), 'export async function soldTwice(_: Program) {}')
+  }
+  expect(() => findPrograms(book)).toThrow(
+    'test/01-a/programs/p.ts and test/02-b/programs/p.ts both export a program soldTwice',
+  )
+})
+
+test('each example has a golden file with its name, by which a page finds it', () => {
+  const without = examples.filter((example) => goldenOutput(root, example) === undefined)
+  expect(without.map(({ golden }) => golden)).toEqual([])
+})
+
+test('a program needs Node if it imports one of Node’s modules, even indirectly', () => {
+  const some = examples.filter(({ name }) => ['oversold', 'refused-too-early', 'let-in'].includes(name))
+  const needs = Object.fromEntries(some.map((example) => [example.name, needsNode(root, example)]))
+  expect(needs).toEqual({ oversold: false, 'refused-too-early': true, 'let-in': true })
+})
+
+test.each([
+  ['a\nb\nc', ['a', 'b', 'c'], 'Same output as the original.'],
+  ['new\na\nb\nc', ['ins new', 'a', 'b', 'c'], '1 line differs from the original.'],
+  ['x\nb\ny', ['del a', 'ins x', 'b', 'del c', 'ins y'], '2 lines differ from the original.'],
+  ['a\nc', ['a', 'del b', 'c'], '1 original line is missing.'],
+  ['', ['del a', 'del b', 'del c'], 'The program printed nothing.'],
+])('the output %j is compared with the original line by line', (output, expected, summary) => {
+  const rows = compareLines('a\nb\nc', output)
+  expect(rows.map(({ mark, text }) => `${mark ?? ''} ${text}`.trim())).toEqual(expected)
+  expect(summarize(rows)).toBe(summary)
+})
+
+test('a run shows the quoted part, unless that would hide its only change', () => {
+  const demo = 'One\n---\na\n\nTwo\n---\nb'
+  expect(excerptsOf(demo, demo.replace('b', 'x'), { scene: 'Two' })).toEqual(['Two\n---\nb', 'Two\n---\nx'])
+  expect(excerptsOf(demo, demo.replace('a', 'x'), { scene: 'Two' })).toBeUndefined()
+  expect(excerptsOf(demo, 'One\n---\na', { scene: 'Two' })).toBeUndefined()
+  expect(excerptsOf('a\nb\nc', 'a\nx\nc', { lines: '2' })).toEqual(['b', 'x'])
+  expect(excerptsOf('a\nb\nc', 'new\na\nb\nc', { lines: '2' })).toBeUndefined()
+})
+
+test('the editor unfolds a program and what it uses, but not the file’s other program', () => {
+  const text = 'const SEATS = 1\nfunction other() {}\nfunction sell() { book() }\nfunction book() { return SEATS }\n'
+  const opening = openingOf('p.ts', text, { file: 'p.ts', exportName: 'sell' }, {})
+  expect(opening).toEqual({ unfolded: ['sell', 'book', 'SEATS'], offset: text.indexOf('function sell') })
+})
