@@ -72,7 +72,12 @@ gateRuns().each(Object.entries(DEMO_EDITS))(
     const example = await openExample(page, id ?? '')
     await page.keyboard.press('Delete')
     await page.keyboard.insertText(replacement.join('\n'))
-    expect((await run(example)).output).toBe(readText(join(root, `test/${folder}/golden/demo-edited.txt`)))
+    const { status, output } = await run(example)
+    const answer = readText(join(root, `test/${folder}/golden/demo-edited.txt`))
+    // If the answer is that the scene doesn't change, the page also shows the scenes that do.
+    const isUnchanged = readText(join(root, `test/${folder}/golden/demo.txt`)).includes(answer)
+    expect(output).toEqual(isUnchanged ? expect.stringContaining(answer) : answer)
+    expect(status).toMatch(/differ|missing/)
   },
 )
 

@@ -5,7 +5,7 @@ import { lowerUsing } from '../../../.vitepress/checks/lower-using.ts'
 import { minifyModule } from '../../../.vitepress/checks/minify.ts'
 import { BookModules } from '../../../.vitepress/checks/modules.ts'
 import { writePacks } from '../../../.vitepress/checks/packs.ts'
-import type { CheckAssets, ExtraAssets, Pack } from '../../../.vitepress/theme/checks/check-assets.ts'
+import type { CheckAssets, Pack } from '../../../.vitepress/theme/checks/check-assets.ts'
 import { DisposableStackShim } from '../../../.vitepress/theme/checks/disposable-stack.ts'
 import { Linker } from '../../../.vitepress/theme/checks/linker.ts'
 import { transpile } from '../../../.vitepress/theme/checks/transpile.ts'
@@ -131,7 +131,7 @@ test('`using` disposes a block’s resources in reverse order, even if the block
 })
 
 describe('the files of a static site', () => {
-  const files = new Map<string, CheckAssets | ExtraAssets | Pack>()
+  const files = new Map<string, object>()
   const addresses = writePacks(exercises, new BookModules(root), (name, content) => {
     files.set(name, content)
     return name
