@@ -32,6 +32,13 @@ export function showOnFailure(describe: () => string): void {
   check.context.describeInput = describe
 }
 
+/** Copies what the report needs from a failed assertion to the error that wraps it. Ignores any other cause. */
+export function copyComparison(cause: unknown, wrapper: Error): void {
+  if (!(cause instanceof Error) || cause.name !== 'AssertionError') return
+  for (const key of ['name', 'actual', 'expected', 'showDiff'])
+    if (key in cause) Reflect.set(wrapper, key, Reflect.get(cause, key))
+}
+
 const STEPS_SHOWN_MAX = 12
 
 /** The steps that a fixture has taken. If the check fails, it shows the last steps of the fixture that it used last. */

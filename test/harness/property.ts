@@ -6,6 +6,7 @@
  */
 import fc from 'fast-check'
 import { inject, TestRunner } from 'vitest'
+import { copyComparison } from './input.ts'
 import type {} from './simulated.ts' // declares the values that a check can inject
 
 /** Records the steps of one case, for the failure report. */
@@ -37,8 +38,7 @@ export class PropertyViolation extends Error {
     const reason = failure instanceof Error ? nameOf(failure) + failure.message : String(failure)
     const steps = log.lines.map((line, index) => `  ${index + 1}. ${line}`)
     super([reason, 'Smallest failing case:', ...steps, next].join('\n'))
-    if (failure instanceof Error && 'actual' in failure && 'expected' in failure)
-      Object.assign(this, { actual: failure.actual, expected: failure.expected }) // the message may abbreviate them
+    copyComparison(failure, this)
     const origin = failure instanceof Error && failure.cause instanceof Error ? failure.cause : failure
     const stack = origin instanceof Error ? (origin.stack ?? '') : ''
     const frames = stack.split('\n').filter((line) => /^\s+at /.test(line))

@@ -10,6 +10,7 @@ import { settingsOf } from '#sim/options'
 import { formatTimeline } from '#sim/report/format'
 import { timelineOf } from '#sim/report/timeline'
 import { runOnce } from '#sim/run.node'
+import { copyComparison } from './input.ts'
 
 const UNCAUGHT = 'the process crashed, because no catch and no "error" listener handled this error'
 const EVENTS_SHOWN = 10
@@ -31,5 +32,6 @@ export async function runScenario(setup: Setup, options: SimulateOptions = {}): 
   const heading = events.length > 0 ? ['', 'The last events:'] : []
   const error = new Error([isAssertion ? cause.message : violated, ...heading, ...events].join('\n'))
   if (cause instanceof Error && cause.stack !== undefined) error.stack = cause.stack
+  copyComparison(cause, error)
   throw error
 }

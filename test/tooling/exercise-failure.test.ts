@@ -70,6 +70,13 @@ describe('the parts of a failure', () => {
     })
   })
 
+  test('prose is not taken for a comparison, also in a property check', () => {
+    const reason = 'offset 0: expected an integer from 0 to 9, found 12'
+    const error = thrownBy(() => expect.fail(reason))
+    for (const each of [error, new PropertyViolation(error, new CaseLog(), 'rerun: it')])
+      expect(explainError(each)).toMatchObject({ reason, actual: '', expected: '' })
+  })
+
   test('an uncaught error keeps its own place', () => {
     const failure = 'wrong\n  the check: a.ts:1\n\nThere was also an uncaught exception: lost\n  at b.ts:2'
     expect(explain(failed('', { failure }))).toMatchObject({

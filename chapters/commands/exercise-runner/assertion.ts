@@ -23,7 +23,8 @@ const CONTEXT_LENGTH = 50
  */
 export function assertionOf(message: string, error: TestError): Assertion | undefined {
   const [line = ''] = message.split('\n', 1)
-  if (error.name !== 'AssertionError' || line.length > SENTENCE_LENGTH_MAX) return undefined
+  const isFromMatcher = error.name === 'AssertionError' && error.showDiff !== undefined // unlike `expect.fail`
+  if (!isFromMatcher || line.length > SENTENCE_LENGTH_MAX) return undefined
   if (NOT_THROWN.test(line) || isOnlyMessageOfToThrow(line, error))
     return { rule: line.replace(NOT_THROWN, ''), actual: 'nothing was thrown', expected: 'an error' }
   const [, rule = '', actual, to, predicate] = SENTENCE.exec(line) ?? []

@@ -24,7 +24,8 @@ export interface Explanation {
 }
 
 /** Matches the first line of an input: a title that `test/harness` or fast-check writes, or any title of numbered steps. */
-const INPUT_START = /\n(?=Input\b|Smallest failing case:|Seed \d+ fails|\{ seed:|\S.*\n {2}(?:1\. |\.{3}\n))/
+const INPUT_START =
+  /\n(?=Input\b|Smallest failing case:|The last events:|Seed \d+ fails|\{ seed:|\S.*\n {2}(?:1\. |\.{3}\n))/
 
 export function explain({ failure = '', assertion, broken }: CheckResult): Explanation {
   let rest = failure
