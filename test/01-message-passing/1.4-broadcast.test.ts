@@ -68,7 +68,7 @@ describe('falling behind', () => {
       await expectToReceive(
         fast,
         [String(n)],
-        'a subscriber that keeps up must get every message, also after the ring wraps around at `capacity`',
+        'a subscriber that keeps up must get every message, even after the ring wraps around at `capacity`',
       )
     }
     await expectToReceive(

@@ -149,10 +149,10 @@ describe('when a client finishes sending', () => {
     client.send('SET a 1\nGET a\n')
     expect(client.hasEnded, 'the client may send more, so the server must not have ended').toBe(false)
     client.finish()
-    expect(client.answers, 'each command must get exactly one response, also when the client finishes').toEqual([
-      'OK',
-      '1',
-    ])
+    expect(
+      client.answers,
+      'each command must get exactly one response, even if the client has finished sending',
+    ).toEqual(['OK', '1'])
     expect(
       client.hasEnded,
       'once the client has finished and has all its responses, the server must end its own side',

@@ -66,7 +66,7 @@ describe('post', () => {
       for (const status of [503, 200, 400]) {
         bank.script = [reply(status, LARGE_PAGE)]
         await settle(authorize(pool))
-        const rule = `post must read the body of every response, also with status ${status}, or the connection stays occupied`
+        const rule = `post must read the body of every response, even with status ${status}, or the connection stays occupied`
         await expectResult(authorize(pool), APPROVED, rule)
       }
     }))

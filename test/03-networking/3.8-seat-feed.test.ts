@@ -33,7 +33,7 @@ describe('connecting', () => {
           error,
           `an Origin header that is present must equal one of \`origins\` exactly, or be refused with 403 (it was "${origin}", and ${SITE} is allowed)`,
         ).toContain('403')
-        expect(feed.viewerCount, 'a refused request must not go on to the handshake (the number of viewers)').toBe(0)
+        expect(feed.viewerCount, 'a refused request must not reach the handshake (the number of viewers)').toBe(0)
       }
     }))
 
