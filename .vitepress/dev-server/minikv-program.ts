@@ -1,17 +1,17 @@
 /** Reads what the pages need to know about the reader's minikv, and decides which of its files they may save. */
-import { existsSync, statSync } from 'node:fs'
+import { existsSync, lstatSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseSync } from 'vite'
 import { errorMessage } from '#message-passing/error-message'
 import type { Task } from '#minikv-checks/tasks/task'
-import { listBackups } from '../../chapters/commands/minikv/backups/backups.ts'
-import { beginningOf } from '../../chapters/commands/minikv/core/begin.ts'
+import { backupNames, folderOfBackup, listBackups } from '../../chapters/commands/minikv/backups/backups.ts'
+import { ownWorkIn } from '../../chapters/commands/minikv/backups/own-work.ts'
 import { adviceOnChangedFiles, fingerprintsOf, isOutdated } from '../../chapters/commands/minikv/core/given.ts'
 import { withLock } from '../../chapters/commands/minikv/core/lock.ts'
 import { skippableFrom } from '../../chapters/commands/minikv/core/skipping.ts'
 import { restore } from '../../chapters/commands/minikv/core/solve.ts'
-import { type Files, fingerprintOfFiles, MINE, readSources } from '../../chapters/commands/minikv/folder.ts'
-import { fingerprintOfMine } from '../../chapters/commands/minikv/progress/passes.ts'
+import { type Files, MINE, readSources } from '../../chapters/commands/minikv/folder.ts'
+import { fingerprintOfMine, readState } from '../../chapters/commands/minikv/progress/passes.ts'
 import {
   isCore,
   POSITION,
@@ -25,7 +25,7 @@ import type { CoreState, MinikvState } from './minikv-state.ts'
 import { ReaderFile } from './reader-file.ts'
 
 /** The program at one moment. */
-export interface ProgramState extends Pick<MinikvState, 'core' | 'beginsAt' | 'skippable' | 'backups' | 'problem'> {
+export interface ProgramState extends Pick<MinikvState, 'core' | 'beginsAt' | 'skippable' | 'problem'> {
   /** The result of `versionOfProgram`. */
   readonly version: string
   /** The fingerprint that a result has if it is for this code. */
@@ -40,18 +40,34 @@ export function versionOfProgram(root: string, files: string = fingerprintOfMine
 
 /** It never throws: a damaged position becomes the state's `problem`. */
 export function readProgram(root: string): ProgramState {
-  const sources = readSources(join(root, MINE))
-  const files = fingerprintOfFiles(sources)
-  const program = { files, version: versionOfProgram(root, files), backups: listBackups(root) }
+  const state = readState(root)
+  const program = { files: state.files, version: versionOfProgram(root, state.files) }
+  if (state.kind === 'damaged') return { ...program, problem: errorMessage(state.error) }
+  if (state.kind === 'own-design') return program
+  if (state.kind !== 'core') return { ...program, beginsAt: state.checkpoint.id }
   try {
-    const position = readPosition(root)
-    if (position === undefined) return { ...program, beginsAt: beginningOf(root)?.id }
-    if (position.isIncomplete) return { ...program, beginsAt: position.checkpoint.id } // `next` was interrupted
+    const { position, sources } = state
     const skippable = skippableFrom(root, position).map(({ id }) => id)
     return { ...program, core: coreOf(root, position, sources), skippable }
   } catch (error) {
     return { ...program, problem: errorMessage(error) }
   }
+}
+
+/** The backups at one moment. */
+export interface BackupsState extends Pick<MinikvState, 'backups' | 'backedUpTasks'> {
+  readonly version: string
+}
+
+/** Returns `known` unless the position or a backup's folder has changed, so that a save doesn't read every backup. */
+export function readBackups(root: string, known?: BackupsState): BackupsState {
+  const paths = [POSITION, ...backupNames(root).map(folderOfBackup)].map((path) => join(root, path))
+  const version = paths.map((path) => existsSync(path) && lstatSync(path, { throwIfNoEntry: false })?.ctimeMs).join()
+  if (version === known?.version) return known
+  const backups = listBackups(root)
+  const saved = new Set(backups.flatMap(({ written }) => written))
+  const present = saved.size === 0 ? [] : ownWorkIn(root, readState(root)).written
+  return { version, backups, backedUpTasks: [...saved].filter((id) => !present.includes(id)) }
 }
 
 /** Whether the reader writes the core, and their checkpoint has no result yet for the code in the folder. */

@@ -19,6 +19,8 @@ export interface MinikvState {
   readonly skippable?: readonly string[] | undefined
   /** The programs that the reader can resume, newest first. */
   readonly backups?: readonly Backup[] | undefined
+  /** The checkpoints for which a backup has the reader's own answer, and the present program doesn't. */
+  readonly backedUpTasks?: readonly string[] | undefined
   /** Why the reader's checkpoint is unknown, or why the last save was not checked. */
   readonly problem?: string | undefined
 }

@@ -2,18 +2,28 @@
  * The server side of `<MinikvChecks>`. It sends pages the reader's checkpoint and the results that `npm run minikv`
  * saves, and runs the commands of their buttons. For a reader who writes the core, it also checks every save.
  */
+
 import type { IncomingMessage } from 'node:http'
 import querystring from 'node:querystring'
 import type { Plugin } from 'vite'
 import { hasHeartbeat } from '../../chapters/commands/minikv/checking/heartbeat.ts'
+import { findStep, recordOf } from '../../chapters/commands/minikv/find-step.ts'
 import { MINE } from '../../chapters/commands/minikv/folder.ts'
 import { readResult } from '../../chapters/commands/minikv/progress/results.ts'
 import { CHECKPOINTS, STEPS } from '../../chapters/commands/minikv/steps.ts'
+import { readStoredProgress } from '../../chapters/commands/progress.ts'
 import { fileAddress } from './file-address.ts'
 import { isSameOrigin, privateHeaders } from './loopback.ts'
 import { Checker } from './minikv-checker.ts'
-import { type ProgramState, readProgram, versionOfProgram } from './minikv-program.ts'
-import { MINIKV_COMMANDS, type MinikvState, minikvAddress, minikvEvents, type Outcome } from './minikv-state.ts'
+import { type BackupsState, type ProgramState, readBackups, readProgram, versionOfProgram } from './minikv-program.ts'
+import {
+  MINIKV_COMMANDS,
+  type MinikvState,
+  minikvAddress,
+  minikvEvents,
+  type Outcome,
+  type ShownResult,
+} from './minikv-state.ts'
 
 const IDS = [...new Set([...STEPS, ...CHECKPOINTS].map(({ id }) => id))]
 /** The first is for a reader who writes the core. Any other state has the results of all steps, which take longer to read. */
@@ -48,6 +58,7 @@ export class MinikvRuns {
   readonly #publish: (state: MinikvState) => void
   readonly #checker: Checker
   #program: ProgramState = { version: '', files: '' }
+  #backups: BackupsState | undefined
   /** Whether a run has been started for that version of the program. */
   #wasChecked = false
   /** Why that run gave no result. */
@@ -95,6 +106,7 @@ export class MinikvRuns {
     const { isDone, text } = await this.#checker.run(command, step, file)
     this.#isChanging = false
     this.#program = { version: '', files: '' } // even with the same files, a run was cancelled, and the backups may differ
+    this.#backups = undefined
     this.follow()
     return [isDone ? 200 : 409, text]
   }
@@ -117,6 +129,7 @@ export class MinikvRuns {
   #adopt(version: string): void {
     if (version === this.#program.version || this.#isChanging) return
     this.#program = readProgram(this.#root)
+    this.#backups = readBackups(this.#root, this.#backups)
     this.#wasChecked = false
     this.#problem = undefined
     if (this.#program.core === undefined) return
@@ -140,18 +153,42 @@ export class MinikvRuns {
 
   /** Starts the checks of the reader's checkpoint if they are due, unless a terminal's watcher runs them. */
   #refresh(): MinikvState {
-    const { core, beginsAt, skippable, backups, problem = this.#problem } = this.#program
-    const results = this.#readResults(core === undefined ? IDS : [core.checkpoint])
-    const result = core && results[core.checkpoint]
+    const { core, beginsAt, skippable, problem = this.#problem } = this.#program
+    const { backups, backedUpTasks } = this.#backups ?? {}
+    const saved = this.#readResults(core === undefined ? IDS : [core.checkpoint])
+    const results = this.#withoutForgottenPasses(saved)
+    const isWatched = hasHeartbeat(this.#root) // a watcher repeats no run until the next save
+    const result = core && (isWatched ? saved : results)[core.checkpoint]
     const hasVerdict = result?.isCurrent && !result.isUnfinished
     const due = hasVerdict || core?.syntaxError || this.#wasChecked ? undefined : core?.checkpoint
     const isIdle = this.#run === undefined && !this.#isChanging && !this.#isClosed
-    if (due !== undefined && isIdle && !hasHeartbeat(this.#root)) void this.#check(due)
-    const state = { results, running: this.#run?.step ?? due, core, beginsAt, skippable, backups, problem }
+    if (due !== undefined && isIdle && !isWatched) void this.#check(due)
+    const state = {
+      results,
+      running: this.#run?.step ?? due,
+      core,
+      beginsAt,
+      skippable,
+      backups,
+      backedUpTasks,
+      problem,
+    }
     const text = JSON.stringify(state)
     if (text !== this.#published) this.#publish(state)
     this.#published = text
     return state
+  }
+
+  /** A saved pass outlives its record if `.progress.json` is deleted, or if `start` goes back. The record decides. */
+  #withoutForgottenPasses(results: MinikvState['results']): MinikvState['results'] {
+    const isPass = ({ isCurrent, isUnfinished, checks }: ShownResult) =>
+      isCurrent && !isUnfinished && checks.every(({ state }) => state === 'passed')
+    if (!Object.values(results).some(isPass)) return results
+    const stored = readStoredProgress(this.#root, (warning) => {
+      this.#problem = warning
+    })
+    const isRecorded = (id: string) => recordOf(stored, findStep(id))?.files === this.#program.files
+    return Object.fromEntries(Object.entries(results).filter(([id, result]) => !isPass(result) || isRecorded(id)))
   }
 
   #readResults(ids: readonly string[]): MinikvState['results'] {

@@ -17,7 +17,8 @@ import { wrap } from './wrap.ts'
 
 const USAGE = `npm run minikv                 checks your current step, again on every save
 npm run minikv next [STEP]     supplies the next checkpoint and names your task;
-                               with STEP, skips checkpoints that have no task
+                               with STEP, skips checkpoints that have no task,
+                               and solves the tasks that may be skipped
 npm run minikv solve [FILE]    backs up your task's files, and gives you ours
 npm run minikv check [STEP]    checks a step once
     -- -t NAME                 runs only the checks whose name contains NAME

@@ -13,12 +13,27 @@ export interface ExerciseProgress {
   readonly release?: string
   /** For minikv: whether the book supplied this checkpoint's code. Records from before 0.8.0 lack it. */
   readonly isGiven?: boolean
+  /** For minikv, since 0.10.0: the file that a failure blames. Without one, it blames the whole program. */
+  readonly blamedFile?: string | undefined
+  /** The fingerprint of the blamed code, without its comments and format. */
+  readonly blamedCode?: string
+  /** For minikv, since 0.10.0: such a fingerprint of the reader's own answer when it last passed the task. */
+  readonly ownPass?: string | undefined
   /** For a challenge, whose checks are its levels: the numbers of those that passed. */
   readonly levels?: readonly number[]
 }
 
 /** The last outcome of everything that was checked, by exercise number or challenge name. The latest run comes last. */
 export type Progress = Readonly<Record<string, ExerciseProgress>>
+
+/** Removes the records with the keys `replaced`, and adds `records` as the latest. */
+export function withLatest(
+  progress: Progress,
+  records: Progress,
+  replaced: readonly string[] = Object.keys(records),
+): Progress {
+  return { ...Object.fromEntries(Object.entries(progress).filter(([key]) => !replaced.includes(key))), ...records }
+}
 
 /** Whether a parsed value has only valid records. */
 export function isProgress(value: unknown): value is Progress {

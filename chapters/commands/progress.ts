@@ -4,12 +4,16 @@
  * Writes are atomic. A corrupt file is renamed, never deleted. Problems with the file produce a warning instead of an
  * exception, because running the checks matters more than recording them.
  */
+
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import type { CheckReport } from './exercise-runner/report.ts'
 import { fingerprint, isPristine } from './fingerprint.ts'
-import { matchFolder } from './minikv/progress/folder-progress.ts'
-import { type ExerciseProgress, isProgress, type Progress } from './progress-record.ts'
+import { withLockFile } from './minikv/core/lock.ts'
+import { PROGRESS_KEYS } from './minikv/find-step.ts'
+import { stateOfFolder } from './minikv/progress/state.ts'
+import { type ExerciseProgress, isProgress, type Progress, withLatest } from './progress-record.ts'
+import { withLineFeeds } from './text-file.ts'
 
 export type { ExerciseProgress, Progress }
 
@@ -29,7 +33,11 @@ const divided: Readonly<Record<string, string>> = { '5.4': '5.5' }
 
 /** Returns the progress to show and to act on: the stored records, with minikv's matched to the reader's folder. */
 export function readProgress(root: string, warn: (message: string) => void = console.warn): Progress {
-  return matchFolder(root, readStoredProgress(root, warn))
+  const stored = readStoredProgress(root, warn)
+  const entries = Object.entries(stored)
+  const later = entries.slice(entries.findLastIndex(([key]) => PROGRESS_KEYS.includes(key)) + 1)
+  const matched = withLatest(stored, stateOfFolder(root, stored).records, PROGRESS_KEYS)
+  return withLatest(matched, Object.fromEntries(later))
 }
 
 /**
@@ -91,18 +99,25 @@ export function storeOutcome(
   warn: (message: string) => void,
   { isLatest = true }: StoreOptions = {},
 ): void {
-  const before = readStoredProgress(root, warn)
-  const { [key]: replaced, ...others } = before
-  if (isLatest) write(root, { ...others, [key]: outcome }, warn)
-  else write(root, replaced === undefined ? { [key]: outcome, ...before } : { ...before, [key]: outcome }, warn)
+  const add = (before: Progress) => {
+    if (isLatest) return withLatest(before, { [key]: outcome })
+    return key in before ? { ...before, [key]: outcome } : { [key]: outcome, ...before }
+  }
+  updateProgress(root, add, warn)
 }
 
-/** Removes the records with these `keys`, and stores `records` as the latest, in one write. */
-export function replaceRecords(root: string, keys: readonly string[], records: Progress): void {
-  const before = Object.entries(readStoredProgress(root))
-  const kept = before.filter(([key]) => !keys.includes(key))
-  if (kept.length < before.length || Object.keys(records).length > 0)
-    write(root, { ...Object.fromEntries(kept), ...records }, console.warn)
+/** Rereads and rewrites the file under a lock, so that checks that run at the same time lose no result. */
+export function updateProgress(
+  root: string,
+  change: (stored: Progress) => Progress,
+  warn: (message: string) => void = console.warn,
+): void {
+  const update = () => {
+    const before = readStoredProgress(root, warn)
+    const after = change(before)
+    if (after !== before && Object.keys({ ...before, ...after }).length > 0) write(root, after, warn)
+  }
+  withLockFile(join(root, `${progressFile}.lock`), update, update) // where no lock can be written, `write` warns
 }
 
 /** An import or re-export of a relative path, which is how the reader's files reach their own modules. */
@@ -147,8 +162,7 @@ export function fingerprintOf(texts: readonly string[]): string {
 
 /** Removes an exercise's record, for use when its files have been reset. */
 export function forgetProgress(root: string, exercise: string, warn: (message: string) => void = console.warn): void {
-  const { [exercise]: forgotten, ...others } = readStoredProgress(root, warn)
-  if (forgotten !== undefined) write(root, others, warn)
+  updateProgress(root, (stored) => (exercise in stored ? withLatest(stored, {}, [exercise]) : stored), warn)
 }
 
 /** Whether every file that the checks ran on is an unedited stub. */
@@ -191,7 +205,7 @@ export function renameWhenFree(from: string, to: string): void {
 function parse(text: string): Progress | undefined {
   let value: Readonly<Record<string, unknown>>
   try {
-    value = Object(JSON.parse(text))
+    value = Object(JSON.parse(withLineFeeds(text)))
   } catch {
     return undefined
   }

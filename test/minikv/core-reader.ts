@@ -5,12 +5,13 @@ import { onTestFinished } from 'vitest'
 import { filesBelow } from '../../chapters/commands/files.ts'
 import { startAt } from '../../chapters/commands/minikv/backups/start.ts'
 import { next } from '../../chapters/commands/minikv/core/next.ts'
-import { findStep, spanOf } from '../../chapters/commands/minikv/find-step.ts'
-import { MINE } from '../../chapters/commands/minikv/folder.ts'
+import { findStep, recordOf, spanOf } from '../../chapters/commands/minikv/find-step.ts'
+import { MINE, writeFiles } from '../../chapters/commands/minikv/folder.ts'
 import { currentStep, fingerprintOfMine, recordReport } from '../../chapters/commands/minikv/progress/passes.ts'
 import { saveResults } from '../../chapters/commands/minikv/progress/results.ts'
 import { CHECKPOINTS, type Step } from '../../chapters/commands/minikv/steps.ts'
 import { SOURCE } from '../../chapters/commands/minikv/versions/source.ts'
+import { readProgress } from '../../chapters/commands/progress.ts'
 import { root as book } from '../../chapters/commands/root.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
@@ -67,4 +68,32 @@ export function lostLines(before: string, after = ''): readonly string[] {
     if (at >= 0) from = at + 1
     return at < 0
   })
+}
+
+/** Records a run in which only this checkpoint runs, and fails. Its report may blame a file. */
+export function recordFailure(root: string, step: string, file?: string): void {
+  const failure = { text: 'wrong', ...(file !== undefined && { task: { checkpoint: step, file } }) }
+  const check = { step: findStep(step).stepId, checkpoint: step, name: 'it works', state: 'failed', failure } as const
+  recordReport(root, { step, passed: false, checks: [check] }, fingerprintOfMine(root))
+}
+
+export type Folder = ReturnType<typeof readFolder>
+
+/** Returns a letter for each checkpoint that has a record: written, given or failed. */
+export function progressOf(root: string): string {
+  const progress = readProgress(root)
+  const records = CHECKPOINTS.flatMap((checkpoint) => recordOf(progress, checkpoint) ?? [])
+  return records.map(({ state, isGiven }) => (state === 'failed' ? 'f' : isGiven ? 'g' : 'w')).join('')
+}
+
+/** Like `git checkout`, it leaves the files that the copy lacks, unless it `cleans`. */
+export function checkOut(root: string, copy: Folder, cleans = false): void {
+  if (cleans) rmSync(join(root, MINE), { recursive: true })
+  const files = Object.entries(copy).map(([name, bytes]) => [name, Buffer.from(bytes, 'latin1')] as const)
+  writeFiles(join(root, MINE), new Map(files))
+}
+
+export async function passAndContinue(root: string): Promise<void> {
+  savePass(root)
+  await next(root)
 }

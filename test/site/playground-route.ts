@@ -1,14 +1,16 @@
 /** Follows minikv's pages as a reader who types in our code, and does what each playground says. */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
 import { expect } from 'vitest'
 import { findStep, PROGRESS_KEYS, progressKeyOf, type Step } from '../../chapters/commands/minikv/find-step.ts'
 import { clearProgram, type Files, MINE, writeFiles } from '../../chapters/commands/minikv/folder.ts'
-import { recordsAtStart } from '../../chapters/commands/minikv/progress/folder-progress.ts'
+import { recordsAtStart } from '../../chapters/commands/minikv/progress/records.ts'
 import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 import { programAfter, programBefore } from '../../chapters/commands/minikv/versions/program.ts'
-import { replaceRecords, storeOutcome } from '../../chapters/commands/progress.ts'
+import { storeOutcome, updateProgress } from '../../chapters/commands/progress.ts'
+import { withLatest } from '../../chapters/commands/progress-record.ts'
 import { root as book } from '../../chapters/commands/root.ts'
 import { EXPERIMENTS, type Move, TAKE_OUTS, type Trial } from './playground-experiments.ts'
 import { PlaygroundReader } from './playground-reader.ts'
@@ -108,7 +110,7 @@ function saveProgram({ root }: ServedSite, files: Files): void {
 
 /** Records that the reader has arrived at this step. */
 export function recordStart(root: string, step: Step): void {
-  replaceRecords(root, PROGRESS_KEYS, recordsAtStart({}, step))
+  updateProgress(root, (stored) => withLatest(stored, recordsAtStart({ records: {} }, step), PROGRESS_KEYS))
 }
 
 function recordPass({ root }: ServedSite, step: string): void {

@@ -1,8 +1,10 @@
 <script setup lang="ts">
 /** Lists the programs that were backed up, and does what `npm run minikv resume` does. */
+
 import { useRouter } from 'vitepress'
 import { computed, nextTick, ref } from 'vue'
 import type { Backup } from '../../../chapters/commands/minikv/backups/backups.ts'
+import { describeWork } from '../../../chapters/commands/minikv/backups/recommend.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import type { Outcome } from '../../dev-server/minikv-state.ts'
 import SwitchButton from './SwitchButton.vue'
@@ -42,7 +44,7 @@ async function show(outcome: Outcome): Promise<void> {
       <p v-if="report" :class="report.isDone ? 'minikv-notice' : 'checks-warning'" role="alert">{{ report.text }}</p>
       <ul>
         <li v-for="backup in backups" :key="backup.name">
-          <span>{{ titleOf(backup) }}<small>{{ dateOf(backup) }}, {{ backup.name }}</small></span>
+          <span>{{ titleOf(backup) }}<small><template v-if="!backup.problem">{{ describeWork(backup) }}, </template>{{ dateOf(backup) }}, {{ backup.name }}</small></span>
           <span v-if="backup.problem" class="checks-warning">{{ backup.problem }}</span>
           <SwitchButton v-else command="resume" :target="backup.name" :label="`Resume ${backup.checkpoint ?? 'it'}`" :on-ended="show" />
         </li>

@@ -1,6 +1,9 @@
 <script setup lang="ts">
 /** The panel of a checkpoint that the reader is not at. It takes their program there, or else offers ours. */
-import { computed, ref, watch } from 'vue'
+
+import { useRouter } from 'vitepress'
+import { computed, nextTick, ref, watch } from 'vue'
+import { describeWork, recommendBackup } from '../../../chapters/commands/minikv/backups/recommend.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import type { MinikvState, Outcome } from '../../dev-server/minikv-state.ts'
 import Backups from './Backups.vue'
@@ -14,6 +17,12 @@ const emit = defineEmits<(event: 'begin') => void>()
 
 const minikv = useMinikv()
 const way = computed(() => wayTo(step, state, sections.withTask))
+const router = useRouter()
+const backup = computed(() => {
+  const { backups = [], backedUpTasks = [] } = state
+  if (!backedUpTasks.includes(step)) return undefined
+  return recommendBackup(backups.filter(({ written }) => written.includes(step)))
+})
 const isBeginning = ref(false)
 const rejection = ref('')
 watch(
@@ -33,6 +42,13 @@ function onEnded({ isDone, text }: Outcome): void {
   rejection.value = isDone ? '' : text
 }
 
+async function onResumed(outcome: Outcome): Promise<void> {
+  onEnded(outcome)
+  const checkpoint = minikv.state.value?.core?.checkpoint
+  await nextTick()
+  if (outcome.isDone && checkpoint !== undefined) await router.go(linkToStep(checkpoint))
+}
+
 async function begin(): Promise<void> {
   if (minikv.isBusy.value) return
   onBegin()
@@ -43,8 +59,15 @@ async function begin(): Promise<void> {
 
 <template>
   <div class="minikv-card">
+    <template v-if="backup">
+      <p>
+        You wrote this task in a program that is now backed up.
+        <small>{{ describeWork(backup) }}, {{ backup.name }}</small>
+      </p>
+      <SwitchButton command="resume" :target="backup.name" :label="`Return to your program at ${backup.checkpoint}`" is-main :on-ended="onResumed" />
+    </template>
     <template v-if="way.kind === 'open'">
-      <button type="button" class="minikv-button" :class="{ 'is-main': way.skipped.length === 0 }" :aria-disabled="minikv.isBusy.value" @click="begin">{{ isBeginning ? `Beginning ${step}…` : beginLabel(step, way.skipped) }}</button>
+      <button type="button" class="minikv-button" :class="{ 'is-main': way.skipped.length === 0 && !backup }" :aria-disabled="minikv.isBusy.value" @click="begin">{{ isBeginning ? `Beginning ${step}…` : beginLabel(step, way.skipped) }}</button>
       <p>
         This brings <code>{{ FOLDER }}</code> to this checkpoint{{ sections.withTask.includes(step) ? ', and opens your task in the editor' : '' }}.
         <template v-if="way.skipped[0]">You get our solution for what you skip. To write it, go to <a :href="linkToStep(way.skipped[0])">{{ way.skipped[0] }}</a>.</template>
@@ -52,13 +75,13 @@ async function begin(): Promise<void> {
       </p>
     </template>
     <template v-else>
-      <p>
+      <p v-if="!backup">
         <template v-if="way.kind === 'behind'">Your program is past this checkpoint. You are at <a :href="linkToStep(way.position)">{{ way.position }} {{ findStep(way.position).title }}</a>.</template>
         <template v-else-if="way.kind === 'ahead'">You are reading ahead. Your next task is <a :href="linkToStep(way.nextTask)">{{ way.nextTask }} {{ findStep(way.nextTask).title }}</a>.</template>
         <template v-else>You can also write only the core, in this page.</template>
         <small>Starting here backs up your program, and supplies ours.</small>
       </p>
-      <SwitchButton command="start" :target="step" :label="`Start ${way.kind === 'behind' ? 'again ' : ''}at ${step}`" :on-ended="onEnded" @begin="onBegin" />
+      <SwitchButton command="start" :target="step" :label="`Start ${way.kind === 'behind' || backup ? 'again ' : ''}at ${step}`" :on-ended="onEnded" @begin="onBegin" />
     </template>
     <p v-if="rejection" class="checks-warning" role="alert">{{ rejection }}</p>
     <Backups v-if="way.kind !== 'open' || !state.core" />

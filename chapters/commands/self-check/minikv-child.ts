@@ -11,10 +11,8 @@ import type { Verdict } from '../minikv/checking/print.ts'
 import { recordOf, type Step, spanOf } from '../minikv/find-step.ts'
 import { MINE } from '../minikv/folder.ts'
 import { untilInterrupted } from '../minikv/interrupt.ts'
-import { currentStep, fingerprintOfMine, isUnstarted } from '../minikv/progress/passes.ts'
-import { readPosition } from '../minikv/progress/position.ts'
+import { hasPassed, isUnstarted, requireState } from '../minikv/progress/passes.ts'
 import { CHECKPOINTS } from '../minikv/steps.ts'
-import { readProgress } from '../progress.ts'
 import { root } from '../root.ts'
 import { nameFilter } from './name-filter.ts'
 
@@ -85,15 +83,10 @@ function onAnySave(listener: () => void): void {
 
 /** After a pass, the next checkpoint is not begun until the reader edits the program. So a second run passes too. */
 function begunCheckpoint(): Step {
-  const current = currentStep(root)
-  if (readPosition(root) !== undefined) return current
-  const previous = CHECKPOINTS[spanOf(current).first - 1]
-  const progress = readProgress(root)
-  const isPassed = (step: Step) => {
-    const record = recordOf(progress, step)
-    return record?.state === 'passed' && record.files === fingerprintOfMine(root)
-  }
-  return previous !== undefined && recordOf(progress, current) === undefined && isPassed(previous) ? previous : current
+  const state = requireState(root)
+  const previous = CHECKPOINTS[spanOf(state.checkpoint).first - 1]
+  const isBegun = recordOf(state.records, state.checkpoint) !== undefined
+  return previous !== undefined && !isBegun && hasPassed(state, previous) ? previous : state.checkpoint
 }
 
 runMain(async () => {

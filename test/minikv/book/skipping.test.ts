@@ -42,10 +42,20 @@ test("the target's own task stays open, although an earlier one in its file was 
 
 test("a task in a file with the reader's code is not skipped", async () => {
   const root = await readerAt('3a.4')
-  edit(root, 'connection.ts', (text) => `${text}// mine\n`)
+  edit(root, 'connection.ts', (text) => `${text}void 'mine'\n`)
   const before = readFolder(root)
   await expect(goTo(root, '4a.1')).rejects.toThrow(/would replace your connection\.ts.*\n.*next 3b\.3 /)
   expect(readFolder(root)).toEqual(before)
+})
+
+test('our solution with another format or a comment stays until a skip replaces it, and is then backed up', async () => {
+  const root = await readerAt('3a.4')
+  const formatted = edit(root, 'connection.ts', (text) => `/*\nI see\n*/\n${text.replaceAll('  ', '\t')}`)
+  await goTo(root, '3b.1')
+  expect(readFolder(root)['connection.ts']).toBe(formatted)
+  expect(await goTo(root, '4a.1')).toContainEqual(expect.stringContaining('connection.ts.mine-backup'))
+  expect(textOf(root, 'connection.ts')).toBe(programAfter(root, '4a.1').get('connection.ts'))
+  expect(readFolder(root)['connection.ts.mine-backup']).toBe(formatted)
 })
 
 test('the advice leads to the very next task, although it could be skipped', async () => {

@@ -1,47 +1,29 @@
 /** A reader who skips, goes back and uses git loses nothing, and sees the progress of their folder. */
 import fs from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { tasksOf } from '#minikv-checks/tasks/tasks'
-import { filesBelow } from '../../../chapters/commands/files.ts'
-import { listBackups } from '../../../chapters/commands/minikv/backups/backups.ts'
-import { resume } from '../../../chapters/commands/minikv/backups/resume.ts'
-import { startAt } from '../../../chapters/commands/minikv/backups/start.ts'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
 import { solve } from '../../../chapters/commands/minikv/core/solve.ts'
 import { exportMine } from '../../../chapters/commands/minikv/export/export.ts'
-import { findStep, recordOf } from '../../../chapters/commands/minikv/find-step.ts'
+import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { currentStep, fingerprintOfMine, isVerified } from '../../../chapters/commands/minikv/progress/passes.ts'
 import { POSITION, repairText } from '../../../chapters/commands/minikv/progress/position.ts'
 import { RESULTS, readResult } from '../../../chapters/commands/minikv/progress/results.ts'
-import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
-import { progressFile, readProgress } from '../../../chapters/commands/progress.ts'
-import { edit, readerAt, readFolder, recordRun, savePass, startedAt } from '../core-reader.ts'
-
-type Folder = ReturnType<typeof readFolder>
+import { progressFile } from '../../../chapters/commands/progress.ts'
+import {
+  checkOut,
+  edit,
+  passAndContinue,
+  progressOf,
+  readerAt,
+  readFolder,
+  recordRun,
+  savePass,
+  startedAt,
+} from '../core-reader.ts'
 
 const withCode = (bytes: string) => `${bytes}void 'mine'\n`
-
-/** Returns a letter for each checkpoint that has a record: written, given or failed. */
-function progressOf(root: string): string {
-  const progress = readProgress(root)
-  const records = CHECKPOINTS.flatMap((checkpoint) => recordOf(progress, checkpoint) ?? [])
-  return records.map(({ state, isGiven }) => (state === 'failed' ? 'f' : isGiven ? 'g' : 'w')).join('')
-}
-
-/** Like `git checkout`, it leaves the files that the copy lacks, unless it `cleans`. */
-function checkOut(root: string, copy: Folder, cleans = false): void {
-  if (cleans) fs.rmSync(join(root, MINE), { recursive: true })
-  const files = Object.entries(copy).map(([name, bytes]) => [name, Buffer.from(bytes, 'latin1')] as const)
-  writeFiles(join(root, MINE), new Map(files))
-}
-
-async function passAndContinue(root: string): Promise<void> {
-  savePass(root)
-  await next(root)
-}
 
 describe('the progress', () => {
   test('shows a run only for the code that ran, and nothing for the starter', async () => {
@@ -169,130 +151,4 @@ test('export names the unfinished task that fails the earlier steps, and blames 
   solve(root)
   edit(root, 'channel.ts', () => '')
   await expect(exporting()).rejects.toThrow(/To see what fails, run npm run minikv check$/)
-}, 120_000)
-
-/** A folder, and the result of `progressOf` for the checkpoints before its position. */
-interface Copy {
-  readonly files: Folder
-  readonly done: string
-}
-
-/** Each action takes a random number. The reader predicts their progress without reading the position. */
-class Reader {
-  readonly #root: string
-  readonly #commits: Copy[] = []
-  readonly #backups = new Map<string, { readonly fingerprint: string; readonly done: string }>()
-  readonly #passes = new Set<string>()
-  #done = 'ggg'
-  #edits = 0
-
-  constructor(root: string) {
-    this.#root = root
-    this.commit()
-  }
-
-  edit(choice: number): void {
-    const files = [...this.#taskFiles(), ...this.#taskFiles(), 'main.ts', 'store.ts', 'helper.ts']
-    edit(this.#root, pick(files, choice), (bytes) => `${bytes}void 'line-${this.#edits++}'\n`)
-  }
-
-  check(): void {
-    recordRun(this.#root, 'passed')
-    this.#passes.add(fingerprintOfMine(this.#root))
-    expect(progressOf(this.#root)).not.toContain('f')
-  }
-
-  async next(): Promise<void> {
-    const [root, tasks] = [this.#root, this.#taskFiles()]
-    await next(root, { target: currentStep(root) }) // restores the given files, so that the pass is for this code
-    this.check()
-    const isOwn = tasks.every((file) => readFolder(root)[file]?.includes("'line-"))
-    this.#done += tasks.length === 0 ? 'g' : isOwn ? 'w' : progressOf(root).at(-1)
-    await passAndContinue(root)
-  }
-
-  solve(): void {
-    if (this.#taskFiles().length > 0) solve(this.#root)
-  }
-
-  async start(choice: number): Promise<void> {
-    const index = 2 + (choice % 9)
-    const passed = progressOf(this.#root).replace('f', '')
-    this.#switch(() => startAt(this.#root, pick(CHECKPOINTS, index)))
-    await next(this.#root)
-    this.#done = passed.slice(0, index).padEnd(index, 'g')
-  }
-
-  resume(choice: number): void {
-    if (this.#backups.size === 0) return
-    const [name, { fingerprint, done }] = pick([...this.#backups], choice)
-    this.#switch(() => resume(this.#root, name))
-    expect(fingerprintOfMine(this.#root)).toBe(fingerprint)
-    this.#done = done
-  }
-
-  commit(): void {
-    this.#commits.push({ files: readFolder(this.#root), done: this.#done })
-  }
-
-  checkOut(choice: number): void {
-    const { files, done } = pick(this.#commits, choice)
-    checkOut(this.#root, files, choice % 5 === 0)
-    if (choice % 7 === 0) fs.rmSync(join(this.#root, progressFile), { force: true })
-    this.#done = done
-  }
-
-  /** Returns the lines that the reader wrote, in the folder and in all backups. */
-  lines(): readonly string[] {
-    const folder = join(this.#root, 'chapters')
-    const files = filesBelow(folder).filter((name) => !name.endsWith('.json'))
-    return files.flatMap((name) => fs.readFileSync(join(folder, name), 'utf8').match(/'line-\d+'/g) ?? [])
-  }
-
-  expectProgress(): void {
-    const progress = progressOf(this.#root)
-    expect(progress.slice(0, -1)).toBe(this.#done)
-    if (this.#passes.has(fingerprintOfMine(this.#root))) return
-    expect([progress.at(-1), isVerified(this.#root, findStep('1a.1'))]).toEqual(['f', false])
-  }
-
-  #switch(command: () => void): void {
-    const before = { fingerprint: fingerprintOfMine(this.#root), done: this.#done }
-    command()
-    for (const { name } of listBackups(this.#root)) if (!this.#backups.has(name)) this.#backups.set(name, before)
-  }
-
-  #taskFiles(): readonly string[] {
-    return tasksOf(pick(CHECKPOINTS, this.#done.length).id).map(({ file }) => file)
-  }
-}
-
-function pick<T>(items: readonly T[], choice: number): T {
-  return items[choice % items.length] ?? expect.unreachable()
-}
-
-test('in any order, the commands lose no line, and the progress matches the folder', async () => {
-  const action = fc.constantFrom(
-    'edit',
-    'edit',
-    'check',
-    'next',
-    'next',
-    'solve',
-    'start',
-    'resume',
-    'commit',
-    'checkOut',
-  )
-  const actions = fc.array(fc.tuple(action, fc.nat(999)), { maxLength: 30, size: 'max' })
-  const property = fc.asyncProperty(actions, async (chosen) => {
-    const reader = new Reader(await readerAt('1b.1'))
-    for (const [name, choice] of chosen) {
-      const before = reader.lines()
-      await reader[name](choice)
-      if (name !== 'checkOut') expect(reader.lines()).toEqual(expect.arrayContaining([...before]))
-      reader.expectProgress()
-    }
-  })
-  await fc.assert(property, { seed: 1, numRuns: 12 })
 }, 120_000)

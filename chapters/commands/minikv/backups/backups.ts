@@ -1,4 +1,5 @@
 /** The backups of the reader's whole program: copies of its folder, beside that folder. */
+
 import fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -6,10 +7,11 @@ import { backupFor } from '../../backup.ts'
 import { readProgress, renameWhenFree } from '../../progress.ts'
 import { isProgress, type Progress } from '../../progress-record.ts'
 import { encodingError, readText } from '../../text-file.ts'
-import { furthestStep, unfinishedStep } from '../find-step.ts'
+import { minikvRecords } from '../find-step.ts'
 import { MINE, programPaths } from '../folder.ts'
-import { minikvRecords } from '../progress/folder-progress.ts'
-import { POSITION, readPosition } from '../progress/position.ts'
+import { POSITION } from '../progress/position.ts'
+import { stateOfFolder } from '../progress/state.ts'
+import { NO_WORK, type OwnWork, ownWorkIn } from './own-work.ts'
 
 const PARENT = dirname(MINE)
 const PREFIX = `${basename(MINE)}.mine-backup`
@@ -19,7 +21,7 @@ const MANIFEST = '.backup.json'
 const VERSION = 1
 
 /** A backup, as the commands and the site list it. */
-export interface Backup {
+export interface Backup extends OwnWork {
   /** The name of its folder, such as `minikv.mine-backup-2`. */
   readonly name: string
   /** It is unknown for a backup from before 0.9.0 that has no position. */
@@ -103,10 +105,15 @@ function addBackup(root: string, write: (draft: string) => void): string {
   }
 }
 
+/** Returns the names of the backups, without reading them. */
+export function backupNames(root: string): readonly string[] {
+  const names = fs.existsSync(join(root, PARENT)) ? fs.readdirSync(join(root, PARENT)) : []
+  return names.filter((name) => name.startsWith(PREFIX))
+}
+
 /** Returns all backups, including the damaged ones. The newest comes first. */
 export function listBackups(root: string): readonly Backup[] {
-  const names = fs.existsSync(join(root, PARENT)) ? fs.readdirSync(join(root, PARENT)) : []
-  const backups = names.filter((name) => name.startsWith(PREFIX)).map((name) => describeBackup(root, name))
+  const backups = backupNames(root).map((name) => describeBackup(root, name))
   return backups.sort((a, b) => b.savedAtMs - a.savedAtMs || b.name.localeCompare(a.name, 'en', { numeric: true }))
 }
 
@@ -124,11 +131,12 @@ function describeBackup(root: string, name: string): Backup {
     const missing = manifest?.files.filter((path) => !paths.includes(path)) ?? []
     if (missing.length > 0)
       throw new Error(`It has lost ${missing.join(', ')}. To resume the other files, delete its ${MANIFEST}.`)
-    const recorded = manifest && (unfinishedStep(manifest.progress) ?? furthestStep(manifest.progress))
-    const checkpoint = readPosition(root, folderOfBackup(name))?.checkpoint ?? recorded
-    return { name, checkpoint: checkpoint?.id, savedAtMs: manifest?.savedAtMs ?? modifiedMs }
+    const state = stateOfFolder(root, manifest?.progress ?? {}, folderOfBackup(name))
+    if (state.kind === 'damaged') throw state.error
+    const checkpoint = (manifest ?? state.position) && state.checkpoint.id
+    return { name, checkpoint, savedAtMs: manifest?.savedAtMs ?? modifiedMs, ...ownWorkIn(root, state) }
   } catch (error) {
-    return { name, checkpoint: undefined, savedAtMs: modifiedMs, problem: Object(error).message }
+    return { name, checkpoint: undefined, savedAtMs: modifiedMs, ...NO_WORK, problem: Object(error).message }
   }
 }
 

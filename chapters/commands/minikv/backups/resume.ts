@@ -8,10 +8,12 @@ import { invitationToRead } from '../../site-address.ts'
 import { wrap } from '../../wrap.ts'
 import { adviceOnGivenFiles } from '../core/given.ts'
 import { withLock } from '../core/lock.ts'
-import { findStep, pathOf, type Step } from '../find-step.ts'
+import { findStep, pathOf, type Step, spanOf } from '../find-step.ts'
 import { MINE } from '../folder.ts'
-import { recordFolder } from '../progress/passes.ts'
+import { readState, recordFolder } from '../progress/passes.ts'
 import { type Backup, folderOfBackup, listBackups, pathsWithPosition, progressOfBackup } from './backups.ts'
+import { hasSavedData, isLater, restoreData } from './data.ts'
+import { describeWork, recommendBackup } from './recommend.ts'
 import { switchProgram } from './switch-program.ts'
 
 /**
@@ -27,10 +29,13 @@ export function resume(root: string, named: string, onNotice?: (notice: string) 
         cpSync(join(backup, path), join(folder, path), { recursive: true, verbatimSymlinks: true })
     }
     const command = `resume ${quoteForShell(name)}`
-    switchProgram(root, { command, write, progress: progressOfBackup(root, name) }, onNotice)
+    const step = checkpoint === undefined ? undefined : findStep(checkpoint)
+    const savesData = step === undefined || hasSavedData(root, name) || isLater(readState(root), spanOf(step).first)
+    switchProgram(root, { command, write, progress: progressOfBackup(root, name), savesData }, onNotice)
     recordFolder(root)
     onNotice?.(`${MINE}/ now has the program from ${name}.`)
-    return checkpoint === undefined ? undefined : findStep(checkpoint)
+    for (const notice of restoreData(root, name)) onNotice?.(notice)
+    return step
   })
 }
 
@@ -63,17 +68,18 @@ function describeArrival(root: string, checkpoint: Step | undefined): string {
 function formatBackups(backups: readonly Backup[]): string {
   if (backups.length === 0) return 'There are no backups yet. npm run minikv start makes one of your program.'
   const width = Math.max(...backups.map(({ name }) => name.length))
-  const row = (name: string, checkpoint: string, saved: string) =>
-    `${name.padEnd(width)}  ${checkpoint.padEnd('checkpoint'.length)}  ${saved}`
-  const rows = backups.map(({ name, checkpoint = 'unknown', savedAtMs, problem }) => {
+  const row = (name: string, checkpoint: string, saved: string, work = '') =>
+    `${name.padEnd(width)}  ${checkpoint.padEnd('checkpoint'.length)}  ${saved.padEnd('30 Sept 2000, 00:00'.length)}  ${work}`.trimEnd()
+  const rows = backups.map((backup) => {
+    const { name, checkpoint = 'unknown', savedAtMs, problem } = backup
     const saved = new Date(savedAtMs).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' })
-    if (problem === undefined) return row(name, checkpoint, saved)
+    if (problem === undefined) return row(name, checkpoint, saved, describeWork(backup))
     return `${row(name, 'damaged', saved)}\n${problem.replace(/^/gm, '  ')}`
   })
-  const newest = backups.find(({ problem }) => problem === undefined)
-  const advice = newest && [
-    '\nTo back up your present program and return to one of these, name it:',
-    `  npm run minikv resume ${quoteForShell(newest.name)}`,
+  const best = recommendBackup(backups)
+  const advice = [
+    `\nTo back up your present program and return to ${best ? 'the one with most of your work' : 'one of these'}:`,
+    `  npm run minikv resume ${best ? quoteForShell(best.name) : 'NAME'}`,
   ]
-  return [row('name', 'checkpoint', 'saved'), ...rows, ...(advice ?? [])].join('\n')
+  return [row('name', 'checkpoint', 'saved', 'contents'), ...rows, ...advice].join('\n')
 }

@@ -1,16 +1,17 @@
 /** `npm run minikv start 5b` replaces the reader's program with ours as it is before that step. */
+
 import { labelOf } from '#minikv-checks/step-order'
-import { readProgress } from '../../progress.ts'
 import { invitationToRead } from '../../site-address.ts'
-import { firstPosition } from '../core/begin.ts'
+import { positionOf } from '../core/begin.ts'
 import { withLock } from '../core/lock.ts'
 import { supply } from '../core/supply.ts'
-import { isOptional, isWritten, pathOf, recordOf, type Step, spanOf } from '../find-step.ts'
+import { isOptional, pathOf, type Step, spanOf } from '../find-step.ts'
 import { MINE, writeFiles } from '../folder.ts'
-import { recordsAtStart } from '../progress/folder-progress.ts'
-import { recordFolder } from '../progress/passes.ts'
+import { readState, recordFolder } from '../progress/passes.ts'
+import { hasWritten, recordsAtStart } from '../progress/records.ts'
 import { CHECKPOINTS } from '../steps.ts'
 import { programBefore } from '../versions/program.ts'
+import { isLater } from './data.ts'
 import { switchProgram } from './switch-program.ts'
 
 /** Backs up the reader's folder unless it holds none of their work, replaces it, and returns the report to print. */
@@ -33,7 +34,7 @@ export function startAt(root: string, step: Step): string {
 export function openTask(root: string, step: Step, onNotice?: (notice: string) => void): void {
   withLock(root, () => {
     replaceProgram(root, step, onNotice)
-    const position = firstPosition(root)
+    const position = positionOf(root)
     for (const notice of supply(root, position, position.checkpoint).notices) onNotice?.(notice)
     recordFolder(root)
   })
@@ -41,14 +42,16 @@ export function openTask(root: string, step: Step, onNotice?: (notice: string) =
 
 function replaceProgram(root: string, step: Step, onNotice?: (notice: string) => void): void {
   const write = (folder: string) => writeFiles(folder, programBefore(root, step.id))
-  const progress = recordsAtStart(readProgress(root), step)
-  switchProgram(root, { command: `start ${step.id}`, write, progress }, onNotice)
+  const state = readState(root)
+  const progress = recordsAtStart(state, step)
+  const savesData = isLater(state, spanOf(step).first - 1)
+  switchProgram(root, { command: `start ${step.id}`, write, progress, savesData }, onNotice)
 }
 
 /** Says what `recordsAtStart` is about to do. */
 function describeProgress(root: string, step: Step): readonly string[] {
-  const progress = readProgress(root)
-  const written = CHECKPOINTS.map((checkpoint) => isWritten(recordOf(progress, checkpoint)))
+  const state = readState(root)
+  const written = CHECKPOINTS.map((checkpoint) => hasWritten(state, checkpoint))
   const [earlier, later] = [written.slice(0, spanOf(step).first), written.slice(spanOf(step).first)]
   return [
     ...(earlier.includes(true) ? [`Your progress keeps the checkpoints that you wrote before ${step.id}.`] : []),

@@ -2,16 +2,18 @@
  * Replaces the reader's whole program, for `start` and `resume`. The new files and the backup are complete before the
  * first file is removed. From then until the last rename, the position's file says that the switch is unfinished.
  */
+
 import fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { renameWhenFree, replaceRecords } from '../../progress.ts'
+import { renameWhenFree } from '../../progress.ts'
 import type { Progress } from '../../progress-record.ts'
-import { PROGRESS_KEYS } from '../find-step.ts'
 import { hasOnly, MINE, programPaths } from '../folder.ts'
+import { recordFolder } from '../progress/passes.ts'
 import { formatUnfinishedSwitch, isUnfinishedSwitch, POSITION } from '../progress/position.ts'
 import { programBefore } from '../versions/program.ts'
 import { backUpMine, contentsOf, folderOfBackup, listBackups, pathsWithPosition } from './backups.ts'
+import { saveData } from './data.ts'
 
 /** It is inside the folder, which may be a symlink to another disk. Git and the checks ignore this name. */
 const STAGING = '.incoming.mine-backup'
@@ -25,6 +27,8 @@ export interface Incoming {
   /** Writes the files, and the position if there is one, into an empty folder. */
   readonly write: (folder: string) => void
   readonly progress: Progress
+  /** Whether the present program's data moves into its backup. */
+  readonly savesData?: boolean
 }
 
 /** Backs up the folder, unless it holds none of the reader's work, and replaces it. The caller holds the lock. */
@@ -40,12 +44,13 @@ export function switchProgram(root: string, incoming: Incoming, onNotice?: (noti
     if (hasWork(root) && !isDeepStrictEqual(before, contentsOf(staging))) {
       const name = backUpMine(root, STAGING)
       onNotice?.(noticeOfBackup(root, name, isUnfinishedSwitch(String(before.get(POSITION_NAME)))))
+      if (incoming.savesData) for (const notice of saveData(root, name)) onNotice?.(notice)
     }
     // The reader's own editor doesn't take the lock.
     if (!isDeepStrictEqual(before, contentsOf(folder))) throw new Error('a file was saved at the same moment')
     renameWhenFree(join(staging, MARKER), join(root, POSITION))
     outcome = `Nothing is lost. To finish, run npm run minikv ${incoming.command}`
-    replaceRecords(root, PROGRESS_KEYS, incoming.progress)
+    recordFolder(root, () => incoming.progress) // during a switch, the records are stored as they are
     for (const path of before.keys()) if (path !== POSITION_NAME) removeWithEmptyParents(folder, path)
     moveProgram(staging, folder)
   } catch (cause) {

@@ -1,14 +1,15 @@
 /** `npm run minikv check` checks the reader's program once, and records the result. */
+
 import { join } from 'node:path'
 import pc from 'picocolors'
 import type { CheckReport, Workers } from '#minikv-checks/check.node'
 import { capitalLabelOf } from '#minikv-checks/step-order'
 import { adviceOnChangedFiles, adviceOnGivenFiles } from '../core/given.ts'
 import { isOptional, LAST_STEP, type Step, stepAfter } from '../find-step.ts'
-import { advance, record } from '../progress/advance.ts'
-import { fingerprintOfMine, stepToCheck } from '../progress/passes.ts'
-import { checkOptionsOf, readPosition } from '../progress/position.ts'
-import { saveResults } from '../progress/results.ts'
+import { advance } from '../progress/advance.ts'
+import { fingerprintOfMine, requireState, stepToCheck } from '../progress/passes.ts'
+import { checkOptionsOf } from '../progress/position.ts'
+import { record } from '../progress/results.ts'
 import { noteIfUnreached } from '../progress/unreached.ts'
 import { whatFollows } from '../progress/what-follows.ts'
 import { checkAndPrint, isPartial, type PrintOptions, type Selection } from './check-once.ts'
@@ -40,18 +41,18 @@ export interface CheckRequest extends Selection, Pick<PrintOptions, 'reminders'>
 /** Checks a step once, prints the results, and returns whether it passed. */
 export async function check(root: string, request: CheckRequest): Promise<boolean> {
   const { step: named, isOurs, isAdvancing = named === undefined, onVerdict, skipsHarm, ...rest } = request
-  const step = named ?? (isOurs ? LAST_STEP : stepToCheck(root))
-  const position = isOurs ? undefined : readPosition(root)
+  const state = isOurs ? undefined : requireState(root)
+  const step = named ?? (isOurs ? LAST_STEP : stepToCheck(root, state))
+  const { position, files = '' } = state ?? {}
   const options = { ...rest, ...checkOptionsOf(position), ...(isOptional(step) && { isCore: false }) }
-  const files = fingerprintOfMine(root)
   const isUsual = !isOurs && !isPartial(options) && options.seeds === undefined
   const onOwnPassed = (own: Verdict) => {
-    if (isUsual && fingerprintOfMine(root) === files) saveResults(root, { ...own, isUnfinished: true }, files)
+    if (isUsual) record(root, { ...own, isUnfinished: true }, files)
     options.onOwnPassed?.()
   }
   const replayFolder = join(root, '.data/replays')
   const subject = subjectOf(root, isOurs)
-  const unreached = isOurs ? undefined : noteIfUnreached(root, step)
+  const unreached = state && noteIfUnreached(root, state, step)
   if (unreached !== undefined) console.log(pc.yellow(`${unreached}\n`))
   const cause = unreached ?? (position && adviceOnChangedFiles(root, position))
   const reminders = [...(options.reminders ?? []), ...(cause === undefined ? [] : [cause])]

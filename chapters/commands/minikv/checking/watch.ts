@@ -8,14 +8,13 @@ import { Workers } from '#minikv-checks/check.node'
 import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import { findSite, invitationToRead } from '../../site-address.ts'
 import { wrap } from '../../wrap.ts'
-import { beginningOf } from '../core/begin.ts'
 import { type Action, KEYS, listenForKeys } from '../core/keys.ts'
 import { next } from '../core/next.ts'
 import { solve } from '../core/solve.ts'
 import { pathOf, requiredStepAfter, type Step, stepAfter } from '../find-step.ts'
 import { MINE } from '../folder.ts'
-import { currentStep, fingerprintOfMine, isAtRest, isAtStartOf, isUnstarted, stepToCheck } from '../progress/passes.ts'
-import { POSITION, readPosition } from '../progress/position.ts'
+import { fingerprintOfMine, isAtRest, isUnstarted, requireState, stepToCheck } from '../progress/passes.ts'
+import { POSITION } from '../progress/position.ts'
 import { adviceOnTour, announce, whatFollows } from '../progress/what-follows.ts'
 import { check } from './check.ts'
 import { startHeartbeat } from './heartbeat.ts'
@@ -106,14 +105,14 @@ class Session {
 
   async #check(signal: AbortSignal, reminders: readonly string[]): Promise<void> {
     const root = this.#root
-    const supplied = readPosition(root)?.checkpoint
+    const state = requireState(root)
+    const supplied = state.position?.checkpoint
     if (this.#hasSaved && supplied !== this.#supplied) this.#named = undefined
     this.#supplied = supplied
-    const canBegin = beginningOf(root) !== undefined
-    if (supplied !== undefined || canBegin) this.#stopKeys ??= listenForKeys((action) => this.#onKey(action))
+    if (state.kind !== 'own-design') this.#stopKeys ??= listenForKeys((action) => this.#onKey(action))
     const howToMove = this.#stopKeys ? 'press n' : 'run npm run minikv next'
-    const recorded = currentStep(root)
-    const isAhead = supplied === undefined && this.#ahead?.recorded === recorded && !isAtStartOf(root, recorded)
+    const recorded = state.checkpoint
+    const isAhead = state.kind === 'own-design' && this.#ahead?.recorded === recorded
     const step = (isAhead && this.#ahead?.step) || recorded
     const onOwnPassed = () => {
       const following = requiredStepAfter(step)
@@ -125,10 +124,11 @@ class Session {
     const request = { isOurs: false, signal, workers: this.#workers, reminders }
     if (this.#named !== undefined) {
       if (await check(root, { ...request, step: this.#named })) this.#named = undefined
-    } else if (!this.#hasSaved && isUnstarted(root)) {
+    } else if (!this.#hasSaved && state.kind === 'unstarted') {
       console.log(pc.bold(`${capitalLabelOf(step.id)}: ${step.title} (${MINE}/main.ts)`))
       console.log(`${invitationToRead(root, pathOf(step))}\nTo begin, ${howToMove}`)
-    } else if (!this.#hasSaved && isAtRest(root)) console.log(whatFollows(root, stepAfter(stepToCheck(root))))
+    } else if (!this.#hasSaved && isAtRest(root, state))
+      console.log(whatFollows(root, stepAfter(stepToCheck(root, state))))
     else await check(root, { ...request, step, isAdvancing: true, onOwnPassed })
     this.#ahead = { recorded, step }
   }

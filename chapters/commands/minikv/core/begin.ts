@@ -1,48 +1,29 @@
 /** Decides whether a folder without a position can get one. */
-import { join } from 'node:path'
+
 import { capitalLabelOf, isBefore } from '#minikv-checks/step-order'
-import { LATEST_TASK_RELEASE, TASK_RELEASES, TASKS, type TaskRelease } from '#minikv-checks/tasks/tasks'
-import { readProgress } from '../../progress.ts'
-import { findStep, isWritten, recordOf, type Step } from '../find-step.ts'
-import { MINE, readSources } from '../folder.ts'
-import { currentStep, fingerprintOfMine, isAtStartOf, isUnstarted, unfinishedOfMine } from '../progress/passes.ts'
-import { POSITION, type Position, readPosition, repairText, withNewTasksSolved } from '../progress/position.ts'
+import { TASKS } from '#minikv-checks/tasks/tasks'
+import { findStep, unfinishedStep } from '../find-step.ts'
+import { requireState } from '../progress/passes.ts'
+import { POSITION, type Position, repairText, withNewTasksSolved } from '../progress/position.ts'
+import { hasWritten } from '../progress/records.ts'
+import type { ReaderState } from '../progress/state.ts'
 import { fingerprintsOf } from './given.ts'
 import { keyOfTask } from './ownership.ts'
-import releasedStarts from './released-starts.json' with { type: 'json' }
 
-/** For each earlier release and checkpoint, the fingerprint of the program that `start` wrote. */
-const RELEASED_STARTS: Partial<Record<TaskRelease, Readonly<Record<string, string>>>> = releasedStarts
-
-/** Returns the checkpoint at which `next` would begin, if the folder is the untouched starter or result of `start`. */
-export function beginningOf(root: string): Step | undefined {
-  if (readPosition(root) !== undefined) return undefined
-  const step = currentStep(root)
-  return releaseOfStart(root, step) === undefined ? undefined : step
-}
-
-function releaseOfStart(root: string, step: Step): TaskRelease | undefined {
-  if (isUnstarted(root) || isAtStartOf(root, step)) return LATEST_TASK_RELEASE
-  const files = fingerprintOfMine(root)
-  return TASK_RELEASES.find((release) => RELEASED_STARTS[release]?.[step.id] === files)
-}
-
-/** Returns the position of such a folder, whose checkpoint is yet to be supplied. Throws for any other folder. */
-export function firstPosition(root: string): Position {
-  const checkpoint = currentStep(root)
-  const release = releaseOfStart(root, checkpoint)
-  if (release === undefined) throw notWritingTheCore(root)
-  const progress = readProgress(root)
-  const solved = TASKS.filter(
-    (task) => isBefore(task.checkpoint, checkpoint.id) && !isWritten(recordOf(progress, findStep(task.checkpoint))),
-  ).map(keyOfTask)
-  const given = fingerprintsOf(readSources(join(root, MINE)))
+/** Returns the position. An untouched folder gets one whose checkpoint is yet to be supplied. Throws for any other. */
+export function positionOf(root: string, state: ReaderState = requireState(root)): Position {
+  if (state.position !== undefined) return state.position
+  if (state.kind !== 'unstarted' && state.kind !== 'started') throw notWritingTheCore(root, state)
+  const { checkpoint, release, sources } = state
+  const earlier = TASKS.filter((task) => isBefore(task.checkpoint, checkpoint.id))
+  const solved = earlier.filter((task) => !hasWritten(state, findStep(task.checkpoint))).map(keyOfTask)
+  const given = fingerprintsOf(sources)
   return withNewTasksSolved({ checkpoint, release, given, solved, atStart: {}, isIncomplete: true })
 }
 
 /** Returns the position, or throws an error that says how to get one. */
-export function requirePosition(root: string): Position {
-  const position = readPosition(root) ?? firstPosition(root)
+export function requirePosition(root: string, state?: ReaderState): Position {
+  const position = positionOf(root, state)
   if (position.isIncomplete)
     throw new Error(
       `${capitalLabelOf(position.checkpoint.id)} has not been supplied yet. First run npm run minikv next`,
@@ -50,8 +31,8 @@ export function requirePosition(root: string): Position {
   return position
 }
 
-function notWritingTheCore(root: string): Error {
-  const id = unfinishedOfMine(root)?.id ?? '1a'
+function notWritingTheCore(root: string, { records }: ReaderState): Error {
+  const id = unfinishedStep(records)?.id ?? '1a'
   return new Error(`Nothing was changed. There is no ${POSITION}, so every
 file in that folder counts as yours, and ours may not fit them.
 

@@ -1,19 +1,20 @@
 /** Moves a reader who writes the core to their next checkpoint. It prints nothing, because the site uses it too. */
+
 import { join } from 'node:path'
 import type { Workers } from '#minikv-checks/check.node'
-import { isCheckOf } from '#minikv-checks/report'
 import { labelOf } from '#minikv-checks/step-order'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
-import { readStoredProgress } from '../../progress.ts'
+import { withLatest } from '../../progress-record.ts'
 import type { Verdict } from '../checking/print.ts'
-import { checkpointsOf, isOptional, type Step, spanOf, stepAfter } from '../find-step.ts'
+import { checkpointsOf, isOptional, progressKeyOf, recordOf, type Step, spanOf, stepAfter } from '../find-step.ts'
 import { MINE } from '../folder.ts'
-import { isSupplied, withOwnAnswers, withRecordedOrigins } from '../progress/authorship.ts'
-import { fingerprintOfMine, recordFolder, recordReport } from '../progress/passes.ts'
-import { checkOptionsOf, type Position, readPosition, withSolved } from '../progress/position.ts'
-import { readResult, saveResults } from '../progress/results.ts'
+import { recordFolder, requireState } from '../progress/passes.ts'
+import { checkOptionsOf, isSupplied, type Position, withoutSolved, withSolved } from '../progress/position.ts'
+import { carryFailures, passesOwnChecks } from '../progress/records.ts'
+import { readResult, record } from '../progress/results.ts'
+import type { ReaderState } from '../progress/state.ts'
 import { CHECKPOINTS } from '../steps.ts'
-import { firstPosition } from './begin.ts'
+import { positionOf } from './begin.ts'
 import { withLock } from './lock.ts'
 import { isPlumbing } from './ownership.ts'
 import { skippableFrom } from './skipping.ts'
@@ -51,40 +52,66 @@ export interface NextResult {
  */
 export async function next(root: string, options: NextOptions = {}): Promise<NextResult> {
   const given = new Set<string>()
-  const supplyFrom = (from: Position, checkpoint: Step): Position => {
+  const supplyFrom = (before: ReaderState, from: Position, checkpoint: Step, isSkipping = false): ReaderState => {
     const supplied = supply(root, from, checkpoint)
     for (const name of supplied.given) given.add(name)
     for (const notice of supplied.notices) options.onNotice?.(notice)
-    if (from.isIncomplete || from.checkpoint !== checkpoint) recordFolder(root)
-    return supplied.position
+    return recordSupply(root, before, before.kind !== 'core' || supplied.hasRestored || isSkipping)
   }
-  const { found, target, position } = withLock(root, () => {
-    const found = withRecordedOrigins(readPosition(root) ?? firstPosition(root), readStoredProgress(root))
+  const { found, target, state } = withLock(root, () => {
+    const before = requireState(root)
+    const found = positionOf(root, before)
     const target = chooseTarget(root, found, options.target)
-    return { found, target, position: supplyFrom(found, found.checkpoint) }
+    return { found, target, state: supplyFrom(before, found, found.checkpoint) }
   })
-  const { checkpoint } = position
+  const { checkpoint, files } = state
   if (target === checkpoint) return { checkpoint, hasMoved: found.isIncomplete === true, given: [...given] }
 
-  const files = fingerprintOfMine(root)
+  const position = positionOf(root, state)
   const skippable = options.target === undefined ? [] : skippableFrom(root, position)
   const skipped = skippable.filter((each) => target !== undefined && spanOf(each).first < spanOf(target).first)
-  const isGiven = isPlumbing(checkpoint) || skipped.includes(checkpoint)
-  const failed = isGiven ? undefined : await findFailure(root, position, files, options)
+  const isSkipping = skipped.includes(checkpoint)
+  const failed = isPlumbing(checkpoint) || isSkipping ? undefined : await findFailure(root, position, files, options)
   if (failed !== undefined) return { checkpoint, hasMoved: false, given: [...given], failed }
   if (target === undefined) return { checkpoint, hasMoved: false, given: [...given] }
   withLock(root, () => {
-    const now = readPosition(root)
-    if (now?.checkpoint !== checkpoint || fingerprintOfMine(root) !== files)
+    let now = requireState(root)
+    if (now.position?.checkpoint !== checkpoint || now.files !== files)
       throw new Error(`${MINE}/ changed while ${labelOf(checkpoint.id)} was being checked, so this command stopped.`)
-    const previous = CHECKPOINTS[spanOf(target).first - 1] ?? checkpoint
     const tasks = skipped.flatMap(({ id }) => tasksOf(id))
-    const from = withSolved(isGiven ? now : withOwnAnswers(root, now), tasks)
-    supplyFrom(isOptional(target) ? supplyFrom(from, previous) : from, target) // step 7e itself brings no files
+    const from = withSolved(withoutSolved(now.position, now.isOwnAnswer ? tasksOf(checkpoint.id) : []), tasks)
+    const previous = CHECKPOINTS[spanOf(target).first - 1] ?? checkpoint
+    now = supplyFrom(now, from, isOptional(target) ? previous : target, isSkipping) // step 7e itself brings no files
+    if (isOptional(target)) now = supplyFrom(now, positionOf(root, now), target)
     for (const task of tasks)
       options.onNotice?.(`You skipped the task of ${task.checkpoint}, so ${task.file} has our solution to it.`)
+    for (const notice of describeFailures(now)) options.onNotice?.(notice)
   })
   return { checkpoint: target, hasMoved: true, given: [...given] }
+}
+
+/** Returns the new state. Known failures stay known, unless the supplied code `mayRepair` them. */
+function recordSupply(root: string, before: ReaderState, mayRepair: boolean): ReaderState {
+  const after = requireState(root)
+  const hasMoved = after.checkpoint !== before.checkpoint
+  if (!hasMoved && after.files === before.files && after.kind === before.kind) return after
+  recordFolder(root, (stored) => {
+    // The task that the reader leaves has passed its own checks, or has our solution now.
+    const left = progressKeyOf(before.checkpoint)
+    const isSettled = hasMoved && !isPlumbing(before.checkpoint) && stored[left]?.state === 'failed'
+    const records = isSettled ? withLatest(stored, {}, [left, `minikv-${before.checkpoint.stepId}`]) : stored
+    return mayRepair ? records : carryFailures(records, before, after)
+  })
+  return requireState(root)
+}
+
+function describeFailures(state: ReaderState): readonly string[] {
+  return CHECKPOINTS.slice(0, spanOf(state.checkpoint).first).flatMap((checkpoint) => {
+    const known = recordOf(state.records, checkpoint)
+    if (known?.state !== 'failed') return []
+    const cause = known.blamedFile === undefined ? '' : ` because of ${known.blamedFile}`
+    return `The earlier ${labelOf(checkpoint.id)} failed its last check${cause}, so it doesn't count as done. To check it again, run npm run minikv check ${checkpoint.id}`
+  })
 }
 
 /** Returns `undefined` if there is no further checkpoint. */
@@ -124,8 +151,7 @@ async function findFailure(
 ): Promise<Verdict | undefined> {
   const step = position.checkpoint.id
   const saved = readResult(root, step)
-  const own = saved?.files === files ? saved.checks.filter((check) => isCheckOf(check, step)) : []
-  if (own.length > 0 && own.every(({ state }) => state === 'passed')) return undefined
+  if (saved?.files === files && passesOwnChecks(saved, position.checkpoint)) return undefined
   onChecking?.(position.checkpoint)
   const { checkStep } = await import('#minikv-checks/check.node') // loads the simulator
   const folders = { folder: join(root, MINE), replayFolder: join(root, '.data/replays') }
@@ -140,9 +166,6 @@ async function findFailure(
   const report = { ...checked, typeErrors: checked.checks[0]?.failure?.isLoadError ? [] : (await types).errors }
   onChecked?.(report)
   signal?.throwIfAborted()
-  if (fingerprintOfMine(root) === files) {
-    recordReport(root, report, files)
-    saveResults(root, report, files)
-  }
+  record(root, report, files)
   return report.passed ? undefined : report
 }

@@ -1,24 +1,27 @@
 /** Decides which tasks arrive solved: those that `next ID` skips, and those that a release adds behind the reader. */
+
 import { join } from 'node:path'
 import { hasReached } from '#minikv-checks/step-order'
 import type { Task } from '#minikv-checks/tasks/task'
-import { tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
+import { TASKS, tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { type Step, spanOf } from '../find-step.ts'
 import { MINE, readSources } from '../folder.ts'
+import { isSameCode } from '../progress/bare-code.ts'
 import { type Position, tasksIn } from '../progress/position.ts'
 import { CHECKPOINTS } from '../steps.ts'
-import { programAfter, versionsOf } from '../versions/program.ts'
+import { programAfter, programBefore, versionsOf } from '../versions/program.ts'
 import type { ChangeSet } from './change-set.ts'
 import { keyOfTask } from './ownership.ts'
-import { stubOf } from './stub.ts'
+import { stubOf, withStubs } from './stub.ts'
 
 /** Returns the checkpoints, from the position on, whose tasks `next ID` would solve on its way. */
 export function skippableFrom(root: string, position: Position): readonly Step[] {
   const files = readSources(join(root, MINE))
   const canSkip = (checkpoint: Step, file: string) => {
     const found = files.get(file)
-    if (checkpoint === position.checkpoint && found === programAfter(root, checkpoint.id).get(file)) return false
-    return hasNoWork(root, file, found)
+    if (checkpoint === position.checkpoint && isSameCode(found, programAfter(root, checkpoint.id).get(file)))
+      return false
+    return found === undefined || isOurCode(root, file, found)
   }
   return CHECKPOINTS.slice(spanOf(position.checkpoint).first).filter((checkpoint) => {
     const tasks = tasksOf(checkpoint.id)
@@ -44,7 +47,7 @@ export function owedSolution(
   const isArriving = !tasksIn(from).includes(first)
   if (!isArriving && from.checkpoint === checkpoint && !from.isIncomplete) return undefined
   const found = changes.textOf(file)
-  if (found !== undefined && !hasNoWork(root, file, found)) {
+  if (found !== undefined && !isOurCode(root, file, found)) {
     // A checkout of an earlier commit may leave the reader's answer to a later task in the folder.
     const isAnswer = !hasReached<string>(from.checkpoint.id, first.checkpoint) && declares(found, first.names[0])
     if (!isArriving || isAnswer) return undefined
@@ -57,11 +60,21 @@ export function owedSolution(
   return last && isSolved(last) ? programAfter(root, last.checkpoint).get(file) : undefined
 }
 
-/** Whether the file is missing, a stub, or our solution to one of its tasks. */
-function hasNoWork(root: string, file: string, text: string | undefined): boolean {
-  if (text === undefined) return true
-  const ours = versionsOf(root, file)
-  return ours.includes(text) || (text.includes('TODO') && ours.some((solution) => stubOf(file, solution) === text))
+/** Whether the text is one of our versions of the file, or of its stub. By default, comments and format don't count. */
+export function isOurCode(
+  root: string,
+  file: string,
+  text: string,
+  isSame: (a: string, b: string) => boolean = isSameCode,
+): boolean {
+  if (versionsOf(root, file).some((ours) => isSame(ours, text))) return true
+  const unwritten = TASKS.filter((task) => task.file === file && text.includes(`TODO ${task.checkpoint}:`))
+  return unwritten.some(({ checkpoint, names }) => {
+    const ours = programAfter(root, checkpoint).get(file) ?? ''
+    const before = programBefore(root, checkpoint).get(file)
+    const stubs = [stubOf(file, ours), ...(before === undefined ? [] : [withStubs(file, before, ours, names)])]
+    return stubs.some((stub) => isSame(stub, text))
+  })
 }
 
 function declares(text: string, name: string): boolean {

@@ -1,23 +1,23 @@
 /** Replaces one of the reader's files with our version. It prints nothing, because the site uses it too. */
+
 import { capitalLabelOf, labelOf } from '#minikv-checks/step-order'
 import type { Task } from '#minikv-checks/tasks/task'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
-import { readProgress, readStoredProgress } from '../../progress.ts'
-import { isWritten, recordOf } from '../find-step.ts'
 import { MINE } from '../folder.ts'
-import { withOwnAnswers } from '../progress/authorship.ts'
-import { isCore, newTasksBehind, type Position, tasksIn, withSolved } from '../progress/position.ts'
+import { recordFolder, requireState } from '../progress/passes.ts'
+import { isCore, newTasksBehind, type Position, tasksIn, withoutSolved, withSolved } from '../progress/position.ts'
+import { hasWritten } from '../progress/records.ts'
 import { programAfter } from '../versions/program.ts'
 import { requirePosition } from './begin.ts'
 import { ChangeSet } from './change-set.ts'
 import { withLock } from './lock.ts'
-import { keyOfTask } from './ownership.ts'
 import { stubOf } from './stub.ts'
 
 /** Backs up the named file, or those of the current tasks, and writes ours. Returns the sentences for the reader. */
 export function solve(root: string, named?: string): readonly string[] {
   return withLock(root, () => {
-    const position = requirePosition(root)
+    const state = requireState(root)
+    const position = requirePosition(root, state)
     const { checkpoint } = position
     if (!isCore(position))
       throw new Error(
@@ -29,7 +29,10 @@ export function solve(root: string, named?: string): readonly string[] {
     const lines = ours.flatMap(([file, text]) =>
       replace(changes, file, text, `our code for ${labelOf(checkpoint.id)}`, stubOf(file, text)),
     )
-    changes.commit(positionAfterSolving(root, position, files, changes))
+    const tasks = tasksOf(checkpoint.id)
+    const taken = tasks.filter(({ file }) => files.includes(file))
+    recordFolder(root) // forgets the pass of a discarded attempt, while the stub still shows that
+    changes.commit(hasWritten(state, checkpoint) ? withoutSolved(position, tasks) : withSolved(position, taken))
     return lines
   })
 }
@@ -44,24 +47,10 @@ export function restore(root: string, file: string): readonly string[] {
     if (task === undefined || text === undefined) throw new Error(`${capitalLabelOf(id)} has no task in ${file}.`)
     const changes = new ChangeSet(root)
     const lines = replace(changes, file, text, `the text from the beginning of ${labelOf(id)}`)
-    changes.commit({ ...position, solved: position.solved.filter((key) => key !== keyOfTask(task)) })
+    changes.commit(withoutSolved(position, [task]))
+    recordFolder(root)
     return lines
   })
-}
-
-/** A reader who takes our code after passing the task has still written it, unless they have discarded that attempt. */
-function positionAfterSolving(
-  root: string,
-  position: Position,
-  files: readonly string[],
-  changes: ChangeSet,
-): Position {
-  const { checkpoint, atStart } = position
-  if (isWritten(recordOf(readProgress(root), checkpoint))) return withOwnAnswers(root, position)
-  const hasPassed = isWritten(recordOf(readStoredProgress(root), checkpoint))
-  const isOwn = (file: string) => hasPassed && changes.textOf(file) !== atStart[file]
-  const taken = tasksOf(checkpoint.id).filter(({ file }) => files.includes(file) && !isOwn(file))
-  return withSolved(position, taken)
 }
 
 function chooseFiles(position: Position, named: string | undefined): readonly string[] {

@@ -6,13 +6,14 @@ import { fingerprint } from '../../fingerprint.ts'
 import { encodingError, withLineFeeds } from '../../text-file.ts'
 import { isOptional, requiredStepAfter, type Step } from '../find-step.ts'
 import { type Files, MINE } from '../folder.ts'
+import { isSameCode } from '../progress/bare-code.ts'
 import { newTasksBehind, type Position } from '../progress/position.ts'
 import { CHECKPOINTS } from '../steps.ts'
 import { programAfter, programBefore, versionsOf } from '../versions/program.ts'
 import { ChangeSet } from './change-set.ts'
 import { CONTRACTS, fingerprintsOf, givenFiles } from './given.ts'
 import { readersFiles } from './ownership.ts'
-import { owedSolution } from './skipping.ts'
+import { isOurCode, owedSolution } from './skipping.ts'
 import { stubOf, withStubs } from './stub.ts'
 
 /** What `supply` has done. */
@@ -20,6 +21,8 @@ export interface Supplied {
   readonly position: Position
   /** The given files that it added or replaced. */
   readonly given: readonly string[]
+  /** Whether the reader had deleted one of those, or had changed its code. */
+  readonly hasRestored: boolean
   /** Sentences that the reader must see, such as where a backup is. */
   readonly notices: readonly string[]
 }
@@ -31,11 +34,11 @@ export function supply(root: string, from: Position, checkpoint: Step): Supplied
   if (isOptional(checkpoint)) {
     const position = { checkpoint, release: from.release, given: {}, solved, atStart: {} }
     changes.commit(position)
-    return { position, given: [], notices: [] }
+    return { position, given: [], hasRestored: false, notices: [] }
   }
   const ours = programAfter(root, checkpoint.id)
   const files = givenFiles(ours, checkpoint)
-  const { given, notices } = replaceGiven(root, changes, files, from, checkpoint)
+  const { given, hasRestored, notices } = replaceGiven(root, changes, files, from, checkpoint)
   const atStart = from.checkpoint === checkpoint ? { ...from.atStart } : {}
   const isRepeat = from.checkpoint === checkpoint && !from.isIncomplete
   for (const file of readersFiles(checkpoint)) {
@@ -44,7 +47,7 @@ export function supply(root: string, from: Position, checkpoint: Step): Supplied
     const isCurrent = tasksOf(checkpoint.id).some((task) => task.file === file)
     const owed = owedSolution(root, changes, from, checkpoint, file)
     if (owed !== undefined) {
-      if (owed !== changes.textOf(file)) changes.set(file, owed)
+      notices.push(...replaceWithSolution(root, changes, file, owed))
       if (isCurrent) atStart[file] ??= programBefore(root, checkpoint.id).get(file) ?? stubOf(file, solution)
     } else if (changes.bytesOf(file) === undefined || isLeftOver(root, changes, from, file)) {
       const stub = stubOf(file, solution)
@@ -63,7 +66,17 @@ export function supply(root: string, from: Position, checkpoint: Step): Supplied
   }
   const position = { checkpoint, release: LATEST_TASK_RELEASE, given: fingerprintsOf(files), solved, atStart }
   changes.commit(position, { ...position, given: { ...position.given, ...from.given }, isIncomplete: true })
-  return { position, given, notices: [...notices, ...describeNewTasks(from)] }
+  return { position, given, hasRestored, notices: [...notices, ...describeNewTasks(from)] }
+}
+
+/** The file has only our code, but perhaps the reader's comments or format. Returns the notice of their backup. */
+function replaceWithSolution(root: string, changes: ChangeSet, file: string, solution: string): readonly string[] {
+  const found = changes.textOf(file)
+  if (isSameCode(found, solution)) return []
+  const isUntouched = found === undefined || isOurCode(root, file, found, Object.is)
+  const notices = isUntouched ? [] : [`Your version of ${file} is saved as ${changes.backUp(file)}`]
+  changes.set(file, solution)
+  return notices
 }
 
 function describeNewTasks(from: Position): readonly string[] {
@@ -80,7 +93,7 @@ function replaceGiven(
   files: Files,
   from: Position,
   checkpoint: Step,
-): { readonly given: string[]; readonly notices: string[] } {
+): { readonly given: string[]; readonly hasRestored: boolean; readonly notices: string[] } {
   const edited: string[] = []
   const replaced: string[] = []
   const own = readersFiles(checkpoint)
@@ -99,9 +112,12 @@ function replaceGiven(
     }
     replaced.push(name)
   }
+  const isChanged = (name: string) =>
+    name !== CONTRACTS && name in from.given && fingerprint(changes.textOf(name) ?? '') !== from.given[name]
+  const hasRestored = replaced.some((name) => isChanged(name) && !isSameCode(changes.textOf(name), files.get(name)))
   const notices = backUpEdited(changes, edited)
   for (const name of replaced) changes.set(name, files.get(name))
-  return { given: replaced.filter((name) => files.has(name)), notices }
+  return { given: replaced.filter((name) => files.has(name)), hasRestored, notices }
 }
 
 /** Whether we supply this text at any checkpoint. A checkout of an earlier commit leaves such files behind. */

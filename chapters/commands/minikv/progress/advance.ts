@@ -1,4 +1,5 @@
 /** Finds out how far the reader's program gets, and records that. */
+
 import { join } from 'node:path'
 import pc from 'picocolors'
 import {
@@ -9,14 +10,13 @@ import {
   type Workers,
 } from '#minikv-checks/check.node'
 import { capitalLabelOf, isBefore } from '#minikv-checks/step-order'
-import type { Verdict } from '../checking/print.ts'
 import { withStatusLine } from '../checking/status-line.ts'
-import { findStep, type Step, spanOf, stepAfter } from '../find-step.ts'
+import { findStep, recordOf, type Step, spanOf, stepAfter } from '../find-step.ts'
 import { MINE } from '../folder.ts'
 import { CHECKPOINTS, STEPS } from '../steps.ts'
-import { fingerprintOfMine, firstUnverified, recordReport } from './passes.ts'
+import { fingerprintOfMine, hasPassed, RELEASE, readState } from './passes.ts'
 import { checkOptionsOf, readPosition } from './position.ts'
-import { saveResults } from './results.ts'
+import { record } from './results.ts'
 
 /** The options of `advance`. */
 export interface AdvanceOptions extends Pick<CheckOptions, 'onResult'> {
@@ -72,8 +72,10 @@ export async function advance(
 export async function lastPassingStep(root: string, signal: AbortSignal, workers?: Workers): Promise<Step | undefined> {
   console.log('Finding the last step that your program passes…')
   for (;;) {
-    const files = fingerprintOfMine(root)
-    const first = firstUnverified(root)
+    const state = readState(root)
+    const { files, records } = state
+    // This release's checks may find a fault that another's missed.
+    const first = CHECKPOINTS.find((each) => !hasPassed(state, each) || recordOf(records, each)?.release !== RELEASE)
     const known = CHECKPOINTS[(first === undefined ? CHECKPOINTS.length : spanOf(first).first) - 1]
     if (known !== undefined) console.log(pc.green(`This code has already passed the steps up to ${known.id}.`))
     const failing = first && (await advanceVisibly(root, first, files, { signal, workers }))
@@ -110,17 +112,4 @@ function advanceVisibly(
     }
     return advance(root, first, files, { ...options, onPassed, onResult })
   })
-}
-
-/** Stores a report, and returns true, unless the program has changed while it was checked. */
-export function record(root: string, report: Verdict, files: string, isPartial = false): boolean {
-  if (fingerprintOfMine(root) !== files) return false
-  recordReport(root, report, files, isPartial)
-  // The checks that passed in a partial run may still fail with another seed.
-  saveResults(root, isPartial ? { ...report, checks: report.checks.map(skipIfPassed) } : report, files)
-  return true
-}
-
-function skipIfPassed(check: CheckReport): CheckReport {
-  return check.state === 'passed' ? { ...check, state: 'skipped' } : check
 }

@@ -1,11 +1,12 @@
 /** The position of a reader who writes the core: a file in their folder that says what `next` has supplied. */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CheckOptions } from '#minikv-checks/report'
 import type { Task } from '#minikv-checks/tasks/task'
-import { TASK_RELEASES, TASKS, type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
+import { TASK_RELEASES, TASKS, type TaskRelease, tasksOf, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { encodingError, withLineFeeds } from '../../text-file.ts'
-import { keyOfTask } from '../core/ownership.ts'
+import { isPlumbing, keyOfTask } from '../core/ownership.ts'
 import { isOptional } from '../find-step.ts'
 import { MINE } from '../folder.ts'
 import { CHECKPOINTS, type Step } from '../steps.ts'
@@ -91,6 +92,16 @@ export function newTasksBehind(position: Position): readonly Task[] {
 /** Counts these tasks as solved by us. */
 export function withSolved(position: Position, tasks: readonly Task[]): Position {
   return { ...position, solved: [...new Set([...position.solved, ...tasks.map(keyOfTask)])] }
+}
+
+/** Counts these tasks as the reader's. */
+export function withoutSolved(position: Position, tasks: readonly Task[]): Position {
+  return { ...position, solved: position.solved.filter((key) => !tasks.map(keyOfTask).includes(key)) }
+}
+
+/** Whether a checkpoint has no task, or one that the reader didn't write. */
+export function isSupplied({ solved }: Position, checkpoint: Step): boolean {
+  return isPlumbing(checkpoint) || tasksOf(checkpoint.id).some((task) => solved.includes(keyOfTask(task)))
 }
 
 /** Until the file of a new task arrives, given code does its work. */

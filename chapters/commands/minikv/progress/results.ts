@@ -1,10 +1,12 @@
 /** Keeps each step's latest results in `.data/`, where the local site finds them. */
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CheckReport, isCheckOf, type StepReport } from '#minikv-checks/report'
 import type { TypeDiagnostic } from '../../exercise-runner/report.ts'
+import { renameWhenFree } from '../../progress.ts'
 import { findStep, spanOf } from '../find-step.ts'
-import { RELEASE } from './passes.ts'
+import { RELEASE, recordReport } from './passes.ts'
 import { isCore, type Position, readPosition } from './position.ts'
 
 /** The latest run of a step's checks. */
@@ -27,12 +29,22 @@ interface SavedResult extends StepResult {
 /** The folder of the results, relative to the root. */
 export const RESULTS = '.data/minikv-results'
 
+type Report = StepReport & Pick<StepResult, 'typeErrors' | 'isUnfinished'>
+
+/** Stores a report's records and results, and returns true, unless the program has changed while it was checked. */
+export function record(root: string, report: Report, files: string, isPartial = false): boolean {
+  if (!recordReport(root, report, files, isPartial)) return false
+  // The checks that passed in a partial run may still fail with another seed.
+  saveResults(root, isPartial ? { ...report, checks: report.checks.map(skipIfPassed) } : report, files)
+  return true
+}
+
+function skipIfPassed(check: CheckReport): CheckReport {
+  return check.state === 'passed' ? { ...check, state: 'skipped' } : check
+}
+
 /** Saves the results of every checkpoint that the report reached. */
-export function saveResults(
-  root: string,
-  report: StepReport & Pick<StepResult, 'typeErrors' | 'isUnfinished'>,
-  files: string,
-): void {
+export function saveResults(root: string, report: Report, files: string): void {
   const { typeErrors, isUnfinished } = report
   const ran = report.checks.filter(({ state }) => state !== 'skipped')
   const reached = new Set([report.step, ...ran.map(({ step, checkpoint }) => checkpoint ?? step)])
@@ -44,17 +56,16 @@ export function saveResults(
         (check) => isCheckOf(check, id) || (id === report.step && check.state === 'failed'),
       )
       const scope = { release: RELEASE, hasDirectChecks: getsDirectChecks(position, id) }
-      writeFileSync(
-        join(root, RESULTS, `${id}.json`),
-        JSON.stringify({ files, checks, typeErrors, isUnfinished, ...scope } satisfies SavedResult),
-      )
+      const draft = join(root, RESULTS, `.draft-${process.pid}`)
+      writeFileSync(draft, JSON.stringify({ files, checks, typeErrors, isUnfinished, ...scope } satisfies SavedResult))
+      renameWhenFree(draft, join(root, RESULTS, `${id}.json`))
     }
   } catch (error) {
     console.warn(`The site cannot show this result: ${error instanceof Error ? error.message : error}`)
   }
 }
 
-/** Returns a step's latest results, or `undefined` if there are none or they are being written. */
+/** Returns a step's latest results, or `undefined` if there are none or they are damaged. */
 export function readResult(root: string, step: string): StepResult | undefined {
   try {
     const text = readFileSync(join(root, RESULTS, `${step}.json`), 'utf8')

@@ -1,20 +1,19 @@
 /** Tells the reader that a check is about code that they don't have yet. */
-import { join } from 'node:path'
+
 import { labelOf } from '#minikv-checks/step-order'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { type Step, spanOf } from '../find-step.ts'
-import { fingerprintOfFiles, MINE, readSources } from '../folder.ts'
+import { fingerprintOfFiles } from '../folder.ts'
 import { programBefore } from '../versions/program.ts'
-import { isUnstarted } from './passes.ts'
-import { readPosition } from './position.ts'
+import type { ReaderState } from './state.ts'
 
 /** Returns the note for a check beyond the reader's position, or `undefined` for any other. */
-export function noteIfUnreached(root: string, step: Step): string | undefined {
-  const current = readPosition(root)?.checkpoint
+export function noteIfUnreached(root: string, state: ReaderState, step: Step): string | undefined {
+  const current = state.position?.checkpoint
   if (current === undefined) {
-    if (hasOnlyAddedTask(root, step))
+    if (hasOnlyAddedTask(root, state, step))
       return `Nothing calls your new file yet. If you write only the core, you lack the given\ncode: move that file away, run npm run minikv next, and move it back.`
-    if (spanOf(step).last === 0 || !isUnstarted(root)) return undefined
+    if (spanOf(step).last === 0 || state.kind !== 'unstarted') return undefined
     return `You have not begun minikv, so ${labelOf(step.id)} can't pass yet.\nTo begin, run npm run minikv next`
   }
   if (spanOf(step).last <= spanOf(current).last) return undefined
@@ -23,8 +22,8 @@ export function noteIfUnreached(root: string, step: Step): string | undefined {
 }
 
 /** Whether the reader has run `start`, and has created the task's file without running `next`. */
-function hasOnlyAddedTask(root: string, step: Step): boolean {
-  const [sources, before] = [readSources(join(root, MINE)), programBefore(root, step.id)]
+function hasOnlyAddedTask(root: string, { sources }: ReaderState, step: Step): boolean {
+  const before = programBefore(root, step.id)
   const added = tasksOf(step.id).flatMap(({ file }) => (sources.has(file) && !before.has(file) ? file : []))
   const others = new Map([...sources].filter(([file]) => !added.includes(file)))
   return added.length > 0 && fingerprintOfFiles(others) === fingerprintOfFiles(before)

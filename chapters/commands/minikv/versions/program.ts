@@ -18,7 +18,7 @@ export function programBefore(root: string, id: string): Map<string, string> {
 
 /** Returns every text that this file has in our program, from the starter on. */
 export function versionsOf(root: string, name: string): readonly string[] {
-  const lines = readSource(root).get(name) ?? []
+  const lines = readSource(root, name).get(name) ?? []
   const changes = new Set(lines.flatMap(({ addedBy, removedBy = addedBy }) => [addedBy.position, removedBy.position]))
   return [...changes].map((last) => textAt(lines, last)).filter((text) => text !== '')
 }

@@ -47,9 +47,10 @@ class ParseCache {
 
 const cache = new ParseCache()
 
-/** Returns the lines of each file, by the file's name in the program. */
-export function readSource(root: string): ReadonlyMap<string, readonly SourceLine[]> {
-  const names = readdirSync(join(root, SOURCE)).filter((name) => /^[\w-]+\.ts\.txt$/.test(name))
+/** Returns the lines of each file, by the file's name in the program. `only` selects one such name. */
+export function readSource(root: string, only?: string): ReadonlyMap<string, readonly SourceLine[]> {
+  const isWanted = (name: string) => (only === undefined ? /^[\w-]+\.ts\.txt$/.test(name) : name === `${only}.txt`)
+  const names = readdirSync(join(root, SOURCE)).filter(isWanted)
   return new Map(
     names.sort().map((name) => {
       const path = `${SOURCE}/${name}`
