@@ -46,9 +46,16 @@ test('a reader writes two tasks of stage 1, tries the weekend, returns and conti
   await page.locator('.minikv-here').getByText('Your backups (1)').click()
   await press(page, 'Resume 1b.2')
   expect(await violations(page, { within: '.minikv-here' })).toEqual([])
+  await page.getByText('2 tasks written').waitFor()
+
+  await page.goto(`${local.site.address}${STAGE_1}`)
+  const mainButton = page.locator('.minikv-checkpoint[data-step="1b.1"] .is-main')
+  expect(await mainButton.innerText()).toBe('Return to your program at 1b.2')
+  await mainButton.click()
   await press(page, 'Back up my program, and resume')
   await verdict(page, /1b.2 passes$/)
   await headerSays(page, '2 written, 3 given')
+  expect(await mainButton.count(), 'the present program has that task').toBe(0)
 
   await page.goto(`${local.site.address}/02-serialization/minikv.html`)
   await press(page, 'Begin 2a.1')

@@ -1,4 +1,5 @@
 /** `start` and `resume` replace the whole program, and lose nothing. No check runs here. */
+
 import { execFile, spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { join } from 'node:path'
@@ -12,6 +13,7 @@ import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { currentStep, isVerified } from '../../../chapters/commands/minikv/progress/passes.ts'
 import { formatUnfinishedSwitch, readPosition } from '../../../chapters/commands/minikv/progress/position.ts'
+import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { readProgress, storeOutcome } from '../../../chapters/commands/progress.ts'
 import { root as book } from '../../../chapters/commands/root.ts'
 import { importFromFolder } from '../../../chapters/update/from-folder.ts'
@@ -48,6 +50,47 @@ test('resume restores the bytes, the position and the verified passes, and has a
   resume(root, `${FIRST}-2`)
   expect(stateOf(root)).toEqual(second)
 })
+
+test('the list counts the tasks that the reader wrote in each backup, and recommends none with only our code', async () => {
+  const { root, backup } = await strayingReader()
+  startAt(root, findStep('5b'))
+  openTask(root, findStep('2b'))
+  for (const file of ['record.ts', 'main.ts']) edit(root, file, (bytes) => bytes.replaceAll('  ', '\t'))
+  startAt(root, findStep('1a'))
+  const log = vi.spyOn(console, 'log').mockReturnValue()
+  const list = () => {
+    runResume(root, undefined)
+    return String(log.mock.lastCall?.[0]).match(/(?<=:\d\d +)\w.*|resume .*/g)
+  }
+  expect(list()).toEqual(['only our code', 'only our code', 'your edits', '1 task written', `resume ${FIRST}`])
+  for (const folder of [backup, `${backup}-2`]) fs.rmSync(folder, { recursive: true })
+  expect(list()?.at(-1)).toBe('resume NAME')
+})
+
+test('the stubs of every task count as our code', { tags: 'exhaustive' }, () => {
+  const root = startedAt('1a')
+  for (const checkpoint of CHECKPOINTS) openTask(root, checkpoint)
+  expect(listBackups(root).map(({ hasOwnCode }) => hasOwnCode)).toEqual(CHECKPOINTS.slice(1).map(() => false))
+})
+
+test.for(['minikv/log', 'minikv-cluster/a/log'])(
+  'an earlier program never opens a later one’s .data/%s',
+  async (log) => {
+    const root = await readerAt('3a.1')
+    const write = (text: string) => writeFiles(join(root, '.data'), new Map([[log, text]]))
+    const read = () => fs.readFileSync(join(root, '.data', log), 'utf8')
+    write('later')
+    openTask(root, findStep('3a.2'))
+    expect(read()).toBe('later')
+    expect(startAt(root, findStep('2a.2'))).toContain('Its data has moved')
+    expect(read).toThrow('ENOENT')
+    write('earlier')
+    resume(root, `${FIRST}-2`)
+    expect(read()).toBe('later')
+    resume(root, `${FIRST}-3`)
+    expect(read()).toBe('earlier')
+  },
+)
 
 test('a switch leaves hidden entries and tests at any depth, and the exercises’ records', () => {
   const root = startedAt('1b.1')

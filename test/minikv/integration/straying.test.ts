@@ -1,16 +1,21 @@
-/** A reader who skips, goes back and uses git loses nothing, and sees the progress of their folder. */
+import { execFile } from 'node:child_process'
 import fs from 'node:fs'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { MinikvRuns } from '../../../.vitepress/dev-server/minikv.ts'
+import { openTask } from '../../../chapters/commands/minikv/backups/start.ts'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
-import { solve } from '../../../chapters/commands/minikv/core/solve.ts'
+import { restore, solve } from '../../../chapters/commands/minikv/core/solve.ts'
 import { exportMine } from '../../../chapters/commands/minikv/export/export.ts'
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { currentStep, fingerprintOfMine, isVerified } from '../../../chapters/commands/minikv/progress/passes.ts'
 import { POSITION, repairText } from '../../../chapters/commands/minikv/progress/position.ts'
 import { RESULTS, readResult } from '../../../chapters/commands/minikv/progress/results.ts'
-import { progressFile } from '../../../chapters/commands/progress.ts'
+import { progressFile, readProgress } from '../../../chapters/commands/progress.ts'
+import { root as book } from '../../../chapters/commands/root.ts'
+import { argumentsToRun } from '../../harness/bundled-script.ts'
 import {
   checkOut,
   edit,
@@ -18,6 +23,7 @@ import {
   progressOf,
   readerAt,
   readFolder,
+  recordFailure,
   recordRun,
   savePass,
   startedAt,
@@ -69,9 +75,70 @@ describe('the progress', () => {
     recordRun(root, 'passed')
     expect(progressOf(root)).toBe('gggg')
   })
+
+  test.for([
+    ['keeps', 'a failed edit', (root: string) => edit(root, 'channel.ts', withCode), 'w'],
+    ['forgets', 'a return to the stub', (root: string) => restore(root, 'channel.ts'), 'g'],
+  ] as const)('%s the credit for a pass after %s, for solve and for start', async ([, , change, letter]) => {
+    for (const takesOurs of [true, false]) {
+      const root = await readerAt('1b.1')
+      edit(root, 'channel.ts', withCode)
+      recordRun(root, 'passed')
+      change(root)
+      recordRun(root, 'failed')
+      if (takesOurs) solve(root)
+      openTask(root, findStep('2a.1'))
+      expect(progressOf(root)).toBe(`ggg${letter}gf`)
+    }
+  })
+
+  test('loses no result of checks that run at the same time', async () => {
+    const [root, script] = [await readerAt('1b.1'), argumentsToRun(join(import.meta.dirname, 'racing-check.ts'))]
+    const check = (id: string) => promisify(execFile)(process.execPath, [...script, root, id], { cwd: book })
+    await Promise.all(['1a.1', '1a.2', '1a.3'].map(check))
+    const exercises = Object.keys(readProgress(root)).filter((key) => key.startsWith('exercise'))
+    expect([exercises.length, progressOf(root)]).toEqual([300, 'ffff'])
+  }, 120_000)
+
+  test.for([
+    ['deleted', (path: string) => fs.rmSync(path)],
+    ['damaged', (path: string) => fs.writeFileSync(path, '{')],
+  ] as const)('and the page both forget a pass if .progress.json is %s', async ([, change]) => {
+    const root = await readerAt('1b.1')
+    recordRun(root, 'passed')
+    savePass(root)
+    const page = new MinikvRuns(root, () => {})
+    page.close() // so that it starts no checks
+    onTestFinished(() => page.close())
+    expect(page.follow()).toMatchObject({ results: { '1b.1': { isCurrent: true } }, running: undefined })
+    change(join(root, progressFile))
+    const { results, running } = page.follow()
+    expect([results, running, progressOf(root)]).toEqual([{}, '1b.1', 'gggf'])
+  })
 })
 
 describe('next', () => {
+  test.for(['record.ts', undefined])('names a failure that blames %s, and keeps it until an edit', async (file) => {
+    const root = await readerAt('2a.2')
+    solve(root)
+    recordFailure(root, '2a.1', file)
+    savePass(root)
+    const onNotice = vi.fn()
+    await next(root, { onNotice }) // appends a stub to record.ts
+    expect(onNotice.mock.calls).toEqual([[expect.stringContaining('checkpoint 2a.1 failed')]])
+    expect(progressOf(root)).toBe('gggggfgf')
+    edit(root, 'record.ts', withCode)
+    expect(progressOf(root)).toBe('gggggggf')
+  })
+
+  test('forgets a failure of the whole program when it restores an edited given file', async () => {
+    const root = await readerAt('1a.2')
+    edit(root, 'store.ts', withCode)
+    recordFailure(root, '1a.1')
+    await next(root)
+    expect(progressOf(root)).toBe('ggf')
+  })
+
   test('replaces our files that a checkout has left behind, and backs up none', async () => {
     const [root, later] = [await readerAt('1a.1'), await readerAt('7d.7')]
     checkOut(root, { ...readFolder(later), ...readFolder(root) })

@@ -2,6 +2,7 @@
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { fingerprint } from '../../fingerprint.ts'
 import { isPlumbing } from '../core/ownership.ts'
+import releasedStarts from '../core/released-starts.json' with { type: 'json' }
 import { isOurCode } from '../core/skipping.ts'
 import { hasWritten } from '../progress/records.ts'
 import type { ReaderState } from '../progress/state.ts'
@@ -19,6 +20,9 @@ export const NO_WORK: OwnWork = { hasOwnCode: false, written: [] }
 export function ownWorkIn(root: string, state: ReaderState): OwnWork {
   const { kind, sources, position } = state
   if (kind === 'unstarted' || kind === 'started') return NO_WORK
+  // A backup from 0.8.0 has no records, so its state doesn't tell where it was started.
+  const starts = Object.values(releasedStarts).flatMap((release) => Object.values(release))
+  if (starts.includes(state.files) && Object.keys(state.records).length === 0) return NO_WORK
   const own = new Map(
     [...sources].filter(([file, text]) => position?.given[file] !== fingerprint(text) && !isOurCode(root, file, text)),
   )

@@ -1,0 +1,69 @@
+/** A reader works with a release's own commands, and then runs `npm run update` to get the current commit. */
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished } from 'vitest'
+import { listBackups } from '../../../chapters/commands/minikv/backups/backups.ts'
+import { resume } from '../../../chapters/commands/minikv/backups/resume.ts'
+import { openTask } from '../../../chapters/commands/minikv/backups/start.ts'
+import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
+import { currentStep } from '../../../chapters/commands/minikv/progress/passes.ts'
+import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
+import { root as book } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
+import { temporaryFolder } from '../../harness/temporary-folder.ts'
+import { notOnWindows } from '../../harness/windows.ts'
+import { sharedRelease } from '../../released/checkout.ts'
+import { CORE_RELEASES } from '../../released/minikv-readers.ts'
+import { edit, progressOf, readFolder } from '../core-reader.ts'
+
+const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', FORCE_COLOR: undefined, INIT_CWD: undefined }
+const run = (cwd: string, program: string, ...args: readonly string[]) =>
+  execFileSync(program, args, { cwd, env, encoding: 'utf8', stdio: 'pipe' }).trim()
+
+/** The update writes into `node_modules/.cache`, so the clone gets a link to each package. */
+function cloneOf(commit: string): string {
+  const root = temporaryFolder('released-update')
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  run(root, 'git', 'clone', '--quiet', '--shared', '--no-checkout', book, '.')
+  run(root, 'git', 'checkout', '--quiet', '-b', 'reader', commit)
+  mkdirSync(join(root, 'node_modules'))
+  for (const name of readdirSync(join(book, 'node_modules')).filter((each) => each !== '.cache'))
+    symlinkSync(join(book, 'node_modules', name), join(root, 'node_modules', name))
+  return root
+}
+
+gateRuns().for(CORE_RELEASES)(
+  'a reader of %s keeps their position, credit and backups',
+  { timeout: 600_000 },
+  (commit, context) => {
+    notOnWindows(context, 'needs a shell to run npm')
+    if (sharedRelease(commit) === undefined) context.skip(`the git history lacks release ${commit}`)
+    const root = cloneOf(commit)
+    const npm = (...args: readonly string[]) => run(root, 'npm', 'run', '--silent', ...args)
+    const answer = (id: string) => edit(root, 'channel.ts', () => `${programAfter(book, id).get('channel.ts')}void 1\n`)
+    npm('minikv', 'next', '1b.1')
+    answer('1b.1')
+    npm('minikv', 'next')
+    const first = readFolder(root)
+    npm('minikv', 'start', '7a.1') // its backup will have given files that have changed since
+    npm('minikv', 'start', '1b.2')
+    npm('minikv', 'next')
+    answer('1b.2')
+    npm('minikv', 'check')
+    const second = readFolder(root)
+
+    const head = run(book, 'git', 'rev-parse', 'HEAD')
+    npm('update', head)
+    expect(run(root, 'git', 'rev-parse', 'HEAD')).toBe(head)
+    expect([currentStep(root).id, progressOf(root), readFolder(root)]).toEqual(['1b.2', 'gggww', second])
+    expect(listBackups(root)).toMatchObject([{ hasOwnCode: false }, { checkpoint: '1b.2', written: ['1b.1'] }])
+    expect(npm('minikv', 'resume')).toMatch(/resume minikv\.mine-backup$/)
+
+    edit(root, 'channel.ts', (text) => `${text}void 2\n`)
+    openTask(root, findStep('2a.2'))
+    expect(progressOf(root)).toBe('gggwwgf')
+    resume(root, 'minikv.mine-backup')
+    expect([progressOf(root), readFolder(root)]).toEqual(['gggwf', first])
+  },
+)
