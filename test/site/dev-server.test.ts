@@ -127,7 +127,7 @@ test('an example runs on the reader’s file on disk, and its edits change no fi
   const { page } = await local.openWithoutTypes()
   site.write(
     'chapters/02-serialization/varint.ts',
-    site.read('solutions/02-serialization/varint.ts').replaceAll('\n', '\r\n'),
+    site.read('solutions/02-serialization/bytes/varint.ts').replaceAll('\n', '\r\n'),
   )
   await visit(page, `${site.address}/02-serialization/2.1-varint.html`)
   const example = await openExample(page, 'kept-digits-1')

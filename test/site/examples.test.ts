@@ -133,7 +133,7 @@ test('a closing program runs on the reader’s code, and offers ours while that 
   expect((await resultOf(example)).status).toBe('Ran with our solution. Same output as the original.')
 
   await openEditor(page)
-  const solution = readText(join(root, 'solutions/02-serialization/varint.ts'))
+  const solution = readText(join(root, 'solutions/02-serialization/bytes/varint.ts'))
   await replaceCode(page.locator('.your-turn'), `${solution}\nconsole.log('mine')`)
   await example.getByRole('combobox').selectOption('with your code')
   const { status, output } = await resultOf(example)

@@ -46,12 +46,14 @@ post({ kind: 'pulse' })
 
 function run({ entry, texts }: Job, linker: Linker, loop: EventLoop, print: Print): Promise<Problem | undefined> {
   return loop.run(async (clock) => {
-    const program: unknown = Reflect.get(await linker.import(entry.file), entry.exportName)
-    post({ kind: 'loaded', paths: linker.evaluated })
+    const importing = linker.import(entry.file)
+    await importing.catch(() => {}) // a missing export explains such a failure better
     for (const file of entry.files.filter((path) => texts.has(path))) {
       const problem = await findMissingExport(file, linker)
       if (problem !== undefined) return end(problem)
     }
+    const program: unknown = Reflect.get(await importing, entry.exportName)
+    post({ kind: 'loaded', paths: linker.evaluated })
     if (typeof program === 'function') await program({ clock, print, seed: 1, options: {} })
     else end({ message: `The page runs the function ${entry.exportName}, so ${entry.file} must export it.` })
   })
