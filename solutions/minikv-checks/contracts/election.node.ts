@@ -170,6 +170,8 @@ export const ELECTION_CONTRACTS: readonly Contract[] = [
         oneVote(
           setup.votedFor === undefined,
           `refuse by sending nothing, because it has already voted for ${setup.votedFor} in this term`,
+          undefined,
+          VOTE_MISTAKES.votesTwice,
         )
         oneVote(
           node.state.votedFor === 'b' && node.state.term === TERM,

@@ -96,7 +96,7 @@ export class FakeNode implements ElectionNode {
   ): Effects {
     const [before, effects] = [this.#describe(), noEffects()]
     this.#effects = effects
-    const call = () => `${name}(node${argument === undefined ? '' : `, ${show(argument)}`})`
+    const call = () => `${name}(node${argument === undefined ? '' : `, ${this.#showArgument(argument)}`})`
     this.#probe.begin(name, () => `Node a is ${before}${this.#circumstances()}. ${EVENTS[name]}: ${call()}`)
     const { log } = this.#setup
     if (log !== undefined)
@@ -111,6 +111,12 @@ export class FakeNode implements ElectionNode {
     if (name === 'acceptTerm')
       this.#probe.note(() => `${name} returned ${effects.returned === undefined ? NOTHING : show(effects.returned)}`)
     return effects
+  }
+
+  /** The reader's vote requests have no log position before 5b.7. */
+  #showArgument(argument: unknown): string {
+    const { type, from } = Object(argument)
+    return show(type === 'voteRequest' && !hasReached(this.#probe.position, '5b.7') ? { type, from } : argument)
   }
 
   #describe(): string {

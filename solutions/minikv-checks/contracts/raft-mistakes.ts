@@ -49,8 +49,12 @@ export const COMMIT_MISTAKES = {
   },
 } as const satisfies Record<string, Mistake>
 
-/** The mistakes of a voter that compares logs. */
+/** The mistakes of a voter. */
 export const VOTE_MISTAKES = {
+  votesTwice: {
+    fault: 'The node voted for two candidates in one term.',
+    reason: 'Both can then reach a majority, and two leaders of one term accept conflicting writes.',
+  },
   grantsOlder: {
     fault: 'The node voted for a candidate whose log is less recent than its own.',
     reason: 'A leader overwrites the other logs with its own, so electing this one can erase acknowledged writes.',

@@ -221,6 +221,13 @@ describe('a report', { timeout: 120_000 }, () => {
     expect(violation?.logs?.rows.map(({ label }) => label)).toEqual(['leader after', 'follower 1', 'follower 2'])
   })
 
+  test('names a second vote, and shows only the fields that a request has at 5a.6', async () => {
+    const text = ours('5a.6', 'election.ts').replace(/if \(votedFor !== null.*/, '')
+    const { violation } = (await checkAlone('5a.6', 'election.ts', text)) ?? {}
+    expect(violation?.summary).toBe('The node voted for two candidates in one term.')
+    expect(violation?.input).toContain("{ type: 'voteRequest', from: 'b' }")
+  })
+
   test('marks the entry that a follower should have replaced', async () => {
     const { violation } = (await checkAlone('5b.5', 'follower.ts', ours('5b.4', 'follower.ts'))) ?? {}
     expect(violation?.logs?.rows).toMatchObject([
