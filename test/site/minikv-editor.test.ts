@@ -65,7 +65,10 @@ test('two tabs and another editor agree, and Start again undoes our solution', a
   await press(page, 'Use our solution')
   await verdict(other, /5a.5 pass/)
   expect(local.site.read(ELECTION)).not.toContain('// mine')
-  await chooseFromMenu(page, 'Start again')
+  await chooseFromMenu(page, 'Open a file')
+  await press(page, 'raft.ts')
+  await chooseFromMenu(page, 'Start again') // uncovers the file that it replaces
+  await page.getByRole('textbox', { name: ELECTION, exact: true }).waitFor()
   await verdict(other, /5a.5 (?:waits|fails)/)
   expect(local.site.read(ELECTION)).toBe(mine)
 

@@ -122,6 +122,12 @@ function showTab(index: number): void {
   editor.show(paths.indexOf(tabs.value[index] ?? ''))
 }
 
+/** Uncovers the file first, so that the reader sees what is replaced. */
+function startAgain(): void {
+  sources.value = []
+  void footers.value?.[0]?.startAgain()
+}
+
 async function showNextError(): Promise<void> {
   sources.value = []
   await nextTick()
@@ -149,7 +155,7 @@ watch(
         <MenuItem v-if="hasGivenCode" :is-checked="!isFolded" @choose="toggleFolds">Show all code</MenuItem>
         <MenuItem class="editor-pin" @choose="togglePinning">{{ isPinned ? 'Show inline' : 'Pin beside the text' }}</MenuItem>
         <MenuItem @choose="showsOwnFiles = true">{{ ownFilesLabel }}</MenuItem>
-        <MenuItem v-if="canStartAgain" @choose="footers?.[0]?.startAgain()">Start again</MenuItem>
+        <MenuItem v-if="canStartAgain" @choose="startAgain">Start again</MenuItem>
       </EditorMenu>
       <OwnFiles v-for="opened in shownDrafts" :key="opened.path" v-model="showsOwnFiles" :label="ownFilesLabel" :files="files" :draft="opened" @compare="compare" />
       <slot></slot>
