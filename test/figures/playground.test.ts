@@ -7,6 +7,7 @@ import { captionOf } from '../../.vitepress/theme/playground/cluster-scene.ts'
 import { flightsAt, indexFlights } from '../../.vitepress/theme/playground/flights.ts'
 import { narrate } from '../../.vitepress/theme/playground/narration.ts'
 import { awaitedCheckpoint, progressNoteOf } from '../../.vitepress/theme/playground/progress-note.ts'
+import { consoleRowsOf } from '../../.vitepress/theme/playground/rows.ts'
 import { timelineOf } from '../../.vitepress/theme/playground/timeline.ts'
 
 const state = (node: string, fields: Partial<NodeState>): NodeState => ({
@@ -179,4 +180,17 @@ test.each(['', '%', btoa('null'), btoa('{"plan":{"actions":[null]}}'), btoa('{"p
 
 test.each(['theirs', 7, {}])('an address with the program %j is damaged', (program) => {
   expect(decodeSaved(encodeSaved({ plan: Object({ program }), positionMs: undefined }))).toBeUndefined()
+})
+
+test("a cluster's reply names its command, unless it directly follows that command", () => {
+  const lines = [
+    { atMs: 1, kind: 'command', node: 'a', command: 1, text: 'SET y 1' },
+    { atMs: 2, kind: 'command', node: 'a', command: 2, text: 'GET x' },
+    { atMs: 3, kind: 'reply', command: 1, text: 'OK' },
+    { atMs: 3, kind: 'reply', command: 2, text: '(nil)' },
+    { atMs: 4, kind: 'command', node: 'a', command: 3, text: 'GET y' },
+    { atMs: 5, kind: 'reply', command: 3, text: '"1"' },
+  ] as const
+  const leads = consoleRowsOf(lines, 'cluster', new Map()).map(({ lead }) => lead)
+  expect(leads).toEqual(['a>', 'a>', 'SET y 1 →', 'GET x →', 'a>', ''])
 })

@@ -228,7 +228,7 @@ test('a follower that truncates its log loses a write in the playground, and kee
   await flag.getByText('a node drops entries only where they conflict').getByRole('button').click()
   await wrongReply.waitFor({ state: 'detached' })
   await press(page, 'Watch it fail') // returns to the harm
-  for (const part of [flag.getByText('GET x returned "old"'), wrongReply])
+  for (const part of [flag.getByText('GET x returned "old"'), wrongReply, run.locator('.playground-picture')])
     expect(await part.boundingBox()).toSatisfy(({ y, height }) => y > 50 && y + height <= 768)
   expect(await flag.getByRole('link').getAttribute('href')).toContain('#rule-keep-entries')
   expect(await violations(page, { within: '.minikv-checkpoint' })).toEqual([])
@@ -238,6 +238,8 @@ test('a follower that truncates its log loses a write in the playground, and kee
   await verdict(page, /5b.5 pass/)
   await run.getByText('"new"').waitFor()
   expect(await page.locator('.minikv-harm').count()).toBe(0)
+  await page.reload() // a run that is opened after the fix has a verdict too
+  await run.getByText('no broken promise was found').waitFor()
 
   // Correct code for this checkpoint still acknowledges a write that it drops.
   await press(page, 'Watch your cluster')

@@ -5,6 +5,7 @@ import { computed, useTemplateRef } from 'vue'
 import { type CheckReport, type Failure, rerunFlags } from '#minikv-checks/report'
 import { pageUrl } from '../book.ts'
 import { useReplayLink } from '../replay/link.ts'
+import { runNameOf } from './best-view.ts'
 import LogCells from './LogCells.vue'
 import PlaceLinks from './PlaceLinks.vue'
 import PrintedOutput from './PrintedOutput.vue'
@@ -27,7 +28,7 @@ const isUntouched = computed(
   () => state.value?.core?.tasks.find(({ file }) => file === failure.task?.file)?.isUntouched,
 )
 const linkTo = useReplayLink()
-const replay = computed(() => /([^\\/]+)\.jsonl$/.exec(failure.replayFile ?? '')?.[1])
+const replay = computed(() => runNameOf(failure.replayFile))
 const otherTask = computed(() => (failure.task?.checkpoint === step ? undefined : failure.task?.checkpoint))
 const rerun = computed(() => `npm run minikv check ${check.checkpoint ?? check.step} -- ${rerunFlags(failure)}`)
 

@@ -23,6 +23,7 @@ export function bestViewOf({ harm, replayFile, canPlay, violation }: Failure): V
   return violation === undefined ? { kind, run } : { kind, run, note: 'In another run, not the example above.' }
 }
 
-function runNameOf(replayFile = ''): string | undefined {
+/** Returns the name of a replay file, without its folder and extension. */
+export function runNameOf(replayFile = ''): string | undefined {
   return /([^\\/]+)\.jsonl$/.exec(replayFile)?.[1]
 }

@@ -19,6 +19,12 @@ const emit = defineEmits<{ go: [atMs: number] }>()
 
 const first = computed(() => props.answer.run?.flags[0])
 const isAfterSave = computed(() => props.answer.isAfterSave && props.answer.program === 'mine' && !props.answer.failure)
+/** A check's run uses the saved code, which may be newer than the report that opened it. So a good run needs a verdict. */
+const isRerun = computed(
+  () =>
+    isAfterSave.value ||
+    (props.answer.program === 'mine' && props.answer.run?.check !== undefined && !props.answer.failure),
+)
 const next = computed(() => props.answer.run?.flags.find(({ atMs }) => atMs > props.nowMs))
 const wrongReply = computed(() => props.keyEvents.find(({ isWrong }) => isWrong))
 /** What is wrong with a run, although the step doesn't promise otherwise. Such a run is never confirmed in green. */
@@ -47,15 +53,15 @@ const hasSeenHarm = computed(() => props.flag !== undefined || (wrongReply.value
       The run continues, and breaks the promise that {{ next.promise }}.
       <button type="button" class="playground-time" @click="emit('go', next.atMs)">Go to {{ formatTime(next.atMs) }}</button>
     </p>
-    <template v-else-if="isAfterSave && !first && !caveat">
+    <template v-else-if="isRerun && !first && !caveat">
       <p v-if="wrongReply" class="playground-verdict is-broken">Your saved code ran the same events again, and the run goes wrong: {{ wrongReply.text }}</p>
       <p v-else class="playground-verdict" :class="{ 'is-unconfirmed': awaited }">
         Your saved code ran the same events again, and no broken promise was found.
         <template v-if="awaited">That is only one run: the checks of {{ awaited }} try more, and haven’t passed yet.</template>
       </p>
     </template>
-    <p v-if="caveat && (hasSeenHarm || (isAfterSave && !first))" class="playground-verdict is-caveat">
-      <template v-if="isAfterSave && !first">Your saved code ran the same events again. The run goes wrong in a way that this checkpoint doesn’t cover:</template>
+    <p v-if="caveat && (hasSeenHarm || (isRerun && !first))" class="playground-verdict is-caveat">
+      <template v-if="isRerun && !first">Your saved code ran the same events again. The run goes wrong in a way that this checkpoint doesn’t cover:</template>
       {{ caveat }}
     </p>
     <p v-for="notice in answer.run?.notices" :key="notice" class="playground-verdict is-notice">{{ notice }}</p>

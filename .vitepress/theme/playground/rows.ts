@@ -38,6 +38,8 @@ export function consoleRowsOf(
     const highlight = isKey ? (keyReplies.get(atMs) ? 'wrong' : 'key') : undefined
     if (kind !== 'reply') return mode === 'cluster' ? [] : [{ atMs, text, tone: kind, highlight }]
     const question = command === latest || !commands.has(command) ? '' : `${commands.get(command)} →`
+    // A cluster replies in any order, so a reply that follows another one names its command too.
+    if (mode === 'cluster') latest = undefined
     return [{ atMs, text, tone: text.startsWith('(error)') ? 'error' : kind, lead: question, highlight }]
   })
 }

@@ -12,6 +12,8 @@ const { run, row } = defineProps<{ run: Run; row: Row }>()
 const ITEMS_MAX = 8
 const VALUE_CHARS_MAX = 120
 
+/** In a check of minikv's channel, only the client acts, and it can't report any state. */
+const hasServer = computed(() => run.rows.some(({ host }) => host && host !== 'client'))
 const expanded = ref<string>()
 const hosts = computed(() =>
   run.hosts
@@ -56,7 +58,7 @@ const hosts = computed(() =>
         <div v-for="{ index, atMs, text } in host.log" :key="index"><dt><b>at</b> {{ formatTime(atMs) }}</dt><dd>{{ host.fit(text) }}</dd></div>
       </dl>
     </div>
-    <p v-if="!run.hosts.hasState" class="replay-hint">
+    <p v-if="!run.hosts.hasState && hasServer" class="replay-hint">
       To see variables here, add <code>node.inspect = () => ({ seen })</code> to a challenge, or
       <code>sim.inspect(() => ({ seen }))</code> to a simulated server. A node of minikv can publish its state.
     </p>
