@@ -17,7 +17,7 @@ import {
 } from '../find-step.ts'
 import { fingerprintOfFiles, MINE, readSources } from '../folder.ts'
 import { CHECKPOINTS } from '../steps.ts'
-import { type Run, recordsOfRun } from './records.ts'
+import { type Run, recordsOfRun } from './run-records.ts'
 import { type ReaderState, stateOfFolder } from './state.ts'
 
 /** The version of the book, and so of its checks. */
