@@ -108,7 +108,7 @@ async function checkExercises(
     if (isFullRun(options)) recordProgress(root, report)
     const part = parts.find((each) => each.slice(0, -1) === exercise.number)
     const shown = part === undefined ? report : focusOn(part, report)
-    const text = renderReport(exercise, shown, screen, { isListed, isPartial: !isFullRun(options) })
+    const text = renderReport(exercise, shown, screen, { isListed, isPartial: !isFullRun(options), name: options.name })
     console.log(forShell(wrap(text)))
     if (part !== undefined && awaitsOtherParts(part, report))
       console.log(`Every check that still fails needs a part other than ${part}.`)

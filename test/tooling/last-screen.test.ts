@@ -61,7 +61,7 @@ describe('the last screen of an exercise', () => {
   test.each([13, 15, 23, 40])('keeps every label of a long failure within %i rows', (rows) => {
     const text = wrap(renderReport(exercise, reportOf({ checks: [long] }), { columns: 80, rows }), 80)
     expect(stripVTControlCharacters(text).split('\n').slice(-rows).join('\n')).toMatch(
-      /✗ one vote\n +Rule: +vote once\n +Input: +a\n.*--list.*step 40\n +Actual: +2\n +Expected: 1\n.*onVote.*Hints:/s,
+      /✗ one vote\n +Rule: +vote once\n +Input: +a\n.*npm run check 5\.1 -- --list.*step 40\n +Actual: +2\n +Expected: 1\n.*onVote.*Hints:/s,
     )
   })
 
@@ -77,6 +77,12 @@ describe('the last screen of an exercise', () => {
     expect(shown({ checks: [...stubs, run, fails('one vote', 'two votes')] })).toMatch(
       /✗ one vote.*another failed check at\n +http:\S+\/replay\?run=5\.1-a\n.*Left to write: 5\.1b, 5\.1c\n/s,
     )
+  })
+
+  test('has a rerun command that selects the same checks', () => {
+    const report = reportOf({ checks: [fails('a cluster', 'one leader\nrerun:  npm run check 5.1 -- --seed 2')] })
+    expect(renderReport(exercise, report, screen)).toContain('--seed 2\n')
+    expect(renderReport(exercise, report, screen, { name: 'a cluster' })).toMatch(/--seed 2 -t ['"]a cluster['"]\n/)
   })
 
   test('has the task and the place of an unwritten part, if nothing else fails', () => {

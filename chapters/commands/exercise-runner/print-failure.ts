@@ -11,12 +11,13 @@ const TEXT_COLUMN = 12
 const INPUT_ROWS_PREFERRED = 6
 /** The first row, the gap and the last row. */
 const INPUT_ROWS_MIN = 3
-const GAP = '… (--list shows every line)'
 
 /** The lines below a failure. `short` replaces `whole` on a small screen. */
 export interface Footer {
   readonly whole: readonly string[]
   readonly short: readonly string[]
+  /** The command that shows what was left out. Vitest and `learn` have no such flag of their own. */
+  readonly listCommand: string
 }
 
 /**
@@ -26,10 +27,11 @@ export interface Footer {
 export function renderFailure(check: CheckResult, footer: Footer, screen: Screen): string {
   const parts = explain(check)
   const title = `${check.state === 'skipped' ? pc.yellow('–') : pc.red('✗')} ${pc.bold(check.name)}`
+  const gap = `… (${footer.listCommand} shows every line)`
   const render = (inputRows: number, figure: readonly string[], isShort = false) =>
     [
       title,
-      ...renderFinding(parts, inputRows, screen),
+      ...renderFinding(parts, inputRows, gap, screen),
       ...figure,
       ...renderPlaces(check, parts, isShort, screen),
       ...(isShort ? footer.short : footer.whole),
@@ -37,7 +39,7 @@ export function renderFailure(check: CheckResult, footer: Footer, screen: Screen
   const fits = (text: string) => rowsOf(text, screen) <= screen.rows
   const whole = render(Number.POSITIVE_INFINITY, parts.figure === '' ? [] : ['', parts.figure, ''])
   if (fits(whole)) return whole
-  const omitted = `(--list shows ${check.broken === undefined ? 'a diff' : 'a diagram of the run'})`
+  const omitted = `(${footer.listCommand} shows ${check.broken === undefined ? 'a diff' : 'a diagram of the run'})`
   const note = parts.figure === '' ? [] : labelled('', pc.dim(omitted))
   for (let rows = screen.rows; rows >= INPUT_ROWS_PREFERRED; rows--) {
     const text = render(rows, note)
@@ -58,13 +60,14 @@ export function labelled(label: string, text: string, columns = Number.POSITIVE_
 }
 
 /** Renders what went wrong. No part takes more than `rowsMax` rows. */
-function renderFinding(parts: Explanation, rowsMax: number, screen: Screen): readonly string[] {
-  const field = (label: string, text: string) => cutMiddle(labelled(label, text, screen.columns), rowsMax)
+function renderFinding(parts: Explanation, rowsMax: number, gap: string, screen: Screen): readonly string[] {
+  const field = (label: string, text: string) => cutMiddle(labelled(label, text, screen.columns), rowsMax, gap)
   const reason = parts.reason === '' ? [] : parts.reason.split('\n')
   return [
     ...cutMiddle(
       reason.map((line) => `  ${pc.red(cutToRows(line, rowsMax, screen))}`),
       rowsMax,
+      gap,
     ),
     ...labelled('Rule', cutToRows(parts.rule, rowsMax, screen), screen.columns),
     ...field('Input', parts.input),
@@ -75,10 +78,10 @@ function renderFinding(parts: Explanation, rowsMax: number, screen: Screen): rea
 }
 
 /** The start of an input has the initial state, and its end has the last steps before the failure. */
-function cutMiddle(rows: readonly string[], rowsMax: number): readonly string[] {
+function cutMiddle(rows: readonly string[], rowsMax: number, gap: string): readonly string[] {
   if (rows.length <= rowsMax) return rows
   const top = Math.ceil((rowsMax - 1) / 3)
-  return [...rows.slice(0, top), ...labelled('', pc.dim(GAP)), ...rows.slice(top + 1 - rowsMax)]
+  return [...rows.slice(0, top), ...labelled('', pc.dim(gap)), ...rows.slice(top + 1 - rowsMax)]
 }
 
 function renderPlaces(

@@ -2,6 +2,7 @@
 import pc from 'picocolors'
 import { purposeOf } from '../exercise-purpose.ts'
 import type { Exercise } from '../exercises.ts'
+import { quoteForShell } from '../for-shell.ts'
 import { root } from '../root.ts'
 import { cutToRows, fitOnScreen, rowsOf, type Screen, terminalScreen } from '../screen.ts'
 import { adviceToStart, findSite } from '../site-address.ts'
@@ -15,12 +16,14 @@ import { type CheckReport, type CheckResult, countChecks, type TypeCheck } from 
 const printedChecksMax = 4
 const printedLinesMax = 20
 
-/** What the reader asked for. With either option, the failure is not cut to fit the screen. */
+/** What the reader asked for. The failure of a listed or partial run is not cut to fit the screen. */
 export interface ReportOptions {
   /** Whether to list every check. */
   readonly isListed?: boolean | undefined
   /** Whether the run doesn't count as progress, for example because it had only some of the checks or seeds. */
   readonly isPartial?: boolean
+  /** The text of `-t`. */
+  readonly name?: string | undefined
 }
 
 /**
@@ -31,7 +34,7 @@ export function renderReport(
   exercise: Exercise,
   report: CheckReport,
   screen: Screen = terminalScreen(),
-  { isListed = false, isPartial = false }: ReportOptions = {},
+  { isListed = false, isPartial = false, name }: ReportOptions = {},
 ): string {
   const title = pc.bold(headingOf(exercise))
   const list = isListed ? report.checks.map(renderListed).join('\n') : ''
@@ -40,7 +43,7 @@ export function renderReport(
   const ending =
     report.state === 'passed'
       ? [...renderWarning(report), ...summary, ...(isPartial ? [] : renderPurpose(exercise))].join('\n')
-      : renderEnding(exercise, report, summary, { ...screen, rows }, isListed)
+      : renderEnding(exercise, report, summary, { ...screen, rows }, { isListed, name })
   const paragraphs = [title, renderTypes(report.types), list, renderPrinted(report), ending]
   return `${paragraphs.filter((paragraph) => paragraph !== '').join('\n\n')}\n`
 }
@@ -88,13 +91,25 @@ function renderEnding(
   report: CheckReport,
   summary: readonly string[],
   screen: Screen,
-  isListed = false,
+  { isListed = false, name }: ReportOptions = {},
 ): string {
   const check = report.state === 'broken' ? undefined : featuredIn(report.checks)
-  if (check !== undefined) return renderFailure(check, footerOf(exercise, report, summary, isListed), screen)
+  if (check !== undefined)
+    return renderFailure(withSelection(check, name), footerOf(exercise, report, summary, isListed), screen)
   const [reason = '', ...details] = indent(report.problem ?? '', 2).split('\n')
   const head = pc.red(cutToRows(reason, Math.ceil(screen.rows / 2), screen))
-  return fitOnScreen(screen, [head, details, ['', ...summary].join('\n')], pc.dim('  … (--list shows every line)'))
+  const gap = pc.dim(`  … (${listCommandOf(exercise)} shows every line)`)
+  return fitOnScreen(screen, [head, details, ['', ...summary].join('\n')], gap)
+}
+
+/** Adds `-t` to the rerun command, whose report would otherwise feature another check. */
+function withSelection(check: CheckResult, name: string | undefined): CheckResult {
+  if (name === undefined || check.failure === undefined) return check
+  return { ...check, failure: check.failure.replace(/^rerun: .*/m, (line) => `${line} -t ${quoteForShell(name)}`) }
+}
+
+function listCommandOf({ number }: Exercise): string {
+  return `npm run check ${number} -- --list`
 }
 
 function footerOf(exercise: Exercise, report: CheckReport, summary: readonly string[], isListed: boolean): Footer {
@@ -112,9 +127,10 @@ function footerOf(exercise: Exercise, report: CheckReport, summary: readonly str
     ...summary,
     ...(unwritten.length === 0 ? [] : [`  Left to write: ${unwritten.join(', ')}`]),
   ]
-  const list = isListed ? [] : [`To list every check: npm run check ${exercise.number} -- --list`]
+  const listCommand = listCommandOf(exercise)
+  const list = isListed ? [] : [`To list every check: ${listCommand}`]
   const advice = [...list, ...adviceToStart(site)].map((line) => pc.dim(`  ${line}`))
-  return { whole: [...links, '', ...state, ...advice], short: [...links, ...state] }
+  return { whole: [...links, '', ...state, ...advice], short: [...links, ...state], listCommand }
 }
 
 function renderWarning({ problem }: CheckReport): readonly string[] {
