@@ -26,14 +26,6 @@ describe('the quorum index', () => {
     expect(quorumIndex(raft, role), 'any majority of the disks must count, even one without the leader’s').toBe(3)
   })
 
-  test('counts what a follower has acknowledged, even while the leader is probing it', () => {
-    const { raft, role } = leaderWith({ term: 1, terms: [1, 1], durable: 1, matched: [1, 0], probing: ['b', 'c'] })
-    const rule =
-      'the leader and b have entry 1 on disk. b rejected a later append after a lost one, so the ' +
-      'leader is probing it, but acknowledged entries stay on its disk: use matchIndex in every mode'
-    expect(quorumIndex(raft, role), rule).toBe(1)
-  })
-
   const rows: readonly (readonly [string, readonly number[], number])[] = [
     ['of a single server is what its own disk has', [4], 4],
     ['of two servers is what both have', [5, 3], 3],
@@ -53,6 +45,14 @@ describe('the quorum index', () => {
       quorumOfDisks(disks),
       `the quorum index must be the highest index that more than half of the disks have (${seen})`,
     ).toBe(expected)
+  })
+
+  test('counts what a follower has acknowledged, even while the leader is probing it', () => {
+    const { raft, role } = leaderWith({ term: 1, terms: [1, 1], durable: 1, matched: [1, 0], probing: ['b', 'c'] })
+    const rule =
+      'the leader and b have entry 1 on disk. b rejected a later append after a lost one, so the ' +
+      'leader is probing it, but acknowledged entries stay on its disk: use matchIndex in every mode'
+    expect(quorumIndex(raft, role), rule).toBe(1)
   })
 
   test('is the highest index that more than half of the disks have, for any disks', () => {

@@ -38,7 +38,7 @@ describe('a cluster with PreVote and CheckQuorum', () => {
       await stage.pass(LONG_MS)
       expect(
         await leaderAndTerm(stage),
-        `${isolated} got no majority of pre-votes, so its term must not have changed`,
+        `a server may start a term only with a majority of pre-votes, which servers with an active leader must deny (${isolated} has rejoined)`,
       ).toBe(before)
     }))
 

@@ -10,6 +10,7 @@
 import { inject, type TaskMeta, TestRunner } from 'vitest'
 import { describeFault } from '#message-passing/simulation/fault'
 import type {} from '../../chapters/commands/exercise-runner/check-meta.ts'
+import { copyComparison } from './input.ts'
 import { type ExploreOptions, explore, type Failure, type SimulationSetup } from './simulated/explore.ts'
 import { type CheckLocation, formatFailure, violatedInvariantOf } from './simulated/failure-report.ts'
 import { addTally, newTally, type Tally } from './simulated/tally.ts'
@@ -47,7 +48,9 @@ export async function simulated<M>(options: ExploreOptions<M>, world: Simulation
     const { seed } = failure.kind === 'broken' ? failure.found : failure.scenario
     check.meta.broken = { seed, events: failure.events }
   }
-  throw new SimulatedRunFailed(formatFailure(failure, location))
+  const error = new SimulatedRunFailed(formatFailure(failure, location))
+  if (failure.kind === 'broken') copyComparison(failure.error, error)
+  throw error
 }
 
 interface Check {

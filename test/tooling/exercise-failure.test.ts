@@ -8,6 +8,7 @@ import { resultOf } from '../../chapters/commands/exercise-runner/outcome.ts'
 import type { CheckResult } from '../../chapters/commands/exercise-runner/report.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { CaseLog, PropertyViolation } from '../harness/property.ts'
+import { simulated } from '../harness/simulated.ts'
 
 function thrownBy(check: () => unknown): unknown {
   try {
@@ -60,6 +61,11 @@ describe('the parts of a failure', () => {
       figure: expect.stringMatching(/^- Expected/),
       rerun: 'it',
     })
+  })
+
+  test('an assertion in a simulated run has the same parts', async () => {
+    const run = simulated({ hosts: 1, durationMs: 1, seeds: 1 }, async () => expect(2, rule).toBe(1))
+    expect(explainError(await run.catch((error: unknown) => error))).toMatchObject({ rule, actual: '2', expected: '1' })
   })
 
   test('an exception is not taken for a comparison', () => {
