@@ -16,7 +16,8 @@ export class Evaluator {
     const url = URL.createObjectURL(new Blob([`export default ${expression}`], { type: 'text/javascript' }))
     this.#pathsByUrl.set(url, path)
     try {
-      return (await import(/* @vite-ignore */ url)).default
+      // Without the template, the dev server adds its client to the worker, whose timer and logs count as the reader's.
+      return (await import(/* @vite-ignore */ `${url}`)).default
     } finally {
       URL.revokeObjectURL(url)
     }

@@ -18,18 +18,23 @@ export function syntaxErrorAt(
 }
 
 /**
- * Adds the position to a `SyntaxError`. Engines report a position for scripts but not for `eval`, so the text is loaded
+ * Adds the position to a `SyntaxError`. Only Firefox reports one for `eval`, so in other browsers the text is loaded
  * as a worker script, which fails to parse and never runs.
  */
 export async function placeOfSyntaxError(path: string, text: string, error: unknown): Promise<unknown> {
   if (!(error instanceof SyntaxError)) return error
+  if ('lineNumber' in error && 'columnNumber' in error) {
+    const place = { line: Number(error.lineNumber), column: Number(error.columnNumber) }
+    return syntaxErrorAt(path, text, { ...place, reason: error.message })
+  }
   const address = URL.createObjectURL(new Blob([text]))
   const worker = new Worker(address)
   try {
     const { lineno, colno } = await new Promise<ErrorEvent>((resolve, reject) => {
       worker.onerror = (event) => {
         event.preventDefault() // or it would also count as an uncaught error of this thread
-        resolve(event)
+        if (event.lineno > 0) resolve(event)
+        else reject(error)
       }
       setTimeout(reject, requestTimeoutMs)
     })
