@@ -1,6 +1,7 @@
 /** Compiles the files that the reader has written or edited. All other modules come compiled in their packs. */
 import type { Pack } from '../checks/check-assets.ts'
 import type { Texts } from '../checks/messages.ts'
+import { syntaxErrorAt } from '../checks/syntax.ts'
 import { transpile } from '../checks/transpile.ts'
 import { hasUsing, rewriteUsing } from '../checks/using-declarations.ts'
 import { withoutMain } from './example-assets.ts'
@@ -10,17 +11,19 @@ export async function compile(texts: Texts, edited: readonly string[]): Promise<
   const pack: Record<string, string> = {}
   for (const [path, text] of texts) {
     const code = transpile(path, withoutMain(text), { keepUnusedImports: edited.includes(path) })
-    pack[path] = hasUsing(code) ? await withoutUsing(code) : code
+    pack[path] = hasUsing(code) ? await withoutUsing(path, code) : code
   }
   return pack
 }
 
-async function withoutUsing(code: string): Promise<string> {
+async function withoutUsing(path: string, code: string): Promise<string> {
   const { parse } = await import('@babel/parser')
   try {
     return rewriteUsing(code, parse(code, { sourceType: 'module', attachComment: false }).program)
   } catch (error) {
-    if (error instanceof SyntaxError) return code // the linker reports it with its line
-    throw error
+    // A browser without `using` would blame that declaration instead.
+    const [, reason, line, column] = /^SyntaxError: (.*) \((\d+):(\d+)\)$/s.exec(String(error)) ?? []
+    if (reason === undefined) throw error
+    throw syntaxErrorAt(path, code, { line: Number(line), column: Number(column), reason })
   }
 }
