@@ -11,16 +11,15 @@
  * `--changed` runs only the tests that uncommitted changes affect, and `--changed main` those affected by the
  * differences from that commit. That is an author's question, so `npm test -- --changed` includes the book tier.
  * A tier leaves out the exhaustive tests, unless `--suite` is `exhaustive` or `all`. `--json FILE` also writes Vitest's
- * report. `.ci/run` passes `--planned`, which runs the test files in its plan, and records those that pass.
+ * report. `.ci/run` passes `--planned`, which runs the test files in `$CI_PLAN.jobs`.
  */
 import { spawn } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import picocolors from 'picocolors'
 import { readCommand, runMain } from '../chapters/commands/command-line.ts'
-import { readPlan } from './ci/plan.ts'
 import { testFiles, testsAffectedBy } from './harness/affected-tests.ts'
 import { type Change, changeSince, isOnlyProse } from './harness/change.ts'
 import type { Progress } from './harness/folder-reporter.ts'
@@ -83,7 +82,7 @@ const ADVICE_TO_READERS = 'To check yours: npx vitest run, or npm test 3.1'
 function lanes({ tiers, suite, changed, json, planned }: Selection): readonly (readonly Part[])[] {
   const reporters = ['--reporter', 'default', '--reporter', './test/harness/folder-reporter.ts']
   if (json !== undefined) reporters.push('--reporter', 'json', '--outputFile.json', json)
-  if (planned !== undefined) reporters.push('--reporter', './test/ci/pass-reporter.ts')
+  if (planned !== undefined) reporters.push('--reporter', './test/ci/time-reporter.ts')
   const options = ['--project', 'reference', '--project', 'book', ...flagsOf(suite)]
   if (tiers.includes('integration')) options.push('--maxWorkers', `${availableParallelism() + 2}`) // these often wait
   const candidates = changed === undefined ? testFiles(root) : testsAffectedBy(root, changed)
@@ -200,7 +199,6 @@ async function main(): Promise<number> {
     return 0
   }
   const tier = values.integration ? 'integration' : values.book ? 'book' : 'fast'
-  const jobs = values.planned ? readPlan(process.env.CI_PLAN ?? '').jobs : undefined
   const selected = values.lint
     ? LINT_LANES
     : lanes({
@@ -208,7 +206,7 @@ async function main(): Promise<number> {
         suite: parseSuite(values.suite ?? 'gate'),
         changed,
         json: values.json,
-        planned: jobs?.flatMap(({ name, runs }) => (runs ? [name] : [])),
+        planned: values.planned ? readFileSync(`${process.env.CI_PLAN}.jobs`, 'utf8').split('\n') : undefined,
       })
   const isForReaders = tier === 'fast' && !values.changed && !values.lint
   if (isForReaders) console.log(`Testing our reference code. ${ADVICE_TO_READERS}`)

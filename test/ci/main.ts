@@ -1,20 +1,17 @@
 /**
- * The commands with which `.ci/run` uses its plan and reads its reports. `CI_PLAN` names the plan's file.
+ * The commands with which `.ci/run` plans a run and reads its reports.
  *
- * - `plan SUITE [PATH...]` writes the plan, lists the jobs to run in `$CI_PLAN.jobs`, and prints what runs and what is
- *   skipped. `CI_TOOLS` has the versions of the external programs.
- * - `passed STAGE` and `failed STAGE` record a stage's result.
+ * - `jobs SUITE [PATH...]` prints the jobs to run.
  * - `count SUITE REPORT` prints the numbers of passed, failed and omitted checks on one line, and then the failures.
  * - `omitted-files` prints the number of test files that the gate doesn't load.
  * - `slowest REPORT...` prints the slowest test files in Vitest's JSON reports and in `$CI_PLAN.times`.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import type { JsonTestResults } from 'vitest/node'
 import { runMain } from '../../chapters/commands/command-line.ts'
 import { parseSuite, type Suite } from '../harness/suites.ts'
-import { countExhaustiveFiles } from './jobs.ts'
-import { describePlan, readPlan, recordFailure, recordPass } from './plan.ts'
+import { countExhaustiveFiles, jobsOfSuite } from './jobs.ts'
 import { tallyOf } from './report.ts'
 
 const SLOWEST_COUNT = 10
@@ -38,24 +35,16 @@ function count(suite: Suite, report: string): readonly string[] {
   return [`${passed} ${failed} ${omitted}`, ...lines]
 }
 
-async function run(file: string, [command, ...args]: readonly string[]): Promise<readonly string[]> {
+function run([command, ...args]: readonly string[]): readonly string[] {
   const [first = '', ...rest] = args
   if (command === 'count') return count(parseSuite(first), rest[0] ?? '')
   if (command === 'omitted-files') return [`${countExhaustiveFiles(process.cwd())}`]
-  if (command === 'slowest') return slowest(`${file}.times`, args)
-  if (command === 'passed') recordPass(readPlan(file), first)
-  else if (command === 'failed') recordFailure(readPlan(file), first)
-  else if (command === 'plan') {
-    const { makePlan } = await import('./make-plan.ts') // loads a parser
-    const plan = makePlan(process.cwd(), { suite: parseSuite(first), paths: rest, tools: process.env.CI_TOOLS })
-    writeFileSync(file, JSON.stringify(plan))
-    writeFileSync(`${file}.jobs`, plan.jobs.flatMap(({ name, runs }) => (runs ? [`${name}\n`] : [])).join(''))
-    return describePlan(plan)
-  } else throw new Error(`unknown command "${command}"`)
-  return []
+  if (command === 'slowest') return slowest(`${process.env.CI_PLAN}.times`, args)
+  if (command === 'jobs') return jobsOfSuite(process.cwd(), parseSuite(first), rest)
+  throw new Error(`unknown command "${command}"`)
 }
 
 runMain(async () => {
-  for (const line of await run(process.env.CI_PLAN ?? '', process.argv.slice(2))) console.log(line)
+  for (const line of run(process.argv.slice(2))) console.log(line)
   return 0
 })

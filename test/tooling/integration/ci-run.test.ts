@@ -1,6 +1,6 @@
 /** Runs `.ci/run` in a small project, with the real test runners, and stand-ins for the other stages. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeEach, expect, test } from 'vitest'
 import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
@@ -27,7 +27,6 @@ const NPM = `#!/usr/bin/env bash
 report='{"testResults":[{"name":"a","startTime":0,"endTime":1,"assertionResults":[{"status":"passed"}]}]}'
 case "$1 $2" in
   'run test:integration') exec node --import tsx test/all.ts --integration "\${@:4}" ;;
-  '--version ') cat ${folder}/npm-version ;;
   'run stubs') echo "$CASES" >>${seeds} ;;
   'test --' | 'run test:book') echo "$report" >"\${@: -1}" ;;
   'run mutants') echo mutants >>${log} && cp ${folder}/mutants.json "\${@: -1}" ;;
@@ -120,7 +119,6 @@ beforeEach((context) => {
   for (const path of COPIED) cpSync(join(root, path), join(book, path), { recursive: true })
   for (const name of ['tsx', 'vite', 'vitest', 'picocolors'])
     symlinkSync(join(root, 'node_modules', name), join(book, 'node_modules', name), 'junction')
-  writeFileSync(join(folder, 'npm-version'), '10.0.0')
   execFileSync('git', ['init', '--quiet', book])
   commit()
 })
@@ -146,7 +144,7 @@ test('an exhaustive run has only the tests that the gate leaves out, in the give
     })
 }, 600_000)
 
-test('a run repeats only the slow jobs that have failed or whose inputs have changed', () => {
+test('the gate reports each failure, and keeps its seed until it passes', () => {
   const passed = { name: 'sends', state: 'passed' } as const
   writeReports('survived', [
     { state: 'failed', checks: [passed, { name: 'closes', state: 'failed', failure: 'still open\n  at a.ts:1' }] },
@@ -169,29 +167,17 @@ test('a run repeats only the slow jobs that have failed or whose inputs have cha
 
   const plan = run('--plan')
   expect(plan, plan.output).toMatchObject({ status: 0, ran: '' })
-  expect(plan.stdout).toMatch(
-    /challenges +1 to run\n.*checks +2 to run\n.*service +2 to run\n.*whole project +1 to run\n/s,
-  )
-  expect(plan.stdout).toMatch(
-    /Jobs to run\n {2}test\/challenges\/.*\n {2}test\/service\/.*\n {2}test\/site\/.*\n {2}released tests\n {2}planted mistakes\n {2}alternatives\n {2}torture\n$/,
-  )
+  expect(plan.stdout).toMatch(/^(?:test\/.*\n){4}released tests\nplanted mistakes\nalternatives\ntorture\n$/)
 
   write({ 'docs/handbook/a.md': '', 'docs/challenges/a.md': '', 'docs/05-raft/minikv.md': '' })
   writeReports('caught', [{ state: 'passed', checks: [passed] }])
   commit()
-  const second = run()
-  expect(second, second.output).toMatchObject({ status: 0, ran: 'challenges mutants pages service torture' })
-  expect(second.stdout).toMatch(/simulator +0 to run, 1 skipped: passed on this machine with identical inputs\n/)
+  const second = run('--changed', 'main')
+  expect(second, second.output).toMatchObject({ status: 0, ran: 'challenges mutants pages service sim torture' })
+  expect(second.stdout).toMatch(/npm test +1 passed.*\n +book +1 passed/)
 
-  const third = run()
-  expect(third, third.output).toMatchObject({ status: 0, ran: '' })
-  expect(third.stdout).toMatch(/npm test +1 passed.*\n +book +1 passed/)
-
-  const [failing, repeated, next] = readFileSync(seeds, 'utf8').split('\n')
+  const [failing, repeated] = readFileSync(seeds, 'utf8').split('\n')
   expect(first.stdout).toContain(`CASES=${failing} npx vitest`)
   expect(repeated, 'the seed of a failed run outlives a commit').toBe(failing)
-  expect(next, 'a run that passes releases the seed').not.toBe(failing)
-
-  writeFileSync(join(folder, 'npm-version'), '11.0.0')
-  expect(run('--plan').stdout).not.toContain('skipped')
+  expect(readdirSync(join(folder, 'quorum')), 'a run that passes releases the seed').toEqual([])
 }, 600_000)
