@@ -59,6 +59,11 @@ export function readStoredProgress(root: string, warn: (message: string) => void
   return {}
 }
 
+/** Reads the progress file of another copy of the book, and leaves even a damaged one as it is. */
+export function peekProgress(book: string): Progress {
+  return parse(textsOf(book, [progressFile]).join('')) ?? {}
+}
+
 /** Options for storing an outcome. */
 export interface StoreOptions {
   /** Whether the reader continues from this exercise (default: true). A run that they did not ask for sets it to false. */

@@ -5,34 +5,17 @@
  *
  *     tsx chapters/update/from-folder.ts OLDER
  */
-import {
-  copyFileSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import pc from 'picocolors'
 import { runMain } from '../commands/command-line.ts'
 import { type Exercise, readBook } from '../commands/exercises.ts'
 import { isPristine } from '../commands/fingerprint.ts'
-import { importBackups } from '../commands/minikv/backups/backups.ts'
-import {
-  clearProgram,
-  entriesOf,
-  fingerprintOfFiles,
-  hasOnly,
-  MINE,
-  OURS,
-  readSources,
-} from '../commands/minikv/folder.ts'
+import { importMinikv } from '../commands/minikv/backups/import.ts'
+import { PROGRESS_KEYS } from '../commands/minikv/find-step.ts'
+import { fingerprintOfFiles, MINE, OURS, readSources } from '../commands/minikv/folder.ts'
 import { adviceForEarlierRelease } from '../commands/minikv/versions/earlier-release.ts'
-import { isStarter, programBefore } from '../commands/minikv/versions/program.ts'
-import { progressFile } from '../commands/progress.ts'
+import { type Progress, peekProgress, updateProgress } from '../commands/progress.ts'
 import { readStarters } from '../commands/starters.ts'
 import { makeStub } from '../commands/stub.ts'
 import { readText } from '../commands/text-file.ts'
@@ -66,29 +49,19 @@ export function importFromFolder(older: string, root: string): string {
     }
   }
   const added = copyAdded(older, root, new Set([...olderStubs.keys(), ...newerStubs.keys()]))
-  const minikv = importMinikv(older, root)
-  if (minikv === 'brought') brought.push(`${MINE}/`)
-  if (minikv === 'left') left.push(`${MINE}/`)
-  brought.push(...importBackups(older, root).map((folder) => `${folder}/`))
-  if (!existsSync(join(root, progressFile)) && existsSync(join(older, progressFile))) {
-    copyFileSync(join(older, progressFile), join(root, progressFile))
-  }
+  const progress = peekProgress(older)
+  const { isProgram, backup, folders } = importMinikv(older, root, progress)
+  importProgress(root, progress, isProgram)
+  brought.push(...[...(isProgram ? [MINE] : []), ...folders].map((folder) => `${folder}/`))
   const oursIn = (book: string) => fingerprintOfFiles(readSources(join(book, OURS)))
-  const minikvAdvice = minikv === 'brought' && oursIn(older) !== oursIn(root) ? adviceForEarlierRelease(root) : []
-  return formatReport({ older, settled, exercises, brought: [...brought, ...added], left, minikvAdvice })
+  const minikvAdvice = isProgram && oursIn(older) !== oursIn(root) ? adviceForEarlierRelease(root) : []
+  return formatReport({ older, settled, exercises, brought: [...brought, ...added], left, backup, minikvAdvice })
 }
 
-/** Copies the reader's minikv as a whole, unless they have started one here too. */
-function importMinikv(older: string, root: string): 'brought' | 'left' | 'unchanged' {
-  const [from, to] = [join(older, MINE), join(root, MINE)]
-  if (entriesOf(from).length === 0) return 'unchanged'
-  const starter = programBefore(root, '1a')
-  if (entriesOf(from).every((name) => starter.has(name)) && isStarter(root, readSources(from))) return 'unchanged'
-  if (entriesOf(to).length > 0 && !hasOnly(to, starter)) return 'left'
-  clearProgram(to)
-  mkdirSync(to, { recursive: true })
-  cpSync(realpathSync(from), realpathSync(to), { recursive: true, dereference: true, force: false })
-  return 'brought'
+/** Adds the records that this folder lacks. minikv's records belong to its program, so they may be in a backup. */
+function importProgress(root: string, progress: Progress, hasMinikv: boolean): void {
+  const records = Object.entries(progress).filter(([key]) => hasMinikv || !PROGRESS_KEYS.includes(key))
+  updateProgress(root, (stored) => ({ ...Object.fromEntries(records), ...stored }))
 }
 
 function readExercises(root: string): readonly Exercise[] {
@@ -124,6 +97,7 @@ function copyAdded(older: string, root: string, exercises: ReadonlySet<string>):
       (file) =>
         /^chapters\/(?:\d\d-|challenges\/).*\.ts$/.test(file) && !exercises.has(file) && !existsSync(join(root, file)),
     )
+    .filter((file) => existsSync(join(older, file))) // an editor's lock may be a dangling link
   for (const file of added) {
     mkdirSync(dirname(join(root, file)), { recursive: true })
     writeFileSync(join(root, file), readFileSync(join(older, file)))
@@ -138,12 +112,14 @@ interface ImportResult {
   readonly brought: readonly string[]
   /** Files that were skipped because the reader has already edited them in this folder. */
   readonly left: readonly string[]
+  /** The backup that has the older minikv, if this folder has one of its own. */
+  readonly backup: string | undefined
   /** What a reader must know who follows minikv's listings. */
   readonly minikvAdvice: readonly string[]
 }
 
-function formatReport({ older, settled, exercises, brought, left, minikvAdvice }: ImportResult): string {
-  if (brought.length + left.length === 0) return `Found no edited exercises in ${older}.`
+function formatReport({ older, settled, exercises, brought, left, backup, minikvAdvice }: ImportResult): string {
+  if (brought.length + left.length === 0 && backup === undefined) return `Found no edited exercises in ${older}.`
   const lineOf = (file: string) => {
     const { as, notes = [] } = settled.get(file) ?? {}
     const unlike = 'copied unchanged, because the book changed the same lines'
@@ -155,6 +131,13 @@ function formatReport({ older, settled, exercises, brought, left, minikvAdvice }
     ...(left.length === 0
       ? []
       : [pc.bold('Skipped, because you have already edited them here:'), ...left.map((file) => `  ${file}`), '']),
+    ...(backup === undefined
+      ? []
+      : [
+          pc.bold(`Your minikv was imported as a backup, because ${MINE}/ is in use.`),
+          `To switch to it, run npm run minikv resume ${backup}`,
+          '',
+        ]),
     ...(minikvAdvice.length === 0 ? [] : [pc.bold('Your minikv was copied as it is.'), ...minikvAdvice, '']),
     ...(numbers.length === 0 ? [] : [wrap(`Next: npm run check ${numbers.map(({ number }) => number).join(' ')}`)]),
     wrap(`${older} was not modified.`),

@@ -1,9 +1,11 @@
 /** The reader's minikv folder: what replaces it, what keeps it, and which steps it has passed. */
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import fs, { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { StepReport } from '#minikv-checks/report'
+import { backupNames } from '../../chapters/commands/minikv/backups/backups.ts'
+import { resume } from '../../chapters/commands/minikv/backups/resume.ts'
 import { startAt } from '../../chapters/commands/minikv/backups/start.ts'
 import { formatEnding } from '../../chapters/commands/minikv/checking/print.ts'
 import { checkpointsOf, findStep, LAST_STEP, progressKeyOf } from '../../chapters/commands/minikv/find-step.ts'
@@ -118,13 +120,63 @@ describe('a comparison', () => {
 })
 
 describe('an update from a folder', () => {
-  test('brings the whole program, unless the reader has started one here', () => {
+  test('brings the whole program, as a backup if the reader has started one here', () => {
     const [older, newer, started] = [copyWith(WORK), copyWith(), copyWith({ 'main.ts': '// newer' })]
     expect(importFromFolder(older, newer)).toMatch(/Imported your work.*\n {2}chapters\/minikv\//)
     expectWork(join(newer, MINE))
-    expect(importFromFolder(older, started)).toMatch(/Skipped.*\n {2}chapters\/minikv\//)
+    expect(importFromFolder(older, started)).toMatch(/resume minikv\.mine-backup\n/)
+    expectWork(join(started, `${MINE}.mine-backup`))
     expect([...readSources(join(started, MINE))]).toEqual([['main.ts', '// newer']])
+    for (const root of [newer, started]) importFromFolder(older, root)
+    expect([backupNames(newer), backupNames(started)]).toEqual([[], ['minikv.mine-backup']])
   })
+
+  test('keeps the older progress of minikv with its program, and adds that of the exercises', () => {
+    const [older, started] = [copyWith(WORK), copyWith({ 'main.ts': '// newer' })]
+    const pass = { state: 'passed', passed: 1, failed: 0 } as const
+    for (const key of ['minikv-1a', '1.1']) storeOutcome(older, key, pass, expect.unreachable)
+    storeOutcome(started, '1.2', pass, expect.unreachable)
+    importFromFolder(older, started)
+    expect(Object.keys(readProgress(started))).toEqual(['1.1', '1.2'])
+    expect(resume(started, 'minikv.mine-backup')?.id).toBe('1b.1')
+  })
+
+  test('brings tests and hidden files, and leaves out the dangling links of an editor', () => {
+    const [older, newer] = [copyWith({ ...WORK, '.git/HEAD': 'mine', 'raft/log.test.ts': 'mine' }), copyWith()]
+    fs.mkdirSync(join(older, 'chapters/challenges'))
+    for (const folder of [MINE, 'chapters/challenges'])
+      fs.symlinkSync('reader@laptop', join(older, folder, '.#main.ts'))
+    importFromFolder(older, newer)
+    expectWork(join(newer, MINE))
+    for (const file of ['.git/HEAD', 'raft/log.test.ts'])
+      expect(readFileSync(join(newer, MINE, file), 'utf8')).toBe('mine')
+  })
+
+  test.each(['cpSync', 'unlinkSync', 'mkdirSync'] as const)(
+    'brings the program after any call of %s has failed',
+    (name) => {
+      const older = copyWith(WORK)
+      const real = fs[name] as (...args: unknown[]) => undefined
+      for (let failing = 1; ; failing++) {
+        const newer = copyWith()
+        const spy = vi.spyOn(fs, name).mockImplementation((...args: unknown[]) => {
+          if (spy.mock.calls.length === failing) throw new Error('interrupted')
+          return real(...args)
+        })
+        try {
+          importFromFolder(older, newer)
+          return expect(failing).toBeGreaterThan(1)
+        } catch (error) {
+          expect(String(error)).toContain('interrupted')
+        } finally {
+          spy.mockRestore()
+        }
+        const backup = /resume (\S+)/.exec(importFromFolder(older, newer))?.[1]
+        if (backup !== undefined) resume(newer, backup)
+        expectWork(join(newer, MINE))
+      }
+    },
+  )
 })
 
 describe('a reader who has typed in an earlier release', () => {

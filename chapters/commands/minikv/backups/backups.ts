@@ -2,7 +2,6 @@
 
 import fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import { backupFor } from '../../backup.ts'
 import { readProgress, renameWhenFree } from '../../progress.ts'
 import { isProgress, type Progress } from '../../progress-record.ts'
@@ -65,34 +64,24 @@ export function backUpMine(root: string, omitted: string): string {
   return addBackup(root, (draft) => {
     const filter = (path: string) => basename(path) !== omitted && !fs.lstatSync(path).isSocket() // git's fsmonitor has one
     fs.cpSync(fs.realpathSync(join(root, MINE)), draft, { recursive: true, verbatimSymlinks: true, filter })
-    const progress = minikvRecords(readProgress(root))
-    const manifest: Manifest = { savedAtMs: Date.now(), files: pathsWithPosition(draft), progress }
-    fs.writeFileSync(join(draft, MANIFEST), `${JSON.stringify({ version: VERSION, ...manifest }, undefined, 2)}\n`)
+    writeManifest(draft, minikvRecords(readProgress(root)))
   })
 }
 
-/** Copies the backups of another copy of the book, unless this one has them already, and returns their new folders. */
-export function importBackups(older: string, root: string): readonly string[] {
-  const foldersIn = (book: string) =>
-    listBackups(book)
-      .map(({ name }) => join(book, folderOfBackup(name)))
-      .filter((folder) => fs.statSync(folder, { throwIfNoEntry: false })?.isDirectory())
-  const present = foldersIn(root).map(contentsOf)
-  const isMissing = (folder: string) => {
-    const contents = contentsOf(folder)
-    return !present.some((each) => isDeepStrictEqual(each, contents))
-  }
-  const copy = (folder: string) =>
-    addBackup(root, (draft) => {
-      fs.cpSync(fs.realpathSync(folder), draft, { recursive: true, verbatimSymlinks: true })
-      const { atime, mtime } = fs.statSync(folder)
-      fs.utimesSync(draft, atime, mtime) // the only date of a backup without a manifest
-    })
-  return foldersIn(older).filter(isMissing).reverse().map(copy).map(folderOfBackup)
+/** Completes a draft that has all of its files. `progress` has minikv's records. */
+export function writeManifest(draft: string, progress: Progress): void {
+  const manifest: Manifest = { savedAtMs: Date.now(), files: pathsWithPosition(draft), progress }
+  fs.writeFileSync(join(draft, MANIFEST), `${JSON.stringify({ version: VERSION, ...manifest }, undefined, 2)}\n`)
+}
+
+/** Copies a program's files and its position. */
+export function copyProgram(from: string, to: string): void {
+  for (const path of pathsWithPosition(from))
+    fs.cpSync(join(from, path), join(to, path), { recursive: true, verbatimSymlinks: true })
 }
 
 /** Calls `write` to create a draft folder, renames that to an unused backup name, and returns the name. */
-function addBackup(root: string, write: (draft: string) => void): string {
+export function addBackup(root: string, write: (draft: string) => void): string {
   const draft = join(root, DRAFT)
   try {
     fs.rmSync(draft, { recursive: true, force: true })

@@ -1,6 +1,5 @@
 /** `npm run minikv resume` lists the backups of the reader's program, and `resume NAME` returns to one. */
 
-import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { labelOf } from '#minikv-checks/step-order'
 import { quoteForShell } from '../../for-shell.ts'
@@ -11,7 +10,7 @@ import { withLock } from '../core/lock.ts'
 import { findStep, pathOf, type Step, spanOf } from '../find-step.ts'
 import { MINE } from '../folder.ts'
 import { readState, recordFolder } from '../progress/passes.ts'
-import { type Backup, folderOfBackup, listBackups, pathsWithPosition, progressOfBackup } from './backups.ts'
+import { type Backup, copyProgram, folderOfBackup, listBackups, progressOfBackup } from './backups.ts'
 import { hasSavedData, isLater, restoreData } from './data.ts'
 import { describeWork, recommendBackup } from './recommend.ts'
 import { switchProgram } from './switch-program.ts'
@@ -23,11 +22,7 @@ import { switchProgram } from './switch-program.ts'
 export function resume(root: string, named: string, onNotice?: (notice: string) => void): Step | undefined {
   return withLock(root, () => {
     const { name, checkpoint } = requireBackup(root, named)
-    const backup = join(root, folderOfBackup(name))
-    const write = (folder: string) => {
-      for (const path of pathsWithPosition(backup))
-        cpSync(join(backup, path), join(folder, path), { recursive: true, verbatimSymlinks: true })
-    }
+    const write = (folder: string) => copyProgram(join(root, folderOfBackup(name)), folder)
     const command = `resume ${quoteForShell(name)}`
     const step = checkpoint === undefined ? undefined : findStep(checkpoint)
     const savesData = step === undefined || hasSavedData(root, name) || isLater(readState(root), spanOf(step).first)

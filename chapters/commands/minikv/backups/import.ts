@@ -1,0 +1,95 @@
+/**
+ * Imports the program and the backups of another copy of the book. The program first becomes a backup, so that no
+ * interruption can leave the reader with only a part of it.
+ */
+import fs from 'node:fs'
+import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import type { Progress } from '../../progress-record.ts'
+import { withLock } from '../core/lock.ts'
+import { minikvRecords } from '../find-step.ts'
+import { entriesOf, MINE, readSources } from '../folder.ts'
+import { isStarter, programBefore } from '../versions/program.ts'
+import {
+  addBackup,
+  backupNames,
+  contentsOf,
+  copyProgram,
+  folderOfBackup,
+  listBackups,
+  writeManifest,
+} from './backups.ts'
+import { switchProgram } from './switch-program.ts'
+
+export interface ImportedMinikv {
+  /** Whether the other copy's program is the reader's program now. */
+  readonly isProgram: boolean
+  /** Otherwise, the name of the backup that has it. A program that was never started has none. */
+  readonly backup?: string
+  /** The folders of the other backups that have arrived. */
+  readonly folders: readonly string[]
+}
+
+/** `progress` is that of the older copy. A repeated call adds nothing that is already here. */
+export function importMinikv(older: string, root: string, progress: Progress): ImportedMinikv {
+  return withLock(root, () => {
+    const folders = importBackups(older, root).map(folderOfBackup)
+    if (!hasProgram(older, root)) return { isProgram: false, folders }
+    return { ...importProgram(fs.realpathSync(join(older, MINE)), root, minikvRecords(progress)), folders }
+  })
+}
+
+function importProgram(source: string, root: string, progress: Progress): Omit<ImportedMinikv, 'folders'> {
+  const earlier = backupNames(root)
+  const name = addBackup(root, (draft) => {
+    copyFollowingLinks(source, draft)
+    writeManifest(draft, progress)
+  })
+  const [copy, mine] = [join(root, folderOfBackup(name)), join(root, MINE)]
+  if (!hasProgram(root, root))
+    switchProgram(root, { command: `resume ${name}`, write: (folder) => copyProgram(copy, folder), progress })
+  const isProgram = hasSameProgram(copy, mine)
+  if (isProgram) copyFollowingLinks(source, fs.realpathSync(mine)) // adds the tests, and hidden entries such as .git
+  const duplicate = earlier.find((each) => hasSameProgram(copy, join(root, folderOfBackup(each))))
+  if (isProgram || duplicate !== undefined) fs.rmSync(copy, { recursive: true })
+  return isProgram ? { isProgram } : { isProgram, backup: duplicate ?? name }
+}
+
+/** Returns the names of the new backups. */
+function importBackups(older: string, root: string): readonly string[] {
+  const present = backupNames(root).map((name) => join(root, folderOfBackup(name)))
+  const missing = listBackups(older)
+    .map(({ name }) => join(older, folderOfBackup(name)))
+    .filter((folder) => isFolder(folder) && !present.some((each) => hasSameProgram(folder, each)))
+  return missing.reverse().map((folder) =>
+    addBackup(root, (draft) => {
+      fs.cpSync(fs.realpathSync(folder), draft, {
+        recursive: true,
+        verbatimSymlinks: true,
+        filter: (path) => !fs.lstatSync(path).isSocket(),
+      })
+      const { atime, mtime } = fs.statSync(folder)
+      fs.utimesSync(draft, atime, mtime) // the only date of a backup without a manifest
+    }),
+  )
+}
+
+/** Whether the reader's folder in `book` has more than a starter. */
+function hasProgram(book: string, root: string): boolean {
+  const [folder, starter] = [join(book, MINE), programBefore(root, '1a')]
+  return entriesOf(folder).some((name) => !starter.has(name)) || !isStarter(root, readSources(folder))
+}
+
+function hasSameProgram(folder: string, other: string): boolean {
+  return isFolder(other) && isDeepStrictEqual(contentsOf(folder), contentsOf(other))
+}
+
+/** A relative link would break in another book. Sockets and dangling links, such as an editor's lock, are left out. */
+function copyFollowingLinks(from: string, to: string): void {
+  const filter = (path: string) => fs.existsSync(path) && (isFolder(path) || fs.statSync(path).isFile())
+  fs.cpSync(from, to, { recursive: true, dereference: true, force: false, filter })
+}
+
+function isFolder(path: string): boolean {
+  return fs.existsSync(path) && fs.statSync(path).isDirectory()
+}
