@@ -61,7 +61,10 @@ export function readStoredProgress(root: string, warn: (message: string) => void
 
 /** Reads the progress file of another copy of the book, and leaves even a damaged one as it is. */
 export function peekProgress(book: string): Progress {
-  return parse(textsOf(book, [progressFile]).join('')) ?? {}
+  const path = join(book, progressFile)
+  const progress = existsSync(path) ? parse(readFileSync(path, 'utf8')) : {}
+  if (progress === undefined) console.warn(`${path} is damaged; run npm run check to rebuild your progress.`)
+  return progress ?? {}
 }
 
 /** Options for storing an outcome. */

@@ -1,4 +1,5 @@
 /** Checks that the top-level folders mirror each other, and that duplicated lists of exercises agree. */
+import { EXPERIMENTS } from '../../.vitepress/markdown/experiments.ts'
 import { exercisesOf } from './book.ts'
 import type { Files, Rule, Violation } from './rule.ts'
 import type { Tree } from './tree.ts'
@@ -113,6 +114,7 @@ export const goldenFilesAreCompared: Rule = {
       const [, folder = '', name = ''] = /^(test\/[^/]+\/)golden\/(?:.*\/)?([^/]+?)(?:\.\w+)?$/.exec(path) ?? []
       const tests = tree.paths.filter((each) => each.startsWith(folder) && each.endsWith('.test.ts'))
       if (tests.some((test) => tree.text(test).includes(name))) return []
+      if (Object.keys(EXPERIMENTS).some((each) => name === `experiment-${each}`)) return [] // see experiments.test.ts
       const problem = `no test of ${folder} mentions ${name}, so this file can go out of date unnoticed`
       return [{ file: path, line: 1, problem, instead: 'add its program to programs.test.ts, or delete it' }]
     }),

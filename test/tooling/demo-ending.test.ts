@@ -22,7 +22,7 @@ test.each<[string, Partial<ReaderState>, string]>([
   ['is before an optional exercise', { finished: raft.exercises.slice(0, 4) }, 'write exercise 5.6'],
   ['has finished the exercises', { finished: raft.exercises }, 'read chapter 6'],
   ['has just passed its stage', { checkpoint: findStep('5d'), hasPassedStage: true }, 'read chapter 6'],
-])('after chapter 5, a reader who %s gets one step', (_who, state, step) => {
+])('after the demo of Raft, a reader who %s gets one step', (_who, state, step) => {
   expect(nextStep(book, raft, { ...NEW_READER, ...state }, SITE)).toEqual([expect.stringContaining(step)])
 })
 

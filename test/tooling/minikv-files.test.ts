@@ -156,12 +156,12 @@ describe('an update from a folder', () => {
     'brings the program after any call of %s has failed',
     (name) => {
       const older = copyWith(WORK)
-      const real = fs[name] as (...args: unknown[]) => undefined
+      const real = fs[name]
       for (let failing = 1; ; failing++) {
         const newer = copyWith()
         const spy = vi.spyOn(fs, name).mockImplementation((...args: unknown[]) => {
           if (spy.mock.calls.length === failing) throw new Error('interrupted')
-          return real(...args)
+          return Reflect.apply(real, fs, args)
         })
         try {
           importFromFolder(older, newer)

@@ -51,12 +51,13 @@ test('work is imported from an older folder, with its helper files and the progr
   const mine = older.read(file).replace(/throw unimplemented.*/, 'return help()')
   older.write(file, mine)
   older.write('chapters/01-message-passing/help.ts', 'export const help = () => 1\n')
-  older.write(progressFile, '{}')
+  const progress = { version: 1, exercises: { '1.1': { state: 'passed', passed: 3, failed: 0 } } }
+  older.write(progressFile, JSON.stringify(progress))
   const stub = newer.read(file)
   expect(importWork()).toMatch(/^Imported your work:\n.*one\.ts\n.*help\.ts\n\nNext: npm run check 1\.1\n/)
   expect(newer.read(file)).toBe(stub.replace(/throw unimplemented.*/, 'return help()'))
   expect(newer.read('chapters/01-message-passing/help.ts')).toBe('export const help = () => 1\n')
-  expect(newer.read(progressFile)).toBe('{}')
+  expect(JSON.parse(newer.read(progressFile))).toMatchObject(progress)
   expect(older.read(file), 'the older folder is unchanged').toBe(mine)
 })
 

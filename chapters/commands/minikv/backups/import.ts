@@ -76,7 +76,9 @@ function importBackups(older: string, root: string): readonly string[] {
 
 /** Whether the reader's folder in `book` has more than a starter. */
 function hasProgram(book: string, root: string): boolean {
-  const [folder, starter] = [join(book, MINE), programBefore(root, '1a')]
+  const folder = join(book, MINE)
+  if (entriesOf(folder).length === 0) return false
+  const starter = programBefore(root, '1a')
   return entriesOf(folder).some((name) => !starter.has(name)) || !isStarter(root, readSources(folder))
 }
 

@@ -9,10 +9,25 @@
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import type { ExerciseProgress, Progress } from '../../progress-record.ts'
 import { checkpointsOf, isWritten, progressKeyOf, recordOf, type Step, spanOf } from '../find-step.ts'
+import type { Files } from '../folder.ts'
 import { CHECKPOINTS, STEPS } from '../steps.ts'
 import { fingerprintOfCode, isSameCode } from './bare-code.ts'
 import { isSupplied, type Position } from './position.ts'
-import type { ReaderState, Snapshot } from './state.ts'
+
+/** The program's code at one moment. */
+export interface Snapshot {
+  readonly sources: Files
+  /** The fingerprint of `sources`. */
+  readonly files: string
+  /** Whether the position has a task, and none of its files still has a solution that the reader took from us. */
+  readonly isOwnAnswer: boolean
+}
+
+/** What decides the reader's credit. */
+interface Standing {
+  readonly position?: Position | undefined
+  readonly records: Progress
+}
 
 /** It has no fingerprint, so it doesn't count as verified. */
 export const UNCHECKED_PASS: ExerciseProgress = { state: 'passed', passed: 0, failed: 0 }
@@ -55,17 +70,14 @@ export function fingerprintOfAnswer(checkpoint: Step, { sources }: Snapshot): st
 }
 
 /** Whether the reader has the credit for a checkpoint, even if it fails at present. */
-export function hasWritten(
-  { position, records }: Pick<ReaderState, 'position' | 'records'>,
-  checkpoint: Step,
-): boolean {
+export function hasWritten({ position, records }: Standing, checkpoint: Step): boolean {
   const record = recordOf(records, checkpoint)
   if (position === undefined || record === undefined) return isWritten(record)
   return checkpoint === position.checkpoint ? record.ownPass !== undefined : !isSupplied(position, checkpoint)
 }
 
 /** Returns the records after `start` at this step. */
-export function recordsAtStart(state: Pick<ReaderState, 'position' | 'records'>, step: Step): Progress {
+export function recordsAtStart(state: Standing, step: Step): Progress {
   const [first = step] = checkpointsOf(step)
   if (first === CHECKPOINTS[0]) return {}
   return recordsUpTo(state.records, first, (checkpoint, record) => {

@@ -9,19 +9,10 @@ import { type Files, fingerprintOfFiles, MINE, readSources } from '../folder.ts'
 import { isStarter, programAfter, programBefore } from '../versions/program.ts'
 import { isSameCode } from './bare-code.ts'
 import { isCore, type Position, readPosition, tasksIn, withSolved } from './position.ts'
-import { recordsAt } from './records.ts'
+import { recordsAt, type Snapshot } from './records.ts'
 
 /** For each earlier release and checkpoint, the fingerprint of the program that `start` wrote. */
 const RELEASED_STARTS: Partial<Record<TaskRelease, Readonly<Record<string, string>>>> = releasedStarts
-
-/** The program's code at one moment. */
-export interface Snapshot {
-  readonly sources: Files
-  /** The fingerprint of `sources`. */
-  readonly files: string
-  /** Whether the position has a task, and none of its files still has a solution that the reader took from us. */
-  readonly isOwnAnswer: boolean
-}
 
 type Kind =
   /** The untouched starter, or the untouched result of that release's `start`. */
