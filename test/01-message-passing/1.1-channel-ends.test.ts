@@ -102,7 +102,8 @@ describe('closing', () => {
     waitFor(empty.receiving(), { complete: receiveAgain, fail: receiveAgain })
     empty.close()
     await settle()
-    const rule = 'a closed channel has no waiters: mark it closed before you notify them, so that a retry cannot wait'
+    const rule =
+      'a retry on a closed channel must not wait: close must mark it closed before it notifies waiters, and a send must then fail even if there is no room'
     expect(retries.length, 'the waiting sender and receiver must each be notified once').toBe(2)
     expect(retries.map(outcome), rule).toEqual(['rejects: ChannelClosed', 'resolves with CLOSED'])
   })

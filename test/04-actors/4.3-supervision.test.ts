@@ -306,7 +306,7 @@ test('for any restart limit and failure times, the directives and delays follow 
       const expected = recent < restartsMax ? `restart after ${Math.min(500, 2 ** recent)} ms` : 'escalate'
       expect(
         actual,
-        `below restartsMax, the delay must be backoffMs * 2 ** restarts up to the maximum, without overflow, and at the limit a failure must escalate (a failure at ${nowMs} ms, with ${recent} restarts in the window)`,
+        `below restartsMax, the delay must be backoffMs * 2 ** restarts up to the maximum, without overflow, and at the limit every failure must escalate, because only time removes a restart from the window (a failure at ${nowMs} ms, with ${recent} restarts in the window)`,
       ).toBe(expected)
       if (recent < restartsMax) restartsAtMs.push(nowMs)
     }

@@ -72,11 +72,11 @@ describe('at most inFlightMax appends are in flight', () => {
     const server = leader().proposes(...twelve)
     expect(
       acknowledges(server, 3),
-      'an acknowledgement must remove every append whose last index is at most matchIndex from inFlight, and the leader must then fill the window again',
+      'an acknowledgement must remove every append whose last index is at most matchIndex from inFlight, and the leader must then fill the window with entries that it has not sent yet: while streaming, nextIndex must not move back',
     ).toBe('8-9')
     expect(
       acknowledges(server, 5),
-      'an acknowledgement must remove every append whose last index is at most matchIndex from inFlight, and the leader must then fill the window again',
+      'an acknowledgement must remove every append whose last index is at most matchIndex from inFlight, and the leader must then fill the window with entries that it has not sent yet: while streaming, nextIndex must not move back',
     ).toBe('10-11')
   })
 
@@ -84,7 +84,7 @@ describe('at most inFlightMax appends are in flight', () => {
     const server = leader().proposes(...twelve)
     expect(
       acknowledges(server, 5),
-      'an acknowledgement must remove every append whose last index is at most matchIndex from inFlight, and the leader must then fill the window again',
+      'an acknowledgement must remove every append whose last index is at most matchIndex from inFlight, and the leader must then fill the window with entries that it has not sent yet: while streaming, nextIndex must not move back',
     ).toBe('8-9, 10-11')
   })
 
