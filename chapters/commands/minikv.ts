@@ -1,9 +1,10 @@
 /** `npm run minikv` checks, runs and exports the key-value service that the reader writes in chapters 1 to 7. */
 import { existsSync } from 'node:fs'
 import Module from 'node:module'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { CommandLineError, flagsConsumedByNpm, readCommand, runMain } from './command-line.ts'
 import { forShell } from './for-shell.ts'
+import { useData } from './minikv/backups/data-users.ts'
 import { parseInteger } from './minikv/cluster/node-flags.ts'
 import type { Program } from './minikv/cluster/temporary-cluster.ts'
 import { findStep } from './minikv/find-step.ts'
@@ -130,6 +131,7 @@ async function startCluster(args: readonly string[]): Promise<number> {
   const { CLUSTER_FLAGS, runCluster } = await import('./minikv/cluster/cluster.ts')
   const { values } = readCommand(rest, { name: command, options: CLUSTER_FLAGS, positionals: ONLY_OURS })
   const advice = 'A cluster needs step 5a. To try our program, run npm run minikv cluster ours'
+  useData(root, 'minikv-cluster')
   return runCluster({
     program: programOf(isOurs).args,
     cwd: root,
@@ -193,6 +195,7 @@ async function runProgram(args: readonly string[]): Promise<void> {
   })
   const file = mainFileOf(first === 'ours')
   process.argv = [process.execPath, file, ...consumed, ...(first === 'ours' || first === 'mine' ? others : args)]
+  if (relative(root, cwd) === '' && !process.argv.some((word) => /^--dir(=|$)/.test(word))) useData(root, 'minikv')
   process.chdir(cwd)
   Module.runMain() // unlike an import, this makes the file the entry point, with `import.meta.main`
 }

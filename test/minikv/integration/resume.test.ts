@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterEach, expect, test, vi } from 'vitest'
 import { folderOfBackup, listBackups } from '../../../chapters/commands/minikv/backups/backups.ts'
+import { useData } from '../../../chapters/commands/minikv/backups/data-users.ts'
 import { resume, runResume } from '../../../chapters/commands/minikv/backups/resume.ts'
 import { openTask, startAt } from '../../../chapters/commands/minikv/backups/start.ts'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
@@ -91,6 +92,40 @@ test.for(['minikv/log', 'minikv-cluster/a/log'])(
     expect(read()).toBe('earlier')
   },
 )
+
+function readerWithData() {
+  const root = startedAt('3a.1')
+  const logs = ['.data/minikv/log', '.data/minikv-cluster/a/log']
+  writeFiles(root, new Map(logs.map((log) => [log, 'later'])))
+  return { root, logs, present: () => logs.filter((log) => fs.existsSync(join(root, log))) }
+}
+
+test('the data of a running cluster stays, and that of an ended server moves', () => {
+  const { root, present } = readerWithData()
+  useData(root, 'minikv-cluster')
+  writeFiles(root, new Map([[`.data/minikv-users/minikv/${spawnSync(process.execPath, ['-v']).pid}`, '']]))
+  expect(startAt(root, findStep('2a'))).toContain(`process ${process.pid} is using it`)
+  expect(present()).toEqual(['.data/minikv-cluster/a/log'])
+})
+
+test('a switch that fails before it changes the program puts the data back', () => {
+  const { root, logs, present } = readerWithData()
+  const save = () => edit(root, 'main.ts', () => 'saved meanwhile')
+  expect(() => openTask(root, findStep('2a.1'), save)).toThrow('Your program was not changed')
+  expect(present()).toEqual(logs)
+})
+
+test('resume says so if other data is in the way of the backup’s', () => {
+  const { root } = readerWithData()
+  startAt(root, findStep('1a'))
+  fs.mkdirSync(join(root, '.data/minikv'))
+  const onNotice = vi.fn()
+  resume(root, FIRST, onNotice)
+  expect(onNotice).toHaveBeenCalledWith(expect.stringContaining('.data/minikv/ has other data'))
+  fs.rmdirSync(join(root, '.data/minikv'))
+  resume(root, FIRST)
+  expect(fs.readFileSync(join(root, '.data/minikv/log'), 'utf8')).toBe('later')
+})
 
 test('a switch leaves hidden entries and tests at any depth, and the exercises’ records', () => {
   const root = startedAt('1b.1')

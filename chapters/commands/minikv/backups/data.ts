@@ -9,8 +9,8 @@ import { renameWhenFree } from '../../progress.ts'
 import { spanOf } from '../find-step.ts'
 import type { ReaderState } from '../progress/state.ts'
 import { folderOfBackup } from './backups.ts'
+import { DATA_FOLDERS, type DataFolder, usersOf } from './data-users.ts'
 
-const FOLDERS = ['minikv', 'minikv-cluster']
 const IN_USE = '.data'
 
 function savedIn(backup: string): string {
@@ -23,26 +23,34 @@ export function isLater({ checkpoint, position }: ReaderState, index: number): b
 }
 
 export function hasSavedData(root: string, backup: string): boolean {
-  return FOLDERS.some((name) => fs.existsSync(join(root, savedIn(backup), name)))
+  return foldersIn(join(root, savedIn(backup))).length > 0
 }
 
-/** Moves the data into a backup, and returns the sentences for the reader. */
+/** Moves the data that no process is using into a backup, and returns the sentences for the reader. */
 export function saveData(root: string, backup: string): readonly string[] {
-  const moved = move(join(root, IN_USE), join(root, savedIn(backup)))
-  return moved.map((name) => `Its data has moved there from ${IN_USE}/${name}/, and returns when you resume it.`)
+  const taken = foldersIn(join(root, savedIn(backup))) // the reader may have restored an earlier backup by hand
+  const unsaved = foldersIn(join(root, IN_USE)).filter((name) => !taken.includes(name))
+  return unsaved.map((name) => {
+    const [user] = usersOf(root, name)
+    if (user !== undefined)
+      return `Its data stays in ${IN_USE}/${name}/, because process ${user} is using it. Another program could damage that data, so stop the process, and move the folder to ${savedIn(backup)}/${name}/.`
+    moveFolder(join(root, IN_USE, name), join(root, savedIn(backup), name))
+    return `Its data has moved there from ${IN_USE}/${name}/, and returns when you resume it.`
+  })
 }
 
-/** Undoes `saveData`, and returns the sentences for the reader. */
+/** Undoes `saveData`, but overwrites nothing. Returns the sentences for the reader. */
 export function restoreData(root: string, backup: string): readonly string[] {
-  const moved = move(join(root, savedIn(backup)), join(root, IN_USE))
-  return moved.map((name) => `Its data is back in ${IN_USE}/${name}/.`)
+  return foldersIn(join(root, savedIn(backup))).map((name) => {
+    if (fs.existsSync(join(root, IN_USE, name)))
+      return `Its data stays in the backup, because ${IN_USE}/${name}/ has other data. Move that folder away, and resume this backup again.`
+    moveFolder(join(root, savedIn(backup), name), join(root, IN_USE, name))
+    return `Its data is back in ${IN_USE}/${name}/.`
+  })
 }
 
-/** It overwrites nothing. Returns the names of the folders that have moved. */
-function move(from: string, to: string): readonly string[] {
-  const names = FOLDERS.filter((name) => fs.existsSync(join(from, name)) && !fs.existsSync(join(to, name)))
-  for (const name of names) moveFolder(join(from, name), join(to, name))
-  return names
+function foldersIn(parent: string): readonly DataFolder[] {
+  return DATA_FOLDERS.filter((name) => fs.existsSync(join(parent, name)))
 }
 
 function moveFolder(from: string, to: string): void {

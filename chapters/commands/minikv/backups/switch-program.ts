@@ -13,7 +13,7 @@ import { recordFolder } from '../progress/passes.ts'
 import { formatUnfinishedSwitch, isUnfinishedSwitch, POSITION } from '../progress/position.ts'
 import { programBefore } from '../versions/program.ts'
 import { backUpMine, contentsOf, folderOfBackup, listBackups, pathsWithPosition } from './backups.ts'
-import { saveData } from './data.ts'
+import { restoreData, saveData } from './data.ts'
 
 /** It is inside the folder, which may be a symlink to another disk. Git and the checks ignore this name. */
 const STAGING = '.incoming.mine-backup'
@@ -35,6 +35,7 @@ export interface Incoming {
 export function switchProgram(root: string, incoming: Incoming, onNotice?: (notice: string) => void): void {
   const [folder, staging] = [join(root, MINE), join(root, MINE, STAGING)]
   let outcome = 'Your program was not changed.'
+  let undo: (() => readonly string[]) | undefined
   try {
     fs.rmSync(staging, { recursive: true, force: true })
     fs.mkdirSync(staging, { recursive: true })
@@ -44,16 +45,19 @@ export function switchProgram(root: string, incoming: Incoming, onNotice?: (noti
     if (hasWork(root) && !isDeepStrictEqual(before, contentsOf(staging))) {
       const name = backUpMine(root, STAGING)
       onNotice?.(noticeOfBackup(root, name, isUnfinishedSwitch(String(before.get(POSITION_NAME)))))
+      undo = () => restoreData(root, name)
       if (incoming.savesData) for (const notice of saveData(root, name)) onNotice?.(notice)
     }
     // The reader's own editor doesn't take the lock.
     if (!isDeepStrictEqual(before, contentsOf(folder))) throw new Error('a file was saved at the same moment')
     renameWhenFree(join(staging, MARKER), join(root, POSITION))
+    undo = undefined
     outcome = `Nothing is lost. To finish, run npm run minikv ${incoming.command}`
     recordFolder(root, () => incoming.progress) // during a switch, the records are stored as they are
     for (const path of before.keys()) if (path !== POSITION_NAME) removeWithEmptyParents(folder, path)
     moveProgram(staging, folder)
   } catch (cause) {
+    for (const notice of undo?.() ?? []) onNotice?.(notice)
     throw new Error(`${MINE}/ can't be replaced: ${Object(cause).message}\n${outcome}`, { cause })
   } finally {
     if (fs.existsSync(staging)) fs.rmSync(staging, { recursive: true })
