@@ -28,7 +28,8 @@ export function runnableExamples(root: string): (md: MarkdownRenderer) => void {
       const buttons = found.map(({ index, example, options }, order) => {
         const { name, folder } = example
         const earlier = found.slice(0, order).filter((each) => each.example === example)
-        const placement: Placement = { id: `${name}-${earlier.length + 1}`, name, folder, ...options }
+        const task = taskOf(md, example, state.tokens)
+        const placement: Placement = { id: `${name}-${earlier.length + 1}`, name, folder, task, ...options }
         const token = new state.Token('html_block', '', 0)
         token.content = needsNode(root, example)
           ? nodeNote(placement)
@@ -95,6 +96,13 @@ function experimentOn(example: Example, tokens: readonly Token[]): Placement['op
     if (experiment?.program === example.name) return { file: editedFileOf(experiment), text: experiment.edits[0]?.line }
   }
   return undefined
+}
+
+/** Renders the paragraph *Try it* above the page's first experiment on this example, without the way to the editor. */
+function taskOf(md: MarkdownRenderer, example: Example, tokens: readonly Token[]): string | undefined {
+  const above = tokens.slice(0, tokens.findIndex((token) => experimentOn(example, [token])) + 1)
+  const task = above.findLast(({ content }) => content.startsWith('**Try it.**'))?.children ?? undefined
+  return task && md.renderer.renderInline(task, md.options, {}).replace(/ Press <em>Edit and run<\/em>[^.]*\./, '')
 }
 
 /** Returns the words after a fence's language. */

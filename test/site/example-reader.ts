@@ -60,6 +60,6 @@ export async function run(example: Locator): Promise<Shown> {
 export function resultOf(example: Locator): Promise<Shown> {
   return example.locator('.example-output:not(.is-running)').evaluate((element) => ({
     status: element.querySelector<HTMLElement>('[role=status]')?.innerText.replace(/\s+/g, ' ').trim() ?? '',
-    output: element.querySelector('pre')?.textContent ?? '',
+    output: Array.from(element.querySelectorAll('.line:not(del)'), (line) => line.textContent).join(''),
   }))
 }

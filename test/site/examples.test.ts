@@ -33,10 +33,11 @@ test('a run replaces the transcript and marks its changes, and Reset restores bo
   const example = await openOversold()
   const page = example.page()
   expect(await page.locator('.printed:visible', { hasText: 'seats left: -1' }).count()).toBe(1)
+  expect(await example.locator('.example-task').innerText()).toMatch(/^Try it\. Can you move one line/)
   await makeEdits(example, SEAT_FIRST)
   await page.keyboard.press('Control+Enter')
   const edited = await resultOf(example)
-  expect(edited.status).toBe('2 lines differ from the original.')
+  expect(edited.status).toBe('The output differs in 2 lines.')
   expect(await example.locator('ins').allTextContents()).toEqual(['Grace: sorry, sold out\n', 'seats left: 0\n'])
 
   await press(example, 'Reset')
@@ -60,6 +61,9 @@ test('edits survive a reload and navigation in their tab, and do not run by them
   await example.waitFor({ state: 'detached' })
   await page.goBack()
   expect((await run(example)).output).toBe('kept\n')
+  expect(await example.locator('del').count(), 'the vanished lines').toBe(3)
+  await press(example, 'Close')
+  await press(example, 'Open your edits')
   expect(await page.evaluate(() => JSON.stringify(localStorage))).toBe(stored)
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([])
 })
@@ -82,7 +86,7 @@ gateRuns('a throw', 'never settles').each([
   ['a promise that never settles', 'await new Promise(() => {})', 'awaits a promise that never settles'],
   ['a flood of lines', "while (true) print('more')", 'printed more than 2,000 lines'],
   ['one huge line', "print('x'.repeat(1e8))", 'printed more than 200,000 characters'],
-])('%s ends with a message, and the next run works', async (_, body, message) => {
+])('%s ends with a message, and the original still runs', async (_, body, message) => {
   const example = await openOversold()
   await replaceCode(example, programWith(body))
   expect((await run(example)).status).toContain(message)
@@ -107,7 +111,7 @@ gateRuns().each([
 ])('a program can use %s', async (_, body, output) => {
   const example = await openOversold()
   await replaceCode(example, programWith(body))
-  expect(await run(example)).toEqual({ status: expect.stringContaining('from the original'), output: `${output}\n` })
+  expect(await run(example)).toEqual({ status: expect.stringContaining('The output differs'), output: `${output}\n` })
 })
 
 test('Stop keeps the output so far, and Reset during a run discards it', { tags: 'exhaustive' }, async () => {
@@ -137,7 +141,7 @@ test('a closing program runs on the reader’s code, and offers ours while that 
   await replaceCode(page.locator('.your-turn'), `${solution}\nconsole.log('mine')`)
   await example.getByRole('combobox').selectOption('with your code')
   const { status, output } = await resultOf(example)
-  expect(status).toBe('Ran with your varint.ts. 1 line differs from the original.')
+  expect(status).toBe('Ran with your varint.ts. The output differs in 1 line.')
   expect(output).toMatch(/^mine\n/)
 })
 

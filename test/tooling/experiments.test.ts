@@ -2,23 +2,26 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { EXPERIMENTS, editedFileOf, quoteExperiment } from '../../.vitepress/markdown/experiments.ts'
+import { findPrograms } from '../../chapters/commands/example-programs.ts'
 import { filesBelow } from '../../chapters/commands/files.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { readText } from '../../chapters/commands/text-file.ts'
 import { importEdited } from '../harness/edited-module.ts'
 import { outputOf, type Program } from '../harness/program.ts'
 
+const programs = findPrograms(root)
+
 test.each(Object.entries(EXPERIMENTS))(
   'the experiment %s changes the output as its page says',
   async (name, experiment) => {
     const { chapter, program, edits } = experiment
-    const file = program === 'layers-between' ? `test/${chapter}/programs/slow-neighbour.ts` : editedFileOf(experiment)
+    const { file, exportName } = programs.get(program) ?? expect.unreachable()
     const module = await importEdited<Record<string, (world: Program) => Promise<void>>>(
       file,
       edits,
       editedFileOf(experiment),
     )
-    const output = await outputOf(module[program.replace(/-(.)/g, (_, l) => l.toUpperCase())] ?? expect.unreachable())
+    const output = await outputOf(module[exportName] ?? expect.unreachable())
     await expect(output).toMatchFileSnapshot(`../${chapter}/golden/experiment-${name}.txt`)
     expect(output).not.toBe(readText(join(root, `test/${chapter}/golden/${program}.txt`)))
 

@@ -1,11 +1,13 @@
 /** The parts of the pages' examples that need no browser. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { EditorState } from '@codemirror/state'
 import { expect, onTestFinished, test } from 'vitest'
 import { goldenOutput } from '../../.vitepress/examples/assets.ts'
 import { needsNode, readExamples } from '../../.vitepress/examples/catalog.ts'
 import { compareLines, excerptsOf, summarize } from '../../.vitepress/theme/examples/compare-output.ts'
 import { openingOf } from '../../.vitepress/theme/examples/opening.ts'
+import { fitPastedLines } from '../../.vitepress/theme/examples/pasted-lines.ts'
 import { findPrograms } from '../../chapters/commands/example-programs.ts'
 import { root } from '../../chapters/commands/root.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
@@ -37,9 +39,10 @@ test('a program needs Node if it imports one of Node’s modules, even indirectl
 
 test.each([
   ['a\nb\nc', ['a', 'b', 'c'], 'Same output as the original.'],
-  ['new\na\nb\nc', ['ins new', 'a', 'b', 'c'], '1 line differs from the original.'],
-  ['x\nb\ny', ['del a', 'ins x', 'b', 'del c', 'ins y'], '2 lines differ from the original.'],
-  ['a\nc', ['a', 'del b', 'c'], '1 original line is missing.'],
+  ['new\na\nb\nc', ['ins new', 'a', 'b', 'c'], 'The output differs in 1 line.'],
+  ['x\nb\ny', ['del a', 'ins x', 'b', 'del c', 'ins y'], 'The output differs in 2 lines.'],
+  ['a\nc', ['a', 'del b', 'c'], 'The output is missing 1 line.'],
+  ['a\nx', ['a', 'del b', 'del c', 'ins x'], 'The output differs in 1 line, and is 1 line shorter.'],
   ['', ['del a', 'del b', 'del c'], 'The program printed nothing.'],
 ])('the output %j is compared with the original line by line', (output, expected, summary) => {
   const rows = compareLines('a\nb\nc', output)
@@ -60,4 +63,14 @@ test('the editor unfolds a program and what it uses, but not the file’s other 
   const text = 'const SEATS = 1\nfunction other() {}\nfunction sell() { book() }\nfunction book() { return SEATS }\n'
   const opening = openingOf('p.ts', text, { file: 'p.ts', exportName: 'sell' }, {})
   expect(opening).toEqual({ unfolded: ['sell', 'book', 'SEATS'], offset: text.indexOf('function sell') })
+})
+
+test.each([
+  ['a line’s text', 2, 5, 'a\n  b'],
+  ['a whole line', 0, 6, '  a\n  b\n'],
+  ['part of a line', 3, 5, 'a\nb\n'],
+])('copied lines take the indentation only of a line that they replace: %s', (_, anchor, head, inserted) => {
+  expect(fitPastedLines('a\nb\n', EditorState.create({ doc: '  old\nnext', selection: { anchor, head } }))).toBe(
+    inserted,
+  )
 })

@@ -23,6 +23,9 @@ const { placement, runner, storageKey, isRequested } = defineProps<{
 }>()
 const emit = defineEmits<(event: 'close') => void>()
 
+const TOP_MARGIN_PX = 80 // clears the site's header
+const BOTTOM_MARGIN_PX = 24
+
 const paths = runner.entry.files
 const help = useId()
 const panel = useId()
@@ -51,6 +54,18 @@ const isEdited = computed(() => Object.keys(edits.value).length > 0)
 watch(isEdited, () => {
   if (isEdited.value) discarded.value = undefined
 })
+
+watch(isRunning, revealChanges, { flush: 'post' })
+
+/** After a run, scrolls to the last line that differs, as far as the Run button stays on the screen. */
+function revealChanges(): void {
+  const last = [...(frame.value?.parentElement?.querySelectorAll('ins, del, .example-problem') ?? [])].at(-1)
+  const buttonTop = runButton.value?.getBoundingClientRect().top ?? 0
+  if (isRunning.value || last === undefined || buttonTop > innerHeight) return
+  const hiddenPx = last.getBoundingClientRect().bottom + BOTTOM_MARGIN_PX - innerHeight
+  const distancePx = Math.min(hiddenPx, buttonTop - TOP_MARGIN_PX)
+  if (distancePx > 0) scrollBy({ top: distancePx })
+}
 
 function run(): void {
   void start(edits.value, whose.value === 'mine' ? placement.exercises : undefined)
@@ -97,6 +112,7 @@ onMounted(() => {
   <div role="group" :aria-label="`Example ${placement.name}`">
     <component :is="'style'">{{ editorStyle + style }}</component>
     <div ref="frame" class="editor">
+      <div v-if="placement.task" class="example-task" v-html="placement.task"></div>
       <header>
         <FileTabs :paths="paths" :shown="shown" :panel="panel" @show="shown = $event" />
         <button type="button" class="editor-action" @click="emit('close')">Close</button>
@@ -114,7 +130,7 @@ onMounted(() => {
         </select>
         <button v-if="isRunning" type="button" class="editor-action" @click="stop(); focus()">Stop</button>
         <kbd v-else>Ctrl+Enter</kbd>
-        <span class="example-storage">{{ !isEdited ? '' : isStored ? 'Edited in this tab' : 'Browser storage failed: copy your edits before you leave' }}</span>
+        <span class="example-note">{{ isEdited && !isStored ? 'Browser storage failed: copy your edits before you leave' : 'Types aren’t checked' }}</span>
         <button type="button" class="editor-action" :disabled="!isEdited && !discarded && !result && !isRunning" @click="resetOrUndo">{{ discarded ? 'Undo reset' : 'Reset' }}</button>
       </footer>
     </div>

@@ -2,7 +2,7 @@
 /** The output of an example's latest run, with the lines that differ marked. Before a run, it is the page's transcript. */
 import { computed, ref } from 'vue'
 import { outputBlock } from '../../markdown/program-output.ts'
-import { compareLines, excerptsOf, summarize } from './compare-output.ts'
+import { compareLines, excerptsOf, hasLostFewLines, summarize } from './compare-output.ts'
 import type { ExampleEntry } from './example-assets.ts'
 import type { Placement } from './placement.ts'
 import type { RunResult } from './use-example-run.ts'
@@ -18,7 +18,7 @@ const { placement, entry, result, isRunning, isStale } = defineProps<{
 const emit = defineEmits<{ goTo: [file: string, line: number]; runOurs: [] }>()
 
 const showsWhole = ref(false)
-const showsOriginal = ref(false)
+const wantsOriginal = ref<boolean>()
 
 const nameOf = (path: string) => path.slice(path.lastIndexOf('/') + 1)
 const output = computed(() => result?.output ?? (placement.replaces && entry.output) ?? '')
@@ -29,6 +29,12 @@ const rows = computed(() => {
   return compareLines(...excerpts.value)
 })
 const problem = computed(() => (isRunning ? undefined : result?.problem))
+const showsOriginal = computed({
+  get: () => wantsOriginal.value ?? (result?.problem === undefined && hasLostFewLines(rows.value)),
+  set(isWanted) {
+    wantsOriginal.value = isWanted
+  },
+})
 const canCompare = computed(() => output.value !== '' && rows.value.some(({ mark }) => mark === 'del'))
 
 /** `outputBlock` escapes the output. */

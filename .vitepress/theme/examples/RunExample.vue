@@ -12,6 +12,7 @@ const storageKey = scratchKey(useData().page.value.relativePath, placement.id)
 const button = ref<HTMLElement | null>(null)
 const opened = shallowRef<{ editor: Component; runner: ExampleRunner; isRequested: boolean }>()
 const isLoading = ref(false)
+const isEdited = ref(false)
 const failure = ref('')
 const label = placement.exercises
   ? `Run ${placement.replaces ? '' : `${placement.name} `}with your code`
@@ -33,19 +34,24 @@ async function open(isRequested: boolean): Promise<void> {
 
 async function close(): Promise<void> {
   opened.value = undefined
+  isEdited.value = hasEdits()
   await nextTick()
   button.value?.focus()
 }
 
+function hasEdits(): boolean {
+  return Object.keys(loadEdits(storageKey)).length > 0
+}
+
 onMounted(() => {
-  if (Object.keys(loadEdits(storageKey)).length > 0) void open(false)
+  if (hasEdits()) void open(false)
 })
 </script>
 
 <template>
   <div class="example" :class="{ 'is-open': opened }" :data-example="placement.id" :data-replaces="placement.replaces">
     <component :is="opened.editor" v-if="opened" :placement="placement" :runner="opened.runner" :storage-key="storageKey" :is-requested="opened.isRequested" @close="close" />
-    <button v-else ref="button" type="button" class="example-button" @click="open(true)">{{ isLoading ? 'Loading…' : label }}</button>
+    <button v-else ref="button" type="button" class="example-button" @click="open(true)">{{ isLoading ? 'Loading…' : isEdited ? 'Open your edits' : label }}</button>
     <p v-if="failure" role="alert">{{ failure }}</p>
   </div>
 </template>

@@ -27,13 +27,24 @@ export function compareLines(original: string, output: string): readonly Row[] {
   return [...rows, ...marked(after.slice(done))]
 }
 
+/** More original lines than this would bury the new output. */
+const FEW_LINES_MAX = 5
+
+/** Whether lines have vanished, which no mark on the output can show, and are few enough to list unasked. */
+export function hasLostFewLines(rows: readonly Row[]): boolean {
+  const missing = rows.filter(({ mark }) => mark === 'del').length
+  return missing <= FEW_LINES_MAX && missing > rows.filter(({ mark }) => mark === 'ins').length
+}
+
 /** Says in a sentence how the output differs. */
 export function summarize(rows: readonly Row[]): string {
   const changed = rows.filter(({ mark }) => mark === 'ins').length
   const missing = rows.filter(({ mark }) => mark === 'del').length
   if (rows.length === missing) return 'The program printed nothing.'
-  if (changed > 0) return `${changed === 1 ? '1 line differs' : `${changed} lines differ`} from the original.`
-  if (missing > 0) return missing === 1 ? '1 original line is missing.' : `${missing} original lines are missing.`
+  const lines = (count: number) => (count === 1 ? '1 line' : `${count} lines`)
+  const shorter = missing > changed ? `, and is ${lines(missing - changed)} shorter` : ''
+  if (changed > 0) return `The output differs in ${lines(changed)}${shorter}.`
+  if (missing > 0) return `The output is missing ${lines(missing)}.`
   return 'Same output as the original.'
 }
 

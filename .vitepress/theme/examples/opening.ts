@@ -3,10 +3,12 @@ import { declarationsOf } from '../editor/fold-ranges.ts'
 import type { ExampleEntry } from './example-assets.ts'
 import type { Placement } from './placement.ts'
 
+const LINES_ABOVE = 5
+
 export interface Opening {
   /** The names of the declarations under discussion, and of those that they use. */
   readonly unfolded: readonly string[]
-  /** The offset of the line that prints the scene's heading, or else of the first declaration under discussion. */
+  /** The offset of the line that prints the scene's heading, or else of a line in the first such declaration. */
   readonly offset: number
 }
 
@@ -30,6 +32,13 @@ export function openingOf(
     const words = new Set(declaration.text.match(/[\w$]+/g))
     for (const other of all) if (words.has(other.name)) unfolded.add(other)
   }
-  const offset = heading ? text.indexOf(heading) : (discussed[0]?.from ?? 0)
+  const offset = heading ? text.indexOf(heading) : offsetAbove(discussed[0], opensAt?.text)
   return { unfolded: Array.from(unfolded, ({ name }) => name), offset }
+}
+
+/** Returns the declaration's start, or in a long one an offset a few lines above the clue. */
+function offsetAbove({ from, text } = { from: 0, text: '' }, clue = ''): number {
+  const lines = text.split('\n')
+  const skipped = lines.slice(0, Math.max(0, lines.findIndex((line) => line.includes(clue)) - LINES_ABOVE))
+  return skipped.reduce((offset, line) => offset + line.length + 1, from)
 }

@@ -13,6 +13,8 @@ export interface Placement {
   readonly lines?: string | undefined
   /** The editor opens at the declaration that has `text` as its name, or contains it. */
   readonly opensAt?: { readonly file: string; readonly text: string | undefined } | undefined
+  /** The HTML of the page's paragraph *Try it*, which the editor repeats. */
+  readonly task?: string | undefined
   /** The line that the page asks the reader to change. The editor selects it. */
   readonly line?: string
   /** The exercises for which the program uses the reader's code. The first is the page's own. */

@@ -3,6 +3,7 @@ import { EditorView, keymap } from '@codemirror/view'
 import { onBeforeUnmount, onMounted, type Ref, shallowRef } from 'vue'
 import { adoptText, codeState, foldGiven, textOf, unfold } from '../editor/code-editor.ts'
 import { openingOf } from './opening.ts'
+import { fitPastedLines } from './pasted-lines.ts'
 import type { Placement } from './placement.ts'
 import type { ExampleRunner } from './runner.ts'
 import { type Edits, loadEdits, saveEdits } from './scratch.ts'
@@ -55,9 +56,10 @@ export function useExampleFiles(options: FilesOptions): ExampleFiles {
 
   onMounted(() => {
     const keys = keymap.of(['Ctrl-Enter', 'Meta-Enter'].map((key) => ({ key, run: onRunKey })))
+    const pasting = EditorView.clipboardInputFilter.of(fitPastedLines)
     for (const [index, path] of runner.entry.files.entries()) {
       const text = edits.value[path] ?? runner.sources[path] ?? ''
-      const state = codeState({ text, label: path, describedBy, typed: store, save: run }, keys)
+      const state = codeState({ text, label: path, describedBy, typed: store, save: run }, [keys, pasting])
       const view = new EditorView({ state })
       options.parentOf(index)?.append(view.dom)
       views.set(path, view)
