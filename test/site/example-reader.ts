@@ -56,7 +56,7 @@ export async function run(example: Locator): Promise<Shown> {
   return resultOf(example)
 }
 
-/** Waits until no run is under way. */
+/** Waits until no run is in progress. */
 export function resultOf(example: Locator): Promise<Shown> {
   return example.locator('.example-output:not(.is-running)').evaluate((element) => ({
     status: element.querySelector<HTMLElement>('[role=status]')?.innerText.replace(/\s+/g, ' ').trim() ?? '',
