@@ -13,6 +13,8 @@ const SLOWEST = [
   'test/service/transactions/integration/', // in the tests of earlier releases
   'test/service/tls/integration/',
   'test/site/pages',
+  'test/site/example-outputs',
+  'test/site/minikv-reports',
   'test/site/checks-in-page',
   'test/site/playground.',
   'test/site/published',

@@ -25,7 +25,7 @@ const { stderr } = spawnSync(process.execPath, ['--import', 'tsx', 'test/show.ts
 const programs = stderr.split(/[\s,]+/)
 
 /** The page of stage 1 asks the reader to create this file. */
-const READERS_SCRIPT = 'chapters/minikv/try.ts'
+const READERS_SCRIPT = 'chapters/try.ts'
 
 const isFlag = (word: string) => /^--[a-z]/.test(word)
 const pathsIn = (words: Words) => words.flatMap((word) => /(?<=^|=)(?:chapters|solutions|test)\/\S+/.exec(word) ?? [])
