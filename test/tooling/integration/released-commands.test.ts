@@ -24,8 +24,8 @@ const exercises = book.flatMap((chapter) => chapter.exercises.map(({ number }) =
 const { stderr } = spawnSync(process.execPath, ['--import', 'tsx', 'test/show.ts'], { cwd: root, encoding: 'utf8' })
 const programs = stderr.split(/[\s,]+/)
 
-/** The page of stage 1 asks the reader to create this file. */
-const READERS_SCRIPT = 'chapters/try.ts'
+/** The pages of stages 1 and 3 ask the reader to create these files. */
+const READERS_SCRIPTS = ['chapters/minikv/try.ts', 'chapters/try.ts']
 
 const isFlag = (word: string) => /^--[a-z]/.test(word)
 const pathsIn = (words: Words) => words.flatMap((word) => /(?<=^|=)(?:chapters|solutions|test)\/\S+/.exec(word) ?? [])
@@ -75,7 +75,7 @@ async function scriptProblems([script = '', ...args]: Words): Promise<Words> {
 /** Returns the parts of a command that don't work. */
 async function problemsOf(words: Words): Promise<Words> {
   const [path] = pathsIn(words)
-  if (path === READERS_SCRIPT) return []
+  if (path !== undefined && READERS_SCRIPTS.includes(path)) return []
   const lost = [
     ...missing(pathsIn(words), (each) => existsSync(join(root, each))),
     ...missing(words, (word) => !word.startsWith('mine-') || exercises.includes(word.slice('mine-'.length))),
