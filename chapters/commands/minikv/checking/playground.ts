@@ -10,9 +10,9 @@ import { type Progress, readProgress } from '../../progress.ts'
 import { isPlumbing } from '../core/ownership.ts'
 import { recordOf, requiredStepAfter, type Step, unfinishedStep } from '../find-step.ts'
 import { fingerprintOfFiles, MINE, writeFiles } from '../folder.ts'
-import { currentStep, fingerprintOfMine, isUnstarted } from '../progress/passes.ts'
-import { readPosition } from '../progress/position.ts'
+import { fingerprintOfMine, isUnstarted, readState } from '../progress/passes.ts'
 import { readResult } from '../progress/results.ts'
+import { stateOfFolder } from '../progress/state.ts'
 import { CHECKPOINTS, STEPS } from '../steps.ts'
 import { programAfter, programBefore } from '../versions/program.ts'
 
@@ -45,17 +45,20 @@ export async function runRequest(
 /** A program lacks the code for a later playground, and a stub of its current task can crash an earlier one. */
 function suitsMine(root: string, { request, repeat }: Play): boolean {
   if (repeat !== undefined) return true // the check failed on the reader's program
-  const { id } = currentStep(root)
-  if (!hasReached(id, request.step)) return false
+  const { kind, checkpoint } = readState(root)
+  const { id } = checkpoint
+  if (kind === 'damaged' || !hasReached(id, request.step)) return false
   const isEarlier = !hasReached(request.step, id)
   const hasStub = readResult(root, id)?.checks.some(({ failure }) => failure?.isUnwritten)
   return !(isEarlier && hasStub)
 }
 
-/** Returns how far the reader's program is. Throws if its position is damaged. */
+/** Returns how far the reader's program is. One that is damaged, or being replaced, is unconfirmed. */
 export function standingOf(root: string, progress: Progress): Pick<RunResult, 'unfinished' | 'unconfirmed'> {
   const next = unfinishedStep(progress)
-  const position = readPosition(root)?.checkpoint
+  const state = stateOfFolder(root, progress)
+  if (state.kind === 'damaged') return { unconfirmed: state.checkpoint.id }
+  const position = state.position?.checkpoint
   if (position === undefined) {
     if (next === undefined) return {}
     return { unfinished: next.id, ...(recordOf(progress, next)?.state === 'failed' && { unconfirmed: next.id }) }
