@@ -99,7 +99,7 @@ test("a report tells two connections' promises apart", async () => {
 test.for([
   ['with', 'once("close", () => socket.errored ||'],
   ['without', 'once("error", () =>'],
-] as const)('a reconnector that misses a close %s an error is told so', async ([how, listener]) => {
+] as const)('the report says when a reconnector misses a close %s an error', async ([how, listener]) => {
   const text = planted('reconnector.ts', ['once("close", () =>', listener])
   const { violation } = (await checkAlone('5a.3', 'reconnector.ts', text)) ?? {}
   expect(violation?.actual).toContain(`had closed ${how} an 'error' event`)

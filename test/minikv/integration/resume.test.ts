@@ -30,6 +30,12 @@ const add = (root: string, files: Record<string, string>) =>
   writeFiles(join(root, MINE), new Map(Object.entries(files)))
 const stateOf = (root: string) => ({ files: readFolder(root), progress: readProgress(root) })
 
+/** Adds the files by which `update --from` recognizes a copy of the book. */
+function asBook(root: string): string {
+  writeFiles(root, new Map(Object.entries({ 'package.json': '{ "imports": {} }', 'chapters/tsconfig.json': '' })))
+  return root
+}
+
 /** The reader has passed their first task, and has then opened a later one. */
 async function strayingReader() {
   const root = await readerAt('1b.1')
@@ -255,9 +261,7 @@ test('an update from a folder brings each backup once, with its date, beside tho
   startAt(newer, findStep('1a'))
   fs.rmSync(join(backup, '.backup.json'))
   fs.utimesSync(backup, 1, 1)
-  for (const root of [older, newer])
-    writeFiles(root, new Map(Object.entries({ 'package.json': '{ "imports": {} }', 'chapters/tsconfig.json': '' })))
-  expect(importFromFolder(older, newer)).toContain(`chapters/${FIRST}-3/`)
+  expect(importFromFolder(asBook(older), asBook(newer))).toContain(`chapters/${FIRST}-3/`)
   importFromFolder(older, newer)
   expect(listBackups(newer)).toMatchObject([
     { name: FIRST, checkpoint: '1a.2' },
@@ -267,6 +271,32 @@ test('an update from a folder brings each backup once, with its date, beside tho
   resume(newer, `${FIRST}-2`)
   expect(readFolder(newer)).toEqual(left.files)
 })
+
+test('an update from a folder that is killed at any rename brings everything when it runs again', async () => {
+  const older = asBook((await strayingReader()).root)
+  const [program, script] = [stateOf(older), argumentsToRun(SCRIPT)]
+  let renames = 0
+  for (let isKilled = true; isKilled; renames++) {
+    const newer = asBook(startedAt('1a'))
+    const args = [...script, newer, older, String(renames)]
+    const { status, stderr } = spawnSync(process.execPath, args, { cwd: book, encoding: 'utf8' })
+    expect(stderr).not.toContain('Error')
+    isKilled = status !== 0
+    const backup = /resume (\S+)/.exec(importFromFolder(older, newer))?.[1]
+    if (backup !== undefined) resume(newer, backup)
+    expect(stateOf(newer)).toEqual(program)
+    expect(listBackups(newer).filter(({ checkpoint }) => checkpoint === '1b.1')).toHaveLength(1)
+  }
+  expect(renames).toBeGreaterThan(4)
+}, 300_000)
+
+test('two updates from a folder at the same time bring the program and its backup once', async () => {
+  const [older, newer] = [asBook((await strayingReader()).root), asBook(startedAt('1a'))]
+  const args = [...argumentsToRun(SCRIPT), newer, older]
+  await Promise.all([1, 2].map(() => promisify(execFile)(process.execPath, args, { cwd: book })))
+  expect(stateOf(newer)).toEqual(stateOf(older))
+  expect(listBackups(newer)).toMatchObject([{ checkpoint: '1b.1' }])
+}, 120_000)
 
 test('processes that switch at the same time each leave a whole program', async () => {
   const { root } = await strayingReader()
