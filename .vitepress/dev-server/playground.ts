@@ -86,12 +86,7 @@ export class PlaygroundRoute {
       if (!this.#warnings.has(warning)) console.warn(warning) // once, and not at every poll
       this.#warnings.add(warning)
     })
-    const files = fingerprintOfMine(this.#root)
-    try {
-      return `${files} ${JSON.stringify(standingOf(this.#root, progress))}`
-    } catch {
-      return files // the checks report a damaged position
-    }
+    return `${fingerprintOfMine(this.#root)} ${JSON.stringify(standingOf(this.#root, progress))}`
   }
 
   /** A change is announced when two polls agree, because an editor may empty a file before it writes it. */
