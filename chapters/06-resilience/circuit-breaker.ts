@@ -1,6 +1,6 @@
 // Exercise 6.2. Implement each function that throws `unimplemented`.
 // Read docs/06-resilience/6.2-circuit-breaker.md, and test your code with `npm run check 6.2`.
-// Stub fcb8b329: `npm run reset` uses this hash to detect whether you have edited the file.
+// Stub e525881f: `npm run reset` uses this hash to detect whether you have edited the file.
 
 /**
  * A circuit breaker stops calling a failing service, and probes it again after
@@ -127,8 +127,8 @@ export class CircuitBreaker {
 }
 
 /**
- * A layer that makes calls only while the circuit allows it. Use one breaker
- * per service, and share it among all calls to that service.
+ * A layer that makes calls only while the circuit allows it. Share one breaker
+ * among the calls that fail together, such as all calls to one server.
  *
  * @exercise 6.2d Wrap the call so that the breaker gets the outcome of every
  * call that it admitted, and of no other.

@@ -139,8 +139,8 @@ export class CircuitBreaker {
 }
 
 /**
- * A layer that makes calls only while the circuit allows it. Use one breaker
- * per service, and share it among all calls to that service.
+ * A layer that makes calls only while the circuit allows it. Share one breaker
+ * among the calls that fail together, such as all calls to one server.
  *
  * @exercise 6.2d Wrap the call so that the breaker gets the outcome of every
  * call that it admitted, and of no other.

@@ -120,12 +120,12 @@ describe('a client', () => {
       ).toBeLessThan(50)
     }))
 
-  test('gives each attempt its own deadline, which a silent or dripping response can’t outlast', () =>
+  test('gives each attempt its own timeout, which a silent or dripping response can’t outlast', () =>
     inShop(async (bank) => {
       bank.script = [silence, drip(402)]
       const client = new BankClient(BANK, { connections: 1, attemptMs: 2_000, pauseMs: 0 })
       const rule =
-        'each attempt must have its own deadline of attemptMs, whose signal aborts the request: two hang for 2,000 ms each, and the third succeeds'
+        'each attempt must have its own timeout of attemptMs, whose signal aborts the request: two hang for 2,000 ms each, and the third succeeds'
       const { afterMs } = await expectResult(client.authorize(PAYMENT), APPROVED, rule)
       expect(afterMs, rule).toBeCloseTo(4_000, -3)
     }))

@@ -221,6 +221,7 @@ test('a follower that truncates its log loses a write in the playground, and kee
   await replaceText(page, solution.replace('if (log.termAt(index) !== entry.term) ', ''))
   await page.locator('.minikv-harm', { hasText: 'GET x returned "old"' }).waitFor({ state: 'attached' })
   await verdict(page, /5b.5 fails/)
+  expect(await page.locator('.minikv-watch').innerText()).toContain('In another run')
   await press(page, 'Watch it fail')
   const run = page.locator('.minikv-checkpoint .playground')
   const flag = run.locator('.playground-flag')

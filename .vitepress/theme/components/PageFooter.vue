@@ -29,7 +29,7 @@ const short = computed(() => nextOnShortPath(place.order, place.page))
         <span>{{ short.exercise }} {{ short.title }}</span>
       </a>
       <a v-for="entry in place.aside" :key="entry.link" class="aside" :href="withBase(pageUrl(entry.link))">
-        <span class="label">Optional side path</span>
+        <span class="label">Side path</span>
         <span>{{ entry.exercise }} {{ entry.title }}</span>
       </a>
     </div>

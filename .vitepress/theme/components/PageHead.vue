@@ -20,8 +20,8 @@ const progressLabel = computed(() => {
 })
 const roleLabels = {
   do: undefined,
-  read: 'Read this page for its ideas. Its exercise is optional.',
-  side: 'Optional side path: no later exercise needs your solution to this one.',
+  read: 'Read this page for its ideas. You can skip its exercise.',
+  side: 'Side path: no later exercise needs your solution to this one.',
   route: 'This lesson assumes no other exercise. Writing its code is optional.',
 } as const
 const roleLabel = computed(() => roleLabels[place.page?.way ?? 'do'])

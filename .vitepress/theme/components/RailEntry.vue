@@ -26,7 +26,7 @@ const shortTitle = computed(() => entry.title.replace(/^Stage \d.*?: /, ''))
 /** Says what kind of page this is. Only the first page of a stage names the stage. */
 const note = computed(() => {
   if (entry.way === 'side') return 'side path'
-  if (entry.way === 'read') return 'optional exercise'
+  if (entry.way === 'read') return 'read for its ideas'
   if (isTour(entry)) return 'tour and demo'
   return entry.link.endsWith('/minikv') ? `minikv, stage ${stepsOn(entry)[0]?.stage}` : undefined
 })

@@ -44,7 +44,7 @@ export const mutants: readonly Mutant[] = [
     file,
     find: 'withDeadline(attemptMs, (signal) => post(this.#pool, request, signal))',
     replace: 'post(this.#pool, request, new AbortController().signal)',
-    caughtBy: 'gives each attempt its own deadline',
+    caughtBy: 'gives each attempt its own timeout',
   },
   {
     name: 'sends the bank a random key with each attempt',
