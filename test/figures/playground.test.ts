@@ -71,6 +71,14 @@ test('the caption names a leader that has been replaced, and a node that is cut 
   expect(captionOf(states, links)).toBe('b leads term 2. a still believes that it leads term 1. a is cut off.')
 })
 
+test('the caption doesn’t say that a node leads once a majority is in a later term', () => {
+  const [leader, candidate] = [state('a', { role: 'leader' }), state('b', { role: 'candidate', term: 2 })]
+  expect(captionOf([leader, candidate, state('c', {})], [])).toBe('a leads term 1. b asks for votes.')
+  expect(captionOf([leader, candidate, state('c', { term: 2 })], [])).toBe(
+    'a still believes that it leads term 1. b asks for votes.',
+  )
+})
+
 test('playback waits for a slow election, and stops before the console gives up on a reply', () => {
   const lines: Line[] = [
     { atMs: 100, kind: 'fault', text: 'a is cut off' },

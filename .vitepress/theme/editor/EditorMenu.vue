@@ -28,11 +28,18 @@ function close(): void {
   button.value?.focus({ preventScroll: true })
 }
 
+/** Tab stays in the menu, because the next stop would be the code, where a further Tab edits the reader's file. */
 function onKey(event: KeyboardEvent): void {
-  if (event.key === 'Escape' || event.key === 'Tab') close()
+  if (event.key === 'Escape') close()
   const items = visibleItems()
   const at = items.findIndex((item) => item.matches(':focus'))
-  const targets: Readonly<Record<string, number>> = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: -1 }
+  const targets: Readonly<Record<string, number>> = {
+    ArrowDown: at + 1,
+    ArrowUp: at - 1,
+    Tab: event.shiftKey ? at - 1 : at + 1,
+    Home: 0,
+    End: -1,
+  }
   const target = targets[event.key]
   if (target === undefined) return
   event.preventDefault()

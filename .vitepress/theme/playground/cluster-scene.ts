@@ -95,11 +95,13 @@ function leadership(states: readonly NodeState[], links: Cuts['links']): readonl
   const names = list.format(candidates.map(({ node }) => node))
   const campaign = candidates.length === 0 ? [] : [`${names} ${candidates.length === 1 ? 'asks' : 'ask'} for votes.`]
   if (leader === undefined) return ['There is no leader.', ...campaign]
+  const believes = (state: NodeState) => `${state.node} still believes that it leads${termOf(state)}.`
+  if (isDeposed(leader, states)) return [...[leader, ...others].map(believes), ...campaign]
   if (isCutOff(leader.node, states.length, links) && others.length + campaign.length === 0)
     return [`${leader.node} leads${termOf(leader)}, but its heartbeats reach no other node.`]
   return [
     `${leader.node} leads${termOf(leader)}.`,
-    ...others.map((other) => `${other.node} still believes that it leads${termOf(other)}.`),
+    ...others.map(believes),
     ...campaign,
     ...(others.length + campaign.length === 0
       ? logs(
@@ -108,6 +110,13 @@ function leadership(states: readonly NodeState[], links: Cuts['links']): readonl
         )
       : []),
   ]
+}
+
+/** Whether a majority of the members is in a later term, and so rejects the leader's messages. */
+function isDeposed(leader: NodeState, states: readonly NodeState[]): boolean {
+  const members = states.filter(({ node }) => leader.members?.includes(node) !== false)
+  const later = members.filter(({ term = 0 }) => leader.term !== undefined && term > leader.term)
+  return later.length > members.length / 2
 }
 
 function logs(leader: NodeState, up: readonly NodeState[]): readonly string[] {

@@ -28,7 +28,7 @@ export function progressNoteOf(step: string, result: RunResult): string | undefi
   if (program !== 'mine') return undefined
   if (isUnfinished(step, result)) {
     const place = unfinished === step ? '' : `is at ${unfinished}, and `
-    return `Your program ${place}hasn’t passed the checks of ${step} yet. Until you have written that code, this run may not go as the text says.`
+    return `Your program ${place}hasn’t passed the checks of ${step} yet. Until it does, this run may not go as the text says.`
   }
   const hasGoneWrong = run !== undefined && run.flags.length > 0
   if (hasGoneWrong && unconfirmed !== undefined && !hasReached(step, unconfirmed))

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Actor } from '#minikv/actor'
 import type * as Channels from '#minikv/channel'
 import type * as Supervisor from '#minikv/supervisor'
-import { type Contract, contractsOf, type Demand, type Demands } from '#minikv-checks/contracts/contract'
+import { type Contract, contractsOf, type Demand, type Demands, type Mistake } from '#minikv-checks/contracts/contract'
 import { product, range, subsets } from '#minikv-checks/contracts/inputs'
 import { NOTHING, type Probe, show, type Watched } from '#minikv-checks/contracts/probe.node'
 import { countOf, listOf, spanOf } from '#minikv-checks/contracts/wording'
@@ -13,12 +13,17 @@ const RESTART_DELAY_MS = 100
 const BATCHES = [1, 2, 3]
 const LARGE_CAPACITY = 1_024
 
+const OVERSLEEPS: Mistake = {
+  fault: 'A receive kept waiting, although a message had been sent.',
+  reason: "The store's owner would sleep with a command in its mailbox, and that client would get no reply.",
+}
+
 const channels = contractsOf<typeof Channels>('channel.ts')
 const supervisor = contractsOf<typeof Supervisor>('supervisor.ts')
 
 /** Describes a receive without a result, about which the probe has noted nothing. */
-function describeMissingBatch({ state, value }: Watched<unknown>): string | undefined {
-  if (state === 'pending') return 'the latest receive is still waiting'
+function describeMissingBatch({ state, value }: Watched<unknown>, subject: string): string | undefined {
+  if (state === 'pending') return `${subject} is still waiting`
   return state === 'resolved' && value === undefined ? `its result was ${NOTHING}` : undefined
 }
 
@@ -109,7 +114,7 @@ async function failToWake(probe: Probe, receive: Watched<unknown>, takesAll: Dem
     receive.state !== 'pending',
     'wake the waiting receive, which then resolves to [ 9 ]',
     'the second receive is still waiting',
-    "The store's owner would sleep with a command in its mailbox, and that client would never get a reply.",
+    OVERSLEEPS,
   )
   once(false, 'let send(9) itself wake the waiting receive, without a timer', 'that took until a timer had fired')
 }
@@ -153,7 +158,8 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       takesAll(
         isDeepStrictEqual(first.value, messages),
         `resolve the first receive at once, to all buffered messages: ${show(messages)}`,
-        describeMissingBatch(first),
+        describeMissingBatch(first, 'the first receive'),
+        first.state === 'pending' ? OVERSLEEPS : undefined,
       )
       const second = probe.watch(() => channel.receive(), 'the second receive')
       await probe.sleep(0)
@@ -162,7 +168,11 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
       probe.watch(() => channel.send(9), 'send(9)')
       await probe.sleep(0)
       if (second.state === 'pending') await failToWake(probe, second, takesAll, once)
-      once(isDeepStrictEqual(second.value, [9]), 'resolve the waiting receive to [ 9 ]', describeMissingBatch(second))
+      once(
+        isDeepStrictEqual(second.value, [9]),
+        'resolve the waiting receive to [ 9 ]',
+        describeMissingBatch(second, 'the second receive'),
+      )
       takesAll(
         isDeepStrictEqual(first.value, messages),
         'return an array that it no longer uses as its buffer',
@@ -217,7 +227,7 @@ export const ACTOR_CONTRACTS: readonly Contract[] = [
           batch.length >= 1 && batch.length <= capacity,
           () =>
             `resolve this receive to ${show(expected.slice(0, capacity))}. ${batch.length > capacity ? 'The buffer must never exceed the capacity, so a receive may admit only as many waiting senders as there are free places' : 'Every message must reach the buffer once there is room, and wake a waiting receiver'}`,
-          describeMissingBatch(received),
+          describeMissingBatch(received, 'the latest receive'),
           batch.length === 0
             ? "The store's owner would never get these commands, so their clients would wait forever."
             : undefined,

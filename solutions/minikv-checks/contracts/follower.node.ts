@@ -114,6 +114,10 @@ function noteMisplaced(probe: Probe, { entries }: FakeLog): void {
   if (origin !== undefined) probe.note(`index ${at + 1} now holds the leader's entry ${origin + 1}`)
 }
 
+function describeDropped({ own }: Case, { lastIndex }: FakeLog): string | undefined {
+  return lastIndex < own.length ? `it dropped ${spanOf(lastIndex + 1, own.length)}` : undefined
+}
+
 function expectStored({ own, leader, agreed, previous, end }: Case): string {
   if (end === previous) return 'leave the log as it is, because the append has no entries'
   const entries = showEntries(leader.slice(previous, end), previous + 1)
@@ -191,7 +195,12 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
         FOLLOWER_MISTAKES.rejectsMatch,
       )
       ownIndex(log.startsWith(leader, Math.max(log.lastIndex, end)), () => expectStored(each))
-      acceptsLate(log.lastIndex >= own.length, () => expectKept(each), undefined, FOLLOWER_MISTAKES.drops)
+      acceptsLate(
+        log.lastIndex >= own.length,
+        () => expectKept(each),
+        describeDropped(each, log),
+        FOLLOWER_MISTAKES.drops,
+      )
     }
   }),
 
@@ -210,7 +219,7 @@ export const FOLLOWER_CONTRACTS: readonly Contract[] = [
           () =>
             `reject with an index that is below previousIndex (${previous}) and not negative, so that the leader's next append begins earlier`,
         )
-      if (!accepted || end <= agreed) keeps(log.startsWith(own), () => expectKept(each))
+      if (!accepted || end <= agreed) keeps(log.startsWith(own), () => expectKept(each), describeDropped(each, log))
     }
   }),
 

@@ -190,9 +190,9 @@ function refusedVote(evidence: Evidence): Finding | undefined {
         each.node === votedFor && each.state.term === term && each.state.role === 'candidate'
       const messages = evidence.between(node, voter).filter(({ sentMs }) => sentMs < atMs + ROUND_MS)
       const finding = { messages: messages.slice(-1), lesson: state.log?.length ? LESSONS.recentLog : LESSONS.oneVote }
-      const start = `In term ${term}, ${voter} gave ${node} no vote`
+      const start = `In term ${term}, ${voter} did not vote for ${node}`
       if (votedFor === null)
-        return { ...finding, text: `${start}, although it had not voted, and its log is not more recent.` }
+        return { ...finding, text: `${start}, although it still had its vote, and its log is not more recent.` }
       if (evidence.snapshots.some(isCandidacy)) continue
       const text = `${start}. It still has its vote for ${votedFor} from an earlier term.`
       return { ...finding, text, lesson: LESSONS.newerTerm }

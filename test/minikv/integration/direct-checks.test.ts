@@ -112,6 +112,23 @@ test('a send that wakes no receiver gets the blame, and not the rule on timers',
   expect(failure?.violation?.subject).toMatch(/^Channel\.send /)
 })
 
+test('the report of a receive that sleeps beside a buffered message says which receive is waiting', async () => {
+  const text = `export class Channel {
+    buffer = []
+    async send(message) { this.buffer.push(message); this.wake?.() }
+    async receive() { await new Promise((resolve) => { this.wake = resolve }); return this.buffer.splice(0) }
+  }`
+  expect((await checkAlone('1b.1', 'channel.ts', text))?.violation).toMatchObject({
+    summary: 'A receive kept waiting, although a message had been sent.',
+    actual: 'The sends resolved; the first receive is still waiting.',
+  })
+})
+
+test('the report of a follower that drops an entry names it', async () => {
+  const text = planted('follower.ts', ['if (log.termAt(index) !== entry.term) ', ''], ours('5b.5', 'follower.ts'))
+  expect((await checkAlone('5b.5', 'follower.ts', text))?.violation?.actual).toMatch(/; it dropped entry 2\.$/)
+})
+
 describe('a stub', { timeout: 120_000 }, () => {
   const appended = withStubs('election.ts', ours('5a.4', 'election.ts'), ours('5a.5', 'election.ts'), ['acceptTerm'])
 
