@@ -8,9 +8,10 @@ import { RealClock } from '#message-passing/clock.node'
 import { listenOnLoopback } from '#networking/http/loopback.node'
 import { onRealSockets, outside } from '../../../chapters/03-networking/demo.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { FaultyBank } from '../fixtures/faulty-bank.ts'
 
-test.each([
+gateRuns().each([
   ['bank-obvious', 'bank', ['--obvious']],
   ['bank', 'bank', []],
   ['feed-obvious', 'feed', ['--obvious']],

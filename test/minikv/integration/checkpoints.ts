@@ -45,9 +45,7 @@ export function testCheckpoints(...parts: readonly (number | string)[]): void {
       expect(isCheckOf(checks[0] ?? expect.unreachable(), options.step)).toBe(true)
     }
 
-    // The finished program also runs all earlier checks.
-    test('our code passes with one seed', () =>
-      expectToPass({ step: id, only: id !== CHECKPOINTS.at(-1)?.id, seed: 1 }))
+    test('our code passes with one seed', () => expectToPass({ step: id, only: true, seed: 1 }))
 
     test('our code passes its checks and all earlier ones', { tags: 'exhaustive' }, async () => {
       for (const options of runsFor(findStep(id))) await expectToPass(options)

@@ -55,7 +55,7 @@ test('a flood of output passes, and is cut off', async () => {
   expect(checks[0]?.output).toMatch(/^0 \{\n(?:.*\n){39}…$/)
 })
 
-test('an endless loop that prints is still found, and has its output', async () => {
+test('an endless loop that prints is still found, and has its output', { tags: 'exhaustive' }, async () => {
   const { checks } = await check(await sendingWith('for (;;) console.log("again")'), '1b.1')
   expect(checks[0]?.failure?.text).toContain('endless loop')
   expect(checks[0]?.output).toContain('again\n(further output is left out)')

@@ -15,6 +15,7 @@ import { solve } from '../../../chapters/commands/minikv/core/solve.ts'
 import { readResult } from '../../../chapters/commands/minikv/progress/results.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { root } from '../../../chapters/commands/root.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { edit, readerAt } from '../core-reader.ts'
 import { otherCoreAt } from '../other-core/files.ts'
@@ -113,7 +114,7 @@ function watch(replayFile: string | undefined, options: CheckOptions): Promise<R
 }
 
 describe('a demonstration', { timeout: 120_000 }, () => {
-  test.for(CASES)(
+  gateRuns('5b.5').for(CASES)(
     '$id at $step ends in a wrong reply, and the same run is harmless after the fix',
     async ({ id, step, mistake }) => {
       const options = programWith(step, mistake)

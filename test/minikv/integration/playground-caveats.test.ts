@@ -1,6 +1,7 @@
 /** A playground's run that goes wrong before the book teaches the cure names the checkpoint that does. */
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect } from 'vitest'
 import { SITUATIONS, type SituationId } from '#minikv-checks/playground/situations'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { startPlaygroundSite } from '../playground-site.ts'
 
 const site = await startPlaygroundSite()
@@ -12,7 +13,7 @@ async function demo(step: string, situation: SituationId) {
   return run ?? expect.unreachable()
 }
 
-test.for([
+gateRuns('5b.2').for([
   ['2a.1', 'flipped-bit', '2a.2'],
   ['2a.2', 'power-failure', '2b'],
   ['5b.2', 'cut-off-leader', '5b.3'],

@@ -142,7 +142,7 @@ describe('the installed package', { timeout: 120_000 }, () => {
     expect(quorum('box-office', 'mine').stderr).toContain('run npm run box-office mine in your copy')
   })
 
-  test('names the quorum command in its help, and not the npm scripts', () => {
+  test('names the quorum command in its help, and not the npm scripts', { tags: 'exhaustive' }, () => {
     for (const words of [['kv'], ['kv', 'status'], ['kv', 'add-node'], ['chapter'], ['chapter', '5'], ['box-office']]) {
       const { stdout, status } = quorum(...words, '--help')
       expect([status, stdout.split(' ')[0]], words.join(' ')).toEqual([0, 'quorum'])

@@ -39,11 +39,11 @@ const EXERCISE_WAYS: readonly Way[] = [
     untouched: [1, /To begin it, edit .*varint\.ts.*--project reference/s],
   },
   { args: ['run', 'varint.ts'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
-  { args: ['run', 'my-sign'], inGate: 'wrong', untouched: [1, /No test files found/] },
-  { args: ['run', '-t', 'Varints zigzag'], inGate: 'wrong', untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'my-sign'], untouched: [1, /No test files found/] },
+  { args: ['run', '-t', 'Varints zigzag'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '-u'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], inGate: 'regressed', untouched: [0, OURS] },
-  { args: ['related', 'varint.ts', '--run'], inGate: 'wrong', cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
+  { args: ['related', 'varint.ts', '--run'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   {
     args: ['run', `${MINE}/own.test.ts`],
     inGate: 'wrong',
@@ -56,8 +56,8 @@ const EXERCISE_WAYS: readonly Way[] = [
 
 const MINIKV_WAYS: readonly Way[] = [
   { args: ['run'], inGate: 'regressed', untouched: [0, NONE_BEGUN] },
-  { args: ['run', 'main.ts'], inGate: 'right', cwd: MINE, untouched: [0, NONE_BEGUN] },
-  { args: ['run', '-t', 'DEL'], inGate: 'wrong', untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'main.ts'], cwd: MINE, untouched: [0, NONE_BEGUN] },
+  { args: ['run', '-t', 'DEL'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], untouched: [0, OURS] },
 ]
 

@@ -63,6 +63,7 @@ function countOn(
 
 test(
   'increments apply once while shards move to a new node and any node may crash',
+  { tags: 'exhaustive', timeout: SEEDS * 30_000 },
   () =>
     simulated<Segment>(
       {
@@ -110,7 +111,6 @@ test(
         }
       },
     ),
-  SEEDS * 30_000,
 )
 
 test('shards that are assigned to a dead node do not block the moves of other shards', async () => {
