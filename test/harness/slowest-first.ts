@@ -19,6 +19,7 @@ const SLOWEST = [
   'test/site/playground.',
   'test/site/published',
   'test/site/minikv-editor',
+  'test/site/minikv-journey',
   'test/site/challenges',
   'test/site/dev-server',
   'test/site/editor',

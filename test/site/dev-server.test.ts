@@ -96,7 +96,10 @@ test('a planted mistake can be enabled on the local site', { tags: 'exhaustive',
   await expect.poll(() => page.locator('.cluster-broken').count(), { timeout: 30_000 }).toBe(1)
 })
 
-test('the levels follow saves from the page and from another editor, until the challenge is reset', async () => {
+test('the levels follow saves from the page and from another editor, until the challenge is reset', {
+  tags: 'exhaustive',
+  timeout: 300_000,
+}, async () => {
   const { site } = local
   const { page } = await local.openWithoutTypes()
   await openChallenge(page, site.address, 'echo')
@@ -118,7 +121,7 @@ test('the levels follow saves from the page and from another editor, until the c
   resetChallenge(site.root, starter)
   await summaryIs(page, 'Not started')
   expect(readProgress(site.root)).toEqual({})
-}, 300_000)
+})
 
 test('an example runs on the reader’s file on disk, and its edits change no file', async () => {
   const { site } = local

@@ -112,7 +112,10 @@ test('a command is split by keyboard, text stays text, and a syntax error lasts 
   await expect.poll(async () => (await playground.console()).at(-1), RUN).toBe('"<b>bold</b>"')
 })
 
-test('the reader cuts off their leader, and watches its log being repaired', async () => {
+test('the reader cuts off their leader, and watches its log being repaired', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   adoptProgram(local.site.root, 'other-raft')
   const { page, playground, requests } = await open('cluster', 'A leader is cut off')
   expect(
@@ -139,7 +142,7 @@ test('the reader cuts off their leader, and watches its log being repaired', asy
   await page.reload()
   await expect.poll(() => playground.journal(), RUN).toEqual(journal)
   expect(await playground.text('.clock-time')).toBe(time)
-}, 180_000)
+})
 
 test('a planted bug breaks a rule at its moment, and after the fix is saved, the same run ends well', {
   tags: 'exhaustive',
