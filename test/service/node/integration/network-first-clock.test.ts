@@ -7,6 +7,10 @@ import { TcpTransport } from '#networking/transport/tcp.node'
 
 const BLOCKED_MS = 20
 
+function blockEventLoop(clock: Clock): void {
+  for (const untilMs = clock.now() + BLOCKED_MS; clock.now() < untilMs; );
+}
+
 test('a timer that comes due while the event loop is blocked fires after pending input is read', async () => {
   expect(await orderOn(new IoFirstClock())).toEqual(['read', 'fired'])
   expect(await orderOn(new RealClock()), 'by default, Node runs timers first').toEqual(['fired', 'read'])
@@ -29,7 +33,7 @@ async function orderOn(clock: Clock): Promise<readonly string[]> {
   connection.write(Uint8Array.of(1)) // sent at the end of this turn, before the callback below
   setImmediate(() => {
     clock.schedule(BLOCKED_MS / 2, () => record('fired'))
-    for (const untilMs = clock.now() + BLOCKED_MS; clock.now() < untilMs; );
+    blockEventLoop(clock)
   })
   await both
   connection.abort(new Error('the test is over'))
@@ -48,6 +52,8 @@ test('a cancelled timer never fires, even if it was already due', async () => {
       cancel()
       setImmediate(resolve)
     })
+    // The timers may have started in different milliseconds. Both must be due in the same turn of the event loop.
+    blockEventLoop(clock)
   })
   expect(hasFired).toBe(false)
 })
