@@ -84,6 +84,14 @@ gateRuns().for<readonly [string, string, RegExp, readonly Edit[], RegExp, string
     LESSONS.timer,
   ],
   [
+    'a vote that is refused without a reason',
+    '5a',
+    /one leader, and keep/,
+    [['election.ts', 'votedFor !== null && ', '']],
+    /\w did not vote for \w, although it still had its vote/,
+    LESSONS.oneVote,
+  ],
+  [
     'a heartbeat that clears the vote, without published state',
     '5a',
     /second vote/,
