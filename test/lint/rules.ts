@@ -13,6 +13,7 @@ import {
 } from './dependencies.ts'
 import { exercisesAreWhole, pagesAreWhole } from './exercises.ts'
 import { foldersMirror, goldenFilesAreCompared, listsAgree } from './folders.ts'
+import { noMarkdownInHtml } from './html-blocks.ts'
 import {
   foldersInOrder,
   importsByName,
@@ -33,7 +34,7 @@ import { allTestsRun, checksRunAnywhere, testNamesAreSentences, testsDoNotSleep 
 
 /** Returns the rules that read the text of pages and guides. */
 export function proseRulesFor(root: string): readonly Rule[] {
-  return [pagesAreWhole, linksResolve, quotesResolve(root), commandsExist, noPlaceOfTheMachine]
+  return [pagesAreWhole, linksResolve, quotesResolve(root), commandsExist, noMarkdownInHtml, noPlaceOfTheMachine]
 }
 
 /** Returns all rules. Code that pages quote is looked up under `root`. */
