@@ -105,9 +105,10 @@ function commit(): void {
   git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '--quiet', '--message', 'Edit')
 }
 
+const env = { ...process.env, PATH: `${book}/bin:${process.env.PATH}`, XDG_CACHE_HOME: folder, NO_COLOR: '1' }
+
 function run(...flags: readonly string[]) {
   writeFileSync(log, '')
-  const env = { ...process.env, PATH: `${book}/bin:${process.env.PATH}`, XDG_CACHE_HOME: folder, NO_COLOR: '1' }
   const { status, stdout, stderr } = spawnSync('bash', [join(book, '.ci/run'), ...flags], { env, encoding: 'utf8' })
   return { status, output: stdout + stderr, stdout, ran: readFileSync(log, 'utf8').split('\n').sort().join(' ').trim() }
 }
@@ -143,6 +144,15 @@ test('an exhaustive run has only the tests that the gate leaves out, in the give
       output: expect.stringContaining(`"${path}" ${problem}`),
     })
 }, 600_000)
+
+test('a run that a signal ends does not report success', () => {
+  // The stage's parent is `timeout`, so the stage learns the ID of the run from the environment.
+  write({ 'bin/npm': '#!/bin/sh\nkill "$RUN_PID"' })
+  const options = { cwd: book, env, encoding: 'utf8' } as const
+  const { status, stdout } = spawnSync('bash', ['-c', 'RUN_PID=$$ exec bash .ci/run'], options)
+  expect(stdout).toMatch(/the run ended before its last stage\n.* passed, 1 failed\n$/s)
+  expect(status).not.toBe(0)
+})
 
 test('the gate reports each failure, and keeps its seed until it passes', () => {
   const passed = { name: 'sends', state: 'passed' } as const
