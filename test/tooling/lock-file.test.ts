@@ -2,6 +2,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import { copyFollowingLinks } from '../../chapters/commands/minikv/backups/data-folders.ts'
 import { withLockFile } from '../../chapters/commands/minikv/core/lock.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
@@ -41,6 +42,22 @@ test('an empty lock is taken over after two seconds', () => {
 test('a long wait names the holder', () => {
   const warnings = [expect.stringContaining(`process ${process.pid}`)]
   expect(takeLock(String(process.pid))).toMatchObject({ result: 'locked', seconds: 30, warnings })
+})
+
+test('a lock does not expire while its holder copies data', () => {
+  const folder = temporaryFolder('lock')
+  onTestFinished(() => fs.rmSync(folder, { recursive: true }))
+  const [lock, data] = [join(folder, 'lock'), join(folder, 'data')]
+  fs.mkdirSync(data)
+  fs.writeFileSync(join(data, 'log'), 'records')
+  const laterMs = Date.now() + 60_000
+  const copySlowly = () => {
+    vi.spyOn(Date, 'now').mockReturnValue(laterMs)
+    copyFollowingLinks(data, join(folder, 'copy'))
+    return laterMs - fs.statSync(lock).mtimeMs
+  }
+  const ageMs = withLockFile(lock, copySlowly, () => Number.NaN)
+  expect(ageMs).toBeLessThan(2_000)
 })
 
 test.for(['EPERM', 'EBUSY'])('%s is retried when the lock is taken and released', (code) => {

@@ -2,6 +2,7 @@
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 import { renameWhenFree } from '../../progress/progress.ts'
+import { renewLocks } from '../core/lock.ts'
 
 /** The folders of `minikv run` and `minikv cluster`. */
 export const DATA_FOLDERS = ['minikv', 'minikv-cluster'] as const
@@ -18,7 +19,10 @@ export function dataFoldersIn(parent: string): readonly DataFolder[] {
 
 /** A relative link would break in another place. Sockets and dangling links, such as an editor's lock, are left out. */
 export function copyFollowingLinks(from: string, to: string): void {
-  const filter = (path: string) => fs.existsSync(path) && (isFolder(path) || fs.statSync(path).isFile())
+  const filter = (path: string): boolean => {
+    renewLocks()
+    return fs.existsSync(path) && (isFolder(path) || fs.statSync(path).isFile())
+  }
   fs.cpSync(from, to, { recursive: true, dereference: true, force: false, filter })
 }
 

@@ -4,12 +4,14 @@ import { dirname, join } from 'node:path'
 
 const LOCK = '.data/minikv.lock'
 const RETRY_MS = 20
-/** A holder only writes a few files. After this long it has died, even if another process has its ID by now. */
+/** A holder that hasn't renewed its lock for this long has died, even if another process has its ID by now. */
 const HELD_MS_MAX = 30_000
 /** A holder writes its ID right after it has created the file. If the file stays empty, the holder died in between. */
 const EMPTY_MS_MAX = 2_000
 const SILENT_MS_MAX = 3_000
 const BUSY_RETRIES_MAX = 50
+
+const heldPaths = new Set<string>()
 
 /** Waits for the lock, and holds it while `change` runs. `change` must be synchronous, and must not take it again. */
 export function withLock<T>(root: string, change: () => T): T {
@@ -27,10 +29,24 @@ export function withLockFile<T>(path: string, change: () => T, otherwise: (cause
   } catch (cause) {
     return otherwise(cause)
   }
+  heldPaths.add(path)
   try {
     return change()
   } finally {
+    heldPaths.delete(path)
     remove(path)
+  }
+}
+
+/** Keeps this process's locks from expiring. A change that may take long calls it between its steps. */
+export function renewLocks(): void {
+  const nowSeconds = Date.now() / 1_000
+  for (const path of heldPaths) {
+    try {
+      fs.utimesSync(path, nowSeconds, nowSeconds)
+    } catch {
+      // Some file systems don't let us set a file's times. The lock then keeps its first expiry.
+    }
   }
 }
 
@@ -48,7 +64,9 @@ function acquire(path: string): void {
     if (isAbandoned(path)) remove(path)
     else pause()
     if (waits === SILENT_MS_MAX / RETRY_MS)
-      console.warn(`Waiting up to ${HELD_MS_MAX / 1_000} s for process ${holderOf(path)} to release ${path}`)
+      console.warn(
+        `Waiting for process ${holderOf(path)} to release ${path}, which expires after ${HELD_MS_MAX / 1_000} s without use.`,
+      )
   }
 }
 
