@@ -44,7 +44,8 @@ function routeOf(chapter: number): string {
   const pages = NAVIGATION.find(({ number }) => number === chapter)?.pages ?? []
   const route = pages.some(isOnRoute) ? pages.filter(isOnRoute) : pages
   const items = route.map(({ title, link, exercise }, index) => {
-    const text = exercise === undefined ? title : `${exercise} ${title}`
+    const label = exercise === undefined ? title : `${exercise} ${title}`
+    const text = link.endsWith('/') ? 'Introduction' : label // the first page has the chapter's title
     return `${index + 1}. [${text}](../../docs${link.replace(/\/$/, '/index')}.md)`
   })
   return items.join('\n')
