@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { copyFollowingLinks } from '../../chapters/commands/minikv/backups/data-folders.ts'
+import { copyFollowingLinks, copyKeepingLinks } from '../../chapters/commands/minikv/backups/data-folders.ts'
 import { withLockFile } from '../../chapters/commands/minikv/core/lock.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
@@ -44,7 +44,10 @@ test('a long wait names the holder', () => {
   expect(takeLock(String(process.pid))).toMatchObject({ result: 'locked', seconds: 30, warnings })
 })
 
-test('a lock does not expire while its holder copies data', () => {
+test.for([
+  ['data', copyFollowingLinks],
+  ['a program', copyKeepingLinks],
+] as const)('a lock does not expire while its holder copies %s', ([, copy]) => {
   const folder = temporaryFolder('lock')
   onTestFinished(() => fs.rmSync(folder, { recursive: true }))
   const [lock, data] = [join(folder, 'lock'), join(folder, 'data')]
@@ -53,7 +56,7 @@ test('a lock does not expire while its holder copies data', () => {
   const laterMs = Date.now() + 60_000
   const copySlowly = () => {
     vi.spyOn(Date, 'now').mockReturnValue(laterMs)
-    copyFollowingLinks(data, join(folder, 'copy'))
+    copy(data, join(folder, 'copy'))
     return laterMs - fs.statSync(lock).mtimeMs
   }
   const ageMs = withLockFile(lock, copySlowly, () => Number.NaN)

@@ -10,7 +10,7 @@ import { minikvRecords } from '../find-step.ts'
 import { MINE, programPaths } from '../folder.ts'
 import { POSITION } from '../progress/position.ts'
 import { stateOfFolder } from '../progress/state.ts'
-import { dataFoldersIn, SAVED_DATA } from './data-folders.ts'
+import { copyKeepingLinks, dataFoldersIn, SAVED_DATA } from './data-folders.ts'
 import { NO_WORK, type OwnWork, ownWorkIn } from './own-work.ts'
 
 const PARENT = dirname(MINE)
@@ -66,8 +66,7 @@ export function contentsOf(folder: string): ReadonlyMap<string, Buffer | string>
 export function backUpMine(root: string, omitted: string, complete?: (draft: string) => void): string {
   return addBackup(root, (draft) => {
     const skipped = [omitted, SAVED_DATA] // the reader may have restored an earlier backup by hand
-    const filter = (path: string) => !skipped.includes(basename(path)) && !fs.lstatSync(path).isSocket() // git's fsmonitor has one
-    fs.cpSync(fs.realpathSync(join(root, MINE)), draft, { recursive: true, verbatimSymlinks: true, filter })
+    copyKeepingLinks(join(root, MINE), draft, skipped)
     writeManifest(draft, minikvRecords(readProgress(root)))
     complete?.(draft)
   })

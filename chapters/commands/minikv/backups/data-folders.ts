@@ -1,6 +1,6 @@
 /** Finds, copies and moves the folders in which minikv stores its data. A folder gets its name only when it is whole. */
 import fs from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { renameWhenFree } from '../../progress/progress.ts'
 import { renewLocks } from '../core/lock.ts'
 
@@ -19,11 +19,23 @@ export function dataFoldersIn(parent: string): readonly DataFolder[] {
 
 /** A relative link would break in another place. Sockets and dangling links, such as an editor's lock, are left out. */
 export function copyFollowingLinks(from: string, to: string): void {
-  const filter = (path: string): boolean => {
+  const filter = (path: string) => fs.existsSync(path) && (isFolder(path) || fs.statSync(path).isFile())
+  copyUnderLock(from, to, { dereference: true, force: false, filter })
+}
+
+/** Leaves out the entries with the `skipped` names, and sockets, such as that of git's fsmonitor. */
+export function copyKeepingLinks(from: string, to: string, skipped: readonly string[] = []): void {
+  const filter = (path: string) => !skipped.includes(basename(path)) && !fs.lstatSync(path).isSocket()
+  copyUnderLock(fs.realpathSync(from), to, { verbatimSymlinks: true, filter })
+}
+
+/** Renews the lock before each file, because the whole copy can take longer than the lock lasts. */
+function copyUnderLock(from: string, to: string, options: fs.CopySyncOptions): void {
+  const filter = (source: string, target: string): boolean => {
     renewLocks()
-    return fs.existsSync(path) && (isFolder(path) || fs.statSync(path).isFile())
+    return options.filter?.(source, target) ?? true
   }
-  fs.cpSync(from, to, { recursive: true, dereference: true, force: false, filter })
+  fs.cpSync(from, to, { ...options, recursive: true, filter })
 }
 
 export function isFolder(path: string): boolean {

@@ -19,7 +19,7 @@ import {
   listBackups,
   writeManifest,
 } from './backups.ts'
-import { copyFollowingLinks, isFolder } from './data-folders.ts'
+import { copyFollowingLinks, copyKeepingLinks, isFolder } from './data-folders.ts'
 import { switchProgram } from './switch-program.ts'
 
 export interface ImportedMinikv {
@@ -64,11 +64,7 @@ function importBackups(older: string, root: string): readonly string[] {
     .filter((folder) => isFolder(folder) && !present.some((each) => hasSameProgram(folder, each)))
   return missing.reverse().map((folder) =>
     addBackup(root, (draft) => {
-      fs.cpSync(fs.realpathSync(folder), draft, {
-        recursive: true,
-        verbatimSymlinks: true,
-        filter: (path) => !fs.lstatSync(path).isSocket(),
-      })
+      copyKeepingLinks(folder, draft)
       const { atime, mtime } = fs.statSync(folder)
       fs.utimesSync(draft, atime, mtime) // the only date of a backup without a manifest
     }),
