@@ -27,7 +27,15 @@ function introductionsOf(folder: string): typeof pages {
   return pages.filter(({ path }) => path === `/${folder}/` || path === `/${folder}/tour.html`)
 }
 
+/** Returns the path of the page that quotes an experiment's output. */
+function pathOfExperiment(name: string): string | undefined {
+  const sourceOf = (path: string) => join(root, 'docs', path.replace(/\/$/, '/index.md').replace(/\.html$/, '.md'))
+  const golden = `/experiment-${name}.txt`
+  return pages.find(({ path, ids }) => ids.length > 0 && readText(sourceOf(path)).includes(golden))?.path
+}
+
 async function open(path: string | undefined): Promise<Page> {
+  expect(path, 'no page has this example').toBeDefined()
   const { page } = await book.openWithoutTypes()
   await page.emulateMedia({ reducedMotion: 'reduce' })
   await visit(page, `${book.site.address}${path}`)
@@ -53,11 +61,11 @@ gateRuns("'/03-networking/'", '/05-raft/tour').each(
   }
 })
 
-gateRuns('no-timeouts').each(Object.entries(EXPERIMENTS))(
+gateRuns('no-timeouts', 'no-await').each(Object.entries(EXPERIMENTS))(
   'the experiment %s can be made in the page',
   async (name, { chapter, program, edits }) => {
     const id = `${program}-1`
-    const page = await open(introductionsOf(chapter).find(({ ids }) => ids.includes(id))?.path)
+    const page = await open(pathOfExperiment(name))
     const example = await openExample(page, id)
     await makeEdits(example, edits)
     expect((await run(example)).output).toBe(readText(join(root, `test/${chapter}/golden/experiment-${name}.txt`)))
