@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { copyFollowingLinks, copyKeepingLinks } from '../../chapters/commands/minikv/backups/data-folders.ts'
-import { withLockFile } from '../../chapters/commands/minikv/core/lock.ts'
+import { withLock, withLockFile } from '../../chapters/commands/minikv/core/lock.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
 afterEach(() => void vi.restoreAllMocks())
@@ -50,16 +50,16 @@ test.for([
 ] as const)('a lock does not expire while its holder copies %s', ([, copy]) => {
   const folder = temporaryFolder('lock')
   onTestFinished(() => fs.rmSync(folder, { recursive: true }))
-  const [lock, data] = [join(folder, 'lock'), join(folder, 'data')]
+  const [lock, data] = [join(folder, '.data/minikv.lock'), join(folder, 'data')]
   fs.mkdirSync(data)
   fs.writeFileSync(join(data, 'log'), 'records')
   const laterMs = Date.now() + 60_000
   const copySlowly = () => {
     vi.spyOn(Date, 'now').mockReturnValue(laterMs)
-    copy(data, join(folder, 'copy'))
+    copy(folder, data, join(folder, 'copy'))
     return laterMs - fs.statSync(lock).mtimeMs
   }
-  const ageMs = withLockFile(lock, copySlowly, () => Number.NaN)
+  const ageMs = withLock(folder, copySlowly)
   expect(ageMs).toBeLessThan(2_000)
 })
 

@@ -34,7 +34,7 @@ export function claimDirectory(
 function adoptEarlierData(cwd: string): void {
   if (fs.existsSync(join(cwd, OURS)) || !hasReadableLog(join(cwd, DEFAULT))) return
   const [user] = usersOf(cwd, 'minikv')
-  if (user === undefined) copyFolder(join(cwd, DEFAULT), join(cwd, OURS))
+  if (user === undefined) copyFolder(cwd, join(cwd, DEFAULT), join(cwd, OURS))
   const start = user === undefined ? `as a copy of ${DEFAULT}/` : `empty, because process ${user} is using ${DEFAULT}/`
   console.error(`Our program keeps its data in ${OURS}/, which starts ${start}.`)
 }

@@ -66,7 +66,7 @@ export function contentsOf(folder: string): ReadonlyMap<string, Buffer | string>
 export function backUpMine(root: string, omitted: string, complete?: (draft: string) => void): string {
   return addBackup(root, (draft) => {
     const skipped = [omitted, SAVED_DATA] // the reader may have restored an earlier backup by hand
-    copyKeepingLinks(join(root, MINE), draft, skipped)
+    copyKeepingLinks(root, join(root, MINE), draft, skipped)
     writeManifest(draft, minikvRecords(readProgress(root)))
     complete?.(draft)
   })

@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { renameWhenFree } from '../../progress/progress.ts'
-import { renewLocks } from '../core/lock.ts'
+import { renewLock } from '../core/lock.ts'
 
 /** The folders of `minikv run` and `minikv cluster`. */
 export const DATA_FOLDERS = ['minikv', 'minikv-cluster'] as const
@@ -18,21 +18,21 @@ export function dataFoldersIn(parent: string): readonly DataFolder[] {
 }
 
 /** A relative link would break in another place. Sockets and dangling links, such as an editor's lock, are left out. */
-export function copyFollowingLinks(from: string, to: string): void {
+export function copyFollowingLinks(root: string, from: string, to: string): void {
   const filter = (path: string) => fs.existsSync(path) && (isFolder(path) || fs.statSync(path).isFile())
-  copyUnderLock(from, to, { dereference: true, force: false, filter })
+  copyUnderLock(root, from, to, { dereference: true, force: false, filter })
 }
 
 /** Leaves out the entries with the `skipped` names, and sockets, such as that of git's fsmonitor. */
-export function copyKeepingLinks(from: string, to: string, skipped: readonly string[] = []): void {
+export function copyKeepingLinks(root: string, from: string, to: string, skipped: readonly string[] = []): void {
   const filter = (path: string) => !skipped.includes(basename(path)) && !fs.lstatSync(path).isSocket()
-  copyUnderLock(fs.realpathSync(from), to, { verbatimSymlinks: true, filter })
+  copyUnderLock(root, fs.realpathSync(from), to, { verbatimSymlinks: true, filter })
 }
 
-/** Renews the lock before each file, because the whole copy can take longer than the lock lasts. */
-function copyUnderLock(from: string, to: string, options: fs.CopySyncOptions): void {
+/** Renews the lock of the book in `root` before each file, because the whole copy can outlast it. */
+function copyUnderLock(root: string, from: string, to: string, options: fs.CopySyncOptions): void {
   const filter = (source: string, target: string): boolean => {
-    renewLocks()
+    renewLock(root)
     return options.filter?.(source, target) ?? true
   }
   fs.cpSync(from, to, { ...options, recursive: true, filter })
@@ -51,10 +51,10 @@ export function removeDraft(folder: string): void {
   fs.rmSync(draftOf(folder), { recursive: true, force: true })
 }
 
-export function copyFolder(from: string, to: string): void {
+export function copyFolder(root: string, from: string, to: string): void {
   try {
     removeDraft(to)
-    copyFollowingLinks(from, draftOf(to))
+    copyFollowingLinks(root, from, draftOf(to))
     renameWhenFree(draftOf(to), to)
   } finally {
     removeDraft(to)
@@ -62,14 +62,14 @@ export function copyFolder(from: string, to: string): void {
 }
 
 /** Needs no space, unless `to` is on another disk, or `from` is a symlink, whose target stays as it is. */
-export function moveFolder(from: string, to: string): void {
+export function moveFolder(root: string, from: string, to: string): void {
   fs.mkdirSync(dirname(to), { recursive: true })
   try {
     if (!fs.lstatSync(from).isSymbolicLink()) return renameWhenFree(from, to)
   } catch (error) {
     if (Object(error).code !== 'EXDEV') throw error
   }
-  copyFolder(from, to)
+  copyFolder(root, from, to)
   const trash = `${from}.moved` // a kill must not leave half of the files under the folder's name
   fs.rmSync(trash, { recursive: true, force: true })
   renameWhenFree(from, trash)

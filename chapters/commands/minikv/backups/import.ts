@@ -43,14 +43,14 @@ export function importMinikv(older: string, root: string, progress: Progress): I
 function importProgram(source: string, root: string, progress: Progress): Omit<ImportedMinikv, 'folders'> {
   const earlier = backupNames(root)
   const name = addBackup(root, (draft) => {
-    copyFollowingLinks(source, draft)
+    copyFollowingLinks(root, source, draft)
     writeManifest(draft, progress)
   })
   const [copy, mine] = [join(root, folderOfBackup(name)), join(root, MINE)]
   if (!hasProgram(root, root))
     switchProgram(root, { command: `resume ${name}`, write: (folder) => copyProgram(copy, folder), progress })
   const isProgram = hasSameProgram(copy, mine)
-  if (isProgram) copyFollowingLinks(source, fs.realpathSync(mine)) // adds the tests, and hidden entries such as .git
+  if (isProgram) copyFollowingLinks(root, source, fs.realpathSync(mine)) // adds the tests, and hidden entries such as .git
   const duplicate = earlier.find((each) => hasSameProgram(copy, join(root, folderOfBackup(each))))
   if (isProgram || duplicate !== undefined) fs.rmSync(copy, { recursive: true })
   return isProgram ? { isProgram } : { isProgram, backup: duplicate ?? name }
@@ -64,7 +64,7 @@ function importBackups(older: string, root: string): readonly string[] {
     .filter((folder) => isFolder(folder) && !present.some((each) => hasSameProgram(folder, each)))
   return missing.reverse().map((folder) =>
     addBackup(root, (draft) => {
-      copyKeepingLinks(folder, draft)
+      copyKeepingLinks(root, folder, draft)
       const { atime, mtime } = fs.statSync(folder)
       fs.utimesSync(draft, atime, mtime) // the only date of a backup without a manifest
     }),

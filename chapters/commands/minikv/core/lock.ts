@@ -11,8 +11,6 @@ const EMPTY_MS_MAX = 2_000
 const SILENT_MS_MAX = 3_000
 const BUSY_RETRIES_MAX = 50
 
-const heldPaths = new Set<string>()
-
 /** Waits for the lock, and holds it while `change` runs. `change` must be synchronous, and must not take it again. */
 export function withLock<T>(root: string, change: () => T): T {
   const path = join(root, LOCK)
@@ -29,24 +27,22 @@ export function withLockFile<T>(path: string, change: () => T, otherwise: (cause
   } catch (cause) {
     return otherwise(cause)
   }
-  heldPaths.add(path)
   try {
     return change()
   } finally {
-    heldPaths.delete(path)
     remove(path)
   }
 }
 
-/** Keeps this process's locks from expiring. A change that may take long calls it between its steps. */
-export function renewLocks(): void {
+/** Keeps the lock from expiring, if this process holds it. A change that may take long calls it between its steps. */
+export function renewLock(root: string): void {
+  const path = join(root, LOCK)
+  if (holderOf(path) !== process.pid) return
   const nowSeconds = Date.now() / 1_000
-  for (const path of heldPaths) {
-    try {
-      fs.utimesSync(path, nowSeconds, nowSeconds)
-    } catch {
-      // Some file systems don't let us set a file's times. The lock then keeps its first expiry.
-    }
+  try {
+    fs.utimesSync(path, nowSeconds, nowSeconds)
+  } catch {
+    // Some file systems don't let us set a file's times. The lock then keeps its first expiry.
   }
 }
 
