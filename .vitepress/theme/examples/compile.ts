@@ -19,6 +19,7 @@ export async function compile(texts: Texts, edited: readonly string[]): Promise<
   return pack
 }
 
+/** Not every browser parses `using`. */
 async function withoutUsing(path: string, code: string): Promise<string> {
   const { parse } = await import('@babel/parser')
   try {

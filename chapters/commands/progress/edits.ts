@@ -1,6 +1,6 @@
 /**
  * Finds what the reader has edited since their latest run, by comparing their code with its fingerprints at that run.
- * Files' times only order the edits that are newer than that.
+ * Such work is newer than every record. Files' times only order it, and `facts.ts` chooses among it.
  */
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ import { fingerprintOf, isEdited, isUnchecked, readExerciseFiles, textsOf, withI
 export interface Edit {
   /** The number of a begun exercise, or `'minikv'`. */
   readonly work: string
-  /** A fingerprint that ignores the format. */
+  /** A fingerprint that ignores the format. Comments count as code. */
   readonly code: string
 }
 
@@ -31,7 +31,7 @@ export interface Edits {
   readonly recent: readonly SavedEdit[]
 }
 
-/** What a progress file from before 0.12.0 says about the latest run. */
+/** A progress file from before 0.12.0 has no `edits`. Unchecked work is then recent if it is newer than that file. */
 interface OlderFile {
   readonly records: Progress
   readonly writtenMs: number

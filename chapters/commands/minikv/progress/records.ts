@@ -3,8 +3,10 @@
  *
  * - Where is the reader? At the position. Earlier checkpoints are done unless they are known to fail, and the current
  *   one is done while this very code has passed. Without a position, the stored records decide.
- * - What is known to fail? A failure lasts until the code that it blames changes, or a run passes.
- * - Who wrote a task? Behind the position, the position says. At the current task, the record's `ownPass` does.
+ * - What is known to fail? A failure lasts until a run passes, or until the file that it blames changes, apart from
+ *   comments and formatting. If it blames no file, any change of code clears it.
+ * - Who wrote a task? Behind the position, the position says. At the current task, the record's `ownPass` does. Our
+ *   solution, reformatted or commented, isn't the reader's own.
  */
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import type { ExerciseProgress, Progress } from '../../progress/progress-record.ts'
