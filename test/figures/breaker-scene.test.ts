@@ -80,7 +80,7 @@ test.each<[string, Changes, string]>([
   expect((await runScene(breaker, 'spared', changes)).film).toContain(sentence)
 })
 
-test('no waste is told in seconds, as the picture shows it', async () => {
+test('no waste is reported in seconds, as the picture shows it', async () => {
   const changes = solution(BREAKER, ['breaker.admit()', 'braker.admit()'])
   expect(await expectTotalsOfTable('spared', changes)).toContain('and 0 s wasted')
 })

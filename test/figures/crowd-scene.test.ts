@@ -66,7 +66,7 @@ test('with a hundred times the customers, the film covers what was recorded, and
   expect(sentencesOf(film).at(-1)).toMatch(/^In the first \d+ ms/)
 })
 
-test('a recovery that no call sees is told as the first fast call', async () => {
+test('a recovery that no call sees is reported as the first fast call', async () => {
   const changes = edit(PROGRAM, ['>= 2_000', '>= 1_000 && clock.now() < 2_000'], ['10_000 : 20', '1_500 : 20'])
   expect(sentencesOf(await filmFor(crowd, 'slow-neighbour', changes))).toContain(
     'The first call in 1.3 s is a fast one: it takes 20 ms.',

@@ -23,7 +23,7 @@ function runsFor(checkpoint: Step): readonly Omit<CheckOptions, 'folder'>[] {
   return [{ step, only: true }, ...(endsStep && previous ? [{ step: previous.id, seed: 1 }] : [])]
 }
 
-/** Declares the tests of the checkpoints in these stages or steps. A failure that a page quotes has a golden file. */
+/** Declares the tests of the checkpoints in these stages or steps. A page can quote a failure that has a golden file. */
 export function testCheckpoints(...parts: readonly (number | string)[]): void {
   const isSelected = ({ stage, stepId }: Step) => parts.includes(stage) || parts.includes(stepId)
   const checkpoints = CHECKPOINTS.filter(isSelected)

@@ -4,7 +4,7 @@
  */
 import type { Guest, State } from './shots.ts'
 
-/** `paying` lasts while the bank is being called, and `paid` until the customer is told `booked`. */
+/** `paying` lasts while the bank is being called, and `paid` until the customer receives `booked`. */
 type Stage = 'asked' | 'paying' | 'paid' | 'booked'
 
 interface SeatView {

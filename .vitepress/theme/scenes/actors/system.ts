@@ -203,7 +203,7 @@ export class System {
     guest.hasBooked ||= answer === 'booked'
     guest.answers += 1
     const letter = this.#post(sender ?? name, name, { kind: answer, order: { id: guest.order } })
-    this.#shoot(`${name} is told “${clip(answer, 40)}”.`, 1.2)
+    this.#shoot(`${name} receives “${clip(answer, 40)}”.`, 1.2)
     this.#letters = this.#letters.filter((each) => each !== letter)
   }
 
