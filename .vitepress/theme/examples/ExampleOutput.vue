@@ -1,7 +1,9 @@
 <script setup lang="ts">
 /** The output of an example's latest run, with the lines that differ marked. Before a run, it is the page's transcript. */
+
 import { computed, ref } from 'vue'
 import { outputBlock } from '../../markdown/program-output.ts'
+import { listOf } from '../list-of.ts'
 import { compareLines, excerptsOf, hasLostFewLines, summarize } from './compare-output.ts'
 import type { ExampleEntry } from './example-assets.ts'
 import type { Placement } from './placement.ts'
@@ -57,7 +59,7 @@ const status = computed(() => {
 function whoseCode({ solutions, problem }: RunResult): string {
   if (placement.exercises === undefined) return ''
   if (solutions === undefined) return 'Ran with our solution.'
-  if (solutions.length > 0) return `Ran with your ${new Intl.ListFormat('en-GB').format(solutions.map(nameOf))}.`
+  if (solutions.length > 0) return `Ran with your ${listOf(solutions.map(nameOf))}.`
   return problem === undefined ? 'The program imports none of your files yet.' : ''
 }
 </script>

@@ -1,10 +1,10 @@
 /** Turns a run into what the cluster figure draws, and into a caption. */
+
 import type { Cuts, NodeState, Run } from '#minikv-checks/playground/protocol'
 import { type LeaderTerm, LeaderTerms } from '../figures/cluster/leader-terms.ts'
 import type { ServerSnapshot } from '../figures/cluster/scene.ts'
+import { listOf } from '../list-of.ts'
 import { isPreCandidate, lastIndexOf, sharedLength } from './narration.ts'
-
-const list = new Intl.ListFormat('en-GB')
 
 /** Returns each node's state after the first `count` states of the run. */
 export function statesAfter({ nodes, states }: Run, count: number): readonly NodeState[] {
@@ -70,7 +70,7 @@ export function isCutOff(node: string, nodeCount: number, links: Cuts['links']):
 export function captionOf(states: readonly NodeState[], links: Cuts['links'], hasTerms = true): string {
   const that = (test: (state: NodeState) => boolean, what: string) => {
     const nodes = states.filter(test).map(({ node }) => node)
-    return nodes.length === 0 ? [] : [`${list.format(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${what}.`]
+    return nodes.length === 0 ? [] : [`${listOf(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${what}.`]
   }
   if (states.every(({ condition }) => condition === 'down')) return 'All nodes are down.'
   const members = membersOf(states)
@@ -82,7 +82,7 @@ export function captionOf(states: readonly NodeState[], links: Cuts['links'], ha
     ...that(({ condition }) => condition === 'paused', 'paused'),
     ...that(({ node, condition }) => condition !== 'down' && isCutOff(node, states.length, links), 'cut off'),
     ...deaf.map(({ node }) => `No message reaches ${node}.`),
-    ...(members ? [`The ${members.length === 1 ? 'only member is' : 'members are'} ${list.format(members)}.`] : []),
+    ...(members ? [`The ${members.length === 1 ? 'only member is' : 'members are'} ${listOf(members)}.`] : []),
   ].join(' ')
 }
 
@@ -92,7 +92,7 @@ function leadership(states: readonly NodeState[], links: Cuts['links']): readonl
   const termOf = ({ term }: NodeState) => (term === undefined ? '' : ` term ${term}`)
   const [leader, ...others] = leadersOf(states)
   const candidates = up.filter(({ role, term = 0 }) => role === 'candidate' && term > (leader?.term ?? -1))
-  const names = list.format(candidates.map(({ node }) => node))
+  const names = listOf(candidates.map(({ node }) => node))
   const campaign = candidates.length === 0 ? [] : [`${names} ${candidates.length === 1 ? 'asks' : 'ask'} for votes.`]
   if (leader === undefined) return ['There is no leader.', ...campaign]
   const believes = (state: NodeState) => `${state.node} still believes that it leads${termOf(state)}.`
@@ -127,7 +127,6 @@ function logs(leader: NodeState, up: readonly NodeState[]): readonly string[] {
   const { commitIndex = last } = leader
   if (commitIndex < last) return [`Its entry ${commitIndex + 1} is not committed.`]
   const behind = up.filter((state) => lastIndexOf(state) < last).map(({ node }) => node)
-  if (behind.length > 0)
-    return [`${list.format(behind)} ${behind.length === 1 ? 'lacks' : 'lack'} some of its entries.`]
+  if (behind.length > 0) return [`${listOf(behind)} ${behind.length === 1 ? 'lacks' : 'lack'} some of its entries.`]
   return ['The logs match.']
 }

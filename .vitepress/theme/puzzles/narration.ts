@@ -1,4 +1,5 @@
 /** Says what a move did, and why. Every sentence comes from the messages and the states of the nodes that ran. */
+import { listOf } from '../list-of.ts'
 import type { Ending } from './engine/game.ts'
 import {
   answeredSince,
@@ -227,8 +228,4 @@ function namesOf(entries: readonly EntryView[]): string {
     return text === 'empty' ? `the empty entry of term ${term}` : `the entry “${text}”`
   }
   return listOf(entries.map(nameOf))
-}
-
-function listOf(items: readonly string[]): string {
-  return new Intl.ListFormat('en-GB').format(items)
 }

@@ -1,4 +1,5 @@
 /** What a figure shows of the box office at one time, and the sentence that describes it. */
+import { listOf } from '../../list-of.ts'
 import type { ClusterSnapshot } from '../cluster/scene.ts'
 import { serverNames } from '../cluster/setups.ts'
 import {
@@ -80,7 +81,7 @@ export function captionOf({ scene, leaders, customers, seats, soldTwice }: Offic
   const [leader, ...rivals] = leaders
   let lead = `Server ${leader} is the leader.`
   if (leader === undefined) lead = 'There is no leader.'
-  else if (rivals.length > 0) lead = `Servers ${new Intl.ListFormat('en-GB').format(leaders)} each act as the leader.`
+  else if (rivals.length > 0) lead = `Servers ${listOf(leaders)} each act as the leader.`
   else if (scene.cuts.length > 0) lead = `Server ${leader} is the leader, but only one side can hear it.`
   if (latest === undefined) return lead
   const [holder] = latest.holders

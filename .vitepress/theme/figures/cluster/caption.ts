@@ -1,4 +1,5 @@
 /** Text for the cluster figure: a short caption, and a full text alternative that describes each server. */
+import { listOf } from '../../list-of.ts'
 import { plural } from '../../plural.ts'
 import type { ClusterSnapshot, ServerSnapshot } from './scene.ts'
 import type { Action, Input } from './setups.ts'
@@ -209,6 +210,3 @@ function namesOf(servers: readonly ServerSnapshot[]): string {
 }
 
 /** Formats a list: *a*, *a and b*, *a, b and c*. */
-function listOf(words: readonly string[]): string {
-  return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`
-}

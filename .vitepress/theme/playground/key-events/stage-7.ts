@@ -1,5 +1,7 @@
 /** The key events of stage 7. */
+
 import type { NodeState, Run } from '#minikv-checks/playground/protocol'
+import { listOf } from '../../list-of.ts'
 import { plural } from '../../plural.ts'
 import { isPreCandidate, lastIndexOf } from '../narration.ts'
 import {
@@ -20,8 +22,6 @@ import {
 
 /** Long enough for a node that receives nothing to time out again. */
 const WATCHED_MS = 1_500
-
-const list = new Intl.ListFormat('en-GB')
 
 function snapshot(run: Run): readonly (KeyEvent | undefined)[] {
   const first = stateAfter(run, 0, ({ snapshotIndex }) => snapshotIndex !== undefined)
@@ -102,7 +102,7 @@ function memberChange(run: Run, pattern: RegExp): KeyEvent | undefined {
   const change = exchangesOf(run, pattern).find(({ isSuccess }) => isSuccess)
   const members = change && stateAt(run, change.node, change.replyMs)?.members
   return describeReply(run, change, (change) => {
-    return `${returns(change)}.${members ? ` The members are ${list.format(members)}.` : ''}`
+    return `${returns(change)}.${members ? ` The members are ${listOf(members)}.` : ''}`
   })
 }
 
@@ -110,7 +110,7 @@ function removeMember(run: Run): readonly (KeyEvent | undefined)[] {
   const removal = memberChange(run, /^MEMBER REMOVE /i)
   const write = answeredAfter(run, /^SET /i, removal && eventAfter(run, 'kill', removal.atMs)?.atMs)
   const running = run.nodes.filter((node) => stateAt(run, node, write?.sentMs ?? 0)?.condition === 'up')
-  return [removal, describeReply(run, write, (write) => `With ${list.format(running)} running, ${returns(write)}.`)]
+  return [removal, describeReply(run, write, (write) => `With ${listOf(running)} running, ${returns(write)}.`)]
 }
 
 function replaceNode(run: Run): readonly (KeyEvent | undefined)[] {

@@ -1,5 +1,5 @@
 /** Gives the actors' steps their times and sentences. */
-import { listOf } from '../script.ts'
+import { listOf } from '../../list-of.ts'
 import type { ActorsShot, BankCalls, Guest, State, Step } from './shots.ts'
 
 const BEAT_MS = 1_100

@@ -1,6 +1,7 @@
 /** Chapter 2's opening: one function writes a payment's bytes, and another reads them. */
+import { listOf } from '../../list-of.ts'
 import { clip } from '../parts/shapes.ts'
-import { type Cue, type Film, listOf, type Run, type Script } from '../script.ts'
+import type { Cue, Film, Run, Script } from '../script.ts'
 import type { ViewAccess } from '../trace/data-views.ts'
 import type { TraceEvent } from '../trace/events.ts'
 

@@ -1,6 +1,7 @@
 /** The box office of chapter 4's opening, whether it is a loop or an actor, and a shot of it after each change. */
+import { listOf } from '../../list-of.ts'
 import { clip } from '../parts/shapes.ts'
-import { type Cue, listOf } from '../script.ts'
+import type { Cue } from '../script.ts'
 
 export interface Request {
   readonly id: number

@@ -1,5 +1,6 @@
 /** Chapter 4's opening: a mailbox that fills behind a dead loop, and an actor that its supervisor restarts. */
-import { type Film, listOf, type Run, type Script } from '../script.ts'
+import { listOf } from '../../list-of.ts'
+import type { Film, Run, Script } from '../script.ts'
 import type { TraceEvent } from '../trace/events.ts'
 import { type Follower, followActor, followLoop } from './followers.ts'
 import { Office, type OfficeShot, type Request } from './office.ts'

@@ -1,5 +1,5 @@
 /** Says what a run has come to, using only the messages that were delivered and the variables that were watched. */
-import { listOf } from '../script.ts'
+import { listOf } from '../../list-of.ts'
 import type { History, Machine } from './history.ts'
 import { named, quoted, times } from './narration.ts'
 

@@ -1,6 +1,6 @@
 /** Says what happens in each turn of a simulation. */
+import { listOf } from '../../list-of.ts'
 import { clip } from '../parts/shapes.ts'
-import { listOf } from '../script.ts'
 import type { History, LinkChange, Transit, Turn, Variable } from './history.ts'
 
 /** A verb without its ending, and the rest. Machines that do the same at the same time share a sentence. */
@@ -36,7 +36,7 @@ export function sentenceOf(hosts: readonly string[], clauses: readonly Clause[])
   return `${listOf(hosts.map(named))} ${new Intl.ListFormat('en').format(parts)}.`
 }
 
-/** Returns what the turn's machine does. TCP's acknowledgements are drawn, but not told. */
+/** Returns what the turn's machine does. TCP's acknowledgements are drawn, but not narrated. */
 export function clausesOf({ received, sent, changes, printed, machines }: Turn, history: History): readonly Clause[] {
   const clauses: Clause[] = []
   if (received?.message.text && !isDuplicate(received, history)) {

@@ -1,6 +1,7 @@
 /** Follows the events of the race, and takes a shot at each one that changes the picture. */
+import { listOf } from '../../list-of.ts'
 import { clip } from '../parts/shapes.ts'
-import { type Cue, duration, listOf, type Run } from '../script.ts'
+import { type Cue, duration, type Run } from '../script.ts'
 import { field, type TraceEvent } from '../trace/events.ts'
 
 export interface Customer {
