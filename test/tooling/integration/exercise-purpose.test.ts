@@ -24,7 +24,7 @@ const commands = exercises.map(({ number }) => [number, purposeOf(number)?.comma
 const inherited = Object.entries(process.env).filter(([name]) => !/^(?:npm_|VITEST|NODE_|FORCE_COLOR)/.test(name))
 const options = { cwd: clone.root, env: { ...Object.fromEntries(inherited), NO_COLOR: '1' }, shell: true }
 
-clone.write('chapters/commands/minikv/demo/stage-demo.ts', 'export function stageDemo() {}') // the scene after a demo is slow to load
+clone.write('chapters/commands/minikv/demo/stage-demo.ts', `export const stageDemo = () => 'Our minikv plays.'`) // the scene after a demo is slow to load
 afterAll(() => clone[Symbol.dispose]())
 beforeEach(() => {
   for (const { mine, reference } of exercises.flatMap(({ modules }) => modules))
