@@ -68,7 +68,7 @@ test('edits survive a reload and navigation in their tab, and do not run by them
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([])
 })
 
-gateRuns('a throw', 'never settles').each([
+gateRuns('only the engine', 'a throw', 'an unknown export', 'never settles').each([
   ['a syntax error', 'const = 1', 'oversold.ts, line 3 Syntax error'],
   ['a syntax error that only the engine finds', 'let a; let a', 'oversold.ts, line 3 Syntax error'],
   ['a throw', "throw new Error('<b>no</b>')", 'oversold.ts, line 3 Error: <b>no</b>'],

@@ -41,11 +41,6 @@ export class Linker {
     return new Set(this.#modules.keys())
   }
 
-  /** Returns the module at this path, without evaluating it. */
-  find(path: string): Module | undefined {
-    return this.#host.find(path)
-  }
-
   /** Makes later imports evaluate every module again. Unchanged modules stay compiled. */
   reset(): void {
     this.#modules.clear()

@@ -1,5 +1,5 @@
 /** Words what a program has thrown, and finds the line in the reader's files that it came from. */
-import type { Linker } from '../checks/linker.ts'
+import type { Linker, LinkerHost } from '../checks/linker.ts'
 import { inspect } from '../console/format.ts'
 import type { Problem } from './messages.ts'
 
@@ -41,10 +41,15 @@ export function explainImport(name: string): string {
 
 /**
  * Finds the first use of an imported name that its module lacks. Node rejects such an import, but in transpiled code
- * the name is only undefined, and the error for calling it doesn't mention it.
+ * the name is only undefined, and the error for calling it doesn't mention it. `find` returns a module without a
+ * scene's probes.
  */
-export async function findMissingExport(file: string, linker: Linker): Promise<Problem | undefined> {
-  const module = linker.find(file)
+export async function findMissingExport(
+  file: string,
+  find: LinkerHost['find'],
+  linker: Linker,
+): Promise<Problem | undefined> {
+  const module = find(file)
   if (module === undefined) return undefined
   for (const [, variable, specifier = ''] of module.code.matchAll(/var (_\w+) = require\('([^']+)'\)/g)) {
     const path = module.resolve(specifier)
