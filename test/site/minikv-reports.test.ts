@@ -1,7 +1,8 @@
-/** At 1,366 × 768, a reader sees each task's first report without scrolling. */
-import { expect, test } from 'vitest'
+/** At 1,366 × 768, a reader sees each task's heading and its first report without scrolling. */
+import { expect } from 'vitest'
 import { TASKS, tasksOf } from '#minikv-checks/tasks/tasks'
 import { anchorOf, findStep } from '../../chapters/commands/minikv/find-step.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { inBrowser } from './in-browser.ts'
 import { openOnLaptop, verdict } from './minikv-writer.ts'
 import { serveSite } from './served-site.ts'
@@ -9,8 +10,7 @@ import { serveSite } from './served-site.ts'
 const local = inBrowser(() => serveSite())
 const checkpoints = [...new Set(TASKS.map(({ checkpoint }) => checkpoint))]
 
-// The gate has the row of 5b.4, in minikv-editor.test.ts.
-test.for(checkpoints)('the first report of %s is in view', { tags: 'exhaustive', timeout: 180_000 }, async (id) => {
+gateRuns('5b.6').each(checkpoints)('the first report of %s is in view', { timeout: 180_000 }, async (id) => {
   const { address, read, write } = local.site
   await fetch(`${address}/@minikv/${id}/start`, { method: 'POST', headers: { origin: address } })
   // A stub gets no report until its `throw` is gone.
@@ -25,4 +25,6 @@ test.for(checkpoints)('the first report of %s is in view', { tags: 'exhaustive',
     .evaluateAll((parts) => parts.map((part) => part.getBoundingClientRect().bottom))
   expect(bottoms).toHaveLength(2)
   expect(Math.max(...bottoms)).toBeLessThanOrEqual(768)
+  const heading = await page.locator(`[id="${anchorOf(step)}"]`).boundingBox()
+  expect(heading?.y, 'the heading stays at the top when the editor is pinned').toSatisfy((y) => y > 0 && y < 120)
 })

@@ -36,7 +36,8 @@ export function usePinning(): Pinning {
 /** Switches the layout, and scrolls so that the text that the reader was looking at stays at the same height. */
 function applyLayout(isPinned: boolean): void {
   const blocks = Array.from(document.querySelectorAll('.prose > div > :not(.your-turn)'))
-  const anchor = blocks.find((block) => block.getBoundingClientRect().top >= 0)
+  // A hidden block, such as a fold for those who write everything, has a top of 0 wherever it is.
+  const anchor = blocks.find((block) => block.getClientRects().length > 0 && block.getBoundingClientRect().top >= 0)
   const topOf = () => anchor?.getBoundingClientRect().top ?? 0
   const topBefore = topOf()
   document.documentElement.classList.toggle('is-pinned', isPinned)
