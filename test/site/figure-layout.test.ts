@@ -32,11 +32,13 @@ gateRuns().each([
     await settle(page, `${book.site.address}/glossary.html`)
     const problems: string[] = []
     for (const path of paths) {
-      const { roomPx, heightPx } = await followLink(page, book.site.address + path)
-      if (Math.abs(heightPx - roomPx) > movedPxMax)
-        problems.push(`${path}: the figure is ${heightPx} px high, but ${roomPx} px are reserved`)
+      const figures = await followLink(page, book.site.address + path)
+      for (const [index, { roomPx, heightPx }] of figures.entries())
+        if (Math.abs(heightPx - roomPx) > movedPxMax)
+          problems.push(`${path}: figure ${index + 1} is ${heightPx} px high, but ${roomPx} px are reserved`)
       if (options.viewport !== phone || path === '/replay.html') continue // a replay scrolls
-      if (heightPx > screenPx) problems.push(`${path}: the figure's ${heightPx} px don't fit on the screen`)
+      const heightPx = figures[0]?.heightPx ?? Infinity
+      if (heightPx > screenPx) problems.push(`${path}: the first figure's ${heightPx} px don't fit on the screen`)
       const widthPx = await page.evaluate(() => document.documentElement.scrollWidth)
       if (widthPx !== phone.width) problems.push(`${path}: the page is ${widthPx} px wide`)
       for (const text of await smallTexts(page)) problems.push(`${path}: a text is smaller than 12 px: ${text}`)
@@ -80,27 +82,32 @@ function smallTexts(page: Page): Promise<readonly string[]> {
   })
 }
 
-/** Navigates client-side to a page. Returns the reserved and the actual height of its first figure. */
-function followLink(page: Page, address: string): Promise<{ readonly roomPx: number; readonly heightPx: number }> {
+/** Navigates client-side to a page. Returns the reserved and the actual height of each figure outside a fold. */
+function followLink(page: Page, address: string): Promise<readonly { roomPx: number; heightPx: number }[]> {
   return page.evaluate(async (href) => {
     const frame = () => new Promise(requestAnimationFrame)
-    const find = async (selector: string) => {
-      for (;;) {
-        const found = document.querySelector(selector)
-        if (found !== null) return found
-        await frame()
-      }
-    }
     const old = document.querySelector('.prose > div')
     document.body.append(Object.assign(document.createElement('a'), { href, id: 'link' }))
     document.querySelector<HTMLElement>('#link')?.click()
     document.querySelector('#link')?.remove()
     while (old?.isConnected) await frame()
-    const place = await find('.figure-place:not(.playground-place *, .puzzle-place *)')
-    const roomPx = Math.round(place.getBoundingClientRect().height)
-    place.scrollIntoView()
-    const figure = await find('.figure:not(.playground, .puzzle)')
-    for (let frames = 0; frames < 10; frames++) await frame() // it measures its width and renders again
-    return { roomPx, heightPx: Math.round(figure.getBoundingClientRect().height) }
+    const find = () => [
+      ...document.querySelectorAll('.figure-place:not(.playground-place *, .puzzle-place *, details *)'),
+    ]
+    while (find().length === 0) await frame()
+    const heightOf = (element: Element | null) => Math.round(element?.getBoundingClientRect().height ?? 0)
+    const places = find().map((place) => {
+      const marker = document.createComment('')
+      place.before(marker)
+      return { place, marker, roomPx: heightOf(place) }
+    })
+    const figures = []
+    for (const { place, marker, roomPx } of places) {
+      place.scrollIntoView()
+      while (place.isConnected) await frame()
+      for (let frames = 0; frames < 10; frames++) await frame() // it measures its width and renders again
+      figures.push({ roomPx, heightPx: heightOf(marker.nextElementSibling) })
+    }
+    return figures
   }, address)
 }
