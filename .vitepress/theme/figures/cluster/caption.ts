@@ -208,5 +208,3 @@ function termAt({ firstIndex, terms }: ServerSnapshot, index: number): number | 
 function namesOf(servers: readonly ServerSnapshot[]): string {
   return listOf(servers.map(({ id }) => id))
 }
-
-/** Formats a list: *a*, *a and b*, *a, b and c*. */
