@@ -5,7 +5,8 @@ import { join } from 'node:path'
 import { findExercise, readBook } from '../../chapters/commands/contents/exercises.ts'
 import { MINE } from '../../chapters/commands/minikv/folder.ts'
 import { TemporaryClone } from '../harness/temporary-clone.ts'
-import { extractRelease, LAST_RELEASE } from '../released/checkout.ts'
+import { extractRelease } from '../released/checkout.ts'
+import { LAST_RELEASE } from '../released/releases.ts'
 import type { Case, Measured, Table } from './measure.ts'
 
 /** Each makes a folder with an untouched book. */

@@ -5,6 +5,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { extractRelease } from '../released/checkout.ts'
+import { commitOf } from '../released/releases.ts'
 import { SERVICES } from '../sim/lesson-fixes.ts'
 import { BUGS } from '../sim/postgres/wallet.ts'
 import type { Case, Table } from './measure.ts'
@@ -13,7 +14,7 @@ import { measureRealProcesses } from './sim/real-processes.ts'
 
 const root = join(import.meta.dirname, '../..')
 const [SIMULATED, REAL] = ['quorum/sim', 'real processes']
-const BASELINE = { version: '0.2.0', commit: '79f1cb4d' } as const
+const BASELINE = { version: '0.2.0', commit: commitOf('0.2.0') } as const
 const COMPARED: readonly string[] = ['seats', 'checkout', 'prices', 'gift-cards', 'tickets']
 
 function once<T>(compute: () => T): () => T {

@@ -5,30 +5,6 @@ import { join } from 'node:path'
 import { sharedBuild } from '../harness/shared-builds.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
-/** The commit of the last release. */
-export const LAST_RELEASE = '7c5d2d9e'
-
-/** The commits of all releases, newest first. */
-export const RELEASES = [
-  LAST_RELEASE,
-  '6832b2e3',
-  '3cc059b8',
-  'bd27521c',
-  '8acd3f70',
-  '20aec6e5',
-  '10cce884',
-  '362ccabd',
-  '91947f0b',
-  'a739e4fe',
-  '79f1cb4d',
-  '3b4708c6',
-  'dc2bc2b1',
-  'fb9791c9',
-  'de1b2a12',
-  '322a4f50',
-  '6a7b6963',
-]
-
 const root = join(import.meta.dirname, '../..')
 
 /** Like `extractRelease` with the pages and their programs, but all tests share the folder, and none may delete it. */

@@ -6,10 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sharedBuild } from '../harness/shared-builds.ts'
-import { extractRelease, RELEASES, sharedRelease } from './checkout.ts'
-
-/** The releases from 0.8.0 on, which was the first with tasks. */
-export const CORE_RELEASES: readonly string[] = RELEASES.slice(0, RELEASES.indexOf('8acd3f70') + 1)
+import { extractRelease, sharedRelease } from './checkout.ts'
 
 /** Runs in the release, with its own commands. */
 const WALK = `

@@ -2,7 +2,7 @@
  * `tsx test/released/own-tests.ts [VITEST FLAGS]` runs the last two releases' own tests of `quorum/client`, `quorum/sim`
  * and the commands against the current code. It skips a test that is identical to a current one or to a newer
  * release's, and whatever `excluded-tests.json` lists. If `REPORT` names a file, it gets a JSON report of the tests that ran.
- * `SUITE=gate` selects only the last release, and `SUITE=exhaustive` only the one before it.
+ * `SUITE=gate` selects the tests that were in the last release's gate, and `SUITE=exhaustive` all others.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, existsSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -12,10 +12,12 @@ import { runMain } from '../../chapters/commands/command-line.ts'
 import { filesBelow } from '../../chapters/commands/files/files.ts'
 import { root } from '../../chapters/commands/files/root.ts'
 import { readText } from '../../chapters/commands/files/text-file.ts'
+import { flagsOf, parseSuite } from '../harness/suites.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
-import { extractRelease, LAST_RELEASE, RELEASES } from './checkout.ts'
+import { extractRelease } from './checkout.ts'
 import excluded from './excluded-tests.json' with { type: 'json' }
 import { withCurrentPaths } from './moved-files.ts'
+import { LAST_RELEASE, LAST_TWO } from './releases.ts'
 import { fingerprintsOf, skippingSeen } from './repeated-tests.ts'
 
 /** The folders of `test/` that come from the release, with their fixtures. The rest is part of what the tests run. */
@@ -85,10 +87,6 @@ interface Outcome {
   readonly results: readonly JsonTestResult[]
 }
 
-function isSelected(commit: string): boolean {
-  return [undefined, 'all', commit === LAST_RELEASE ? 'gate' : 'exhaustive'].includes(process.env.SUITE)
-}
-
 /** Runs the release's tests. `seen` has the fingerprints of the tests that need not run again. */
 function runTests(commit: string, release: string, seen: Set<string>): Outcome {
   const exclusions = Object.values(EXCLUDED[commit] ?? {}).flat()
@@ -103,17 +101,19 @@ function runTests(commit: string, release: string, seen: Set<string>): Outcome {
     writeFileSync(join(release, file), changed)
     files.push(file)
   }
-  if (!isSelected(commit)) return { passed: true, results: [] }
+  const suite = parseSuite(process.env.SUITE ?? 'all')
+  if (suite === 'gate' && commit !== LAST_RELEASE) return { passed: true, results: [] }
   console.log(`Release ${commit}: running ${files.length} files with changed tests`)
   if (files.length === 0) return { passed: true, results: [] }
   const names = exclusions.flatMap((entry) => entry.split(' > ')[1]?.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&') ?? [])
   const filter = names.length === 0 ? [] : ['--testNamePattern', `^(?!.*(?:${names.join('|')})$)`]
+  const tags = commit === LAST_RELEASE ? flagsOf(suite) : []
   const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--project', 'reference', '--project', 'book']
   const cwd = bookWithTestsOf(release)
   try {
     const report = join(cwd, 'report.json')
     const reporters = ['--reporter', 'default', '--reporter', 'json', '--outputFile.json', report]
-    const args = [...vitest, ...files, ...filter, ...reporters, ...process.argv.slice(2)]
+    const args = [...vitest, ...files, ...filter, ...tags, ...reporters, ...process.argv.slice(2)]
     const { status } = spawnSync(process.execPath, args, { cwd, stdio: 'inherit' })
     return { passed: status === 0, results: existsSync(report) ? resultsIn(report, commit) : [] }
   } finally {
@@ -123,7 +123,7 @@ function runTests(commit: string, release: string, seen: Set<string>): Outcome {
 
 runMain(async () => {
   const seen = new Set(publicTestsOf(root).flatMap(([, text]) => fingerprintsOf(text)))
-  const outcomes = RELEASES.slice(0, 2).map((commit) => {
+  const outcomes = LAST_TWO.map((commit) => {
     const release = extractRelease(commit, ['test'])
     if (release === undefined) throw new Error(`the git history lacks the release ${commit}`)
     try {

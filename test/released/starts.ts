@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { root } from '../../chapters/commands/files/root.ts'
 import { readText } from '../../chapters/commands/files/text-file.ts'
 import { extractRelease } from './checkout.ts'
-import { CORE_RELEASES } from './minikv-readers.ts'
+import { CORE_RELEASES } from './releases.ts'
 
 const STARTS = join(root, 'chapters/commands/minikv/core/released-starts.json')
 
@@ -23,12 +23,11 @@ console.log(JSON.stringify(Object.fromEntries(starts)))
 `
 
 const starts: Record<string, unknown> = JSON.parse(readText(STARTS))
-for (const commit of CORE_RELEASES.toReversed()) {
+for (const { version, commit } of CORE_RELEASES.toReversed()) {
+  if (version in starts) continue
   const release = extractRelease(commit, ['docs'])
   if (release === undefined) throw new Error(`the git history lacks the release ${commit}`)
   try {
-    const { version }: { version: string } = JSON.parse(readText(join(release, 'package.json')))
-    if (version in starts) continue
     writeFileSync(join(release, 'starts.ts'), PRINT_STARTS)
     const args = ['--import', 'tsx', 'starts.ts']
     starts[version] = JSON.parse(execFileSync(process.execPath, args, { cwd: release, encoding: 'utf8' }))

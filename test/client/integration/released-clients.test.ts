@@ -4,34 +4,21 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Redis } from 'ioredis'
 import ts from 'typescript'
-import { afterAll, beforeAll, describe, expect, onTestFinished, type TestContext, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, type TestContext, test } from 'vitest'
 import { formatAddress } from '#networking/transport'
 import { balancesOf, openAccounts, transfer } from '#transactions/simulated/bank'
 import { Participant } from '#transactions/simulated/participant'
 import * as quorum from '../../../chapters/client.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { bundle } from '../../../chapters/commands/packaging/build-client.ts'
-import { exhaustiveUnless } from '../../harness/exhaustive.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { sharedRelease } from '../../released/checkout.ts'
+import { commitOf, RELEASES } from '../../released/releases.ts'
 import { NodeProcesses } from '../../service/node-processes.ts'
 
-const CLIENT_RELEASES = [
-  { version: '0.1.0', commit: '3b4708c6', application: 'theatre' },
-  { version: '0.2.0', commit: '79f1cb4d', application: 'billing' },
-  { version: '0.3.0', commit: 'a739e4fe', application: 'warehouse' },
-  { version: '0.4.0', commit: '91947f0b', application: 'library' },
-  { version: '0.5.0', commit: '362ccabd', application: 'hotel' },
-  { version: '0.6.0', commit: '10cce884', application: 'ferry' },
-  { version: '0.7.0', commit: '20aec6e5', application: 'auction' },
-  { version: '0.8.0', commit: '8acd3f70', application: 'parking' },
-  { version: '0.9.0', commit: 'bd27521c', application: 'bakery' },
-  { version: '0.10.0', commit: '3cc059b8', application: 'clinic' },
-  { version: '0.11.0', commit: '6832b2e3', application: 'cinema' },
-  { version: '0.12.0', commit: '7c5d2d9e', application: 'campsite' },
-]
+const CLIENTS = RELEASES.filter(({ applications }) => applications !== undefined)
 const folder = temporaryFolder('released-clients')
-const libraries = new Map<string, typeof quorum>()
 let node: NodeProcesses
 
 const address = () => formatAddress(node.member('a').forHttp)
@@ -50,11 +37,6 @@ beforeAll(async () => {
   node.start('a', ['--shards', '2'])
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction')
   install('today', root)
-  for (const { version, commit } of CLIENT_RELEASES) {
-    const tree = sharedRelease(commit)
-    if (tree === undefined) continue
-    libraries.set(version, await import(pathToFileURL(install(version, tree)).href))
-  }
   await node.untilOk('a', '/ready')
 }, 180_000)
 
@@ -85,25 +67,31 @@ async function open(library: typeof quorum): Promise<quorum.Client> {
   return client
 }
 
-describe.each(CLIENT_RELEASES)('release $version', { timeout: 180_000 }, ({ version, application }) => {
+const lastAndFirst = gateRuns(CLIENTS[0]?.commit ?? '', commitOf('0.1.0'))
+
+lastAndFirst.describe.each(CLIENTS)('release $version', { timeout: 180_000 }, ({ version, commit, applications }) => {
+  let old: typeof quorum | undefined
+  beforeAll(async () => {
+    const tree = sharedRelease(commit)
+    if (tree !== undefined) old = await import(pathToFileURL(install(version, tree)).href)
+  }, 180_000)
+
   const withRelease =
     (body: (old: typeof quorum, oldKv: quorum.Client, kv: quorum.Client) => Promise<void>) =>
     async (context: TestContext) => {
-      const old = libraries.get(version)
       if (old === undefined) return context.skip(`the git history lacks release ${version}`)
       await flushAll()
       await body(old, await open(old), await open(quorum))
     }
 
-  // The other tests read what a release has stored, so the gate runs them for every release.
-  test(
-    "has an application that prints the same with today's client",
-    exhaustiveUnless(version === CLIENT_RELEASES.at(-1)?.version),
-    withRelease(async () => {
-      const expected = await outputOf(application, version)
-      expect(await outputOf(application, 'today')).toBe(expected)
-    }),
-  )
+  for (const application of applications ?? [])
+    test(
+      `has an application, ${application}, that prints the same with today's client`,
+      withRelease(async () => {
+        const expected = await outputOf(application, version)
+        expect(await outputOf(application, 'today')).toBe(expected)
+      }),
+    )
 
   test(
     "shares transactions with today's client, and reads what it wrote",

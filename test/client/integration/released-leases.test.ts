@@ -8,13 +8,14 @@ import { type Setup, simulate } from 'quorum/sim'
 import { beforeAll, describe, expect, type TestContext, test } from 'vitest'
 import { bundle } from '../../../chapters/commands/packaging/build-client.ts'
 import { sharedRelease } from '../../released/checkout.ts'
+import { commitOf } from '../../released/releases.ts'
 import { CALM } from '../../sim/support.ts'
 
 const libraries = new Map([['today', quorum]])
 
 beforeAll(async () => {
-  for (const [version, commit] of Object.entries({ '0.2.0': '79f1cb4d', '0.3.0': 'a739e4fe', '0.4.0': '91947f0b' })) {
-    const tree = sharedRelease(commit)
+  for (const version of ['0.2.0', '0.3.0', '0.4.0']) {
+    const tree = sharedRelease(commitOf(version))
     if (tree === undefined) continue
     const file = join(tree, 'client.mjs')
     writeFileSync(file, bundle(tree, 'chapters/client.ts'))

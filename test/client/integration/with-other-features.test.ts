@@ -12,6 +12,7 @@ import { balancesOf, OPENING_BALANCE, openAccounts, totalOf, transfer } from '#t
 import * as quorum from '../../../chapters/client.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { sharedRelease } from '../../released/checkout.ts'
+import { commitOf } from '../../released/releases.ts'
 import { EtcdServers, NO_ETCD } from '../../service/etcd/etcd-server.ts'
 import { askUntil, NodeProcesses, untilPrinted } from '../../service/node-processes.ts'
 import { beforeEachSet } from '../intercepted-client.ts'
@@ -225,7 +226,7 @@ describe('transactions', { timeout: 180_000 }, () => {
   })
 
   test('share the records of release 0.1.0, whose client fails only after a migration', async (context) => {
-    const release = sharedRelease('3b4708c6')
+    const release = sharedRelease(commitOf('0.1.0'))
     if (release === undefined) return context.skip('the git history lacks release 0.1.0')
     const { kv, nodes, cluster } = await startNode(SHARDED)
     writeFileSync(join(release, 'old-client.ts'), OLD_CLIENT)

@@ -10,6 +10,7 @@ import { root } from '../../../chapters/commands/files/root.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { onceInClient } from '../../harness/simulate-once.ts'
 import { sharedRelease } from '../../released/checkout.ts'
+import { commitOf } from '../../released/releases.ts'
 import { passingRun } from '../../sim/single-run.ts'
 import { membersOf } from '../raft-node.ts'
 import { encode } from '../redis-connection.ts'
@@ -87,7 +88,7 @@ gateRuns().for(['ac', 'bd'])(
   'each node can replace the one before it, if %s run release 0.6.0',
   SLOW,
   async (old, context) => {
-    const release = sharedRelease('10cce884')
+    const release = sharedRelease(commitOf('0.6.0'))
     if (release === undefined) return context.skip('the git history lacks release 0.6.0')
     const bookOf = (id: string) => (old.includes(id) ? release : root)
     await onceInClient(

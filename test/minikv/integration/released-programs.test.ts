@@ -3,20 +3,10 @@ import { join } from 'node:path'
 import { expect } from 'vitest'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { sharedRelease } from '../../released/checkout.ts'
+import { RELEASES } from '../../released/releases.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
-/** Newest first. */
-const PROGRAMS = [
-  { version: '0.12.0', commit: '7c5d2d9e', step: '7e' },
-  { version: '0.11.0', commit: '6832b2e3', step: '7e' },
-  { version: '0.10.0', commit: '3cc059b8', step: '7e' },
-  { version: '0.9.0', commit: 'bd27521c', step: '7e' },
-  { version: '0.8.0', commit: '8acd3f70', step: '7e' },
-  { version: '0.7.0', commit: '20aec6e5', step: '7e' },
-  { version: '0.6.0', commit: '10cce884', step: '7e' },
-  { version: '0.5.0', commit: '362ccabd', step: '7d' },
-  { version: '0.4.0', commit: '91947f0b', step: '6c' },
-]
+const PROGRAMS = RELEASES.flatMap(({ version, commit, minikv: step }) => (step ? [{ version, commit, step }] : []))
 
 const checkStep = checkStepInWarmWorker()
 const seed = process.env.MINIKV_SEEDS === 'all' ? undefined : 1

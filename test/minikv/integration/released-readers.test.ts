@@ -21,10 +21,10 @@ import {
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { SOURCE } from '../../../chapters/commands/minikv/versions/source.ts'
-import { exhaustiveUnless } from '../../harness/exhaustive.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
-import { LAST_RELEASE } from '../../released/checkout.ts'
-import { CORE_RELEASES, releasedReaders } from '../../released/minikv-readers.ts'
+import { releasedReaders } from '../../released/minikv-readers.ts'
+import { CORE_RELEASES, commitOf } from '../../released/releases.ts'
 import { edit, readFolder } from '../core-reader.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 import { ANNOUNCED_TYPE_ERRORS, filesWithTypeErrors } from './type-errors.ts'
@@ -70,7 +70,10 @@ function declarationsOf(files: Files): readonly string[] {
   )
 }
 
-describe.each(CORE_RELEASES)('a reader of release %s', { timeout: 900_000 }, (commit) => {
+/** A release that left minikv alone gave its readers the same files as the one before it. */
+const WITH_NEW_FILES = CORE_RELEASES.filter(({ minikv }) => minikv !== undefined).map(({ commit }) => commit)
+
+gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 900_000 }, (commit) => {
   test('keeps their files at every position, gets new tasks solved, and has no new type error', async (context) => {
     const [readers, programs] = [readersOf(commit, context), scratch()]
     for (const state of ['begun', 'solved'] as const) {
@@ -151,35 +154,30 @@ describe.each(CORE_RELEASES)('a reader of release %s', { timeout: 900_000 }, (co
     },
   )
 
-  const inGate = exhaustiveUnless(commit === LAST_RELEASE)
-  test(
-    'sees the same replies in the playground before and after next, and then also the values',
-    inGate,
-    async (context) => {
-      const root = updated(readersOf(commit, context), 'solved', '5b.3')
-      const playground = new Playground()
-      onTestFinished(() => playground.close())
-      const request = {
-        step: '5b.3',
-        situation: 'cut-off-leader',
-        program: 'mine',
-        actions: SITUATIONS['cut-off-leader'].demo,
-      } as const
-      const play = async () => {
-        const { run } = await runRequest(root, playground, { request })
-        const replies = run?.lines.filter(({ kind }) => kind === 'reply').map(({ text }) => text)
-        return {
-          flags: run?.flags,
-          replies,
-          values: [...new Set(run?.states.flatMap(({ values }) => values?.x ?? []))],
-        }
+  test('sees the same replies in the playground before and after next, and then also the values', async (context) => {
+    const root = updated(readersOf(commit, context), 'solved', '5b.3')
+    const playground = new Playground()
+    onTestFinished(() => playground.close())
+    const request = {
+      step: '5b.3',
+      situation: 'cut-off-leader',
+      program: 'mine',
+      actions: SITUATIONS['cut-off-leader'].demo,
+    } as const
+    const play = async () => {
+      const { run } = await runRequest(root, playground, { request })
+      const replies = run?.lines.filter(({ kind }) => kind === 'reply').map(({ text }) => text)
+      return {
+        flags: run?.flags,
+        replies,
+        values: [...new Set(run?.states.flatMap(({ values }) => values?.x ?? []))],
       }
-      const before = await play()
-      expect(before).toMatchObject({ flags: [], replies: expect.arrayContaining(['OK', '"1"']) })
-      await refresh(root)
-      expect(await play()).toEqual({ ...before, values: expect.arrayContaining(['1']) })
-    },
-  )
+    }
+    const before = await play()
+    expect(before).toMatchObject({ flags: [], replies: expect.arrayContaining(['OK', '"1"']) })
+    await refresh(root)
+    expect(await play()).toEqual({ ...before, values: expect.arrayContaining(['1']) })
+  })
 
   async function passesOwnChecks(id: string, context: TestContext): Promise<void> {
     const root = updated(readersOf(commit, context), 'solved', id)
@@ -195,7 +193,7 @@ describe.each(CORE_RELEASES)('a reader of release %s', { timeout: 900_000 }, (co
 
 describe('a reader of 0.8.0', { timeout: 300_000 }, () => {
   test('gets one notice about the new tasks, and moves on', async (context) => {
-    const root = updated(readersOf('8acd3f70', context), 'solved', '3b.3')
+    const root = updated(readersOf(commitOf('0.8.0'), context), 'solved', '3b.3')
     const notices: string[] = []
     const onNotice = (notice: string) => void notices.push(notice)
     expect(await next(root, { onNotice })).toMatchObject({ checkpoint: { id: '3b.4' } })
@@ -205,7 +203,7 @@ describe('a reader of 0.8.0', { timeout: 300_000 }, () => {
   })
 
   test('is asked to rename a file that has the name of a new task, and passes meanwhile', async (context) => {
-    const root = updated(readersOf('8acd3f70', context), 'solved', '3a.3')
+    const root = updated(readersOf(commitOf('0.8.0'), context), 'solved', '3a.3')
     edit(root, 'connection.ts', () => 'export const mine = 1\n')
     edit(root, 'frames.ts', (text) => `import './connection.ts'\n${text}`)
     const before = readFolder(root)
@@ -215,7 +213,7 @@ describe('a reader of 0.8.0', { timeout: 300_000 }, () => {
   })
 
   test('who repairs a damaged position with the offered text gets no new work', async (context) => {
-    const root = updated(readersOf('8acd3f70', context), 'solved', '5b.2')
+    const root = updated(readersOf(commitOf('0.8.0'), context), 'solved', '5b.2')
     edit(root, '.checkpoint.json', () => '{')
     const message = await next(root).then(String, ({ message }) => message)
     edit(root, '.checkpoint.json', () => /\{ "version".*\}/.exec(message)?.[0] ?? '')

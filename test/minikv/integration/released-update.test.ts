@@ -16,7 +16,7 @@ import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 import { sharedRelease } from '../../released/checkout.ts'
-import { CORE_RELEASES } from '../../released/minikv-readers.ts'
+import { CORE_RELEASES } from '../../released/releases.ts'
 import { edit, progressOf, readFolder } from '../core-reader.ts'
 
 const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1', FORCE_COLOR: undefined, INIT_CWD: undefined }
@@ -39,9 +39,9 @@ function cloneOf(commit: string): string {
 }
 
 gateRuns().for(CORE_RELEASES)(
-  'a reader of %s keeps their position, credit and backups',
+  'a reader of $version keeps their position, credit and backups',
   { timeout: 600_000 },
-  (commit, context) => {
+  ({ commit }, context) => {
     notOnWindows(context, 'needs a shell to run npm')
     if (sharedRelease(commit) === undefined) context.skip(`the git history lacks release ${commit}`)
     const root = cloneOf(commit)
@@ -76,9 +76,9 @@ gateRuns().for(CORE_RELEASES)(
 )
 
 gateRuns().for(CORE_RELEASES)(
-  'a reader of %s keeps their keys and their current work',
+  'a reader of $version keeps their keys and their current work',
   { timeout: 600_000 },
-  (commit, context) => {
+  ({ commit }, context) => {
     notOnWindows(context, 'needs a shell to run npm')
     if (sharedRelease(commit) === undefined) context.skip(`the git history lacks release ${commit}`)
     const root = cloneOf(commit)

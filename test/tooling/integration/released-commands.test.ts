@@ -10,8 +10,9 @@ import { EXTENSION_SETTINGS } from '#production/settings.node'
 import { findChapter, readBook } from '../../../chapters/commands/contents/exercises.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { loadDemo } from '../../../chapters/commands/play.ts'
-import { LAST_RELEASE, sharedRelease } from '../../released/checkout.ts'
+import { sharedRelease } from '../../released/checkout.ts'
 import { printedCommands } from '../../released/commands.ts'
+import { LAST_RELEASE } from '../../released/releases.ts'
 
 type Words = readonly string[]
 

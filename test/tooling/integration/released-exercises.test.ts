@@ -11,7 +11,8 @@ import { type EditedFile, migrateBodies, type Stubs } from '../../../chapters/up
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { MutantWorker } from '../../harness/mutant-worker.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
-import { RELEASES, sharedRelease } from '../../released/checkout.ts'
+import { sharedRelease } from '../../released/checkout.ts'
+import { LAST_TWO } from '../../released/releases.ts'
 
 const modulesOf = (book: string) => readBook(book).flatMap(({ exercises }) => exercises.flatMap((each) => each.modules))
 const read = (book: string, file: string) => readFileSync(join(book, file), 'utf8')
@@ -82,7 +83,7 @@ async function expectToPass(files: ReadonlyMap<string, string>): Promise<void> {
   }
 }
 
-gateRuns().describe.each(RELEASES.slice(0, 2))('exercises of the release %s', { timeout: 900_000 }, (commit) => {
+gateRuns().describe.each(LAST_TWO)('exercises of the release %s', { timeout: 900_000 }, (commit) => {
   const release = sharedRelease(commit)
 
   test('compile and pass the current checks as they are, if they are finished', async (context) => {

@@ -7,18 +7,16 @@ import { afterAll, beforeAll, expect, type TestContext, test, vi } from 'vitest'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { sharedRelease } from '../../released/checkout.ts'
+import { commitOf } from '../../released/releases.ts'
 import { type History, histories, Reader, type Run } from '../reader-history.ts'
 import { type Commands, loadCommands, SmallBook } from '../small-book.ts'
-
-const RELEASES = { '0.11.0': '6832b2e3', '0.12.0': '7c5d2d9e' }
-type Version = keyof typeof RELEASES
 
 /** 0.12.0 missed the first as an edit, and mistook code that came back after the others for one. */
 const MISREAD_BY_0_12 = /^(?:mistype|check in a stash|switch branches)/
 
 const earlierBook = new SmallBook()
 const todaysBook = new SmallBook(undefined, { hasIncident: true })
-const loaded = new Map<Version, Commands>()
+const loaded = new Map<string, Commands>()
 let today: Commands
 
 beforeAll(async () => {
@@ -30,9 +28,9 @@ afterAll(() => {
   for (const book of [earlierBook, todaysBook]) book[Symbol.dispose]()
 })
 
-async function commandsOf(version: Version, skip: TestContext['skip']): Promise<Commands> {
+async function commandsOf(version: string, skip: TestContext['skip']): Promise<Commands> {
   const commands =
-    loaded.get(version) ?? (await loadCommands(sharedRelease(RELEASES[version]) ?? skip(`git lacks ${version}`)))
+    loaded.get(version) ?? (await loadCommands(sharedRelease(commitOf(version)) ?? skip(`git lacks ${version}`)))
   loaded.set(version, commands)
   return commands
 }

@@ -14,7 +14,8 @@ import { functionsOf } from '../../../chapters/update/functions.ts'
 import { migrateBodies } from '../../../chapters/update/migrate-bodies.ts'
 import { updateToCommit } from '../../../chapters/update/take.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
-import { RELEASES, sharedRelease } from '../../released/checkout.ts'
+import { sharedRelease } from '../../released/checkout.ts'
+import { LAST_TWO } from '../../released/releases.ts'
 
 const read = (book: string, file: string) => readFileSync(join(book, file), 'utf8')
 
@@ -72,7 +73,7 @@ function cloneOf(release: string) {
   return { folder, git, commit }
 }
 
-gateRuns().describe.each(RELEASES.slice(0, 2))('an update from the release %s', { timeout: 120_000 }, (version) => {
+gateRuns().describe.each(LAST_TWO)('an update from the release %s', { timeout: 120_000 }, (version) => {
   test.for(['committed', 'uncommitted'])('leaves %s work as it is, and begins no exercise', (state, context) => {
     const release = sharedRelease(version) ?? context.skip(`the git history lacks ${version}`)
     const { folder, git, commit } = cloneOf(release)

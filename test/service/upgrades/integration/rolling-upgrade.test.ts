@@ -15,7 +15,8 @@ import { argumentsToRun } from '../../../harness/bundled-script.ts'
 import { gateRuns } from '../../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
-import { LAST_RELEASE, sharedRelease } from '../../../released/checkout.ts'
+import { sharedRelease } from '../../../released/checkout.ts'
+import { commitOf, LAST_RELEASE } from '../../../released/releases.ts'
 import { readBackup } from '../../backup/read-backup.ts'
 import { freePort } from '../../cluster-command.ts'
 import { SteadyClients } from '../../steady-clients.ts'
@@ -64,7 +65,7 @@ async function expectStoredData(redis: Redis): Promise<void> {
 const UPGRADES = [
   { from: 'the last release', commit: LAST_RELEASE, shards: 1, consistent: null, mixed: null },
   { from: 'the last release', commit: LAST_RELEASE, shards: 4, consistent: 'true', mixed: 'true' },
-  { from: '0.2.0', commit: '79f1cb4d', shards: 4, consistent: null, mixed: 'false' },
+  { from: '0.2.0', commit: commitOf('0.2.0'), shards: 4, consistent: null, mixed: 'false' },
 ]
 
 gateRuns('shards: 1', 'shards: 4').for(UPGRADES)(

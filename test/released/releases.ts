@@ -1,0 +1,56 @@
+/** The table of releases. Every test of an earlier release takes its commits from here. */
+
+export interface Release {
+  readonly version: string
+  readonly commit: string
+  /** Only if the release changed the code of `quorum/client`: the programs in `applications/` that use that client. */
+  readonly applications?: readonly string[]
+  /** Only if the release changed our minikv: its last step. */
+  readonly minikv?: string
+}
+
+/** Newest first. */
+export const RELEASES: readonly [Release, ...Release[]] = [
+  { version: '0.13.0', commit: '9fac0232', minikv: '7e' },
+  { version: '0.12.0', commit: '7c5d2d9e', applications: ['campsite'] },
+  { version: '0.11.0', commit: '6832b2e3' },
+  { version: '0.10.0', commit: '3cc059b8', minikv: '7e' },
+  { version: '0.9.0', commit: 'bd27521c', minikv: '7e' },
+  { version: '0.8.0', commit: '8acd3f70', minikv: '7e' },
+  { version: '0.7.0', commit: '20aec6e5', minikv: '7e' },
+  { version: '0.6.0', commit: '10cce884', minikv: '7e' },
+  {
+    version: '0.5.0',
+    commit: '362ccabd',
+    applications: ['hotel', 'ferry', 'auction', 'parking', 'bakery', 'clinic', 'cinema'],
+    minikv: '7d',
+  },
+  { version: '0.4.0', commit: '91947f0b', applications: ['library'], minikv: '6c' },
+  { version: '0.3.0', commit: 'a739e4fe', applications: ['warehouse'] },
+  { version: '0.2.0', commit: '79f1cb4d', applications: ['billing'] },
+  { version: '0.1.0', commit: '3b4708c6', applications: ['theatre'] },
+  { version: '0.1.0', commit: 'dc2bc2b1' },
+  { version: '0.1.0', commit: 'fb9791c9' },
+  { version: '0.1.0', commit: 'de1b2a12' },
+  { version: '0.1.0', commit: '322a4f50' },
+  { version: '0.1.0', commit: '6a7b6963' },
+]
+
+/** The commit of the last release. */
+export const LAST_RELEASE: string = RELEASES[0].commit
+
+/** The commits of the last release and of the one before it. */
+export const LAST_TWO: readonly string[] = RELEASES.slice(0, 2).map(({ commit }) => commit)
+
+/** The releases from 0.8.0 on, which was the first in which readers write only minikv's core. */
+export const CORE_RELEASES: readonly Release[] = RELEASES.slice(
+  0,
+  RELEASES.findIndex(({ version }) => version === '0.8.0') + 1,
+)
+
+/** Returns the commit of a version. Of the releases that had the version 0.1.0, it takes the last. */
+export function commitOf(version: string): string {
+  const release = RELEASES.find((each) => each.version === version)
+  if (release === undefined) throw new RangeError(`no release has the version "${version}"`)
+  return release.commit
+}
