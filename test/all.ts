@@ -10,8 +10,8 @@
  *
  * `--changed` runs only the tests that uncommitted changes affect, and `--changed main` those affected by the
  * differences from that commit. That is an author's question, so `npm test -- --changed` includes the book tier.
- * A tier leaves out the exhaustive tests, unless `--suite` is `exhaustive` or `all`. `--json FILE` also writes Vitest's
- * report. `.ci/run` passes `--planned`, which runs the test files in `$CI_PLAN.jobs`.
+ * A tier leaves out the exhaustive tests, except those of changed test files, unless `--suite` is `exhaustive` or `all`.
+ * `--json FILE` also writes Vitest's report. `.ci/run` passes `--planned FILE`, which runs the test files listed there.
  */
 import { spawn } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
@@ -37,7 +37,6 @@ const programs = {
   vitest: 'vitest/vitest.mjs',
   biome: '@biomejs/biome/bin/biome',
   tsc: 'typescript-7/bin/tsc',
-  'tsc-5': 'typescript/bin/tsc', // what `npx tsc` and editors run
   'vue-tsc': 'vue-tsc/bin/vue-tsc.js',
 }
 
@@ -78,31 +77,36 @@ const LINT_LANES: readonly (readonly Part[])[] = [
 
 const ADVICE_TO_READERS = 'To check yours: npx vitest run, or npm test 3.1'
 
-/** The lanes run in parallel, and each runs its parts in order. */
-function lanes({ tiers, suite, changed, json, planned }: Selection): readonly (readonly Part[])[] {
+/** Returns the part that runs a suite's tests in these files, if they have any. */
+function testsIn(candidates: readonly string[], { tiers, suite, json, planned }: Selection): readonly Part[] {
   const reporters = ['--reporter', 'default', '--reporter', './test/harness/folder-reporter.ts']
   if (json !== undefined) reporters.push('--reporter', 'json', '--outputFile.json', json)
   if (planned !== undefined) reporters.push('--reporter', './test/ci/time-reporter.ts')
   const options = ['--project', 'reference', '--project', 'book', ...flagsOf(suite)]
   if (tiers.includes('integration')) options.push('--maxWorkers', `${availableParallelism() + 2}`) // these often wait
+  const files = filesOfSuite(root, suite, candidates)
+  const name = suite === 'exhaustive' ? 'exhaustive tests' : 'tests'
+  return files.length === 0 ? [] : [{ name, command: ['vitest', 'run', ...files, ...options, ...reporters] }]
+}
+
+/** Returns the test files of the selection, whatever their suite. */
+function filesOf({ tiers, changed, planned }: Selection): readonly string[] {
   const candidates = changed === undefined ? testFiles(root) : testsAffectedBy(root, changed)
-  const files = filesOfSuite(
-    root,
-    suite,
-    candidates.filter((file) => planned?.includes(file) ?? tiers.includes(tierOf(file))),
-  )
-  const tests: readonly Part[] =
-    files.length === 0 ? [] : [{ name: 'tests', command: ['vitest', 'run', ...files, ...options, ...reporters] }]
+  return candidates.filter((file) => planned?.includes(file) ?? tiers.includes(tierOf(file)))
+}
+
+/** The lanes run in parallel, and each runs its parts in order. */
+function lanes(files: readonly string[], selection: Selection): readonly (readonly Part[])[] {
+  const { tiers, suite, changed } = selection
+  const changedTests = suite === 'gate' ? files.filter((file) => changed?.files.includes(file)) : []
+  const tests = [
+    ...testsIn(files, selection),
+    ...testsIn(changedTests, { ...selection, suite: 'exhaustive', json: undefined }),
+  ]
   if (suite === 'exhaustive') return [tests]
   if (changed && isOnlyProse(changed)) return [tests.map((part) => ({ ...part, env: { LINT: 'prose' } }))]
   if (tiers.includes('integration'))
-    return [
-      tests,
-      [
-        { name: 'types of components', command: ['vue-tsc', '-p', '.vitepress/tsconfig.vue.json'] },
-        { name: 'types with TypeScript 5', command: ['tsc-5'] },
-      ],
-    ]
+    return [tests, [{ name: 'types of components', command: ['vue-tsc', '-p', '.vitepress/tsconfig.vue.json'] }]]
   if (!tiers.includes('book')) return [tests]
   const present = changed?.files.filter((file) => existsSync(join(root, file))) ?? []
   const linted = present.join(' ').length <= PATHS_LENGTH_MAX ? present : []
@@ -185,7 +189,7 @@ async function main(): Promise<number> {
       integration: { type: 'boolean' },
       json: { type: 'string' },
       lint: { type: 'boolean' },
-      planned: { type: 'boolean' },
+      planned: { type: 'string' },
       suite: { type: 'string' },
     },
     positionals: [1, 'one commit'],
@@ -199,15 +203,15 @@ async function main(): Promise<number> {
     return 0
   }
   const tier = values.integration ? 'integration' : values.book ? 'book' : 'fast'
-  const selected = values.lint
-    ? LINT_LANES
-    : lanes({
-        tiers: tier === 'fast' && changed ? ['fast', 'book'] : [tier],
-        suite: parseSuite(values.suite ?? 'gate'),
-        changed,
-        json: values.json,
-        planned: values.planned ? readFileSync(`${process.env.CI_PLAN}.jobs`, 'utf8').split('\n') : undefined,
-      })
+  const selection: Selection = {
+    tiers: tier === 'fast' && changed ? ['fast', 'book'] : [tier],
+    suite: parseSuite(values.suite ?? 'gate'),
+    changed,
+    json: values.json,
+    planned: values.planned ? readFileSync(values.planned, 'utf8').split('\n') : undefined,
+  }
+  const files = values.lint ? [] : filesOf(selection)
+  const selected = values.lint ? LINT_LANES : lanes(files, selection)
   const isForReaders = tier === 'fast' && !values.changed && !values.lint
   if (isForReaders) console.log(`Testing our reference code. ${ADVICE_TO_READERS}`)
   console.log(`Running: ${selected.flatMap((lane) => lane.map(({ name }) => name)).join('; ')}`)
@@ -215,6 +219,9 @@ async function main(): Promise<number> {
   const failed = outcomes.filter((outcome) => !outcome.passed)
   const counts = /^.*Tests .*(?:passed|skipped).*$/m.exec(outcomes[0]?.output ?? '')?.[0].trim() ?? ''
   console.log(failed.length === 0 ? `Passed. ${counts}` : `Failed: ${failed.map((each) => each.name).join('; ')}`)
+  const leftOut = changed && selection.suite === 'gate' ? files.filter((file) => !changed.files.includes(file)) : []
+  if (filesOfSuite(root, 'exhaustive', leftOut).length > 0)
+    console.log('The change also affects exhaustive tests. To run them, repeat this command with --suite exhaustive')
   if (isForReaders) console.log(`That tested our reference code. ${ADVICE_TO_READERS}`)
   return failed.length === 0 ? 0 : 1
 }

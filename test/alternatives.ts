@@ -2,7 +2,8 @@
  * `npm run alternatives` runs the checks on other correct solutions, to verify that they assert only what the page
  * promises. Each folder `test/alternatives/NN-name/<alternative>/` contains files named like the reader's, which
  * replace the reference in memory. `npm run alternatives 2` selects chapter 2, and `--only text` the alternatives whose
- * name contains the text. `--json FILE` writes the results in the format of Vitest's JSON report.
+ * name contains the text. `--suite gate` selects the first of each chapter, and `--suite exhaustive` the others.
+ * `--json FILE` writes the results in the format of Vitest's JSON report.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -15,6 +16,7 @@ import { renderReport } from '../chapters/commands/exercise-runner/print.ts'
 import type { CheckReport } from '../chapters/commands/exercise-runner/report.ts'
 import { filesBelow } from '../chapters/commands/files/files.ts'
 import { MutantWorker } from './harness/mutant-worker.ts'
+import { itemsOfSuite, parseSuite } from './harness/suites.ts'
 
 /** Each lane is a process that runs checks. */
 const LANES_MAX = 4
@@ -68,13 +70,16 @@ function referenceOf(chapter: Chapter, alternative: string, file: string): strin
 async function main(root: string): Promise<number> {
   const { values, positionals } = readCommand(process.argv.slice(2), {
     name: 'npm run alternatives',
-    options: { only: { type: 'string' }, json: { type: 'string' } },
+    options: { only: { type: 'string' }, json: { type: 'string' }, suite: { type: 'string', default: 'all' } },
     positionals: [1, 'one chapter'],
   })
   const [chapterNumber] = positionals
+  const suite = parseSuite(values.suite)
   const book = readBook(root)
   const chapters = chapterNumber === undefined ? book : [findChapter(book, chapterNumber)]
-  const alternatives = chapters.flatMap((chapter) => readAlternatives(root, chapter))
+  const alternatives = chapters.flatMap((chapter) =>
+    itemsOfSuite(suite, readAlternatives(root, chapter), () => chapter),
+  )
   const chosen = alternatives.filter(({ name }) => name.includes(values.only ?? ''))
   if (chosen.length === 0) throw new Error(`no alternative has "${values.only}" in its name`)
   const lanes = Math.min(availableParallelism(), LANES_MAX, chosen.length)

@@ -2,11 +2,12 @@
  * `npm run mutants` applies each planted mistake to the reference in memory, and verifies that the checks catch it. It
  * also runs each exercise's checks on its stub. `npm run mutants 1` selects chapter 1.
  *
- * Every run tries every mistake, first with only the check that caught it last time.
+ * A run tries each mistake first with only the check that caught it last time.
  *
  * - `--all` ignores the saved results, and runs whole test files.
  * - `--save` saves the results.
  * - `--only text` selects the mistakes whose name contains the text.
+ * - `--suite gate` selects the stubs and the first mistake in each file, and `--suite exhaustive` the other mistakes.
  * - `--json file` writes all outcomes to a file.
  * - `--lanes 1` tries one mistake at a time, instead of one for each CPU core.
  */
@@ -28,6 +29,7 @@ import type { MutantTrial, TrialOutcome } from './harness/mutant-outcome.ts'
 import { MutantWorker, runOnWorkers } from './harness/mutant-worker.ts'
 import { loadMutants, mutantTrial } from './harness/run-mutant.ts'
 import { stubMutantTrial } from './harness/stub-mutant.ts'
+import { isInSuite, itemsOfSuite, parseSuite } from './harness/suites.ts'
 
 interface Tried extends TrialOutcome {
   readonly trial: MutantTrial
@@ -90,17 +92,18 @@ function readOptions() {
       lanes: { type: 'string', default: String(Math.min(availableParallelism(), LANES_MAX)) },
       only: { type: 'string', default: '' },
       save: { type: 'boolean', default: false },
+      suite: { type: 'string', default: 'all' },
     },
     positionals: [1, 'one chapter'],
   })
   const laneCount = Number(values.lanes)
   if (!(Number.isInteger(laneCount) && laneCount >= 1 && laneCount <= 64))
     throw new RangeError(`--lanes must be an integer from 1 to 64, not ${values.lanes}`)
-  return { ...values, laneCount, number: positionals[0] }
+  return { ...values, laneCount, number: positionals[0], suite: parseSuite(values.suite) }
 }
 
 async function main(): Promise<number> {
-  const { all, json, laneCount, number, only, save: saves } = readOptions()
+  const { all, json, laneCount, number, only, save: saves, suite } = readOptions()
   process.env.CASES = '1' // with other random cases in each run, a property check would miss a mistake now and then
   const book = readBook(root)
   const chapters = number === undefined ? book : [findChapter(book, number)]
@@ -108,10 +111,10 @@ async function main(): Promise<number> {
   const lanes = Array.from({ length: laneCount }, () => new MutantWorker())
   const outcomes: Tried[] = []
   for (const chapter of chapters) {
-    const mutants = await loadMutants(chapter)
+    const mutants = itemsOfSuite(suite, await loadMutants(chapter), ({ file }) => file)
     const trials = [
       ...mutants.map((mutant) => mutantTrial(reach, chapter, mutant, saves)),
-      ...chapter.exercises.map((exercise) => stubMutantTrial(exercise)),
+      ...(isInSuite(suite) ? chapter.exercises.map((exercise) => stubMutantTrial(exercise)) : []),
     ].filter(({ name }) => name.includes(only))
     console.log(pc.bold(`${chapter.number} ${chapter.title}: ${trials.length} mistakes`))
     const tried = await tryAll(trials, all ? [] : readResults(root), lanes)

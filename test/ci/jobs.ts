@@ -8,6 +8,14 @@ import { tierOf } from '../harness/tiers.ts'
 /** This test needs Firefox and WebKit. */
 const OTHER_BROWSERS = 'test/site/other-browsers.test.ts'
 
+/** The stages with exhaustive work, each with the path that selects it. */
+const EXHAUSTIVE_STAGES = {
+  'released tests': 'test/released/own-tests.ts',
+  'planted mistakes': 'test/mutants',
+  alternatives: 'test/alternatives',
+  'TypeScript 5': 'test/tsconfig.json',
+}
+
 /** Returns a suite's jobs. For the exhaustive tests, `paths` selects folders and files. */
 export function jobsOfSuite(root: string, suite: Suite, paths: readonly string[] = []): readonly string[] {
   const files = filesOfSuite(root, suite, allTestFiles(root)).filter(
@@ -15,13 +23,21 @@ export function jobsOfSuite(root: string, suite: Suite, paths: readonly string[]
   )
   if (suite !== 'exhaustive') {
     const slow = files.filter((file) => ['integration', 'browser'].includes(tierOf(file)))
-    return [...slow, 'released tests', 'planted mistakes', 'alternatives', 'torture']
+    return [
+      ...slow,
+      'released tests',
+      'planted mistakes',
+      'alternatives',
+      ...(suite === 'all' ? ['TypeScript 5'] : []),
+      'torture',
+    ]
   }
   const selected = (paths.length === 0 ? ['test'] : paths).flatMap((path) => {
     if (!existsSync(resolve(root, path)))
       throw new Error(`"${path}" does not exist; give a path from the project's root`)
     const isBelow = (file: string) => !relative(resolve(root, path), join(root, file)).startsWith('..')
-    const jobs = [...files.filter(isBelow), ...(isBelow('test/released/own-tests.ts') ? ['released tests'] : [])]
+    const stages = Object.entries(EXHAUSTIVE_STAGES).flatMap(([stage, place]) => (isBelow(place) ? [stage] : []))
+    const jobs = [...files.filter(isBelow), ...stages]
     if (jobs.length === 0) throw new Error(`"${path}" has no exhaustive tests`)
     return jobs
   })

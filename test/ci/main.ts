@@ -4,6 +4,7 @@
  * - `jobs SUITE [PATH...]` prints the jobs to run.
  * - `count SUITE REPORT` prints the numbers of passed, failed and omitted checks on one line, and then the failures.
  * - `omitted-files` prints the number of test files that the gate doesn't load.
+ * - `ratio GATE TEST` compares the seconds of the gate with those of its stage `npm test`.
  * - `slowest REPORT...` prints the slowest test files in Vitest's JSON reports and in `$CI_PLAN.times`.
  */
 import { existsSync, readFileSync } from 'node:fs'
@@ -12,7 +13,7 @@ import type { JsonTestResults } from 'vitest/node'
 import { runMain } from '../../chapters/commands/command-line.ts'
 import { parseSuite, type Suite } from '../harness/suites.ts'
 import { countExhaustiveFiles, jobsOfSuite } from './jobs.ts'
-import { tallyOf } from './report.ts'
+import { describeRatio, tallyOf } from './report.ts'
 
 const SLOWEST_COUNT = 10
 
@@ -39,6 +40,7 @@ function run([command, ...args]: readonly string[]): readonly string[] {
   const [first = '', ...rest] = args
   if (command === 'count') return count(parseSuite(first), rest[0] ?? '')
   if (command === 'omitted-files') return [`${countExhaustiveFiles(process.cwd())}`]
+  if (command === 'ratio') return describeRatio(Number(first), Number(rest[0]))
   if (command === 'slowest') return slowest(`${process.env.CI_PLAN}.times`, args)
   if (command === 'jobs') return jobsOfSuite(process.cwd(), parseSuite(first), rest)
   throw new Error(`unknown command "${command}"`)

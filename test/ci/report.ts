@@ -1,4 +1,4 @@
-/** Counts the checks in a JSON report from Vitest, `npm run alternatives` or `npm run mutants`. */
+/** Counts the checks in a JSON report from Vitest, `npm run alternatives` or `npm run mutants`, and rates the gate's duration. */
 import { relative } from 'node:path'
 import type { JsonAssertionResult, JsonTestResult } from 'vitest/node'
 import { isExpectedSkip } from '../harness/expected-skip.ts'
@@ -32,6 +32,16 @@ interface Check {
 }
 
 const FAILURE_LENGTH_MAX = 200
+
+/** The gate's budget is a multiple of its stage `npm test`, so that it holds on a slow machine too. */
+const RATIO_MAX = 15
+
+/** Returns the summary's lines about the gate's duration. */
+export function describeRatio(gateSeconds: number, testSeconds: number): readonly string[] {
+  const ratio = (gateSeconds / Math.max(testSeconds, 1)).toFixed(1)
+  const warning = `Warning: that is more than ${RATIO_MAX}. Delete repeated tests, or tag slow ones as exhaustive.`
+  return [`The gate took ${ratio} times as long as npm test.`, ...(Number(ratio) > RATIO_MAX ? [warning] : [])]
+}
 
 /** A test file that could not be loaded counts as a failure, and so does an unexpected skip. */
 export function tallyOf(report: TestReport | readonly TriedMistake[], suite: Suite = 'all'): Tally {

@@ -25,6 +25,12 @@ export function isInSuite(suite: Suite, tags: readonly string[] = []): boolean {
   return suite === 'all' || tags.includes('exhaustive') === (suite === 'exhaustive')
 }
 
+/** Returns the items of a suite. The gate has the first item of each group, and the others are exhaustive. */
+export function itemsOfSuite<T>(suite: Suite, items: readonly T[], groupOf: (item: T) => unknown): readonly T[] {
+  const groups = items.map(groupOf)
+  return items.filter((_, index) => isInSuite(suite, groups.indexOf(groups[index]) === index ? [] : ['exhaustive']))
+}
+
 /** Returns those of the test files that may have a test of the suite. Paths are relative to the root. */
 export function filesOfSuite(root: string, suite: Suite, files: readonly string[]): readonly string[] {
   return files.filter((file) => {

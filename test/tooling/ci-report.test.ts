@@ -1,7 +1,7 @@
 /** How CI counts the checks in a stage's report. */
 import { expect, test } from 'vitest'
-import { tallyOf } from '../ci/report.ts'
-import type { Suite } from '../harness/suites.ts'
+import { describeRatio, tallyOf } from '../ci/report.ts'
+import { itemsOfSuite, type Suite } from '../harness/suites.ts'
 
 const tallyOfJson = (report: object, suite?: Suite) => tallyOf(JSON.parse(JSON.stringify(report)), suite)
 const fileWith = (...assertionResults: readonly object[]) => ({ name: 'a.test.ts', status: 'failed', assertionResults })
@@ -55,4 +55,14 @@ test.for([
 ] as const)('in the suite "%s", only a test outside it may be skipped', ([suite, failed, omitted]) => {
   const tests = [[], [], ['exhaustive']].map((tags) => ({ title: 'waits', status: 'skipped', tags }))
   expect(tallyOfJson({ testResults: [fileWith(...tests)] }, suite)).toMatchObject({ passed: 0, failed, omitted })
+})
+
+test('the summary warns only if the gate takes more than 15 times as long as npm test', () => {
+  expect(describeRatio(1500, 100)).toEqual(['The gate took 15.0 times as long as npm test.'])
+  expect(describeRatio(1510, 100)).toEqual([expect.stringContaining('15.1 times'), expect.stringMatching(/^Warning/)])
+})
+
+test('the gate has the first planted mistake or alternative of each group, and the exhaustive run the others', () => {
+  const itemsOf = (suite: Suite) => itemsOfSuite(suite, ['a1', 'b1', 'a2', 'b2', 'c1'], (item) => item[0]).join()
+  expect([itemsOf('gate'), itemsOf('exhaustive'), itemsOf('all')]).toEqual(['a1,b1,c1', 'a2,b2', 'a1,b1,a2,b2,c1'])
 })

@@ -12,6 +12,7 @@ import { notOnWindows } from '../../harness/windows.ts'
 const folder = temporaryFolder('ci')
 afterAll(() => rmSync(folder, { recursive: true }))
 const [book, log, seeds] = [join(folder, 'book'), join(folder, 'log'), join(folder, 'seeds')]
+const nodes = join(folder, 'nodes')
 
 const COPIED = [
   '.ci/run',
@@ -28,7 +29,7 @@ report='{"testResults":[{"name":"a","startTime":0,"endTime":1,"assertionResults"
 case "$1 $2" in
   'run test:integration') exec node --import tsx test/all.ts --integration "\${@:4}" ;;
   'run stubs') echo "$CASES" >>${seeds} ;;
-  'test --' | 'run test:book') echo "$report" >"\${@: -1}" ;;
+  'test --' | 'run test:book') command -v node >>${nodes} && echo "$report" >"\${@: -1}" ;;
   'run mutants') echo mutants >>${log} && cp ${folder}/mutants.json "\${@: -1}" ;;
   'run alternatives') cp ${folder}/alternatives.json "\${@: -1}" ;;
   'run torture') echo torture >>${log} && ! grep -q bug docs/handbook/a.md ;;
@@ -64,6 +65,7 @@ const FILES = {
   'package.json': '{ "type": "module", "imports": {} }',
   '.gitignore': 'node_modules\n.data',
   '.ci/from-debian': '',
+  '.ci/node': `mkdir -p "$2" && ln -s '${process.execPath}' "$2/node"`,
   'bin/npm': NPM,
   'node_modules/typescript/bin/tsc': '',
   'node_modules/vue-tsc/bin/vue-tsc.js': '',
@@ -79,6 +81,7 @@ const FILES = {
   'test/challenges/integration/a.test.ts': testOf('challenges', 'docs/challenges/a.md'),
   'test/site/pages.test.ts': `${testOf('pages', 'docs/05-raft/minikv.md')}\n${SLOW_HOOK}\n${rowFrom('../sim')}`,
   'test/site/build.ts': '',
+  'test/tsconfig.json': '{}',
   'test/released/own-tests.ts': `import fs from 'node:fs'\nfs.writeFileSync(process.env.REPORT, '{"testResults":[]}')
     if (fs.readFileSync('docs/handbook/a.md', 'utf8') === 'bug') throw new Error('a promise is broken')`,
 }
@@ -124,16 +127,20 @@ beforeEach((context) => {
   commit()
 })
 
-test('an exhaustive run has only the tests that the gate leaves out, in the given paths', () => {
+test('an exhaustive run has only the tests that the gate leaves out, in the given paths', {
+  tags: 'exhaustive',
+  timeout: 600_000,
+}, () => {
+  writeReports('caught', [{ state: 'passed', checks: [] }])
   const all = run('--exhaustive')
-  expect(all, all.output).toMatchObject({ status: 1, ran: 'row row whole' })
-  expect(all.stdout).not.toMatch(/== (?:npm|book)|types/)
-  expect(all.stdout).toMatch(/\n4 passed, 2 failed\n$/)
+  expect(all, all.output).toMatchObject({ status: 1, ran: 'mutants row row whole' })
+  expect(all.stdout).not.toMatch(/== (?:npm|Node|book)|types|times as long/)
+  expect(all.stdout).toMatch(/== integration-2\n.*== TypeScript 5\n.*\n7 passed, 2 failed\n$/s)
 
   const some = run('--exhaustive', './test/sim/', 'test/sim/integration/a.test.ts')
   expect(some, some.output).toMatchObject({ status: 0, ran: 'row' })
   const [, reports = ''] = /The reports are in (.*)/.exec(some.stdout) ?? []
-  expect(JSON.parse(readFileSync(join(book, reports, 'integration.json'), 'utf8')).numPassedTests).toBe(1)
+  expect(JSON.parse(readFileSync(join(book, reports, 'integration-1.json'), 'utf8')).numPassedTests).toBe(1)
 
   for (const [path, problem] of [
     ['test/si', 'does not exist'],
@@ -143,7 +150,7 @@ test('an exhaustive run has only the tests that the gate leaves out, in the give
       status: 1,
       output: expect.stringContaining(`"${path}" ${problem}`),
     })
-}, 600_000)
+})
 
 test('a run that a signal ends does not report success', () => {
   // The stage's parent is `timeout`, so the stage learns the ID of the run from the environment.
@@ -173,7 +180,10 @@ test('the gate reports each failure, and keeps its seed until it passes', () => 
   expect(first.stdout).toMatch(/== released tests\n.*Error: a promise is broken/s)
   expect(first.stdout, 'a failure is printed before the next stage').toContain('survived\n\n== alternatives')
   expect(first.stdout).toContain('Left out: 2 exhaustive tests, and 1 files')
-  expect(first.stdout).toMatch(/\n8 passed, 8 failed\n$/)
+  expect(first.stdout).toMatch(/ times as long as npm test\.\n(?:Warning.*\n)?9 passed, 8 failed\n$/)
+  expect(readFileSync(nodes, 'utf8'), 'only one stage runs on the newest Node').toMatch(
+    /^.*\n.*\/newest\/node\n(?!.*newest).*\n$/,
+  )
 
   const plan = run('--plan')
   expect(plan, plan.output).toMatchObject({ status: 0, ran: '' })
@@ -184,7 +194,7 @@ test('the gate reports each failure, and keeps its seed until it passes', () => 
   commit()
   const second = run('--changed', 'main')
   expect(second, second.output).toMatchObject({ status: 0, ran: 'challenges mutants pages service sim torture' })
-  expect(second.stdout).toMatch(/npm test +1 passed.*\n +book +1 passed/)
+  expect(second.stdout).toMatch(/npm test +1 passed.*\n +Node 26 +1 passed.*\n +book +1 passed/)
 
   const [failing, repeated] = readFileSync(seeds, 'utf8').split('\n')
   expect(first.stdout).toContain(`CASES=${failing} npx vitest`)

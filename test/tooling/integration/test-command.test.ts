@@ -48,11 +48,32 @@ test('a failed test is reported without colour codes in a pipe, even under CI', 
   expect(status).toBe(1)
 }, 120_000)
 
+const git = (...args: string[]) => execFileSync('git', args, { cwd: clone.root })
+
+function commit() {
+  git('init', '--quiet')
+  git('add', '.')
+  git('-c', 'user.name=Ada', '-c', 'user.email=ada@example.com', 'commit', '--quiet', '--message', 'Start')
+}
+
+test('--changed runs the exhaustive tests of a changed test file, and names the flag for those of changed code', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, () => {
+  const slow = "import '../../chapters/empty.ts'\ntest('is slow', { tags: 'exhaustive' }, () => expect.fail('it ran'))"
+  clone.write(passing, `${testOf(2)}\n${slow}`)
+  commit()
+  clone.write('chapters/empty.ts', 'export {}\n')
+  expect(run('--changed')).toMatchObject({ status: 0, stdout: expect.stringContaining('with --suite exhaustive') })
+  clone.write(passing, `${testOf(2)}\n${slow}\n`)
+  const { stdout, status } = run('--changed')
+  expect([status, stdout]).toEqual([1, expect.stringMatching(/it ran.*Failed: exhaustive tests\n$/s)])
+})
+
 test('a change of hundreds of tests starts no command that is too long for Windows', {
   tags: 'exhaustive',
   timeout: 120_000,
 }, () => {
-  const git = (...args: string[]) => execFileSync('git', args, { cwd: clone.root })
   const limit = "if (JSON.stringify(args).length > 32_767) throw new Error('ENAMETOOLONG')"
   clone.edit(
     'test/all.ts',
@@ -60,9 +81,7 @@ test('a change of hundreds of tests starts no command that is too long for Windo
     `import * as real from 'node:child_process'
     function spawn(program, args, options) { ${limit}; return real.spawn(program, args, options) }`,
   )
-  git('init', '--quiet')
-  git('add', '.')
-  git('-c', 'user.name=Ada', '-c', 'user.email=ada@example.com', 'commit', '--quiet', '--message', 'Start')
+  commit()
   for (let count = 0; count < 400; count++) clone.write(`test/smoke/${'long'.repeat(20)}-${count}.test.ts`, '')
   clone.write(passing, testOf(2))
   const { stdout, stderr, status } = run('--changed')
