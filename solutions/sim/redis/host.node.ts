@@ -52,7 +52,7 @@ export class RedisHost {
 
 async function createStore(): Promise<Store> {
   const engine = await import('#sim/redis/store.node').catch((cause) => {
-    const remedy = 'run npm ci --include=dev in the book, and pack the client again if you use its package'
+    const remedy = 'run npm ci in the book, and pack the client again if you use its package'
     throw new Error(`sim.redis cannot load js-redis-server; ${remedy} (${errorMessage(cause)})`, { cause })
   })
   return new engine.Store()

@@ -22,7 +22,8 @@ describe('an unchanged library', { timeout: 60_000 + seeds * 2_000 }, () => {
   test('is in the table of the reference page if and only if it is tested, with the tested version', () => {
     const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
     const { dependencies, devDependencies } = JSON.parse(read('package.json'))
-    const versions: Readonly<Record<string, string>> = { ...dependencies, ...devDependencies }
+    const lessons = JSON.parse(read('chapters/commands/lesson-packages/package.json')).dependencies
+    const versions: Readonly<Record<string, string>> = { ...dependencies, ...lessons, ...devDependencies }
     const section = read('docs/sim.md').split('\n## Libraries')[1]?.split('\n## ')[0] ?? ''
     const rows = Array.from(section.matchAll(/^\| `([^`]+)` \|([^|]*)\|/gm), ([, name, version]) => [
       name,
