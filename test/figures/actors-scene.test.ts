@@ -9,6 +9,7 @@ import { type ActorsFilm, hueOfOrder } from '../../.vitepress/theme/scenes/actor
 import { hueOf } from '../../.vitepress/theme/scenes/parts/shapes.ts'
 import { root } from '../../chapters/commands/files/root.ts'
 import { readText } from '../../chapters/commands/files/text-file.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { mutants } from '../mutants/04-actors/4.7-booking.ts'
 import { edit, experiment, filmFor, type Replacement, runScene, sentencesOf, solution } from './scene-films.ts'
 
@@ -32,7 +33,7 @@ function deliveriesOf({ cues }: ActorsFilm): readonly string[] {
   return [...lines.values()]
 }
 
-test.each<[string, string, Changes]>([
+gateRuns('many-cashiers', 'sells a held seat').each<[string, string, Changes]>([
   ['our solution', 'one-cashier', {}],
   ['our solution', 'many-cashiers', {}],
   ...mutants.map(({ name }): [string, string, Changes] => [`a solution that ${name}`, 'many-cashiers', mistake(name)]),
@@ -45,7 +46,9 @@ test.each<[string, string, Changes]>([
   expect(shown).toEqual(isCut ? logged.slice(0, shown.length) : logged)
 })
 
-test.each<[string, string, Changes, string]>([
+gateRuns('no await', 'one-cashier', 'Grace, Ada and Alan', 'no payment', 'endless loop').each<
+  [string, string, Changes, string]
+>([
   ['no edit', 'slow-office', {}, 'Grace and Ada booked.'],
   ['no await', 'slow-office', experiment('no-await'), 'Ada and Ben booked the same seat.'],
   ['no edit', 'one-cashier', {}, 'Alan never got an answer. Alan paid, and got no seat.'],
@@ -87,7 +90,7 @@ test.each<[string, string, Changes, string]>([
 const SWAPPED = solution(BOOKING, ["'booked' : 'declined'", "'declined' : 'booked'"])
 const ALWAYS_TAKEN = solution(BOOKING, ['sold.has(order.seat)', 'true'])
 
-test.each<[string, string, Changes, string]>([
+gateRuns('a lost decision', 'no hold').each<[string, string, Changes, string]>([
   ['our solution', 'many-cashiers', {}, '1 booked, 7 booked, 12 booked'],
   ['a lost decision', 'one-cashier', {}, '1 booked, 7 paid!, 12 booked'],
   ['swapped answers', 'many-cashiers', SWAPPED, '1 paid!, 7 paid!, 12 paid!'],
@@ -106,7 +109,7 @@ test('the seats of a correct run go from asked to booked, and are never marked',
   expect(cues.at(-1)?.sentence).toMatch(/no seat was booked twice\.$/)
 })
 
-test.each<[string, Replacement, string]>([
+gateRuns().each<[string, Replacement, string]>([
   ['retries decided orders', ['jobs.delete(order.id)', ''], 'back to the bank: Ada’s went there 7 times'],
   ['stops no cashier', ['void job?.child.stop()', ''], 'At closing time, 3 child actors were still running.'],
   ['answers twice', [/message\.reply\.tell\('held'\)/, '$&; $&'], 'Ben got more than one answer.'],
@@ -116,7 +119,7 @@ test.each<[string, Replacement, string]>([
   expect(sentence).not.toContain('Every customer got an answer')
 })
 
-test('a fourth cashier needs no more height, and covers no other', async () => {
+test('a fourth cashier needs no more height, and covers no other', { tags: 'exhaustive' }, async () => {
   const three = layOut(await filmFor(actors, 'many-cashiers'), 620)
   const four = layOut(await filmFor(actors, 'many-cashiers', mistake('sells a held seat to a second customer')), 620)
   const ys = [...four.spots].flatMap(([path, [, y]]) => (path.startsWith('/dispatcher/') ? [y] : []))
@@ -125,7 +128,9 @@ test('a fourth cashier needs no more height, and covers no other', async () => {
   expect(ys.slice(1).every((y, index) => y - (ys[index] ?? 0) > CARD.height)).toBe(true)
 })
 
-test('the film is the same with another mailbox and message loop from exercise 4.1', async () => {
+test('the film is the same with another mailbox and message loop from exercise 4.1', {
+  tags: 'exhaustive',
+}, async () => {
   const names = ['actor.ts', 'mailbox.ts']
   const modules = names.map((name) => ({
     mine: `chapters/04-actors/${name}`,

@@ -15,6 +15,7 @@ import { ClusterHistory } from '../../.vitepress/theme/figures/cluster/history.t
 import { serverNames } from '../../.vitepress/theme/figures/cluster/setups.ts'
 import { root } from '../../chapters/commands/files/root.ts'
 import { readText } from '../../chapters/commands/files/text-file.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 
 const SOLUTION = /```ts\n(.*?)```/s.exec(readText(join(root, 'docs/start.md')))?.[1] ?? ''
 const returning = (expression: string) => `function canDecide(group, cluster) { return ${expression} }`
@@ -48,7 +49,7 @@ async function afterTurns(text: string, actions: readonly Action[]) {
 }
 
 describe('the checks', () => {
-  test.each([
+  gateRuns().each([
     ['the page’s solution', SOLUTION],
     ['a tie-breaker', returning("group.length * 2 + (group.includes('a') ? 1 : 0) > cluster.length")],
   ])('accept %s', async (_, text) => {
@@ -138,7 +139,7 @@ describe('the figures', () => {
   })
 })
 
-test('random faults make the starter sell a seat twice, but never the solution', async () => {
+test('random faults make the starter sell a seat twice, but never the solution', { tags: 'exhaustive' }, async () => {
   const doubleSales = async (text: string) => {
     let count = 0
     for (let seed = 0; seed < 20; seed++) {

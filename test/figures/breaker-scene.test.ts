@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import type { Changes } from '../../.vitepress/scenes/record.ts'
 import { totalsAt, wasted } from '../../.vitepress/theme/scenes/breaker/narration.ts'
 import { breaker } from '../../.vitepress/theme/scenes/breaker/script.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { mutants } from '../mutants/06-resilience/6.2-circuit-breaker.ts'
 import { edit, experiment, filmFor, runScene, sentencesOf, solution } from './scene-films.ts'
 
@@ -46,12 +47,12 @@ test('a circuit whose openMs is shorter than a healthy call stays half-open whil
   expect(closings.map(({ atMs }) => atMs > (visits.at(-1)?.[0] ?? 0))).toEqual([true])
 })
 
-test.each(mutants.filter(({ file }) => !file.endsWith('outcome.ts')))(
+gateRuns().each(mutants.filter(({ file }) => !file.endsWith('outcome.ts')))(
   'the film of a solution that $name has the totals of the table',
   async ({ file, find, replace }) => void (await expectTotalsOfTable('spared', solution(file, [find, replace]))),
 )
 
-test.each<[string, Changes, string]>([
+gateRuns().each<[string, Changes, string]>([
   ['never settles', solution(BREAKER, [/breaker\.settle\(.*/g, '']), 'The breaker stayed closed'],
   ['has a typo', solution(BREAKER, ['breaker.admit()', 'braker.admit()']), 'fails at once: “braker is not defined”'],
   ['never probes', solution(BREAKER, ['nowMs >= this.#state.untilMs', 'false']), 'The breaker ends open'],
@@ -64,7 +65,7 @@ test('an outage that the constants no longer describe is not drawn', async () =>
   expect((await filmFor(breaker, 'in-vain', changes)).outage).toBeNull()
 })
 
-test.each<[string, Changes, string]>([
+gateRuns().each<[string, Changes, string]>([
   ['a state that changes in place', solution(BREAKER, ['this.#close()', "state.kind = 'closed'"]), 'in place'],
   ['a renamed counter', edit(`${PROGRAMS}/load.ts`, [/answered/g, 'served']), 'follows second.answered'],
   ['a renamed flag', edit(`${PROGRAMS}/silent-service.ts`, [/isSilent/g, 'isDown']), 'follows isSilent'],

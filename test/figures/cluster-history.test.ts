@@ -204,7 +204,7 @@ describe('a history', () => {
     })
   })
 
-  test('shows exactly the messages in flight, in a run with many faults', async () => {
+  test('shows exactly the messages in flight, in a run with many faults', { tags: 'exhaustive' }, async () => {
     const { events, history } = await wild()
     expect(isRaftTrace(events)).toBe(true)
     for (let ms = 0; ms <= 2_000; ms += 7) {

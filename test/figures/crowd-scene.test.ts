@@ -2,13 +2,14 @@
 import { expect, test } from 'vitest'
 import type { Changes } from '../../.vitepress/scenes/record.ts'
 import { crowd } from '../../.vitepress/theme/scenes/crowd/script.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { edit, experiment, filmFor, runScene, sentencesOf } from './scene-films.ts'
 
 const PROGRAM = 'test/06-resilience/programs/slow-neighbour.ts'
 const OFFICE = 'test/06-resilience/programs/box-office.ts'
 const SLEEP = 'await sleep(clock, isSlow ? 10_000 : 20)'
 
-test.each<[string, string, Changes, string]>([
+gateRuns('no edit', 'calls of 240', 'no timeouts', 'throws').each<[string, string, Changes, string]>([
   ['no edit', 'slow-neighbour', {}, 'All 50 places are taken'],
   ['calls of 240 ms', 'slow-neighbour', experiment('slow-240'), 'no customers were turned away'],
   ['calls of 500 ms', 'slow-neighbour', experiment('slow-500'), 'a call now takes 500 ms'],
@@ -49,7 +50,7 @@ test('the four policies behave as the page says', async () => {
   expect(during(calls, 3_900, 5_000)).toBe(0)
 })
 
-test.each<[string, Changes, string]>([
+gateRuns().each<[string, Changes, string]>([
   ['a renamed counter', edit(OFFICE, [/turnedAway/g, 'rejected']), 'follows turnedAway'],
   ['a renamed service', edit(PROGRAM, [/\bsuggestions\b/g, 'ideas']), 'follows the function suggestions'],
   ['places that are never freed', edit(OFFICE, ['this.#busy -= 1', '']), '#busy is 50 while'],
@@ -58,7 +59,9 @@ test.each<[string, Changes, string]>([
   expect((await runScene(crowd, 'slow-neighbour', changes)).film).toContain(sentence)
 })
 
-test('with a hundred times the customers, the film covers what was recorded, and says so', async () => {
+test('with a hundred times the customers, the film covers what was recorded, and says so', {
+  tags: 'exhaustive',
+}, async () => {
   const { texts: office } = edit(OFFICE, ['PAGES_PER_SECOND = 200', 'PAGES_PER_SECOND = 20_000'])
   const { texts: program } = edit(PROGRAM, ['.open(5, print)', '.open(1, print)'])
   const film = await filmFor(crowd, 'slow-neighbour', { texts: { ...office, ...program } })
@@ -73,7 +76,7 @@ test('a recovery that no call sees is reported as the first fast call', async ()
   )
 })
 
-test('a quick error after slow calls is no recovery', async () => {
+test('a quick error after slow calls is no recovery', { tags: 'exhaustive' }, async () => {
   const changes = edit(
     PROGRAM,
     [SLEEP, `if (clock.now() >= 3_000) await sleep(clock, 20).then(() => Promise.reject(new Error('down'))); ${SLEEP}`],

@@ -202,7 +202,7 @@ describe('a corrupted byte', () => {
     expect(restored(experiment).bytes).toEqual(opening().bytes)
   })
 
-  test('is either rejected or changes the value, for every bit', () => {
+  test('is either rejected or changes the value, for every bit', { tags: 'exhaustive' }, () => {
     for (const { name: format } of FORMATS) {
       const { length } = opening().bytes[format]
       for (let at = 0; at < length; at++) {

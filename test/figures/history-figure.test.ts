@@ -64,7 +64,7 @@ test.each<[string, string, (setup: HistorySetup) => HistorySetup, string]>([
   expect(caption(change(setup))).toBe(after)
 })
 
-test('only moving one particular operation solves the puzzle', () => {
+test('only moving one particular operation solves the puzzle', { tags: 'exhaustive' }, () => {
   const solved = [...puzzle.setup.bars.keys()].filter((number) =>
     (['bar', 'call', 'answer'] as const).some((part) =>
       Array.from({ length: 100 }, (_, step) => 20 * step - 1_000).some(

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import type { Changes } from '../../.vitepress/scenes/record.ts'
 import { mailbox } from '../../.vitepress/theme/scenes/mailbox/script.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { edit, experiment, filmFor, runScene, sentencesOf } from './scene-films.ts'
 
 const LOOP = 'test/04-actors/programs/silent-office.ts'
@@ -64,7 +65,7 @@ test('with a hundred times the customers, the film ends early, and says so', asy
   expect(sentencesOf(await filmFor(mailbox, 'silent-office', changes)).at(-1)).toContain('the picture ends here')
 })
 
-test.each<[string, Changes, string]>([
+gateRuns().each<[string, Changes, string]>([
   ['a renamed loop', edit(LOOP, [/boxOffice/g, 'office']), 'follows the function boxOffice'],
   ['a renamed field', edit(LOOP, [/customer\b/g, 'name']), 'follows the field customer'],
   ['two loops', edit(LOOP, [/ {2}boxOffice\(\)\.catch.*\n/, '$&$&']), 'room for one loop'],

@@ -1,6 +1,7 @@
 /** The films of the openings of chapters 3 and 5 show what their simulations did, also after an edit. */
 import { describe, expect, test } from 'vitest'
 import { type NetworkFilm, network } from '../../.vitepress/theme/scenes/network/script.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { edit, experiment, filmFor, type Replacement, runScene, sentencesOf } from './scene-films.ts'
 
 const FILES = {
@@ -41,16 +42,19 @@ describe('an order that is retried', () => {
     })
   })
 
-  test.each(['one-order-two-seats', 'one-order-one-seat'])('in %s is shown without TCP’s own retries', async (name) => {
-    const film = await filmFor(network, name)
-    expect(sentencesOf(film).join()).not.toMatch(/TCP|duplicate|again by itself/)
-    expect(film.flights.filter(({ text }) => text).map(({ fate }) => fate)).toEqual([
-      'arrives',
-      'lost',
-      'arrives',
-      'arrives',
-    ])
-  })
+  gateRuns().each(['one-order-two-seats', 'one-order-one-seat'])(
+    'in %s is shown without TCP’s own retries',
+    async (name) => {
+      const film = await filmFor(network, name)
+      expect(sentencesOf(film).join()).not.toMatch(/TCP|duplicate|again by itself/)
+      expect(film.flights.filter(({ text }) => text).map(({ fate }) => fate)).toEqual([
+        'arrives',
+        'lost',
+        'arrives',
+        'arrives',
+      ])
+    },
+  )
 
   test('takes one seat if it was lost itself, and the shop sees no difference', async () => {
     const film = await filmFor(network, 'one-order-two-seats', experiment('lost-request'))
@@ -139,7 +143,7 @@ describe('an order that is replicated', () => {
     })
   })
 
-  test.each([
+  gateRuns().each([
     ['inside the client', "host.send('primary', { kind: 'order', text: 'two tickets' })"],
     ['before the client', "world.host('client'"],
     ['before the servers', 'for (const name'],
@@ -155,7 +159,7 @@ describe('an order that is replicated', () => {
     expect(endOf(await edited('lost-order', ['at(50,', 'at(23,'])).lost).toEqual(['order: a programme (down)'])
   })
 
-  test('survives a restart, unless the list is in the program’s memory', async () => {
+  test('survives a restart, unless the list is in the program’s memory', { tags: 'exhaustive' }, async () => {
     const restart: Replacement = [RUN, `world.at(55, () => world.restart('primary')); ${RUN}`]
     expect(endOf(await edited('lost-order', restart)).wrong).toEqual([])
     const inMemory: Replacement = [/(const orders.*\n)(.*\n)/, '$2$1']
@@ -165,7 +169,7 @@ describe('an order that is replicated', () => {
     })
   })
 
-  test('is on both machines if they share one list', async () => {
+  test('is on both machines if they share one list', { tags: 'exhaustive' }, async () => {
     const { states, wrong } = endOf(await edited('lost-order', [/(for \(const name.*\n)(.*\n)/, '$2$1']))
     expect(states.backup).toEqual(['running', ['two tickets', 'two tickets', 'a programme']])
     expect(wrong).toEqual([])
@@ -176,7 +180,7 @@ describe('an order that is replicated', () => {
     expect(states.backup).toEqual(['running', Array(4).fill('two tickets')])
   })
 
-  test.each([
+  gateRuns().each([
     ['the list is renamed', [/\borders(?=[.:])/g, 'log']],
     ['a confirmation has another name', [/'confirmed'/g, "'ok'"]],
     ['a server has an order that it never received', ['orders.push(text)', "orders.push(text, 'a programme')"]],
@@ -193,7 +197,7 @@ describe('an order that is replicated', () => {
     })
   })
 
-  test.each([
+  gateRuns().each([
     ['five servers', ["'backup B']", "'backup B', 'c', 'd']"], 'this run has 6'],
     [
       'a hundred orders',

@@ -12,12 +12,13 @@ import { narrateEnding } from '../../.vitepress/theme/puzzles/narration.ts'
 import { describeChange, playThrough } from '../../.vitepress/theme/puzzles/playthrough.ts'
 import { root } from '../../chapters/commands/files/root.ts'
 import { readText } from '../../chapters/commands/files/text-file.ts'
+import { exhaustiveUnless } from '../harness/exhaustive.ts'
 import { gamesOf } from './puzzle-games.ts'
 
 const GAMES = await Promise.all(CATALOG.map(async ({ id }) => ({ id, ...(await gamesOf(id)) })))
 const staleCandidate = await gamesOf('stale-candidate')
 
-describe.each(GAMES)('$id', ({ wrong, right }) => {
+describe.each(GAMES)('$id', ({ id, wrong, right }) => {
   test('each solution wins with its last move, and fails under the right rule', () => {
     for (const { rule, game } of wrong) {
       const moves = parseMoves(rule.solution)
@@ -28,7 +29,9 @@ describe.each(GAMES)('$id', ({ wrong, right }) => {
     }
   })
 
-  test('in random play, every move has a sentence, and the right rule holds', () => {
+  const inGate = id === 'stale-candidate' || id === 'restart'
+
+  test('in random play, every move has a sentence, and the right rule holds', exhaustiveUnless(inGate), () => {
     for (const { rule, game } of [...wrong, right]) {
       const play = (choices: readonly number[]) => {
         const moves: Move[] = []

@@ -1,6 +1,7 @@
 /** The films of chapter 1's opening show what its programs did, also after an edit. */
 import { expect, test } from 'vitest'
 import { type RaceFilm, race } from '../../.vitepress/theme/scenes/race/script.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { edit, experiment, filmFor, type Replacement, runScene, sentencesOf } from './scene-films.ts'
 
 const PAYMENT = 'await sleep(clock, 80) // the bank confirms the payment'
@@ -97,7 +98,9 @@ test('an unknown answer is shown, and seats nobody', async () => {
   expect(sentencesOf(film).at(-1)).toContain('found neither for Ada and Grace')
 })
 
-test.each<readonly [string, string, Replacement, string]>([
+gateRuns('a renamed counter', '200 customers', 'a cancelled booking').each<
+  readonly [string, string, Replacement, string]
+>([
   ['a renamed counter', 'oversold', [/seatsLeft/g, 'free'], 'lacks one of these variables'],
   ['a renamed customer', 'one-owner', [/customer/g, 'who'], 'lacks one of these variables'],
   ['200 customers', 'oversold', [BOTH, "Array.from({ length: 200 }, (_, n) => book('c' + n))"], 'this run has 200'],

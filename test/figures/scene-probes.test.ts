@@ -5,6 +5,7 @@ import { type Changes, exampleNamed, trace } from '../../.vitepress/scenes/recor
 import { race } from '../../.vitepress/theme/scenes/race/script.ts'
 import type { Probes } from '../../.vitepress/theme/scenes/trace/events.ts'
 import { root } from '../../chapters/commands/files/root.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { edit, runScene } from './scene-films.ts'
 
 /** Inserts statements into the example, before its bookings. */
@@ -27,7 +28,9 @@ async function behaviourOf(changes: Changes, probes: Probes) {
 
 const ABORTED = "const stop = new AbortController(); sleep(clock, 5, stop.signal); stop.abort(new Error('no'))"
 
-test.each<[string, string, number]>([
+gateRuns('never awaited', 'one that is caught', 'the order of tasks', 'a name that the probes use').each<
+  [string, string, number]
+>([
   ['a failed task that is never awaited', 'start()', 1],
   ['one that two functions pass on', 'const again = () => start(); again()', 1],
   ['one with a handler only for its result', 'start().then(() => {})', 1],

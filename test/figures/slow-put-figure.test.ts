@@ -2,16 +2,17 @@
 import { describe, expect, test } from 'vitest'
 import { CHOICES, captionOf } from '../../.vitepress/theme/figures/slow-put/caption.ts'
 import { runSlowPut, type SlowPut, TROUBLES } from '../../.vitepress/theme/figures/slow-put/run.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 
 const OPENING_SEED = 15
 
 const lengthOf = ({ fromMs, untilMs }: SlowPut['parts'][number]) => untilMs - fromMs
 
 describe('a slow put', () => {
-  test('spends most of its time in the phase that identifies the fault', async () => {
+  gateRuns().each([6, 100])('spends most of its time in the phase of its fault, with %i seeds', async (seeds) => {
     const longestOf = { disk: 'disk', pause: 'way to a follower', link: 'commit', election: 'way to the leader' }
     const seen = new Set<string>()
-    for (let seed = OPENING_SEED; seed < OPENING_SEED + 100; seed++) {
+    for (let seed = OPENING_SEED; seed < OPENING_SEED + seeds; seed++) {
       const { situation, tookMs, parts } = await runSlowPut(seed)
       const [longest] = parts.toSorted((one, other) => lengthOf(other) - lengthOf(one))
       if (longest === undefined) throw new Error(`the put of seed ${seed} has no parts`)
@@ -21,11 +22,6 @@ describe('a slow put', () => {
       seen.add(situation.trouble)
     }
     expect(seen.size).toBe(TROUBLES.length)
-  })
-
-  test('shows every kind of fault within the first six seeds', async () => {
-    const puts = await Promise.all(Array.from({ length: 6 }, (_, n) => runSlowPut(OPENING_SEED + n)))
-    expect(new Set(puts.map(({ situation }) => situation.trouble)).size).toBe(TROUBLES.length)
   })
 
   test('is deterministic for the same seed', async () => {

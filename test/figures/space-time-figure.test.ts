@@ -20,6 +20,7 @@ import {
 } from '../../.vitepress/theme/figures/space-time/setups.ts'
 import { simulate } from '../../.vitepress/theme/figures/space-time/simulate.ts'
 import { simulate as simulateClocks } from '../../.vitepress/theme/figures/space-time/simulate-clocks.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 
 async function run(setup: Setup, inputs: readonly Input[] = []): Promise<readonly TraceEvent[]> {
   let events: readonly TraceEvent[] = []
@@ -100,8 +101,8 @@ describe('the happened-before relation', () => {
     expect(clockVerdictOf(apart, 'hybrid')).toContain("can't tell")
   })
 
-  test('agrees with vector clocks, and never contradicts the other clocks, in 30 random runs', async () => {
-    for (let seed = 1; seed <= 30; seed++) {
+  gateRuns().each([3, 30])('agrees with vector clocks, and contradicts no other clock, in %i runs', async (runs) => {
+    for (let seed = 1; seed <= runs; seed++) {
       const events = await gossip(seed)
       const diagram = Diagram.of(events)
       const stamps = stampsOf(events)

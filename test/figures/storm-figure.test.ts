@@ -20,7 +20,9 @@ test('after a brief network failure the overload persists, and adding capacity f
   expect((await after(['cut', 'wait', 'add'])).sentence).toContain('No capacity was added')
 })
 
-test('the figure says that the network never failed only if the reader has not cut it', async () => {
+test('the figure says that the network never failed only if the reader has not cut it', {
+  tags: 'exhaustive',
+}, async () => {
   expect((await after(['pause', 'wait'])).sentence).toContain('The network never failed')
   expect((await after(['cut', 'pause', 'wait'])).sentence).toContain('The network is back up')
 })

@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest'
 import { captionOf } from '../../.vitepress/theme/figures/mutual-tls/caption.ts'
 import { runStranger } from '../../.vitepress/theme/figures/mutual-tls/run.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 
-test.each([
+gateRuns('disk 3', 'rejected').each([
   [false, false, 'cluster theatre, directory of c: disk 3', 'is sold twice'],
   [true, false, null, 'is sold twice'],
   [true, true, null, 'The stranger is rejected: it claims to be c, but has the certificate of user ada'],

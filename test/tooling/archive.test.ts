@@ -2,6 +2,7 @@
 import { strToU8, zipSync } from 'fflate'
 import { expect, test } from 'vitest'
 import { pack, unpack } from '../../.vitepress/theme/editor/archive.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 
 const files = [{ path: 'chapters/a.ts', text: '// Zoë\n' }]
 const MIB = 1_024 * 1_024
@@ -18,7 +19,7 @@ test('an archive exported by a released version is imported', () => {
   expect(unpack(Buffer.from(released.join(''), 'base64'))).toEqual(files)
 })
 
-test.each([0, 6] as const)('an entry above 1 MiB is skipped at compression level %i', (level) => {
+gateRuns().each([0, 6] as const)('an entry above 1 MiB is skipped at compression level %i', (level) => {
   const archive = zipSync({ fits: new Uint8Array(MIB), large: new Uint8Array(MIB + 1) }, { level })
   expect(unpack(archive).map(({ path }) => path)).toEqual(['fits'])
 })

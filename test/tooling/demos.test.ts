@@ -12,6 +12,7 @@ import { readText } from '../../chapters/commands/files/text-file.ts'
 import { untilOver } from '../../chapters/commands/play.ts'
 import { withMine } from '../../chapters/commands/reader-files/mine.ts'
 import { editedScene } from '../harness/edited-demo.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { outputOf } from '../harness/program.ts'
 import { temporaryFolder } from '../harness/temporary-folder.ts'
 
@@ -49,7 +50,7 @@ test('a page gives the line number of the edit, and still opens after the reader
   expect(placeIn('{\n}')).toContain('Delete+this+line')
 })
 
-test.each([
+gateRuns('05-raft', 'isSilent', '08-observability', '12-eventual').each([
   ['03-networking', 'done += 1', '', 'commands each'],
   ['05-raft', 'show.repair()', '', 'partition heals'],
   ['06-resilience', 'const CALLS_MAX = 20', 'const CALLS_MAX = 0', 'clients call'],
