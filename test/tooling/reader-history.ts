@@ -9,7 +9,8 @@ const WORKS = ['minikv', ...EXERCISES]
 
 /**
  * What a reader does, in words: `solve 1.1`, `break minikv`, `mistype 3.7`, `open 4b`, `check`, `check 1.1`, `format`,
- * `sort imports`, `commit`, `stash` (and pop), `check in a stash`, `switch branches`, `clone` or `update`.
+ * `sort imports`, `commit`, `stash` (and pop), `check in a stash`, `switch branches`, `clone`, `update`, or `pull`,
+ * which brings the newer commands without running their update.
  */
 export type History = readonly string[]
 
@@ -95,6 +96,7 @@ export class Reader {
     if (action === 'switch branches') return this.#switchBranches()
     if (action === 'clone') return this.#clone()
     if (action === 'update') return this.#update()
+    if (action === 'pull') return this.#pull()
     throw new Error(`a reader can't "${action}"`)
   }
 
@@ -159,6 +161,10 @@ export class Reader {
     book.git('checkout', '--quiet', '--', '.')
     this.#everSeen.clear()
     this.#lastSeen.clear()
+  }
+
+  #pull(): void {
+    this.#commands = this.#updated
   }
 
   #update(): void {

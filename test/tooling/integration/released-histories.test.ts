@@ -97,6 +97,7 @@ test.for([
   ['solve 1.1, solve 1.3, check, solve 6.1, check', [1, 1, 1]],
   ['solve 6.1, solve 1.3, check, solve 6.2, check', [0, 0, 0]],
   ['solve minikv, check, sort imports, check', [1, 1, 0]],
+  ['solve minikv, solve 1.1, solve 3.7, clone, check', [1, 0, 0]],
 ] as const)(
   '%s exits with %j in 0.11.0, 0.12.0 and today',
   { timeout: 120_000 },
@@ -123,4 +124,10 @@ test.for([
     today,
   )
   expect(runs.at(-1)?.shown?.work).toBe(work)
+})
+
+test('after a git pull from 0.12.0, formatting a finished lesson does not hide the failing task', async ({ skip }) => {
+  const history = ['solve 3.7', 'check 3.7', 'open 1b.1', 'pull', 'check', 'format', 'check']
+  const runs = await play(earlierBook, history, await commandsOf('0.12.0', skip), today)
+  expect(runs.at(-1)).toMatchObject({ shown: { work: 'minikv', passed: false }, exitCode: 1 })
 })
