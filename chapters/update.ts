@@ -64,11 +64,15 @@ function requireClone(): void {
     top = 'elsewhere'
   }
   if (top === '') return
+  throw new Error(`This folder is not a git clone of the book, so git can't fetch a newer version into it.
+${adviceToImport()}`)
+}
+
+function adviceToImport(): string {
   // PowerShell consumes a bare `--`.
   const flags = process.platform === 'win32' ? `"--" --from "${root}"` : `-- --from '${root.replaceAll("'", "'\\''")}'`
-  throw new Error(`This folder is not a git clone of the book, so git can't fetch a newer version into it.
-Download the newer version into a separate folder, and run this there to import your work:
-  npm run update ${flags}`)
+  return `Download the newer version into a separate folder, and run this there to import your work:
+  npm run update ${flags}`
 }
 
 /** Fetches from the remote and returns the commit to update to. */
@@ -76,7 +80,10 @@ function fetchCommit(name: string | undefined): string {
   const remotes = git(['remote']).split('\n')
   const upstream = name ?? tryGit(['rev-parse', '--abbrev-ref', '@{upstream}']) ?? 'origin/HEAD'
   const remote = remotes.find((each) => each !== '' && upstream.startsWith(`${each}/`)) ?? remotes[0] ?? ''
-  if (remote === '') throw new Error('this repository has no remote: add one with git remote add origin ADDRESS')
+  if (remote === '')
+    throw new Error(`This repository has no remote. If you cloned the book, add one with git remote add origin ADDRESS
+If you began with git init, git can't merge a newer version into your history.
+${adviceToImport()}`)
   try {
     git(['fetch', '--quiet', '--tags', remote])
   } catch (error) {
