@@ -51,7 +51,12 @@ function outputOf(...args: readonly string[]): string {
 const adviceIn = (chapter: string) => adviceAfter(root, book, findChapter(book, chapter), false).join('\n')
 
 test('on an untouched clone, every demo names the first task and its command', () => {
-  for (const { number } of book) expect(adviceIn(String(number))).toMatch(/npm run minikv next 1b\.1 .*#step-1b-1$/s)
+  for (const { number } of book) expect(adviceIn(String(number))).toMatch(/npm run minikv next 1b\.1 .*#step-1b-1$/ms)
+})
+
+test('on an untouched clone, only the demo of Raft also offers Raft in a weekend', () => {
+  const offering = book.filter(({ number }) => /Raft in a weekend: http\S+\/weekend$/.test(adviceIn(String(number))))
+  expect(offering.map(({ number }) => number)).toEqual([5])
 })
 
 test('a demo offers mine as soon as the reader’s minikv can play in it', () => {
