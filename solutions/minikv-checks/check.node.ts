@@ -1,18 +1,16 @@
 /** Checks a minikv program from outside. The checks run in worker processes, so that any program can be stopped. */
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { Core, type Runner } from '#minikv-checks/contracts/core.node'
-import { type Compiled, compileProgram } from '#minikv-checks/harness/compile.node'
-import { type Job, SEEDS_PER_JOB } from '#minikv-checks/harness/job'
-import type { Entry } from '#minikv-checks/harness/manifest'
-import { type CheckOptions, type CheckReport, type Failure, isCheckOf, type StepReport } from '#minikv-checks/report'
+import { Core } from '#minikv-checks/contracts/core.node'
+import { compileProgram } from '#minikv-checks/harness/compile.node'
+import { SEEDS_PER_JOB } from '#minikv-checks/harness/job'
+import { type CheckOptions, type CheckReport, isCheckOf, type StepReport } from '#minikv-checks/report'
 import { capitalLabelOf, compareIds, isBefore, labelOf, stepOf } from '#minikv-checks/step-order'
 import { checkNameOf, type TaskRelease, tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { writeWorkers } from '#minikv-checks/workers/bundle.node'
 import type { Listed } from '#minikv-checks/workers/messages'
-import { filterFor, hasPart, selectNames } from '#minikv-checks/workers/names'
-import { Outputs } from '#minikv-checks/workers/outputs'
-import type { WorkerProcess } from '#minikv-checks/workers/worker-process.node'
+import { hasPart, selectNames } from '#minikv-checks/workers/names'
+import { idOf, type Prepared, runTasks, type Task } from '#minikv-checks/workers/run-tasks.node'
 import { Workers } from '#minikv-checks/workers/workers.node'
 
 export type { CheckOptions, CheckReport, Failure, Place, StepReport } from '#minikv-checks/report'
@@ -20,25 +18,6 @@ export { Workers, writeWorkers }
 
 const SEED_MAX = 2 ** 32 - 1
 const SEEDS_MAX = 1_000_000
-
-/** Some seeds of a check. `outcome` is set once they have run. */
-interface Task {
-  readonly check: Listed
-  readonly index: number
-  readonly seeds: readonly number[]
-  outcome?: Failure | 'passed'
-  warning?: string
-  output?: string | undefined
-}
-
-/** A program that is ready to run. */
-interface Prepared {
-  readonly folder: string
-  readonly listed: readonly Listed[]
-  readonly programs: Readonly<Record<Entry, Compiled>>
-  /** Only with `isCore`, and if the program compiles. */
-  readonly core: Core | undefined
-}
 
 /**
  * Runs a step's own checks, and then those of all earlier steps, until one fails. Invalid options cause a `RangeError`.
@@ -116,9 +95,11 @@ export async function debugStep(
           ...(direct ?? { index, seeds, folder, ...program, replayFolder: undefined }),
           inspect: { port, runs },
         }
-        await workers.processes[0]?.run(job, (url) => {
-          hasWaited = true
-          onWaiting(url)
+        await workers.processes[0]?.run(job, {
+          onWaiting(url) {
+            hasWaited = true
+            onWaiting(url)
+          },
         })
         options.signal?.throwIfAborted()
       }
@@ -183,10 +164,6 @@ function validate({ step, seed, seeds }: CheckOptions): void {
   }
 }
 
-function idOf(check: Listed | CheckReport): string {
-  return check.checkpoint ?? check.step
-}
-
 function idsOf(checks: readonly Listed[]): readonly string[] {
   return [...new Set(checks.map(idOf))].sort(compareIds)
 }
@@ -226,92 +203,4 @@ function tasksOf(listed: readonly Listed[], options: CheckOptions): readonly Tas
       })
     }),
   )
-}
-
-function jobOf({ index, seeds }: Task, folder: string, options: CheckOptions): Omit<Job, 'file'> {
-  const { step: target, skipsShrinking, skipsRepeating, requiresAims } = options
-  const replayFolder = options.replayFolder && resolve(options.replayFolder)
-  return { index, seeds, folder, target, skipsShrinking, skipsRepeating, requiresAims, replayFolder }
-}
-
-/** Runs direct checks on one of the workers. Once they are no longer needed, that worker may belong to the next call. */
-function runnerOn(workers: Workers, at: number, isNeeded: () => boolean, outputs?: Outputs): Runner {
-  return async (job) => {
-    if (isNeeded() && !workers.processes[at]?.isRunning) await workers.ready() // an endless loop has ended it
-    const worker = workers.processes[at]
-    if (worker === undefined || !isNeeded()) return { text: 'The check was cancelled.' }
-    const failure = await worker.run(job)
-    outputs?.addDirect(job.task, worker.output, failure !== undefined)
-    return failure
-  }
-}
-
-/** The report is the one that a single worker would give, whichever task finishes first. */
-async function runTasks(
-  tasks: readonly Task[],
-  workers: Workers,
-  { folder, listed, programs, core }: Prepared,
-  options: CheckOptions,
-): Promise<readonly CheckReport[]> {
-  const { step: target, signal, onResult, onEarlier } = options
-  const reports: CheckReport[] = []
-  const outputs = new Outputs()
-  const report = (
-    { step, checkpoint, name }: Listed,
-    rest: Pick<CheckReport, 'state' | 'failure' | 'warning'>,
-    output?: string,
-  ) => {
-    const result = { step, ...(checkpoint && { checkpoint }), name, ...rest, ...(output && { output }) }
-    reports.push(result)
-    onResult?.(result)
-  }
-  const waiting = tasks.values()
-  let [reported, hasFailed] = [0, false]
-  await new Promise<void>((finish, reject) => {
-    const advance = () => {
-      for (let task = tasks[reported]; task?.outcome !== undefined; task = tasks[++reported]) {
-        if (task.outcome !== 'passed') {
-          const { check } = task
-          const names = listed.filter(({ step }) => step === check.step).map(({ name }) => name)
-          const failure = { ...task.outcome, filter: filterFor(check.name, names) }
-          report(check, { state: 'failed', failure }, task.output)
-          reported = tasks.length
-          return finish()
-        }
-        const next = tasks[reported + 1]?.check
-        if (next !== task.check) {
-          const { check, warning } = task
-          const first = tasks.find((each) => each.check === check && each.output !== undefined)
-          report(check, { state: 'passed', ...(warning && { warning }) }, first?.output)
-        }
-        if (next !== undefined && isCheckOf(task.check, target) && !isCheckOf(next, target)) onEarlier?.()
-      }
-    }
-    const work = async (worker: WorkerProcess, at: number) => {
-      const runner = runnerOn(workers, at, () => reported < tasks.length && !signal?.aborted, outputs)
-      for (let task = waiting.next().value; task !== undefined && !hasFailed; task = waiting.next().value) {
-        const [job, program] = [jobOf(task, folder, options), programs[task.check.entry]]
-        const { direct, isOptional } = task.check
-        let failure: Failure | undefined
-        if ('failure' in program) failure = program.failure
-        else failure = await (direct && core ? core.check(direct, runner) : worker.run({ ...job, ...program }))
-        signal?.throwIfAborted()
-        if (isOptional && failure !== undefined && !('failure' in program) && worker.isRunning) {
-          task.warning = failure.text.split('\n\n')[0]?.replace(/^Broken promise/, 'Optional') ?? ''
-          failure = undefined
-        }
-        const ofRun = 'failure' in program ? undefined : worker.output
-        hasFailed ||= failure !== undefined
-        if (failure && core && !direct) failure = await core.explain(failure, idOf(task.check), runner)
-        signal?.throwIfAborted()
-        task.output = outputs.of(task.check, ofRun, failure)
-        task.outcome = failure ?? 'passed'
-        advance()
-      }
-    }
-    Promise.all(workers.processes.map(work)).then(() => finish(), reject)
-  })
-  for (const check of [...new Set(tasks.map(({ check }) => check))].slice(reports.length))
-    report(check, { state: 'skipped' })
-  return reports
 }

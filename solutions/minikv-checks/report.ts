@@ -162,6 +162,11 @@ export interface CheckOptions {
   readonly signal?: AbortSignal | undefined
   /** Called for each check, in the order of the report. */
   readonly onResult?: ((check: CheckReport) => void) | undefined
+  /**
+   * Called at most once, before `onResult` for the same check: that check is the first to fail, and its run is still
+   * being shrunk. `finding` is what a direct check of the step has found. The failure's text usually begins with it.
+   */
+  readonly onDiagnosis?: ((name: string, finding: string) => void) | undefined
   /** Called when the step's own checks have passed, if those of earlier steps follow. */
   readonly onEarlier?: (() => void) | undefined
 }

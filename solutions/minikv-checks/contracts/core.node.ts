@@ -46,6 +46,17 @@ export class Core {
     return (stubs.some(({ place }) => place.line === failure.place?.line) && (await this.#unwritten(runner))) || failure
   }
 
+  /**
+   * Runs what `check` would for these tasks, and returns the failure that `explain` will put first, unless another file is
+   * wrong too. If a stub is left, it runs nothing.
+   */
+  async diagnose(tasks: readonly Task[], runner: Runner): Promise<Failure | undefined> {
+    if (this.#tasks.some((task) => this.hasStub(task))) return undefined
+    const isCovered = ({ file }: Task, at: number) =>
+      tasks.some((task) => task.file === file && at <= this.#tasks.indexOf(task))
+    return (await this.#failuresOf(this.#tasks.filter(isCovered), runner))[0]
+  }
+
   /** Puts what the direct checks find before a scenario's failure. If a stub is left, that task replaces the failure. */
   async explain(failure: Failure, checkpoint: string, runner: Runner): Promise<Failure> {
     const unwritten = await this.#unwritten(runner)

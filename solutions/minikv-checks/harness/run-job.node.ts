@@ -37,6 +37,8 @@ export interface Session {
   readonly signal?: AbortSignal
   /** Performs the run that a failure describes. Default: `watchingExceptions`. */
   readonly watch?: typeof watchingExceptions | undefined
+  /** Called when a run has failed, before it is shrunk. */
+  readonly onShrinking?: () => void
   /** See `Lab.aimsAt`. */
   readonly requiresAims?: boolean | undefined
 }
@@ -71,6 +73,7 @@ export async function runJob(shared: Session, check: Check, job: Job, id?: strin
   const session = { ...shared, requiresAims: job.requiresAims }
   const failed = await (check.guide === undefined ? trySeeds : trySearch)(session, check, job, id)
   if (failed === undefined) return undefined
+  session.onShrinking?.()
   const { seed, simulationSeed } = failed
   const limited = { ...check, eventsMax: Math.min(check.eventsMax ?? EVENTS_MAX, REPEATED_WORK_MAX + 1) }
   const { smallest } = await minimize<unknown, Result>(

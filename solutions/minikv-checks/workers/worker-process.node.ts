@@ -31,6 +31,14 @@ const CANCEL_MS_MAX = 500
 /** A worker that a program has left with a larger heap is not used for another program. */
 const KEPT_HEAP_BYTES_MAX = 2 ** 29
 
+/** The events of a job before its result. */
+interface JobListeners {
+  /** Gets the URL at which a debugger can attach. */
+  readonly onWaiting?: (url: string) => void
+  /** Called when a scenario has failed, before the worker shrinks its run. */
+  readonly onShrinking?: () => void
+}
+
 export class WorkerProcess {
   readonly #child: ChildProcessWithoutNullStreams
   readonly #lines: AsyncIterator<string>
@@ -43,7 +51,7 @@ export class WorkerProcess {
 
   /** `cwd` is an empty folder. The simulated disks take its place. */
   constructor(file: string, cwd: string) {
-    const { NODE_OPTIONS: _, ...env } = process.env
+    const { NODE_OPTIONS: _, NODE_USE_ENV_PROXY: _proxy, ...env } = process.env // the simulation has no proxy
     this.#child = spawn(process.execPath, [...NODE_FLAGS, file], { cwd, env, windowsHide: true })
     this.#closed = new Promise((resolve) => this.#child.on('close', resolve).on('error', resolve))
     this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]()
@@ -61,9 +69,9 @@ export class WorkerProcess {
     return message.checks
   }
 
-  /** Resolves with the job's failure, if it has one. `onWaiting` gets the URL at which a debugger can attach. */
-  run(job: Job | DirectJob, onWaiting?: (url: string) => void): Promise<Failure | undefined> {
-    const result = this.#run(job, onWaiting).finally(() => {
+  /** Resolves with the job's failure, if it has one. */
+  run(job: Job | DirectJob, listeners: JobListeners = {}): Promise<Failure | undefined> {
+    const result = this.#run(job, listeners).finally(() => {
       this.#job = undefined
     })
     this.#job = result.catch(() => {})
@@ -81,18 +89,18 @@ export class WorkerProcess {
     if (this.#heapBytes > KEPT_HEAP_BYTES_MAX) await this.end()
   }
 
-  async #run(job: Job | DirectJob, onWaiting?: (url: string) => void): Promise<Failure | undefined> {
+  async #run(job: Job | DirectJob, { onWaiting, onShrinking }: JobListeners): Promise<Failure | undefined> {
     this.#stderr = ''
     this.#output = undefined
     this.#child.stdin.write(jsonLine(job))
     let message = await this.#next()
-    if (message?.kind === 'waiting') {
-      if (message.url === undefined)
+    for (; message?.kind === 'waiting' || message?.kind === 'shrinking'; message = await this.#next()) {
+      if (message.kind === 'shrinking') onShrinking?.()
+      else if (message.url !== undefined) onWaiting?.(message.url)
+      else
         throw new Error(
           `cannot listen for a debugger on 127.0.0.1:${job.inspect?.port}; choose another port with --inspect-port`,
         )
-      onWaiting?.(message.url)
-      message = await this.#next()
     }
     if (message?.kind === 'loop') await this.end()
     if (message?.kind === 'done') this.#heapBytes = message.heapBytes

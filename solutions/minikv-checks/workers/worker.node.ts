@@ -85,7 +85,8 @@ async function runListed(session: Session, job: Job): Promise<Failure | undefine
   const watch = inspect && (<T>(repeat: () => Promise<T>) => awaitDebugger(inspect.port).then(repeat))
   const { step, check } = listed
   const id = check.checkpoint === undefined ? step : `${step}.${check.checkpoint}`
-  const shrunk = await runJob({ ...session, watch }, check, job, id)
+  const onShrinking = () => post({ kind: 'shrinking' })
+  const shrunk = await runJob({ ...session, watch, onShrinking }, check, job, id)
   if (shrunk !== undefined) debugOutput.returnTo(shrunk.outcome.recording)
   return shrunk && describeFailure(shrunk, check, job, id)
 }

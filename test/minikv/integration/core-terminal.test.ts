@@ -1,5 +1,5 @@
 /** What a reader who writes the core sees in a terminal, with the real checks. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { stripVTControlCharacters } from 'node:util'
@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { check } from '../../../chapters/commands/minikv/checking/check.ts'
 import { watch } from '../../../chapters/commands/minikv/checking/watch.ts'
 import { runNext } from '../../../chapters/commands/minikv/core/command.ts'
+import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, OURS, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { lastPassingStep } from '../../../chapters/commands/minikv/progress/advance.ts'
 import { currentStep } from '../../../chapters/commands/minikv/progress/passes.ts'
@@ -50,6 +51,24 @@ test("an update refreshes a given file while the task fails, and another style's
   writeFiles(join(newer, MINE), otherCoreAt('4a.1'))
   expect(await check(newer, { step: undefined, isOurs: false, seed: 1, signal }), output).toBe(true)
   expect([await runNext(newer, undefined, signal), currentStep(newer).id]).toEqual([0, '4a.2'])
+})
+
+test("a direct check's diagnosis is printed before the scenario's failure is known, and only once", async () => {
+  const root = await readerAt('5b.8')
+  const files = otherCoreAt('5b.8')
+  const commit = files.get('commit.ts')?.replace('log.termAt(n)', 'log.termAt(Math.max(...indexes))') ?? ''
+  writeFiles(join(root, MINE), new Map([...files, ['commit.ts', commit]]))
+  const isShrunk = () => existsSync(join(root, '.data/replays')) && readdirSync(join(root, '.data/replays')).length > 0
+  rmSync(join(root, '.data/replays'), { recursive: true, force: true })
+  const early: string[] = []
+  vi.mocked(console.log).mockImplementation((line: string) => {
+    output += `${stripVTControlCharacters(line)}\n`
+    if (!isShrunk()) early.push(stripVTControlCharacters(line))
+  })
+  expect(await check(root, { step: findStep('5b.8'), isOurs: false, skipsHarm: true, signal })).toBe(false)
+  expect(early.at(-1)).toMatch(/^\n✗ an earlier term's entry.*\nExpected: .*#rule-own-term$/s)
+  expect(output).toMatch(/#rule-own-term\nRule: .*\nThe whole program also failed.*\nrerun: /s)
+  expect(output.match(/^(?:✗|Expected:)/gm)).toEqual(['✗', 'Expected:'])
 })
 
 test('neither a check nor an export goes beyond the position, although the code passes the next checkpoint', async () => {

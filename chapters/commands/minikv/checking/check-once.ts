@@ -14,7 +14,7 @@ import { announceDebugger, DEBUG_FLAGS, inspectPortOf } from '../../terminal/ins
 import { rowsOf, terminalScreen } from '../../terminal/screen.ts'
 import { wrap } from '../../terminal/wrap.ts'
 import type { Step } from '../find-step.ts'
-import { formatEnding, formatOutput, formatPass, type Subject, type Verdict } from './print.ts'
+import { formatDiagnosis, formatEnding, formatOutput, formatPass, type Subject, type Verdict } from './print.ts'
 
 /** The rows that a demonstration takes below the report. */
 const HARM_ROWS = 6
@@ -61,7 +61,7 @@ export function isPartial({ seed, filter, selects, inspectPort }: Selection): bo
 
 /** Prints the type errors, each of the step's own checks as it passes, and the verdict. A debugger's turn comes last. */
 export async function checkAndPrint(step: Step, subject: Subject, given: PrintOptions): Promise<Verdict> {
-  const { root, compiler, workers, inspectPort, onOwnPassed, reminders = [], ...rest } = given
+  const { root, compiler, workers, inspectPort, onOwnPassed, reminders: _reminders, ...rest } = given
   const only = (rest.filter ?? inspectPort) !== undefined
   const options = { ...rest, only, step: step.id, folder: join(root, subject.folder) }
   const written = rest.isCore ? tasksOf(step.id).map(({ file }) => file) : ['main.ts']
@@ -94,26 +94,41 @@ export async function checkAndPrint(step: Step, subject: Subject, given: PrintOp
       console.log(`${pc.green(`The checks of ${labelOf(step.id)} pass.`)} ${pc.dim('Checking the earlier steps…')}`)
       onOwnPassed?.({ step: step.id, passed: true, checks: own, typeErrors })
     })
+  let diagnosis: string | undefined
+  const onDiagnosis = (name: string, finding: string) =>
+    enqueue(() => {
+      diagnosis = formatDiagnosis(name, finding, subject)
+      console.log(`\n${colored(diagnosis)}`)
+    })
+  const listeners = { onResult, onEarlier, onDiagnosis }
   const keepsWorkers = workers !== undefined
-  const report = await checkStep({ ...options, keepsWorkers, onResult, onEarlier }, workers).finally(() => types)
+  const report = await checkStep({ ...options, ...listeners, keepsWorkers }, workers).finally(() => types)
   const verdict = { ...report, typeErrors: (await queue) ?? [] }
   rest.signal?.throwIfAborted()
-  const { columns, rows } = terminalScreen()
-  const below = report.checks.some(({ failure }) => failure && !failure.isUnwritten) ? reminders : []
-  // The empty line stands for a note.
-  const reserved = rowsOf([...below, ''].join('\n'), { columns, rows }) + (mayShowHarm(report) ? HARM_ROWS : 0)
-  const screen = process.stdout.isTTY && rest.seed === undefined ? { columns, rows: rows - reserved } : undefined
-  for (const check of report.checks)
-    if (check.state === 'failed') for (const text of formatOutput(check)) console.log(text)
-  const ending = formatEnding(verdict, subject, screen, isPartial(given))
-  console.log(`\n${report.passed ? pc.green(ending) : colored(ending)}`)
-  for (const line of below) console.log(pc.yellow(wrap(line)))
+  printEnding(verdict, subject, given, diagnosis)
   if (inspectPort === undefined) return verdict
   await debugStep(options, report, inspectPort, (url) => {
     console.log(`\nThe debugger gets ${report.passed ? 'these checks again' : 'the run that failed'}.`)
     announceDebugger(url, subject.help)
   })
   return verdict
+}
+
+/** Continues after `diagnosis`, which has been printed, unless the ending begins differently or other output precedes it. */
+function printEnding(verdict: Verdict, subject: Subject, options: PrintOptions, diagnosis: string | undefined): void {
+  const { reminders = [], seed } = options
+  const { columns, rows } = terminalScreen()
+  const below = verdict.checks.some(({ failure }) => failure && !failure.isUnwritten) ? reminders : []
+  // The empty line stands for a note.
+  const reserved = rowsOf([...below, ''].join('\n'), { columns, rows }) + (mayShowHarm(verdict) ? HARM_ROWS : 0)
+  const screen = process.stdout.isTTY && seed === undefined ? { columns, rows: rows - reserved } : undefined
+  const output = verdict.checks.flatMap((check) => (check.state === 'failed' ? formatOutput(check) : []))
+  for (const text of output) console.log(text)
+  const ending = formatEnding(verdict, subject, screen, isPartial(options))
+  const isBegun = diagnosis !== undefined && output.length === 0 && ending.startsWith(`${diagnosis}\n`)
+  if (isBegun) console.log(ending.slice(diagnosis.length + 1))
+  else console.log(`\n${verdict.passed ? pc.green(ending) : colored(ending)}`)
+  for (const line of below) console.log(pc.yellow(wrap(line)))
 }
 
 /** Returns the type errors of the program in `folder`. */

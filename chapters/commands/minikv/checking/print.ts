@@ -31,8 +31,14 @@ const OUTPUT_LINES_MAX = 5
 const FOOTER_LINES = 5
 
 /** Returns a failed check's name and message, in 80 columns. The pages quote this text. */
-export function formatFailure({ name, failure }: CheckReport): string {
+export function formatFailure({ name, failure }: Pick<CheckReport, 'name' | 'failure'>): string {
   return `${wrap(`✗ ${name}`, COLUMNS)}\n\n${failure?.text.trimEnd() ?? ''}`
+}
+
+/** Returns the first lines of `formatEnding` for a check whose failure begins with this finding of a direct check. */
+export function formatDiagnosis(name: string, finding: string, { site }: Subject): string {
+  const lines = formatFailure({ name, failure: { text: finding } }).split('\n')
+  return lines.map((line) => withAddress(line, site)).join('\n')
 }
 
 /** Returns the line for a check that has passed, or its warning. */
