@@ -14,6 +14,7 @@ import { connectToStore, type NodeAddress } from '#box-office/store.node'
 import { type Receipt, type Tally, tallyOf } from '#box-office/tally'
 import type { Order } from '#key-value-service/purchase.node'
 import { Bank } from '#networking/bank/server.node'
+import { DIRECT } from '#networking/http/direct-fetch.node'
 import { root } from '../files/root.ts'
 import type { ProcessGroup } from '../minikv/cluster/process-group.ts'
 import { median } from '../statistics/median.ts'
@@ -112,6 +113,7 @@ export class Evening {
     const startMs = performance.now()
     try {
       const response = await request(`http://127.0.0.1:${port}/orders`, {
+        dispatcher: DIRECT,
         method: 'POST',
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify(order),
@@ -145,6 +147,7 @@ export class Evening {
   /** Sets the shop's switch each time, because a shop that has restarted has forgotten it. */
   async #inspect(shop: ManagedProcess): Promise<void> {
     const { body } = await request(`http://127.0.0.1:${shop.port}/protection`, {
+      dispatcher: DIRECT,
       method: this.isProtected ? 'PUT' : 'DELETE',
       signal: AbortSignal.timeout(STALE_AFTER_MS),
     })

@@ -16,6 +16,7 @@ import { UsageError } from '#key-value-service/address'
 import type { WatchCredentials } from '#key-value-service/client/watch.node'
 import { asUtf8 } from '#key-value-service/config/text-encoding'
 import { errorMessage } from '#message-passing/error-message'
+import { fetchDirect } from '#networking/http/direct-fetch.node'
 import { parseUriNames } from '#networking/transport/subject-names'
 
 /** The credentials that are sent with each request. */
@@ -51,7 +52,7 @@ export async function readCredentials(
   if ((cert === undefined) !== (key === undefined))
     throw new UsageError(`${folder} has only one of user.pem and user.key; it needs both or neither`)
   const known = token === undefined ? { headers: {} } : { token, headers: { authorization: `Bearer ${token}` } }
-  if (ca === undefined) return { pass: { ...known, fetch }, nodes }
+  if (ca === undefined) return { pass: { ...known, fetch: fetchDirect }, nodes }
   const tls = { ca, ...(cert && { cert }), ...(key && { key }), checkServerIdentity: checkNodeIdentity }
   return { pass: { ...known, tls, fetch: fetchOver(tls, folder) }, nodes }
 }

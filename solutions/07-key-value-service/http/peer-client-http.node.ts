@@ -7,7 +7,7 @@
  */
 
 import { X509Certificate } from 'node:crypto'
-import { request as requestInTheClear } from 'node:http'
+import { Agent, request as requestInTheClear } from 'node:http'
 import { type RequestOptions, request as requestEncrypted } from 'node:https'
 import { buffer } from 'node:stream/consumers'
 import type { FallbackRequest } from '#key-value-service/http/peer-client'
@@ -19,6 +19,9 @@ import { certificateOf } from '#networking/transport/tls.node'
 import type { TlsContext } from '#networking/transport/tls-context.node'
 import type { ServerId } from '#raft/core/messages'
 
+/** As in Node's global agent. */
+const IDLE_MS_MAX = 5_000
+
 /** The TLS settings for requests to other nodes. */
 export interface PeerTlsOptions {
   readonly context: TlsContext
@@ -29,10 +32,17 @@ export interface PeerTlsOptions {
 /** Creates the fallback. `addresses` has the known HTTP addresses of the nodes. */
 export function httpFallback(addresses: ReadonlyMap<ServerId, Address>, proof?: PeerTlsOptions): FallbackRequest {
   const lookup = createNodeLookup()
+  const agent = new Agent({ keepAlive: true, timeout: IDLE_MS_MAX }) // the global agent may use a proxy
   return async (id, { method, target, body }, headers, timeoutMs) => {
     const address = addresses.get(id)
     if (address === undefined) return undefined
-    const options = { headers, lookup, signal: AbortSignal.timeout(timeoutMs), ...(proof && tlsOptionsFor(proof, id)) }
+    const options = {
+      headers,
+      lookup,
+      agent,
+      signal: AbortSignal.timeout(timeoutMs),
+      ...(proof && tlsOptionsFor(proof, id)),
+    }
     const ask = (path: string, more?: RequestOptions, content?: Uint8Array) =>
       sendRequest(`${proof ? 'https' : 'http'}://${formatAddress(address)}${path}`, { ...options, ...more }, content)
     const found = await ask('/cluster')

@@ -7,6 +7,7 @@ import type { NodeHealth } from '#key-value-service/service'
 import type { Clock } from '#message-passing/clock'
 import { RealClock } from '#message-passing/clock.node'
 import { errorMessage } from '#message-passing/error-message'
+import { fetchDirect } from '#networking/http/direct-fetch.node'
 import { type Address, formatAddress } from '#networking/transport'
 import { type Member, membersAt, NODE_NAMES } from '#operations/local-cluster/options'
 import type { ServerId } from '#raft/core/messages'
@@ -282,7 +283,7 @@ export async function fetchFrom(
   try {
     const scheme = pass?.tls === undefined ? 'http' : 'https'
     const asked = { ...init, headers: { ...pass?.headers, ...init.headers }, signal: controller.signal }
-    const response = await (pass?.fetch ?? fetch)(`${scheme}://${formatAddress(forHttp)}${path}`, asked)
+    const response = await (pass?.fetch ?? fetchDirect)(`${scheme}://${formatAddress(forHttp)}${path}`, asked)
     await throwIfNotServing(response)
     return response
   } finally {

@@ -1,6 +1,7 @@
 /** Three etcd servers with default settings, which sync every write, as the benchmark's servers. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
+import { fetchDirect } from '#networking/http/direct-fetch.node'
 import { PATIENCE_MS, retry } from '../cluster/membership.ts'
 import { addressOf, FIRST_IDS } from '../cluster/node-flags.ts'
 import type { ProcessGroup } from '../cluster/process-group.ts'
@@ -83,7 +84,7 @@ function environment(): NodeJS.ProcessEnv {
 /** Returns `undefined` if the server doesn't answer yet. */
 async function isLeader(address: string): Promise<boolean | undefined> {
   try {
-    const response = await fetch(`http://${address}/metrics`, { signal: AbortSignal.timeout(METRICS_MS_MAX) })
+    const response = await fetchDirect(`http://${address}/metrics`, { signal: AbortSignal.timeout(METRICS_MS_MAX) })
     return /^etcd_server_is_leader 1$/m.test(await response.text())
   } catch {
     return undefined
