@@ -14,7 +14,7 @@ fs.writeFileSync('seen', '')
 `
 const FLAKY = "test('flaky', () => expect(isFirst).toBe(false))"
 
-gateRuns('passes in t', 'fails twice').for([
+gateRuns('fails twice').for([
   ['a test that passes in the repeat', 0, ''],
   ['a test that fails twice', 1, "test('broken', () => expect.fail())"],
   ['a failed test that the repeat skips', 1, "test('skipped', ({ skip }) => (isFirst ? expect.fail() : skip()))"],

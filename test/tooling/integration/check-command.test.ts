@@ -7,7 +7,6 @@ import { findExercise, readBook } from '../../../chapters/commands/contents/exer
 import { checkTypes } from '../../../chapters/commands/exercise-runner/type-errors.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { progressFile } from '../../../chapters/commands/progress/progress.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 const mine = 'chapters/01-message-passing/channel.ts'
@@ -79,12 +78,12 @@ describe('npm run check', { timeout: 120_000 }, () => {
     expect(existsSync(join(clone.root, progressFile))).toBe(false)
   })
 
-  gateRuns().each([
+  test.each([
     [['1.1', '-t', 'no such name'], 'no check of exercise 1.1 has "no such name" in its name'],
     [['1', '-t', 'closing'], '-t needs a single exercise, such as 1.1'],
     [['README.md', '--inspect'], 'README.md does not belong to an exercise'],
     [['1.1', '--inspect-port', '0.0.0.0:9229'], '--inspect-port must be an integer from 0 to 65535'],
-  ])('rejects %j', (args, message) => {
+  ])('rejects %j', { tags: 'exhaustive' }, (args, message) => {
     const { status, stdout, stderr } = check(...args)
     expect(stdout + stderr).toContain(message)
     expect(status).toBe(1)
@@ -98,7 +97,7 @@ describe('mine', { timeout: 120_000 }, () => {
     return spawnSync(process.execPath, command, { cwd: clone.root, encoding: 'utf8', env })
   }
 
-  test('runs a solved file that was never checked, and stops when an edit breaks it', () => {
+  test('runs a solved file that was never checked, and stops when an edit breaks it', { tags: 'exhaustive' }, () => {
     clone.write('chapters/01-message-passing/demo.ts', 'export async function demo() {}')
     clone.write('chapters/commands/minikv/demo/stage-demo.ts', 'export function stageDemo() {}') // the scene after a demo is slow to load
     expect(run('run', '1', 'mine').stdout).toMatch(/✓ 1\.1 .*1\.1 {2}yours/s)

@@ -160,7 +160,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(renderReport(exercise, report)).toContain('This run does not count.')
   })
 
-  test('reports a broken run if no check imports the reader’s file', async () => {
+  test('reports a broken run if no check imports the reader’s file', { tags: 'exhaustive' }, async () => {
     const file = 'test/01-message-passing/1.1-small.test.ts'
     clone.write(file, `import { test } from 'vitest'\ntest('nothing', () => {})\n`)
     const report = await run()
@@ -282,7 +282,7 @@ describe('the check runner', { timeout: 120_000 }, () => {
     expect(await run()).toMatchObject({ state: 'broken', problem })
   })
 
-  test('runs the reference with substituted files', async () => {
+  test('runs the reference with substituted files', { tags: 'exhaustive' }, async () => {
     const wrong = clone.read(reference).replace('this.#buffer.add(value)\n    return true', 'return false')
     expect(await runner.checkReference(exercise, { [reference]: wrong })).toMatchObject({ state: 'failed' })
     expect(await runner.checkReference(exercise, {})).toMatchObject({ state: 'passed', tested: [] })

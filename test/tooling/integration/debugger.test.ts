@@ -141,50 +141,54 @@ gateRuns().for(['Debug the open exercise', 'Debug one check of the open exercise
 
 const SLIP = "  if (line.startsWith('SET ')) console.log('no')"
 
-gateRuns().for([
+test.for([
   ['Debug minikv', 'a wrong reply', SLIP],
   ['Debug one check of minikv', 'an endless loop', "  while (line.startsWith('SET ')) line = line.trim()"],
-] as const)('"%s" stops in the reader’s file in a run with %s', { timeout: 180_000 }, async ([name, , slip]) => {
-  const file = 'chapters/minikv/main.ts'
-  const head = ["import { createInterface } from 'node:readline'", 'type Line = string', '']
-  const source = [...head, 'for await (let line of createInterface({ input: process.stdin })) {', slip, '}']
-  clone.write(file, source.join('\n'))
-  const { child, closed } = launch(name, 0, 'last SET')
-  let output = ''
-  child.stdout.on('data', (chunk) => {
-    output += chunk
-  })
-  await expect.poll(() => output, { timeout: 120_000 }).toMatch(/^rerun: [\s\S]*^Waiting for a debugger on ws:.*\n/m)
-  const { send, nextPause } = await attach(/ws:\S+/.exec(output)?.[0] ?? '')
-  await send('Debugger.enable')
-  const instrumentation = 'beforeScriptWithSourceMapExecution'
-  await send('Debugger.setInstrumentationBreakpoint', { instrumentation })
-  await send('Runtime.runIfWaitingForDebugger')
+] as const)(
+  '"%s" stops in the reader’s file in a run with %s',
+  { tags: 'exhaustive', timeout: 180_000 },
+  async ([name, , slip]) => {
+    const file = 'chapters/minikv/main.ts'
+    const head = ["import { createInterface } from 'node:readline'", 'type Line = string', '']
+    const source = [...head, 'for await (let line of createInterface({ input: process.stdin })) {', slip, '}']
+    clone.write(file, source.join('\n'))
+    const { child, closed } = launch(name, 0, 'last SET')
+    let output = ''
+    child.stdout.on('data', (chunk) => {
+      output += chunk
+    })
+    await expect.poll(() => output, { timeout: 120_000 }).toMatch(/^rerun: [\s\S]*^Waiting for a debugger on ws:.*\n/m)
+    const { send, nextPause } = await attach(/ws:\S+/.exec(output)?.[0] ?? '')
+    await send('Debugger.enable')
+    const instrumentation = 'beforeScriptWithSourceMapExecution'
+    await send('Debugger.setInstrumentationBreakpoint', { instrumentation })
+    await send('Runtime.runIfWaitingForDebugger')
 
-  const { data: script = expect.fail('the pause names no script') } = await nextPause()
-  const map = new SourceMap(JSON.parse(Buffer.from(script.sourceMapURL.split(',')[1] ?? '', 'base64').toString()))
-  expect([script.url, ...map.payload.sources]).toEqual(Array(2).fill(expect.stringMatching(`${file}$`)))
-  const lineOf = (at: Location) => Reflect.get(map.findEntry(at.lineNumber, at.columnNumber), 'originalLine')
-  const start = { scriptId: script.scriptId, lineNumber: 0 }
-  const { locations } = await send('Debugger.getPossibleBreakpoints', { start })
-  const location = locations.find((each: Location) => lineOf(each) === source.indexOf(slip))
-  const { breakpointId } = await send('Debugger.setBreakpoint', { location })
-  await send('Debugger.resume')
-  const [{ callFrameId } = expect.fail('the pause has no stack')] = (await nextPause()).callFrames
-  const evaluate = async (expression: string) =>
-    (await send('Debugger.evaluateOnCallFrame', { callFrameId, expression })).result.value
-  expect(await evaluate('line')).toMatch(/^(?:PING|SET )/)
-  // More CPU time than the watchdog allows.
-  await send('Runtime.evaluate', {
-    expression: 'for (const { user } = process.cpuUsage(); process.cpuUsage().user - user < 2e6; );',
-  })
-  await send('Debugger.removeBreakpoint', { breakpointId })
-  await send('Debugger.stepOver')
-  expect((await nextPause()).reason, 'the process is still alive').toMatch(/other|step/)
-  if (slip === SLIP) await send('Debugger.resume')
-  else child.kill()
-  expect((await closed)[0]).not.toBe(0)
-})
+    const { data: script = expect.fail('the pause names no script') } = await nextPause()
+    const map = new SourceMap(JSON.parse(Buffer.from(script.sourceMapURL.split(',')[1] ?? '', 'base64').toString()))
+    expect([script.url, ...map.payload.sources]).toEqual(Array(2).fill(expect.stringMatching(`${file}$`)))
+    const lineOf = (at: Location) => Reflect.get(map.findEntry(at.lineNumber, at.columnNumber), 'originalLine')
+    const start = { scriptId: script.scriptId, lineNumber: 0 }
+    const { locations } = await send('Debugger.getPossibleBreakpoints', { start })
+    const location = locations.find((each: Location) => lineOf(each) === source.indexOf(slip))
+    const { breakpointId } = await send('Debugger.setBreakpoint', { location })
+    await send('Debugger.resume')
+    const [{ callFrameId } = expect.fail('the pause has no stack')] = (await nextPause()).callFrames
+    const evaluate = async (expression: string) =>
+      (await send('Debugger.evaluateOnCallFrame', { callFrameId, expression })).result.value
+    expect(await evaluate('line')).toMatch(/^(?:PING|SET )/)
+    // More CPU time than the watchdog allows.
+    await send('Runtime.evaluate', {
+      expression: 'for (const { user } = process.cpuUsage(); process.cpuUsage().user - user < 2e6; );',
+    })
+    await send('Debugger.removeBreakpoint', { breakpointId })
+    await send('Debugger.stepOver')
+    expect((await nextPause()).reason, 'the process is still alive').toMatch(/other|step/)
+    if (slip === SLIP) await send('Debugger.resume')
+    else child.kill()
+    expect((await closed)[0]).not.toBe(0)
+  },
+)
 
 test('a debugger port that is in use is reported', { tags: 'exhaustive', timeout: 120_000 }, async () => {
   const server = createServer().listen(0, '127.0.0.1')

@@ -109,7 +109,7 @@ test('a reader of the exercises gets their demo, and then their minikv', { tags:
   expect(outputOf('5', 'mine')).toMatch(/5\.1 {2}yours.*\n5\. .*Your minikv at checkpoint 5a\.6.* × /s)
 })
 
-test('an interrupt during an endless loop leaves no worker and no file', async (context) => {
+test('an interrupt during an endless loop leaves no worker and no file', { tags: 'exhaustive' }, async (context) => {
   onlyOnLinux(context, 'lists a process’s children in this way')
   startAt(root, findStep('5a.7'))
   clone.edit(`${MINE}/election.ts`, 'node.role.votes.add(voter)', 'while (true) {}')

@@ -126,7 +126,9 @@ describe('drawing', () => {
     expect(() => draw(kind, source)).toThrow(expect.objectContaining({ line, message: expect.stringContaining(cause) }))
   })
 
-  test('an edited diagram is either rejected with a line, or drawn with its text as text', async () => {
+  test('an edited diagram is either rejected with a line, or drawn with its text as text', {
+    tags: 'exhaustive',
+  }, async () => {
     const pieces = [
       '<b>',
       '{{x}}',
@@ -194,7 +196,7 @@ describe('the fence', () => {
     expect(sections.map(({ text }) => text.trim())).toEqual(['Prose.'])
   })
 
-  test('every diagram of the book can be drawn', async () => {
+  test('every diagram of the book can be drawn', { tags: 'exhaustive' }, async () => {
     const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter((name) =>
       name.endsWith('.md'),
     )

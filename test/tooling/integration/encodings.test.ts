@@ -62,7 +62,7 @@ describe('the checks of an exercise', () => {
     expect(report.problem).toContain(`${mine} is saved as UTF-16`)
   })
 
-  test('run on a file with a byte-order mark and CRLF line endings', async () => {
+  test('run on a file with a byte-order mark and CRLF line endings', { tags: 'exhaustive' }, async () => {
     for (const module of exercise.modules) clone.solve(module.reference)
     save(Buffer.from(`\uFEFF${clone.read(mine).replaceAll('\n', '\r\n')}`))
     expect(await runner.check(exercise)).toMatchObject({ state: 'passed' })

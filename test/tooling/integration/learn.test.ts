@@ -3,6 +3,7 @@ import { findExercise, readBook } from '../../../chapters/commands/contents/exer
 import type { CheckReport } from '../../../chapters/commands/exercise-runner/report.ts'
 import { readHints, readSolution } from '../../../chapters/commands/learn/page.ts'
 import { begin, type Effect, type Session, step } from '../../../chapters/commands/learn/session.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 
 const lessons = [
   { number: '1.1', hints: 2, onWay: true },
@@ -210,7 +211,7 @@ describe('a learn session', () => {
 describe('hints and solutions in the terminal', () => {
   const root = new URL('../../..', import.meta.url).pathname
 
-  test.each(readBook(root).flatMap((chapter) => chapter.exercises))(
+  gateRuns().each(readBook(root).flatMap((chapter) => chapter.exercises))(
     '$number has three hints and a solution',
     (exercise) => {
       const hints = readHints(root, findExercise(readBook(root), exercise.number))

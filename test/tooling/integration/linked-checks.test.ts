@@ -1,4 +1,5 @@
 /** The process that checks planted mistakes and alternatives reports its own failures, instead of falling silent. */
+// @module-tag exhaustive
 import { afterAll, expect, test } from 'vitest'
 import { findExercise, readBook } from '../../../chapters/commands/contents/exercises.ts'
 import { root } from '../../../chapters/commands/files/root.ts'

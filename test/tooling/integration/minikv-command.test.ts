@@ -70,10 +70,10 @@ function start(args: readonly string[], cwd = clone.root, program = process.exec
   return { child, closed, next }
 }
 
-gateRuns().for([
+test.for([
   ['hint', /hint on its page.*\nnpm run minikv next 1b\.1\n/],
   ['status', /run npm run chapter\n.*run npm run minikv check\n/],
-] as const)('%s is no command, and names the one to use', ([command, advice]) => {
+] as const)('%s is no command, and names the one to use', { tags: 'exhaustive' }, ([command, advice]) => {
   expect(minikv(command)).toMatchObject({ status: 1, stderr: expect.stringMatching(advice) })
 })
 
@@ -147,23 +147,23 @@ test('the watcher goes back to a checkpoint that is started again while the earl
   expect(headings).toEqual(['Checkpoint 3a.1', 'Checkpoint 3a.1'])
 })
 
-gateRuns().each([
+test.each([
   [
     '6c',
     /service is complete.*minikv export.*Next is lesson 6\.2.*checkpoint 7a\.1.*\/minikv#step-7a-1.*npm run learn 7\.1/s,
   ],
   ['7d', /passes every step.*minikv export.*\/minikv-end\n.*npm run learn 7\.1/s],
-])('after step %s, npm run learn says how to continue', async (id, pattern) => {
+])('after step %s, npm run learn says how to continue', { tags: 'exhaustive' }, async (id, pattern) => {
   writeMine(programAfter(book, id))
   const outcome = { state: 'passed', passed: 1, failed: 0, files: fingerprintOfMine(clone.root) } as const
   storeOutcome(clone.root, `minikv-${id}`, outcome, expect.unreachable)
   await start(['chapters/commands/launch.mjs', 'chapters/commands/learn.ts']).next(pattern)
 })
 
-gateRuns().each([
+test.each([
   ['7d', /every step up to 7d.*last step, 7e.*Opening night.*minikv-seat.*minikv check 7e.*lesson 7\.6/s],
   ['7e', /passes every step\. .*minikv export/s],
-])('after step %s, npm run learn treats the program as finished', async (id, pattern) => {
+])('after step %s, npm run learn treats the program as finished', { tags: 'exhaustive' }, async (id, pattern) => {
   writeMine(programAfter(book, id))
   const outcome = { state: 'passed', passed: 1, failed: 0, files: fingerprintOfMine(clone.root) } as const
   storeOutcome(clone.root, `minikv-${id}`, outcome, expect.unreachable)
@@ -210,7 +210,7 @@ test('nodes that outlive a killed cluster command still count as users of their 
   expect(new Set(usersOf(clone.root, 'minikv-cluster'))).toEqual(new Set(pids))
 })
 
-test('our cluster uses none of the reader’s data', async () => {
+test('our cluster uses none of the reader’s data', { tags: 'exhaustive' }, async () => {
   const { next } = start([...COMMAND, 'cluster', 'ours', '--port', `${await freePort()}`])
   await next(/keep their data in \.data\/minikv-cluster-ours\/.*c started/s)
   expect(usersOf(clone.root, 'minikv-cluster')).toEqual([])

@@ -49,7 +49,7 @@ test('every alternative replaces files of at least one exercise', () => {
   }
 })
 
-test('an alternative with a file that belongs to no exercise is rejected', () => {
+test('an alternative with a file that belongs to no exercise is rejected', { tags: 'exhaustive' }, () => {
   using clone = new TemporaryClone({ without: ['docs'] })
   clone.write('test/alternatives/01-message-passing/1.1-channel/chanel.ts', '')
   expect(() => readAlternatives(clone.root, chapter)).toThrow(

@@ -1,5 +1,5 @@
 /** The main reading path: the role that a page declares, and the links between pages. */
-import { describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, test } from 'vitest'
 import type { PageEntry } from '../../../.vitepress/navigation.ts'
 import { pageLinksAt } from '../../../.vitepress/theme/page-links.ts'
 import { findExercise, readBook } from '../../../chapters/commands/contents/exercises.ts'
@@ -7,9 +7,10 @@ import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 describe('the page of an exercise', () => {
   const page = 'docs/01-message-passing/1.1-channel.md'
+  const clone = new TemporaryClone({ without: ['test'] })
+  afterAll(() => clone[Symbol.dispose]())
 
   function roleOf(text: string): string {
-    using clone = new TemporaryClone({ without: ['test'] })
     clone.write(page, text)
     return findExercise(readBook(clone.root), '1.1').way
   }

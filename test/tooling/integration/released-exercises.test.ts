@@ -96,14 +96,18 @@ gateRuns().describe.each(LAST_TWO)('exercises of the release %s', { timeout: 900
   test.for([
     ['finished', 1],
     ['half-finished', 2],
-  ] as const)('are merged by an update and still work, if they are %s', async ([, step], context) => {
-    if (release === undefined) return context.skip(`the git history lacks ${commit}`)
-    const carried = migrateBodies(readersWork(release, step), stubsOf(release), stubsOf(root))
-    const conflicts = carried.filter(({ text }) => text === undefined).map(({ file }) => file)
-    expect(conflicts).toEqual([])
-    expect(carried.length).toBeGreaterThan(100)
-    const files = new Map(carried.map(({ file, text = '' }) => [file, text]))
-    expect(typeErrors(files, ['??-*/*.ts'])).toBe('')
-    if (step === 1) await expectToPass(files)
-  })
+  ] as const)(
+    'are merged by an update and still work, if they are %s',
+    { tags: 'exhaustive' },
+    async ([, step], context) => {
+      if (release === undefined) return context.skip(`the git history lacks ${commit}`)
+      const carried = migrateBodies(readersWork(release, step), stubsOf(release), stubsOf(root))
+      const conflicts = carried.filter(({ text }) => text === undefined).map(({ file }) => file)
+      expect(conflicts).toEqual([])
+      expect(carried.length).toBeGreaterThan(100)
+      const files = new Map(carried.map(({ file, text = '' }) => [file, text]))
+      expect(typeErrors(files, ['??-*/*.ts'])).toBe('')
+      if (step === 1) await expectToPass(files)
+    },
+  )
 })

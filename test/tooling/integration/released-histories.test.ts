@@ -5,7 +5,6 @@
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, type TestContext, test, vi } from 'vitest'
 import { root } from '../../../chapters/commands/files/root.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { sharedRelease } from '../../released/checkout.ts'
 import { commitOf } from '../../released/releases.ts'
 import { type History, histories, Reader, type Run } from '../reader-history.ts'
@@ -64,30 +63,26 @@ function firstFault(runs: readonly Run[], in11: readonly Run[], in12: readonly R
   return faults.slice(0, 1)
 }
 
-gateRuns().for([
-  { count: 8, seed: 1 },
-  { count: 150, seed: 2 },
-])(
-  'in $count histories, no new failure exits with 0, and only a new failure changes an exit code',
-  { timeout: 1_800_000 },
-  async ({ count, seed }, { skip }) => {
-    const [of11, of12] = [await commandsOf('0.11.0', skip), await commandsOf('0.12.0', skip)]
-    const faults: string[] = []
-    for (const history of fc.sample(histories, { seed, numRuns: count })) {
-      const in11 = await play(earlierBook, withoutSorting(history), of11)
-      const in12 = await play(earlierBook, withoutSorting(history), of12)
-      faults.push(...firstFault(await play(todaysBook, history, today), in11, in12))
-      if (!history.includes('update')) continue
-      for (const [version, before] of Object.entries({ '0.11.0': of11, '0.12.0': of12 })) {
-        const runs = await play(earlierBook, withoutSorting(history), before, today)
-        const first = runs.findIndex((run) => run.history.includes('update'))
-        const found = firstFault(runs.slice(first), in11.slice(first), in12.slice(first))
-        faults.push(...found.map((fault) => `after the update from ${version}: ${fault}`))
-      }
+test('in 150 histories, no new failure exits with 0, and only a new failure changes an exit code', {
+  tags: 'exhaustive',
+  timeout: 1_800_000,
+}, async ({ skip }) => {
+  const [of11, of12] = [await commandsOf('0.11.0', skip), await commandsOf('0.12.0', skip)]
+  const faults: string[] = []
+  for (const history of fc.sample(histories, { seed: 2, numRuns: 150 })) {
+    const in11 = await play(earlierBook, withoutSorting(history), of11)
+    const in12 = await play(earlierBook, withoutSorting(history), of12)
+    faults.push(...firstFault(await play(todaysBook, history, today), in11, in12))
+    if (!history.includes('update')) continue
+    for (const [version, before] of Object.entries({ '0.11.0': of11, '0.12.0': of12 })) {
+      const runs = await play(earlierBook, withoutSorting(history), before, today)
+      const first = runs.findIndex((run) => run.history.includes('update'))
+      const found = firstFault(runs.slice(first), in11.slice(first), in12.slice(first))
+      faults.push(...found.map((fault) => `after the update from ${version}: ${fault}`))
     }
-    expect(faults).toEqual([])
-  },
-)
+  }
+  expect(faults).toEqual([])
+})
 
 test.for([
   ['solve 3.7, solve 3.8, check 3.7, check 3.8, mistype 3.7, check', [1, 0, 1]],

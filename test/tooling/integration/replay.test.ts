@@ -68,7 +68,7 @@ describe('parsing a run', () => {
     expect(run && summarizeRun(run)).toBe('Violated at 21 ms: a forgot that it voted')
   })
 
-  test('gives the same result in slices as in one pass', async () => {
+  test('gives the same result in slices as in one pass', { tags: 'exhaustive' }, async () => {
     const text = longTrace(5_000)
     const sliced = await opened(text)
     const whole = openShortRun('a run', text)

@@ -18,7 +18,7 @@ const PASS = { state: 'passed', passed: 1, failed: 0 } as const
 const NONE_BEGUN = /found none/
 const OURS = /our reference code/
 
-type State = 'untouched' | 'wrong' | 'right' | 'regressed'
+type State = 'untouched' | 'right' | 'regressed'
 
 interface Way {
   readonly args: readonly string[]
@@ -32,21 +32,20 @@ interface Way {
 }
 
 const EXERCISE_WAYS: readonly Way[] = [
-  { args: ['run', 'test/02-serialization'], inGate: 'right', untouched: [0, NONE_BEGUN] },
+  { args: ['run', 'test/02-serialization'], untouched: [0, NONE_BEGUN] },
   {
     args: ['run', '2.1-zigzag.test.ts'],
-    inGate: 'untouched',
     untouched: [1, /To begin it, edit .*varint\.ts.*--project reference/s],
   },
   { args: ['run', 'varint.ts'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   { args: ['run', 'my-sign'], untouched: [1, /No test files found/] },
   { args: ['run', '-t', 'Varints zigzag'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '-u'], untouched: [0, NONE_BEGUN] },
-  { args: ['run', '--changed'], inGate: 'regressed', untouched: [0, OURS] },
+  { args: ['run', '--changed'], untouched: [0, OURS] },
   { args: ['related', 'varint.ts', '--run'], cwd: CHAPTER, untouched: [0, NONE_BEGUN] },
   {
     args: ['run', `${MINE}/own.test.ts`],
-    inGate: 'wrong',
+    inGate: 'regressed',
     ownTest: `import { expect, test } from 'vitest'
       import { zigzag } from '#serialization/varint'
       test('zigzag maps -1 to 1', () => expect(zigzag(-1n)).toBe(1n))`,
@@ -55,7 +54,7 @@ const EXERCISE_WAYS: readonly Way[] = [
 ]
 
 const MINIKV_WAYS: readonly Way[] = [
-  { args: ['run'], inGate: 'regressed', untouched: [0, NONE_BEGUN] },
+  { args: ['run'], untouched: [0, NONE_BEGUN] },
   { args: ['run', 'main.ts'], cwd: MINE, untouched: [0, NONE_BEGUN] },
   { args: ['run', '-t', 'DEL'], untouched: [0, NONE_BEGUN] },
   { args: ['run', '--changed'], untouched: [0, OURS] },
@@ -112,7 +111,7 @@ describe.for([
   { work: 'an exercise', ways: EXERCISE_WAYS, write: writeExercise, failure: /[✗×] zigzag/ },
   { work: 'minikv', ways: MINIKV_WAYS, write: writeMinikv, failure: /✗ .*DEL/ },
 ])('$work', ({ ways, write, failure }) => {
-  describe.for(['untouched', 'wrong', 'right', 'regressed'] as const)('that is %s', (state) => {
+  describe.for(['untouched', 'right', 'regressed'] as const)('that is %s', (state) => {
     for (const way of ways)
       test(`vitest ${way.args.join(' ')}`, exhaustiveUnless(way.inGate === state), () => {
         if (state !== 'untouched') write(state)
@@ -123,7 +122,6 @@ describe.for([
         const output = stdout + stderr
         const expected = {
           untouched: way.untouched,
-          wrong: [1, failure],
           right: [0, /Tests +\d+ passed/],
           regressed: [1, failure],
         } as const

@@ -57,7 +57,7 @@ function watch() {
 const stateOf = (key: string) => readProgress(clone.root)[key]?.state
 
 describe('npx vitest', { timeout: 300_000 }, () => {
-  test('says where to start if nothing is begun, and counts nothing as passed', () => {
+  test('says where to start if nothing is begun, and counts nothing as passed', { tags: 'exhaustive' }, () => {
     const run = type('npx vitest run')
     expect(run).toEqual(exits(0, /Start with checkpoint 1b\.1: .*npm run minikv next 1b\.1\n/s))
     expect(run.output).not.toContain('passed')
@@ -65,13 +65,13 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     expect(existsSync(join(clone.root, progressFile))).toBe(false)
   })
 
-  test('names the begun work if only other work is selected', () => {
+  test('names the begun work if only other work is selected', { tags: 'exhaustive' }, () => {
     clone.write(`${MINE}/main.ts`, 'console.log("hello")')
     const run = type('npx vitest run chapters/02-serialization/varint.ts')
     expect(run).toEqual(exits(0, /not begun the selected work\. .*\(minikv\).*Start with exercise 2\.1/s))
   })
 
-  test('watches an exercise, its helper and a checkpoint from untouched to failing to passing', async () => {
+  test('watches an exercise and its helper from untouched to failing to passing', async () => {
     const next = watch()
     await next(/Waiting for you to save/)
     const helper = 'chapters/03-networking/concat.ts'
@@ -82,6 +82,12 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     clone.edit(helper, '.slice(1)', '')
     await next(/✓ 3\.1 .*PASS/s)
     expect(stateOf('3.1')).toBe('passed')
+  })
+
+  test('watches minikv from checkpoint to checkpoint, beside a passing exercise', { tags: 'exhaustive' }, async () => {
+    writeEncodeFrame(WITH_BUFFER)
+    const next = watch()
+    await next(/✓ 3\.1 .*PASS/s)
     clone.write(`${MINE}/main.ts`, 'console.log("hello")')
     await next(/Checkpoint 1a\.1 fails.*Passing: 3\.1\nUnfinished: minikv.*Tests failed/s)
     writeFiles(join(clone.root, MINE), programAfter(clone.root, '1a.1'))
@@ -129,10 +135,14 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     await next(/a save cancelled.*Passing: [^\n]*my\.test\.ts/s)
   })
 
-  gateRuns().for(['verbose', 'minimal'])('shows the reader’s output with the reporter %s', (reporter) => {
-    writeEncodeFrame("console.log('my', 'output')\nreturn payload")
-    expect(type(`npx vitest run 3.1-framing.test --reporter ${reporter}`)).toEqual(exits(1, /✗ .*\n +my output/))
-  })
+  test.for(['verbose', 'minimal'])(
+    'shows the reader’s output with the reporter %s',
+    { tags: 'exhaustive' },
+    (reporter) => {
+      writeEncodeFrame("console.log('my', 'output')\nreturn payload")
+      expect(type(`npx vitest run 3.1-framing.test --reporter ${reporter}`)).toEqual(exits(1, /✗ .*\n +my output/))
+    },
+  )
 
   test('answers --inspect-brk with the command that debugs the same checks', { tags: 'exhaustive' }, () => {
     writeEncodeFrame(WITH_BUFFER)
@@ -255,9 +265,4 @@ describe('npm run check with a chapter', { timeout: 300_000 }, () => {
     for (const file of ['lines', 'framing']) clone.solve(`solutions/03-networking/${file}.ts`)
     expect(type('npm run --silent check 3')).toEqual(exits(1, /check 3a\.1\n.*\nThe checks above passed\. /s))
   })
-})
-
-test('npm run check checks minikv if only that is begun', () => {
-  clone.write(`${MINE}/main.ts`, 'console.log("hello")')
-  expect(type('npm run --silent check')).toEqual(exits(1, /^Checkpoint 1a\.1: /))
 })

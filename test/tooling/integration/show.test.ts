@@ -1,3 +1,4 @@
+// @module-tag exhaustive
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,7 +16,7 @@ function showIn(cwd: string, ...programs: readonly string[]) {
   return spawnSync(process.execPath, args, { cwd, encoding: 'utf8' })
 }
 
-test('the programs that the coverage page names exist, and print output', { tags: 'exhaustive' }, () => {
+test('the programs that the coverage page names exist, and print output', () => {
   const page = readFileSync(join(root, 'docs/coverage.md'), 'utf8')
   const programs = [...page.matchAll(/test\/show\.ts ([a-z -]+)`/g)].flatMap(([, names = '']) => names.split(' '))
   expect(programs.length).toBeGreaterThan(0)
