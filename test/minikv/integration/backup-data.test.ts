@@ -1,12 +1,11 @@
 /** A backup is a snapshot of a program and its data. */
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { encodeRecord } from '#minikv/record'
-import { root as book } from '../../../chapters/commands/files/root.ts'
 import { listBackups } from '../../../chapters/commands/minikv/backups/backups.ts'
 import { addUser, useData, usersOf } from '../../../chapters/commands/minikv/backups/data-users.ts'
 import { folderOfOurCluster } from '../../../chapters/commands/minikv/backups/our-cluster.ts'
@@ -16,9 +15,9 @@ import { openTask, startAt } from '../../../chapters/commands/minikv/backups/sta
 import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { claimDirectory } from '../../../chapters/commands/minikv/run-directory.ts'
-import { argumentsToRun } from '../../harness/bundled-script.ts'
 import { notOnWindows, onlyOnLinux } from '../../harness/windows.ts'
 import { edit, readFolder, startedAt } from '../core-reader.ts'
+import { rootsAfterKills } from './other-process.ts'
 
 afterEach(() => {
   vi.restoreAllMocks()
@@ -138,22 +137,19 @@ test.for([
 ] as const)(
   'a switch to %s that is killed at any rename can be repeated',
   { timeout: 300_000, tags: 'exhaustive' },
-  ([target, data]) => {
-    const script = argumentsToRun(join(import.meta.dirname, 'killed-switch.ts'))
-    let renames = 0
-    for (; ; renames++) {
-      const root = readerWhoLookedAhead()
-      const { status, stderr } = spawnSync(process.execPath, [...script, root, target, String(renames)], { cwd: book })
-      expect(String(stderr)).toBe('')
-      // A position means that the switch is over, and that `openTask` has gone on to supply the checkpoint.
-      if (status === 0 || readFolder(root)['.checkpoint.json']?.includes('"given"')) break
+  async ([target, data]) => {
+    // A position means that the switch is over, and that `openTask` has gone on to supply the checkpoint.
+    const roots = (await rootsAfterKills(readerWhoLookedAhead(), target))
+      .slice(0, -1)
+      .filter((root) => !readFolder(root)['.checkpoint.json']?.includes('"given"'))
+    for (const [renames, root] of roots.entries()) {
       if (target === FIRST) resume(root, FIRST)
       else openTask(root, findStep(target))
       expect(stored(root), `after ${renames} renames`).toEqual([data, data])
       resume(root, `${FIRST}-2`)
       expect(stored(root), `the backup, after ${renames} renames`).toEqual(['second', 'second'])
     }
-    expect(renames).toBeGreaterThan(4)
+    expect(roots.length).toBeGreaterThan(4)
   },
 )
 

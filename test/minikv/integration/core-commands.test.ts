@@ -1,9 +1,7 @@
 /** `next` and `solve` lose none of the reader's text, and the progress tells written from given. No check runs here. */
-import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { root as book } from '../../../chapters/commands/files/root.ts'
 import { startAt } from '../../../chapters/commands/minikv/backups/start.ts'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
 import { restore, solve } from '../../../chapters/commands/minikv/core/solve.ts'
@@ -16,8 +14,8 @@ import { compareWithOurs } from '../../../chapters/commands/minikv/versions/comp
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { formatCount, minikvProgress } from '../../../chapters/commands/progress/chapter-progress.ts'
 import { readProgress } from '../../../chapters/commands/progress/progress.ts'
-import { argumentsToRun } from '../../harness/bundled-script.ts'
 import { edit, lostLines, readerAt, readFolder, savePass, startedAt } from '../core-reader.ts'
+import { rootsAfterKills } from './other-process.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -133,14 +131,8 @@ describe('next', () => {
   })
 
   test('finishes after a kill at any rename, although the dead process has left its lock', async () => {
-    const script = argumentsToRun(join(import.meta.dirname, 'killed-next.ts'))
     const results = []
-    for (let isKilled = true; isKilled; ) {
-      const root = await readerBefore2b()
-      const args: string[] = [...script, root, String(results.length)]
-      const { status, stderr } = spawnSync(process.execPath, args, { cwd: book, encoding: 'utf8' })
-      expect(stderr).not.toContain('Error')
-      isKilled = status !== 0
+    for (const root of await rootsAfterKills(await readerBefore2b(), 'next')) {
       await next(root, to('2b'))
       results.push(readFolder(root))
     }
