@@ -1,6 +1,7 @@
 /** A reader who wrote the core with a release keeps a working program, before and after today's `next`. */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, onTestFinished, type TestContext, test } from 'vitest'
 import { SITUATIONS } from '#minikv-checks/playground/situations'
 import { Playground } from '#minikv-checks/playground.node'
@@ -8,6 +9,7 @@ import type { CheckOptions } from '#minikv-checks/report'
 import { isBefore } from '#minikv-checks/step-order'
 import { checkNameOf, TASKS } from '#minikv-checks/tasks/tasks'
 import { root as book } from '../../../chapters/commands/files/root.ts'
+import { resume } from '../../../chapters/commands/minikv/backups/resume.ts'
 import { runRequest } from '../../../chapters/commands/minikv/checking/playground.ts'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
 import { findStep, isOptional } from '../../../chapters/commands/minikv/find-step.ts'
@@ -24,13 +26,15 @@ import { SOURCE } from '../../../chapters/commands/minikv/versions/source.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { releasedReaders } from '../../released/minikv-readers.ts'
-import { CORE_RELEASES, commitOf } from '../../released/releases.ts'
+import { CORE_RELEASES, commitOf, LAST_RELEASE } from '../../released/releases.ts'
 import { edit, readFolder } from '../core-reader.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 import { ANNOUNCED_TYPE_ERRORS, filesWithTypeErrors } from './type-errors.ts'
 
 const IDS = CHECKPOINTS.filter((checkpoint) => !isOptional(checkpoint)).map(({ id }) => id)
 const LAST = '7d.7'
+/** Making a release's folders for all checkpoints is slow, so most tests use only these. */
+const SAMPLE = ['3a.3', '3b.3', '5b.2', '5b.3', '5b.4', '7b.1', LAST]
 const DIRECT_CHECKS = TASKS.map(checkNameOf)
 
 const checkStep = checkStepInWarmWorker()
@@ -44,15 +48,15 @@ function scratch(): string {
 }
 
 /** Returns today's book with a release's folder and progress. */
-function updated(readers: string, state: 'started' | 'begun' | 'solved', id: string): string {
+function updated(readers: string, state: 'started' | 'begun' | 'solved' | 'left', id: string): string {
   const root = scratch()
   cpSync(join(book, SOURCE), join(root, SOURCE), { recursive: true })
   cpSync(join(readers, state, id), root, { recursive: true })
   return root
 }
 
-function readersOf(commit: string, context: TestContext): string {
-  return releasedReaders(commit) ?? context.skip(`the git history lacks release ${commit}`)
+function readersOf(commit: string, context: TestContext, ids: readonly string[] = SAMPLE): string {
+  return releasedReaders(commit, ids) ?? context.skip(`the git history lacks release ${commit}`)
 }
 
 async function failuresOf(root: string, options: Partial<CheckOptions>): Promise<readonly string[]> {
@@ -60,6 +64,21 @@ async function failuresOf(root: string, options: Partial<CheckOptions>): Promise
   const usual = { folder: join(root, MINE), step: position.checkpoint.id, seed: 1, skipsShrinking: true }
   const { checks } = await checkStep({ ...usual, ...checkOptionsOf(position), ...options })
   return checks.flatMap(({ name, failure }) => (failure ? [`${name}\n${failure.text}`] : []))
+}
+
+const ownFailures = new Map<string, readonly string[]>()
+
+/**
+ * Runs the position's own checks, once for each program. Most releases left most checkpoints alone, and `checkpoints.ts`
+ * runs today's program.
+ */
+async function ownFailuresOf(root: string): Promise<readonly string[]> {
+  const [position, files] = [positionOf(root), readSources(join(root, MINE))]
+  if (isDeepStrictEqual(files, programAfter(book, position.checkpoint.id))) return []
+  const key = JSON.stringify([checkOptionsOf(position), ...files])
+  const failures = ownFailures.get(key) ?? (await failuresOf(root, { only: true }))
+  ownFailures.set(key, failures)
+  return failures
 }
 
 /** Returns the exports and the public members in these files, such as `directory.ts syncDirectory`. */
@@ -73,11 +92,14 @@ function declarationsOf(files: Files): readonly string[] {
 /** A release that left minikv alone gave its readers the same files as the one before it. */
 const WITH_NEW_FILES = CORE_RELEASES.filter(({ minikv }) => minikv !== undefined).map(({ commit }) => commit)
 
-gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 900_000 }, (commit) => {
-  test('keeps their files at every position, gets new tasks solved, and has no new type error', async (context) => {
-    const [readers, programs] = [readersOf(commit, context), scratch()]
+gateRuns().describe.for([
+  [LAST_RELEASE, 'some', SAMPLE] as const,
+  ...WITH_NEW_FILES.map((commit) => [commit, 'all', IDS] as const),
+])('a reader of release %s, at %s checkpoints,', { timeout: 900_000 }, ([commit, , ids]) => {
+  test('keeps their files, gets new tasks solved, and has no new type error', async (context) => {
+    const [readers, programs] = [readersOf(commit, context, ids), scratch()]
     for (const state of ['begun', 'solved'] as const) {
-      for (const id of IDS) {
+      for (const id of ids) {
         const root = updated(readers, state, id)
         const [position, before] = [positionOf(root), readFolder(root)]
         await refresh(root)
@@ -90,12 +112,13 @@ gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 90
         if (state === 'solved' || hasTask) writeFiles(join(programs, state === 'begun' ? id : `${id}-solved`), after)
       }
     }
-    expect(filesWithTypeErrors(programs)).toEqual(ANNOUNCED_TYPE_ERRORS)
+    const announced = ANNOUNCED_TYPE_ERRORS.filter((path) => ids.includes(dirname(path)))
+    expect(filesWithTypeErrors(programs)).toEqual(announced)
   })
 
   test('can still use every given name that the contracts offered, and every member of a view', (context) => {
-    const readers = readersOf(commit, context)
-    const offered = IDS.flatMap((id) => {
+    const readers = readersOf(commit, context, ids)
+    const offered = ids.flatMap((id) => {
       const { 'CONTRACTS.md': contracts = '', ...files } = readFolder(join(readers, 'solved', id))
       const words = new Set(
         contracts
@@ -114,9 +137,9 @@ gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 90
     expect(offered.filter(({ isKept }) => !isKept)).toEqual([])
   })
 
-  test('can run next on the untouched result of start, at every checkpoint', async (context) => {
-    const readers = readersOf(commit, context)
-    for (const id of IDS) {
+  test('can run next on the untouched result of start', async (context) => {
+    const readers = readersOf(commit, context, ids)
+    for (const id of ids) {
       const root = updated(readers, 'started', id)
       expect(await next(root)).toMatchObject({ checkpoint: { id }, hasMoved: true })
       const files = readSources(join(root, MINE))
@@ -128,7 +151,9 @@ gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 90
       ).toEqual([])
     }
   })
+})
 
+gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 900_000 }, (commit) => {
   test("can run next on the result of start after minikv's source has changed", async (context) => {
     const root = updated(readersOf(commit, context), 'started', '7b.1')
     const path = join(root, SOURCE, 'raft.ts.txt')
@@ -137,7 +162,16 @@ gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 90
     expect(await next(root)).toMatchObject({ checkpoint: { id: '7b.1' }, hasMoved: true })
   })
 
-  test.for(['our', 'other'])(
+  test('can resume a backup, with its position and its data', (context) => {
+    const readers = readersOf(commit, context)
+    const root = updated(readers, 'left', LAST)
+    expect(resume(root, 'minikv.mine-backup')?.id).toBe(LAST)
+    const solved = readFolder(join(readers, 'solved', LAST))
+    expect(readFolder(root)).toEqual({ ...solved, 'channel.ts': `${solved['channel.ts']}void "mine"` })
+    expect(readFileSync(join(root, '.data/minikv/log'), 'utf8')).toBe('keys')
+  })
+
+  gateRuns('other').for(['our', 'other'])(
     'passes all direct checks with %s answers, before and after next',
     async (answers, context) => {
       const readers = readersOf(commit, context)
@@ -154,7 +188,9 @@ gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 90
     },
   )
 
-  test('sees the same replies in the playground before and after next, and then also the values', async (context) => {
+  test('sees the same replies in the playground before and after next, and then also the values', {
+    tags: 'exhaustive',
+  }, async (context) => {
     const root = updated(readersOf(commit, context), 'solved', '5b.3')
     const playground = new Playground()
     onTestFinished(() => playground.close())
@@ -179,16 +215,12 @@ gateRuns().describe.each(WITH_NEW_FILES)('a reader of release %s', { timeout: 90
     expect(await play()).toEqual({ ...before, values: expect.arrayContaining(['1']) })
   })
 
-  async function passesOwnChecks(id: string, context: TestContext): Promise<void> {
-    const root = updated(readersOf(commit, context), 'solved', id)
-    expect(await failuresOf(root, { only: true })).toEqual([])
+  test.for(IDS)('passes %s before and after next', { tags: 'exhaustive' }, async (id, context) => {
+    const root = updated(readersOf(commit, context, IDS), 'solved', id)
+    expect(await ownFailuresOf(root)).toEqual([])
     await refresh(root)
-    expect(await failuresOf(root, { only: true })).toEqual([])
-  }
-  const hasNewTask = (id: string) => TASKS.some(({ checkpoint, since }) => checkpoint === id && since !== undefined)
-  const name = 'passes %s before and after next'
-  test.for(IDS.filter(hasNewTask))(name, passesOwnChecks)
-  test.for(IDS.filter((id) => !hasNewTask(id)))(name, { tags: ['exhaustive'] }, passesOwnChecks)
+    expect(await ownFailuresOf(root)).toEqual([])
+  })
 })
 
 describe('a reader of 0.8.0', { timeout: 300_000 }, () => {

@@ -1,8 +1,10 @@
 /** A reader works with a release's own commands, and then runs `npm run update` to get the current commit. */
+// @module-tag exhaustive
+
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { root as book } from '../../../chapters/commands/files/root.ts'
 import { listBackups } from '../../../chapters/commands/minikv/backups/backups.ts'
 import { resume } from '../../../chapters/commands/minikv/backups/resume.ts'
@@ -12,7 +14,6 @@ import { currentStep } from '../../../chapters/commands/minikv/progress/passes.t
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
 import { readFacts } from '../../../chapters/commands/progress/facts.ts'
 import { standingOf } from '../../../chapters/commands/progress/standing.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 import { sharedRelease } from '../../released/checkout.ts'
@@ -38,7 +39,7 @@ function cloneOf(commit: string): string {
   return root
 }
 
-gateRuns().for(CORE_RELEASES)(
+test.for(CORE_RELEASES)(
   'a reader of $version keeps their position, credit and backups',
   { timeout: 600_000 },
   ({ commit }, context) => {
@@ -75,7 +76,7 @@ gateRuns().for(CORE_RELEASES)(
   },
 )
 
-gateRuns().for(CORE_RELEASES)(
+test.for(CORE_RELEASES)(
   'a reader of $version keeps their keys and their current work',
   { timeout: 600_000 },
   ({ commit }, context) => {
