@@ -246,16 +246,22 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
   ],
 }
 
+function answersTo(task: string, rows: readonly Row[]): readonly Answer[] {
+  const [checkpoint = '', file = ''] = task.split(' ')
+  return rows.map(([style, text, breaks]) => ({ checkpoint, file, style, text, breaks }))
+}
+
+export const STYLES: readonly Answer[] = Object.entries(ROWS).flatMap(([task, rows]) => answersTo(task, rows))
+
 /** Includes our solutions, the second set of the reader's files, and the mistakes that are planted in that set. */
 export const ANSWERS: readonly Answer[] = Object.entries(SOCKET_MISTAKES).flatMap(([task, mistakes]) => {
   const [checkpoint = '', file = ''] = task.split(' ')
-  const rows: readonly Row[] = [
+  return answersTo(task, [
     ['our solution', programAfter(root, checkpoint).get(file) ?? ''],
     ['the second solution', other.get(file) ?? ''],
     ...Object.entries<readonly [string, string]>(mistakes).map(
       ([name, edit]): Row => [`the mistake for ${name}`, edited(other.get(file), ...edit), name],
     ),
     ...(ROWS[task] ?? []),
-  ]
-  return rows.map(([style, text, breaks]) => ({ checkpoint, file, style, text, breaks }))
+  ])
 })

@@ -1,19 +1,17 @@
-/** A reader goes from the starter to step 7e with `next` and `solve`. `checkpoints.ts` runs our code with all seeds. */
+/** A reader goes from the starter to step 7e with `next` and `solve`. `checkpoints.ts` checks the resulting code. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import type { CheckOptions } from '#minikv-checks/report'
-import { checkNameOf, tasksOf } from '#minikv-checks/tasks/tasks'
+import { TASKS, tasksOf } from '#minikv-checks/tasks/tasks'
 import { root as book } from '../../../chapters/commands/files/root.ts'
 import { next } from '../../../chapters/commands/minikv/core/next.ts'
 import { readersFiles } from '../../../chapters/commands/minikv/core/ownership.ts'
 import { restore, solve } from '../../../chapters/commands/minikv/core/solve.ts'
 import { FINISHING_STEP } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
-import { fingerprintOfMine } from '../../../chapters/commands/minikv/progress/passes.ts'
-import { saveResults } from '../../../chapters/commands/minikv/progress/results.ts'
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
-import { edit, lostLines, readFolder, startedAt } from '../core-reader.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
+import { edit, lostLines, readerAt, readFolder, savePass, startedAt } from '../core-reader.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 import { ANNOUNCED_TYPE_ERRORS, filesWithTypeErrors } from './type-errors.ts'
 
@@ -25,7 +23,7 @@ function withoutNotes(folder: string): ReadonlyMap<string, string> {
   return new Map([...readSources(folder)].map(([name, text]) => [name, text.replace(NOTE, '')]))
 }
 
-test("each task fails until it is solved, and next rewrites none of the reader's text", {
+test("next leads through all checkpoints, and rewrites none of the reader's text", {
   timeout: 900_000,
 }, async () => {
   const root = startedAt('1a')
@@ -43,26 +41,26 @@ test("each task fails until it is solved, and next rewrites none of the reader's
     writeFiles(join(root, 'supplied', id), readSources(folder))
     if (files.length === 0) continue
 
-    const check = (options: Partial<CheckOptions>) =>
-      checkStep({ folder, step: id, only: true, isCore: true, skipsShrinking: true, skipsRepeating: false, ...options })
     solve(root)
-    for (const file of files) {
-      restore(root, file)
-      const { failure } = (await check({})).checks.find(({ state }) => state === 'failed') ?? {}
-      const found = failure && { file: failure.task?.file, isUnwritten: failure.isUnwritten === true }
-      expect.soft(found, `${id} ${file}`).toEqual({ file, isUnwritten: after[file]?.includes(`TODO ${id}:`) })
-      solve(root, file)
-      edit(root, file, (bytes) => NOTE + bytes)
-    }
-    // `checkpoints.ts` runs the scenarios on this very program, which leaves the direct checks.
+    for (const file of files) edit(root, file, (bytes) => NOTE + bytes)
     expect(withoutNotes(folder), id).toEqual(programAfter(book, id))
-    const report = await check({ selects: ({ name }) => tasksOf(id).map(checkNameOf).includes(name) })
-    expect(
-      report.checks.flatMap(({ failure }) => failure?.text ?? []),
-      id,
-    ).toEqual([])
-    saveResults(root, report, fingerprintOfMine(root))
+    savePass(root)
   }
   expect(withoutNotes(folder)).toEqual(programAfter(book, FINISHING_STEP.id))
   expect(filesWithTypeErrors(join(root, 'supplied'))).toEqual(ANNOUNCED_TYPE_ERRORS)
 })
+
+gateRuns('1b.1', '5b.5').for(TASKS.map(({ checkpoint, file }) => [checkpoint, file] as const))(
+  'task %s fails until %s is solved',
+  { timeout: 120_000 },
+  async ([step, file]) => {
+    const root = await readerAt(step)
+    const isUnwritten = readFolder(root)[file]?.includes(`TODO ${step}:`)
+    solve(root)
+    restore(root, file)
+    const options = { step, only: true, isCore: true, skipsShrinking: true, skipsRepeating: false }
+    const { checks } = await checkStep({ folder: join(root, MINE), ...options })
+    const { failure } = checks.find(({ state }) => state === 'failed') ?? {}
+    expect([failure?.task?.file, failure?.isUnwritten === true]).toEqual([file, isUnwritten])
+  },
+)

@@ -13,7 +13,7 @@ async function demo(step: string, situation: SituationId) {
   return run ?? expect.unreachable()
 }
 
-gateRuns('5b.2').for([
+gateRuns().for([
   ['2a.1', 'flipped-bit', '2a.2'],
   ['2a.2', 'power-failure', '2b'],
   ['5b.2', 'cut-off-leader', '5b.3'],

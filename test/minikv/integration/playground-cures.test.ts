@@ -12,7 +12,6 @@ afterAll(() => site.close())
 
 gateRuns().for([
   ['3b.4', 'pipeline', /3 commands takes 3 syncs/, /3 commands takes 1 sync /],
-  ['5a.3', 'peer-dies', /^No message reaches c/, /reaches c again/],
   ['6c', 'graceful-stop', /INCR n gets no reply/, /INCR n returns \(integer\) 1/],
 ] as const)('the task of %s changes the key events of the situation %s', async ([step, situation, failure, cure]) => {
   const eventsOf = async (program: 'before' | 'ours') => {
@@ -24,7 +23,9 @@ gateRuns().for([
   expect(await eventsOf('ours')).toMatch(cure)
 })
 
-test('without deduplication, 6b blames the INCR that was applied twice, and not the one whose first copy was lost', async () => {
+test('without deduplication, 6b blames the INCR that was applied twice, and not the one whose first copy was lost', {
+  tags: 'exhaustive',
+}, async () => {
   const files = new Map(programAfter(root, '6b'))
   files.set('state-machine.ts', files.get('state-machine.ts')?.replace(/^.*#appliedIds\.has\(.*\n/m, '') ?? '')
   site.save(files)

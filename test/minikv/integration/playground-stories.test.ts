@@ -56,11 +56,12 @@ test('each recording of a cluster has its point in the list', () => {
   expect([...requests.keys()].sort()).toEqual(Object.keys(POINTS).sort())
 })
 
-gateRuns('5b.3 before', '6b ours', '7a.4 before', '7b.1 before').for(Object.entries(POINTS))(
+gateRuns('5b.3 before', '7a.4 before').for(Object.entries(POINTS))(
   'the story of %s opens at its point',
   async ([name, point]) => {
     const request = requests.get(name) ?? expect.unreachable()
     const run = (await site.run(request)).run ?? expect.unreachable()
+    expect(run.notices).toEqual([])
     const timeline = timelineOf(run, request.situation)
     const { beats, pointMs } = storyOf(run, timeline.flights, timeline, true)
     const beat = beats.find(({ atMs }) => atMs === pointMs)

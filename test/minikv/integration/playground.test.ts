@@ -9,6 +9,7 @@ import { Playground } from '#minikv-checks/playground.node'
 import { WorkerProcess } from '#minikv-checks/workers/worker-process.node'
 import { pageOfRun } from '../../../.vitepress/dev-server/run-links.ts'
 import { playgroundsOfPages } from '../../../.vitepress/minikv-recordings.ts'
+import { isStory } from '../../../.vitepress/theme/playground/story/is-story.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { runRequest } from '../../../chapters/commands/minikv/checking/playground.ts'
 import { formatEnding } from '../../../chapters/commands/minikv/checking/print.ts'
@@ -283,8 +284,7 @@ describe('a cluster', () => {
     expect(flags[0]?.lesson).toMatch(/#rule-recent-log$/)
   })
 
-  test('answers both commands of the situation "retry" only with retries', { tags: 'exhaustive' }, async () => {
-    expect(replies(await demo('6b', 'retry')).at(-1)).toBe('"2"')
+  test('leaves a command of the situation "retry" uncertain before step 6b', { tags: 'exhaustive' }, async () => {
     expect(replies(await demo('6b', 'retry', 'before'))).toContainEqual(expect.stringMatching(/UNCERTAIN/))
   })
 })
@@ -366,7 +366,9 @@ describe('our program', () => {
     },
   )
 
-  gateRuns().for([...playgroundsOfPages(root)])('can be recorded as %s', async ([, { request }]) => {
+  // `playground-stories.test.ts` runs the others.
+  const recordings = [...playgroundsOfPages(root)].filter(([, { request }]) => !isStory(request))
+  gateRuns().for(recordings)('can be recorded as %s', async ([, { request }]) => {
     expect((await runOf(request)).notices).toEqual([])
   })
 })

@@ -1,4 +1,5 @@
 /** The direct checks of the tasks on sockets give each answer the same verdict in the simulator and on real sockets. */
+
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { type AddressInfo, connect, Server as Listener } from 'node:net'
@@ -14,9 +15,10 @@ import { tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { memoryService } from '../memory-service.ts'
 import { encode } from '../redis-connection.ts'
-import { ANSWERS, type Answer } from '../socket-answers.ts'
+import { ANSWERS, type Answer, STYLES } from '../socket-answers.ts'
 import { coreChecker } from './core-programs.ts'
 
 const check = coreChecker()
@@ -60,7 +62,8 @@ async function realVerdict(answer: Answer): Promise<{ clause?: string; story?: s
   }
 }
 
-test.for(ANSWERS)(
+// `direct-checks.test.ts` runs the solutions and the planted mistakes in the simulator.
+gateRuns('a plain for await', 'cork', 'resetAndDestroy', 'no flag').for(STYLES)(
   'the simulator gives the right verdict for $checkpoint with $style',
   { timeout: 120_000 },
   async (answer) => {
@@ -70,7 +73,7 @@ test.for(ANSWERS)(
   },
 )
 
-test('real sockets confirm each verdict', { timeout: 300_000 }, async () => {
+test('real sockets confirm each verdict', { tags: 'exhaustive', timeout: 300_000 }, async () => {
   // The checks mostly wait, so they overlap. Those that move many bytes would delay the timers of the others.
   for (const movesBytes of [true, false]) {
     const answers = ANSWERS.filter(({ file }) => /^(?:connection|pipeline)/.test(file) === movesBytes)

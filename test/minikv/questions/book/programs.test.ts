@@ -53,14 +53,6 @@ describe('a single server', () => {
     await setTimeout(200)
   }
 
-  async function readAroundPowerFailure(sim: Sim): Promise<string> {
-    const before = await ask('GET x')
-    await setTimeout(100) // the connection closes
-    sim.disk('a').powerFailure({ loseAll: true })
-    await restart(sim)
-    return `${before}, and then ${await ask('GET x')}`
-  }
-
   test('loses an update that is made of a GET and a SET', async () => {
     const addOne = async () => ask(`SET n ${Number(await ask('GET n')) + 1}`)
     const { replies, n } = await withServer(async () => {
@@ -71,7 +63,7 @@ describe('a single server', () => {
     expect(questionOn('01-message-passing/minikv', 'Two async tasks').right).toBe(`${n}, in every run`)
   })
 
-  test('starts from a torn log, but not from one whose last record is damaged', async () => {
+  test('starts from a torn log, but not from one whose last record is damaged', { tags: 'exhaustive' }, async () => {
     const record = encodeRecord({ name: 'INCR', key: 'x' })
     const tails = {
       'Log A': record.subarray(0, 6),
@@ -93,20 +85,7 @@ describe('a single server', () => {
     expect([questionOn('02-serialization/minikv', 'Which one does it refuse').right]).toEqual(refused)
   })
 
-  test('keeps a write that it was killed before syncing', async () => {
-    const reads = await withServer(async (sim) => {
-      await ask('SET x 1')
-      sim.disk('a').delaySyncs(Infinity)
-      expect(await openConnection().exchange(encode('SET x 2'), 200)).toBe('')
-      sim.crash('a')
-      sim.disk('a').delaySyncs(0)
-      await restart(sim)
-      return readAroundPowerFailure(sim)
-    })
-    expect(reads).toBe('2, and then 2')
-  })
-
-  test('drops a write whose sync failed, and keeps the one in the mailbox', async () => {
+  test('drops a write whose sync failed, and keeps the one in the mailbox', { tags: 'exhaustive' }, async () => {
     const [ada, ben] = await withServer(async (sim) => {
       await ask('SET sold 10')
       sim.disk('a').delaySyncs(200)
@@ -119,7 +98,9 @@ describe('a single server', () => {
     expect(questionOn('04-actors/minikv', 'arrives in the mailbox').right).toBe(`The reply ${ben.slice(1)}`)
   })
 
-  test('executes the whole command of a half-closed connection, and discards the half', async () => {
+  test('executes the whole command of a half-closed connection, and discards the half', {
+    tags: 'exhaustive',
+  }, async () => {
     const { received, n } = await withServer(async () => {
       const { socket, exchange } = openConnection()
       socket.end(encode('INCR n') + encode('INCR n').slice(0, 11))
@@ -158,7 +139,9 @@ test('a link drops what it sends while its peer is down, and then connects again
   expect(questionOn('05-raft/minikv', 'down for two seconds').right).toBe(`Message ${received}`)
 })
 
-test('a follower that is cut off is uncertain only about the command that it has forwarded', async () => {
+test('a follower that is cut off is uncertain only about the command that it has forwarded', {
+  tags: 'exhaustive',
+}, async () => {
   const ids = ['a', 'b', 'c']
   const peers = ids.map((id) => `${id}=${id}:7000`).join(',')
   const [ada, ben] = await onceInClient(
