@@ -1,4 +1,5 @@
 /** What our minikv's log keeps, as a file and in a single server whose simulated disk fails. */
+
 import { appendFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -8,6 +9,7 @@ import type { Sim } from 'quorum/sim'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Log } from '#minikv/log'
 import { encodeRecord } from '#minikv/record'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { onceInClient } from '../../harness/simulate-once.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { application, CALM, failureOf } from '../../sim/support.ts'
@@ -103,7 +105,7 @@ describe('a single server', () => {
       expect(await ask('GET a', 'GET b', 'INFO')).toBe('$1 2 $-1 $17 role:standalone')
     }))
 
-  test.each([150, 350])('syncs the names that a process which was killed after %i ms has created', (atMs) =>
+  gateRuns().each([150, 350])('syncs the names that a process which was killed after %i ms has created', (atMs) =>
     withServer(async (sim) => {
       sim.disk('a').powerFailure({ loseAll: true })
       sim.disk('a').delaySyncs(100)
@@ -133,7 +135,7 @@ describe('a single server', () => {
       expect(await ask('GET a')).toBe('$1 1')
     }))
 
-  test.each([
+  gateRuns().each([
     ['127.0.0.1', []],
     ['a', ['--host', 'a']],
   ])('asks for the address %s, and exits with code 1 if it cannot listen there', async (host, flags) => {
@@ -180,17 +182,19 @@ describe('a single server', () => {
       expect(await ask('PING')).toBe('ECONNREFUSED')
     }))
 
-  test.each(['failWrites', 'failSyncs'] as const)('answers UNCERTAIN after %s, and recovers from its log', (fault) =>
-    withServer(async (sim) => {
-      const { exchange } = openConnection()
-      await exchange(encode('SET a 1'), 200)
-      sim.disk('a')[fault](fault === 'failWrites' ? Infinity : 1)
-      expect(await exchange(encode('SET a 2', 'SET b 2'))).toMatch(/^-UNCERTAIN .* -UNCERTAIN /)
-      expect(await exchange(encode('GET a'), 1_900)).toBe('$1 1')
-      sim.disk('a')[fault](0)
-      expect(await exchange(encode('INCR a'))).toBe(':2')
-      await cutPower(sim)
-      expect(await ask('GET a', 'GET b')).toBe('$1 2 $-1')
-    }),
+  gateRuns('failSyncs').each(['failWrites', 'failSyncs'] as const)(
+    'answers UNCERTAIN after %s, and recovers from its log',
+    (fault) =>
+      withServer(async (sim) => {
+        const { exchange } = openConnection()
+        await exchange(encode('SET a 1'), 200)
+        sim.disk('a')[fault](fault === 'failWrites' ? Infinity : 1)
+        expect(await exchange(encode('SET a 2', 'SET b 2'))).toMatch(/^-UNCERTAIN .* -UNCERTAIN /)
+        expect(await exchange(encode('GET a'), 1_900)).toBe('$1 1')
+        sim.disk('a')[fault](0)
+        expect(await exchange(encode('INCR a'))).toBe(':2')
+        await cutPower(sim)
+        expect(await ask('GET a', 'GET b')).toBe('$1 2 $-1')
+      }),
   )
 })

@@ -16,6 +16,8 @@ const MAIN = new URL('../../../solutions/minikv/main.ts', import.meta.url)
 const ARGS = ['--dir', '/data/a', '--port', '6379', '--id', 'a', '--peers', 'a=a:7000,b=ada:7000,c=ada:7001']
 const FROM_B = { to: 'a', from: 'b', term: 9, round: 0, replyTo: { id: 'b', address: { host: 'ada', port: 7000 } } }
 const HEARTBEAT = { type: 'append', ...FROM_B, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const
+/** The checks of steps 5c and 6b cover these rules in the gate. */
+const EXHAUSTIVE = { tags: 'exhaustive' }
 
 async function ask(...words: string[]): Promise<string> {
   const socket = connect(6379, 'a')
@@ -49,7 +51,7 @@ test('a command is NOTDONE only if none of its attempts went to a leader', () =>
     expect([ids.length > 1, new Set(ids).size]).toEqual([true, 1])
   }))
 
-test('a request that the log holds several times is applied once, and only when it is committed', () =>
+test('a request that the log holds several times is applied once, and only when it is committed', EXHAUSTIVE, () =>
   withNode(async (link, received) => {
     link.send({ ...HEARTBEAT, entries: [] })
     await setTimeout(50)
@@ -68,9 +70,10 @@ test('a request that the log holds several times is applied once, and only when 
       await setTimeout(50)
     }
     expect(replies.sort()).toEqual([':0\r\n', ':1\r\n', ':2\r\n'])
-  }))
+  }),
+)
 
-test('a vote leaves the node only after its sync, and survives a power failure', () =>
+test('a vote leaves the node only after its sync, and survives a power failure', EXHAUSTIVE, () =>
   withNode(async (link, received, sim) => {
     const votes = () => received.filter(({ type }) => type === 'vote').length
     const request = { type: 'voteRequest', ...FROM_B, lastIndex: 0, lastTerm: 0 } as const
@@ -87,7 +90,8 @@ test('a vote leaves the node only after its sync, and survives a power failure',
     await setTimeout(200)
     expect(await ask('INFO')).toContain('term:9\r\n')
     expect(sim.disk('a').files()).toEqual(['a/raft-a.wal'])
-  }))
+  }),
+)
 
 test('a pipelined batch is one request, which is retried with backoff and answered before a graceful stop', () =>
   withNode(async (link, received, sim) => {
@@ -111,7 +115,7 @@ test('a pipelined batch is one request, which is retried with backoff and answer
     expect(proposals(), 'they continue in the fourth second').toBeGreaterThan(counts[14] ?? Infinity)
   }))
 
-test('a node whose write fails sends nothing of that turn, keeps its clients, and takes part again', () =>
+test('a node whose write fails sends nothing of that turn, keeps its clients, and takes part again', EXHAUSTIVE, () =>
   withNode(async (link, received, sim) => {
     const { exchange } = openConnection()
     const append = { ...HEARTBEAT, entries: [{ term: 9, request: null }] }
@@ -124,7 +128,8 @@ test('a node whose write fails sends nothing of that turn, keeps its clients, an
     link.send(append)
     await setTimeout(50)
     expect(replies()).toMatchObject([{ accepted: true, index: 1, term: 9 }])
-  }))
+  }),
+)
 
 test('a committed request of an earlier process is applied, and answers no new client', () =>
   withNode(async (link, received, sim) => {

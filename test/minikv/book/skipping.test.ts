@@ -1,4 +1,5 @@
 /** `next ID` passes a skippable task with our solution, and never replaces what the reader wrote. */
+
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -7,6 +8,7 @@ import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources } from '../../../chapters/commands/minikv/folder.ts'
 import { readPosition } from '../../../chapters/commands/minikv/progress/position.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { edit, readerAt, readFolder, savePass, startedAt } from '../core-reader.ts'
 
 async function goTo(root: string, id: string): Promise<readonly string[]> {
@@ -18,7 +20,7 @@ async function goTo(root: string, id: string): Promise<readonly string[]> {
 
 const textOf = (root: string, file: string) => readSources(join(root, MINE)).get(file)
 
-test.for([
+gateRuns('3b.4').for([
   { from: '3a.1', to: '3a.3', skipped: ['3a.1 connection.ts'] },
   { from: '3a.4', to: '4a.1', skipped: ['3b.3 connection.ts', '3b.4 pipeline.ts'] },
   { from: '4a.2', to: '5a.4', skipped: ['4b connection.ts', '5a.3 reconnector.ts'] },

@@ -65,7 +65,9 @@ test('a check of the starter says first how to begin', async () => {
   expect(output).toMatch(/^You have not begun minikv.*\n.*minikv next 1b\.1\n/)
 })
 
-test('a check of a task that was written between start and next says how to get the given code', async () => {
+test('a check of a task that was written between start and next says how to get the given code', {
+  tags: 'exhaustive',
+}, async () => {
   const root = startedAt('3a.1')
   const write = () => edit(root, 'connection.ts', () => programAfter(root, '3a.1').get('connection.ts') ?? '')
   write()

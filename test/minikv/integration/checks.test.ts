@@ -56,7 +56,7 @@ test('a store with a synchronous log, which records each start and exits at once
   expect(passed).toBe(true)
 })
 
-gateRuns('has no checksum', 'decodes a chunk', 'syncs for each', 'changes its data').for([
+gateRuns('has no checksum', 'decodes a chunk', 'changes its data').for([
   ['2a', 'empties a damaged file', 'process.exitCode = 1', 'fs.truncateSync(file); process.exit(1)', 'has changed'],
   ['3b', 'syncs for each chunk', 'setImmediate(flush)', 'flush()', 'from 50 clients'],
   ['3b', 'collects writes only until a microtask', 'setImmediate(flush)', 'queueMicrotask(flush)', 'from 50 clients'],
@@ -106,7 +106,7 @@ test('step 2b fails a store that does not sync after a kill, with a replay file 
   expect(await failureOf({ ...options, seed: failure.seed })).toEqual(failure)
 })
 
-test('a signal ends the checks', async () => {
+test('a signal ends the checks', { tags: 'exhaustive' }, async () => {
   const controller = new AbortController()
   const onResult = () => controller.abort(new Error('saved again'))
   const running = checkStep({ folder: original, step: '4b', signal: controller.signal, onResult })

@@ -6,7 +6,10 @@ import { checkEarlier } from '../../../chapters/commands/minikv/checking/regress
 import { subjectOf } from '../../../chapters/commands/minikv/checking/subject.ts'
 import { edit, readerAt } from '../core-reader.ts'
 
-test('an earlier check that needs the current task is no regression, unless an earlier rule is broken', async () => {
+test('an earlier check that needs the current task is no regression, unless an earlier rule is broken', {
+  timeout: 180_000,
+  tags: 'exhaustive',
+}, async () => {
   const root = await readerAt('7b.2')
   const log = vi.spyOn(console, 'log').mockImplementation(() => {})
   onTestFinished(() => log.mockRestore())
@@ -16,7 +19,7 @@ test('an earlier check that needs the current task is no regression, unless an e
   expect(log).toHaveBeenLastCalledWith(expect.stringContaining('Checkpoint 7b.1 also needs this task'))
   edit(root, 'snapshot-receiver.ts', (text) => text.replaceAll('accepted: true', 'accepted: false'))
   expect((await run()).checks).toMatchObject([{ checkpoint: '7b.1', state: 'failed' }])
-}, 180_000)
+})
 
 test('an unwritten stub is no regression, and hides none in an earlier task', async () => {
   const root = await readerAt('5a.6')

@@ -30,7 +30,9 @@ beforeEach(() => {
 })
 afterEach(() => void vi.restoreAllMocks())
 
-test("an update refreshes a given file while the task fails, and another style's files then pass", async () => {
+test("an update refreshes a given file while the task fails, and another style's files then pass", {
+  tags: 'exhaustive',
+}, async () => {
   const [older, newer] = [await readerAt('4a.1'), startedAt('1a')]
   writeFiles(join(older, MINE), otherCoreAt('3b.4'))
   const source = join(newer, SOURCE, 'standalone.ts.txt')

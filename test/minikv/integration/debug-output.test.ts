@@ -1,4 +1,5 @@
 /** For a reader who writes the core, printing changes no verdict, and the output is part of the report. */
+
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -7,6 +8,7 @@ import type { CheckOptions, StepReport } from '#minikv-checks/report'
 import { solve } from '../../../chapters/commands/minikv/core/solve.ts'
 import { MINE } from '../../../chapters/commands/minikv/folder.ts'
 import { POSITION } from '../../../chapters/commands/minikv/progress/position.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { edit, readerAt } from '../core-reader.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -24,7 +26,7 @@ function check(root: string, step: string, options: Partial<CheckOptions> = {}):
   return checkStep({ folder: join(root, MINE), step, isCore: true, position: '1b.1', only: true, seed: 1, ...options })
 }
 
-test.for([
+gateRuns('console.log', 'stdout.write').for([
   ['console.log("got", { a: 1 })', 'got { a: 1 }'],
   ['console.error("got")', 'got'],
   ['console.dir([1])', '[ 1 ]'],
@@ -75,7 +77,7 @@ test('a line that was printed in a scenario and in a direct check appears once',
   expect(failed?.failure?.text).not.toContain('got here')
 })
 
-test.for(['3a.4', '5a.2'])("the given files' messages at %s are not the reader's output", async (id) => {
+gateRuns('5a.2').for(['3a.4', '5a.2'])("the given files' messages at %s are not the reader's output", async (id) => {
   const { passed, checks } = await check(await readerAt(id), id, { position: id })
   expect([passed, checks.flatMap(({ output }) => output ?? [])]).toEqual([true, []])
 })
@@ -96,7 +98,7 @@ test('a reader who writes everything gets the advice to use console.error', asyn
   expect(checks[0]?.failure?.text).toContain('console.error')
 })
 
-test('the playground shows the reply after a flood of output', async () => {
+test('the playground shows the reply after a flood of output', { tags: 'exhaustive' }, async () => {
   const root = await sendingWith('for (let n = 0; n < 20_000; n++) console.log(n)')
   const playground = new Playground()
   onTestFinished(() => playground.close())

@@ -80,7 +80,7 @@ gateRuns('throws under its supervisor').for([
   expect(text.split('\n').length).toBeLessThan(40)
 })
 
-test('the demo mentions a few printed lines too, and none for a silent program', async () => {
+test('the demo mentions a few printed lines too, and none for a silent program', { tags: 'exhaustive' }, async () => {
   expect((await play(startedAt('5a.7'))).text).not.toContain('Your program printed')
   const { text } = await play(withEdit(startedAt('5a.7'), 'election.ts', ON_VOTE, `${ON_VOTE}; console.log('a vote')`))
   expect(text).toMatch(/printed (?:a line|at least 1?\d lines), which the demo leaves out/)

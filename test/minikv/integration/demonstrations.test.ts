@@ -132,7 +132,7 @@ describe('a demonstration', { timeout: 120_000 }, () => {
     },
   )
 
-  test('does not run while another file breaks a clause', async () => {
+  test('does not run while another file breaks a clause', { tags: 'exhaustive' }, async () => {
     const options = programWith('5b.5', TRUNCATES, HALF)
     const report = await checkStep(options, workers)
     expect(report.checks.find(({ failure }) => failure)?.failure?.task?.file).toBe('follower.ts')
@@ -153,7 +153,10 @@ describe('a demonstration', { timeout: 120_000 }, () => {
   )
 })
 
-test('a watched check continues past the broken rule, to the wrong reply', { timeout: 120_000 }, async () => {
+test('a watched check continues past the broken rule, to the wrong reply', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const options = programWith('5b.7', ['election.ts', 'if (!isUpToDate(request, logEndOf(node))) return', ''])
   const { checks } = await checkStep({ ...options, skipsShrinking: false }, workers)
   const { flags, openMs } = await watch(checks.find(({ failure }) => failure)?.failure?.replayFile, options)
@@ -163,7 +166,10 @@ test('a watched check continues past the broken rule, to the wrong reply', { tim
   ])
 })
 
-test('check and next print the harm after their verdict, and save it for the page', { timeout: 120_000 }, async () => {
+test('check and next print the harm after their verdict, and save it for the page', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const reader = await readerAt('2b')
   solve(reader)
   edit(reader, 'record.ts', (text) => text.replace(CUTS_LOG[1], CUTS_LOG[2]))

@@ -1,4 +1,5 @@
 /** The direct checks find a mistake in each clause, and lead every failure to the reader's file. */
+
 import { describe, expect, test } from 'vitest'
 import { suspectOf } from '#minikv-checks/contracts/suspects'
 import { LESSONS } from '#minikv-checks/harness/lessons'
@@ -7,6 +8,7 @@ import { root } from '../../../chapters/commands/files/root.ts'
 import { keyOfTask } from '../../../chapters/commands/minikv/core/ownership.ts'
 import { stubOf, withStubs } from '../../../chapters/commands/minikv/core/stub.ts'
 import { programAfter, programBefore } from '../../../chapters/commands/minikv/versions/program.ts'
+import { exhaustiveUnless } from '../../harness/exhaustive.ts'
 import { otherCoreAt } from '../other-core/files.ts'
 import { type Edit, MISTAKES } from '../other-core/mistakes.ts'
 import { SIZE_MISTAKES } from '../other-core/size-mistakes.ts'
@@ -53,11 +55,15 @@ describe.for(TASKS)('task $checkpoint in $file', { timeout: 120_000 }, (task) =>
 
   const previous = TASKS.slice(0, TASKS.indexOf(task)).findLast((each) => each.file === file)
   if (previous !== undefined) {
-    test('fails our previous solution, without blaming an earlier task', async () => {
-      const text = programBefore(root, checkpoint).get(file) ?? ''
-      expect((await checkAlone(checkpoint, file, text))?.task).toEqual({ checkpoint, file })
-      expect(await checkAlone(previous.checkpoint, file, text, checkpoint)).toBeUndefined()
-    })
+    test(
+      'fails our previous solution, without blaming an earlier task',
+      exhaustiveUnless(file === 'channel.ts'),
+      async () => {
+        const text = programBefore(root, checkpoint).get(file) ?? ''
+        expect((await checkAlone(checkpoint, file, text))?.task).toEqual({ checkpoint, file })
+        expect(await checkAlone(previous.checkpoint, file, text, checkpoint)).toBeUndefined()
+      },
+    )
   }
 
   test('quotes the clause that a mistake breaks', async () => {
@@ -83,7 +89,7 @@ describe('a mistake that only a large input or a long wait shows', { timeout: 12
   )
 })
 
-test('a recovery that takes quadratic time is no endless loop', async () => {
+test('a recovery that takes quadratic time is no endless loop', { tags: 'exhaustive' }, async () => {
   const edit: Edit = ['size -= 1;', 'bytes = Buffer.from(bytes.subarray(0, --size));']
   expect(await checkAlone('2b', 'record.ts', planted('record.ts', edit))).toBeUndefined()
 })
@@ -187,7 +193,7 @@ describe('a report', { timeout: 120_000 }, () => {
     await expect(`${failure?.finding}\n`).toMatchFileSnapshot('../golden/direct-check.txt')
   })
 
-  test("names an earlier task's file and function", async () => {
+  test("names an earlier task's file and function", { tags: 'exhaustive' }, async () => {
     const text = planted('frames.ts', ['count > this.length', 'count >= this.length'])
     const { failure } = (await checkWith('3b.4', 'frames.ts', text)) ?? {}
     expect(failure?.task).toEqual({ checkpoint: '3a.3', file: 'frames.ts' })
@@ -263,14 +269,14 @@ describe('a report', { timeout: 120_000 }, () => {
     ])
   })
 
-  test('blames a buffer that all channels share, and not the capacity', async () => {
+  test('blames a buffer that all channels share, and not the capacity', { tags: 'exhaustive' }, async () => {
     const text = `const shared = []\n${planted('channel.ts', ['#buffer: T[] = []', '#buffer = shared'], ours('1b.1', 'channel.ts'))}`
     const { failure } = (await checkWith('1b.1', 'channel.ts', text)) ?? {}
     expect(failure?.violation?.expected).toContain('a buffer of its own')
     expect(failure?.text).toContain('Broken promise: each channel has its own messages')
   })
 
-  test('finds the clause behind an endless loop in given code', async () => {
+  test('finds the clause behind an endless loop in given code', { tags: 'exhaustive' }, async () => {
     const text = planted('frames.ts', ['? Infinity', '? 0'])
     const { failure } = (await checkWith('3a.4', 'frames.ts', text)) ?? {}
     expect(unwrapped(failure?.text)).toMatch(/Code: Frames.takeLine, .* in frames.ts.*endless loop/)

@@ -128,7 +128,9 @@ test('after Ctrl+C, it continues with the next checkpoint', { tags: 'exhaustive'
   expect([step, await checksOf(jobs)]).toEqual(['1a', await checksIn('1a.3')])
 })
 
-test('a save during the checks starts them again, because the new code is what gets exported', async () => {
+test('a save during the checks starts them again, because the new code is what gets exported', {
+  tags: 'exhaustive',
+}, async () => {
   writeFiles(join(root, MINE), programAfter(book, '1b'))
   const save = (line: string) => line.includes('1a.3 passes') && appendFileSync(join(root, MINE, 'main.ts'), 'const =')
   const { step, lines } = await search(save)

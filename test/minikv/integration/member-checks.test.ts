@@ -140,7 +140,7 @@ const MISTAKES: readonly Mistake[] = [
   },
 ]
 
-gateRuns('7c.1', '7d.3').for(MISTAKES)(
+gateRuns('7d.3').for(MISTAKES)(
   'checkpoint $step fails a node that $mistake',
   async ({ step, names, seed, edits, promise }) => {
     const folder = folderWith(programAfter(root, '7d.7'), [...edits, PUBLISH_NOTHING])

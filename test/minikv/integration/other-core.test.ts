@@ -13,7 +13,7 @@ const check = coreChecker()
 const ends = new Map(CHECKPOINTS.filter((each) => !isOptional(each)).map(({ stage, id }) => [stage, id]))
 
 /** It runs the stage's own checks with one seed. `MINIKV_SEEDS=all` runs all checks so far, with every seed. */
-gateRuns('2b', '3b', '4b').for([...ends])(
+gateRuns('4b').for([...ends])(
   "the second set of the reader's files passes stage %i",
   { timeout: 900_000 },
   async ([stage, step]) => {

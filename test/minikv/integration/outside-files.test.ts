@@ -32,7 +32,9 @@ async function guarded<T>(folder: string, program: () => Promise<T>): Promise<T 
   return result
 }
 
-test('random calls on existing files, folders and links have the same results as in Node', async (context) => {
+test('random calls on existing files, folders and links have the same results as in Node', {
+  tags: 'exhaustive',
+}, async (context) => {
   onlyOnLinux(context, 'has these error codes')
   const parent = application({})
   for (let seed = 0; seed < SEEDS; seed++) {

@@ -28,7 +28,10 @@ test("a playground runs a save after the checkpoint's verdict, or after 8 s with
   expect(await isAnnouncedWithin(8_500), 'without a verdict').toBe(true)
 }, 120_000)
 
-test("after a stub's verdict, the earlier tasks' checks warm the workers up, and record nothing", async () => {
+test("after a stub's verdict, the earlier tasks' checks warm the workers up, and record nothing", {
+  timeout: 120_000,
+  tags: 'exhaustive',
+}, async () => {
   const { root, remove } = copyProject()
   onTestFinished(remove)
   await openTask(root, findStep('5a.4'), () => {})
@@ -52,4 +55,4 @@ test("after a stub's verdict, the earlier tasks' checks warm the workers up, and
   }
   expect(events).toEqual(['verdict', 'earlier check'])
   expect(progressOf(root)).toBe(progress)
-}, 120_000)
+})

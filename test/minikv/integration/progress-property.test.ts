@@ -1,8 +1,9 @@
 /** Runs a reader's actions in random order, and compares the progress and the stored keys with what that reader expects. */
+
 import fs from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { tasksOf } from '#minikv-checks/tasks/tasks'
 import { filesBelow } from '../../../chapters/commands/files/files.ts'
 import { listBackups } from '../../../chapters/commands/minikv/backups/backups.ts'
@@ -16,6 +17,7 @@ import { currentStep, fingerprintOfMine, isVerified } from '../../../chapters/co
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { SOURCE } from '../../../chapters/commands/minikv/versions/source.ts'
 import { progressFile } from '../../../chapters/commands/progress/progress.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import {
   checkOut,
   edit,
@@ -221,36 +223,43 @@ function pick<T>(items: readonly T[], choice: number): T {
   return items[choice % items.length] ?? expect.unreachable()
 }
 
-test('in any order, the commands lose no line, and the progress and the keys match the folder', async () => {
-  const action = fc.constantFrom(
-    'edit',
-    'edit',
-    'comment',
-    'check',
-    'fail',
-    'fail',
-    'update',
-    'next',
-    'next',
-    'solve',
-    'start',
-    'resume',
-    'resume',
-    'storeKey',
-    'storeKey',
-    'commit',
-    'checkOut',
-  )
-  const actions = fc.array(fc.tuple(action, fc.nat(999)), { maxLength: 30, size: 'max' })
-  const property = fc.asyncProperty(actions, async (chosen) => {
-    const reader = new Reader(await readerAt('1b.1'))
-    for (const [name, choice] of chosen) {
-      const before = reader.lines()
-      await reader[name](choice)
-      if (name !== 'checkOut') expect(reader.lines()).toEqual(expect.arrayContaining([...before]))
-      reader.expectProgress()
-      reader.expectKeys()
-    }
-  })
-  await fc.assert(property, { seed: 1, numRuns: 12 })
-}, 120_000)
+gateRuns().for([
+  [1, 3],
+  [2, 9],
+] as const)(
+  'in any order, the commands lose no line, and the progress and the keys match the folder (seed %i, %i runs)',
+  { timeout: 120_000 },
+  async ([seed, numRuns]) => {
+    const action = fc.constantFrom(
+      'edit',
+      'edit',
+      'comment',
+      'check',
+      'fail',
+      'fail',
+      'update',
+      'next',
+      'next',
+      'solve',
+      'start',
+      'resume',
+      'resume',
+      'storeKey',
+      'storeKey',
+      'commit',
+      'checkOut',
+    )
+    const actions = fc.array(fc.tuple(action, fc.nat(999)), { maxLength: 30, size: 'max' })
+    const property = fc.asyncProperty(actions, async (chosen) => {
+      const reader = new Reader(await readerAt('1b.1'))
+      for (const [name, choice] of chosen) {
+        const before = reader.lines()
+        await reader[name](choice)
+        if (name !== 'checkOut') expect(reader.lines()).toEqual(expect.arrayContaining([...before]))
+        reader.expectProgress()
+        reader.expectKeys()
+      }
+    })
+    await fc.assert(property, { seed, numRuns })
+  },
+)

@@ -112,7 +112,9 @@ test('a program that writes outside its disk sees its changes, starts each run a
   for (const [name, content] of real) expect(readFileSync(join(outside, name), 'utf8')).toBe(content)
 })
 
-test('require, import and loadEnvFile see what the program has written beside main.ts', async () => {
+test('require, import and loadEnvFile see what the program has written beside main.ts', {
+  tags: 'exhaustive',
+}, async () => {
   const code = `
     import assert from 'node:assert'
     import * as files from 'node:fs'
@@ -127,7 +129,7 @@ test('require, import and loadEnvFile see what the program has written beside ma
   expect((await check(code, { 'old.json': '0' }))?.text).toBeUndefined()
 })
 
-test('fetch reaches its server in every run, with a new pool for each process', async () => {
+test('fetch reaches its server in every run, with a new pool for each process', { tags: 'exhaustive' }, async () => {
   const code = `
     import { createServer as createHttpServer } from 'node:http'
     const web = createHttpServer((_, response) => response.end('hello')).listen(80)
@@ -208,7 +210,7 @@ test('a report ends with the last distinct output of both streams, and the repla
   expect(readFileSync(failure?.replayFile ?? '', 'utf8')).toContain('first')
 })
 
-test('a filter that matches no check of the step names the step that has one', async () => {
+test('a filter that matches no check of the step names the step that has one', { tags: 'exhaustive' }, async () => {
   await expect(check('', {}, { ...FIRST_CHECK, step: '2a' })).rejects.toThrow(
     /no check with "value of.* Checkpoint 1a\S* has one/,
   )

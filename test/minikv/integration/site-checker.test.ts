@@ -11,7 +11,10 @@ import { hasHeartbeat, startHeartbeat } from '../../../chapters/commands/minikv/
 const folder = mkdtempSync(join(tmpdir(), 'quorum-checker-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-test('the checker ends with its input, and deletes its workers’ folder', async () => {
+test('the checker ends with its input, and deletes its workers’ folder', {
+  timeout: 120_000,
+  tags: 'exhaustive',
+}, async () => {
   const args = ['chapters/commands/launch.mjs', '.vitepress/dev-server/minikv-commands.ts']
   const checker = spawn(process.execPath, args, { cwd: root, env: { ...process.env, TMPDIR: folder, TEMP: folder } })
   onTestFinished(() => void checker.kill())
@@ -22,7 +25,7 @@ test('the checker ends with its input, and deletes its workers’ folder', async
   checker.stdin.end()
   expect(await once(checker, 'close')).toEqual([0, null])
   expect(scratch()).toEqual([])
-}, 120_000)
+})
 
 test('the site leaves the checks to a terminal’s watcher only while its heartbeat lasts', () => {
   vi.useFakeTimers()

@@ -37,7 +37,10 @@ test('a second process is refused by any path to the directory, until the first 
   expect(runPrompt(directory, 'GET sold\n')).toMatchObject({ status: 0, stdout: '"1"\n' })
 })
 
-test('a second worker of node:cluster is refused, although workers normally share their ports', SLOW, () => {
+test('a second worker of node:cluster is refused, although workers normally share their ports', {
+  ...SLOW,
+  tags: 'exhaustive',
+}, () => {
   const directory = newDirectory()
   const primary = `${directory}-primary.mjs`
   writeFileSync(
@@ -82,7 +85,10 @@ test('where listening is forbidden, the lock warns, and blames no other process'
   expect(report.mock.calls).toEqual([['minikv: running unlocked: Error: listen EPERM']])
 })
 
-test('the prompt skips the byte order mark of UTF-8, and names UTF-16 in its error', SLOW, () => {
+test('the prompt skips the byte order mark of UTF-8, and names UTF-16 in its error', {
+  ...SLOW,
+  tags: 'exhaustive',
+}, () => {
   const input = '\ufeffSET x 1\r\nGET x\r\n'
   expect(runPrompt(newDirectory(), input).stdout).toBe('OK\n"1"\n')
   const { status, stderr } = runPrompt(newDirectory(), Buffer.from(input, 'utf16le'))

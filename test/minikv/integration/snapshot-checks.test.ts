@@ -65,18 +65,14 @@ const MISTAKES = [
   ['7b.1', 'keeps its old keys', /follower's keys/, 1, 'state-machine.ts', 'this.store = new Store()', ''],
 ] as const
 
-gateRuns('7a.2', 'keeps its old keys').for(MISTAKES)(
-  'checkpoint %s fails a program that %s',
-  { timeout: 120_000 },
-  async (mistake) => {
-    const [step, , names, seed, file, text, replacement] = mistake
-    const options = { folder: copyWith(step, file, text, replacement), step, only: true, names, skipsShrinking: true }
-    const { checks } = await checkStep({ ...options, ...(!process.env.ANY_SEED && { seed }) })
-    const failure = checks.find(({ state }) => state === 'failed')?.failure
-    expect.soft(failure?.seed).toBe(seed)
-    expect(failure?.text.replaceAll('\n', ' ')).toContain('No order of the commands explains that.')
-  },
-)
+gateRuns('7a.2').for(MISTAKES)('checkpoint %s fails a program that %s', { timeout: 120_000 }, async (mistake) => {
+  const [step, , names, seed, file, text, replacement] = mistake
+  const options = { folder: copyWith(step, file, text, replacement), step, only: true, names, skipsShrinking: true }
+  const { checks } = await checkStep({ ...options, ...(!process.env.ANY_SEED && { seed }) })
+  const failure = checks.find(({ state }) => state === 'failed')?.failure
+  expect.soft(failure?.seed).toBe(seed)
+  expect(failure?.text.replaceAll('\n', ' ')).toContain('No order of the commands explains that.')
+})
 
 gateRuns().for([
   [

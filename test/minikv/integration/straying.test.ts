@@ -187,7 +187,10 @@ describe('next', () => {
     expect(progressOf(root)).toBe('ggggwf')
   })
 
-  test('checks a task again if its pass was saved ahead of the position, without the direct check', async () => {
+  test('checks a task again if its pass was saved ahead of the position, without the direct check', {
+    timeout: 120_000,
+    tags: 'exhaustive',
+  }, async () => {
     const root = await readerAt('1b.1')
     solve(root)
     const files = fingerprintOfMine(root)
@@ -195,7 +198,7 @@ describe('next', () => {
     await passAndContinue(root)
     expect(fingerprintOfMine(root)).toBe(files)
     expect(await next(root)).toMatchObject({ hasMoved: false, failed: { step: '1b.2' } })
-  }, 120_000)
+  })
 
   test('checks a task again if 0.8.0 saved its pass, which still opens', async () => {
     const root = await readerAt('1b.1')
@@ -207,9 +210,10 @@ describe('next', () => {
   }, 120_000)
 })
 
-test('export names the unfinished task that fails the earlier steps, and blames no finished one', async ({
-  signal,
-}) => {
+test('export names the unfinished task that fails the earlier steps, and blames no finished one', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async ({ signal }) => {
   const root = await readerAt('2a.1')
   const log = vi.spyOn(console, 'log').mockReturnValue()
   onTestFinished(() => log.mockRestore())
@@ -218,4 +222,4 @@ test('export names the unfinished task that fails the earlier steps, and blames 
   solve(root)
   edit(root, 'channel.ts', () => '')
   await expect(exporting()).rejects.toThrow(/To see what fails, run npm run minikv check$/)
-}, 120_000)
+})
