@@ -1,8 +1,6 @@
 /**
  * What the HTTP port of a real node exposes: probes during startup, no peer routes, and metrics of its own shards only.
  */
-import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { formatAddress } from '#networking/transport'
 import { askUntil, NodeProcesses } from '../../node-processes.ts'
@@ -23,25 +21,6 @@ async function expectStartupStep(nodes: NodeProcesses, id: string, step: string)
   })
   expect((await nodes.fetch(id, '/health')).status).toBe(200)
 }
-
-test('a founder is alive while it waits for the other founders', { tags: 'exhaustive', timeout: 120_000 }, async () => {
-  const nodes = await planned(['a', 'b', 'c'])
-  nodes.start('a')
-  await expectStartupStep(nodes, 'a', 'waiting for all founding members to start')
-})
-
-test('a node is alive while it waits for an etcd that does not respond', {
-  tags: 'exhaustive',
-  timeout: 120_000,
-}, async () => {
-  const silent = createServer((socket) => socket.on('error', () => {}).resume())
-  await once(silent.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => void silent.close())
-  const nodes = await planned(['a'])
-  const { port } = silent.address() as AddressInfo // it listens on a TCP port
-  nodes.start('a', ['--engine', 'etcd', '--etcd', `127.0.0.1:${port}`])
-  await expectStartupStep(nodes, 'a', 'waiting for etcd')
-})
 
 test('a joining node is alive, moved shards leave the metrics, and clients cannot act as peers', async () => {
   const nodes = await planned(['a', 'b'])

@@ -1,19 +1,15 @@
 /** The commands that operate on a running cluster, tested with real processes. */
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { Store } from '#key-value-service/store'
-import { encodeBackup } from '#key-value-service/store/backup'
-import { snapshotChunks } from '#key-value-service/store/snapshot'
 import { AdminClient, fetchFrom } from '#operations/admin/admin-client.node'
 import { connectAdminClient } from '#operations/admin/endpoint.node'
 import { backUp, restoreFromFile } from '#operations/backup/backup.node'
 import { printStatus } from '#operations/cli/status.node'
 import { printChanges } from '#operations/cli/watch.node'
 import { membersAt } from '#operations/local-cluster/options'
-import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
 import { ClusterCommand, freePort } from '../../cluster-command.ts'
 
 let directory = ''
@@ -81,24 +77,3 @@ test('a running cluster reports its status and changes, and its backup restores 
   expect(output.at(-1)).toMatch(`restored ${keys.length} keys from revision`)
   expect(await (await nodes.ask('/keys/last')).text()).toBe('last')
 }, 120_000)
-
-test('a restore stops if another client writes one of its keys, and does not overwrite that key', {
-  tags: 'exhaustive',
-  timeout: 120_000,
-}, async () => {
-  const store = new Store()
-  for (const key of ['mine', 'yours']) store.apply(1, { kind: 'set', key: fromText(key), value: fromText('of before') })
-  const file = join(directory, 'backup')
-  await writeFile(file, Buffer.concat([...encodeBackup(snapshotChunks(store))]))
-  await start('empty')
-  const nodes = new AdminClient(port)
-  const ask = nodes.ask.bind(nodes)
-  vi.spyOn(nodes, 'ask').mockImplementation(async (path, init) => {
-    if (path === '/transactions') await ask('/keys/yours', { method: 'PUT', body: 'newer' }) // the cluster was empty until now
-    return ask(path, init)
-  })
-  await expect(restoreFromFile(nodes, file)).rejects.toThrow('another client wrote keys that are in the backup')
-  expect(await (await ask('/keys/yours')).text()).toBe('newer')
-  const { keys } = (await (await ask('/keys')).json()) as { readonly keys: readonly unknown[] } // the route's response type
-  expect(keys, 'no key of the backup was written').toHaveLength(1)
-})

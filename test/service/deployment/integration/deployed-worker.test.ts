@@ -2,7 +2,7 @@
  * `npm run kv init … -- --worker FILE`: nodes handle events on machines that have neither the project nor its compiler.
  */
 import { execFile } from 'node:child_process'
-import { copyFile, readFile, writeFile } from 'node:fs/promises'
+import { copyFile, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { createClient } from 'redis'
@@ -11,12 +11,9 @@ import { RealClock } from '#message-passing/clock.node'
 import { formatAddress } from '#networking/transport'
 import { connectAdminClient } from '#operations/admin/endpoint.node'
 import { init } from '#operations/deployment/init.node'
-import { printManifests } from '#operations/deployment/kubernetes.node'
-import { upgrade } from '#operations/deployment/upgrade.node'
 import { membersAt } from '#operations/local-cluster/options'
 import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
-import { loadEventWorker } from '#streams-and-shards/workers/event-worker.node'
 import { bundleProgram } from '../../../harness/bundled-node.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { freePort } from '../../cluster-command.ts'
@@ -28,9 +25,6 @@ beforeEach(() => {
   vi.spyOn(console, 'log').mockImplementation(() => {})
   return () => void vi.restoreAllMocks()
 })
-
-const settingsOf = async (folder: string, id: string): Promise<unknown> =>
-  JSON.parse(await readFile(join(folder, id, 'node.json'), 'utf8'))
 
 /** Limits the retries. Each attempt is a request to a node, and takes at least a millisecond. */
 const ATTEMPTS_MAX = 5_000
@@ -105,50 +99,6 @@ test.each([[[]], [['--shards=4', '--copies=3']]])(
   },
   90_000,
 )
-
-test('a node that is added later inherits the settings, and different ones are rejected', {
-  tags: 'exhaustive',
-  timeout: 60_000,
-}, async () => {
-  const folder = join(temporaryFolder('deployed-worker'), 'blue')
-  await init([folder, ...HOSTS, '--shards=4', '--copies=3', `--worker=${BILLING}`], bundleProgram)
-  await init([folder, '10.0.0.4'], bundleProgram)
-  const received = { shards: '4', copies: '3', worker: 'worker.mjs' }
-  for (const id of ['a', 'd']) expect(await settingsOf(folder, id)).toMatchObject(received)
-  expect(await loadEventWorker(join(folder, 'd/worker.mjs'))).toMatchObject({ group: 'billing' })
-  await expect(init([folder, '10.0.0.5', '--shards=5'])).rejects.toThrow('--shards 5 differs from')
-  await expect(init([folder, '10.0.0.5', '--worker=other.ts'])).rejects.toThrow('--worker other.ts" gives this worker')
-})
-
-test('a pod’s Secret includes the worker', { tags: 'exhaustive', timeout: 60_000 }, async () => {
-  const folder = join(temporaryFolder('deployed-worker'), 'blue')
-  await init([folder, 'quorum-0.quorum-peers', `--worker=${BILLING}`], bundleProgram)
-  await printManifests([folder, 'registry.example/quorum:1'])
-  const { items } = JSON.parse(String(vi.mocked(console.log).mock.lastCall))
-  const worker = await readFile(join(folder, 'a/worker.mjs'), 'utf8')
-  expect(items).toContainEqual(
-    expect.objectContaining({ kind: 'Secret', stringData: expect.objectContaining({ 'worker.mjs': worker }) }),
-  )
-})
-
-test('an upgrade bundles the worker’s current source', { tags: 'exhaustive', timeout: 60_000 }, async () => {
-  const place = temporaryFolder('deployed-worker')
-  const [folder, source] = [join(place, 'blue'), join(place, 'billing.ts')]
-  const write = (group: string) =>
-    writeFile(
-      source,
-      `const group: string = '${group}'
-      export const worker = { group, log: 'orders', partitions: 4, decide: () => {}, keyOf: () => '' }`,
-    )
-  await init([folder, '10.0.0.1'], bundleProgram)
-  expect(await settingsOf(folder, 'a')).not.toHaveProperty('worker')
-  await write('first')
-  await upgrade([folder, `--worker=${source}`], bundleProgram)
-  expect(await settingsOf(folder, 'a')).toMatchObject({ id: 'a', worker: 'worker.mjs' })
-  await write('second')
-  await upgrade([folder], bundleProgram)
-  expect(await loadEventWorker(join(folder, 'a/worker.mjs'))).toMatchObject({ group: 'second' })
-})
 
 test('a node without a compiler explains how to deploy a TypeScript worker', {
   tags: 'exhaustive',

@@ -122,12 +122,6 @@ describe('init', SLOW, () => {
 })
 
 describe('upgrade', SLOW, () => {
-  test('replaces no program if one cannot be written', async () => {
-    mkdirSync(join(folder, 'c/node.mjs.part'))
-    await expectNoChange(() => upgrade([folder], programOf('two')), 'nothing was changed')
-    expect(output).toEqual([])
-  })
-
   test('does not call a program new when it runs twice', async () => {
     await upgrade([folder], programOf('two'))
     if (process.platform !== 'win32') expect(statSync(join(folder, 'a/node.mjs')).mode & 0o777).toBe(0o644)

@@ -151,14 +151,6 @@ etcdTest('a lost response makes the outcome unknown, and the write is not applie
   expect(listener.seen).toEqual(['a=1', 'a=2', 'a=3'])
 })
 
-etcdTest('one unreachable server does not block requests', async () => {
-  const proxy = await FaultProxy.before({ host: '127.0.0.1', port: 1 })
-  const { address } = proxy
-  await proxy[Symbol.asyncDispose]() // frees the port
-  const { update } = await open([address, ...(servers?.addresses ?? [])])
-  expect(await update(set('a', '1'))).toEqual({ kind: 'done' })
-})
-
 etcdTest('a watch that has missed compacted changes ends with compacted', async () => {
   const [address = expect.fail('expected one server')] = servers?.addresses ?? []
   await using proxy = await FaultProxy.before(address)

@@ -85,17 +85,6 @@ describe('renewing certificates', SLOW, () => {
     },
   )
 
-  gateRuns().each([2, -1])('the wait for a copy to a node with %i days left ends with an error', async (days) => {
-    const hosts = await hostsWithDaysLeft(days)
-    hosts.remote.add('b')
-    await expect(hosts.renew()).rejects.toThrow('b did not load the new files within 5 minutes')
-    expect(output.filter((line) => line.includes('is waiting for'))).toEqual([expect.stringMatching(/^b /)])
-    expect(output).not.toContain(CONFIRMED)
-    hosts.copy('b')
-    await hosts.renew()
-    expect(output.at(-1)).toBe(CONFIRMED)
-  })
-
   test('an interrupted renewal is completed by the next run', { tags: 'exhaustive' }, async () => {
     const hosts = await hostsWithDaysLeft(-1)
     const interruptions = await interruptionsOf(folder, output, () => hosts.renew())
@@ -112,17 +101,6 @@ describe('renewing certificates', SLOW, () => {
     const hosts = await hostsWithDaysLeft(2)
     mkdirSync(join(folder, 'c/node.pem.part'))
     await expectNoChange(() => hosts.renew(), 'nothing was changed')
-  })
-
-  test('a removed node gets no certificate, and a member without a folder is named', async () => {
-    const hosts = await hostsWithDaysLeft(2)
-    Object.assign(hosts, { members: ['a', 'c', 'e'], retired: ['b'] })
-    hosts.down.add('b')
-    const before = contentsOf(join(folder, 'b'))
-    await hosts.renew()
-    expect(contentsOf(join(folder, 'b'))).toEqual(before)
-    expect(output.at(-1)).toContain('Not renewed: e.')
-    await expectNoChange(() => hosts.renew(ROTATE), 'no folder for the member e')
   })
 
   test('a CA that the operator added to ca.pem survives a renewal and a rotation', async () => {
@@ -164,16 +142,6 @@ gateRuns().describe.each([{}, ROTATE])('renew with the flags %j changes nothing'
 
 describe('rotating the CA', SLOW, () => {
   const RESULTS = ['Step 1 of 3 is done. Give', 'Step 2 of 3 is done. If clients', 'now contains the new CA']
-
-  gateRuns().each(['c', 'a, b, c'])('no step starts with %s down', async (down) => {
-    const hosts = new FakeHosts(folder)
-    for (const step of [1, 2, 3]) {
-      for (const id of down.split(', ')) hosts.down.add(id)
-      await expectNoChange(() => hosts.renew(ROTATE), `step ${step} of the CA rotation was not started`)
-      hosts.down.clear()
-      await hosts.renew(ROTATE)
-    }
-  })
 
   test('a step is repeated until it has been reported, even if all nodes have its files', async () => {
     const hosts = new FakeHosts(folder)

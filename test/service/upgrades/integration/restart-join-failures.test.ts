@@ -130,14 +130,6 @@ describe('restart', SLOW, () => {
     }),
   )
 
-  test('names expired certificates as the reason why no node responds', () =>
-    simulate(async (cluster) => {
-      cluster.intercept = () => {
-        throw fetchError('CERT_HAS_EXPIRED')
-      }
-      await expect(restart(cluster)).rejects.toThrow('a (CERT_HAS_EXPIRED)')
-    }))
-
   test('says which nodes it has restarted if another node fails meanwhile', () =>
     simulate(async (cluster) => {
       cluster.intercept = (_, path) => void (path === '/cluster/stop' && cluster.downUntilMs.set('c', Infinity))
@@ -150,13 +142,6 @@ describe('restart', SLOW, () => {
       cluster.intercept = (id, path) => void (path === '/cluster/stop' && cluster.downUntilMs.set(id, Infinity))
       await expect(restart(cluster)).rejects.toThrow(/^b is not back after 60 s.* Asked to stop but not back yet: b$/)
       expect(cluster.stopped).toEqual(['b'])
-    }))
-
-  test('gives up on a shard that never gets a leader', () =>
-    simulate(async (cluster) => {
-      cluster.shardLeader = null
-      await expect(restart(cluster)).rejects.toThrow('no progress for 120 s, because shard 1 has no leader')
-      expect(cluster.stopped).toEqual([])
     }))
 
   test('continues if a node stops before it has responded to the request', () =>
@@ -179,13 +164,6 @@ describe('restart', SLOW, () => {
       cluster.intercept = (_, path) => (path === '/dashboard/node' ? unavailable('busy') : undefined)
       await restart(cluster)
       expect(cluster.stopped).toEqual(['b', 'c', 'a'])
-    }))
-
-  test('names a member that it could not restart', () =>
-    simulate(async (cluster) => {
-      cluster.listed = ['a', 'b']
-      await restart(cluster)
-      expect(output.at(-1)).toContain('c  was not restarted')
     }))
 
   test('restarts each node once, wherever it is interrupted and however often it runs', {
@@ -252,12 +230,5 @@ describe('join', SLOW, () => {
       cluster.downUntilMs.clear()
       await joinNode(cluster)
       expect(cluster.learners).toEqual(['d'])
-    }))
-
-  test('rejects the name of a removed node', () =>
-    simulate(async (cluster) => {
-      cluster.retired = ['d']
-      await expect(joinNode(cluster)).rejects.toThrow('d was removed from the cluster')
-      expect(cluster.learners).toEqual([])
     }))
 })

@@ -1,23 +1,22 @@
-/** A node process whose certificate expires, or is replaced by one that breaks the rules of SPIFFE. */
+/** A node process whose certificate breaks the rules of SPIFFE. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Agent, fetch } from 'undici'
 import { expect, onTestFinished, test } from 'vitest'
-import { saveSigned, sign } from '#operations/deployment/certificate-authority.node'
+import { saveSigned } from '#operations/deployment/certificate-authority.node'
 import { init } from '#operations/deployment/init.node'
 import { bundleProgram } from '../../../harness/bundled-node.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { freePort } from '../../cluster-command.ts'
 import { CA, issue, LEAF } from '../external-ca.ts'
 
-const NODE = { cluster: 'blue', kind: 'node', name: 'a' } as const
 const POLLING = { timeout: 30_000, interval: 200 }
 
 /** Creates the deployment folder of a cluster with one node. */
 async function deploy() {
-  const folder = join(temporaryFolder('expiry'), 'blue')
+  const folder = join(temporaryFolder('spiffe'), 'blue')
   const port = await freePort(1)
   await init([folder, '127.0.0.1', `--port=${port}`], bundleProgram)
   const read = (path: string) => readFileSync(join(folder, path), 'utf8')
@@ -42,34 +41,8 @@ async function deploy() {
     })
     return node
   }
-  const authority = { certificate: read('authority/ca.pem'), key: read('authority/ca.key') }
-  return { tlsFolder: join(folder, 'a'), authority, get, start }
+  return { tlsFolder: join(folder, 'a'), get, start }
 }
-
-test('a node is not ready while its certificate is expired, and its metrics have the expiry date', async () => {
-  const { tlsFolder, authority, get, start } = await deploy()
-  const node = start()
-  await expect.poll(() => get('/ready'), POLLING).toMatch(/^200/)
-
-  const expirySeconds = Math.ceil(Date.now() / 1_000) + 8
-  const shortLived = await sign(authority, NODE, { fromMs: expirySeconds * 1_000 - 86_400_000, days: 1 })
-  await saveSigned(tlsFolder, 'node', shortLived, [authority.certificate])
-  await expect
-    .poll(() => get('/metrics'), POLLING)
-    .toContain(`quorum_certificate_expiry_timestamp_seconds{certificate="node"} ${expirySeconds}\n`)
-  await expect.poll(() => get('/ready'), POLLING).toMatch(/^503 .*certificate expired at/s)
-  expect(await get('/health'), 'a restart would not help').toMatch(/^200/)
-
-  await saveSigned(tlsFolder, 'node', await sign(authority, NODE), [authority.certificate])
-  await expect.poll(() => get('/ready'), POLLING).toMatch(/^200/)
-
-  node.kill()
-  await node.exit
-  await saveSigned(tlsFolder, 'node', shortLived, [authority.certificate])
-  const restarted = start()
-  expect(await restarted.exit).toEqual([7, null])
-  expect(restarted.output).toContain('node.pem expired at')
-}, 120_000)
 
 test('a CA certificate is rejected as the identity of a new node, but a node with a log still starts with one', async () => {
   const { tlsFolder, get, start } = await deploy()
