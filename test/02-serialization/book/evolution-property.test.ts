@@ -1,3 +1,4 @@
+// @module-tag exhaustive
 import { test } from 'vitest'
 import { checkProperty } from '../../harness/property.ts'
 import { expectNothingWorse } from '../fixtures/claims.ts'

@@ -7,6 +7,7 @@ import { newTally } from '../../fuzz/tally.ts'
 const INPUTS = 3_000
 
 test('a short fuzz run: every reader decodes or rejects a stream in the same way, wherever it is split', {
+  tags: 'exhaustive',
   timeout: 60_000, // far longer than needed, to allow for a busy machine
 }, () => {
   const seed = inject('seed') ?? fc.readConfigureGlobal().seed ?? Math.floor(Math.random() * 2 ** 32)

@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { outputOf } from '../../harness/program.ts'
 import { enoughForAll } from '../programs/enough-for-all.ts'
 import { fixedTimeout } from '../programs/fixed-timeout.ts'
@@ -7,7 +8,7 @@ import { suspicion } from '../programs/suspicion.ts'
 import { tooManyClients } from '../programs/too-many-clients.ts'
 
 describe('each program on the pages about pools and heartbeats prints the output that its page shows', () => {
-  test.each([
+  gateRuns('too-many-clients', 'enough-for-all', 'fixed-timeout', 'rising-phi').each([
     ['too-many-clients', tooManyClients],
     ['enough-for-all', enoughForAll],
     ['fixed-timeout', fixedTimeout],

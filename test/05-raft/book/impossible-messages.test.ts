@@ -82,7 +82,7 @@ test('all messages from a non-member are ignored', () =>
     expect(await stage.leader(), 'the messages must not cause an election').toBe(leader)
   }))
 
-test('replayed messages are harmless, even if the receiver has restarted in the meantime', () =>
+test('replayed messages are harmless, even if the receiver has restarted in the meantime', { tags: 'exhaustive' }, () =>
   runScriptedScenario({ servers: 5 }, async (stage) => {
     const sent: { readonly from: ServerId; readonly to: ServerId; readonly message: Message }[] = []
     stage.cluster.onSend = (from, to, each) => void sent.push({ from, to, message: each })
@@ -101,4 +101,5 @@ test('replayed messages are harmless, even if the receiver has restarted in the 
       stage.restart(unlucky)
     }
     await stage.agree(5)
-  }))
+  }),
+)

@@ -13,49 +13,47 @@ const DURATION_MS = 2_000
 const SNAPSHOT_EVERY = 15
 
 describe('a cluster that takes snapshots', () => {
-  test(
-    'keeps every invariant under all faults at once, and its servers agree after the faults end',
-    async () => {
-      let compacted = 0
-      const world = {
-        hosts: [3, 5] as const,
-        durationMs: DURATION_MS,
-        seeds: SEEDS,
-        twiceEvery: 10,
-        shrinkRunsMax: 50,
-        copy: (message: Message) => message,
-        inWords: formatMessageShort,
-        link: { latencyMs: exponential(5) },
-        faults: { crash: 5, pause: 3, partition: 3, hold: 2, loss: 2, duplication: 2, delay: 2 },
+  test('keeps every invariant under all faults at once, and its servers agree after the faults end', {
+    tags: 'exhaustive',
+    timeout: SEEDS * 1_000 + 10_000,
+  }, async () => {
+    let compacted = 0
+    const world = {
+      hosts: [3, 5] as const,
+      durationMs: DURATION_MS,
+      seeds: SEEDS,
+      twiceEvery: 10,
+      shrinkRunsMax: 50,
+      copy: (message: Message) => message,
+      inWords: formatMessageShort,
+      link: { latencyMs: exponential(5) },
+      faults: { crash: 5, pause: 3, partition: 3, hold: 2, loss: 2, duplication: 2, delay: 2 },
+    }
+    await simulated<Message>(world, async (simulation, hosts) => {
+      const cluster = new Cluster(simulation, hosts, { snapshotEvery: SNAPSHOT_EVERY })
+      for (let atMs = 100, n = 0; atMs < DURATION_MS; atMs += 10) {
+        simulation.at(atMs, () => {
+          for (const leader of cluster.leaders()) cluster.propose(leader, new TextEncoder().encode(`${leader} ${n++}`))
+        })
       }
-      await simulated<Message>(world, async (simulation, hosts) => {
-        const cluster = new Cluster(simulation, hosts, { snapshotEvery: SNAPSHOT_EVERY })
-        for (let atMs = 100, n = 0; atMs < DURATION_MS; atMs += 10) {
-          simulation.at(atMs, () => {
-            for (const leader of cluster.leaders())
-              cluster.propose(leader, new TextEncoder().encode(`${leader} ${n++}`))
-          })
-        }
-        await simulation.run(DURATION_MS)
-        for (const id of hosts) if (!simulation.isUp(id)) simulation.restart(id)
-        await simulation.run(DURATION_MS + 3_000)
-        const { committedCount } = cluster.invariants
-        for (const id of hosts) {
-          const state = cluster.state(id)
-          expect(absoluteIndex(state, state.commitIndex), `${id} must learn of every committed entry`).toBe(
-            committedCount,
-          )
-          expect(cluster.applied(id), `${id} must have the same state as the others`).toEqual(
-            cluster.applied(hosts[0] ?? ''),
-          )
-          expect(state.log.entries.length, `the log of ${id} must be short`).toBeLessThan(2 * SNAPSHOT_EVERY)
-          if (state.start.index > 0) compacted += 1
-        }
-      })
-      expect(compacted, 'logs compacted in all runs').toBeGreaterThan(SEEDS)
-    },
-    SEEDS * 1_000 + 10_000,
-  )
+      await simulation.run(DURATION_MS)
+      for (const id of hosts) if (!simulation.isUp(id)) simulation.restart(id)
+      await simulation.run(DURATION_MS + 3_000)
+      const { committedCount } = cluster.invariants
+      for (const id of hosts) {
+        const state = cluster.state(id)
+        expect(absoluteIndex(state, state.commitIndex), `${id} must learn of every committed entry`).toBe(
+          committedCount,
+        )
+        expect(cluster.applied(id), `${id} must have the same state as the others`).toEqual(
+          cluster.applied(hosts[0] ?? ''),
+        )
+        expect(state.log.entries.length, `the log of ${id} must be short`).toBeLessThan(2 * SNAPSHOT_EVERY)
+        if (state.start.index > 0) compacted += 1
+      }
+    })
+    expect(compacted, 'logs compacted in all runs').toBeGreaterThan(SEEDS)
+  })
 
   test('sends a snapshot to a restarted server even if there are no new commands', async () => {
     const simulation = new Simulation<Message>({

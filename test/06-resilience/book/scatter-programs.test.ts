@@ -1,10 +1,11 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { outputOf } from '../../harness/program.ts'
 import { allOrNothing, atLeastThree, whatThereIs } from '../programs/all-or-nothing.ts'
 import { slowNowAndThen } from '../programs/slow-now-and-then.ts'
 
 describe('the programs on the hedging page match their golden files', () => {
-  test.each([
+  gateRuns('all-or-nothing', 'what-there-is', 'at-least-three').each([
     ['all-or-nothing', allOrNothing],
     ['what-there-is', whatThereIs],
     ['at-least-three', atLeastThree],

@@ -11,9 +11,12 @@ test('the demo prints the output that the opening page shows, and finishes', asy
   await expect(await runDemo(1)).toMatchFileSnapshot('../golden/demo.txt')
 }, 60_000)
 
-test('the demo’s history is linearizable with one client and unreliable connections too', async () => {
+test('the demo’s history is linearizable with one client and unreliable connections too', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   expect(await runDemo(2, { clients: '1', broken: '30' })).toContain('is linearizable')
-}, 60_000)
+})
 
 test.each([{ clients: '0' }, { broken: '31' }])('the demo rejects %o, and names the value', async (options) => {
   const print = () => expect.fail('the demo started')
@@ -21,7 +24,9 @@ test.each([{ clients: '0' }, { broken: '31' }])('the demo rejects %o, and names 
   await expect(demo({ clock: new VirtualClock(), print, seed: 1, options })).rejects.toThrow(`not ${wrong}`)
 })
 
-test('after the suggested edit of the demo, a read followed by a write loses visits', async () => {
+test('after the suggested edit of the demo, a read followed by a write loses visits', {
+  tags: 'exhaustive',
+}, async () => {
   const scene = await editedScene('07-key-value-service')
   expect(scene).toMatch(/not linearizable/)
   await expect(scene).toMatchFileSnapshot('../golden/demo-edited.txt')

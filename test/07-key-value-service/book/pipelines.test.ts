@@ -1,3 +1,4 @@
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { runPipelines } from '../fixtures/three-pipelines.ts'
 

@@ -21,7 +21,9 @@ test('without the guard, billed-once bills every order twice', async () => {
   expect(await outputOf(billedOnce)).toContain('ada pays for 1 1\nben pays for 2 2 4 4')
 })
 
-test('releasing before finishing fails with a timeline that shows the release and the overlap', async () => {
+test('releasing before finishing fails with a timeline that shows the release and the overlap', {
+  tags: 'exhaustive',
+}, async () => {
   const source = readFileSync(
     join(import.meta.dirname, '../../../solutions/09-streams-and-shards/workers/partition-ownership.ts'),
     'utf8',

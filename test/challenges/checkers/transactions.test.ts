@@ -118,7 +118,7 @@ test('the strongest listed model counts, and a wrong option is named', () => {
   expect(() => registerWorkload(settings, ['n1'], new Random(1))).toThrow('key-count must be a positive integer, not 0')
 })
 
-test('a cycle through 12,000 transactions is found without exhausting the stack', () => {
+test('a cycle through 12,000 transactions is found without exhausting the stack', { tags: 'exhaustive' }, () => {
   const calls = Array.from({ length: 12_000 }, (_, key) => txn([['append', key, 1]]))
   const history = historyOf([...calls, txn([['r', 0, null]])])
   expect(checkTransactions(history, 'append', 'strict-serializable')?.operations).toHaveLength(2)

@@ -132,23 +132,27 @@ test('a saga has one runner, compensates in reverse, and stalls after its point 
     expect([await quorum.sagaStatus(kv, 'order'), await quorum.forgetSaga(kv, 'order')]).toEqual([undefined, false])
   }))
 
-test('a resumed saga gets another settleMs for a slow step, after its lease and grace period', () =>
-  simulate({ ...CALM, settleMs: 6_000 }, (sim) => {
-    let charges = 0
-    const charge: quorum.StepDefinition = {
-      name: 'charge',
-      run: async () => {
-        await setTimeout(11_000)
-        charges++
-        return 'done'
-      },
-      compensate: async () => {},
-    }
-    sim.kv('db')
-    sim.server('shop', async () => quorum.saga(await connect(), 'order', [charge]))
-    sim.client('ada', () => sim.restart('shop')) // during the step, so the next process waits for the lease
-    sim.atEnd('the order is paid once', () => void expect(charges).toBe(1))
-  }))
+test(
+  'a resumed saga gets another settleMs for a slow step, after its lease and grace period',
+  { tags: 'exhaustive' },
+  () =>
+    simulate({ ...CALM, settleMs: 6_000 }, (sim) => {
+      let charges = 0
+      const charge: quorum.StepDefinition = {
+        name: 'charge',
+        run: async () => {
+          await setTimeout(11_000)
+          charges++
+          return 'done'
+        },
+        compensate: async () => {},
+      }
+      sim.kv('db')
+      sim.server('shop', async () => quorum.saga(await connect(), 'order', [charge]))
+      sim.client('ada', () => sim.restart('shop')) // during the step, so the next process waits for the lease
+      sim.atEnd('the order is paid once', () => void expect(charges).toBe(1))
+    }),
+)
 
 test('a watch from the revision of a long listing delivers a change that was made between its pages', () =>
   withCluster(async (kv) => {

@@ -230,7 +230,9 @@ test('a release that an outage prevented is repeated, so that the runner is not 
   expect(slow).toHaveBeenCalledTimes(1)
 })
 
-test('a live runner keeps its saga through an outage of any length, whenever other calls arrive', async () => {
+test('a live runner keeps its saga through an outage of any length, whenever other calls arrive', {
+  tags: 'exhaustive',
+}, async () => {
   const times = fc.array(fc.nat(70_000), { minLength: 1, maxLength: 6 })
   const outage = fc.record({ fromMs: fc.nat(10_000), forMs: fc.nat(40_000), lagMs: fc.nat(1_500), hangs: fc.boolean() })
   const property = fc.asyncProperty(

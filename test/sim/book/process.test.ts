@@ -11,6 +11,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { type ProcessOptions, type Setup, simulate } from 'quorum/sim'
 import { assert, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { inProcess } from '../single-run.ts'
 import { application, CALM, failureOf, inClient } from '../support.ts'
 
@@ -88,7 +89,7 @@ test('a process has its own working directory, which a restart resets, and which
   expect(seen).toEqual([[folder, true, 'hi', 'page'], folder])
 })
 
-test.each([
+gateRuns('an ES module').each([
   ['a CommonJS file', "'./job.cjs', {"],
   ['an ES module', "require('url').pathToFileURL('job.mjs'), {"],
   ['evaluated code', "require('fs').readFileSync('job.cjs', 'utf8'), { eval: true,"],

@@ -148,7 +148,7 @@ Timeline:
     expect(failure.message).toMatch(/expected 1 to be 2.*The run could not be saved: EEXIST/s)
   })
 
-  test('is not needed if the faults that cause the bug are switched off', async () => {
+  test('is not needed if the faults that cause the bug are switched off', { tags: 'exhaustive' }, async () => {
     await expect(simulate({ seeds: 5, faults: ['delay'], quiet: true }, shop)).resolves.toMatchObject({ warnings: [] })
   })
 })

@@ -100,13 +100,16 @@ gateRuns('2').each([3, 2])(
   60_000,
 )
 
-test('a backup includes a value of the maximum size from another node’s shard', async () => {
+test('a backup includes a value of the maximum size from another node’s shard', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const cluster = await ObservedShards.start({ shards: 1, copies: 1 })
   for (const [key, length] of Object.entries({ b: 200_000, c: VALUE_BYTES_MAX }))
     await cluster.update(cluster.roles.leader, { kind: 'set', key: fromText(key), value: new Uint8Array(length) }, 900)
   const values = await download(cluster, await finish(cluster, request(cluster, cluster.roles.followers[0] ?? '')))
   expect(values.map(({ length }) => length)).toEqual([200_000, VALUE_BYTES_MAX, 0])
-}, 60_000)
+})
 
 test('a download continues although all other nodes stop', async () => {
   const cluster = await ObservedShards.start({ shards: 3 })

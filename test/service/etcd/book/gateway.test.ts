@@ -133,7 +133,7 @@ test('an oversized update is rejected with its size, and later updates are appli
   ])
 })
 
-test('the size of a transaction includes the keys that it deletes', async () => {
+test('the size of a transaction includes the keys that it deletes', { tags: 'exhaustive' }, async () => {
   const node = new Node()
   const names = Array.from({ length: 128 }, (_, at) => `${at}`.padEnd(8_000, '.'))
   await node.update(...names.map((name) => set(name)))

@@ -20,7 +20,7 @@ test('probing a quiescent shard does not wake it', async () => {
   expect(await results).toEqual([[], [], []])
 })
 
-test('frequent probes do not keep a shard awake after a write', async () => {
+test('frequent probes do not keep a shard awake after a write', { tags: 'exhaustive' }, async () => {
   const [cluster, clock] = [await ObservedShards.start(), new VirtualClock()]
   const probes = probesOf(cluster, clock)
   await cluster.update('a', { kind: 'set', key: fromText('seat'), value: fromText('ada') })

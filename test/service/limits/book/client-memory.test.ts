@@ -297,7 +297,7 @@ test('MULTI rejects more arguments than EXEC can process without a long pause', 
   expect(client.received).toMatch(/\+QUEUED\r\n-ERR transaction too large[^\n]*\n-EXECABORT/)
 })
 
-test('KEYS lists a large store in pages, for each of several clients', async () => {
+test('KEYS lists a large store in pages, for each of several clients', { tags: 'exhaustive' }, async () => {
   const keys = Array.from({ length: 2.5 * KEYS_PAGE }, (_, at) => `key:${100_000 + at}`)
   for (const key of keys) service.set(key, '1')
   const clients = [new Client('KEYS *\r\nPING\r\n'), new Client('KEYS *7\r\n')]

@@ -207,7 +207,9 @@ test('a leader that is removed through another node exits with 3, and its direct
   expect(nodes.stdout.join()).toMatch(/member\.add.*member\.remove/)
 })
 
-test('a node that joined later listens at its address in --members, not at the one in its log', async () => {
+test('a node that joined later listens at its address in --members, not at the one in its log', {
+  tags: 'exhaustive',
+}, async () => {
   await startTwo()
   nodes.signals.emit('SIGTERM')
   await exitCode()

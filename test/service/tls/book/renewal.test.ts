@@ -11,6 +11,7 @@ import {
 } from '#operations/deployment/certificate-authority.node'
 import { readAuthority, saveAuthority } from '#operations/deployment/cluster-folder.node'
 import { init } from '#operations/deployment/init.node'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { captureOutput, contentsOf, DAY_MS, initializedFolder, programOf } from '../../deployment/cluster-folders.ts'
 import { FakeHosts, skippingClock } from '../fake-hosts.ts'
 import { NODE } from '../rejection.ts'
@@ -92,16 +93,19 @@ async function agedCluster(days: number) {
   return { output, folder, hosts: new FakeHosts(folder) }
 }
 
-test.each([2, 91])('after %i days, renew waits five minutes for a running node to load its files', async (days) => {
-  const { output, hosts } = await agedCluster(days)
-  const clock = skippingClock(29_000)
-  hosts.remote.add('b')
-  await expect(hosts.renew({}, clock)).rejects.toThrow(/^b did not load the new files within 5 minutes/)
-  expect(clock.now(), 'the first poll after five minutes').toBe(319_000)
-  hosts.copy('b')
-  await hosts.renew()
-  expect(output.at(-1)).toMatch(/^All nodes use certificates/)
-})
+gateRuns('91').each([2, 91])(
+  'after %i days, renew waits five minutes for a running node to load its files',
+  async (days) => {
+    const { output, hosts } = await agedCluster(days)
+    const clock = skippingClock(29_000)
+    hosts.remote.add('b')
+    await expect(hosts.renew({}, clock)).rejects.toThrow(/^b did not load the new files within 5 minutes/)
+    expect(clock.now(), 'the first poll after five minutes').toBe(319_000)
+    hosts.copy('b')
+    await hosts.renew()
+    expect(output.at(-1)).toMatch(/^All nodes use certificates/)
+  },
+)
 
 test('an expired CA is replaced only with --authority new, in one step, even if no node responds', async () => {
   const { output, folder, hosts } = await agedCluster(3_651)

@@ -1,3 +1,4 @@
+// @module-tag exhaustive
 import { test } from 'vitest'
 import { formatPeerMessage } from '#key-value-service/checker/format'
 import { SimulatedService } from '#key-value-service/checker/simulated-service'
