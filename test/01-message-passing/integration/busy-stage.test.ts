@@ -1,3 +1,4 @@
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { RealClock } from '#message-passing/clock.node'
 import { inThisThread, inWorkerThread, runWithHeartbeats } from '../busy-stage.ts'

@@ -10,11 +10,12 @@ import { simulated } from '../../harness/simulated.ts'
 
 const link = { latencyMs: uniform(1, 20) }
 
-test('echo: every request gets a reply despite loss, delay, duplication and pauses', () =>
+test('echo: every request gets a reply despite loss, delay, duplication and pauses', { tags: 'exhaustive' }, () =>
   simulated<EchoMessage>(
     { hosts: [2, 5], durationMs: 20_000, link, faults: { loss: 2, delay: 2, duplication: 1, partition: 1, pause: 1 } },
     echo,
-  ))
+  ),
+)
 
 test('unique IDs: IDs are distinct and need no waiting, despite partitions and crashes', { tags: 'exhaustive' }, () =>
   simulated<string>(
@@ -68,7 +69,7 @@ describe('broadcast', () => {
   )
 })
 
-test('counter: under all faults, every host eventually reads the sum, and never more', () =>
+test('counter: under all faults, every host eventually reads the sum, and never more', { tags: 'exhaustive' }, () =>
   simulated<Counts>(
     {
       hosts: [3, 5],
@@ -95,4 +96,5 @@ test('counter: under all faults, every host eventually reads the sum, and never 
         return wrong === undefined || `${wrong} reads ${read(wrong)} of ${added}`
       })
     },
-  ))
+  ),
+)

@@ -45,7 +45,9 @@ describe('messages', () => {
     expect(await worker.results.receive()).toEqual(new Uint8Array(Buffer.from('hello')))
   })
 
-  test('an untransferable buffer is copied, and other buffers in the message are transferred', async () => {
+  test('an untransferable buffer is copied, and other buffers in the message are transferred', {
+    tags: 'exhaustive',
+  }, async () => {
     await using worker = new WorkerThread<unknown, unknown>(new VirtualClock(), entry('echo'))
     const memory = new Uint8Array(new WebAssembly.Memory({ initial: 1 }).buffer)
     memory[0] = 1
@@ -57,7 +59,7 @@ describe('messages', () => {
     expect(await worker.results.receive()).toEqual({ memory, marked, own: Uint8Array.of(3) })
   })
 
-  test('a transferred buffer cannot be sent again', async () => {
+  test('a transferred buffer cannot be sent again', { tags: 'exhaustive' }, async () => {
     await using worker = new WorkerThread<unknown, unknown>(new VirtualClock(), entry('echo'))
     const photo = new Uint8Array(4)
     await worker.jobs.send(photo)
@@ -91,7 +93,7 @@ describe('cancelling', () => {
     expect(clock.pending, 'no timer is left').toBe(0)
   })
 
-  test('a worker that ignores its signal is terminated after the grace period', async () => {
+  test('a worker that ignores its signal is terminated after the grace period', { tags: 'exhaustive' }, async () => {
     const clock = new VirtualClock()
     const worker = new WorkerThread<never, string>(clock, entry('stuck'), { graceMs: 300 })
     expect(await worker.results.receive()).toBe('ready')
@@ -104,7 +106,7 @@ describe('cancelling', () => {
     await worker[Symbol.asyncDispose]()
   })
 
-  test('a worker that waits for jobs without its signal is cancelled too', async () => {
+  test('a worker that waits for jobs without its signal is cancelled too', { tags: 'exhaustive' }, async () => {
     const worker = new WorkerThread<number, number>(new VirtualClock(), entry('echo'))
     await worker.jobs.send(1)
     expect(await worker.results.receive()).toBe(1)
@@ -117,7 +119,7 @@ describe('cancelling', () => {
     expect(() => new WorkerThread(new VirtualClock(), entry('echo'), { signal })).toThrow('too late')
   })
 
-  test('leaving the block ends the worker and removes its abort listener', async () => {
+  test('leaving the block ends the worker and removes its abort listener', { tags: 'exhaustive' }, async () => {
     const controller = new AbortController()
     const listeners = new Set<unknown>()
     const { signal } = controller
@@ -157,19 +159,19 @@ describe('failing', () => {
     await worker[Symbol.asyncDispose]()
   })
 
-  test('a premature exit is reported with its exit code', async () => {
+  test('a premature exit is reported with its exit code', { tags: 'exhaustive' }, async () => {
     const worker = new WorkerThread<string, string>(new VirtualClock(), entry('failing'))
     for (const job of ['one', 'exit']) await worker.jobs.send(job)
     await expect(worker.join()).rejects.toThrow('the worker exited with code 3 before its work was done')
   })
 
-  test('a missing entry file is reported by name', async () => {
+  test('a missing entry file is reported by name', { tags: 'exhaustive' }, async () => {
     const worker = new WorkerThread(new VirtualClock(), entry('nowhere'))
     await expect(worker.results.receive()).rejects.toThrow('nowhere')
     await worker[Symbol.asyncDispose]()
   })
 
-  test('leaving the block reports a failure that was not yet reported', async () => {
+  test('leaving the block reports a failure that was not yet reported', { tags: 'exhaustive' }, async () => {
     const worker = new WorkerThread(new VirtualClock(), entry('nowhere'))
     await expect(worker[Symbol.asyncDispose]()).rejects.toBeInstanceOf(WorkerFailed)
   })

@@ -1,4 +1,5 @@
 /** Lesson 2.8's proxy, between a real etcdctl and a real etcd. */
+// @module-tag exhaustive
 import { execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'

@@ -8,12 +8,13 @@ import type { Codecs } from '../../fuzz/02-serialization/oracle.ts'
 import { FIXED_SCHEMAS } from '../../fuzz/02-serialization/schemas.ts'
 import { type FuzzResult, reportOf } from '../../fuzz/report.ts'
 import { addTally, newTally, type Tally, type Violation } from '../../fuzz/tally.ts'
+import { gateRuns } from '../../harness/exhaustive.ts'
 
 /** Two rounds through the fixed schemas, with a random schema after each. */
 const BATCHES = 2 * FIXED_SCHEMAS.length
 const INPUTS_OF_EACH = 1_430
 
-describe('a slice of the fuzz campaign', () => {
+describe('a slice of the fuzz campaign', { tags: 'exhaustive' }, () => {
   test('no decoder throws, accepts invalid input, or reports a wrong offset', {
     timeout: 60_000, // a large margin for a busy machine
   }, () => {
@@ -131,7 +132,7 @@ const broken: readonly (readonly [string, string, (codecs: Codecs) => Codecs])[]
 ]
 
 describe('the fuzzer detects a decoder that', () => {
-  test.each(broken)('%s', (_, rule, brokenCodecs) => {
+  gateRuns().each(broken)('%s', (_, rule, brokenCodecs) => {
     const tally = newTally()
     let found = ''
     const isEnough = (violation: Violation) => {

@@ -16,6 +16,7 @@ const file = join(import.meta.dirname, '../../fuzz/results/02-serialization-memo
 const saved = JSON.parse(readFileSync(file, 'utf8')) as Costs // `npm run fuzz 2 -- --memory --save` writes it
 
 test('an input with a false length or count, or one long part, allocates at most four times its length plus a constant', {
+  tags: 'exhaustive',
   timeout: 150_000,
 }, () => {
   const costs = costsOf('lies')

@@ -1,3 +1,4 @@
+// @module-tag exhaustive
 import { exchangesWith } from '../fixtures/interop/exchange.ts'
 import { throughProtobufjs } from '../fixtures/interop/protobufjs.ts'
 

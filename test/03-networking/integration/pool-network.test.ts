@@ -16,7 +16,10 @@ import { answering, askAll, clientsOver } from '../fixtures/pool-clients.ts'
 const SIZE_MAX = 4
 const LOAD = { requests: 400, atOnce: 8 }
 
-test('when a server process is killed, requests continue with the other server', async () => {
+test('when a server process is killed, requests continue with the other server', {
+  tags: 'exhaustive',
+  timeout: 60_000, // two processes start slowly on a busy machine
+}, async () => {
   const processes = [startServer('a'), startServer('b')]
   try {
     const endpoints = await Promise.all(processes.map(addressOf))
@@ -35,7 +38,7 @@ test('when a server process is killed, requests continue with the other server',
   } finally {
     for (const server of processes) server.kill('SIGKILL')
   }
-}, 60_000) // two processes start slowly on a busy machine
+})
 
 test('requests also continue in a simulation in which the server restarts', async () => {
   const world = new Simulation<Segment>({ seed: 1, link: { latencyMs: constant(1) }, ...SEGMENT_OPTIONS })

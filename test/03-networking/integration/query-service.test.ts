@@ -72,7 +72,10 @@ test.each([
   }),
 )
 
-test('the program serves queries in one process, and sends them from another', { timeout: 60_000 }, async () => {
+test('the program serves queries in one process, and sends them from another', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const root = join(import.meta.dirname, '../../..')
   const program = ['--import', 'tsx', 'solutions/03-networking/query-service.node.ts', '--port']
   const server = spawn(process.execPath, [...program, '0'], { cwd: root })

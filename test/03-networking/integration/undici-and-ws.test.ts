@@ -8,15 +8,14 @@ import { RealClock } from '#message-passing/clock.node'
 import { listenOnLoopback } from '#networking/http/loopback.node'
 import { onRealSockets, outside } from '../../../chapters/03-networking/demo.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { FaultyBank } from '../fixtures/faulty-bank.ts'
 
-gateRuns().each([
+test.each([
   ['bank-obvious', 'bank', ['--obvious']],
   ['bank', 'bank', []],
   ['feed-obvious', 'feed', ['--obvious']],
   ['feed', 'feed', []],
-])('the program %s prints what its page shows', async (golden, program, flags) => {
+])('the program %s prints what its page shows', { tags: 'exhaustive' }, async (golden, program, flags) => {
   const args = ['--import', 'tsx', `test/03-networking/play/${program}.ts`, ...flags]
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: root })
   await expect(stdout).toMatchFileSnapshot(`../golden/${golden}.txt`)

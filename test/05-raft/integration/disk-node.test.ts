@@ -188,7 +188,10 @@ test('creating an existing file and accessing a missing one both reject', async 
   await disk.close()
 })
 
-test('a process that is killed while writing loses nothing that it acknowledged', async () => {
+test('a process that is killed while writing loses nothing that it acknowledged', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   const random = new Random(1)
   for (let kill = 1; kill <= KILLS; kill++) {
     const acknowledged = await killedAfter(random.integer(1, 150))
@@ -200,7 +203,7 @@ test('a process that is killed while writing loses nothing that it acknowledged'
     expect(commands.length, when).toBeGreaterThanOrEqual(acknowledged)
     for (const [at, command] of commands.entries()) expect(command, when).toMatch(new RegExp(`^entry ${at + 1} \\.*$`))
   }
-}, 60_000)
+})
 
 /** Starts a writer process, and kills it after `count` acknowledgements. Returns the last acknowledged index. */
 async function killedAfter(count: number): Promise<number> {

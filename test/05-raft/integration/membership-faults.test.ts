@@ -1,5 +1,6 @@
 /** Clusters with constant single-server and joint membership changes, under all kinds of faults. */
-import { expect } from 'vitest'
+// @module-tag exhaustive
+import { expect, test } from 'vitest'
 import { exponential } from '#message-passing/distributions'
 import type { Simulation } from '#message-passing/simulation'
 import { type MembersChange, serversIn } from '#raft/core/configuration'
@@ -7,7 +8,6 @@ import { formatMessageShort } from '#raft/core/format'
 import { absoluteIndex } from '#raft/core/log-offset'
 import type { Message, ServerId } from '#raft/core/messages'
 import { Cluster } from '#raft/simulated/cluster'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { simulated } from '../../harness/simulated.ts'
 
 const SEEDS = 10 * Number(process.env.SEEDS ?? 1)
@@ -40,7 +40,7 @@ function randomChange(cluster: Cluster, leader: ServerId, simulation: Simulation
   return { kind: 'set voters', voters: subset.length < 2 ? voters.slice(1) : subset }
 }
 
-gateRuns('frequent').each([
+test.each([
   ['without compaction', {}],
   ['with frequent compaction', { snapshotEvery: 15 }],
 ])(

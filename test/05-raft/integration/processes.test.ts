@@ -3,6 +3,7 @@
  * while commands arrive, and their logs are compared at the end. `npm run campaign 5` runs this for minutes
  * (`PROCESS_SECONDS`).
  */
+// @module-tag exhaustive
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
 /** Clusters under all kinds of faults at random moments, while commands are continuously proposed. */
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { exponential } from '#message-passing/distributions'
 import type { Simulation } from '#message-passing/simulation'
@@ -38,7 +39,6 @@ const world = {
 }
 
 test('three to seven servers keep every invariant under all faults at once, and agree after the faults end', {
-  tags: 'exhaustive',
   timeout: TIMEOUT_MS,
 }, async () => {
   let committed = 0

@@ -2,6 +2,7 @@
  * A metastable failure persists after its trigger is gone, until a policy ends it. These tests run the scenario of the
  * figure on the chapter's last page.
  */
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { recoveryOf } from '../../../.vitepress/theme/figures/overload/caption.ts'
 import { type OverloadSetup, runOverload } from '../../../.vitepress/theme/figures/overload/run.ts'
@@ -29,7 +30,6 @@ test(
 )
 
 test('a service with enough capacity for the retries recovers by itself', {
-  tags: 'exhaustive',
   timeout: TEST_MS_MAX,
 }, async () => {
   const setup = { ...NO_POLICY, callsPerSecond: 12 } // three attempts each are 36 calls per second, of 50 possible
@@ -37,7 +37,6 @@ test('a service with enough capacity for the retries recovers by itself', {
 })
 
 test('the recovery time under each policy matches the golden file', {
-  tags: 'exhaustive',
   timeout: TEST_MS_MAX,
 }, async () => {
   const lines: string[] = ['                                  time to full recovery']

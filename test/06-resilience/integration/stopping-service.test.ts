@@ -10,6 +10,7 @@ import { Simulation } from '#message-passing/simulation'
 import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
 import { SimulatedTransport } from '#networking/transport/simulated'
 import { TcpTransport } from '#networking/transport/tcp.node'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { notOnWindows } from '../../harness/windows.ts'
 import { buyUntilRefused, CUSTOMERS, type CustomerResults } from '../fixtures/customers.ts'
 import { type PaymentService, servePayments } from '../fixtures/payment-service.ts'
@@ -22,7 +23,7 @@ function expectNothingLost({ answered, refused, lost }: CustomerResults, booked:
   expect(refused, 'each customer must be rejected once, with a definite error').toHaveLength(CUSTOMERS)
 }
 
-test.each([1, 2, 3, 4, 5])('a simulated shutdown loses no order, with seed %i', async (seed) => {
+gateRuns().each([1, 2, 3, 4, 5])('a simulated shutdown loses no order, with seed %i', async (seed) => {
   const world = new Simulation<Segment>({ seed, link: { latencyMs: uniform(1, 10) }, ...SEGMENT_OPTIONS })
   const address = { host: 'server', port: 7 }
   let service: PaymentService | undefined
@@ -39,7 +40,10 @@ test.each([1, 2, 3, 4, 5])('a simulated shutdown loses no order, with seed %i', 
   expectNothingLost(seen ?? expect.fail('the customers never finished'), service?.booked)
 })
 
-test('a real process loses no order on SIGTERM', async (context) => {
+test('a real process loses no order on SIGTERM', {
+  tags: 'exhaustive',
+  timeout: 60_000, // a process starts slowly on a busy machine
+}, async (context) => {
   notOnWindows(context, 'has no signals')
   const server = startServer()
   const exited = once(server, 'exit')
@@ -56,7 +60,7 @@ test('a real process loses no order on SIGTERM', async (context) => {
   } finally {
     server.kill('SIGKILL')
   }
-}, 60_000) // a process starts slowly on a busy machine
+})
 
 function startServer(): ChildProcessWithoutNullStreams {
   const lingerMs = '1000' // the test process may stall on a busy machine

@@ -2,14 +2,14 @@
  * The scenarios of the key-value labs in MIT's course 6.5840, in simulated time and over several seeds. MIT's checker
  * passes a history if it times out. This one always reaches a verdict.
  */
-import { gateRuns } from '../../harness/exhaustive.ts'
+// @module-tag exhaustive
 import { type Faults, runScenario, type Scenario } from '../fixtures/scenario.ts'
 
 const unreliable: Faults = { loss: 2, delay: 2, duplication: 1 }
 const crashes: Faults = { crash: 5 }
 const partitions: Faults = { partition: 4, 'one-way partition': 2 }
 
-gateRuns('all faults, snapshots').each<Scenario>([
+test.each<Scenario>([
   { name: 'one client', clients: 1, servers: 5 },
   { name: 'a network that loses messages', clients: 5, servers: 5, faults: unreliable },
   { name: 'one client and partitions', clients: 1, servers: 5, faults: partitions },

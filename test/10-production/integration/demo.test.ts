@@ -2,7 +2,6 @@ import { expect, test } from 'vitest'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { demo } from '../../../chapters/10-production/demo.ts'
 import { editedScene } from '../../harness/edited-demo.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { outputOf } from '../../harness/program.ts'
 
 /** The demo simulates a whole cluster for several seconds. */
@@ -17,15 +16,15 @@ test(
   TIMEOUT_MS,
 )
 
-gateRuns().each([2, 3])(
+test.each([2, 3])(
   'no customer gets an error, and every ticket is counted, with seed %d',
+  { tags: 'exhaustive', timeout: TIMEOUT_MS },
   async (seed) => {
     const output = await outputOf(({ clock, print }) => demo({ clock, print, seed, options: { customers: '30' } }))
     expect(output).toMatch(/ (\d+) tickets sold, with 0 errors; .*\n.*the stored count is \1\n/)
     expect(output).toContain('release 2')
     expect(output).toContain('a closes the connection')
   },
-  TIMEOUT_MS,
 )
 
 test('replacing the CA in one step stops the rollout at the first node, without customer errors', {

@@ -1,4 +1,5 @@
 /** Runs the same interleavings on our transactions and on PostgreSQL, and compares everything that clients observe. */
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { WriteConflict } from '#transactions/errors'
 import type { Transaction } from '#transactions/transaction'

@@ -14,16 +14,15 @@ test('the demo prints the output that the chapter’s first page shows', async (
   await expect(await simulate()).toMatchFileSnapshot('../golden/demo.txt')
 })
 
-test(
-  'three real processes, one of which is killed, print what the simulation prints',
-  async () => {
-    const args = ['chapters/commands/launch.mjs', 'chapters/commands/run.ts', '12', '--engine', 'processes']
-    const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: join(import.meta.dirname, '../../..') })
-    expect(stdout).toContain('40 of 40 reads')
-    expect(await simulate()).toContain(stdout.slice(0, stdout.lastIndexOf('\nThen ')))
-  },
-  TIMEOUT_MS,
-)
+test('three real processes, one of which is killed, print what the simulation prints', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const args = ['chapters/commands/launch.mjs', 'chapters/commands/run.ts', '12', '--engine', 'processes']
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: join(import.meta.dirname, '../../..') })
+  expect(stdout).toContain('40 of 40 reads')
+  expect(await simulate()).toContain(stdout.slice(0, stdout.lastIndexOf('\nThen ')))
+})
 
 test.each([{ keys: '0' }, { engine: 'riak' }])('the demo rejects %o and reports the value', async (options) => {
   const run = demo({ clock: { now: () => 0, schedule: () => () => {} }, print: () => {}, seed: 1, options })

@@ -38,7 +38,7 @@ function script(code: string) {
   })`
 }
 
-test('a node reads a message that has a line separator in a string', TIMEOUT, () => {
+test('a node reads a message that has a line separator in a string', { ...TIMEOUT, tags: 'exhaustive' }, () => {
   const bodies = [
     { type: 'init', node_id: 'n1', node_ids: ['n1'] },
     { type: 'echo', echo: 'a\u2028b' },
@@ -96,7 +96,7 @@ describe('in the simulator', TIMEOUT, () => {
     })
   })
 
-  test('a file in UTF-16 is rejected with the remedy', async () => {
+  test('a file in UTF-16 is rejected with the remedy', { tags: 'exhaustive' }, async () => {
     const { result } = start(['echo', '--file', 'a.ts'], { 'a.ts': Buffer.from(`\uFEFF${ECHO}`, 'utf16le') })
     expect(await result).toEqual({ code: 1, output: expect.stringMatching(/a.ts: it is saved as UTF-16/) })
   })
@@ -163,7 +163,7 @@ describe('as processes', TIMEOUT, () => {
     })
   })
 
-  gateRuns().each([
+  test.each([
     ['answers wrongly', script(`reply({ type: 'echo_ok', echo: '\\u001b[2J' })`), /and returned "\\u001b\[2J"/],
     ['prints a log line', script(`console.log('got it')`), /printed "got it", which is not JSON/],
     ['exits', script(`console.error('out of seats'); process.exit(3)`), /exited with code 3\n.*\n\s+out of seats/],
@@ -179,7 +179,7 @@ describe('as processes', TIMEOUT, () => {
       ),
       /more than 10000 messages in one second/,
     ],
-  ])('a program that %s fails', async (_name, code, report) => {
+  ])('a program that %s fails', { tags: 'exhaustive' }, async (_name, code, report) => {
     const { result } = start(['echo', '--bin', 'node node.cjs', '--node-count', '1', '--time-limit', '3'], {
       'node.cjs': code,
     })
@@ -200,7 +200,7 @@ describe('as processes', TIMEOUT, () => {
     expect(failure?.text).toMatch(/n0 did not answer within 3000 ms[\s\S]*waiting/)
   })
 
-  gateRuns().each(['SIGINT', 'SIGKILL'] as const)('no process outlives %s', async (signal) => {
+  test.each(['SIGINT', 'SIGKILL'] as const)('no process outlives %s', { tags: 'exhaustive' }, async (signal) => {
     const stubborn = `require('fs').writeFileSync(process.pid + '.pid', ''); process.on('SIGTERM', () => {}); setInterval(() => {}, 1000)`
     const { child, folder, result } = start(
       ['echo', '--bin', 'node node.cjs; true', '--node-count', '2', '--time-limit', '60'],

@@ -1,11 +1,11 @@
 /** Compares the harness's figures with those in Maelstrom's guide, `doc/03-broadcast/02-performance.md`. */
-import { expect } from 'vitest'
+// @module-tag exhaustive
+import { expect, test } from 'vitest'
 import { runLevel } from '#challenges/harness/level'
 import { broadcast } from '#challenges/levels/broadcast'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { FORWARD_ONCE, solutionOf } from '../solutions.ts'
 
-gateRuns('tree4').each([
+test.each([
   ['grid', 27.8, 452],
   ['tree4', 12.0, 386],
   ['total', 290.6, 77],

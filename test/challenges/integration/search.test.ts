@@ -1,4 +1,5 @@
 /** Tests that the search finds what the seeds miss, stays within a level's fault model, and can be repeated. */
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { search } from '#challenges/adversary/search'
 import { simulatedNodes } from '#challenges/harness/cluster'
@@ -6,14 +7,12 @@ import { levelOf, runLevel } from '#challenges/harness/level'
 import { type RecordedRun, runPlan } from '#challenges/harness/run'
 import { kafka } from '#challenges/levels/kafka'
 import { linKv } from '#challenges/levels/lin-kv'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { editedDesign } from '../solutions.ts'
 
 const PAXOS = 'test/challenges/multi-paxos.txt'
 const CORFU = 'test/challenges/corfu.txt'
 
 test("a Paxos whose accept doesn't raise its promise fails, and the report's command names the search", {
-  tags: 'exhaustive',
   timeout: 300_000,
 }, async () => {
   const solution = await editedDesign(PAXOS, [['promise(b) // the prepare may have been missed', '']])
@@ -23,7 +22,6 @@ test("a Paxos whose accept doesn't raise its promise fails, and the report's com
 })
 
 test("a log that fills a hole with a plain write fails a level after the level's seeds", {
-  tags: 'exhaustive',
   timeout: 300_000,
 }, async () => {
   const solution = await editedDesign(CORFU, [['put(slot, [])', "kv({ type: 'write', key: slot, value: [] })"]])
@@ -34,7 +32,7 @@ test("a log that fills a hole with a plain write fails a level after the level's
   expect([again.failure?.text, again.runs]).toEqual([failure?.text, runs - 1])
 })
 
-gateRuns().each([2, 3])(
+test.each([2, 3])(
   'in level %i, its runs stay within the fault model, and repeat without it',
   async (number) => {
     const settings = { ...levelOf(kafka, number), durationMs: 3_000 }

@@ -119,7 +119,7 @@ describe.each(TAGS)('with keys in the shard of %s', { timeout: 120_000 }, (tag) 
 })
 
 describe('the client', { timeout: 120_000 }, () => {
-  test('lists the keys of all shards in pages, and continues after a limit', async () => {
+  test('lists the keys of all shards in pages, and continues after a limit', { tags: 'exhaustive' }, async () => {
     const keys = TAGS.flatMap((tag) => Array.from({ length: 600 }, (_, at) => `many:${tag}${at}`)).sort()
     for (const tag of TAGS) {
       const own = keys.filter((key) => key.includes(tag))

@@ -1,6 +1,6 @@
 /** The client library's transactions under random faults, in virtual time. A failure names its seed. */
 
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import type { ClusterTransactions } from '#client/transactions/transactions'
 import { hasCode } from '#client/translate-error'
 import { sleep } from '#message-passing/clock'
@@ -67,7 +67,7 @@ async function runBank(
   return outcomes
 }
 
-gateRuns('1', '2').each(SEEDS)(
+gateRuns().each(SEEDS)(
   'reported outcomes hold while shards fill and garbage is collected, with seed %i',
   async (seed) => {
     const cluster = new MemoryCluster(seed)
@@ -88,7 +88,7 @@ gateRuns('1', '2').each(SEEDS)(
   },
 )
 
-gateRuns('1', '2').each(SEEDS)('the total holds while backups under load are restored, with seed %i', async (seed) => {
+gateRuns().each(SEEDS)('the total holds while backups under load are restored, with seed %i', async (seed) => {
   const cluster = new MemoryCluster(seed)
   const running = runBank(cluster, 5_000, async () => {
     cluster.faultRate = 0.005
@@ -100,8 +100,9 @@ gateRuns('1', '2').each(SEEDS)('the total holds while backups under load are res
   await cluster.finish(running)
 })
 
-gateRuns().each([1, 200])(
+test.each([1, 200])(
   '200 increments of one key succeed with the default settings, from %i clients',
+  { tags: 'exhaustive' },
   async (count) => {
     const cluster = new MemoryCluster()
     const banks = Array.from({ length: count }, () => cluster.transactions())

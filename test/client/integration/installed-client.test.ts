@@ -100,7 +100,7 @@ describe('an application with the installed client', { timeout: 180_000 }, () =>
     },
   )
 
-  test("runs the handbook's example twice, and exits by itself", async () => {
+  test("runs the handbook's example twice, and exits by itself", { tags: 'exhaustive' }, async () => {
     for (const first of ['Ada has bought seat 12', 'Ada is too late']) {
       const example = start('quick-start')
       expect([await example.exitCode, example.output]).toEqual([

@@ -97,7 +97,9 @@ describe('on one node', LIMIT, () => {
     await redis.flushall().finally(() => redis.disconnect())
   }
 
-  test('a job can run again as soon as the last lease of its killed process has ended', async () => {
+  test('a job can run again as soon as the last lease of its killed process has ended', {
+    tags: 'exhaustive',
+  }, async () => {
     const kv = await open({ nodes })
     const program = [join(import.meta.dirname, '../lock-holder.ts'), nodes.join(), String(LEASE_MS)]
     const holder = node.spawn(process.execPath, ['--import', 'tsx', ...program])
@@ -267,7 +269,7 @@ describe('on one node', LIMIT, () => {
     await expect(kv.set('more', '')).rejects.toMatchObject(failure('QUOTA_EXCEEDED'))
   })
 
-  test('a process exits after close, although its step never ends', async () => {
+  test('a process exits after close, although its step never ends', { tags: 'exhaustive' }, async () => {
     const program = [join(import.meta.dirname, '../hanging-step.ts'), nodes.join()]
     const runner = node.spawn(process.execPath, ['--import', 'tsx', ...program])
     expect([await runner.exitCode, runner.output]).toEqual([0, expect.stringContaining('closed')])

@@ -1,4 +1,5 @@
 /** Clients of earlier releases share locks and sagas with today's client, on a simulated cluster. */
+// @module-tag exhaustive
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as work } from 'node:timers/promises'

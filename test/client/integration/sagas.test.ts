@@ -31,7 +31,9 @@ describe('a saga', { timeout: 60_000 }, () => {
     sim.atEnd('the order is paid', () => charges === 1)
   }
 
-  test('is recovered before the checks, although settleMs is shorter than the lease', async () => {
+  test('is recovered before the checks, although settleMs is shorter than the lease', {
+    tags: 'exhaustive',
+  }, async () => {
     const options = { ...CALM, settleMs: undefined }
     expect((await simulate(options, crashingShop(true))).runs).toBe(1)
     expect((await failureOf(options, crashingShop(false))).invariant).toBe('the order is paid')
@@ -74,8 +76,9 @@ describe('a saga', { timeout: 60_000 }, () => {
     expect(code).toBe('CLOSED')
   })
 
-  gateRuns().each(['crash', 'partition', 'pause'] as const)(
+  test.each(['crash', 'partition', 'pause'] as const)(
     'keeps its runner through a long %s of the store',
+    { tags: 'exhaustive' },
     async (fault) => {
       await simulate({ ...CALM, seeds: 4 }, (sim) => {
         let calls = 0

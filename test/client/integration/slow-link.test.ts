@@ -1,4 +1,5 @@
 /** A real node behind a link whose delay is longer than the time for which the client's circuits stay open. */
+// @module-tag exhaustive
 import { expect, onTestFinished, test } from 'vitest'
 import { connect } from '#client/connection/connect.node'
 import { NodeProcesses } from '../../service/node-processes.ts'

@@ -225,7 +225,9 @@ describe('transactions', { timeout: 180_000 }, () => {
     expect(await audit(bank)).toBe(TOTAL + 200)
   })
 
-  test('share the records of release 0.1.0, whose client fails only after a migration', async (context) => {
+  test('share the records of release 0.1.0, whose client fails only after a migration', {
+    tags: 'exhaustive',
+  }, async (context) => {
     const release = sharedRelease(commitOf('0.1.0'))
     if (release === undefined) return context.skip('the git history lacks release 0.1.0')
     const { kv, nodes, cluster } = await startNode(SHARDED)

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { type HostDisk, type Setup, type Sim, simulate } from 'quorum/sim'
 import { describe, expect, test } from 'vitest'
+import { gateRuns } from '../../harness/exhaustive.ts'
 import { makeRandomCalls } from '../random-file-calls.ts'
 import { application, CALM, failureOf, inClient } from '../support.ts'
 
@@ -54,7 +55,7 @@ async function statesAfter(act: string | ((disk: HostDisk, sim: Sim) => Promise<
   return [...states].sort()
 }
 
-test('random calls have the same results as on a real disk', async () => {
+test('random calls have the same results as on a real disk', { tags: 'exhaustive' }, async () => {
   const seeds = Array.from({ length: Number(process.env.DISK_SEEDS ?? 40) }, (_, index) => index)
   const module = JSON.stringify(join(import.meta.dirname, '../random-file-calls.ts'))
   const inSimulation = async () => {
@@ -145,7 +146,9 @@ describe('a disk', () => {
 })
 
 describe('a power failure', () => {
-  test('keeps any prefix of unsynced appends, possibly followed by zeros, and never data after a hole', async () => {
+  test('keeps any prefix of unsynced appends, possibly followed by zeros, and never data after a hole', {
+    tags: 'exhaustive',
+  }, async () => {
     const states = await statesAfter("for (const text of ['ab', 'c']) await fsp.appendFile('/data/log', text)", 300)
     const tails = ['', '00', '000', 'a', 'a0', 'a00', 'ab', 'ab0', 'abc']
     expect(states).toEqual(tails.map((tail) => `log=old${tail}`))
@@ -164,7 +167,7 @@ describe('a power failure', () => {
 
   const replace = (flush: boolean) =>
     `fs.writeFileSync('/data/new', 'x', { flush: ${flush} }); fs.renameSync('/data/new', '/data/log');`
-  test.each([
+  gateRuns('a rename').each([
     ['a truncation', "fs.truncateSync('/data/log', 1)", ['log=o', 'log=old']],
     ['a removal', "fs.rmSync('/data/log')", ['', 'log=old']],
     [
@@ -189,7 +192,9 @@ describe('a power failure', () => {
     expect(await statesAfter(code, 60)).toEqual(states)
   })
 
-  test('may lose what was written after the sync began, and what a killed process left unsynced', async () => {
+  test('may lose what was written after the sync began, and what a killed process left unsynced', {
+    tags: 'exhaustive',
+  }, async () => {
     const states = await statesAfter(async (_, sim) => {
       const start = "const file = await open('/data/log', 'a'); await file.write('1'); const synced = file.sync();"
       await on('a', `${start} fs.writeSync(file.fd, '2'); await synced`)
@@ -202,7 +207,9 @@ describe('a power failure', () => {
 describe('the test can', () => {
   const append = "await fsp.appendFile('/data/log', 'x', { flush: true }); return 'synced'"
 
-  test('stall a sync while the host serves other requests, and then release it or cut the power', async () => {
+  test('stall a sync while the host serves other requests, and then release it or cut the power', {
+    tags: 'exhaustive',
+  }, async () => {
     const stall = async (disk: HostDisk) => {
       disk.delaySyncs(Infinity)
       const reply = on('a', append).catch(() => {})
@@ -271,7 +278,7 @@ describe('under random crashes, a store', () => {
   }
   const options = { seeds: 40, faults: ['crash'], quiet: true } as const
 
-  test('that syncs passes', () => simulate(options, store(true)))
+  test('that syncs passes', { tags: 'exhaustive' }, () => simulate(options, store(true)))
 
   test('that never syncs fails, and the report and the replay show the syncs and the loss', async () => {
     const { message, replayFile = '' } = await failureOf(options, store(false))

@@ -79,7 +79,9 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }))
 
 describe('an application with the installed package', { timeout: 180_000 }, () => {
-  test("finds the bug in the README's example, and replays it with the command in the report", () => {
+  test("finds the bug in the README's example, and replays it with the command in the report", {
+    tags: 'exhaustive',
+  }, () => {
     const { status, output } = node(['example.js'])
     expect(status).toBe(1)
     expect(output).toMatch(/"no ticket is counted twice".*INCR sold\)? +\[(?:NO REPLY|LOST)\].*"11"/s)
@@ -114,7 +116,7 @@ describe('an application with the installed package', { timeout: 180_000 }, () =
     expect(output).toContain('# pass 1\n# fail 1')
   })
 
-  test("runs in a sandbox like Jest's, and says what to do if it lacks Node's timers", () => {
+  test("runs in a sandbox like Jest's, and says what to do if it lacks Node's timers", { tags: 'exhaustive' }, () => {
     writeFileSync(join(folder, 'server.mjs'), SERVER)
     writeFileSync(join(folder, 'sandbox.cjs'), SANDBOX_TEST)
     expect(node(['sandbox.cjs']).output).toMatch(/^1,2030,0\.\d+ simulate needs .* @jest-environment node/)

@@ -60,7 +60,7 @@ gateRuns('seats').describe.each([...SERVICES, ...POSTGRES_SERVICES])('the servic
     }
   })
 
-  test('passes under faults with the fix that the page shows', { timeout }, async () => {
+  test('passes under faults with the fix that the page shows', { tags: 'exhaustive', timeout }, async () => {
     await expect(formatEdits(fix, migration)).toMatchFileSnapshot(`../golden/lesson-${name}-fix.txt`)
     const { status, stdout, stderr } = run(name, service, seeds)
     expect(stderr).toContain(`quorum/sim: ${seeds} runs passed`)
@@ -73,13 +73,13 @@ const LONGER_WAITS = [...SERVICES, ...POSTGRES_SERVICES].flatMap(({ name, longer
   Object.entries(longerWaits).map(([wait, fix]) => ({ name, wait, fix, seeds: hasStall ? '1' : '100' })),
 )
 
-gateRuns('a second delete').each(LONGER_WAITS)('$name still fails with $wait', { timeout }, ({ name, fix, seeds }) => {
+test.each(LONGER_WAITS)('$name still fails with $wait', { tags: 'exhaustive', timeout }, ({ name, fix, seeds }) => {
   const { status, stdout, stderr } = run(name, { fix }, seeds)
   expect(stdout + stderr).toMatch(/^Without faults: passed\.\nseed \d+ violates the invariant/)
   expect(status).toBe(1)
 })
 
-test('the services and their simulations have no type errors', { timeout }, () => {
+test('the services and their simulations have no type errors', { tags: 'exhaustive', timeout }, () => {
   const command = ['node_modules/typescript-7/bin/tsc', '-p', FOLDER]
   expect(spawnSync(process.execPath, command, { cwd: root, encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' })
 })

@@ -12,7 +12,7 @@ const seeds = Number(process.env.SIM_SEEDS ?? 4)
 const options = { seeds, quiet: true, allow: ['shared-modules'] } as const
 
 describe('an unchanged library', { timeout: 60_000 + seeds * 2_000 }, () => {
-  gateRuns('express', 'undici', "'ws'", "'pg'", 'ioredis', 'quorum/client').each(Object.entries(LIBRARIES))(
+  gateRuns('express', 'undici', "'ws'", 'ioredis').each(Object.entries(LIBRARIES))(
     'gives the right answers under faults, twice in the same way: %s',
     async (_, setup) => {
       await expect(simulate({ ...options, settleMs: 0 }, setup)).resolves.toMatchObject({ warnings: [] })
@@ -34,7 +34,7 @@ describe('an unchanged library', { timeout: 60_000 + seeds * 2_000 }, () => {
 })
 
 describe('the box office', { timeout: 60_000 + seeds * 2_000 }, () => {
-  test('sells each seat once under faults', async () => {
+  test('sells each seat once under faults', { tags: 'exhaustive' }, async () => {
     await expect(simulate(options, boxOffice(BOX_OFFICE))).resolves.toMatchObject({ warnings: [] })
   })
 

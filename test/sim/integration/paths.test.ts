@@ -1,9 +1,9 @@
 /** After `chdir`, a program of `sim.process` gets the paths that it would get from Node. `PATH_SEEDS` tries more calls. */
+// @module-tag exhaustive
 import { execFileSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect } from 'vitest'
-import { gateRuns } from '../../harness/exhaustive.ts'
+import { expect, test } from 'vitest'
 import { onlyOnLinux } from '../../harness/windows.ts'
 import { makePathCalls } from '../random-path-calls.ts'
 import { inProcess } from '../single-run.ts'
@@ -11,7 +11,7 @@ import { application } from '../support.ts'
 
 const SEEDS = Number(process.env.PATH_SEEDS ?? 40)
 
-gateRuns('simulated').for([
+test.for([
   ['the real disk', true],
   ['a simulated disk', false],
 ] as const)('random calls on %s report the same paths as in Node', async ([, isReal], context) => {

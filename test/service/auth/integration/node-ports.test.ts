@@ -1,6 +1,7 @@
 /**
  * What the HTTP port of a real node exposes: probes during startup, no peer routes, and metrics of its own shards only.
  */
+// @module-tag exhaustive
 import { expect, onTestFinished, test } from 'vitest'
 import { formatAddress } from '#networking/transport'
 import { askUntil, NodeProcesses } from '../../node-processes.ts'

@@ -1,4 +1,5 @@
 /** Removes a user under load on three nodes with four shards, and checks the responses to that user's clients. */
+// @module-tag exhaustive
 import { createClient } from 'redis'
 import { expect, onTestFinished, test } from 'vitest'
 import { ProtectedCluster } from '../protected-cluster.ts'

@@ -9,6 +9,7 @@ import { manageUsers } from '#operations/users/command.node'
 import { TOKEN_DIGEST_HEADER } from '#production/auth/user-routes'
 import { decodeUsers } from '#production/auth/users'
 import { UsersKeys } from '#production/auth/users-keys'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { PromptService } from '../../redis/redis-client.ts'
 import { OPERATOR_TOKEN, ProtectedService, settled } from '../protected-service.ts'
 
@@ -188,7 +189,7 @@ describe.each([
   if (!isChange) return
   const interruptions = KEYS.all.flatMap((_, write) => [[write, true] as const, [write, false] as const])
 
-  test.each(interruptions)(
+  gateRuns().each(interruptions)(
     'reports an outage at write %i (applied: %s), and following its advice completes the change',
     async (write, isApplied) => {
       store.failure = { writesLeft: write, isApplied }
@@ -201,7 +202,7 @@ describe.each([
     },
   )
 
-  test.each(interruptions)('completes after a failover at write %i (applied: %s)', async (write, isApplied) => {
+  gateRuns().each(interruptions)('completes after a failover at write %i (applied: %s)', async (write, isApplied) => {
     store.failure = { writesLeft: write, isApplied }
     clock.schedule(1_000, () => Object.assign(store, { isDown: false }))
     await expectSuccess()

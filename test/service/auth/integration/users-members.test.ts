@@ -1,4 +1,5 @@
 /** Tests that a node which joins a cluster with users requires authentication too. */
+// @module-tag exhaustive
 import { createHash } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -58,11 +58,15 @@ async function backUpFullCluster(shards: number): Promise<OperatedCluster> {
 }
 
 gateRuns().describe.each([1, 4])('with %i shards', { timeout: 120_000 }, (shards) => {
-  gateRuns().each([...'abc'])('a restore waits for an announcement although %s crashes meanwhile', async (id) => {
-    const cluster = await OperatedCluster.start(shards)
-    await restoreDuringCrash(cluster, id, shards === 1 ? 30_000 : 5_000) // shards are slower to simulate
-    expect(await keysOf(cluster)).toEqual(['a', 'b'])
-  })
+  test.each([...'abc'])(
+    'a restore waits for an announcement although %s crashes meanwhile',
+    { tags: 'exhaustive' },
+    async (id) => {
+      const cluster = await OperatedCluster.start(shards)
+      await restoreDuringCrash(cluster, id, shards === 1 ? 30_000 : 5_000) // shards are slower to simulate
+      expect(await keysOf(cluster)).toEqual(['a', 'b'])
+    },
+  )
 
   test('a restore that loses the majority during its wait writes nothing, and succeeds later', async () => {
     const cluster = await OperatedCluster.start(shards)

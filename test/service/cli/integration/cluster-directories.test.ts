@@ -39,7 +39,7 @@ test('by default, the nodes use .data and the ports from 6380', () => {
   ])
 })
 
-test('peer ports are outside the ephemeral port range of every system', () => {
+test('peer ports are outside the ephemeral port range of every system', { tags: 'exhaustive' }, () => {
   for (let port = 1; port <= 55_529; port += 11) {
     const members = membersAt(port, NODE_NAMES)
     const ports = members.flatMap(({ forClients, forHttp, forPeers }) => [forClients.port, forHttp.port, forPeers.port])

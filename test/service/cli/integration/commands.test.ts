@@ -1,4 +1,5 @@
 /** The commands that operate on a running cluster, tested with real processes. */
+// @module-tag exhaustive
 import { mkdtemp, readdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -14,7 +14,10 @@ import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 
 const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../../../package.json'), 'utf8'))
 
-test('the bundled node program prints its help and its version without settings', () => {
+test('the bundled node program prints its help and its version without settings', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, () => {
   const folder = temporaryFolder('cli')
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(join(folder, 'node.mjs'), bundleProgram())
@@ -25,7 +28,7 @@ test('the bundled node program prints its help and its version without settings'
   // `kv` has its own list of the extensions' settings, which must agree with the node program's list of extensions.
   const listed = Array.from(stdout.matchAll(/^ {2}--([a-z-]+) /gm), ([, name]) => name)
   expect(listed).toEqual([...Object.keys(nodeSpecs(EXTENSION_SETTINGS)), 'help', 'version'])
-}, 60_000)
+})
 
 test('--data accepts the cluster that uses the directory, and rejects another one', async () => {
   const folder = temporaryFolder('cli')

@@ -15,6 +15,7 @@ import { membersAt } from '#operations/local-cluster/options'
 import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { bundleProgram } from '../../../harness/bundled-node.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { freePort } from '../../cluster-command.ts'
 
@@ -62,7 +63,7 @@ async function runHere(folder: string, port: number): Promise<void> {
   await Promise.all(running)
 }
 
-test.each([[[]], [['--shards=4', '--copies=3']]])(
+gateRuns().each([[[]], [['--shards=4', '--copies=3']]])(
   'with the flags %j, an order is billed, although its producer may not read the bill',
   async (flags) => {
     const folder = join(temporaryFolder('deployed-worker'), 'blue')

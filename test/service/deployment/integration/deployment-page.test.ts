@@ -1,4 +1,5 @@
 /** Runs the commands on the deployment page, and checks that they do what the page says. */
+// @module-tag exhaustive
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'

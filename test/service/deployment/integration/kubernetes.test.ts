@@ -1,4 +1,5 @@
 /** Starts, probes and stops nodes as the Kubernetes manifests specify. */
+// @module-tag exhaustive
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

@@ -148,7 +148,10 @@ test('a node that was started by hand keeps its data under systemd, and never st
   expect(existsSync(join(machine.root, 'opt/quorum/data')), 'no stale copy remains').toBe(false)
 })
 
-test("under any umask, the service's user can read the program and the settings, and not the key", async (context) => {
+test("under any umask, the service's user can read the program and the settings, and not the key", {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async (context) => {
   onlyOnLinux(context, 'has a umask')
   const folder = temporaryFolder('umask')
   onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -159,4 +162,4 @@ test("under any umask, the service's user can read the program and the settings,
   const modeOf = (name: string) => (statSync(join(folder, 'blue/a', name)).mode & 0o777).toString(8)
   const names = ['.', 'node.mjs', 'node.json', 'operator.sha256', 'node.key']
   expect(names.map(modeOf)).toEqual(['755', '644', '644', '644', '600'])
-}, 120_000)
+})

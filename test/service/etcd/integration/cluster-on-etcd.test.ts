@@ -1,4 +1,5 @@
 /** Tests `npm run kv -- --engine etcd` with real processes: losing a node loses no data. */
+// @module-tag exhaustive
 import { afterEach, expect, test } from 'vitest'
 import { formatAddress } from '#networking/transport'
 import { fetchFrom } from '#operations/admin/admin-client.node'

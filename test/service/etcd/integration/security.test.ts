@@ -32,7 +32,7 @@ else {
   await started.setAuthentication('Enable')
   describe('authentication', SLOW, () => authenticationTests(started))
   describe('TLS', SLOW, () => tlsTests(started))
-  describe.concurrent('the error at startup names', SLOW, () => errorTests(started))
+  describe.concurrent('the error at startup names', { ...SLOW, tags: 'exhaustive' }, () => errorTests(started))
 }
 
 function authenticationTests(etcd: SecureEtcd): void {

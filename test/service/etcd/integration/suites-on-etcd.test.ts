@@ -1,4 +1,5 @@
 /** Runs the Redis and HTTP API suites again with etcd as the storage engine, which clients must not notice. */
+// @module-tag exhaustive
 import { afterAll, test } from 'vitest'
 import { engine, inThisProcess } from '../../storage-engine.ts'
 import { EtcdServers, NO_ETCD } from '../etcd-server.ts'

@@ -53,7 +53,10 @@ async function startRedis(context: TestContext): Promise<RedisServer> {
   return redis
 }
 
-test('RENAME, RENAMENX, SETRANGE and FLUSHALL treat hashes and TTLs as redis-server does', async (context) => {
+test('RENAME, RENAMENX, SETRANGE and FLUSHALL treat hashes and TTLs as redis-server does', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async (context) => {
   const redis = await startRedis(context)
   const command = fc.oneof(
     { weight: 3, arbitrary: words('hset', key, repeated(words(field, value))) },
@@ -69,7 +72,7 @@ test('RENAME, RENAMENX, SETRANGE and FLUSHALL treat hashes and TTLs as redis-ser
     for (const each of asked) story.record(JSON.stringify(each))
     expect(repliesIn(await new HashNode().client().ask(text))).toEqual(await redis.ask(text, all.length))
   })
-}, 60_000)
+})
 
 test('hash commands return the same replies as redis-server, in RESP2 and RESP3', async (context) => {
   const redis = await startRedis(context)

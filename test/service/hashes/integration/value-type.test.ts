@@ -48,7 +48,7 @@ async function restored(...parts: readonly Iterable<Uint8Array>[]): Promise<Stor
 describe('a scan', () => {
   const range = fc.tuple(fc.nat(1_500), fc.nat(300)).map(([first, count]) => fieldNames(count, first))
 
-  test('returns every field that exists throughout, while other fields come and go', () =>
+  test('returns every field that exists throughout, while other fields come and go', { tags: 'exhaustive' }, () =>
     checkProperty(
       fc.tuple(fc.integer({ min: 1, max: 200 }), fc.array(fc.tuple(range, range))),
       40,
@@ -66,7 +66,8 @@ describe('a scan', () => {
         } while (cursor !== 0)
         expect([...missing]).toEqual([])
       },
-    ))
+    ),
+  )
 
   test('ends although fields are added faster than it advances', () => {
     const store = storeWith(hset(fieldNames(1_000)))
@@ -90,7 +91,7 @@ describe('a scan', () => {
   })
 })
 
-test('a snapshot that is being written does not see later changes', async () => {
+test('a snapshot that is being written does not see later changes', { tags: 'exhaustive' }, async () => {
   const store = storeWith(hset(fieldNames(3_000), 'x'.repeat(300)), hdel(fieldNames(100, 50)))
   const [before, usedBytes] = [contents(store), usedBytesOf(store)]
   const [unstarted, started] = [snapshotChunks(store), snapshotChunks(store)[Symbol.iterator]()]

@@ -1,4 +1,5 @@
 /** `kv health` and `/ready` against real nodes with shards and users, and on etcd. */
+// @module-tag exhaustive
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -63,7 +64,6 @@ test('with shards and users, health reports a full shard and a node that cannot 
 }, 120_000)
 
 test('on etcd, health reports a full database and a lost majority', {
-  tags: 'exhaustive',
   timeout: 120_000,
 }, async (context) => {
   await using servers = await EtcdServers.start(2, ['--quota-backend-bytes=1000000'])

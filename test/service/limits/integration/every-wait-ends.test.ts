@@ -1,11 +1,11 @@
 /** Clients wait at node a of a real cluster, and then the other two nodes die. Later node a dies too. */
+// @module-tag exhaustive
 import { Redis } from 'ioredis'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { connectClient } from '#key-value-service/client/client.node'
 import { WatchUnavailable, watchKeys } from '#key-value-service/client/watch.node'
 import { formatAddress } from '#networking/transport'
-import { gateRuns } from '../../../harness/exhaustive.ts'
 import { askUntil, NodeProcesses, untilPrinted } from '../../node-processes.ts'
 
 const IDS = ['a', 'b', 'c']
@@ -50,7 +50,7 @@ async function startWaits(nodes: NodeProcesses) {
   return { read, groupRead, socketEnd, libraryEnd, kvWatch, kvLoad }
 }
 
-gateRuns().describe.each([
+describe.each([
   ['one shard', []],
   ['four shards', ['--shards', '4']],
 ])('a node with %s that loses its majority', { timeout: TIMEOUT_MS }, (_, flags) => {

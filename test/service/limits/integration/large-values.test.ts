@@ -48,7 +48,9 @@ test('a listing of a large hash shows the hash as it was at the time of the quer
 })
 
 describe('RENAME', () => {
-  test('moves a hash that exceeds a log entry, with its TTL, while a backup keeps the old name', async () => {
+  test('moves a hash that exceeds a log entry, with its TTL, while a backup keeps the old name', {
+    tags: 'exhaustive',
+  }, async () => {
     const cluster = await start()
     for (const name of fieldNames(3)) await cluster.update(hset([name, `${name}x`], 'x'.repeat(MIB)))
     await askCluster(cluster, 'EXPIRE h 1000', 'SET g old')
@@ -92,7 +94,9 @@ describe('consumers of a full store', () => {
     return cluster
   }
 
-  test('get fewer entries, then an error, and continue once entries are no longer pending', async () => {
+  test('get fewer entries, then an error, and continue once entries are no longer pending', {
+    tags: 'exhaustive',
+  }, async () => {
     const cluster = await fullCluster()
     const read = `XREADGROUP GROUP g ${name} STREAMS s >`
     expect(await askCluster(cluster, read)).toMatch(/^\*1\|\*2\|\$1\|s\|\*7\d\d\d\|/)
@@ -128,7 +132,9 @@ describe('consumers of a full store', () => {
   })
 })
 
-test('XREADGROUP leaves later streams for the next call once it has used its work budget', async () => {
+test('XREADGROUP leaves later streams for the next call once it has used its work budget', {
+  tags: 'exhaustive',
+}, async () => {
   const cluster = await start()
   await askCluster(cluster, 'XGROUP CREATE s g 0 MKSTREAM', 'XGROUP CREATE t g 0 MKSTREAM', 'XADD t 1-1 a 1')
   await cluster.update(appends(50_000))

@@ -97,7 +97,7 @@ gateRuns().describe.each([undefined, OLD])(
       expect(await counts()).toEqual(times(3, '2'))
     })
 
-    test('leave the same saved response on every node', async () => {
+    test('leave the same saved response on every node', { tags: 'exhaustive' }, async () => {
       const { cluster } = await start(version)
       const opened = await cluster.update({ kind: 'openSession' })
       const session = opened?.kind === 'number' ? Number(opened.number) : 0

@@ -6,7 +6,6 @@ import { Simulation } from '#message-passing/simulation'
 import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
 import type { MembersChange } from '#raft/core/configuration'
 import { SimulatedService } from '../../../07-key-value-service/fixtures/simulated-service.ts'
-import { gateRuns } from '../../../harness/exhaustive.ts'
 import { simulated } from '../../../harness/simulated.ts'
 import { AppendHistory, finalValue } from '../../simulation/append-history.ts'
 
@@ -74,11 +73,12 @@ const world = {
   link: { latencyMs: exponential(2) },
 }
 
-gateRuns('snapshot').each([
+test.each([
   ['from the log', undefined],
   ['from a snapshot, because the log was compacted', 500],
 ])(
   'while clients read and write, a server joins with an empty disk and catches up %s, and the leader leaves',
+  { tags: 'exhaustive', timeout: 60_000 },
   (_, logBytesMin) =>
     simulated<Segment>(world, async (simulation, hosts) => {
       const service = new SimulatedService(simulation, hosts, logBytesMin)
@@ -118,5 +118,4 @@ gateRuns('snapshot').each([
       for (const other of others) expect(other, 'all members have the same value').toBe(final)
       expect(history.faults(final)).toEqual([])
     }),
-  60_000,
 )

@@ -100,7 +100,9 @@ describe('remove-node, when shards have to move', { timeout: 60_000 }, () => {
     expect(await remove(cluster, 'c')).toMatch(/^c was removed/)
   })
 
-  test('stops waiting when the node dies during the move, and finishes once it is back', async () => {
+  test('stops waiting when the node dies during the move, and finishes once it is back', {
+    tags: 'exhaustive',
+  }, async () => {
     const cluster = await OperatedCluster.start(24, 'abc', 1)
     const crashOnProgress: Interceptor = async (_, send) => {
       const response = await send()

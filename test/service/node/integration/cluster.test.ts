@@ -78,7 +78,10 @@ async function requireAll(client: Client, { acknowledged }: Writer): Promise<voi
   expect(numbers.length, 'written twice').toBe(found.size)
 }
 
-test('every node serves clients while others are killed, and no acknowledged write is lost or duplicated', async () => {
+test('every node serves clients while others are killed, and no acknowledged write is lost or duplicated', {
+  tags: 'exhaustive',
+  timeout: 180_000, // it starts a cluster several times
+}, async () => {
   const cluster = await start()
   const [a, b, c] = clients
   if (a === undefined || b === undefined || c === undefined) throw new Error('expected three clients')
@@ -112,7 +115,7 @@ test('every node serves clients while others are killed, and no acknowledged wri
   const pids = [...cluster.pids.values(), ...again.pids.values()]
   const names = await Promise.all(pids.map((pid) => processIdentity(pid)))
   expect(names, 'no process is left').toEqual(pids.map(() => undefined))
-}, 180_000) // it starts a cluster several times
+})
 
 test('a data directory that another service uses is rejected, with advice on stopping that service', async () => {
   const unlock = await lock(directory)

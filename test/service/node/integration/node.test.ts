@@ -1,11 +1,11 @@
-import { expect } from 'vitest'
+// @module-tag exhaustive
+import { expect, test } from 'vitest'
 import { formatPeerMessage } from '#key-value-service/checker/format'
 import type { Service } from '#key-value-service/service'
 import { exponential } from '#message-passing/distributions'
 import type { Random } from '#message-passing/random'
 import type { Segment } from '#networking/transport/segment'
 import { ANSWER_MS, SimulatedService } from '../../../07-key-value-service/fixtures/simulated-service.ts'
-import { gateRuns } from '../../../harness/exhaustive.ts'
 import { simulated } from '../../../harness/simulated.ts'
 import { AppendHistory, finalValue } from '../../simulation/append-history.ts'
 
@@ -34,7 +34,7 @@ function act(history: AppendHistory, node: Service, random: Random): void {
 
 const LOG_BYTES_MIN = 500
 
-gateRuns('faults and').each([
+test.each([
   ['under all faults', undefined],
   ['under all faults and constant log compaction', LOG_BYTES_MIN],
 ])(

@@ -1,9 +1,9 @@
 /** The default quota on real nodes whose container appears to have little memory. */
+// @module-tag exhaustive
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { backUp, restoreFromFile } from '#operations/backup/backup.node'
-import { gateRuns } from '../../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { NodeProcesses } from '../../node-processes.ts'
 
@@ -17,7 +17,7 @@ async function startNode(flags: readonly string[]) {
   return { ask: (path: string, init?: RequestInit) => node.fetch('a', path, init) }
 }
 
-gateRuns().each([
+test.each([
   { shards: 1, memory: 384, quota: 24, earlier: 32 },
   { shards: 2, memory: 512, quota: 32, earlier: 40 },
 ])(

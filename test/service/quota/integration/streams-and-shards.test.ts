@@ -91,7 +91,10 @@ test('a stream fills the store, and consumers can still drain and trim it', () =
   expect(isRefused(append(1))).toBe(false)
 })
 
-test('the shards of a node share --max-memory, and a full shard rejects writes in both protocols', async () => {
+test('the shards of a node share --max-memory, and a full shard rejects writes in both protocols', {
+  tags: 'exhaustive',
+  timeout: 90_000,
+}, async () => {
   const directory = await mkdtemp(join(tmpdir(), 'quorum-quota-'))
   const port = await freePort(1)
   const command = new ClusterCommand(directory, port, ['--nodes=1', '--shards=2', '--max-memory=1mb'])
@@ -124,4 +127,4 @@ test('the shards of a node share --max-memory, and a full shard rejects writes i
   expect(await redis.set('{b}1', 'x')).toBe('OK')
   expect(await redis.del('{a}big')).toBe(1)
   expect(await redis.set('{a}1', 'x')).toBe('OK')
-}, 90_000)
+})

@@ -66,7 +66,7 @@ function comparableDocs(docs: PlainReply): unknown {
   return { since, group, usage: listOf(parts).map(usageOf) }
 }
 
-test('the metadata of each command matches that of redis-server', async (context) => {
+test('the metadata of each command matches that of redis-server', { tags: 'exhaustive' }, async (context) => {
   const redis = await RedisServer.start()
   if (redis === undefined)
     return context.skip('redis-server is not on the PATH, so nothing was compared: install redis-server')

@@ -19,6 +19,7 @@ const world = {
 
 test(
   'a leader that is about to stop transfers leadership, so no request waits for an election',
+  { tags: 'exhaustive', timeout: 60_000 },
   () =>
     simulated<Segment>(world, async (simulation, hosts) => {
       const service = new SimulatedService(simulation, hosts)
@@ -48,7 +49,6 @@ test(
       ).toEqual([])
       expect(Math.max(...waits), 'the shortest election timeout is 150 ms').toBeLessThan(150)
     }),
-  60_000,
 )
 
 test('no write waits for a successor that is partitioned or far behind', async () => {

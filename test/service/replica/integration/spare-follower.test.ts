@@ -43,7 +43,9 @@ test('the spare follower saves less often, and lags by at most the writes of one
   expect(lag).toBeLessThanOrEqual((latenciesMs.length / 500) * SPARE_FOLLOWER_DELAY_MS + 2)
 })
 
-test('when the needed follower crashes, only one write waits for the spare follower’s delay', async () => {
+test('when the needed follower crashes, only one write waits for the spare follower’s delay', {
+  tags: 'exhaustive',
+}, async () => {
   const { world, leader, writeAt, run, bySaves } = await startCluster()
   const latenciesMs = writeAt(leader)
   await run(500)
@@ -56,7 +58,9 @@ test('when the needed follower crashes, only one write waits for the spare follo
   expect(after.filter((ms) => ms > 1.01 * usualMs).length).toBeLessThanOrEqual(1)
 })
 
-test('a read at the spare follower never waits for the delay, whenever it arrives', async () => {
+test('a read at the spare follower never waits for the delay, whenever it arrives', {
+  tags: 'exhaustive',
+}, async () => {
   const latenciesMs: number[] = []
   for (let laterMs = 0; laterMs < SPARE_FOLLOWER_DELAY_MS; laterMs++) {
     const { world, service, leader, writeAt, run, bySaves } = await startCluster()

@@ -42,12 +42,14 @@ test('requests that arrive during a commit share the next entry', async () => {
   expect((await measure(true, 1, 100, 0.3)).entries).toBeLessThan(20)
 })
 
-test('a request that finds the log committed does not wait', async () => {
+test('a request that finds the log committed does not wait', { tags: 'exhaustive' }, async () => {
   const [plain, batched] = [await measure(false, 1, 10, 7), await measure(true, 1, 10, 7)]
   expect(batched.slowestMs).toBeCloseTo(plain.slowestMs)
 })
 
-test('on slow links, a request waits for a limited time and not for the previous commit', async () => {
+test('on slow links, a request waits for a limited time and not for the previous commit', {
+  tags: 'exhaustive',
+}, async () => {
   const [plain, batched] = [await measure(false, 40, 20, 8), await measure(true, 40, 20, 8)]
   expect(batched.slowestMs).toBeLessThanOrEqual(plain.slowestMs + BATCH_WAIT_MS_MAX)
 })

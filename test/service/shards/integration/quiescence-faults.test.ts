@@ -1,12 +1,12 @@
 /** Simulates faults that hit shards while they are quiescent, quiescing or waking. */
-import { expect } from 'vitest'
+// @module-tag exhaustive
+import { expect, test } from 'vitest'
 import { formatPeerMessage } from '#key-value-service/checker/format'
 import { ELECTION_TIMEOUT } from '#key-value-service/limits/node-limits'
 import { exponential } from '#message-passing/distributions'
 import type { Simulation } from '#message-passing/simulation'
 import type { Segment } from '#networking/transport/segment'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
-import { gateRuns } from '../../../harness/exhaustive.ts'
 import { simulated } from '../../../harness/simulated.ts'
 import { ObservedShards, RELEASED } from '../observed-shards.ts'
 import { ShardedWorld } from '../sharded-world.ts'
@@ -43,7 +43,7 @@ async function medianFailoverMs(fault: Fault, isQuiescent: boolean): Promise<num
   return times.sort((one, other) => one - other)[FAILOVERS / 2] ?? Number.NaN
 }
 
-gateRuns().each(Object.entries(FAULTS))(
+test.each(Object.entries(FAULTS))(
   'a quiescent shard is as fast as an awake one to replace a leader that %s',
   async (_, fault) => {
     const [quiescent, awake] = [await medianFailoverMs(fault, true), await medianFailoverMs(fault, false)]
@@ -82,7 +82,7 @@ function useRarely(simulation: Simulation<Segment>, world: ShardedWorld, hosts: 
   return count
 }
 
-gateRuns().each([false, true])(
+test.each([false, true])(
   'rarely used shards lose no write, serve no stale read, and quiesce once the faults end (leases: %s)',
   (leases) =>
     simulated<Segment>(

@@ -44,7 +44,7 @@ test('a quiescent leader deletes a key when the key expires', async () => {
   expect(counts()).toEqual([0, 0, 0])
 })
 
-test('a quiescent leader hands over to the follower that it is asked to', async () => {
+test('a quiescent leader hands over to the follower that it is asked to', { tags: 'exhaustive' }, async () => {
   const cluster = await ObservedShards.start()
   const { leader, followers } = cluster.roles
   void cluster.replicaOn(leader)?.handOver(`${followers[0]}.1`)
@@ -60,7 +60,9 @@ test('followers replace a quiescent leader whose replica stops while its node ke
   expect(followers).toContain(cluster.roles.leader)
 })
 
-test('a shard stays awake while a follower is down, and quiesces once that follower has caught up', async () => {
+test('a shard stays awake while a follower is down, and quiesces once that follower has caught up', {
+  tags: 'exhaustive',
+}, async () => {
   const cluster = await ObservedShards.start()
   const { leader, followers } = cluster.roles
   const [follower = ''] = followers
@@ -118,8 +120,9 @@ gateRuns('true').each([false, true])(
   },
 )
 
-gateRuns().each(NODES)(
+test.each(NODES)(
   'shards stay awake and connected until %s, which runs the last release, is upgraded',
+  { tags: 'exhaustive' },
   async (old) => {
     let isUpgraded = false
     let connects = 0

@@ -1,4 +1,5 @@
 /** Tests sharded node processes with Redis clients, while a node is killed and another joins. */
+// @module-tag exhaustive
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -61,7 +62,6 @@ test('a cluster client’s acknowledged increments apply exactly once, although 
 }, 120_000)
 
 test('a blocked reader is redirected when its shard moves to another node', {
-  tags: 'exhaustive',
   timeout: 60_000,
 }, async () => {
   const folder = temporaryFolder('moving')
@@ -91,7 +91,6 @@ test('a blocked reader is redirected when its shard moves to another node', {
 })
 
 test('MOVED writes an IPv6 address without brackets, as Redis does', {
-  tags: 'exhaustive',
   timeout: 120_000,
 }, async () => {
   const nodes = await NodeSet.start({ nodeCount: 2, shards: 2, copies: 1, redisHost: '::1' })

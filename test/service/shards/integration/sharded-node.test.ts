@@ -113,7 +113,9 @@ test(
     ),
 )
 
-test('shards that are assigned to a dead node do not block the moves of other shards', async () => {
+test('shards that are assigned to a dead node do not block the moves of other shards', {
+  tags: 'exhaustive',
+}, async () => {
   const simulation = new Simulation<Segment>({ seed: 1, ...SEGMENT_OPTIONS, link: { latencyMs: constant(1) } })
   const world = new ShardedWorld(simulation, ['a', 'b', 'c'], 12, 1)
   await simulation.run(3_000)

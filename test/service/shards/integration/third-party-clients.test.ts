@@ -2,6 +2,7 @@
  * Third-party cluster clients against five nodes with three copies of each shard, so that no node has every key.
  * The tests share one cluster and run in order. Each client stays connected through a failover and a failback.
  */
+// @module-tag exhaustive
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest'
 import { shardOf, slotOf } from '#streams-and-shards/sharding/slots'
 import { type ClientLibrary, type ClusterClient, LIBRARIES, REDIS_CLI, redisCli } from '../cluster-clients.ts'

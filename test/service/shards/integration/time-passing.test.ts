@@ -116,7 +116,7 @@ describe.each([
   test.each([
     [true, LIFETIME_MS - MARGIN_MS],
     [false, LIFETIME_MS + MARGIN_MS],
-  ])('exists (%s) after the nodes have run for %i ms', async (expected, ms) => {
+  ])('exists (%s) after the nodes have run for %i ms', { tags: 'exhaustive' }, async (expected, ms) => {
     const cluster = new Cluster()
     await cluster.run(ELECTION_MS)
     const exists = await create(cluster)

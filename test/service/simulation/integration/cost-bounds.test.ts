@@ -12,7 +12,6 @@ import { DEFAULT_OPTIONS } from '#raft/core/step-context'
 import { parseStartIndex } from '#raft/disk/generation-folder'
 import { Clients, expectLinearizable, randomOperation } from '../../../07-key-value-service/fixtures/service-clients.ts'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
-import { gateRuns } from '../../../harness/exhaustive.ts'
 
 const NODES = ['a', 'b', 'c']
 const SEEDS = Array.from({ length: 2 * Number(process.env.SEEDS ?? 1) }, (_, at) => at + 1)
@@ -60,11 +59,12 @@ function disk({ folders }: SimulatedService, id: string) {
   return { start, log, snapshot }
 }
 
-gateRuns().each([
+test.each([
   ['without snapshots', undefined],
   ['with snapshots', LOG_BYTES_MIN],
 ])(
   'sequential writes do not wait for heartbeats, and take few messages, %s',
+  { tags: 'exhaustive', timeout: 60_000 },
   async (_, logBytesMin) => {
     for (const seed of SEEDS) {
       const { world, service, sent } = await startCluster(seed, logBytesMin)
@@ -79,7 +79,6 @@ gateRuns().each([
       expectLinearizable(client.history)
     }
   },
-  60_000,
 )
 
 test('after hundreds of writes to one key, each server’s log and snapshot are small', {

@@ -107,7 +107,9 @@ function interrupt(store: Store, count: number, during: readonly Update[]): void
   }
 }
 
-test('a loaded store equals one that applied the updates, even if the snapshot was taken during later updates', () => {
+test('a loaded store equals one that applied the updates, even if the snapshot was taken during later updates', {
+  tags: 'exhaustive',
+}, () => {
   const cases = fc.record({ hasSession: fc.boolean(), before: updates, during: updates, count: fc.nat(KEYS) })
   return checkProperty(cases, 60, async ({ hasSession, before, during, count }, log) => {
     log.record(`${before.length} updates, and ${during.length} more once ${count} keys are captured`)

@@ -17,7 +17,9 @@ function formatEntry({ key, value, expiresAtMs, created, modified }: StoreEntry)
   return [inText(key), inText(value), expiresAtMs, created, modified].join(' ')
 }
 
-test('after most keys are deleted, the rest keep their values, order, revisions and expiration times', () => {
+test('after most keys are deleted, the rest keep their values, order, revisions and expiration times', {
+  tags: 'exhaustive',
+}, () => {
   const store = new Store()
   store.apply(0, { kind: 'countRevisions' })
   for (let n = 0; n < COUNT; n++) {

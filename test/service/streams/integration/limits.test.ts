@@ -26,7 +26,10 @@ function fill(count: number): void {
   node.service.settleAll()
 }
 
-test('a reply has at most 4 MiB of entries, and the next call continues after them', async () => {
+test('a reply has at most 4 MiB of entries, and the next call continues after them', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
   fill(6)
   await ask('XGROUP CREATE a g 0')
   expect(countIn(await ask('XREAD STREAMS a 0'))).toBe(4)
@@ -36,7 +39,7 @@ test('a reply has at most 4 MiB of entries, and the next call continues after th
   expect([countIn(claimed), claimed.split('\r\n')[2]]).toEqual([4, '4-1'])
   expect(await ask('XRANGE a - +')).toBe('-ERR the reply would exceed 4 MiB; request fewer entries with COUNT\r\n')
   expect([...node.service.capture()].length, 'a snapshot includes all entries').toBeGreaterThan(6)
-}, 60_000)
+})
 
 test('XREADGROUP on many streams delivers only what fits in a reply, and the next call continues', {
   tags: 'exhaustive',

@@ -1,4 +1,5 @@
 /** A node process whose certificate breaks the rules of SPIFFE. */
+// @module-tag exhaustive
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'

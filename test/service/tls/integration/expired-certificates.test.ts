@@ -1,6 +1,7 @@
 /**
  * The procedures on the page about rollouts bring back a cluster of real processes whose certificates have all expired.
  */
+// @module-tag exhaustive
 import { X509Certificate } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

@@ -58,23 +58,28 @@ function authoritiesIn(file: string): readonly string[] {
 }
 
 describe('renewing certificates', SLOW, () => {
-  gateRuns().each([2, -1, 200])('running nodes with %i days left get new certificates, once', async (days) => {
-    // the last case was issued by a machine whose clock was ahead, and is not valid yet
-    await reissue(folder, await readAuthority(folder), { fromMs: Date.now() + (days - 90) * DAY_MS })
-    const hosts = new FakeHosts(folder)
-    await hosts.renew()
-    await expectFreshFiles()
-    expect(parseCertificateHosts(readFileSync(join(folder, 'b/node.pem'), 'utf8'))).toContain('10.0.0.2')
-    if (process.platform !== 'win32') expect(statSync(join(folder, 'b/node.key')).mode & 0o777).toBe(0o600)
-    expect(output.splice(0).at(-1)).toBe(CONFIRMED)
-    const before = contentsOf(folder)
-    await hosts.renew()
-    expect(contentsOf(folder)).toEqual(before)
-    expect(output).toEqual([CONFIRMED])
-  })
+  test.each([2, -1, 200])(
+    'running nodes with %i days left get new certificates, once',
+    { tags: 'exhaustive' },
+    async (days) => {
+      // the last case was issued by a machine whose clock was ahead, and is not valid yet
+      await reissue(folder, await readAuthority(folder), { fromMs: Date.now() + (days - 90) * DAY_MS })
+      const hosts = new FakeHosts(folder)
+      await hosts.renew()
+      await expectFreshFiles()
+      expect(parseCertificateHosts(readFileSync(join(folder, 'b/node.pem'), 'utf8'))).toContain('10.0.0.2')
+      if (process.platform !== 'win32') expect(statSync(join(folder, 'b/node.key')).mode & 0o777).toBe(0o600)
+      expect(output.splice(0).at(-1)).toBe(CONFIRMED)
+      const before = contentsOf(folder)
+      await hosts.renew()
+      expect(contentsOf(folder)).toEqual(before)
+      expect(output).toEqual([CONFIRMED])
+    },
+  )
 
-  gateRuns().each(['c', 'a, b, c'])(
+  test.each(['c', 'a, b, c'])(
     'with %s down, all files are written and those nodes are not confirmed',
+    { tags: 'exhaustive' },
     async (down) => {
       const hosts = await hostsWithDaysLeft(2)
       for (const id of down.split(', ')) hosts.down.add(id)
@@ -103,7 +108,7 @@ describe('renewing certificates', SLOW, () => {
     await expectNoChange(() => hosts.renew(), 'nothing was changed')
   })
 
-  test('a CA that the operator added to ca.pem survives a renewal and a rotation', async () => {
+  test('a CA that the operator added to ca.pem survives a renewal and a rotation', { tags: 'exhaustive' }, async () => {
     const hosts = await hostsWithDaysLeft(2)
     const file = join(folder, 'a/ca.pem')
     const bundle = readFileSync(file, 'utf8') + (await createAuthority('clients')).certificate
@@ -120,7 +125,7 @@ gateRuns().describe.each([{}, ROTATE])('renew with the flags %j changes nothing'
     await expectNoChange(() => new FakeHosts(folder).renew(flags), /operator.ca\.pem does not contain the CA/)
   })
 
-  test('if only the nodes use an external CA', async () => {
+  test('if only the nodes use an external CA', { tags: 'exhaustive' }, async () => {
     const own = readFileSync(join(folder, 'operator/ca.pem'), 'utf8')
     await reissue(folder, await createAuthority('company'), { days: 30 })
     writeFileSync(join(folder, 'operator/ca.pem'), own)
@@ -132,7 +137,7 @@ gateRuns().describe.each([{}, ROTATE])('renew with the flags %j changes nothing'
     await expectNoChange(() => new FakeHosts(folder).renew(flags), 'ca.key does not match ca.pem')
   })
 
-  test('if the CA was moved away between two steps of a rotation', async () => {
+  test('if the CA was moved away between two steps of a rotation', { tags: 'exhaustive' }, async () => {
     const hosts = new FakeHosts(folder)
     await hosts.renew(ROTATE)
     renameSync(join(folder, 'authority'), join(folder, '../safe'))
@@ -140,7 +145,7 @@ gateRuns().describe.each([{}, ROTATE])('renew with the flags %j changes nothing'
   })
 })
 
-describe('rotating the CA', SLOW, () => {
+describe('rotating the CA', { ...SLOW, tags: 'exhaustive' }, () => {
   const RESULTS = ['Step 1 of 3 is done. Give', 'Step 2 of 3 is done. If clients', 'now contains the new CA']
 
   test('a step is repeated until it has been reported, even if all nodes have its files', async () => {

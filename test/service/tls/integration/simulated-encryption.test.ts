@@ -49,7 +49,7 @@ async function play(script: (scene: TransportFixture) => Promise<void>, ofClient
   await simulation.runToEnd(DURATION_MS_MAX)
 }
 
-transportContractSuite((script) => play(script))
+describe('with simulated encryption', { tags: 'exhaustive' }, () => transportContractSuite((script) => play(script)))
 
 describe('each end', () => {
   test('has the certificate that the peer presented', () =>

@@ -28,7 +28,7 @@ async function play(script: (scene: TransportFixture) => Promise<void>): Promise
   await script({ client, server, place: { host: '127.0.0.1', port: 0 }, turn: nextTurn })
 }
 
-transportContractSuite(play)
+describe('over TLS', { tags: 'exhaustive' }, () => transportContractSuite(play))
 
 describe('an error in a handler', () => handlerErrorSuite(play))
 

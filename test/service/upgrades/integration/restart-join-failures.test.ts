@@ -6,6 +6,7 @@ import { AdminClient, type NodeStatus } from '#operations/admin/admin-client.nod
 import { init } from '#operations/deployment/init.node'
 import { joinCluster } from '#operations/deployment/join.node'
 import { restartAll } from '#operations/rollout/restart.node'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { captureOutput, HOSTS, initializedFolder, programOf } from '../../deployment/cluster-folders.ts'
 import { fetchError, skippingClock } from '../../tls/fake-hosts.ts'
 
@@ -130,19 +131,21 @@ describe('restart', SLOW, () => {
     }),
   )
 
-  test('says which nodes it has restarted if another node fails meanwhile', () =>
+  test('says which nodes it has restarted if another node fails meanwhile', { tags: 'exhaustive' }, () =>
     simulate(async (cluster) => {
       cluster.intercept = (_, path) => void (path === '/cluster/stop' && cluster.downUntilMs.set('c', Infinity))
       await expect(restart(cluster)).rejects.toThrow(/no response from c .* Restarted: b$/)
       expect(cluster.stopped).toEqual(['b'])
-    }))
+    }),
+  )
 
-  test('stops no second node if the first does not come back', () =>
+  test('stops no second node if the first does not come back', { tags: 'exhaustive' }, () =>
     simulate(async (cluster) => {
       cluster.intercept = (id, path) => void (path === '/cluster/stop' && cluster.downUntilMs.set(id, Infinity))
       await expect(restart(cluster)).rejects.toThrow(/^b is not back after 60 s.* Asked to stop but not back yet: b$/)
       expect(cluster.stopped).toEqual(['b'])
-    }))
+    }),
+  )
 
   test('continues if a node stops before it has responded to the request', () =>
     simulate(async (cluster) => {
@@ -203,7 +206,7 @@ describe('join', SLOW, () => {
       ])
     }))
 
-  test.each([[['b', 'c']], [IDS]])('adds nothing with %j down', (down) =>
+  gateRuns().each([[['b', 'c']], [IDS]])('adds nothing with %j down', (down) =>
     simulate(async (cluster) => {
       for (const id of down) cluster.downUntilMs.set(id, Infinity)
       await expect(joinNode(cluster)).rejects.toThrow(/d was not added$/)

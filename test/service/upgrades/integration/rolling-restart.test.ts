@@ -1,4 +1,5 @@
 /** Tests `npm run kv restart` with real processes under load. */
+// @module-tag exhaustive
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -43,7 +44,6 @@ async function watched(servers: Parameters<typeof watchKeys>[0]): Promise<readon
 }
 
 test('a rolling restart under load causes no client error, and a watch neither misses nor repeats a change', {
-  tags: 'exhaustive',
   timeout: 120_000,
 }, async () => {
   command = new ClusterCommand(join(directory, 'data'), port)

@@ -68,7 +68,7 @@ const UPGRADES = [
   { from: '0.2.0', commit: commitOf('0.2.0'), shards: 4, consistent: null, mixed: 'false' },
 ]
 
-gateRuns('shards: 1', 'shards: 4').for(UPGRADES)(
+gateRuns('shards: 4').for(UPGRADES)(
   'a rolling upgrade from $from with $shards shards loses no write, and its backup restores',
   { timeout: 300_000 },
   async ({ commit, shards, consistent, mixed }, context) => {

@@ -2,6 +2,7 @@
  * Three real nodes have 2,000 writes in flight each, and leaders are killed in turn, while a three-stage pipeline reads
  * the change feed. The pipeline's output must equal the nodes' data.
  */
+// @module-tag exhaustive
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

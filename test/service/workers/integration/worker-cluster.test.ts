@@ -1,11 +1,11 @@
 /** `npm run kv -- --worker FILE`: real processes that bill orders while one of them is killed. */
+// @module-tag exhaustive
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { createClient } from 'redis'
-import { expect, onTestFinished } from 'vitest'
-import { gateRuns } from '../../../harness/exhaustive.ts'
+import { expect, onTestFinished, test } from 'vitest'
 import { ClusterCommand, freePort } from '../../cluster-command.ts'
 
 const ORDERS = 60
@@ -29,7 +29,7 @@ async function clientsOf(port: number, count: number) {
   return clients
 }
 
-gateRuns().each([
+test.each([
   [3, []],
   [5, ['--nodes', '5', '--shards', '4']],
 ])(

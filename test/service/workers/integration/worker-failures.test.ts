@@ -192,7 +192,9 @@ describe('a partition with many senders', () => {
   /** The schema with which the first release reads a checkpoint. */
   const format1 = json(struct({ after: string, sent: u53, known: map(string, u53) }))
 
-  test('writes a bounded checkpoint, and recognizes every duplicate while two workers compete', async () => {
+  test('writes a bounded checkpoint, and recognizes every duplicate while two workers compete', {
+    tags: 'exhaustive',
+  }, async () => {
     const partition = new Partition()
     let longest = 0
     partition.intercept = ({ steps }) => {

@@ -34,10 +34,14 @@ const SCRIPTS = {
 } as const
 
 function testScripts(loader: string): void {
-  gateRuns().each(Object.entries(SCRIPTS))('loads a script with %s', async (_name, [script, expected]) => {
-    const init = `create role app login; ${script} -- ${loader}, so that it is loaded again`
-    expect(await withDatabase(init, async () => (await connect('postgres://app@db/db')).ask(STATE))).toBe(expected)
-  })
+  test.each(Object.entries(SCRIPTS))(
+    'loads a script with %s',
+    { tags: 'exhaustive' },
+    async (_name, [script, expected]) => {
+      const init = `create role app login; ${script} -- ${loader}, so that it is loaded again`
+      expect(await withDatabase(init, async () => (await connect('postgres://app@db/db')).ask(STATE))).toBe(expected)
+    },
+  )
 }
 
 describe('with psql, init', { timeout: 180_000 }, () => {

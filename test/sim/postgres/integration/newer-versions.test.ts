@@ -72,7 +72,7 @@ test('the replacements validate input and make ordered UUIDs, on any version', {
   expect(await askCases(db)).toEqual(CASES.map(([, , expected]) => expected))
 })
 
-test("a run has exactly the functions of its server's version", { timeout: 180_000 }, async () => {
+test("a run has exactly the functions of its server's version", { tags: 'exhaustive', timeout: 180_000 }, async () => {
   const { version, results } = await withDatabase(undefined, async () => {
     const db = await connect()
     return { version: await versionOf(db), results: await askCases(db) }

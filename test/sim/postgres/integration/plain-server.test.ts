@@ -1,10 +1,10 @@
 /** Compares `sim.postgres` with a server that has PostgreSQL's own functions, timers and default settings. */
+// @module-tag exhaustive
 import { execFileSync } from 'node:child_process'
 import fc from 'fast-check'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { findPrograms } from '#sim/postgres/programs.node'
 import { launch } from '#sim/postgres/server.node'
-import { gateRuns } from '../../../harness/exhaustive.ts'
 import { ANOMALIES, FEATURES, SCHEMA, transcripts } from '../interleavings.ts'
 import { connect, withDatabase } from '../support.ts'
 import { readTexts, TEXT_CASE, TEXT_SCHEMA } from '../texts.ts'
@@ -46,7 +46,7 @@ async function compare(level: string, scripts: typeof FEATURES) {
 }
 
 describe('like a plain server, sim.postgres', { timeout: 180_000 }, () => {
-  gateRuns().each([
+  test.each([
     ['read committed', ['PMP', 'P4', 'G-single', 'G2-item', 'G2']],
     ['repeatable read', ['G2-item', 'G2']],
     ['serializable', []],
@@ -56,14 +56,14 @@ describe('like a plain server, sim.postgres', { timeout: 180_000 }, () => {
     expect(anomalies.filter(([name, { sign }]) => sign.test(seen[name] ?? '')).map(([name]) => name)).toEqual(allowed)
   })
 
-  test("never changes a user's text", { tags: 'exhaustive' }, async () => {
+  test("never changes a user's text", async () => {
     const cases = fc.sample(TEXT_CASE, { seed: 1, numRuns: 100 })
     const plain = await readTexts(plainUrl, cases)
     expect(plain.map(({ found }) => found)).toEqual(cases.map(({ text }) => text))
     expect(await withDatabase(TEXT_SCHEMA, () => readTexts('postgres://postgres@db/db', cases))).toEqual(plain)
   })
 
-  gateRuns().each([
+  test.each([
     ['pg_dump shop', 'read committed; 0; 4MB'],
     ['pg_dump --create --clean --if-exists shop', 'serializable; 7s; 4MB'],
     ['pg_dump --clean --use-set-session-authorization shop', 'read committed; 0; 4MB'],
@@ -93,7 +93,7 @@ describe('like a plain server, sim.postgres', { timeout: 180_000 }, () => {
     await expect(withDatabase(init, async () => {})).rejects.toThrow('only_to_sim_postgres')
   })
 
-  test('grants locks, ends waits and evaluates the clock keywords', { tags: 'exhaustive' }, async () => {
+  test('grants locks, ends waits and evaluates the clock keywords', async () => {
     expect(await compare('read committed', FEATURES)).toMatchInlineSnapshot(`
       {
         "advisory locks": "a SELECT 1, b f, b waits, c waits, a COMMIT, b SELECT 1, b COMMIT, c SELECT 1",

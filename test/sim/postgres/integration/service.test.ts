@@ -1,4 +1,5 @@
 /** A whole service on `sim.postgres`, and the end of the private server. */
+// @module-tag exhaustive
 import { execFileSync, spawn } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -31,13 +32,11 @@ describe('a service on PostgreSQL', { timeout: 120_000 }, () => {
     expect(message).toMatch(/the balance is 7.*\[LOST\]/s)
   })
 
-  test('passes once it is idempotent', { tags: 'exhaustive' }, async () => {
+  test('passes once it is idempotent', async () => {
     await expect(simulate({ seeds: 6, quiet: true }, replicasOf(WALLET))).resolves.toMatchObject({ warnings: [] })
   })
 
-  test("has a private server, which is removed when the test's process group is killed", {
-    tags: 'exhaustive',
-  }, async () => {
+  test("has a private server, which is removed when the test's process group is killed", async () => {
     const simulator = bundle(join(import.meta.dirname, '../../../..'), 'chapters/sim.ts', 'cjs')
     const cwd = application({ 'sim.cjs': simulator, 'test.js': HANGING_TEST })
     const child = spawn(process.execPath, ['test.js'], { cwd, detached: true, stdio: 'inherit' })
