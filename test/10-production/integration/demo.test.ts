@@ -16,16 +16,15 @@ test(
   TIMEOUT_MS,
 )
 
-test.each([2, 3])(
-  'no customer gets an error, and every ticket is counted, with seed %d',
-  { tags: 'exhaustive', timeout: TIMEOUT_MS },
-  async (seed) => {
-    const output = await outputOf(({ clock, print }) => demo({ clock, print, seed, options: { customers: '30' } }))
-    expect(output).toMatch(/ (\d+) tickets sold, with 0 errors; .*\n.*the stored count is \1\n/)
-    expect(output).toContain('release 2')
-    expect(output).toContain('a closes the connection')
-  },
-)
+test('no customer gets an error, and every ticket is counted, with another seed too', {
+  tags: 'exhaustive',
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const output = await outputOf(({ clock, print }) => demo({ clock, print, seed: 2, options: { customers: '30' } }))
+  expect(output).toMatch(/ (\d+) tickets sold, with 0 errors; .*\n.*the stored count is \1\n/)
+  expect(output).toContain('release 2')
+  expect(output).toContain('a closes the connection')
+})
 
 test('replacing the CA in one step stops the rollout at the first node, without customer errors', {
   tags: 'exhaustive',

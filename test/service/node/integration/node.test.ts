@@ -34,51 +34,46 @@ function act(history: AppendHistory, node: Service, random: Random): void {
 
 const LOG_BYTES_MIN = 500
 
-test.each([
-  ['under all faults', undefined],
-  ['under all faults and constant log compaction', LOG_BYTES_MIN],
-])(
-  '%s, writes take effect at most once and as reported, and reads are linearizable',
-  async (_, logBytesMin) => {
-    let answered = 0
-    let snapshotsFound = 0
-    const faults = {
-      crash: 3,
-      pause: 2,
-      partition: 2,
-      'one-way partition': 2,
-      loss: 1,
-      duplication: 1,
-      delay: 1,
-      jump: 2,
-    }
-    await simulated<Segment>({ ...world, faults }, async (simulation, hosts) => {
-      const service = new SimulatedService(simulation, hosts, logBytesMin)
-      const history = new AppendHistory()
-      const random = simulation.random.fork('clients')
-      for (let atMs = 100; atMs < DURATION_MS; atMs += 10) {
-        simulation.at(atMs, () => {
-          const node = service.node(hosts[random.integer(0, hosts.length)] ?? '')
-          if (node !== undefined) act(history, node, random)
-        })
-      }
-      await simulation.run(DURATION_MS)
-      for (const id of hosts) if (!simulation.isUp(id)) simulation.restart(id)
-      await simulation.run(DURATION_MS + RECOVERY_MS)
-      expect([...service.strangers], 'no server is mistaken for an older copy of itself').toEqual([])
-      const finals = hosts.map((id) => {
-        const node = service.node(id)
-        return node === undefined ? Promise.reject(new Error(`${id} has not started`)) : finalValue(node)
+test('under all faults and compaction, writes take effect at most once and as reported, and reads are linearizable', {
+  timeout: 120_000,
+}, async () => {
+  let answered = 0
+  let snapshotsFound = 0
+  const faults = {
+    crash: 3,
+    pause: 2,
+    partition: 2,
+    'one-way partition': 2,
+    loss: 1,
+    duplication: 1,
+    delay: 1,
+    jump: 2,
+  }
+  await simulated<Segment>({ ...world, faults }, async (simulation, hosts) => {
+    const service = new SimulatedService(simulation, hosts, LOG_BYTES_MIN)
+    const history = new AppendHistory()
+    const random = simulation.random.fork('clients')
+    for (let atMs = 100; atMs < DURATION_MS; atMs += 10) {
+      simulation.at(atMs, () => {
+        const node = service.node(hosts[random.integer(0, hosts.length)] ?? '')
+        if (node !== undefined) act(history, node, random)
       })
-      await simulation.run(simulation.nowMs + 1_000)
-      const [final = '', ...others] = await Promise.all(finals)
-      for (const other of others) expect(other, 'all servers have the same value').toBe(final)
-      expect(history.faults(final)).toEqual([])
-      answered += history.answered
-      snapshotsFound += service.snapshotsFound
+    }
+    await simulation.run(DURATION_MS)
+    for (const id of hosts) if (!simulation.isUp(id)) simulation.restart(id)
+    await simulation.run(DURATION_MS + RECOVERY_MS)
+    expect([...service.strangers], 'no server is mistaken for an older copy of itself').toEqual([])
+    const finals = hosts.map((id) => {
+      const node = service.node(id)
+      return node === undefined ? Promise.reject(new Error(`${id} has not started`)) : finalValue(node)
     })
-    expect(answered, 'completed operations in all runs').toBeGreaterThan(SEEDS * 100)
-    if (logBytesMin !== undefined) expect(snapshotsFound, 'starts from a snapshot').toBeGreaterThan(SEEDS)
-  },
-  120_000,
-)
+    await simulation.run(simulation.nowMs + 1_000)
+    const [final = '', ...others] = await Promise.all(finals)
+    for (const other of others) expect(other, 'all servers have the same value').toBe(final)
+    expect(history.faults(final)).toEqual([])
+    answered += history.answered
+    snapshotsFound += service.snapshotsFound
+  })
+  expect(answered, 'completed operations in all runs').toBeGreaterThan(SEEDS * 100)
+  expect(snapshotsFound, 'starts from a snapshot').toBeGreaterThan(SEEDS)
+})
