@@ -3,6 +3,7 @@
  * passes a history if it times out. This one always reaches a verdict.
  */
 // @module-tag exhaustive
+import { test } from 'vitest'
 import { type Faults, runScenario, type Scenario } from '../fixtures/scenario.ts'
 
 const unreliable: Faults = { loss: 2, delay: 2, duplication: 1 }
