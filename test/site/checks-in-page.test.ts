@@ -30,7 +30,9 @@ describe.for([
     exercises: exercises.filter(runsInBrowser).slice(start, end),
   }))
 
-  test.each(chapters.filter(({ exercises }) => exercises.length > 0))(
+  const table = start === 0 ? gateRuns() : test
+
+  table.each(chapters.filter(({ exercises }) => exercises.length > 0))(
     'in $title report the unwritten parts of the stub, and pass on the solution',
     { ...exhaustiveUnless(start === 0), timeout: 900_000 },
     async ({ exercises }) => {

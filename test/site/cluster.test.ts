@@ -284,8 +284,8 @@ describe('a link', () => {
   })
 })
 
-describe('accessibility', () => {
-  gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
+describe('accessibility', { tags: 'exhaustive' }, () => {
+  test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
     for (const path of ['/cluster.html', '/cluster-home.html']) {
       const page = await open({ colorScheme }, path)
       await server(page, 'b').click()
@@ -293,7 +293,7 @@ describe('accessibility', () => {
     }
   })
 
-  test('the figure fits the width of a phone, even with seven servers', { tags: 'exhaustive' }, async () => {
+  test('the figure fits the width of a phone, even with seven servers', async () => {
     const page = await open({ viewport: { width: 390, height: 900 } })
     await press(page, 'More')
     for (let count = 5; count < 7; count++) await press(page, 'Add a server')

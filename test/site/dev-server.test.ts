@@ -1,20 +1,38 @@
-/** What differs under `npm start`: the first load, the search, redirects, faulty modules, and a challenge's files. */
-import type { Route } from 'playwright-core'
-import { expect, test } from 'vitest'
+/**
+ * What differs under `npm start`: the first load, the search, redirects, faulty modules, the reader's files on disk,
+ * and replays. The tests share one server, because each new one compiles the site again. The test of forged messages
+ * continues from the panel's test.
+ */
+import { existsSync, mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Page, Route } from 'playwright-core'
+import { beforeAll, expect, test } from 'vitest'
 import { readProgress } from '../../chapters/commands/progress/progress.ts'
 import { starterOf } from '../../chapters/commands/reader-files/starters.ts'
 import { resetChallenge } from '../../chapters/commands/reset.ts'
 import { gateRuns } from '../harness/exhaustive.ts'
+import { violations } from './axe.ts'
 import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from './challenge-page.ts'
 import { openExample, replaceCode, resultOf, run, visit } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
+import { longTrace } from './long-trace.ts'
+import { press } from './minikv-writer.ts'
 import { followExamples } from './redirect-examples.ts'
 import { serveSite } from './served-site.ts'
-import { chooseFromMenu } from './typist.ts'
+import { chooseFromMenu, openEditor, panelSays } from './typist.ts'
 
 const starter = starterOf('echo')
+const file = 'chapters/01-message-passing/channel.ts'
+const path = '/01-message-passing/1.1-channel.html'
 
 const local = inBrowser(serveSite)
+let stub: string
+let solution: string
+
+beforeAll(() => {
+  stub = local.site.read(file)
+  solution = local.site.read('solutions/01-message-passing/channel.ts')
+})
 
 test('a page says that it is being compiled, until its text replaces the notice', async () => {
   const { page } = await local.open()
@@ -57,7 +75,7 @@ test('Enter opens the first result when the search index arrives later', { tags:
   await expect.poll(() => page.url()).toContain('/1.1-')
 })
 
-test.each(['.html', ''])(
+gateRuns().each(['.html', ''])(
   'moved pages and sections redirect, with the extension "%s"',
   async (extension) => {
     const { page } = await local.open()
@@ -123,6 +141,145 @@ test('the levels follow saves from the page and from another editor, until the c
   expect(readProgress(site.root)).toEqual({})
 })
 
+test('the panel waits for the first save, goes from failing to passing, and keeps the result across a reload', async () => {
+  const { page } = await local.open()
+  await page.goto(local.site.address + path)
+  await panelSays(page, 'Not started')
+
+  local.site.write(file, `${stub}// begun\n`)
+  await panelSays(page, /^\d+ of \d+ checks pass$/)
+  expect(await page.locator('.checks-unwritten li').first().textContent()).toMatch(/^1\.1a.*checks need it$/)
+  expect(await page.locator('.checks-failed').count()).toBe(0)
+  expect(await page.locator('.checks-tested').textContent()).toContain(`Tested: ${file}`)
+
+  local.site.write(file, solution)
+  await panelSays(page, /^All \d+ checks pass$/)
+  expect(await page.locator('.checks-purpose').textContent()).toContain('Run it: npm run ')
+  await page.locator('.rail .dot.passed').waitFor()
+  await page.getByText('your modules: 1.1', { exact: true }).waitFor()
+  expect(await page.locator('.checks-next a').allTextContents()).toEqual([
+    'Run what you wrote',
+    'Next: 1.3 Task groups',
+  ])
+
+  await page.reload()
+  await panelSays(page, /^All \d+ checks pass$/)
+  expect(await page.locator('.checks-tested').textContent()).toContain(file)
+  await page.goto(`${local.site.address}/02-serialization/`)
+  expect(await page.locator('.layers .layer-standing').last().textContent()).toMatch(/^1 of \d+ done$/)
+}, 180_000)
+
+test('a forged message from a page cannot start a run, write a file or change the state', async () => {
+  const { page } = await local.open()
+  await page.goto(local.site.address + path)
+  await panelSays(page, /^All \d+ checks pass$/)
+  const before = await askThroughSocket(page, [])
+  const forged = ['quorum:ask', 'quorum:state', 'quorum:run', 'quorum:check', 'quorum:reset'].flatMap((event) => [
+    { event, data: { exercise: '1.2', file: 'chapters/01-message-passing/select.ts' } },
+    { event, data: { command: 'touch forged', running: ['1.2'], progress: { '1.2': { state: 'passed' } } } },
+    { event, data: '../forged' },
+  ])
+  const after = await askThroughSocket(page, forged)
+  expect(after).toEqual(before)
+  expect(existsSync(join(local.site.root, 'forged'))).toBe(false)
+  expect(Object.keys(JSON.parse(local.site.read('.progress.json')).exercises)).toEqual(['1.1'])
+}, 180_000)
+
+test('another editor’s save appears in the page, and the reader resolves a conflict', async () => {
+  local.site.write(file, stub)
+  const { page } = await local.openWithoutTypes()
+  await openExercise(page)
+  local.site.write(file, stub.replace('#closed = false', '#closed = false // theirs'))
+  const line = page.locator('.cm-line', { hasText: '#closed = false' })
+  await expect.poll(() => line.textContent()).toContain('// theirs')
+
+  let release = () => {}
+  const held = new Promise<void>((resolve) => {
+    release = resolve
+  })
+  await page.route('**/@files/**', async (route) => {
+    if (route.request().method() === 'PUT') await held
+    await route.continue()
+  })
+  await line.click()
+  await page.keyboard.press('End')
+  await page.keyboard.type(' and mine')
+  local.site.write(file, stub.replace('#closed = false', '#closed = false // theirs again'))
+  release()
+  await page.getByText('This file was changed elsewhere while you were editing it.').waitFor()
+  expect(local.site.read(file)).toContain('// theirs again')
+
+  await page.getByRole('button', { name: 'Compare' }).press('Enter')
+  await page.locator('.cm-deletedChunk', { hasText: 'theirs again' }).waitFor()
+  expect(await violations(page, { within: '.editor' })).toEqual([])
+  await page.getByRole('button', { name: 'Keep mine' }).press('Enter')
+  await page.getByText('The other version was backed up as channel.ts.mine-backup.').waitFor()
+  expect(local.site.read(file)).toContain('// theirs and mine')
+  expect(local.site.read(`${file}.mine-backup`)).toContain('// theirs again')
+}, 240_000)
+
+test('text that could not be saved survives a reload', async () => {
+  local.site.write(file, stub)
+  const { page, complaints } = await local.openWithoutTypes()
+  await openExercise(page)
+  const line = page.locator('.cm-line', { hasText: '#closed = false' })
+  await line.click()
+  await page.route('**/@files/**', (route) => route.abort())
+  await page.keyboard.press('End')
+  await page.keyboard.type(' // kept')
+  await page.getByText('The dev server is not running, so your code is not saved').waitFor()
+  expect(local.site.read(file)).toBe(stub)
+  await page.unroute('**/@files/**')
+  await page.reload()
+  await page.locator('.your-turn').scrollIntoViewIfNeeded()
+  await expect.poll(() => local.site.read(file)).toContain('#closed = false // kept')
+  expect(complaints.splice(0).join()).toContain('ERR_FAILED')
+}, 240_000)
+
+test('undo reverts the reader’s own actions, but never a text that was loaded from disk', async () => {
+  local.site.write(file, `${stub}// mine`)
+  const { page } = await local.openWithoutTypes()
+  await openExercise(page)
+  const content = page.locator('.cm-content')
+  const expectOnDisk = (text: string) => expect.poll(() => local.site.read(file), { timeout: 30_000 }).toBe(text)
+  await content.press('Control+z')
+  await content.press('Control+End')
+  await content.press('1')
+  await expectOnDisk(`${stub}// mine1`)
+  await page.getByText('Saved to disk').waitFor() // a write during the save would be a conflict
+
+  local.site.write(file, `${stub}// theirs`)
+  await page.locator('.cm-line', { hasText: '// theirs' }).waitFor()
+  await content.press('Control+z')
+  await content.press('Control+End')
+  await content.press('2')
+  await expectOnDisk(`${stub}// theirs2`)
+
+  await chooseFromMenu(page, 'Start again')
+  await expectOnDisk(stub)
+  await content.press('Control+z')
+  await expectOnDisk(`${stub}// theirs2`)
+}, 240_000)
+
+test('a deleted text can be restored after a reload', async () => {
+  const work = `${stub}// the work of a whole evening\n`
+  local.site.write(file, work)
+  const { page } = await local.openWithoutTypes()
+  await openExercise(page)
+  await page.locator('.cm-content').press('Control+a')
+  await page.keyboard.press('Delete')
+  await expect.poll(() => local.site.read(file), { timeout: 30_000 }).toBe('')
+  await page.reload()
+  await page.locator('.your-turn').scrollIntoViewIfNeeded()
+  await page.getByText('Saved to disk').waitFor()
+  await chooseFromMenu(page, 'Earlier versions')
+  const restore = page.getByRole('button', { name: /^Restore/ }).first()
+  await restore.waitFor()
+  expect(await violations(page, { within: '.editor' })).toEqual([])
+  await restore.click()
+  await expect.poll(() => local.site.read(file), { timeout: 30_000 }).toBe(work)
+}, 240_000)
+
 test('an example runs on the reader’s file on disk, and its edits change no file', async () => {
   const { site } = local
   const program = 'test/02-serialization/programs/kept-digits.ts'
@@ -139,3 +296,56 @@ test('an example runs on the reader’s file on disk, and its edits change no fi
   expect((await run(example)).output).toMatch(/^edited\n/)
   expect(site.read(program)).toBe(original)
 }, 240_000)
+
+test('the replay page opens the run named in the URL at its violation, and steps in both directions', async () => {
+  mkdirSync(join(local.site.root, '.data/replays'), { recursive: true })
+  local.site.write('.data/replays/5.2-no-two-leaders.jsonl', longTrace(400))
+  const { page } = await local.open()
+  const shown = () => page.getByLabel('Event shown').textContent()
+  await page.goto(`${local.site.address}/replay.html?run=5.2-no-two-leaders`)
+  await page.locator('.replay-list').first().waitFor()
+  await expect.poll(() => shown()).toBe('400 of 400')
+  await press(page, 'Back')
+  expect(await shown()).toBe('399 of 400')
+  expect(await page.locator('.figure-sentence').textContent()).not.toContain('broken')
+  await press(page, 'Forward')
+  expect(await shown()).toBe('400 of 400')
+  await page.keyboard.press('Home')
+  expect(await shown()).toBe('1 of 400')
+  await press(page, 'To the violation')
+  expect(await shown()).toBe('400 of 400')
+})
+
+async function openExercise(page: Page): Promise<void> {
+  await page.goto(local.site.address + path)
+  await openEditor(page)
+}
+
+/**
+ * Sends forged messages over the dev server's WebSocket, with the page's own token, and returns the resulting state.
+ */
+function askThroughSocket(page: Page, messages: readonly object[]): Promise<unknown> {
+  return page.evaluate(async (forged) => {
+    const script = await (await fetch('/@vite/client')).text()
+    const token = /wsToken = "([^"]+)"/.exec(script)?.[1] ?? ''
+    const socket = new WebSocket(`ws://${location.host}/?token=${token}`, 'vite-hmr')
+    await new Promise((resolve, reject) => {
+      socket.onopen = resolve
+      socket.onerror = () => reject(new Error('the WebSocket connection failed, so no message was tested'))
+    })
+    const send = (message: object) => socket.send(JSON.stringify({ type: 'custom', ...message }))
+    for (const message of forged) send(message)
+    const expectedCount =
+      forged.length === 0
+        ? 1
+        : forged.filter((message) => 'event' in message && message.event === 'quorum:ask').length + 1
+    send({ event: 'quorum:ask' })
+    return new Promise((resolve) => {
+      let received = 0
+      socket.onmessage = ({ data }) => {
+        const message = JSON.parse(String(data))
+        if (message.event === 'quorum:state' && ++received === expectedCount) resolve(message.data)
+      }
+    })
+  }, messages)
+}

@@ -1,11 +1,11 @@
-/** Tests the editor under `npm start`, where it shares the reader's files on disk with other editors. */
+/** Tests the editor under `npm start`, with the checks and the figures. `dev-server.test.ts` tests its saves. */
+// @module-tag exhaustive
 import type { Page } from 'playwright-core'
 import { beforeAll, expect, test } from 'vitest'
 import { findExercise, readBook } from '../../chapters/commands/contents/exercises.ts'
-import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
 import { serveSite } from './served-site.ts'
-import { chooseFromMenu, isInEditor, openEditor, tabToEditor } from './typist.ts'
+import { isInEditor, openEditor } from './typist.ts'
 
 const file = 'chapters/01-message-passing/channel.ts'
 const path = '/01-message-passing/1.1-channel.html'
@@ -19,119 +19,7 @@ beforeAll(() => {
   solution = local.site.read('solutions/01-message-passing/channel.ts')
 })
 
-test('exercise 1.1 can be solved in the page with only the keyboard', async () => {
-  const { page } = await local.open()
-  await openExercise(page)
-  await tabToEditor(page)
-  await page.keyboard.press('Control+a')
-  await page.keyboard.insertText(solution)
-  await page.locator('.checks header strong', { hasText: /^All \d+ checks pass$/ }).waitFor({ timeout: 120_000 })
-  expect(local.site.read(file)).toBe(solution)
-
-  await page.keyboard.press('Tab')
-  expect(await isInEditor(page)).toBe(true)
-  await page.keyboard.press('Escape')
-  await page.keyboard.press('Tab')
-  expect(await isInEditor(page)).toBe(false)
-}, 400_000)
-
-test('another editor’s save appears in the page, and the reader resolves a conflict', async () => {
-  local.site.write(file, stub)
-  const { page } = await local.open()
-  await openExercise(page)
-  local.site.write(file, stub.replace('#closed = false', '#closed = false // theirs'))
-  const line = page.locator('.cm-line', { hasText: '#closed = false' })
-  await expect.poll(() => line.textContent()).toContain('// theirs')
-
-  let release = () => {}
-  const held = new Promise<void>((resolve) => {
-    release = resolve
-  })
-  await page.route('**/@files/**', async (route) => {
-    if (route.request().method() === 'PUT') await held
-    await route.continue()
-  })
-  await line.click()
-  await page.keyboard.press('End')
-  await page.keyboard.type(' and mine')
-  local.site.write(file, stub.replace('#closed = false', '#closed = false // theirs again'))
-  release()
-  await page.getByText('This file was changed elsewhere while you were editing it.').waitFor()
-  expect(local.site.read(file)).toContain('// theirs again')
-
-  await page.getByRole('button', { name: 'Compare' }).press('Enter')
-  await page.locator('.cm-deletedChunk', { hasText: 'theirs again' }).waitFor()
-  expect(await violations(page, { within: '.editor' })).toEqual([])
-  await page.getByRole('button', { name: 'Keep mine' }).press('Enter')
-  await page.getByText('The other version was backed up as channel.ts.mine-backup.').waitFor()
-  expect(local.site.read(file)).toContain('// theirs and mine')
-  expect(local.site.read(`${file}.mine-backup`)).toContain('// theirs again')
-}, 240_000)
-
-test('text that could not be saved survives a reload', async () => {
-  local.site.write(file, stub)
-  const { page, complaints } = await local.openWithoutTypes()
-  await openExercise(page)
-  const line = page.locator('.cm-line', { hasText: '#closed = false' })
-  await line.click()
-  await page.route('**/@files/**', (route) => route.abort())
-  await page.keyboard.press('End')
-  await page.keyboard.type(' // kept')
-  await page.getByText('The dev server is not running, so your code is not saved').waitFor()
-  expect(local.site.read(file)).toBe(stub)
-  await page.unroute('**/@files/**')
-  await page.reload()
-  await page.locator('.your-turn').scrollIntoViewIfNeeded()
-  await expect.poll(() => local.site.read(file)).toContain('#closed = false // kept')
-  expect(complaints.splice(0).join()).toContain('ERR_FAILED')
-}, 240_000)
-
-test('undo reverts the reader’s own actions, but never a text that was loaded from disk', async () => {
-  local.site.write(file, `${stub}// mine`)
-  const { page } = await local.openWithoutTypes()
-  await openExercise(page)
-  const content = page.locator('.cm-content')
-  const expectOnDisk = (text: string) => expect.poll(() => local.site.read(file), { timeout: 30_000 }).toBe(text)
-  await content.press('Control+z')
-  await content.press('Control+End')
-  await content.press('1')
-  await expectOnDisk(`${stub}// mine1`)
-  await page.getByText('Saved to disk').waitFor() // a write during the save would be a conflict
-
-  local.site.write(file, `${stub}// theirs`)
-  await page.locator('.cm-line', { hasText: '// theirs' }).waitFor()
-  await content.press('Control+z')
-  await content.press('Control+End')
-  await content.press('2')
-  await expectOnDisk(`${stub}// theirs2`)
-
-  await chooseFromMenu(page, 'Start again')
-  await expectOnDisk(stub)
-  await content.press('Control+z')
-  await expectOnDisk(`${stub}// theirs2`)
-}, 240_000)
-
-test('a deleted text can be restored after a reload', async () => {
-  const work = `${stub}// the work of a whole evening\n`
-  local.site.write(file, work)
-  const { page } = await local.open()
-  await openExercise(page)
-  await page.locator('.cm-content').press('Control+a')
-  await page.keyboard.press('Delete')
-  await expect.poll(() => local.site.read(file), { timeout: 30_000 }).toBe('')
-  await page.reload()
-  await page.locator('.your-turn').scrollIntoViewIfNeeded()
-  await page.getByText('Saved to disk').waitFor()
-  await chooseFromMenu(page, 'Earlier versions')
-  const restore = page.getByRole('button', { name: /^Restore/ }).first()
-  await restore.waitFor()
-  expect(await violations(page, { within: '.editor' })).toEqual([])
-  await restore.click()
-  await expect.poll(() => local.site.read(file), { timeout: 30_000 }).toBe(work)
-}, 240_000)
-
 test('a passing save restarts the figure on the new code, and keeps the page, the focus and the undo history', {
-  tags: 'exhaustive',
   timeout: 400_000,
 }, async () => {
   local.site.write(file, `${solution}console.info('first') // `)
@@ -153,10 +41,7 @@ test('a passing save restarts the figure on the new code, and keeps the page, th
   await expect.poll(() => local.site.read(file)).not.toContain('second in')
 })
 
-test('a figure without a worker runs each new version that passes', {
-  tags: 'exhaustive',
-  timeout: 400_000,
-}, async () => {
+test('a figure without a worker runs each new version that passes', { timeout: 400_000 }, async () => {
   const { page } = await local.open()
   const printed: string[] = []
   page.on('console', (message) => printed.push(message.text()))
@@ -172,7 +57,6 @@ test('a figure without a worker runs each new version that passes', {
 })
 
 test('the dev server provides type errors, check sources and each check’s console output', {
-  tags: 'exhaustive',
   timeout: 400_000,
 }, async () => {
   const broken = 'this.#closed = true\n    console.log("in close")\n    if (this.#buffer.length !== 0) return'

@@ -42,27 +42,29 @@ async function open(path: string | undefined): Promise<Page> {
   return page
 }
 
-gateRuns("'/03-networking/'", '/05-raft/tour').each(
-  pages.filter(({ ids }) => ids.length > 0).map(({ path, ids }) => [path, ids] as const),
-)('each example on %s prints its golden file', async (path, ids) => {
-  const page = await open(path)
-  for (const id of ids) {
-    const found = examples.find(({ name }) => name === id.replace(/-\d+$/, ''))
-    const example = await openExample(page, id)
-    // A closing program runs at once, here on the stub.
-    expect((await resultOf(example)).status, id).toMatch(/press Run|haven't written yet|imports none of your files/)
-    // An edit makes the browser compile the file. The other files come from the packs.
-    await codeOf(example).press('Control+End')
-    await page.keyboard.insertText('// edited')
-    for (const choice of await example.getByRole('combobox').all()) await choice.selectOption('with our solution')
-    expect((await run(example)).status, id).toContain('Same output as the original.')
-    for (const box of await example.getByLabel('Show the whole output').all()) await box.check()
-    expect((await resultOf(example)).output.trimEnd(), id).toBe(found && goldenOutput(root, found))
-  }
-})
+gateRuns('/05-raft/tour').each(pages.filter(({ ids }) => ids.length > 0).map(({ path, ids }) => [path, ids] as const))(
+  'each example on %s prints its golden file',
+  async (path, ids) => {
+    const page = await open(path)
+    for (const id of ids) {
+      const found = examples.find(({ name }) => name === id.replace(/-\d+$/, ''))
+      const example = await openExample(page, id)
+      // A closing program runs at once, here on the stub.
+      expect((await resultOf(example)).status, id).toMatch(/press Run|haven't written yet|imports none of your files/)
+      // An edit makes the browser compile the file. The other files come from the packs.
+      await codeOf(example).press('Control+End')
+      await page.keyboard.insertText('// edited')
+      for (const choice of await example.getByRole('combobox').all()) await choice.selectOption('with our solution')
+      expect((await run(example)).status, id).toContain('Same output as the original.')
+      for (const box of await example.getByLabel('Show the whole output').all()) await box.check()
+      expect((await resultOf(example)).output.trimEnd(), id).toBe(found && goldenOutput(root, found))
+    }
+  },
+)
 
-gateRuns('no-timeouts', 'no-await').each(Object.entries(EXPERIMENTS))(
+test.each(Object.entries(EXPERIMENTS))(
   'the experiment %s can be made in the page',
+  { tags: 'exhaustive' },
   async (name, { chapter, program, edits }) => {
     const id = `${program}-1`
     const page = await open(pathOfExperiment(name))

@@ -68,7 +68,7 @@ test('edits survive a reload and navigation in their tab, and do not run by them
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([])
 })
 
-gateRuns('only the engine', 'a throw', 'an unknown export', 'never settles').each([
+gateRuns('a throw').each([
   ['a syntax error', 'const = 1', 'oversold.ts, line 3 Syntax error'],
   ['a syntax error that only the engine finds', 'let a; let a', 'oversold.ts, line 3 Syntax error'],
   ['a throw', "throw new Error('<b>no</b>')", 'oversold.ts, line 3 Error: <b>no</b>'],
@@ -143,7 +143,9 @@ test('Stop keeps the output so far, and Reset during a run discards it', { tags:
   await expect.poll(() => example.page().workers(), { timeout: 30_000 }).toEqual([])
 })
 
-test('a closing program runs on the reader’s code, and offers ours while that is unwritten', async () => {
+test('a closing program runs on the reader’s code, and offers ours while that is unwritten', {
+  tags: 'exhaustive',
+}, async () => {
   const { page } = await book.openWithoutTypes()
   await visit(page, `${book.site.address}/02-serialization/2.1-varint.html`)
   const example = await openExample(page, 'kept-digits-1')

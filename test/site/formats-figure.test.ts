@@ -1,6 +1,5 @@
 /** Browser tests for the formats figure on the built site: mouse, screen widths, no scripts, and print. */
 import { describe, expect, test } from 'vitest'
-import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { builtFigures } from './built-sites.ts'
 import { byte, field, openFigure, places, press, readBack, sentence, status, strip } from './formats-reader.ts'
@@ -123,8 +122,8 @@ describe('the formats figure', () => {
   })
 })
 
-describe('the layout and accessibility of the formats figure', () => {
-  gateRuns().each([390, 720, 1280])('rejected bytes cause no layout shift, at %i pixels', async (width) => {
+describe('the layout and accessibility of the formats figure', { tags: 'exhaustive' }, () => {
+  test.each([390, 720, 1280])('rejected bytes cause no layout shift, at %i pixels', async (width) => {
     const page = await openFigure(book, { viewport: { width, height: 900 } })
     const before = await places(page)
     const longest = [
@@ -144,7 +143,7 @@ describe('the layout and accessibility of the formats figure', () => {
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width)
   })
 
-  test('the figure and all bit buttons fit a width of 320 pixels', { tags: 'exhaustive' }, async () => {
+  test('the figure and all bit buttons fit a width of 320 pixels', async () => {
     const page = await openFigure(book, { viewport: { width: 320, height: 800 } })
     await byte(page, 'Compact', 4).click()
     await page.getByRole('button', { name: 'Flip bit 4' }).click()
@@ -155,7 +154,7 @@ describe('the layout and accessibility of the formats figure', () => {
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320)
   })
 
-  test('a byte and its bits fit in one window at 200 % zoom', { tags: 'exhaustive' }, async () => {
+  test('a byte and its bits fit in one window at 200 % zoom', async () => {
     const page = await openFigure(book, { viewport: { width: 640, height: 450 } })
     const top = (selector: string) =>
       page
@@ -165,7 +164,7 @@ describe('the layout and accessibility of the formats figure', () => {
     expect((await top('.formats-bits')) - (await top('.formats-cell'))).toBeLessThan(400)
   })
 
-  gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
+  test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
     const page = await openFigure(book, { colorScheme })
     expect(await violations(page, { within: '.figure' })).toEqual([])
     await byte(page, 'Compact', 4).click()
@@ -178,7 +177,7 @@ describe('the layout and accessibility of the formats figure', () => {
     expect(await violations(page, { within: '.figure' }), 'the value is outside its schema').toEqual([])
   })
 
-  gateRuns().each(['light', 'dark'] as const)('highlighted bytes have enough contrast in %s', async (colorScheme) => {
+  test.each(['light', 'dark'] as const)('highlighted bytes have enough contrast in %s', async (colorScheme) => {
     const page = await openFigure(book, { colorScheme })
     for (const name of ['operation', 'key', 'value', 'ttlMs', 'tags', 'session']) {
       await page.locator('.formats-form .formats-name').filter({ hasText: name }).hover()
@@ -189,7 +188,7 @@ describe('the layout and accessibility of the formats figure', () => {
     }
   })
 
-  test('the print view shows the value and its bytes, and no controls', { tags: 'exhaustive' }, async () => {
+  test('the print view shows the value and its bytes, and no controls', async () => {
     const page = await openFigure(book)
     await page.emulateMedia({ media: 'print' })
     expect(await strip(page, 'Protobuf').isVisible()).toBe(true)

@@ -40,7 +40,7 @@ test('the reader follows one card, and finds the cause with the keyboard', async
   expect(await violations(page, { within: '.sequence' })).toEqual([])
 })
 
-test.each(INCIDENTS)('the evidence of %s fits a laptop and a phone', async (number) => {
+test.each(INCIDENTS)('the evidence of %s fits a laptop and a phone', { tags: 'exhaustive' }, async (number) => {
   const page = await open(number, PHONE)
   for (const { viewport } of [PHONE, LAPTOP]) {
     await page.setViewportSize(viewport)

@@ -1,4 +1,4 @@
-/** A reader does minikv's tasks in the page, under `npm start`. The tests continue one another's work. */
+/** A reader does minikv's tasks in the page, under `npm start`. The keyboard's test continues the one before it. */
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { root } from '../../chapters/commands/files/root.ts'
@@ -17,6 +17,12 @@ const solutionOf = (id: string) => programAfter(root, id).get('election.ts') ?? 
 const shows = (page: Page, text: string) => page.locator('.cm-content', { hasText: text }).waitFor()
 
 const open = (path: string) => openOnLaptop(local, path)
+
+/** Replaces the reader's program, and opens the checkpoint's task. */
+async function startAt(id: string): Promise<void> {
+  const { address } = local.site
+  await fetch(`${address}/@minikv/${id}/start`, { method: 'POST', headers: { origin: address } })
+}
 
 test('a reader starts the weekend, gives a wrong answer, reloads, fixes it and continues', async () => {
   const { page, requests } = await open('/weekend.html')
@@ -59,9 +65,18 @@ test('a reader starts the weekend, gives a wrong answer, reloads, fixes it and c
   expect(await page.locator('.editor').count()).toBe(1)
 }, 240_000)
 
-test('two tabs and another editor agree, and Start again undoes our solution', async () => {
+test('two tabs and another editor agree, and Start again undoes our solution', {
+  tags: 'exhaustive',
+  timeout: 240_000,
+}, async () => {
+  await startAt('5a.4')
+  local.site.write(ELECTION, `// mine\n${solutionOf('5a.4')}`)
+  const { page } = await open(PAGE)
+  await verdict(page, /5a.4 pass/)
+  await press(page, 'Begin 5a.5')
+  await verdict(page, /5a.5 (?:waits|fails)/)
   const mine = local.site.read(ELECTION)
-  const [{ page }, { page: other }] = [await open(PAGE), await open(PAGE)]
+  const { page: other } = await open(PAGE)
   await press(page, 'Use our solution')
   await verdict(other, /5a.5 pass/)
   expect(local.site.read(ELECTION)).not.toContain('// mine')
@@ -81,9 +96,10 @@ test('two tabs and another editor agree, and Start again undoes our solution', a
   await page.getByRole('textbox', { name: 'chapters/minikv/raft.ts, read-only' }).waitFor()
   await press(page, 'election.ts')
   await page.getByRole('textbox', { name: ELECTION, exact: true }).waitFor()
-}, 240_000)
+})
 
 test('reading ahead, an outdated button, another origin and a save of a given file change nothing', async () => {
+  await startAt('5a.6')
   const before = fingerprintOfMine(local.site.root)
   const { page } = await open('/05-raft/minikv-safety.html')
   await page.getByText('Your next task is 5a.6').first().waitFor()
@@ -103,8 +119,7 @@ test('reading ahead, an outdated button, another origin and a save of a given fi
 }, 120_000)
 
 test('at a checkpoint with several tasks, our solution replaces only the chosen file', async () => {
-  const { address } = local.site
-  await fetch(`${address}/@minikv/5b.2/start`, { method: 'POST', headers: { origin: address } })
+  await startAt('5b.2')
   const { page } = await open('/05-raft/minikv-replication.html')
   await press(page, 'Begin 5b.3')
   await verdict(page, /5b.3 waits/)
@@ -116,7 +131,11 @@ test('at a checkpoint with several tasks, our solution replaces only the chosen 
   expect(local.site.read('chapters/minikv/follower.ts')).toContain('TODO')
 }, 120_000)
 
-test('at 1,366 × 768, a report’s logs and its reason are in view, and the code or the report can be enlarged', async () => {
+test('at 1,366 × 768, a report’s logs and its reason are in view, and the code or the report can be enlarged', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
+  await startAt('5b.3')
   const { page } = await open('/05-raft/minikv-repair.html')
   await press(page, 'Start at 5b.4')
   await press(page, 'Back up and replace my program')
@@ -130,9 +149,12 @@ test('at 1,366 × 768, a report’s logs and its reason are in view, and the cod
     await chooseFromMenu(page, `Enlarge the ${part}`)
     expect((await boxOf(selector)).height, part).toBeGreaterThan(480)
   }
-}, 120_000)
+})
 
-test('the keyboard operates the menu and its dialogs, and Tab shows the way out of the code', async () => {
+test('the keyboard operates the menu and its dialogs, and Tab shows the way out of the code', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const { page } = await open('/05-raft/minikv-repair.html')
   await shows(page, 'acceptAppend')
   const focusAfter = async (...keys: readonly string[]) => {
@@ -153,11 +175,14 @@ test('the keyboard operates the menu and its dialogs, and Tab shows the way out 
   expect(await page.locator('.editor-hint').innerText()).toContain('Escape')
   await focusAfter('Escape', 'Tab')
   expect(await page.locator('.editor-hint, .cm-content:focus').count()).toBe(0)
-}, 120_000)
+})
 
-test('the editor has the room that a short report leaves, and a failure takes it once, without hiding the cursor', async () => {
-  const { address, read, write } = local.site
-  await fetch(`${address}/@minikv/5a.4/start`, { method: 'POST', headers: { origin: address } })
+test('the editor has the room that a short report leaves, and a failure takes it once, without hiding the cursor', {
+  tags: 'exhaustive',
+  timeout: 240_000,
+}, async () => {
+  const { read, write } = local.site
+  await startAt('5a.4')
   const { page } = await open(PAGE)
   await verdict(page, /5a.4 waits/)
   await shows(page, 'TODO 5a.4')
@@ -185,4 +210,20 @@ test('the editor has the room that a short report leaves, and a failure takes it
   write(ELECTION, stub)
   await verdict(page, /5a.4 waits/)
   expect(await lines(), 'a shorter report moves nothing').toBeLessThanOrEqual(linesAtFailure)
-}, 240_000)
+})
+
+test('a tab with unsaved text asks before it closes, and backs the text up when another tab switches', async () => {
+  await startAt('1b.1')
+  const { page, complaints } = await open('/01-message-passing/minikv.html')
+  await page.route('**/@files/**', (route) => (route.request().method() === 'PUT' ? route.abort() : route.continue()))
+  await replaceText(page, '// evening work')
+  await page.getByText('your code is not saved').waitFor()
+  const question = page.waitForEvent('dialog')
+  await page.close({ runBeforeUnload: true })
+  await (await question).dismiss()
+
+  await startAt('1a.1')
+  const notice = await page.getByText('Your last edits here').innerText()
+  expect(local.site.read(/chapters[^,]+/.exec(notice)?.[0] ?? '')).toBe('// evening work')
+  for (const complaint of complaints.splice(0)) expect(complaint).toMatch(/ERR_FAILED|channel\.ts/) // the aborted saves
+}, 120_000)

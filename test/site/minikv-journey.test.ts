@@ -1,4 +1,5 @@
 /** A reader strays from the route and returns, under `npm start`. The tests continue one another's work. */
+// @module-tag exhaustive
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { root } from '../../chapters/commands/files/root.ts'
@@ -89,22 +90,6 @@ test('a reader repeats a task, compares their attempt with ours, takes ours and 
   await chooseFromMenu(page, 'Earlier versions')
   await page.locator('h1').click()
   expect(await page.locator('.editor-own').count()).toBe(0)
-}, 120_000)
-
-test('a tab with unsaved text asks before it closes, and backs the text up when another tab switches', async () => {
-  const { page, complaints } = await open(STAGE_1)
-  await page.route('**/@files/**', (route) => (route.request().method() === 'PUT' ? route.abort() : route.continue()))
-  await replaceText(page, '// evening work')
-  await page.getByText('your code is not saved').waitFor()
-  const question = page.waitForEvent('dialog')
-  await page.close({ runBeforeUnload: true })
-  await (await question).dismiss()
-
-  const { address } = local.site
-  await fetch(`${address}/@minikv/1a.1/start`, { method: 'POST', headers: { origin: address } })
-  const notice = await page.getByText('Your last edits here').innerText()
-  expect(local.site.read(/chapters[^,]+/.exec(notice)?.[0] ?? '')).toBe('// evening work')
-  for (const complaint of complaints.splice(0)) expect(complaint).toMatch(/ERR_FAILED|channel\.ts/) // the aborted saves
 }, 120_000)
 
 test('a checkpoint without a task has no button, and a program of their own design shows the other folds', async () => {

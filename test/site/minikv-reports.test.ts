@@ -1,8 +1,8 @@
 /** At 1,366 × 768, a reader sees each task's heading and its first report without scrolling. */
-import { expect } from 'vitest'
+// @module-tag exhaustive
+import { expect, test } from 'vitest'
 import { TASKS, tasksOf } from '#minikv-checks/tasks/tasks'
 import { anchorOf, findStep } from '../../chapters/commands/minikv/find-step.ts'
-import { gateRuns } from '../harness/exhaustive.ts'
 import { inBrowser } from './in-browser.ts'
 import { openOnLaptop, verdict } from './minikv-writer.ts'
 import { serveSite } from './served-site.ts'
@@ -10,7 +10,7 @@ import { serveSite } from './served-site.ts'
 const local = inBrowser(() => serveSite())
 const checkpoints = [...new Set(TASKS.map(({ checkpoint }) => checkpoint))]
 
-gateRuns('5b.6').each(checkpoints)('the first report of %s is in view', { timeout: 180_000 }, async (id) => {
+test.each(checkpoints)('the first report of %s is in view', { timeout: 180_000 }, async (id) => {
   const { address, read, write } = local.site
   await fetch(`${address}/@minikv/${id}/start`, { method: 'POST', headers: { origin: address } })
   // A stub gets no report until its `throw` is gone.

@@ -65,7 +65,7 @@ test('a figure runs the reader’s code when a checkbox changes', { tags: 'exhau
   expect(await stranger.locator('.figure-trouble').count()).toBe(0)
 })
 
-gateRuns().each([
+gateRuns('Shards on nodes').each([
   ['9.1', 'streams-and-shards', 'Workers and partitions', 'Add a worker', 'dan has joined'],
   ['9.1', 'streams-and-shards', 'Shards on nodes', 'Add a node', 'have to move'],
   ['10.4', 'production', 'A new release', 'Deploy release 2', 'Release 2 is rolling out'],

@@ -3,8 +3,12 @@ import { join } from 'node:path'
 import { root } from '../../chapters/commands/files/root.ts'
 import { readText } from '../../chapters/commands/files/text-file.ts'
 
-/** A component, a container, a kind of diagram, the language of a fence, or a page's layout. */
-const FEATURE = /^<[A-Z]\w+|(?<=^:{3,} *)[a-z-]+|^```diagram \w+|^```\w+|^(?:layout|pageClass): .*/gm
+/**
+ * A component, a container, a kind of diagram, the language of a fence, or a page's layout. Figures and scenes don't
+ * count, because `figure-layout.test.ts` opens all their pages.
+ */
+const FEATURE =
+  /^<(?!\w+(?:Figure|Scene)\b)[A-Z]\w+|(?<=^:{3,} *)[a-z-]+|^```diagram \w+|^```\w+|^(?:layout|pageClass): .*/gm
 
 /** Returns the `required` paths, and enough others to include every feature that any page uses. */
 export function sampleOfPages(paths: readonly string[], required: readonly string[]): readonly string[] {

@@ -51,7 +51,7 @@ gateRuns().describe.for(['in', 'outside'])('every page %s the sample, narrow and
   let paths: readonly string[]
 
   beforeAll(async () => {
-    const sample = sampleOfPages(book.site.pages, ['/'])
+    const sample = sampleOfPages(book.site.pages, ['/', '/glossary.html'])
     paths = book.site.pages.filter((path) => sample.includes(path) === (side === 'in'))
     visits = await visitAll(book.browser, book.site, paths)
   }, 1_800_000)
@@ -104,6 +104,16 @@ gateRuns().describe.for(['in', 'outside'])('every page %s the sample, narrow and
       ),
     ).toEqual({})
   })
+
+  if (side === 'in') {
+    test('a page without figures downloads no figure code, and no search code until the search opens', () => {
+      const glossary = visits.filter(({ path }) => path === '/glossary.html')
+      expect(glossary).toHaveLength(2)
+      expect(
+        glossary.flatMap(({ requests }) => requests).filter((url) => /Figure|Sequence|worker|[Ss]earch/.test(url)),
+      ).toEqual([])
+    })
+  }
 })
 
 test('the HTML of all pages has no broken links or anchors', async () => {
@@ -117,12 +127,4 @@ test('links lead from the home page to every page for readers', () => {
     for (const link of links) reached.add(book.site.pathOf(link) ?? '/')
   }
   expect(book.site.pages.filter((path) => !reached.has(path) && path !== '/coverage.html')).toEqual([])
-})
-
-test('a page without figures downloads no figure code, and no search code until the search opens', async () => {
-  const glossary = await visitAll(book.browser, book.site, ['/glossary.html'])
-  expect(glossary).toHaveLength(2)
-  expect(
-    glossary.flatMap(({ requests }) => requests).filter((url) => /Figure|Sequence|worker|[Ss]earch/.test(url)),
-  ).toEqual([])
 })

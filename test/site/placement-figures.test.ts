@@ -81,7 +81,7 @@ test('with reduced motion, the traffic starts paused, and tokens don’t glide',
   expect(await page.evaluate(() => document.querySelector('.workers')?.getAnimations({ subtree: true }).length)).toBe(0)
 })
 
-test('a new node receives shards, and a failed node can be removed', async () => {
+test('a new node receives shards, and a failed node can be removed', { tags: 'exhaustive' }, async () => {
   const { page, figure, caption, names } = await openFigure('shards')
   expect(await names()).toEqual(['a', 'b', 'c', 'd'])
   await expect

@@ -54,7 +54,10 @@ function plant(file: string, right: string, wrong: string): () => void {
   return () => local.site.write(file, text)
 }
 
-test('an unsynced write is lost at a power failure, and survives the same failure after the fix is saved', async () => {
+test('an unsynced write is lost at a power failure, and survives the same failure after the fix is saved', {
+  tags: 'exhaustive',
+  timeout: 180_000,
+}, async () => {
   adoptProgram(local.site.root, 'other-design')
   const fix = plant(MAIN, 'fs.fsyncSync(descriptor)', '')
   const { page, playground } = await open('disk', 'A power failure')
@@ -71,10 +74,9 @@ test('an unsynced write is lost at a power failure, and survives the same failur
   fix()
   await playground.frame.getByText('no broken promise was found').waitFor(RUN)
   expect(await playground.console()).toContain('"Ada"')
-}, 180_000)
+})
 
 test('a failed check opens in the playground, also after a reload, and ends well after the fix', {
-  tags: 'exhaustive',
   timeout: 180_000,
 }, async () => {
   adoptProgram(local.site.root, 'other-design')
@@ -221,7 +223,10 @@ test('a playground whose checkpoint is still to come starts with our program, an
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
 })
 
-test('a follower that truncates its log loses a write in the playground, and keeps it after the fix', async () => {
+test('a follower that truncates its log loses a write in the playground, and keeps it after the fix', {
+  tags: 'exhaustive',
+  timeout: 400_000,
+}, async () => {
   const solution = programAfter(local.site.root, '5b.5').get('follower.ts') ?? ''
   startAt(local.site.root, findStep('5b.5'))
   await next(local.site.root)
@@ -274,7 +279,7 @@ test('a follower that truncates its log loses a write in the playground, and kee
   await repair.locator('.is-caveat', { hasText: /Your saved code.*5b\.6 repairs that/s }).waitFor()
   expect((await repair.boundingBox())?.height, 'the story and its warning fit below the header').toBeLessThan(700)
   expect(await repair.innerText()).not.toContain('no broken promise')
-}, 400_000)
+})
 
 test.for([
   {

@@ -71,7 +71,7 @@ test('requests are drawn failing in a rollout without health checks', { tags: 'e
   await expect.poll(caption).toMatch(/\d+ requests have failed/)
 })
 
-test('a good release reaches all nodes, and a faulty one halts the rollout', async () => {
+test('a good release reaches all nodes, and a faulty one halts the rollout', { tags: 'exhaustive' }, async () => {
   const { page, figure, caption } = await openFigure('rollout')
   await expect
     .poll(async () => {

@@ -113,7 +113,10 @@ test('an editor shortcut does not open the site’s search', { tags: 'exhaustive
   expect(await search.count()).toBe(0)
 })
 
-test('a replaced text is listed as an earlier version, and can be restored or deleted', async () => {
+test('a replaced text is listed as an earlier version, and can be restored or deleted', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const { page } = await book.openWithoutTypes()
   await page.goto(book.site.address + path)
   await openEditor(page)
@@ -131,7 +134,7 @@ test('a replaced text is listed as an earlier version, and can be restored or de
   await deleteStub.click()
   await page.getByText('Deleted.').waitFor()
   expect(await deleteStub.count()).toBe(0)
-}, 120_000)
+})
 
 test('work stored without a version history opens, survives undo, and can be restored after it was deleted', async () => {
   const { page } = await book.openWithoutTypes()
@@ -183,9 +186,7 @@ test('both files of exercise 5.1 can be solved with only the keyboard', {
   await done.waitFor({ timeout: 120_000 }) // these checks simulate whole clusters
 })
 
-test('a replay file that is chosen before the page’s script has loaded still opens', {
-  tags: 'exhaustive',
-}, async () => {
+test('a replay file that is chosen before the page’s script has loaded still opens', async () => {
   const { page } = await book.open()
   const held = new Promise<Route>((resolve) => void page.route('**/app.*.js', resolve))
   await page.goto(`${book.site.address}/replay.html`, { waitUntil: 'commit' })

@@ -1,4 +1,5 @@
 /** Browser tests for the replay page: runs from the local site, opened files, and a run of 100,000 events. */
+// @module-tag exhaustive
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,7 +10,6 @@ import type { RuleBroken } from '#message-passing/simulation/invariants'
 import { Trace, type TraceEvent } from '#message-passing/simulation/trace'
 import { simulate } from '../../.vitepress/theme/figures/cluster/simulate.ts'
 import { leasedLock } from '../01-message-passing/programs/leased-lock.ts'
-import { gateRuns } from '../harness/exhaustive.ts'
 import { explore } from '../harness/simulated/explore.ts'
 import { violations } from './axe.ts'
 import type { WatchedPage } from './browser.ts'
@@ -50,20 +50,20 @@ const press = (page: Page, name: string) => page.getByRole('button', { name, exa
 const trouble = (page: Page) => page.getByRole('alert').textContent()
 
 describe('the replay page', () => {
-  test('starts with an example, at its first fault, beside collapsed chapters', { tags: 'exhaustive' }, async () => {
+  test('starts with an example, at its first fault, beside collapsed chapters', async () => {
     const page = await open()
     expect(await page.locator('.figure-title').textContent()).toBe('An example')
     expect(await sentence(page)).toContain('server is paused')
     expect(await page.locator('.rail-pages').count()).toBe(0)
   })
 
-  test('shows at least twelve rows at 1440 × 900, without scrolling', { tags: 'exhaustive' }, async () => {
+  test('shows at least twelve rows at 1440 × 900, without scrolling', async () => {
     const page = await open('?run=5.2-no-two-leaders', { viewport: { width: 1440, height: 900 } })
     await page.locator('.replay-rule').waitFor()
     expect((await page.locator('.replay-list').boundingBox())?.y).toBeLessThan(900 - 12 * 24)
   })
 
-  test('lists the runs of failed checks, and shows the selected one', { tags: 'exhaustive' }, async () => {
+  test('lists the runs of failed checks, and shows the selected one', async () => {
     const page = await open()
     const list = page.getByLabel('Runs of failed checks')
     await expect.poll(() => list.locator('option').count()).toBe(5)
@@ -73,7 +73,7 @@ describe('the replay page', () => {
     expect(await page.locator('.replay-again code').textContent()).toBe('npm run check 5.2 -- --seed 11')
   })
 
-  test('opens the shrunk run that exploration finds for a faulty lock', { tags: 'exhaustive' }, async () => {
+  test('opens the shrunk run that exploration finds for a faulty lock', async () => {
     const link = { latencyMs: uniform(5, 20) }
     const failure = await explore<string>({ hosts: [3, 5], durationMs: 2_000, link, faults: { pause: 2 } }, leasedLock)
     if (failure?.kind !== 'broken') throw new Error('exploration found no violation in the leased lock')
@@ -86,21 +86,7 @@ describe('the replay page', () => {
     expect(await sentence(page)).toContain('invariant violated')
   })
 
-  test('opens the run named in the URL at its violation, and steps in both directions', async () => {
-    const page = await open('?run=5.2-no-two-leaders')
-    await expect.poll(() => shown(page)).toBe('400 of 400')
-    await press(page, 'Back')
-    expect(await shown(page)).toBe('399 of 400')
-    expect(await sentence(page)).not.toContain('broken')
-    await press(page, 'Forward')
-    expect(await shown(page)).toBe('400 of 400')
-    await page.keyboard.press('Home')
-    expect(await shown(page)).toBe('1 of 400')
-    await press(page, 'To the violation')
-    expect(await shown(page)).toBe('400 of 400')
-  })
-
-  test('shows each host’s state, and jumps to a clicked event', { tags: 'exhaustive' }, async () => {
+  test('shows each host’s state, and jumps to a clicked event', async () => {
     const page = await open('?run=5.2-no-two-leaders')
     await expect.poll(() => shown(page)).toBe('400 of 400')
     await page.getByRole('slider', { name: 'Event' }).fill('2')
@@ -109,7 +95,7 @@ describe('the replay page', () => {
     expect(await shown(page)).toBe('2 of 400')
   })
 
-  test('filters by host and by type', { tags: 'exhaustive' }, async () => {
+  test('filters by host and by type', async () => {
     const page = await open()
     await page.getByText('Hosts: all').click()
     await page.getByRole('checkbox', { name: 'server' }).check()
@@ -120,7 +106,7 @@ describe('the replay page', () => {
     )
   })
 
-  test('can be navigated by keyboard alone', { tags: 'exhaustive' }, async () => {
+  test('can be navigated by keyboard alone', async () => {
     const page = await open('?run=5.2-no-two-leaders')
     await expect.poll(() => shown(page)).toBe('400 of 400')
     await page.locator('.figure').focus()
@@ -167,7 +153,7 @@ test('the replay of a Raft run shows the cluster at the cursor’s event', async
   expect(await page.locator('.cluster-server[role=button]').count()).toBe(0) // a replay is read-only
 })
 
-test('the replay of a non-Raft run neither shows nor loads the cluster picture', { tags: 'exhaustive' }, async () => {
+test('the replay of a non-Raft run neither shows nor loads the cluster picture', async () => {
   const { page, requests } = await openWatched('?run=5.2-no-two-leaders')
   await expect.poll(() => page.locator('.figure-title').textContent()).toBe('5.2-no-two-leaders')
   expect(await page.locator('svg.cluster').count()).toBe(0)
@@ -186,7 +172,7 @@ describe('a file', () => {
     expect(await shown(page)).toBe('1 of 50')
   })
 
-  test('can be dropped onto the picture', { tags: 'exhaustive' }, async () => {
+  test('can be dropped onto the picture', async () => {
     const page = await open()
     const transfer = await page.evaluateHandle((text) => {
       const dropped = new DataTransfer()
@@ -197,9 +183,7 @@ describe('a file', () => {
     await expect.poll(() => page.locator('.figure-title').textContent()).toBe('dropped')
   })
 
-  test('that is truncated, unsupported or missing gives an error message, and the current run stays', {
-    tags: 'exhaustive',
-  }, async () => {
+  test('that is truncated, unsupported or missing gives an error message, and the current run stays', async () => {
     const page = await open('?run=cut-off')
     await expect.poll(() => trouble(page)).toMatch(/cut-off can't be opened: .*truncated/)
     await page.getByLabel('Runs of failed checks').selectOption('of-tomorrow.jsonl')
@@ -213,7 +197,7 @@ describe('a file', () => {
   })
 })
 
-describe('a run of 100,000 events', { tags: 'exhaustive' }, () => {
+describe('a run of 100,000 events', () => {
   test('is parsed without blocking the page, and only its visible part is drawn', async () => {
     const page = await open()
     await page.evaluate(() => {
@@ -239,7 +223,7 @@ describe('a run of 100,000 events', { tags: 'exhaustive' }, () => {
 })
 
 describe('accessibility', () => {
-  gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
+  test.each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
     for (const width of [390, 1280]) {
       const page = await open('?run=5.2-no-two-leaders', { colorScheme, viewport: { width, height: 900 } })
       await expect.poll(() => shown(page)).toBe('400 of 400')

@@ -155,12 +155,16 @@ describe('the logical clocks figure', () => {
     expect(await page.locator('.st-clock-sentence').textContent()).toContain('Hybrid clocks agree')
   })
 
-  gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
-    for (const path of [clocksPath, faultsPath]) {
-      const page = await openFigure(path, { colorScheme })
-      expect(await violations(page, { within: '.figure' }), path).toEqual([])
-    }
-  })
+  test.each(['light', 'dark'] as const)(
+    'axe reports no violations in %s',
+    { tags: 'exhaustive' },
+    async (colorScheme) => {
+      for (const path of [clocksPath, faultsPath]) {
+        const page = await openFigure(path, { colorScheme })
+        expect(await violations(page, { within: '.figure' }), path).toEqual([])
+      }
+    },
+  )
 })
 
 describe('the logical clocks figure, by keyboard alone', { tags: 'exhaustive' }, () => {

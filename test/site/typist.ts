@@ -1,4 +1,4 @@
-/** Types into a page's editor using only the keyboard, and uses its menu. */
+/** Types into a page's editor using only the keyboard, uses its menu, and waits for its checks. */
 import type { Page } from 'playwright-core'
 import ts from 'typescript'
 import { taggedParts } from '../../chapters/commands/reader-files/stub.ts'
@@ -14,6 +14,11 @@ export async function openEditor(page: Page): Promise<void> {
 export async function loadTypes(page: Page): Promise<void> {
   await page.locator('.cm-content').focus()
   await page.getByText('No type errors').waitFor({ timeout: 120_000 })
+}
+
+/** Waits until the panel of an exercise's checks has this summary. */
+export async function panelSays(page: Page, text: string | RegExp): Promise<void> {
+  await page.locator('.checks strong').filter({ hasText: text }).waitFor({ timeout: 120_000 }) // a run is slow on a busy machine
 }
 
 /** Opens the editor's menu, and clicks an item. */
