@@ -67,9 +67,10 @@ async function open(library: typeof quorum): Promise<quorum.Client> {
   return client
 }
 
-const lastAndFirst = gateRuns(CLIENTS[0]?.commit ?? '', commitOf('0.1.0'))
+const LAST_AND_FIRST = [CLIENTS[0]?.commit ?? '', commitOf('0.1.0')]
 
-lastAndFirst.describe.each(CLIENTS)('release $version', { timeout: 180_000 }, ({ version, commit, applications }) => {
+gateRuns(...LAST_AND_FIRST).describe.each(CLIENTS)('release $version', { timeout: 180_000 }, (release) => {
+  const { version, commit, applications } = release
   let old: typeof quorum | undefined
   beforeAll(async () => {
     const tree = sharedRelease(commit)
