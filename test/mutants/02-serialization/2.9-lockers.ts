@@ -2,7 +2,7 @@
 import type { Mutant } from '../../../chapters/commands/exercise-runner/mutant.ts'
 
 const file = 'solutions/02-serialization/lockers.node.ts'
-const KEY = `\`parcel:\${id}\``
+const KEY = `\`parcel-v2:\${id}\``
 const PARSE = `const { id, to } = JSON.parse(body)
     if (typeof id !== 'string')`
 /** The label as version 1 sends it. */
@@ -69,8 +69,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'abandons the locker codes that were sent before the fix',
     file,
-    find: 'new Redis(redisUrl)',
-    replace: `new Redis(redisUrl, { keyPrefix: 'v2:' })`,
+    find: 'new Redis(redisUrl, {',
+    replace: `new Redis(redisUrl, { keyPrefix: 'v2:',`,
     caughtBy: 'before your fix',
   },
 ]
