@@ -55,11 +55,11 @@ describe('the search', () => {
 
 test('Back returns to the link that the reader followed inside a fold', async () => {
   const { page } = await book.open()
-  await page.goto(`${book.site.address}/01-message-passing/tour.html`, { waitUntil: 'networkidle' })
-  await page.getByText('The bugs that you get without those two').click()
-  const link = page.locator('details.details').getByRole('link', { name: 'exercise 1.6' })
+  await page.goto(`${book.site.address}/07-key-value-service/minikv-end.html`, { waitUntil: 'networkidle' })
+  await page.getByText('The pauses that we measured, and the other limits').click()
+  const link = page.locator('details.details').getByRole('link', { name: 'cluster ID' })
   await link.click()
-  await page.locator('h1', { hasText: '1.6' }).waitFor()
+  await page.locator('h1', { hasText: 'Replacing a node' }).waitFor()
   await page.goBack()
   await link.waitFor()
   const isOnScreen = (element: Element) => {
@@ -267,7 +267,9 @@ describe('program output', () => {
     const { page } = await book.open()
     await page.goto(`${book.site.address}/02-serialization/in-production.html`)
     const captions = await page.locator('.printed figcaption').allTextContents()
-    expect(captions.filter((caption) => !caption.startsWith('measured by npm run'))).toEqual([])
+    // The two outputs under "Protobuf in practice" come from tests.
+    const others = captions.filter((caption) => !caption.startsWith('measured by npm run'))
+    expect(others).toEqual(Array(2).fill(expect.stringContaining('output, checked by a test')))
   })
 })
 
