@@ -10,6 +10,7 @@ import { readJsonLines } from '#message-passing/simulation/trace'
 import type { Sim } from '#sim/api'
 import type { Violation } from '#sim/failure'
 import { sequenceOf } from '../../.vitepress/theme/sequence/sequence.ts'
+import { withTimeLimits } from '../../chapters/commands/exercise-runner/time-limits.ts'
 import { record, type Scenario } from '../harness/incident.ts'
 import { whyUnjudged } from '../harness/run-guards.ts'
 
@@ -133,6 +134,21 @@ test('a message waits for a promise, and a cut one is lost', async () => {
       "api → app: 200 ok (to GET /a) (lost)",
     ]
   `)
+})
+
+test('the limit on idle time pauses while a run waits for a module, and applies again afterwards', async (context) => {
+  let hasRun = false
+  const setup: Scenario['setup'] = (sim, { world }) => {
+    let polls = 0 // the run sleeps for a real millisecond after each
+    sim.client('app', () => world.process('app')?.os?.waitFor('a module', () => ++polls < 400))
+  }
+  const check = async () => {
+    hasRun = (await record({ name: 'test', setup })).violation === undefined
+    await new Promise(() => {})
+  }
+  const limited = withTimeLimits(context, check, { idleMsMax: 10, workMsMax: Infinity }, () => {})
+  await expect(limited).rejects.toThrow('a promise never settles')
+  expect(hasRun).toBe(true)
 })
 
 describe('the report of a faulty fix', () => {

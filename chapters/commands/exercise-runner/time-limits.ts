@@ -18,7 +18,8 @@ export async function withTimeLimits(
   { idleMsMax, workMsMax }: TimeLimits,
   onRenewed: () => void,
 ): Promise<void> {
-  const idleBefore = performance.eventLoopUtilization()
+  let idleBefore = performance.eventLoopUtilization()
+  let suspensions = 0
   const startedMs = cpuTimeMs()
   let renewedMs = startedMs
   context.onCasePassed = () => {
@@ -27,11 +28,18 @@ export async function withTimeLimits(
     renewedMs = nowMs
     onRenewed()
   }
+  context.withoutIdleLimit = (work) => {
+    suspensions++
+    return work().finally(() => {
+      suspensions--
+      idleBefore = performance.eventLoopUtilization()
+    })
+  }
   let polls: NodeJS.Timeout | undefined
   const timeout = new Promise<never>((_resolve, reject) => {
     const stop = (reason: string) => reject(Object.assign(new Error(reason), { name: TIMEOUT_ERROR_NAME }))
     polls = setInterval(() => {
-      if (performance.eventLoopUtilization(idleBefore).idle > idleMsMax)
+      if (suspensions === 0 && performance.eventLoopUtilization(idleBefore).idle > idleMsMax)
         stop('a promise never settles: the check is waiting, and no pending work can resolve it')
       else if (cpuTimeMs() - renewedMs > workMsMax)
         stop(`the check did not finish within ${Math.floor((cpuTimeMs() - startedMs) / 1_000)} s of CPU time`)
