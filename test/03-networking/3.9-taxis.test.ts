@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { test } from 'vitest'
 import * as servers from '#networking/taxis.node'
 import { expectToPass } from '../harness/incident.ts'
-import { atFirm, ONE_WAY_MS, REUSES, type TaxiFirm, theIncident } from './fixtures/taxi-firm.ts'
+import { atFirm, isClose, loseMessage, ONE_WAY_MS, REUSES, type TaxiFirm, theIncident } from './fixtures/taxi-firm.ts'
 
 /** The longest pause that the checks sit through. If dispatch announces a longer timeout, they skip to its end. */
 const QUIET_MS_MAX = 3_900_000
@@ -25,7 +25,7 @@ async function findWorstTimesMs(count: number): Promise<readonly number[]> {
       const seconds = /^keep-alive: timeout=(\d+)/im.exec(text)?.[1]
       if (seconds !== undefined) announcedMs = Number(seconds) * 1_000
       // The request should leave the gateway before its own FIN, or reach dispatch just after that one's.
-      if (type === 'FIN' && !worstMs.has(connection))
+      if (isClose(type) && !worstMs.has(connection))
         worstMs.set(connection, Math.round(nowMs - (from === 'dispatch' ? ONE_WAY_MS - 5 : 5)))
       lastMs = nowMs
       if (worstMs.size === firm.connections || ++messages > CHATTER_MAX) endPause()
@@ -43,7 +43,7 @@ async function findWorstTimesMs(count: number): Promise<readonly number[]> {
     await sleep(1_000)
     let cutsNext = isSkipping
     firm.onMessage = ({ type, cut }) => {
-      if (cutsNext && type !== 'FIN') {
+      if (cutsNext && !isClose(type)) {
         cutsNext = false
         cut()
       }
@@ -60,7 +60,7 @@ function delayFin(firm: TaxiFirm): void {
   let release = () => {}
   firm.onMessage = ({ from, type }) => {
     if (from === 'gateway') release()
-    if (from === 'gateway' || type !== 'FIN') return 0
+    if (from === 'gateway' || !isClose(type)) return 0
     return new Promise<void>((resolve) => {
       release = resolve
     }).then(() => sleep(ONE_WAY_MS))
@@ -96,18 +96,7 @@ test('the network fails during a booking', async () => {
     ['dispatch', 'reset'],
     ['gateway', 'reset'],
   ] as const) {
-    await run('network-fails', async (firm) => {
-      await firm.book('Station')
-      firm.onMessage = ({ from, type, cut }) => {
-        if (from !== sender || !type.startsWith('POST /rides')) return 0
-        firm.onMessage = () => 0
-        cut(ending)
-        return 0
-      }
-      await firm.tryToBook('Airport')
-      await sleep(30_000)
-      await firm.book('Harbour')
-    })
+    await run('network-fails', (firm) => loseMessage(firm, sender, ending))
   }
 })
 

@@ -5,7 +5,6 @@ import { expectToPass } from '../harness/incident.ts'
 import {
   DOORS,
   inWarehouse,
-  naming,
   STALL_MS_MAX,
   type Stall,
   TAKEOVER_MS,
@@ -39,19 +38,6 @@ async function stallAtEachStep(
   }
 }
 
-/** Stalls a planner as it tells Redis about a lorry. The gate asks until that planner leads. */
-async function stallWhileSaving(warehouse: Warehouse, planner: string, lorry: string): Promise<Stall> {
-  const stall = warehouse.stall(planner, naming(lorry))
-  const asking = async () => {
-    for (let tries = 0; !stall.hasBegun && tries < STALL_MS_MAX / 1_000; tries++) {
-      if (await warehouse.ask(planner, lorry, STALL_MS_MAX)) return
-      await sleep(1_000)
-    }
-  }
-  await Promise.race([stall.begun, asking()])
-  return stall
-}
-
 test('the morning of the complaint', () => expectToPass(theIncident(startPlanner)))
 
 test('other mornings', async () => {
@@ -64,7 +50,7 @@ test('other mornings', async () => {
         warehouse.circumstances.push(`In this run, ${leader}’s clock is an hour ahead.`)
       }
       await warehouse.admit('GH-925', [leader, standby])
-      const stall = await stallWhileSaving(warehouse, leader, 'KX-204')
+      const [stall] = await warehouse.stallWhileSaving(leader, 'KX-204')
       await warehouse.admit('MT-580', [standby], skewMs > 0 ? TAKEOVER_MS : STALL_MS_MAX)
       stall.end()
       await warehouse.verify()
@@ -75,8 +61,8 @@ test('other mornings', async () => {
 test('the network recovers while the other planner is busy with a lorry', () =>
   run('both-busy', async (warehouse) => {
     const { leader, standby } = warehouse
-    const first = await stallWhileSaving(warehouse, leader, 'KX-204')
-    const second = await stallWhileSaving(warehouse, standby, 'MT-580')
+    const [first] = await warehouse.stallWhileSaving(leader, 'KX-204')
+    const [second] = await warehouse.stallWhileSaving(standby, 'MT-580')
     warehouse.circumstances.push(
       `${leader}’s messages reached Redis after ${standby} had taken over, but before its message about MT-580.`,
     )
@@ -100,8 +86,8 @@ test('the first planner takes over again', async () => {
   })
   await run('both-stalled', async (warehouse) => {
     const { leader, standby } = warehouse
-    const first = await stallWhileSaving(warehouse, leader, 'KX-204')
-    const second = await stallWhileSaving(warehouse, standby, 'MT-580')
+    const [first] = await warehouse.stallWhileSaving(leader, 'KX-204')
+    const [second] = await warehouse.stallWhileSaving(standby, 'MT-580')
     warehouse.circumstances.push(
       `${standby}’s message about MT-580 reached Redis after ${leader} had taken over again.`,
     )
@@ -117,7 +103,7 @@ test('the first planner takes over again', async () => {
 test('only one connection stalls', () =>
   run('one-connection', async (warehouse) => {
     const { leader, standby } = warehouse
-    const stall = await stallWhileSaving(warehouse, leader, 'KX-204')
+    const [stall] = await warehouse.stallWhileSaving(leader, 'KX-204')
     stall.endOthers()
     // A planner that gives up on the connection and opens another one can answer meanwhile, but none has to.
     for (let tries = 0; tries < 7; tries++) {
@@ -131,7 +117,7 @@ test('only one connection stalls', () =>
 test('either planner still takes over in time, and knows the plan', () =>
   run('takeover', async (warehouse) => {
     const { sim, leader, standby } = warehouse
-    const stall = await stallWhileSaving(warehouse, leader, 'KX-204')
+    const [stall] = await warehouse.stallWhileSaving(leader, 'KX-204')
     await warehouse.admit('MT-580', [standby])
     stall.end()
     sim.crash(standby)
@@ -145,7 +131,7 @@ test('either planner still takes over in time, and knows the plan', () =>
 test('lorries that arrive together still fill all twelve doors', () =>
   run('rush', async (warehouse) => {
     const { leader, standby } = warehouse
-    const stall = await stallWhileSaving(warehouse, leader, 'KX-204')
+    const [stall] = await warehouse.stallWhileSaving(leader, 'KX-204')
     await warehouse.admit('KX-204', [standby], STALL_MS_MAX)
     stall.end()
     await sleep(500)

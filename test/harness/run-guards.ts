@@ -5,11 +5,20 @@ import type { Worker } from 'node:worker_threads'
 import { abridge } from '#message-passing/simulation/replay'
 import type { Violation } from '#sim/failure'
 import { currentProcess, type HostProcess, outsideHosts } from '#sim/host-process.node'
+import { timelineOf } from '#sim/report/timeline'
 import type { Outcome } from '#sim/run.node'
+import { unsupportedCommand } from '#sim/statements'
 import type { World } from '#sim/world.node'
 
 const OUTPUT_MAX = { lines: 50_000, characters: 20_000_000 } as const
-const UNSUPPORTED = 'the simulator can run the design'
+const FILE_WRITE = /^(?:writeFile|appendFile|createWriteStream|mkdir|rename|fsync)$/
+
+/** Ends a run without a verdict. A script throws it if the fault that it has aimed never happened. */
+export class Unjudged extends Error {}
+
+function unjudged(seen: string): Violation {
+  return { kind: 'vacuous', rule: 'the simulator can run the design', seen, cause: new Unjudged(seen) }
+}
 
 subscribe('child_process', (message) => {
   const { process: child } = message as { readonly process: ChildProcess } // Node documents the message
@@ -34,8 +43,8 @@ function refuse(what: string): boolean {
   return true
 }
 
-/** Call it when the process starts. */
-export function guard(process: HostProcess, world: World): void {
+/** Call it when the process starts. It adds the process's host to `fileWriters` if that writes a real file. */
+export function guard(process: HostProcess, world: World, fileWriters: Set<string>): void {
   const { os, name } = process
   if (os === undefined) return
   process.copies.set(guard, true) // marks the process for `refuse`
@@ -53,15 +62,43 @@ export function guard(process: HostProcess, world: World): void {
   }
   os.suspect = (what) => {
     if (/child process|worker thread/.test(what))
-      world.violation ??= { kind: 'stuck', rule: UNSUPPORTED, seen: `${name} starts ${what}` }
+      world.violation ??= unjudged(
+        `${name} starts ${what}, which the simulator can't run. Your design may well be right, but these checks need one that stays in a single thread.`,
+      )
     suspect(what)
+  }
+  process.files = {
+    call({ method }, args, real) {
+      const [, flags] = args
+      const opensToWrite = method === 'open' && typeof flags === 'string' && /[wa+]/.test(flags)
+      if (opensToWrite || FILE_WRITE.test(method)) fileWriters.add(name)
+      return real(...args)
+    },
   }
 }
 
 /** Returns why the run says nothing about the program, if that is so. */
-export function whyUnjudged({ rule, seen }: Violation): string | undefined {
-  if (rule !== UNSUPPORTED) return undefined
-  return `${seen}, which the simulator can't run. Your design may well be right, but these checks need one that stays in a single thread.`
+export function whyUnjudged({ cause }: Violation): string | undefined {
+  return cause instanceof Unjudged ? cause.message : undefined
+}
+
+/** Withdraws a failure if the program has used something that the simulator lacks, because that may be its cause. */
+export function unsupportedDesign(outcome: Outcome, fileWriters: ReadonlySet<string>): Violation | undefined {
+  if (outcome.violation === undefined || whyUnjudged(outcome.violation) !== undefined) return undefined
+  const [writer] = fileWriters
+  if (writer !== undefined)
+    return unjudged(
+      `${writer} writes a file, which the simulator doesn't reset between runs, so the checks can't tell whether your design is to blame for a failed run. They need one that uses no files.`,
+    )
+  for (const event of timelineOf(outcome)) {
+    if (event.kind !== 'message' || !outcome.topology.nodes.includes(event.from)) continue
+    const command = unsupportedCommand(event)
+    if (command !== undefined)
+      return unjudged(
+        `${event.to} sent ${command}, and the simulated Redis replied "${event.text}", so the checks can't judge your design. Check the command's spelling. If Redis itself has it, use another one here.`,
+      )
+  }
+  return undefined
 }
 
 /** Returns the real cause of a failure, if a server has never listened where the others look for it. */

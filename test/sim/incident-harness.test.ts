@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { Agent, createServer, get } from 'node:http'
+import { devNull } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { Redis } from 'ioredis'
@@ -187,5 +189,21 @@ describe('the report of a faulty fix', () => {
   ])('does not judge a design with %s', async (what, start) => {
     const violation = await violationOf(start)
     expect(violation && whyUnjudged(violation)).toContain(`api starts ${what}, which the simulator can't run.`)
+  })
+
+  test('does not blame a design that writes a file', async () => {
+    const write = () => writeFileSync(devNull, '')
+    const violation = await violationOf(write)
+    expect(violation && whyUnjudged(violation)).toContain('api writes a file')
+    expect(await violationOf(() => createServer((_, response) => response.end(write())).listen(80))).toBeUndefined()
+  })
+
+  test('does not blame a design that needs a command which the simulated Redis lacks', async () => {
+    const setup = (sim: Sim) => {
+      const { url } = sim.redis('redis')
+      sim.client('app', () => new Redis(url).wait(1, 100))
+    }
+    const { violation } = await record({ name: 'test', setup })
+    expect(violation && whyUnjudged(violation)).toContain('app sent WAIT, and the simulated Redis replied')
   })
 })
