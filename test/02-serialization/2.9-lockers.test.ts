@@ -25,6 +25,7 @@ test('a parcel is moved, with its old label or a new one', async () => {
   for (const label of [ADA, { ...ADA, barcode: 'JD9001', note: 'repacked' }]) {
     await run('moved', async (wall) => {
       const first = await wall.drop(ADA, 14)
+      wall.circumstances = `The courier had moved it from door 14 to door 8, and scanned it as ${label.barcode}.`
       const second = await wall.drop(label, 8)
       await wall.pickUp(ADA, first, 8)
       await wall.tryAgain(ADA, first)
@@ -48,6 +49,7 @@ test('the service restarts between two parcels', () =>
   run('restart', async (wall) => {
     const adas = await wall.drop(ADA, 14)
     wall.sim.restart('lockers')
+    wall.circumstances = 'The service had restarted after Ada’s parcel was first scanned, at door 14.'
     await sleep(1_000)
     const bens = await wall.drop(BEN, 31)
     await wall.drop({ ...ADA, barcode: 'JD9001' }, 8)
@@ -59,6 +61,7 @@ test('a parcel was already in the wall before your fix', () =>
   run('before-the-fix', async (wall) => {
     const key = `parcel:${Number(ADA.id)}` // as the old service wrote it
     await new Redis(wall.redisUrl).mset('code:482913', key, key, 14)
+    wall.circumstances = `The old service had stored Ada’s parcel, in the keys code:482913 and ${key}.`
     const bens = await wall.drop(BEN, 31)
     await wall.pickUp(ADA, '482913', 14)
     await wall.tryAgain(ADA, '482913')

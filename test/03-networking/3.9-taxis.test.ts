@@ -104,6 +104,7 @@ test('dispatch hangs for a while', () =>
   run('dispatch-hangs', async (firm) => {
     await firm.book('Station')
     firm.sim.pause('dispatch')
+    firm.circumstances = 'In this run, dispatch was frozen during the booking from Airport.'
     await firm.tryToBook('Airport')
     firm.sim.resume('dispatch')
     await sleep(30_000)
@@ -114,6 +115,7 @@ test('the gateway restarts between two bookings', () =>
   run('gateway-restarts', async (firm) => {
     await firm.book('Station')
     firm.sim.restart('gateway')
+    firm.circumstances = 'The gateway had restarted after the booking from Station.'
     await sleep(1_000)
     await firm.book('Airport')
   }))

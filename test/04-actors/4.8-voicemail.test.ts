@@ -32,7 +32,7 @@ async function restartAtEachStep(voicemail: Voicemail): Promise<void> {
         const isStep = to === 'worker' && (from === 'carrier' ? voicemail.defect === undefined : isChange(type))
         if (!isStep || ++steps !== step) return 0
         hasRestarted = true
-        switchboard.circumstances = 'In this run, a deploy killed the worker once.'
+        switchboard.circumstances = `A deploy killed the worker once, while it waited for the reply to ${type.split(': ')[0]?.trim() || 'a request'}.`
         sim.at(sim.nowMs + 1, () => sim.restart('worker'))
         return 50
       }

@@ -79,7 +79,7 @@ test('the bank returns errors, and then recovers', () =>
     for (let waves = 0; waves < 4 && park.takers.size < REPLICAS.length; waves++)
       await Promise.all([park.pay(), park.pay(), park.pay(), park.pay()])
     const unused = REPLICAS.find((replica) => !park.takers.has(replica))
-    if (unused !== undefined) park.violate(SHARES, `None of 16 payments went through ${unused}. ${park.situation}`)
+    if (unused !== undefined) park.violate(SHARES, `None of 16 payments went through ${unused}.`)
   }))
 
 test('the bank is silent for a long time', async () => {

@@ -18,12 +18,15 @@ export interface Answer {
 /** Fails the run. `seen` says what happened. */
 export type Violate = (rule: string, seen: string) => void
 
-/** Declares the rules as invariants, and returns the function that violates one of them. */
-export function declareRules(sim: Sim, rules: readonly string[]): Violate {
+/**
+ * Declares the rules as invariants, and returns the function that violates one of them. Only the first violation counts. Its
+ * report ends with `circumstances`, sentences about what the check has done in this run.
+ */
+export function declareRules(sim: Sim, rules: readonly string[], circumstances: () => readonly string[]): Violate {
   const violations = new Map<string, string>()
   for (const rule of rules) sim.always(rule, () => violations.get(rule) ?? true)
   return (rule, seen) => {
-    if (!violations.has(rule)) violations.set(rule, seen)
+    if (violations.size === 0) violations.set(rule, [seen, ...circumstances()].filter(Boolean).join(' '))
   }
 }
 
