@@ -63,6 +63,11 @@ export const SERVICES: readonly BuggyService[] = [
       'a wait before the delete': [
         ['cache.delete(show)', 'await new Promise((done) => setTimeout(done, 1_500))\ncache.delete(show)'],
       ],
+      'a quiet period after each write': [
+        ['  async function write', '  const writtenMs = new Map<string, number>()\n  async function write'],
+        ['cache.delete(show)', 'cache.delete(show)\nwrittenMs.set(show, Date.now())'],
+        ['cache.set(show, price)', 'if (Date.now() - (writtenMs.get(show) ?? 0) > 1_800) cache.set(show, price)'],
+      ],
       'entries that expire': [
         ['cache.set(show, price)', 'cache.set(show, price)\nsetTimeout(() => cache.delete(show), 2_000)'],
       ],
@@ -90,6 +95,12 @@ export const SERVICES: readonly BuggyService[] = [
       'a lock of 90 seconds': [
         ['LOCK_TTL_MS = 600', 'LOCK_TTL_MS = 90_000'],
         ['LOCK_RETRY_MS = 150', 'LOCK_RETRY_MS = 2_000'],
+      ],
+      'a longer lock that it takes after the fraud check': [
+        ['LOCK_TTL_MS = 600', 'LOCK_TTL_MS = 10_000'],
+        ["if (await isFraud(card)) return [403, 'declined']", ''],
+        ['serve(({ id, body })', 'serve(async ({ id, body })'],
+        ['return withLock(', "await isFraud(JSON.parse((await redis.get('card:' + id)) ?? '{}'))\nreturn withLock("],
       ],
       'a longer lock that it checks before the write': [
         ['LOCK_TTL_MS = 600', 'LOCK_TTL_MS = 10_000'],

@@ -9,6 +9,8 @@ const VALUE = 30
 const PRICE = 10
 const FRAUD_CHECK_MS = 100
 const BLOCKED_MS_MAX = 60_000
+/** During the fraud check, and then often enough to find the instance waiting for each of its next commands. */
+const PAUSES_MS = [FRAUD_CHECK_MS / 2, ...[0.1, 10, 20, 30, 40].map((afterMs) => FRAUD_CHECK_MS + afterMs)]
 
 async function issueCard(): Promise<void> {
   const redis = new Redis('redis://db:6379')
@@ -61,6 +63,7 @@ function shareCard(sim: Sim): void {
 function stallInstance(sim: Sim, pauseAfterMs: number): void {
   let fraudChecks = 0
   let isBenWaiting = false
+  let hasStalled = false
   const placeOrders = addShops(sim, () => {
     if (++fraudChecks === 1) sim.at(sim.nowMs + pauseAfterMs, () => sim.pause('shop-1'))
   })
@@ -68,17 +71,20 @@ function stallInstance(sim: Sim, pauseAfterMs: number): void {
   sim.client('ben', async () => {
     await setTimeout(1_000)
     isBenWaiting = true
+    hasStalled = fraudChecks > 0
     await placeOrders('ben', 'shop-2')
     isBenWaiting = false
     sim.resume('shop-1')
   })
 
+  sim.sometimes('Ada’s order gets its fraud check within a second', () => hasStalled)
   sim.always('a paused instance blocks a card for less than a minute', () => {
     return !isBenWaiting || sim.nowMs < BLOCKED_MS_MAX || 'shop-1 is still paused, and Ben is still waiting at shop-2'
   })
 }
 
-await check({}, shareCard, [
-  (sim) => stallInstance(sim, FRAUD_CHECK_MS / 2),
-  (sim) => stallInstance(sim, FRAUD_CHECK_MS + 0.1), // its next command has left, and the reply has not arrived
-])
+await check(
+  {},
+  shareCard,
+  PAUSES_MS.map((pauseAfterMs) => (sim) => stallInstance(sim, pauseAfterMs)),
+)

@@ -1,13 +1,18 @@
 /** Ada looks at four shows, while a manager raises their prices from 40 to 55. The catalog is a fake. */
+import { createServer } from 'node:http'
+import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import type { Sim } from 'quorum/sim'
-import { serve } from './http.ts'
+import { call, serve } from './http.ts'
 import { startPrices } from './prices.ts'
 import { check, send } from './testing.ts'
 
 const SHOWS = ['hamlet', 'tosca', 'giselle', 'faust']
 const INTERVAL_MS = 400
 const STALL_MS_MAX = 60_000
+const PATIENCE_MS_MAX = 30_000
+/** Enough for a request and its response to cross the network. */
+const MARGIN_MS = 25
 
 function raisePrices(sim: Sim): void {
   const catalog = new Map(SHOWS.map((show) => [show, '40']))
@@ -46,32 +51,47 @@ function raisePrices(sim: Sim): void {
   })
 }
 
-/** The catalog's first response, with the old price, takes until the manager has been told that the new one is saved. */
-function stallResponse(sim: Sim): void {
+/**
+ * The catalog's response with the old price takes until the manager has been told that the new one is saved. If `isLong`, it
+ * also takes almost as long as the shop waits, which the catalog learns by ignoring a request for another show.
+ */
+function stallResponse(sim: Sim, isLong: boolean): void {
   const url = 'http://shop/prices/hamlet'
   let price = '40'
-  let catalogReads = 0
+  let patienceMs = isLong ? PATIENCE_MS_MAX : 0
+  let stall: 'due' | 'begun' | 'over' = 'due'
   let isSaved = false
   let laterPrice: string | undefined
   sim.server('catalog', () =>
-    serve(async ({ method, body }) => {
-      if (method === 'PUT') price = body
-      const response = price
-      if (method === 'GET' && ++catalogReads === 1) {
+    createServer(async (request, response) => {
+      const askedMs = sim.nowMs
+      if (request.method === 'PUT') price = await text(request)
+      const body = price
+      if (request.url?.endsWith('/tosca')) {
+        response.on('close', () => {
+          patienceMs = Math.min(patienceMs, sim.nowMs - askedMs)
+        })
+        await setTimeout(PATIENCE_MS_MAX)
+      } else if (request.method !== 'PUT' && stall === 'due') {
+        stall = 'begun'
         sim.note(`reads ${price}, and is slow to send it`)
-        while (!isSaved && sim.nowMs < STALL_MS_MAX) await setTimeout(10)
+        await setTimeout(Math.max(0, patienceMs - MARGIN_MS))
+        await until(() => isSaved || sim.nowMs > askedMs + STALL_MS_MAX)
+        stall = 'over'
       }
-      return [200, response]
-    }),
+      response.end(body)
+    }).listen(80),
   )
   sim.server('shop', () => startPrices('http://catalog'))
   sim.client('customers', async () => {
+    if (isLong) await call('GET', 'http://shop/prices/tosca', PATIENCE_MS_MAX).catch(() => setTimeout(MARGIN_MS))
     await send('GET', url)
-    while (!isSaved) await setTimeout(10)
+    await until(() => isSaved && stall === 'over')
+    if (isLong) await setTimeout(MARGIN_MS) // after a retry, the stalled response may still be on its way
     laterPrice = (await send('GET', url))[1]
   })
   sim.client('manager', async () => {
-    await setTimeout(50)
+    await until(() => stall !== 'due')
     await send('PUT', url, '55')
     isSaved = true
   })
@@ -81,4 +101,8 @@ function stallResponse(sim: Sim): void {
   })
 }
 
-await check({}, raisePrices, [stallResponse])
+async function until(isDone: () => boolean): Promise<void> {
+  while (!isDone()) await setTimeout(10)
+}
+
+await check({}, raisePrices, [(sim) => stallResponse(sim, false), (sim) => stallResponse(sim, true)])
