@@ -15,18 +15,34 @@ export interface Answer {
   readonly inWords: string
 }
 
-/** Fails the run. `seen` says what happened. */
-export type Violate = (rule: string, seen: string) => void
+/** Fails the run. `seen` says what happened, and `conflictMs` when the earlier event was that this contradicts. */
+export type Violate = (rule: string, seen: string, conflictMs?: number) => void
+
+/** The cause of a violation that has a `conflictMs`. */
+export class Conflict extends Error {
+  readonly atMs: number
+
+  constructor(seen: string, atMs: number) {
+    super(seen)
+    this.atMs = atMs
+  }
+}
 
 /**
  * Declares the rules as invariants, and returns the function that violates one of them. Only the first violation counts. Its
  * report ends with `circumstances`, sentences about what the check has done in this run.
  */
 export function declareRules(sim: Sim, rules: readonly string[], circumstances: () => readonly string[]): Violate {
-  const violations = new Map<string, string>()
-  for (const rule of rules) sim.always(rule, () => violations.get(rule) ?? true)
-  return (rule, seen) => {
-    if (violations.size === 0) violations.set(rule, [seen, ...circumstances()].filter(Boolean).join(' '))
+  let first: { readonly rule: string; readonly seen: string; readonly conflictMs: number | undefined } | undefined
+  for (const rule of rules) {
+    sim.always(rule, () => {
+      if (first?.rule !== rule) return true
+      if (first.conflictMs === undefined) return first.seen
+      throw new Conflict(first.seen, first.conflictMs)
+    })
+  }
+  return (rule, seen, conflictMs) => {
+    first ??= { rule, seen: [seen, ...circumstances()].filter(Boolean).join(' '), conflictMs }
   }
 }
 

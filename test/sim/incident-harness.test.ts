@@ -14,6 +14,7 @@ import type { Violation } from '#sim/failure'
 import { sequenceOf } from '../../.vitepress/theme/sequence/sequence.ts'
 import { withTimeLimits } from '../../chapters/commands/exercise-runner/time-limits.ts'
 import { record, type Scenario } from '../harness/incident.ts'
+import { declareRules } from '../harness/incident-client.ts'
 import { whyUnjudged } from '../harness/run-guards.ts'
 
 async function namesOf(scenario: Omit<Scenario, 'name'>): Promise<string[]> {
@@ -151,6 +152,38 @@ test('the limit on idle time pauses while a run waits for a module, and applies 
   const limited = withTimeLimits(context, check, { idleMsMax: 10, workMsMax: Infinity }, () => {})
   await expect(limited).rejects.toThrow('a promise never settles')
   expect(hasRun).toBe(true)
+})
+
+test('a report folds the polls, and keeps the answer that the last one contradicts', async () => {
+  const { timeline } = await record({
+    name: 'test',
+    polls: ['GET /lease'],
+    fromMs: 1_000,
+    setup(sim, network) {
+      network.latencyMs = () => 5
+      const violate = declareRules(sim, ['one door each'], () => [])
+      sim.server('api', () => createServer((_, response) => response.end('door 2')).listen(80))
+      sim.client('gate', async () => {
+        const ask = (path: string) => fetch(`http://api/${path}`).then((response) => response.text())
+        await ask('first')
+        const firstMs = sim.nowMs
+        for (let other = 0; other < 20; other++) await sleep(100).then(() => ask(`other-${other}`))
+        for (let polls = 0; polls < 20; polls++) await sleep(100).then(() => ask('lease'))
+        await ask('second')
+        violate('one door each', 'Both got door 2.', firstMs)
+      })
+    },
+  })
+  const events = timeline.map((line) => line.slice(12))
+  expect([...events.slice(0, 3), ...events.slice(-4)]).toEqual([
+    'gate → api: GET /first',
+    'api → gate: 200 door 2 (to GET /first)',
+    '25 more events',
+    'gate → api: GET /lease  [×20]',
+    'api → gate: 200 door 2 (to GET /lease)',
+    'gate → api: GET /second',
+    'api → gate: 200 door 2 (to GET /second)',
+  ])
 })
 
 describe('the report of a faulty fix', () => {

@@ -47,7 +47,7 @@ export function sentenceOf(step: Step, isInitial: boolean): string {
 }
 
 /** Cuts a long text, but never inside a number, because the rest would look like another number. */
-function clip(text: string): string {
+export function clip(text: string): string {
   if (text.length <= TEXT_LENGTH_MAX) return text
   return `${text.slice(0, TEXT_LENGTH_MAX).replace(/\d{1,40}$|[\uD800-\uDBFF]$/, '')}…`
 }

@@ -53,7 +53,7 @@ export function renderFailure(check: CheckResult, footer: Footer, screen: Screen
 
 function figureNameOf({ broken }: CheckResult, { replay }: Explanation): string {
   if (broken !== undefined) return 'a diagram of the run'
-  return replay === '' ? 'a diff' : 'the last events of the run'
+  return replay === '' ? 'a diff' : 'the events of the run'
 }
 
 /** Returns the rows of a labelled text, wrapped at `columns`, or none if the text is empty. */
