@@ -1,7 +1,9 @@
 /** What the customers of an incident's service need: a way to send a request, and a way to fail the run. */
 import { request } from 'node:http'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Sim } from '#sim/api'
+import { Unjudged } from './run-guards.ts'
 
 /** How long a customer waits for a response. */
 export const PATIENCE_MS = 10_000
@@ -44,6 +46,12 @@ export function declareRules(sim: Sim, rules: readonly string[], circumstances: 
   return (rule, seen, conflictMs) => {
     first ??= { rule, seen: [seen, ...circumstances()].filter(Boolean).join(' '), conflictMs }
   }
+}
+
+/** Ends the run without a verdict, because a fault never happened. */
+export async function cannotJudge(reason: string): Promise<never> {
+  await sleep(1) // a rule that this turn has violated comes first
+  throw new Unjudged(`The checks can't tell whether your design is right: ${reason}.`)
 }
 
 /** Sends one request, on a connection of its own. It never rejects. */

@@ -13,7 +13,7 @@ import type { World } from '#sim/world.node'
 const OUTPUT_MAX = { lines: 50_000, characters: 20_000_000 } as const
 const FILE_WRITE = /^(?:writeFile|appendFile|createWriteStream|mkdir|rename|fsync)$/
 
-/** Ends a run without a verdict. A script throws it if the fault that it has aimed never happened. */
+/** The cause of a violation that says nothing about the program. */
 export class Unjudged extends Error {}
 
 function unjudged(seen: string): Violation {
@@ -95,7 +95,7 @@ export function unsupportedDesign(outcome: Outcome, fileWriters: ReadonlySet<str
     const command = unsupportedCommand(event)
     if (command !== undefined)
       return unjudged(
-        `${event.to} sent ${command}, and the simulated Redis replied "${event.text}", so the checks can't judge your design. Check the command's spelling. If Redis itself has it, use another one here.`,
+        `${event.to} sent ${command}, and the simulated Redis replied "${event.text}", so the checks can't tell whether your design is right. Check the command's spelling. If Redis itself has it, use another one here.`,
       )
   }
   return undefined

@@ -26,7 +26,9 @@ test('planners get no verdict if the stall finds no message about the lorry', as
   expect(await violationWith((lorry) => lorry.toLowerCase())).toBeUndefined()
 })
 
-test('planners that give the lorry no door are wrong, even though the stall never began', async () => {
+test('planners that give the lorry no door are wrong, even though the stall never began', {
+  tags: 'exhaustive',
+}, async () => {
   const violation = await violationWith((lorry) => (lorry === 'KX-204' ? undefined : lorry))
   expect(violation).toMatchObject({ kind: 'invariant', seen: expect.stringContaining('KX-204 had no door') })
 })
