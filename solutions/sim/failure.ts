@@ -16,6 +16,8 @@ export interface Violation {
   readonly rule: string
   /** What was observed instead. */
   readonly seen: string
+  /** A remedy that only the test's author can apply. */
+  readonly advice?: string | undefined
   readonly cause?: unknown
 }
 

@@ -13,6 +13,7 @@ import type { Sim } from '#sim/api'
 import type { Violation } from '#sim/failure'
 import { sequenceOf } from '../../.vitepress/theme/sequence/sequence.ts'
 import { withTimeLimits } from '../../chapters/commands/exercise-runner/time-limits.ts'
+import { errorOf } from '../harness/failed-run.ts'
 import { record, type Scenario } from '../harness/incident.ts'
 import { declareRules } from '../harness/incident-client.ts'
 import { whyUnjudged } from '../harness/run-guards.ts'
@@ -155,7 +156,7 @@ test('the limit on idle time pauses while a run waits for a module, and applies 
 })
 
 test('a report folds the polls, and keeps the answer that the last one contradicts', async () => {
-  const { timeline } = await record({
+  const { violation, lines } = await record({
     name: 'test',
     polls: ['GET /lease'],
     fromMs: 1_000,
@@ -174,7 +175,8 @@ test('a report folds the polls, and keeps the answer that the last one contradic
       })
     },
   })
-  const events = timeline.map((line) => line.slice(12))
+  const [, , , ...report] = errorOf(violation ?? expect.fail('the run has passed'), lines).message.split('\n')
+  const events = report.map((line) => line.slice(12))
   expect([...events.slice(0, 3), ...events.slice(-4)]).toEqual([
     'gate → api: GET /first',
     'api → gate: 200 door 2 (to GET /first)',
