@@ -42,8 +42,8 @@ export interface OperatingSystem {
   waitFor(what: string, isPending: () => boolean, done?: Promise<void>): void
   /** Stops simulated time until the process acts again, because it seems to be loading a module. */
   waitForImport(): void
-  /** Records that the process used something that is not simulated. */
-  suspect(what: string): void
+  /** Records that the process used something that is not simulated. `isProgram` marks other code that it runs. */
+  suspect(what: string, isProgram?: boolean): void
 }
 
 /** A function of `node:fs`. `method` is the name of its callback form. */

@@ -27,8 +27,8 @@ export type Entry = {
   | { readonly kind: 'read'; readonly flow: Flow; readonly length: number }
   /** The receiving end is gone, so the unread bytes are lost. */
   | { readonly kind: 'close'; readonly flow: Flow }
-  /** `log` is console output. It may contain process IDs and the like, so runs are compared without it. */
-  | { readonly kind: 'note' | 'log'; readonly host: string; readonly text: string }
+  /** `log` is console output, which may have process IDs, so runs are compared without it. A remark names a check or a script's writes. */
+  | { readonly kind: 'note' | 'log'; readonly host: string; readonly text: string; readonly isRemark?: true }
   /** `events` draws the fault on the replay page. */
   | {
       readonly kind: 'fault' | 'repair'

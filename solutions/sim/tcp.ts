@@ -42,6 +42,8 @@ export interface Attempt {
   readonly address: Address
   readonly peer: string | undefined
   readonly problem: string | undefined
+  /** If the peer has refused the connection, the ports on which it listens. */
+  readonly openPorts?: readonly number[]
 }
 
 /** The parts of the simulation that the network uses. */
@@ -184,7 +186,13 @@ export class TcpNetwork {
       const open = [...(this.#stacks.get(peer)?.ports ?? [])]
       const hint = code === 'ECONNREFUSED' && open.length > 0 ? ` (${peer} listens on port ${open.join(', ')})` : ''
       this.#note(host, `cannot connect to ${peer}:${port}: ${code}${hint}`)
-      this.onAttempt({ host, address, peer, problem: `${code}${hint}` })
+      this.onAttempt({
+        host,
+        address,
+        peer,
+        problem: `${code}${hint}`,
+        ...(code === 'ECONNREFUSED' && { openPorts: open }),
+      })
       throw systemError('connect', code, `${address.host}:${address.port}`)
     }
   }

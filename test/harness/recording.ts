@@ -9,8 +9,6 @@ import type { SocketEvent } from './scripted-network.ts'
 const SIZE_MAX = { events: 4_000, characters: 1_000_000 } as const
 /** A message mentions that its connection was idle for at least this long. */
 const IDLE_MS_MIN = 1_000
-/** The simulator's own remarks, which the keys and the verdict make redundant. */
-const REMARK = /^(?:the script runs|checks that) /
 
 /** How to draw a run. None of this changes the run. */
 export interface Picture extends View {
@@ -30,7 +28,7 @@ export function linesOf(outcome: Outcome, picture: Picture, sockets: readonly So
   const { title, subjects, fromMs, untilMs, lanes, polls, omit, connections = [], shorten = [] } = picture
   const short = (text: string) => shorten.reduce((each, [pattern, to]) => each.replace(pattern, to), text)
   const timeline = joinTransactions(timelineOf(outcome))
-    .filter(({ kind, text }) => kind !== 'note' || !REMARK.test(text))
+    .filter((event) => !('isRemark' in event)) // the keys and the verdict make the remarks redundant
     .map((event) => rewrite(event, short))
   const snapshots = states
     .events(originMs)

@@ -39,7 +39,7 @@ subscribe('worker_threads', (message) => {
 function refuse(what: string): boolean {
   const process = currentProcess.getStore()
   if (!process?.copies.has(guard)) return false
-  process.os?.suspect(what)
+  process.os?.suspect(what, true)
   return true
 }
 
@@ -60,8 +60,8 @@ export function guard(process: HostProcess, world: World, fileWriters: Set<strin
     world.violation ??= { kind: 'stuck', rule: `${name} doesn't print without end`, seen, cause }
     throw cause // a synchronous loop would continue
   }
-  os.suspect = (what) => {
-    if (/child process|worker thread/.test(what))
+  os.suspect = (what, isProgram) => {
+    if (isProgram)
       world.violation ??= unjudged(
         `${name} starts ${what}, which the simulator can't run. Your design may well be right, but these checks need one that stays in a single thread.`,
       )
@@ -105,11 +105,10 @@ export function unsupportedDesign(outcome: Outcome, fileWriters: ReadonlySet<str
 export function refusedConnection({ violation, attempts, listeners }: Outcome): Violation | undefined {
   const isAssertion = violation?.cause instanceof Error && violation.cause.name === 'AssertionError'
   if (violation?.kind !== 'invariant' && !isAssertion) return undefined
-  for (const { host, peer, address, problem } of attempts) {
-    if (peer === undefined || !problem?.startsWith('ECONNREFUSED')) continue
-    const [, elsewhere] = /\((.* listens on port .*)\)/.exec(problem) ?? []
-    if (elsewhere === undefined && listeners.has(peer)) continue
-    const seen = `${host} could not connect, because ${elsewhere ?? `${peer} never listened on a port`}.`
+  for (const { host, peer, address, openPorts } of attempts) {
+    if (peer === undefined || openPorts === undefined || (openPorts.length === 0 && listeners.has(peer))) continue
+    const why = openPorts.length > 0 ? `listens on port ${openPorts.join(', ')}` : 'never listened on a port'
+    const seen = `${host} could not connect, because ${peer} ${why}.`
     return { kind: 'stuck', rule: `${peer} accepts connections on port ${address.port}`, seen }
   }
   return undefined

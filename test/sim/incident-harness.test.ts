@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { Agent, createServer, get } from 'node:http'
@@ -220,6 +220,7 @@ describe('the report of a faulty fix', () => {
 
   test.each([
     ['a child process', () => execFile(process.execPath, ['--version'])],
+    ['a synchronous child process', () => execFileSync(process.execPath, ['--version'])],
     ['a worker thread', () => new Worker('', { eval: true })],
   ])('does not judge a design with %s', async (what, start) => {
     const violation = await violationOf(start)

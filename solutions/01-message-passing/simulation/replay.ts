@@ -21,6 +21,8 @@ export interface DiskEntry {
 export type ReplayEvent = TraceEvent & {
   /** The line of the failure report that cites this event. */
   readonly cited?: string
+  /** For a reply that is sent, its own text, and the short form of its request. */
+  readonly reply?: { readonly text: string; readonly to: string }
   /** Whether the report blames this event. The replay then opens at it. */
   readonly isCause?: boolean
   /** What a note is about, unless it is a line of the host's log. A `gap` stands for omitted events. */

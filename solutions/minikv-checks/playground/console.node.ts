@@ -1,6 +1,7 @@
 /** Collects the console's lines: commands and replies, what the program prints, and the events between them. */
 import { stripVTControlCharacters } from 'node:util'
 import { CLIENT_HOST, type Lab } from '#minikv-checks/harness/lab.node'
+import type { Output } from '#minikv-checks/harness/output'
 import type { Life } from '#minikv-checks/harness/program.node'
 import { bulkOf, isUnanswered, showBytes, showCommand } from '#minikv-checks/harness/reply'
 import { type Fact, LIMITS, type Line } from '#minikv-checks/playground/protocol'
@@ -11,6 +12,13 @@ import type { Entry } from '#sim/recording'
 const NOISE = /^cannot connect to |\(0 new bytes\)$|^the disk of .* (?:will fail|stops failing)/
 /** What minikv's supervisor prints when it catches an exception. */
 const CAUGHT = /^minikv: restarting from the log after \w*Error\b/
+
+function throwOf(output: Pick<Output, 'host' | 'text'> & Partial<Pick<Output, 'origin' | 'places'>>): Fact | undefined {
+  const { host: node, text, origin = 'printed', places: [at] = [] } = output
+  if (origin === 'printed' && !CAUGHT.test(text)) return undefined
+  const caughtBy = ({ printed: 'supervisor', thrown: 'program', uncaught: 'nobody' } as const)[origin]
+  return { kind: 'throw', node, error: /\b\w*Error\b/.exec(text)?.[0], place: at && `${at.file}:${at.line}`, caughtBy }
+}
 
 export class Console {
   readonly #lab: Lab
@@ -103,10 +111,7 @@ export class Console {
   #read(entry: Entry): void {
     if (!('text' in entry)) return
     const { atMs, text } = entry
-    if (entry.kind === 'log') {
-      const isThrow = ('origin' in entry && entry.origin !== 'printed') || CAUGHT.test(text)
-      return this.#print('stderr', entry.host, text, atMs, isThrow ? { kind: 'throw', node: entry.host } : undefined)
-    }
+    if (entry.kind === 'log') return this.#print('stderr', entry.host, text, atMs, throwOf(entry))
     if (NOISE.test(text)) return
     const change = 'change' in entry ? entry.change : undefined
     const fact = change === undefined ? this.#facts.get(entry) : { kind: change.kind, node: change.host }

@@ -21,7 +21,7 @@ export function patchChildProcesses(patches: Patches): void {
   })
   for (const method of ['spawnSync', 'execSync', 'execFileSync']) {
     patches.inHosts(childProcess, method, (host, args, _, real) => {
-      host.os?.suspect('a synchronous child process')
+      host.os?.suspect('a synchronous child process', true)
       if (host.files === undefined) return real(...args)
       const [command, second] = args
       const hasList = method !== 'execSync' && (Array.isArray(second) || second === undefined || second === null)

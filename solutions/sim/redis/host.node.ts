@@ -38,7 +38,7 @@ export class RedisHost {
     const store = await createStore()
     this.scripts = store.scripts.sources
     store.onScript = (writes) =>
-      void world.recording.push({ atMs: world.nowMs, kind: 'note', host, text: formatScriptWrites(writes) })
+      world.recording.push({ atMs: world.nowMs, kind: 'note', host, text: formatScriptWrites(writes), isRemark: true })
     world.host(host, async ({ clock }) => {
       store.start(clock)
       world.process(host)?.cleanups.add(() => store.stop())

@@ -134,10 +134,11 @@ export function traceEventsOf(timeline: readonly Event[], states: readonly Repla
     }
     if (event.kind !== 'message') return [{ atMs, kind: 'note', host: event.host, text }]
     const { from, to, arrivedMs, isLost, isUnanswered, answers } = event
-    const message = answers === undefined ? text : { type: 'reply', inWords: `${text} (to ${abridge(answers)})` }
+    const reply = answers === undefined ? undefined : { text, to: abridge(answers) }
+    const message = reply === undefined ? text : { type: 'reply', inWords: `${text} (to ${reply.to})` }
     const fate = isLost ? '[LOST]' : isUnanswered && arrivedMs !== undefined ? '[NO REPLY]' : undefined
     const cited = fate && { cited: `${from} to ${to}: ${abridge(text, CITED_LENGTH_MAX)} ${fate}` }
-    const send: ReplayEvent = { atMs, kind: 'send', host: from, to, id, message, ...cited }
+    const send: ReplayEvent = { atMs, kind: 'send', host: from, to, id, message, ...(reply && { reply }), ...cited }
     if (arrivedMs !== undefined) return [send, { atMs: arrivedMs, kind: 'receive', host: to, from, id, message }]
     return isLost ? [send, { atMs, kind: 'lose', host: from, to, id, why: 'connection closed' }] : [send]
   })
