@@ -182,7 +182,9 @@ function readdir(calls: SystemCalls, path: string, given?: unknown): Steps {
   return access(() => {
     const directory = entryOf(calls, path, 'scandir')
     if (directory instanceof DiskFile) throw fileError('ENOTDIR', ['scandir', path])
-    const walkThroughLinks = options.withFileTypes ? undefined : calls.disk.walkThroughLinks // as in Node 20
+    // With file types, Node 20 enters no linked directory, and Node 26 enters all. In between, it depends on the call.
+    const entersLinks = !options.withFileTypes || Number.parseInt(process.versions.node, 10) >= 26
+    const walkThroughLinks = entersLinks ? calls.disk.walkThroughLinks : undefined
     const entries = [...(options.recursive ? (walkThroughLinks?.(path) ?? walk(directory)) : directory.entries)].sort(
       ([a], [b]) => (a < b ? -1 : 1),
     )
