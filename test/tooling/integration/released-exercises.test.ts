@@ -6,6 +6,7 @@ import ts from 'typescript'
 import { afterAll, expect, test } from 'vitest'
 import { readBook } from '../../../chapters/commands/contents/exercises.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
+import { noticeOf } from '../../../chapters/commands/reader-files/fingerprint.ts'
 import { functionsOf } from '../../../chapters/update/functions.ts'
 import { type EditedFile, migrateBodies, type Stubs } from '../../../chapters/update/migrate-bodies.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
@@ -18,11 +19,15 @@ const modulesOf = (book: string) => readBook(book).flatMap(({ exercises }) => ex
 const read = (book: string, file: string) => readFileSync(join(book, file), 'utf8')
 const stubsOf = (book: string): Stubs => new Map(modulesOf(book).map(({ mine }) => [mine, read(book, mine)]))
 
-/** The release's stubs, with the bodies of the reference in all of their parts, or in every second one. */
+/**
+ * The release's stubs, with the bodies of the reference in all of their parts, or in every second one. An incident has
+ * no parts, so a finished one is the release's solution below the stub's notice.
+ */
 function readersWork(release: string, step: 1 | 2): readonly EditedFile[] {
   return modulesOf(release).map(({ mine: file, reference }) => {
     const [base, solved] = [read(release, file), functionsOf(read(release, reference))]
     const parts = functionsOf(base).filter(({ part }) => part !== undefined)
+    if (parts.length === 0 && step === 1) return { file, base, mine: noticeOf(base) + read(release, reference) }
     const mine = parts
       .filter((_, index) => index % step === 0)
       .reduceRight((text, { name, start, text: body }) => {

@@ -53,7 +53,7 @@ function cloneOf(release: string) {
   const folder = mkdtempSync(join(tmpdir(), 'quorum-notice-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const git = (...args: readonly string[]) => execFileSync('git', args, { cwd: folder, encoding: 'utf8' }).trim()
-  const commit = () => [git('add', '--all'), git('commit', '--quiet', '--message', 'Save')]
+  const commit = () => [git('add', '--all'), git('commit', '--quiet', '--allow-empty', '--message', 'Save')]
   git('init', '--quiet', '--template=')
   const settings = { 'user.name': 'reader', 'user.email': 'reader@example.org', 'core.autocrlf': 'false' }
   for (const setting of Object.entries(settings)) git('config', ...setting)
