@@ -11,7 +11,7 @@ import { Participant } from '#transactions/simulated/participant'
 import * as quorum from '../../../chapters/client.ts'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { bundle } from '../../../chapters/commands/packaging/build-client.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
+import { exhaustiveUnless, gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { sharedRelease } from '../../released/checkout.ts'
 import { commitOf, RELEASES } from '../../released/releases.ts'
@@ -88,6 +88,7 @@ gateRuns(...LAST_AND_FIRST).describe.each(CLIENTS)('release $version', { timeout
   for (const application of applications ?? [])
     test(
       `has an application, ${application}, that prints the same with today's client`,
+      exhaustiveUnless(release === CLIENTS[0]),
       withRelease(async () => {
         const expected = await outputOf(application, version)
         expect(await outputOf(application, 'today')).toBe(expected)

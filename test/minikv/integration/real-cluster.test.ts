@@ -61,7 +61,10 @@ test("a failure shows a server's last lines, with the place of an exception", as
   await expect(hangs).rejects.toHaveProperty('message', `No leader.${lines}`)
 })
 
-test('the benchmark writes to and reads from our minikv and etcd', { timeout: 120_000 }, async () => {
+test('the benchmark writes to and reads from our minikv and etcd', {
+  tags: 'exhaustive',
+  timeout: 120_000,
+}, async () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => {})
   onTestFinished(() => log.mockRestore())
   const phase = { warmUpMs: 0, measuredMs: 2_000 }
