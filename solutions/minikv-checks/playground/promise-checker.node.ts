@@ -4,13 +4,15 @@
  */
 import { type Cluster, clusterIn, peerOf, RECOVERY_MS } from '#minikv-checks/cluster/cluster.node'
 import { list } from '#minikv-checks/cluster/network.node'
+import type { BrokenRule } from '#minikv-checks/harness/broken-rule'
 import { firstViolation } from '#minikv-checks/harness/first-violation'
 import type { Lab } from '#minikv-checks/harness/lab.node'
-import { TAUGHT_AT } from '#minikv-checks/harness/lessons'
+import { isTaught, TAUGHT_AT } from '#minikv-checks/harness/lessons'
 import { isDataCommand } from '#minikv-checks/harness/model'
 import { bulkOf, type Command, errorCode, isSuccess, showCommand, showReply } from '#minikv-checks/harness/reply'
 import { Broken } from '#minikv-checks/harness/story'
 import { type Breach, breachOf } from '#minikv-checks/playground/flags.node'
+import { keptConflictOf } from '#minikv-checks/playground/kept-conflict'
 import { modeOf } from '#minikv-checks/playground/protocol'
 import { hasReached } from '#minikv-checks/step-order'
 import type { Id } from '#minikv-checks/steps'
@@ -57,19 +59,20 @@ export class PromiseChecker {
   /** Checks the replies, and returns all that is flagged. */
   finish(): Breach[] {
     this.stopCheckingReplies()
+    const cause = this.#untaughtCause()?.turn
+    if (cause !== undefined && isTaught(cause.lesson, this.#step)) this.#flag(Broken.byTurn(cause))
     return [...this.#flags.values()]
   }
 
-  /** Describes what went wrong without a flag, and names the step that repairs it. */
+  /** Describes what went wrong without a flag, and names the step that repairs it, if the run shows that. */
   caveat(): string | undefined {
     const isExcused = this.#excuse !== undefined && !this.#hasUnknownCommand && this.#flags.size === 0
     const wrongReply = isExcused ? firstViolation(this.#lab.history.operations) : undefined
     if (wrongReply !== undefined) return `${wrongReply.seen} ${this.#excuse}`
-    const untaught = clusterIn(this.#lab)?.inspector.untaught
-    return (
-      untaught &&
-      `${untaught.seen} Checkpoint ${TAUGHT_AT[untaught.lesson]} repairs that, with the rule that ${untaught.rule}.`
-    )
+    const cause = this.#untaughtCause()
+    if (cause === undefined || isTaught(cause.turn.lesson, this.#step)) return undefined
+    const { seen, lesson, rule } = cause.turn
+    return cause.isCertain ? `${seen} Checkpoint ${TAUGHT_AT[lesson]} repairs that, with the rule that ${rule}.` : seen
   }
 
   /** Announces a fault that a program survives only from `step` on. */
@@ -151,6 +154,16 @@ export class PromiseChecker {
       world.at(world.nowMs + POLL_MS, poll)
     }
     poll()
+  }
+
+  /** The inspector stops at a later checkpoint's rule. The rest of the run may show that another one is missing. */
+  #untaughtCause(): { readonly turn: BrokenRule; readonly isCertain: boolean } | undefined {
+    const { untaught, history = [] } = clusterIn(this.#lab)?.inspector ?? {}
+    if (untaught === undefined) return undefined
+    const conflict = keptConflictOf(untaught, history)
+    if (conflict === undefined) return { turn: untaught, isCertain: !untaught.isConsequence }
+    if (conflict.broken !== undefined) return { turn: conflict.broken, isCertain: true }
+    return { turn: { ...untaught, seen: `${untaught.seen} ${conflict.seen}` }, isCertain: false }
   }
 
   #flag(broken: Broken): void {
