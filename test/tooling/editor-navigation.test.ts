@@ -1,7 +1,8 @@
-/** Tests how the editor finds positions in failure messages, and which line breaks it reflows. */
+/** Tests how the editor finds positions in failure messages, where it opens a file, and which line breaks it reflows. */
 import { expect, test } from 'vitest'
 import { splitAtPositions } from '../../.vitepress/theme/components/failure-links.ts'
 import { findSoftBreaks } from '../../.vitepress/theme/editor/comment-reflow.ts'
+import { openingOffsetOf } from '../../.vitepress/theme/editor/navigation.ts'
 
 test('a failure message is split at each source position, and no text is lost', () => {
   const message = 'a syntax error in chapters/01-a/b.ts, line 3, column 7: x\n  the check: test/01-a/1.1-b.test.ts:12'
@@ -23,4 +24,16 @@ test('a comment that is too wide is reflowed by paragraph, and its lists, code a
   expect(reflowed(40)).toBe(
     comment(`${full} end.`, '', full, `- ${full} item`, '', `    ${full}`, `    ${full}`, full, '@tag'),
   )
+})
+
+test('a file of minikv opens at the current task, and never at a later checkpoint’s stub', () => {
+  const later = "export function close() {\n  throw new Error('TODO 1b.10: write close in channel.ts')\n}\n"
+  const task = { checkpoint: '1b.1', name: 'send' }
+  const opening = (body: string) => {
+    const text = `${later}export function send() {\n  ${body}\n}\n`
+    return text.slice(openingOffsetOf(text, task))
+  }
+  expect(opening("log()\n  throw new Error('TODO 1b.1: write send in channel.ts')")).toMatch(/^throw .*1b\.1:/)
+  expect(opening('return true')).toMatch(/^return true/)
+  expect(openingOffsetOf(later, undefined)).toBeUndefined()
 })

@@ -1,6 +1,7 @@
 /** Moves the editor's cursor to a line or to the next part to write, without scrolling the page around the editor. */
 import { EditorSelection, type Extension } from '@codemirror/state'
 import { EditorView, ViewPlugin } from '@codemirror/view'
+import type { StubFile } from '../../stub-files.ts'
 import { bodyOffsetOf } from './fold-ranges.ts'
 import type { SourcePosition } from './source-files.ts'
 
@@ -22,14 +23,18 @@ export function firstUnwrittenPart(text: string): UnwrittenPart | undefined {
     .sort((one, other) => one.part.localeCompare(other.part))[0]
 }
 
-/**
- * Puts the cursor on the first part to write or on minikv's first stub, or else into the function `name`. Shows as much
- * of its doc comment as fits, and does not take the focus.
- */
-export function goToFirstUnwrittenPart(view: EditorView, name?: string): void {
+/** Returns the offset of the first part to write, or else of the task's first stub, or else of its function's body. */
+export function openingOffsetOf(text: string, task: StubFile['task']): number | undefined {
+  const part = firstUnwrittenPart(text)
+  if (part !== undefined || task === undefined) return part?.offset
+  const stubs = [...text.matchAll(/throw new Error\(\s*['"]TODO ([\w.]+):/g)]
+  return stubs.find(([, checkpoint]) => checkpoint === task.checkpoint)?.index ?? bodyOffsetOf(text, task.name)
+}
+
+/** Puts the cursor where the reader has to write. Shows as much of its doc comment as fits, and does not take the focus. */
+export function goToFirstUnwrittenPart(view: EditorView, task: StubFile['task']): void {
   const text = view.state.sliceDoc()
-  const stub = firstUnwrittenPart(text)?.offset ?? /throw new Error\(['"]TODO /.exec(text)?.index
-  const offset = stub ?? (name === undefined ? undefined : bodyOffsetOf(text, name))
+  const offset = openingOffsetOf(text, task)
   if (offset !== undefined) moveCursor(view, offset, text.lastIndexOf('/**', offset))
 }
 

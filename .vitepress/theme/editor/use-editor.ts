@@ -117,7 +117,7 @@ class FileEditor implements EditorHandle {
     if (!this.#visited.has(draft)) {
       this.#remember(draft, view)
       this.#fold()
-      goToFirstUnwrittenPart(view, this.#stubs[this.shown.value]?.opensAt)
+      goToFirstUnwrittenPart(view, this.#stubs[this.shown.value]?.task)
     }
     if (this.#pending !== undefined) this.goTo(this.#pending)
   }

@@ -27,8 +27,9 @@ const editorKey = computed(() => [...core.own, ...given.value.map((name) => core
 
 const stubs = computed(() =>
   core.own.map((file): StubFile => {
-    const task = core.tasks.find((each) => each.file === file)
-    return { path: FOLDER + file, reference: '', text: task?.startText ?? '', parts: [], opensAt: task?.name }
+    const current = core.tasks.find((each) => each.file === file)
+    const task = current && { checkpoint: core.checkpoint, name: current.name }
+    return { path: FOLDER + file, reference: '', text: current?.startText ?? '', parts: [], task }
   }),
 )
 
