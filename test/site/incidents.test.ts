@@ -53,4 +53,24 @@ test.each(INCIDENTS)('the evidence of %s fits a laptop and a phone', { tags: 'ex
     await expect.poll(overflow).toEqual({ below: 0, beside: 0 })
   }
   expect(await violations(page, { within: '.sequence' })).toEqual([])
+
+  await page.addStyleTag({ content: '.sequence { letter-spacing: 0.08em }' }) // as wide as DejaVu Sans
+  for (const { viewport } of [PHONE, LAPTOP]) {
+    await page.setViewportSize(viewport)
+    await expect.poll(() => page.locator('.sequence-label > *').evaluateAll(brokenWordsIn)).toEqual([])
+  }
 })
+
+/** Runs in the page. */
+function brokenWordsIn(elements: readonly Element[]): readonly string[] {
+  return elements
+    .flatMap((element) => [...element.childNodes])
+    .flatMap((text) =>
+      Array.from(text.textContent?.matchAll(/\w+/g) ?? []).flatMap(({ 0: word, index }) => {
+        const range = new Range()
+        range.setStart(text, index)
+        range.setEnd(text, index + word.length)
+        return range.getClientRects().length > 1 ? [word] : []
+      }),
+    )
+}

@@ -2,17 +2,15 @@
  * Places the cells in a CSS grid. Its columns are the times, the margin, a gap and a lane for each host, and a last gap.
  * Its first track has the lanes' titles. Each row then has two tracks, and its arrow is on the line between them.
  */
-import { breakable, labelOf } from './labels.ts'
+import { breakable, labelOf, WORD_LENGTH_MAX } from './labels.ts'
 import type { Cell } from './layout.ts'
 import type { Sequence } from './sequence.ts'
 
-/** Estimates, which only divide the width. The browser wraps the labels. */
+/** Estimates, which only choose between the wide and the narrow form. The browser sizes the columns. */
 const CHARACTER_PX = 7
 const PADDING_PX = 18
 const TIMES_PX = 52
 const EMPTY_GAP_PX = 20
-/** A longer word may break. */
-const WORD_LENGTH_MAX = 22
 /** A column is wide enough for its longest label in this many lines. */
 const LINES_MAX = 3
 export const HUES = [0, 1, 2, 3, 4] as const
@@ -23,7 +21,7 @@ const TIMES_WIDTH_MIN = 440
 export interface Columns {
   /** Every label stays between its lanes. */
   readonly tracks: string
-  /** The least width for `tracks`. */
+  /** An estimate of the least width for `tracks`. A wide font needs more. */
   readonly widthMin: number
   /** The lanes are thin, and a label may cross its neighbours. */
   readonly narrowTracks: string
@@ -42,7 +40,7 @@ export function columnsOf({ lanes, initial, steps }: Sequence): Columns {
   }
   const columns = texts.map((each) => {
     if (each.length === 0) return EMPTY_GAP_PX
-    const word = Math.min(WORD_LENGTH_MAX, longest(each.flatMap((text) => breakable(text).split(/[ \u200B]/))))
+    const word = longest(each.flatMap((text) => breakable(text).split(/[ \u200B]/)))
     const whole = Math.min(longest(each), LINES_MAX * WORD_LENGTH_MAX)
     return pixelsOf(Math.max(word, whole / LINES_MAX))
   })
@@ -50,10 +48,12 @@ export function columnsOf({ lanes, initial, steps }: Sequence): Columns {
   const total = columns.reduce((sum, least) => sum + least, marginPx)
   const hasMargin = margin.length > 1
   const firstGap = hasMargin ? 'minmax(0, 1fr)' : '24px'
-  const trackOf = (least: number, at: number) => `minmax(${least}px, ${at % 2 === 0 ? 'auto' : 'max-content'})`
+  // With `min-content`, a column has room for its longest word in any font.
+  const trackOf = ({ length }: readonly string[], at: number) =>
+    `minmax(${length === 0 ? `${EMPTY_GAP_PX}px` : 'min-content'}, ${at % 2 === 0 ? 'auto' : 'max-content'})`
   return {
     narrowTracks: lanes.map((_, at) => `${at === 0 ? firstGap : 'minmax(0, 1fr)'} 20px`).join(' '),
-    tracks: columns.map((least, at) => (at === 0 && !hasMargin ? '0' : trackOf(least, at))).join(' '),
+    tracks: texts.map((each, at) => (at === 0 && !hasMargin ? '0' : trackOf(each, at))).join(' '),
     widthMin: total + (total + TIMES_PX > TIMES_WIDTH_MIN ? TIMES_PX : 0),
   }
 }

@@ -2,6 +2,9 @@
 import { absenceOf, type Step } from './steps.ts'
 
 const TEXT_LENGTH_MAX = 110
+/** A longer word may break anywhere. */
+export const WORD_LENGTH_MAX = 22
+const LONG_WORD_START = new RegExp(`[^\\s\u200B]{${WORD_LENGTH_MAX}}(?=[^\\s\u200B])`, 'gu')
 const FATES = { prompt: '', slow: '', lost: '(lost)', pending: '(on its way)' } as const
 
 /** A step's label. `lead` and `note` are set smaller, and `value` in bold. */
@@ -55,7 +58,7 @@ export function clip(text: string): string {
 /** Lets a long word wrap at its punctuation, so that a key such as `parcel:1893…` wraps before its ID, and not inside it. `vm-101` stays whole. */
 export function breakable(text: string): string {
   const wrapping = text.replace(/\S{18,}/g, (word) => word.replace(/[:/,=](?=\w)/g, '$&\u200B'))
-  return wrapping.replace(/-(?=\d)/g, '-\u2060')
+  return wrapping.replace(LONG_WORD_START, '$&\u200B').replace(/-(?=\d)/g, '-\u2060')
 }
 
 export function formatTime(atMs: number): string {
