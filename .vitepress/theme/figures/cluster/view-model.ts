@@ -3,7 +3,7 @@ import { BOX, type Layout, type Place, type Point, RING_GAP, SLOTS } from './lay
 import type { ClusterSnapshot, Flight, ServerSnapshot } from './scene.ts'
 
 /** Terms cycle through this many hues. */
-const HUES = 5
+export const HUES = 5
 
 export interface DrawnLink {
   readonly key: string

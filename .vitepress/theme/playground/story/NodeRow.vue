@@ -32,6 +32,7 @@ const description = computed(() => {
   <div class="board-node" :class="row.classes" :data-node="row.node" role="img" :aria-label="description">
     <b class="board-disc" :class="{ 'is-leader': row.isLeader }">
       <svg v-if="row.isLeader" viewBox="-8 -19 16 10"><path d="M-8 -9.5v-7.5l4 3.4l4 -5l4 5l4 -3.4v7.5z" /></svg>
+      <svg v-if="row.isDown" class="board-cross" viewBox="-16 -16 32 32"><path d="M-14 -14l8 8m12 12l8 8M14 -14l-8 8m-12 12l-8 8" /></svg>
       {{ row.node }}
     </b>
     <div class="board-status" :style="{ left: `${xOf(0)}px` }">

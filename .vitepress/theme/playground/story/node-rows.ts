@@ -1,6 +1,6 @@
 /** What the nodes' rows show at one time. All of it is what the nodes have published. */
 import type { Cuts, NodeState, Run } from '#minikv-checks/playground/protocol'
-import { hueOf } from '../../figures/cluster/view-model.ts'
+import { HUES, hueOf } from '../../figures/cluster/view-model.ts'
 import { isCutOff, membersOf } from '../cluster-scene.ts'
 import type { Note } from '../key-events/run-queries.ts'
 import { isPreCandidate, lastIndexOf } from '../narration.ts'
@@ -22,6 +22,7 @@ export interface NodeRow {
   /** Its role and term. */
   readonly status: string
   readonly isLeader: boolean
+  readonly isDown: boolean
   /** What is wrong with the node or its links. */
   readonly fault: string | undefined
   readonly cells: readonly Cell[]
@@ -43,6 +44,9 @@ export interface Moment {
   readonly cellCount: number
 }
 
+/** Returns the class of a term's hue. */
+type Palette = (term: number) => string
+
 /** Returns the index of the first column, so that the longest log's end is visible. */
 export function firstIndexOf({ states, cellCount }: Pick<Moment, 'states' | 'cellCount'>): number {
   return Math.max(1, ...states.map((state) => lastIndexOf(state) - cellCount + 1))
@@ -58,6 +62,7 @@ export function nodeRowsOf(moment: Moment): readonly NodeRow[] {
   const { states, links, key, notes, cellCount } = moment
   const first = firstIndexOf(moment)
   const members = membersOf(states)
+  const palette = paletteOf(moment)
   return states.map((state) => {
     const { node, condition, term } = state
     const isOutside = members?.includes(node) === false && state.role !== 'leader'
@@ -73,8 +78,9 @@ export function nodeRowsOf(moment: Moment): readonly NodeRow[] {
       node,
       status: status.filter(Boolean).join(', '),
       isLeader: state.role === 'leader' && condition !== 'down',
+      isDown: condition === 'down',
       fault: faultOf(state, states.length, links),
-      cells: [...snapshotOf(moment, state, first), ...entriesOf(moment, state, first)],
+      cells: [...snapshotOf(moment, state, first), ...entriesOf(moment, state, first, palette)],
       remark: remarkOf(moment, state, first),
       value: valueOn(state, key),
       notes: notes
@@ -82,12 +88,29 @@ export function nodeRowsOf(moment: Moment): readonly NodeRow[] {
         .map((note) => ({ ...note, column: columnOf(note) })),
       classes: [
         `is-${condition}`,
-        hueOf(term ?? 0),
+        palette(term ?? 0),
         isOutside && 'is-outside',
         notes.some((note) => note.node === node) && 'has-note',
       ],
     }
   })
+}
+
+/**
+ * Terms cycle through a few hues. So that the entries of two terms don't look alike, a term whose hue is taken by the
+ * entries of another gets one that no entry has, while there is one.
+ */
+function paletteOf({ run, states }: Moment): Palette {
+  const nowMs = Math.max(...states.map(({ atMs }) => atMs))
+  const terms = run.states.flatMap(({ atMs, terms = [] }) => (atMs <= nowMs ? terms : []))
+  const logged = new Map<number, string>()
+  const choose = (term: number) => {
+    const taken = [...logged.values()]
+    const hues = Array.from({ length: HUES }, (_, offset) => hueOf(term + offset))
+    return logged.get(term) ?? hues.find((hue) => !taken.includes(hue)) ?? hueOf(term)
+  }
+  for (const term of new Set(terms)) logged.set(term, choose(term))
+  return choose
 }
 
 function faultOf({ node, condition, disk }: NodeState, nodeCount: number, links: Cuts['links']): string | undefined {
@@ -127,7 +150,7 @@ function snapshotOf({ run, key }: Moment, state: NodeState, first: number): read
   return [{ column: 0, span: snapshotIndex - first + 1, heading: 'snapshot', text, title, classes: ['is-snapshot'] }]
 }
 
-function entriesOf({ run }: Moment, state: NodeState, first: number): readonly Cell[] {
+function entriesOf({ run }: Moment, state: NodeState, first: number, palette: Palette): readonly Cell[] {
   const { terms = [], commands = [], firstIndex = 1, commitIndex } = state
   const knowsCommands = hasCommands(run)
   return terms.flatMap((term, at) => {
@@ -143,7 +166,7 @@ function entriesOf({ run }: Moment, state: NodeState, first: number): readonly C
       heading: members === undefined ? `term ${term}` : 'members',
       text: members?.replaceAll(' ', ', ') ?? content,
       title: [`entry ${index} of term ${term}`, content, commit].filter(Boolean).join(', '),
-      classes: [hueOf(term), ...(commit ? [commit === 'committed' ? 'is-committed' : 'is-open'] : [])],
+      classes: [palette(term), ...(commit ? [commit === 'committed' ? 'is-committed' : 'is-open'] : [])],
     }
   })
 }
