@@ -30,10 +30,15 @@ const PLAY = { play: true } as const
 const DROPS = /^\w drops 3 entries of its old term/
 const STEPS_DOWN = /^\w steps down, after 1\.\d s without replies/
 const FIRST_INCR = /INCR n returns \(integer\) 1/
-const CRASHES = [/^INCR n goes to the follower \w\. The leader \w crashes before/, FIRST_INCR, /^A second INCR n goes/]
+const CRASHES = [
+  /^INCR n goes to the follower \w\. The leader \w crashes before/,
+  FIRST_INCR,
+  /^\w has restarted\. A second INCR n goes/,
+]
 const SIGTERM = /^\w gets SIGTERM while INCR n is in progress/
 const APPLIED = /^\w applies it, and n is 1/
 const RETRY = /^\w sends INCR n again, although/
+const STALLED_RETRY = /^The disk of \w has stalled, .* \w sends INCR n again, although/
 
 /** By the playground's step. */
 export const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
@@ -106,7 +111,11 @@ export const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
     ],
     hasEqualLogs: true,
   },
-  '5b.5': { moves: ['Reconnect', PLAY], shows: [/^wrong: \w answers SET x 2 with OK/, DROPS], hasEqualLogs: true },
+  '5b.5': {
+    moves: ['Reconnect', PLAY],
+    shows: [/^wrong: \w answers SET x 2 with OK/, DROPS, /^wrong: The logs are now equal, but x is 2/],
+    hasEqualLogs: true,
+  },
   '5b.6': { moves: ['Reconnect'], shows: [DROPS, /None of its waiting clients gets an OK/], hasEqualLogs: true },
   '5b.7': {
     moves: [PLAY],
@@ -129,10 +138,15 @@ export const EXPERIMENTS: Readonly<Record<string, Experiment>> = {
   },
   '6b': {
     moves: [PLAY],
-    shows: [...CRASHES, RETRY, /skips the second copy, so n is 2/, /^After two INCRs, GET n returns "2"/],
+    shows: [...CRASHES, STALLED_RETRY, /skips the second copy, so n is 2/, /^After two INCRs, GET n returns "2"/],
     afterwards: {
       moves: [PLAY],
-      shows: [...CRASHES, RETRY, /applies both copies, so n is 3/, /^wrong: After two INCRs, GET n returns "3"/],
+      shows: [
+        ...CRASHES,
+        STALLED_RETRY,
+        /applies both copies, so n is 3/,
+        /^wrong: After two INCRs, GET n returns "3"/,
+      ],
       breaksPromise: true,
     },
   },

@@ -194,7 +194,7 @@ const ALL = {
   },
   'read-index': {
     mode: 'cluster',
-    title: 'A read without the log',
+    title: 'The cost of a read',
     instruction:
       'Send GET x to the leader, and see whether any log grows. Then cut the leader off, and send GET x again.',
     demo: [

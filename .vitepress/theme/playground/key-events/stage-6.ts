@@ -103,7 +103,9 @@ function retry(run: Run): readonly (KeyEvent | undefined)[] {
     return { node: applied?.node ?? '', index, text }
   })
   const firstCrash = crashDuring(run, first, 'INCR n')
-  const secondCrash = crashDuring(run, second, 'A second INCR n', first?.replyMs)
+  const restart = eventAfter(run, 'restart', first?.sentMs)
+  const preface = restart && second && restart.atMs < second.sentMs ? `${restart.node} has restarted. ` : ''
+  const secondCrash = crashDuring(run, second, `${preface}A second INCR n`, first?.replyMs)
   const outcome = describe(isSkipped || isCounted ? applied : undefined, ({ node, values }) => ({
     text: `The log now has that command twice. ${node} ${isSkipped ? 'skips the second copy' : 'applies both copies'}, so n is ${values?.n}.`,
     sinceMs: again?.atMs,
@@ -115,7 +117,11 @@ function retry(run: Run): readonly (KeyEvent | undefined)[] {
       text: `${between(first.sentMs, first.replyMs)} after it was sent, ${returns(first)}.`,
     })),
     secondCrash,
-    describe(again, ({ text }) => ({ text: `${text}.`, sinceMs: secondCrash?.atMs })),
+    describe(again, ({ node, text, atMs }) => {
+      const isStalled = stateAt(run, node, atMs)?.disk === 'stalled'
+      const cause = isStalled ? `The disk of ${node} has stalled, so ${node} still has no result. ` : ''
+      return { text: `${cause}${text}.`, sinceMs: secondCrash?.atMs }
+    }),
     outcome,
     falseRefusalOf(run),
     describeReply(run, answeredAfter(run, /^GET n$/, second?.sentMs), (read) => ({
