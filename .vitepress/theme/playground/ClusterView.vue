@@ -8,7 +8,7 @@ import ClusterPicture from '../figures/cluster/ClusterPicture.vue'
 import type { Layout, Place } from '../figures/cluster/layout.ts'
 import type { ClusterSnapshot } from '../figures/cluster/scene.ts'
 import type { DrawnFlight } from '../figures/cluster/view-model.ts'
-import { membersOf, snapshotOf } from './cluster-scene.ts'
+import { membersOf, snapshotOf, waitLeftOf } from './cluster-scene.ts'
 import { linkFault } from './faults.ts'
 import { flightsAt, type Leg } from './flights.ts'
 import type { Note } from './key-events/run-queries.ts'
@@ -41,7 +41,10 @@ const NOTE_CHARACTER_WIDTH = 7
 const servers = computed(() => props.states.map((state) => snapshotOf(state, membersOf(props.states))))
 const scene = computed<ClusterSnapshot>(() => ({
   atMs: props.nowMs,
-  servers: servers.value,
+  servers: servers.value.map((server) => ({
+    ...server,
+    waitLeft: waitLeftOf(props.timeline.run, server.id, props.nowMs),
+  })),
   flights: flightsAt(props.timeline.flights, props.nowMs).filter(({ id }) => {
     const leg = props.timeline.flights.legs[id]
     return leg !== undefined && props.draws?.(leg) !== false
@@ -140,7 +143,7 @@ function drop(flight: number): void {
       <p v-if="hasLogs">Each row is a node’s log. A box is an entry, and shows its term.{{ hasSnapshots ? ' A grey bar is a snapshot.' : '' }}</p>
       <p v-else-if="!hasTerms">Each arrow is a message on its way to another node.</p>
       <p v-else-if="shouldPublish">To see each node’s log here, <a :href="withBase('/debugging.html#the-playground')">publish its state</a>.</p>
-      <ClusterLegend v-if="hasTerms" :servers="servers" without-timeouts :without-commits="!hasCommits" noun="node" />
+      <ClusterLegend v-if="hasTerms" :servers="servers" :without-timeouts="!timeline.run.timers?.length" :without-commits="!hasCommits" noun="node" />
       <p v-if="culprit">The red ring marks {{ culprit }}, which broke the rule.</p>
       <p v-if="live">Click a node to aim faults at it, a link to cut it, or a message to drop it.</p>
     </details>

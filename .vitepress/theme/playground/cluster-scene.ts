@@ -46,6 +46,12 @@ export function snapshotOf(state: NodeState, members?: readonly string[]): Serve
   }
 }
 
+/** Returns the share of a node's timeout that is left at a time. It is 0 if the node publishes no deadline. */
+export function waitLeftOf({ timers = [] }: Pick<Run, 'timers'>, node: string, nowMs: number): number {
+  const timer = timers.findLast((each) => each.node === node && each.atMs <= nowMs)
+  return timer === undefined || timer.dueMs <= nowMs ? 0 : (timer.dueMs - nowMs) / (timer.dueMs - timer.atMs)
+}
+
 /** Returns the nodes that are up and believe that they lead, with the newest term first. */
 export function leadersOf(states: readonly NodeState[]): readonly NodeState[] {
   const leaders = states.filter(({ role, condition }) => role === 'leader' && condition !== 'down')

@@ -156,6 +156,7 @@ class LiveRun {
       endMs: rounded(nowMs),
       lines: limited(lines, LIMITS.lines, 'console lines'),
       states: limited(this.#observer.states, LIMITS.states, "changes of the nodes' states"),
+      timers: limited(this.#observer.timers, LIMITS.timers, 'restarts of timers'),
       messages: limited(messagesOf(recording, nodes), LIMITS.messages, 'messages'),
       cuts: cutsOf(recording),
       files: limited(this.#observer.files, LIMITS.fileChanges, 'changes of files'),
