@@ -60,7 +60,7 @@ function onKey(event: KeyboardEvent): void {
       <span v-if="pause" class="sequence-pause" :style="{ gridRow: tracksOf(row) }" aria-hidden="true"><span>{{ pause }}</span></span>
     </template>
     <ol class="sequence-steps" role="list">
-      <SequenceStep v-for="cell in layout.cells" :key="cell.step.id" role="listitem" :cell :lanes="sequence.lanes.length" :narrow :markers="id" :people="sequence.clients" :is-pickable="canPick(cell)" :is-picked="cell.step.id === picked" :is-tab-stop="cell.step.id === tabStop" @pick="emit('pick', cell.step)" @focus="focused = cell.step.id" />
+      <SequenceStep v-for="cell in layout.cells" :key="cell.step.id" role="listitem" :cell :lanes="sequence.lanes.length" :narrow :markers="id" :people="sequence.clients" :is-pickable="canPick(cell)" :is-harm="sequence.harm?.includes(cell.step.id) === true" :is-picked="cell.step.id === picked" :is-tab-stop="cell.step.id === tabStop" @pick="emit('pick', cell.step)" @focus="focused = cell.step.id" />
     </ol>
   </div>
 </template>

@@ -6,7 +6,7 @@ import { arrowOf, colourOf, columnOf, durationOf, hueOf, labelAreaOf, marginHost
 import { breakable, labelOf, sentenceOf } from './labels.ts'
 import type { Cell } from './layout.ts'
 
-const { cell, lanes, narrow, markers, isPickable } = defineProps<{
+const { cell, lanes, narrow, markers, isPickable, isHarm } = defineProps<{
   readonly cell: Cell
   /** The number of lanes. */
   readonly lanes: number
@@ -15,6 +15,8 @@ const { cell, lanes, narrow, markers, isPickable } = defineProps<{
   readonly markers: string
   /** The hosts that are people, and not services. */
   readonly people: readonly string[]
+  /** Whether the step shows what has gone wrong. */
+  readonly isHarm: boolean
   readonly isPickable: boolean
   readonly isPicked: boolean
   readonly isTabStop: boolean
@@ -44,6 +46,7 @@ const classes = computed(() => {
       'is-at-end': area.value.isAtEnd,
       'is-initial': isInitial,
       'is-gone': isGone,
+      'is-harm': isHarm,
       'is-spanning': isSpanning,
       'is-crossing': step.kind === 'arrival' && step.crossed !== undefined,
     },
@@ -67,7 +70,7 @@ const tip = computed(() => {
     </svg>
     <span v-if="marginHost" class="sequence-client" :style="{ gridRow: tracksOf(cell.row) }" aria-hidden="true"><svg v-if="people.includes(marginHost)" viewBox="-8 -9 16 18"><path :d="PERSON" /></svg>{{ marginHost }}</span>
     <div class="sequence-step" :class="classes" :style="{ gridRow: tracksOf(cell.row), gridColumn: area.columns }" :title="step.name" v-bind="isPickable ? { role: 'button', tabindex: isTabStop ? 0 : -1, 'aria-pressed': isPicked } : {}" @click="isPickable && emit('pick')" @focus="emit('focus')">
-      <span class="sequence-spoken">{{ sentence }}</span>
+      <span class="sequence-spoken">{{ isHarm ? `Shows the failure: ${sentence}` : sentence }}</span>
       <span class="sequence-label" aria-hidden="true">
         <small v-if="label.lead">{{ `${label.lead} ` }}</small>
         <span>{{ breakable(label.text) }}</span>

@@ -16,6 +16,8 @@ export interface Sequence {
   /** The state at which the picture starts. */
   readonly initial: readonly StepOf<'state'>[]
   readonly steps: readonly Step[]
+  /** The IDs of the steps that show what has gone wrong. */
+  readonly harm?: readonly number[]
 }
 
 /**
