@@ -60,27 +60,44 @@ export function readLibrary(root: string): Library {
   return { options: { ...options, noLib: true, types: [] }, files }
 }
 
-/** Returns the standard library with Node's types, and everything that the modules at `paths` import. */
-export function readNodeLibrary(root: string, paths: readonly string[]): Library {
+/**
+ * Returns the standard library with Node's types, everything that the modules at `paths` import, and those of the
+ * `packages` that are installed.
+ */
+export function readNodeLibrary(root: string, paths: readonly string[], packages: readonly string[] = []): Library {
   const { lib = [], ...options } = readOptions(root)
   const forNode = { ...options, types: [], lib: lib.filter((name) => !name.startsWith('lib.dom.')) }
   // The packages may be above the book's folder, or behind a link.
   const pathOf = (name: string) => normalizePath(relative(root, name)).replace(/^.*?(?=node_modules\/)/, '')
   const resolved: Record<string, string> = {}
   const host = ts.createCompilerHost(forNode)
-  host.resolveModuleNameLiterals = (literals, importer) =>
-    literals.map(({ text }) => {
-      const found = ts.resolveModuleName(text, importer, { ...forNode, preserveSymlinks: isLinked }, host)
-      const file = found.resolvedModule?.resolvedFileName
-      if (file !== undefined) resolved[resolutionKey(text, pathOf(importer))] = pathOf(file)
-      return found
-    })
+  const resolve = (specifier: string, importer: string) => {
+    const found = ts.resolveModuleName(specifier, importer, { ...forNode, preserveSymlinks: isLinked }, host)
+    const file = found.resolvedModule?.resolvedFileName
+    if (file !== undefined) resolved[resolutionKey(specifier, pathOf(importer))] = pathOf(file)
+    return found
+  }
+  host.resolveModuleNameLiterals = (literals, importer) => literals.map(({ text }) => resolve(text, importer))
+  const packageTypes = packages.flatMap(
+    (name) => resolve(name, join(root, 'chapters/index.ts')).resolvedModule?.resolvedFileName ?? [],
+  )
   const nodeTypes = join(createRequire(import.meta.url).resolve('@types/node/package.json'), '../index.d.ts')
   const sources = ts
-    .createProgram([nodeTypes, ...paths.map((path) => join(root, path))], forNode, host)
+    .createProgram([nodeTypes, ...packageTypes, ...paths.map((path) => join(root, path))], forNode, host)
     .getSourceFiles()
   const files = sources.map(({ fileName, text }) => [pathOf(fileName), withoutSolutions(fileName, text)])
   return { options: { ...options, noLib: true, types: [] }, resolved, files: Object.fromEntries(files) }
+}
+
+/**
+ * Returns the packages whose types an exercise's editor needs, beyond those of our solution: the ones that the reader's
+ * files import now, and the servers that readers tend to add while the editor is open.
+ */
+export function packagesOf(root: string, { modules }: Exercise): readonly string[] {
+  const files = modules.map(({ mine }) => join(root, mine)).filter((path) => existsSync(path))
+  const imported = files.flatMap((path) => ts.preProcessFile(readText(path)).importedFiles)
+  const packages = imported.map(({ fileName }) => fileName).filter((name) => !/^(?:[./#]|node:)/.test(name))
+  return [...new Set(['express', 'ws', ...packages])].sort()
 }
 
 function readOptions(root: string): Library['options'] {

@@ -14,6 +14,9 @@ const DEV_PREFIX = '/@editor/'
 /** The folder of these files in a built site. */
 export const EDITOR_ASSETS_FOLDER = 'assets/editor/'
 
+/** Generates a file. The dev server does so again if its `inputs` have changed. */
+type Generate = (() => string) & { readonly inputs?: () => readonly string[] }
+
 /** Returns the Vite plugin. */
 export function editorAssets(root: string): Plugin {
   let isDevServer = false
@@ -43,10 +46,12 @@ export const assetUrl = (name) => import.meta.env.BASE_URL + '${EDITOR_ASSETS_FO
         if (!path.startsWith(DEV_PREFIX) || !isLoopback(request)) return next()
         devGenerators(root)
           .then((all) => {
-            const source = generated.get(path) ?? all.get(path.slice(DEV_PREFIX.length))?.()
+            const generate = all.get(path.slice(DEV_PREFIX.length))
+            const key = `${path} ${generate?.inputs?.() ?? ''}`
+            const source = generated.get(key) ?? generate?.()
             if (source === undefined) return next()
             if (path === DEV_PREFIX + MINIKV_ASSETS.book) response.setHeaders(new Headers(privateHeaders))
-            else if (!path.includes('/checks-')) generated.set(path, source)
+            else if (!path.includes('/checks-')) generated.set(key, source)
             response.setHeader('content-type', path.endsWith('.js') ? 'text/javascript' : 'application/json')
             response.end(source)
           })
@@ -57,15 +62,17 @@ export const assetUrl = (name) => import.meta.env.BASE_URL + '${EDITOR_ASSETS_FO
 }
 
 /** Adds the files for code that needs Node, which a page can edit only under `npm start`. */
-async function devGenerators(root: string): Promise<Map<string, () => string>> {
-  const { readCheckSources, readMinikv, readNodeLibrary } = await import('./contents.ts')
-  const all = await generators(root, { minify: false })
+async function devGenerators(root: string): Promise<Map<string, Generate>> {
+  const { packagesOf, readCheckSources, readMinikv, readNodeLibrary } = await import('./contents.ts')
+  const all: Map<string, Generate> = await generators(root, { minify: false })
   all.set(MINIKV_ASSETS.library, () => JSON.stringify(readNodeLibrary(root, [])))
   all.set(MINIKV_ASSETS.book, () => JSON.stringify(readMinikv(root)))
   for (const exercise of readBook(root).flatMap((chapter) => chapter.exercises)) {
     if (runsInBrowser(exercise)) continue
     const references = exercise.modules.map(({ reference }) => reference)
-    all.set(nodeLibraryOf(exercise.number), () => JSON.stringify(readNodeLibrary(root, references)))
+    const inputs = () => packagesOf(root, exercise)
+    const library = () => JSON.stringify(readNodeLibrary(root, references, inputs()))
+    all.set(nodeLibraryOf(exercise.number), Object.assign(library, { inputs }))
     all.set(`checks-${exercise.number}.json`, () => JSON.stringify(readCheckSources(root, exercise)))
   }
   return all

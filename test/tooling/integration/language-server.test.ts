@@ -2,7 +2,12 @@
 import { join } from 'node:path'
 import ts from 'typescript'
 import { expect, test } from 'vitest'
-import { readBookSources, readLibrary, readNodeLibrary } from '../../../.vitepress/editor-assets/contents.ts'
+import {
+  packagesOf,
+  readBookSources,
+  readLibrary,
+  readNodeLibrary,
+} from '../../../.vitepress/editor-assets/contents.ts'
 import type { StubFile } from '../../../.vitepress/stub-files.ts'
 import { diagnostics } from '../../../.vitepress/theme/editor/typescript/features.ts'
 import { Project } from '../../../.vitepress/theme/editor/typescript/project.ts'
@@ -49,16 +54,19 @@ test('the editor reports no error in any reference solution, but finds a planted
 })
 
 gateRuns().each([
+  ['3.9', "import Type from 'express'\nimport { WebSocket } from 'ws'\nnew WebSocket('')"],
   ['3.8', "import { WebSocketServer as Type } from 'ws'"],
   ['3.7', "import { Pool as Type } from 'undici'"],
   ['7.6', "import { Redis as Type } from 'ioredis'"],
 ])(
   'the editor of %s knows the types of Node and of its package, and not its solution',
   (number, statement) => {
-    const stubs = findExercise(readBook(root), number).modules.map(solvedFile)
+    const exercise = findExercise(readBook(root), number)
+    const stubs = exercise.modules.map(solvedFile)
     const library = readNodeLibrary(
       root,
       stubs.map(({ reference }) => reference),
+      packagesOf(root, exercise),
     )
     const project = new Project(ts, { library, book, stubs })
     for (const { path, reference } of stubs) {
@@ -71,6 +79,12 @@ gateRuns().each([
   },
   120_000,
 )
+
+test('the editor gets the types of every package that the reader’s file imports', () => {
+  const exercise = findExercise(readBook(root), '3.9')
+  const modules = exercise.modules.map((module) => ({ ...module, mine: 'solutions/05-raft/yard.node.ts' }))
+  expect(packagesOf(root, { ...exercise, modules })).toEqual(['express', 'ioredis', 'ws'])
+})
 
 function solvedFile({ mine, reference }: ExerciseModule): StubFile {
   return { path: mine, reference, text: readText(join(root, reference)), parts: [] }
