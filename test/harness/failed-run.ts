@@ -2,7 +2,7 @@
 import { readJsonLines } from '#message-passing/simulation/trace'
 import type { Violation } from '#sim/failure'
 import { clip, formatDuration, formatTime } from '../../.vitepress/theme/sequence/labels.ts'
-import { sequenceOf } from '../../.vitepress/theme/sequence/sequence.ts'
+import { sequenceOf, takesEffectAt } from '../../.vitepress/theme/sequence/sequence.ts'
 import { SLOW_MS, type Step } from '../../.vitepress/theme/sequence/steps.ts'
 import type { FailureParts } from '../../chapters/commands/exercise-runner/failure-parts.ts'
 import { Conflict } from './incident-client.ts'
@@ -13,8 +13,6 @@ const UNCAUGHT = 'the process crashed, because no catch and no "error" listener 
 const STEPS_MAX = { input: 10, figure: 20 } as const
 /** The last steps come before the earlier disturbances. */
 const LAST_STEPS = 8
-/** Times that are closer than this are the same, apart from rounding. */
-const INSTANT_MS = 0.001
 const TIME_COLUMNS = 10
 const FATES = { prompt: '', slow: 'arrives later', lost: 'lost', pending: 'on its way' } as const
 
@@ -39,8 +37,7 @@ function listSteps(replay: string, stepsMax: number, conflictMs: number): readon
   const read = readJsonLines(replay)
   if (!read.ok) throw new Error(`the run's replay is invalid: ${read.problem}`)
   const { steps } = sequenceOf(read.header, read.events, 'failure')
-  const isConflict = (step: Step) =>
-    Math.abs((step.kind === 'send' ? (step.arrivedMs ?? step.atMs) : step.atMs) - conflictMs) < INSTANT_MS
+  const isConflict = (step: Step) => takesEffectAt(step, conflictMs)
   const newestFirst = steps.toReversed()
   const byImportance = new Set([
     ...newestFirst.filter(isConflict).slice(0, stepsMax - LAST_STEPS),

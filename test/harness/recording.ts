@@ -13,6 +13,8 @@ const IDLE_MS_MIN = 1_000
 /** How to draw a run. None of this changes the run. */
 export interface Picture extends View {
   readonly seed?: number
+  /** The times of the events that break a rule. The picture of a failed run marks them. */
+  readonly harmMs?: readonly number[] | undefined
   /** The client and the server whose connections are drawn, with their numbers, idle times and FINs. */
   readonly connections?: readonly [client: string, server: string]
   /** Replacements in the messages, the log lines and the values. */
@@ -39,7 +41,7 @@ export function linesOf(outcome: Outcome, picture: Picture, sockets: readonly So
   const events = withConnections(traceEventsOf(timeline, snapshots), drawn, timeline.length)
   const { clients, servers, nodes } = topology
   const view = { title, subjects, fromMs, untilMs, lanes, polls, omit }
-  const verdict = violation && { rule: violation.rule, seen: violation.seen }
+  const verdict = violation && { rule: violation.rule, seen: violation.seen, harmMs: picture.harmMs }
   const header = { seed: picture.seed, hosts: [...clients, ...servers, ...nodes], clients, ...view, ...verdict }
   return replayLines(excerpt(events, SIZE_MAX), header)
 }

@@ -188,6 +188,29 @@ test('a report folds the polls, and keeps the answer that the last one contradic
   ])
 })
 
+test('the picture of a failed run marks the two replies that conflict', async () => {
+  const setup: Scenario['setup'] = (sim, network) => {
+    network.latencyMs = () => 5
+    const violate = declareRules(sim, ['one door each'], () => [])
+    sim.server('api', () => createServer((_, response) => response.end('door 2')).listen(80))
+    sim.client('gate', async () => {
+      const ask = (path: string) => sleep(100).then(async () => (await fetch(`http://api/${path}`)).text())
+      await ask('first')
+      const firstMs = sim.nowMs
+      await ask('other')
+      await ask('second')
+      violate('one door each', 'Both got door 2.', firstMs)
+    })
+  }
+  const read = readJsonLines((await record({ name: 'test', setup }, { marksHarm: true })).lines)
+  if (!read.ok) throw new Error(read.problem)
+  const { steps, harm } = sequenceOf(read.header, read.events, 'failure')
+  expect(steps.filter(({ id }) => harm?.includes(id)).map(({ name }) => name)).toEqual([
+    'api → gate: 200 door 2 (to GET /first)',
+    'api → gate: 200 door 2 (to GET /second)',
+  ])
+})
+
 describe('the report of a faulty fix', () => {
   function violationOf(start: () => unknown): Promise<Violation | undefined> {
     const setup = (sim: Sim) => {

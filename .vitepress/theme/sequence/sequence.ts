@@ -4,6 +4,9 @@ import type { Header } from '../replay/read.ts'
 import { cutLoops, foldPolls, without } from './fold.ts'
 import { isQuoted, placeOf, type RunEvent, type Step, type StepOf, stepsOf } from './steps.ts'
 
+/** Times that are closer than this are the same, apart from rounding. */
+const INSTANT_MS = 0.001
+
 /** A run, as plain data. */
 export interface Sequence {
   readonly title: string
@@ -45,14 +48,23 @@ export function sequenceOf(header: Header, events: readonly RunEvent[], purpose:
     all.filter(isHidden).map(({ id }) => id),
   )
   const start = startOf(shown, typeof header.fromMs === 'number' ? header.fromMs : 0)
+  const steps = cutLoops(foldPolls(tail(shown, start), namesIn(header.polls)), purpose === 'failure')
+  const harmMs = Array.isArray(header.harmMs) && purpose === 'failure' ? header.harmMs.map(Number) : []
   return {
     title: typeof header.title === 'string' ? header.title : 'The trace',
     lanes,
     clients: namesIn(header.clients),
     subjects: subjects.map(([subject]) => subject),
     initial: stateAfter(shown.slice(0, start)),
-    steps: cutLoops(foldPolls(tail(shown, start), namesIn(header.polls)), purpose === 'failure'),
+    steps,
+    harm: steps.filter((step) => harmMs.some((atMs) => takesEffectAt(step, atMs))).map(({ id }) => id),
   }
+}
+
+/** A message takes effect when it arrives. */
+export function takesEffectAt(step: Step, atMs: number): boolean {
+  const effectMs = step.kind === 'send' ? (step.arrivedMs ?? step.atMs) : step.atMs
+  return step.kind !== 'fold' && Math.abs(effectMs - atMs) < INSTANT_MS
 }
 
 /** A run that has failed before `fromMs` is shown from its beginning. */
