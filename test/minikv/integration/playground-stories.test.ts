@@ -37,6 +37,7 @@ const POINTS: Readonly<Record<string, RegExp>> = {
   '7a.4 ours': /^The client sent INCR n once, and n is 1/,
   '7b.1 before': /^wrong: .*It needs entry 3, which the leader has deleted/,
   '7b.1 ours': /It now has a snapshot/,
+  '7c.1 before': /The read has added an entry to the log/,
   '7c.1 ours': /instead of the stale value 1/,
   '7c.3 ours': /but no node leads/,
   '7c.4 before': /but no node leads/,
