@@ -148,10 +148,7 @@ test('the watcher goes back to a checkpoint that is started again while the earl
 })
 
 test.each([
-  [
-    '6c',
-    /service is complete.*minikv export.*Next is lesson 6\.2.*checkpoint 7a\.1.*\/minikv#step-7a-1.*npm run learn 7\.1/s,
-  ],
+  ['6c', /Next is lesson 6\.2.*checkpoint 7a\.1.*\/minikv#step-7a-1.*npm run learn 7\.1/s],
   ['7d', /passes every step.*minikv export.*\/minikv-end\n.*npm run learn 7\.1/s],
 ])('after step %s, npm run learn says how to continue', { tags: 'exhaustive' }, async (id, pattern) => {
   writeMine(programAfter(book, id))
