@@ -205,6 +205,7 @@ test('on a narrow screen the table of contents opens and closes by keyboard, and
   await page.locator('.prose :focus', { hasText: 'How a send waits' }).waitFor() // the focus moves in a later frame
   await rail.waitFor({ state: 'hidden' })
   await page.getByRole('button', { name: 'Contents' }).press('Enter')
+  await rail.waitFor() // `press` doesn't wait, and the drawer can't take the focus until its transition has begun
   await rail.locator('summary', { hasText: 'Reference' }).press('Enter')
   await rail.getByRole('link', { name: 'Glossary' }).press('Enter')
   await page.waitForURL(/glossary/)
