@@ -13,15 +13,7 @@ import { captionAt } from './channel/caption.ts'
 import { RUN_MS } from './channel/events.ts'
 import { type Arrangement, layoutOf } from './channel/layout.ts'
 import { pictureAt, TRAVEL_MS } from './channel/picture.ts'
-import {
-  conditionsAt,
-  MAILBOX,
-  OPENING_MS,
-  PRESETS,
-  type Preset,
-  type PresetName,
-  presetNamed,
-} from './channel/presets.ts'
+import { conditionsAt, FIRST_PRESET, MAILBOX, OPENING_MS, PRESETS, type Preset } from './channel/presets.ts'
 import { useRun } from './channel/run.ts'
 import Fold from './Fold.vue'
 import { usePlayback } from './playback.ts'
@@ -29,7 +21,6 @@ import Stage, { type Key } from './Stage.vue'
 import { useScreen } from './screen.ts'
 
 const props = defineProps<{
-  situation?: PresetName
   /** Shows only what minikv's channel has: one consumer, a capacity of at least 1, and no closing or cancelling. */
   mailbox?: boolean
   /** Starts playing when first visible, unless the reader prefers reduced motion. */
@@ -39,7 +30,7 @@ const props = defineProps<{
 /** Below this width, the figure uses the phone layout. */
 const WIDE_FROM_PX = 560
 
-const chosen = shallowRef(props.mailbox ? MAILBOX : presetNamed(props.situation))
+const chosen = shallowRef(props.mailbox ? MAILBOX : FIRST_PRESET)
 const run = useRun(chosen.value, () => playback.nowMs.value)
 const place = shallowRef<HTMLElement | null>(null)
 const { onScreen, width, reducedMotion } = useScreen(place)

@@ -3,7 +3,7 @@
  * for its label. Only the visible rows are drawn, however long the run is.
  */
 import { NO_HOST } from '#message-passing/simulation/replay'
-import { OUTSIDE, overlapping } from '../figures/space-time/diagram.ts'
+import { OUTSIDE } from '../figures/space-time/diagram.ts'
 import { countUpToEvent, lastUpToEvent } from '../sorted.ts'
 import { cut } from './describe-event.ts'
 import type { Row } from './rows.ts'
@@ -92,12 +92,12 @@ export function pictureOf(run: Run, rows: readonly Row[], lanes: Lanes, first: n
       return (row.ends.length > 0 ? row.ends : [undefined]).map((end) => arrowOf(row, end, row))
     return isShown(row.sent) && row.sent.index >= top ? [] : [arrowOf(row.sent, row, row)]
   })
-  const spans = overlapping(run.diagram.spans, ({ begin }) => begin, top, bottom).flatMap(
-    ({ kind, lane, begin, end }) => {
+  const spans = run.diagram.spans
+    .filter(({ begin, end }) => begin <= bottom && (end === OUTSIDE || end >= top))
+    .flatMap(({ kind, lane, begin, end }) => {
       const x = lanes.xOf(run.diagram.lanes[lane] ?? '')
       return x === undefined ? [] : [{ kind, path: `M${x} ${yOf(begin)}V${yOf(end === OUTSIDE ? Infinity : end)}` }]
-    },
-  )
+    })
   return { rows: visible.map((row, nth) => drawRow(row, first + nth, lanes)), arrows, spans }
 }
 

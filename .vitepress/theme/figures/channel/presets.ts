@@ -1,7 +1,7 @@
-/** Presets for the channel figure. A page selects one by name: `<ChannelFigure situation="rendezvous" />`. */
+/** Presets for the channel figure. */
 import type { Action, Input, Setup } from './events.ts'
 
-export type PresetName = 'backpressure' | 'rendezvous' | 'balance' | 'starved'
+type PresetName = 'backpressure' | 'rendezvous' | 'balance' | 'starved'
 
 export interface Preset {
   readonly name: PresetName
@@ -11,8 +11,10 @@ export interface Preset {
 
 const backpressure: Setup = { seed: 3, capacity: 4, producers: 3, consumers: 2, produceMs: 1_200, consumeMs: 1_800 }
 
+export const FIRST_PRESET: Preset = { name: 'backpressure', label: 'Faster producers', setup: backpressure }
+
 export const PRESETS: readonly Preset[] = [
-  { name: 'backpressure', label: 'Faster producers', setup: backpressure },
+  FIRST_PRESET,
   {
     name: 'starved',
     label: 'Faster consumers',
@@ -35,12 +37,6 @@ export const MAILBOX: Preset = {
   name: 'backpressure',
   label: 'A mailbox',
   setup: { ...backpressure, consumers: 1, produceMs: 1_800, consumeMs: 1_500 },
-}
-
-export function presetNamed(name: PresetName = 'backpressure'): Preset {
-  return (
-    PRESETS.find((situation) => situation.name === name) ?? { name: 'backpressure', label: '', setup: backpressure }
-  )
 }
 
 /** The time that the figure shows initially. */

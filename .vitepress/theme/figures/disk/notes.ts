@@ -25,13 +25,6 @@ export interface ReceivedMessage {
   readonly isRefusal: boolean
 }
 
-/** A server becoming leader. */
-export interface Leading {
-  readonly atMs: number
-  readonly id: ServerId
-  readonly term: number
-}
-
 export interface DiskRun {
   /** The contents of b's memory while it is running. */
   readonly memory: readonly Holding[]
@@ -39,15 +32,12 @@ export interface DiskRun {
   readonly disk: readonly Holding[]
   readonly work: readonly Work[]
   readonly received: readonly ReceivedMessage[]
-  readonly leaders: readonly Leading[]
-  /** When a acknowledges the entry to its client. */
-  readonly confirmedMs: number | null
 }
 
 type Growing<Run> = { -readonly [Part in keyof Run]: Run[Part] extends readonly (infer Each)[] ? Each[] : Run[Part] }
 
 export class Notes {
-  readonly run: Growing<DiskRun> = { memory: [], disk: [], work: [], received: [], leaders: [], confirmedMs: null }
+  readonly run: Growing<DiskRun> = { memory: [], disk: [], work: [], received: [] }
   readonly #subject: Subject
   readonly #now: () => number
 
@@ -70,16 +60,6 @@ export class Notes {
   recordMessage(from: ServerId, to: ServerId, message: Message): void {
     const isRefusal = message.kind === 'vote' && !message.granted
     if (this.#now() >= 0) this.run.received.push({ atMs: this.#now(), from, to, kind: message.kind, isRefusal })
-  }
-
-  lead({ id, term, role }: RaftState): void {
-    const { leaders } = this.run
-    if (role.kind !== 'leader' || leaders.some((each) => each.id === id && each.term === term)) return
-    leaders.push({ atMs: this.#now(), id, term })
-  }
-
-  confirm(): void {
-    this.run.confirmedMs = this.#now()
   }
 }
 

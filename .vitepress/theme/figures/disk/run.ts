@@ -43,7 +43,6 @@ export async function runDisk({ subject, answersAfter, syncMs, crashMs, power }:
       send: (to, message) => host.send(to, message),
       apply: () => {},
       onStep(state) {
-        notes.lead(state)
         if (id === 'b') notes.hold('memory', state)
       },
     })
@@ -69,8 +68,7 @@ export async function runDisk({ subject, answersAfter, syncMs, crashMs, power }:
 
   world.network.partition(['a'], ['c'])
   if (subject === 'vote') drivers.get('a')?.campaign()
-  else
-    drivers.get('a')?.propose(new TextEncoder().encode(GREETING), ({ kind }) => kind === 'committed' && notes.confirm())
+  else drivers.get('a')?.propose(new TextEncoder().encode(GREETING), () => {})
   world.at(BEGINS_MS + crashMs, () => {
     world.crash('b')
     if (power) disk.cutPower()

@@ -38,12 +38,12 @@ export interface Experiment {
 }
 
 /** Returns the initial state: a value, its encodings, and a selected byte. */
-export function opening(form: Form = OPENING_FORM): Experiment {
+export function opening(): Experiment {
   const nothing = byFormat(() => new Uint8Array())
   const chosen: Choice = { format: 'compact', at: 4 }
   const places = { json: 0, compact: chosen.at, protobuf: 0 }
   const none = { written: undefined, outside: undefined, trouble: undefined }
-  return rewritten({ form, bytes: nothing, chosen, places, ...none })
+  return rewritten({ form: OPENING_FORM, bytes: nothing, chosen, places, ...none })
 }
 
 /** Updates a form field and encodes the value again, which discards all byte edits. */

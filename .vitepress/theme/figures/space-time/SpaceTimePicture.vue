@@ -3,7 +3,6 @@
  * Draws hosts as lanes, messages as arrows, and faults as bars. The geometry is computed in `shapes`. Arrows with a
  * `slider` can be dragged, and dots with a `button` can be pressed.
  */
-import { useId } from 'vue'
 import type { Frame, Point } from './frame.ts'
 import type { Bar, Tick } from './shapes.ts'
 import type { DrawnArrow, DrawnDot, Stroke } from './view-model.ts'
@@ -20,10 +19,6 @@ defineProps<{
   strokes?: readonly Stroke[]
   /** The position of the time shown, or `undefined` if the whole run is shown. */
   cursor?: number | undefined
-  /** The position of the invariant violation. */
-  broken?: number | undefined
-  /** Whether shapes outside the frame's time range are clipped. */
-  clipped?: boolean
 }>()
 const emit = defineEmits<{
   press: [dot: DrawnDot]
@@ -31,7 +26,6 @@ const emit = defineEmits<{
   focusArrow: [index: number]
 }>()
 
-const clip = useId()
 const corner = 5
 const crossAt = ({ x, y }: Point) =>
   `M${x - corner} ${y - corner}L${x + corner} ${y + corner}M${x + corner} ${y - corner}L${x - corner} ${y + corner}`
@@ -61,11 +55,7 @@ function tickAt(frame: Frame, along: number): Point & { readonly anchor: 'middle
 </script>
 
 <template>
-  <svg class="space-time" :class="[`space-time-${frame.arrangement}`, { 'is-clipped': clipped }]" :viewBox="`0 0 ${frame.width} ${frame.height}`" role="group" :aria-label="name">
-    <clipPath v-if="clipped" :id="clip">
-      <rect v-if="frame.arrangement === 'wide'" :x="frame.margin.start - 12" y="0" :width="frame.length + 24" :height="frame.height" />
-      <rect v-else x="0" :y="frame.margin.start - 12" :width="frame.width" :height="frame.length + 24" />
-    </clipPath>
+  <svg class="space-time" :class="`space-time-${frame.arrangement}`" :viewBox="`0 0 ${frame.width} ${frame.height}`" role="group" :aria-label="name">
     <g class="st-ticks">
       <template v-for="tick in ticks" :key="tick.along">
         <line :x1="frame.across(tick.along).from.x" :y1="frame.across(tick.along).from.y" :x2="frame.across(tick.along).to.x" :y2="frame.across(tick.along).to.y" />
@@ -79,51 +69,45 @@ function tickAt(frame: Frame, along: number): Point & { readonly anchor: 'middle
         <text v-if="lane.remark" class="st-remark" :x="titleAt(frame, index).x" :y="titleAt(frame, index).y + 14" :text-anchor="titleAt(frame, index).anchor">{{ lane.remark }}</text>
       </template>
     </g>
-    <g :clip-path="clipped ? `url(#${clip})` : undefined">
-      <g class="st-bars">
-        <template v-for="bar in bars" :key="bar.key">
-          <line :class="`is-${bar.kind}`" :x1="bar.from.x" :y1="bar.from.y" :x2="bar.to.x" :y2="bar.to.y" />
-          <text v-if="hasRoom(frame, bar)" :x="(bar.from.x + bar.to.x) / 2" :y="(bar.from.y + bar.to.y) / 2" dy="0.34em" text-anchor="middle">{{ bar.kind }}</text>
-        </template>
-      </g>
-      <path v-for="stroke in strokes" :key="stroke.key" class="st-stroke" :d="pathOf(stroke.points)" />
+    <g class="st-bars">
+      <template v-for="bar in bars" :key="bar.key">
+        <line :class="`is-${bar.kind}`" :x1="bar.from.x" :y1="bar.from.y" :x2="bar.to.x" :y2="bar.to.y" />
+        <text v-if="hasRoom(frame, bar)" :x="(bar.from.x + bar.to.x) / 2" :y="(bar.from.y + bar.to.y) / 2" dy="0.34em" text-anchor="middle">{{ bar.kind }}</text>
+      </template>
+    </g>
+    <path v-for="stroke in strokes" :key="stroke.key" class="st-stroke" :d="pathOf(stroke.points)" />
 
-      <g
-        v-for="arrow in arrows" :key="arrow.key" class="st-arrow" :class="[`is-${arrow.fate.replace(' ', '-')}`, arrow.tone]"
-        v-bind="arrow.slider && {
-          role: 'slider', tabindex: 0, 'aria-label': arrow.slider.label, 'aria-valuemin': arrow.slider.least,
-          'aria-valuemax': arrow.slider.most, 'aria-valuenow': arrow.slider.now, 'aria-valuetext': arrow.slider.text,
-        }"
-        @touchmove="arrow.slider && stay($event)" @pointerdown="arrow.slider && emit('grab', arrow.passage.end, $event)" @focus="arrow.slider && emit('focusArrow', arrow.passage.end)"
-      >
-        <line v-if="arrow.slider" class="st-grip" :x1="arrow.from.x" :y1="arrow.from.y" :x2="arrow.to.x" :y2="arrow.to.y" />
-        <line class="st-way" :x1="arrow.from.x" :y1="arrow.from.y" :x2="arrow.to.x" :y2="arrow.to.y" />
-        <line v-if="arrow.share > 0" class="st-gone" :x1="arrow.from.x" :y1="arrow.from.y" :x2="arrow.tip.x" :y2="arrow.tip.y" />
-        <circle v-if="arrow.share > 0 && arrow.share < 1" class="st-tip" :cx="arrow.tip.x" :cy="arrow.tip.y" r="4.5" />
-        <path v-if="arrow.fate === 'lost'" class="st-cross" :class="{ 'is-faint': arrow.share < 1 }" :d="crossAt(arrow.to)" />
-        <path v-else class="st-head" :class="{ 'is-faint': arrow.share < 1 }" :d="arrow.head" />
-        <text v-if="arrow.word" :x="arrow.middle.x" :y="arrow.middle.y" dy="0.34em" text-anchor="middle">{{ arrow.word }}</text>
-      </g>
+    <g
+      v-for="arrow in arrows" :key="arrow.key" class="st-arrow" :class="[`is-${arrow.fate.replace(' ', '-')}`, arrow.tone]"
+      v-bind="arrow.slider && {
+        role: 'slider', tabindex: 0, 'aria-label': arrow.slider.label, 'aria-valuemin': arrow.slider.least,
+        'aria-valuemax': arrow.slider.most, 'aria-valuenow': arrow.slider.now, 'aria-valuetext': arrow.slider.text,
+      }"
+      @touchmove="arrow.slider && stay($event)" @pointerdown="arrow.slider && emit('grab', arrow.passage.end, $event)" @focus="arrow.slider && emit('focusArrow', arrow.passage.end)"
+    >
+      <line v-if="arrow.slider" class="st-grip" :x1="arrow.from.x" :y1="arrow.from.y" :x2="arrow.to.x" :y2="arrow.to.y" />
+      <line class="st-way" :x1="arrow.from.x" :y1="arrow.from.y" :x2="arrow.to.x" :y2="arrow.to.y" />
+      <line v-if="arrow.share > 0" class="st-gone" :x1="arrow.from.x" :y1="arrow.from.y" :x2="arrow.tip.x" :y2="arrow.tip.y" />
+      <circle v-if="arrow.share > 0 && arrow.share < 1" class="st-tip" :cx="arrow.tip.x" :cy="arrow.tip.y" r="4.5" />
+      <path v-if="arrow.fate === 'lost'" class="st-cross" :class="{ 'is-faint': arrow.share < 1 }" :d="crossAt(arrow.to)" />
+      <path v-else class="st-head" :class="{ 'is-faint': arrow.share < 1 }" :d="arrow.head" />
+      <text v-if="arrow.word" :x="arrow.middle.x" :y="arrow.middle.y" dy="0.34em" text-anchor="middle">{{ arrow.word }}</text>
+    </g>
 
-      <g v-if="broken !== undefined" class="st-broken">
-        <text :x="frame.arrangement === 'wide' ? frame.across(broken).from.x - 8 : 0" :y="frame.across(broken).from.y + (frame.arrangement === 'wide' ? 8 : 4)" :text-anchor="frame.arrangement === 'wide' ? 'end' : 'start'">failed</text>
-        <line :x1="frame.across(broken).from.x" :y1="frame.across(broken).from.y" :x2="frame.across(broken).to.x" :y2="frame.across(broken).to.y" />
-      </g>
-      <line v-if="cursor !== undefined" class="st-cursor" :x1="frame.across(cursor).from.x" :y1="frame.across(cursor).from.y" :x2="frame.across(cursor).to.x" :y2="frame.across(cursor).to.y" />
+    <line v-if="cursor !== undefined" class="st-cursor" :x1="frame.across(cursor).from.x" :y1="frame.across(cursor).from.y" :x2="frame.across(cursor).to.x" :y2="frame.across(cursor).to.y" />
 
-      <g
-        v-for="dot in dots" :key="dot.key" class="st-dot" :class="dot.tone"
-        v-bind="dot.button && { role: 'button', tabindex: 0, 'aria-label': dot.button.label, 'aria-pressed': dot.button.pressed }"
-        @click="emit('press', dot)" @keydown.enter.space.prevent="dot.button && emit('press', dot)"
-        @touchmove="dot.tone.includes('is-movable') && stay($event)" @pointerdown="dot.tone.includes('is-movable') && emit('grab', dot.index, $event)"
-      >
-        <circle class="st-room" :cx="dot.at.x" :cy="dot.at.y" r="13" />
-        <circle class="st-ring" :cx="dot.at.x" :cy="dot.at.y" r="9.5" />
-        <circle class="st-point" :cx="dot.at.x" :cy="dot.at.y" r="5" />
-        <text v-if="dot.label" :x="dot.label.at.x" :y="dot.label.at.y" :text-anchor="dot.label.anchor"><tspan
-          v-for="(piece, index) in dot.label.pieces" :key="index" :class="{ 'is-own': piece.own }"
-        >{{ piece.text }}</tspan></text>
-      </g>
+    <g
+      v-for="dot in dots" :key="dot.key" class="st-dot" :class="dot.tone"
+      v-bind="dot.button && { role: 'button', tabindex: 0, 'aria-label': dot.button.label, 'aria-pressed': dot.button.pressed }"
+      @click="emit('press', dot)" @keydown.enter.space.prevent="dot.button && emit('press', dot)"
+      @touchmove="dot.tone.includes('is-movable') && stay($event)" @pointerdown="dot.tone.includes('is-movable') && emit('grab', dot.index, $event)"
+    >
+      <circle class="st-room" :cx="dot.at.x" :cy="dot.at.y" r="13" />
+      <circle class="st-ring" :cx="dot.at.x" :cy="dot.at.y" r="9.5" />
+      <circle class="st-point" :cx="dot.at.x" :cy="dot.at.y" r="5" />
+      <text v-if="dot.label" :x="dot.label.at.x" :y="dot.label.at.y" :text-anchor="dot.label.anchor"><tspan
+        v-for="(piece, index) in dot.label.pieces" :key="index" :class="{ 'is-own': piece.own }"
+      >{{ piece.text }}</tspan></text>
     </g>
   </svg>
 </template>

@@ -154,19 +154,3 @@ export class Diagram {
     this.#open.delete(key)
   }
 }
-
-/** Returns up to `max` intervals that overlap the events from `first` to `last`. */
-export function overlapping<T extends { readonly end: number }>(
-  all: readonly T[],
-  beginOf: (each: T) => number,
-  first: number,
-  last: number,
-  max = Infinity,
-): readonly T[] {
-  const found: T[] = []
-  for (const each of all) {
-    if (found.length >= max) break
-    if (beginOf(each) <= last && (each.end === OUTSIDE || each.end >= first)) found.push(each)
-  }
-  return found
-}
