@@ -11,14 +11,14 @@ import ChannelControls from './channel/ChannelControls.vue'
 import ChannelPicture from './channel/ChannelPicture.vue'
 import { captionAt } from './channel/caption.ts'
 import { RUN_MS } from './channel/events.ts'
-import { type Arrangement, layoutOf } from './channel/layout.ts'
+import { layoutOf } from './channel/layout.ts'
 import { pictureAt, TRAVEL_MS } from './channel/picture.ts'
 import { conditionsAt, FIRST_PRESET, MAILBOX, OPENING_MS, PRESETS, type Preset } from './channel/presets.ts'
 import { useRun } from './channel/run.ts'
 import Fold from './Fold.vue'
 import { usePlayback } from './playback.ts'
 import Stage, { type Key } from './Stage.vue'
-import { useScreen } from './screen.ts'
+import { arrangementsAt, useScreen } from './screen.ts'
 
 const props = defineProps<{
   /** Shows only what minikv's channel has: one consumer, a capacity of at least 1, and no closing or cancelling. */
@@ -26,9 +26,6 @@ const props = defineProps<{
   /** Starts playing when first visible, unless the reader prefers reduced motion. */
   autoplay?: boolean
 }>()
-
-/** Below this width, the figure uses the phone layout. */
-const WIDE_FROM_PX = 560
 
 const chosen = shallowRef(props.mailbox ? MAILBOX : FIRST_PRESET)
 const run = useRun(chosen.value, () => playback.nowMs.value)
@@ -57,13 +54,8 @@ const trouble = computed(() => {
   return problem && `The run stopped at ${(problem.atMs / 1_000).toFixed(1)} s. ${problem.sentence}`
 })
 
-// Until the width is measured, and in print, both layouts are rendered and CSS shows one of them.
-const arrangements = computed<readonly Arrangement[]>(() => {
-  if (width.value === undefined) return ['wide', 'narrow']
-  return [width.value < WIDE_FROM_PX ? 'narrow' : 'wide']
-})
 const pictures = computed(() =>
-  arrangements.value.map((arrangement) => {
+  arrangementsAt(width.value).map((arrangement) => {
     const layout = layoutOf(arrangement, run.capacity.value)
     return { arrangement, picture: pictureAt(run.history.value, nowMs.value, layout, travelMs.value) }
   }),

@@ -1,6 +1,9 @@
 /** Tracks whether a figure is visible, how wide it is, and whether the reader prefers reduced motion. */
 import { onBeforeUnmount, onMounted, type Ref, ref, watch } from 'vue'
 
+/** Below this width, a figure with two layouts uses the one for phones. */
+const WIDE_FROM_PX = 560
+
 export interface Screen {
   readonly onScreen: Ref<boolean>
   /** Undefined until the element has been measured. */
@@ -48,6 +51,12 @@ export function useScreen(element: Readonly<Ref<HTMLElement | null>>): Screen {
     for (const end of ends) end()
   })
   return { onScreen, width, reducedMotion }
+}
+
+/** Until the width is measured, and in print, both layouts are rendered and CSS shows one of them. */
+export function arrangementsAt(width: number | undefined): readonly ('wide' | 'narrow')[] {
+  if (width === undefined) return ['wide', 'narrow']
+  return [width < WIDE_FROM_PX ? 'narrow' : 'wide']
 }
 
 /** Calls `pass` at an interval while the element is visible. */

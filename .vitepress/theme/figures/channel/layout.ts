@@ -2,12 +2,8 @@
  * Positions in the channel figure, in SVG units. The *wide* layout flows from left to right. The *narrow* layout, for
  * phones, flows from top to bottom, but keeps the channel horizontal.
  */
+import type { Point } from '../point.ts'
 import { count } from './rules.ts'
-
-export interface Point {
-  readonly x: number
-  readonly y: number
-}
 
 /** The position of a text, with its horizontal alignment. */
 export interface Anchored extends Point {

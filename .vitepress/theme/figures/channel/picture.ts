@@ -2,9 +2,10 @@
  * Computes the picture from a history, a time and a layout. In the run, a message is transferred instantly. In the
  * picture, the transfer is animated for `travelMs` after the event.
  */
+import { between, type Point } from '../point.ts'
 import { consumerName, producerName } from './events.ts'
 import type { ConsumerState, History, Message, MessagePlace, ProducerState } from './history.ts'
-import type { Layout, Point } from './layout.ts'
+import type { Layout } from './layout.ts'
 import { TASK_RADIUS } from './layout.ts'
 import type { Track } from './track.ts'
 
@@ -143,10 +144,6 @@ function drawReceiver(track: Track<ConsumerState>, consumer: number, scene: Scen
   const share = Math.min(1, (scene.nowMs - atMs) / scene.travelMs)
   const point = between(from, scene.layout.receiver(value.position), share * share * (3 - 2 * share))
   return [{ ...point, consumer, name: consumerName(consumer) }]
-}
-
-function between(from: Point, to: Point, share: number): Point {
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }
 }
 
 /** The arc of a ring that is `progress` full, clockwise from the top. */

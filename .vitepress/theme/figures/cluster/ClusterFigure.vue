@@ -7,6 +7,7 @@ import { computed, onMounted, shallowRef, useTemplateRef, watch } from 'vue'
 import Clock from '../Clock.vue'
 import Fold from '../Fold.vue'
 import Stage, { type Key } from '../Stage.vue'
+import { arrangementsAt } from '../screen.ts'
 import { changed, defaultActions } from './actions.ts'
 import { copyClusterUrl, readUrlState } from './address.ts'
 import ClusterControls from './ClusterControls.vue'
@@ -31,7 +32,6 @@ const props = defineProps<{
   situation?: string
 }>()
 
-const WIDE_FROM_PX = 560
 /** With reduced motion, the outage jumps this far ahead after an action, instead of playing. */
 const OUTAGE_JUMP_MS = 1_500
 const HINT =
@@ -70,12 +70,7 @@ const trouble = computed(() => {
     : `The run stopped at ${Math.round(problem.atMs)} ms. ${problem.sentence}`
 })
 
-// Until the width is measured, and in print, both layouts are rendered and CSS shows one of them.
-const arrangements = computed<readonly Arrangement[]>(() => {
-  if (isOutage) return ['narrow']
-  if (width.value === undefined) return ['wide', 'narrow']
-  return [width.value < WIDE_FROM_PX ? 'narrow' : 'wide']
-})
+const arrangements = computed<readonly Arrangement[]>(() => (isOutage ? ['narrow'] : arrangementsAt(width.value)))
 
 // The full run is recorded only once the reader interacts with the figure.
 watch([nowMs, playing], () => run.wake())

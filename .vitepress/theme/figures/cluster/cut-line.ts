@@ -1,6 +1,6 @@
 /** Computes the network partition that a line through the circle of servers creates. */
 
-import type { Point } from './layout.ts'
+import type { Point } from '../point.ts'
 import type { ClusterSnapshot } from './scene.ts'
 
 export interface Line {

@@ -1,15 +1,11 @@
 /** Positions in the cluster picture: the servers on a circle, and their logs in rows. */
+import type { Point } from '../point.ts'
 
 /**
  * `wide` and `narrow` show the logs in a table beside or below the circle. `compact` shows each next to its server, and
  * `circle` shows none.
  */
 export type Arrangement = 'wide' | 'narrow' | 'compact' | 'compact-narrow' | 'circle'
-
-export interface Point {
-  readonly x: number
-  readonly y: number
-}
 
 /** The position of a server on the circle. */
 export interface Place extends Point {

@@ -1,7 +1,8 @@
 /** Lets the reader draw a line across the picture by mouse, pen or touch. */
 import { onBeforeUnmount, type Ref, shallowRef } from 'vue'
+import type { Point } from '../point.ts'
 import { LINE_MIN, type Line, lengthOf } from './cut-line.ts'
-import type { Layout, Point } from './layout.ts'
+import type { Layout } from './layout.ts'
 
 /** A pointer that moves less than this, in SVG units, counts as a click. */
 const SLIP = 6

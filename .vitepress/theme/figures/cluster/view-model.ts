@@ -1,5 +1,6 @@
 /** Computes the shapes of the cluster picture from a snapshot and a layout. */
-import { BOX, type Layout, type Place, type Point, RING_GAP, SLOTS } from './layout.ts'
+import type { Point } from '../point.ts'
+import { BOX, type Layout, type Place, RING_GAP, SLOTS } from './layout.ts'
 import type { ClusterSnapshot, Flight, ServerSnapshot } from './scene.ts'
 
 /** Terms cycle through this many hues. */

@@ -7,13 +7,12 @@ import { computed, ref, shallowRef, watch } from 'vue'
 import type { TraceEvent } from '#message-passing/simulation/trace'
 import Fold from '../Fold.vue'
 import Stage, { type Key } from '../Stage.vue'
-import { useScreen } from '../screen.ts'
+import { arrangementsAt, useScreen } from '../screen.ts'
 import { clockVerdictOf, verdictOf } from './caption.ts'
 import { carriedStamps, chain as chainBetween, isLogical } from './causality.ts'
 import { chainStroke, clockArrows, clockDots, clocksFrame, clockTicks, keyOf, remarkOf } from './clocks-picture.ts'
 import { Diagram } from './diagram.ts'
 import { useDrag } from './drag.ts'
-import type { Arrangement } from './frame.ts'
 import { clocks as opening } from './golden/opening.json'
 import type { ClockName } from './labels.ts'
 import { arrivalRange, CLOCK_HOSTS, nameOf, OPENING } from './note-and-fix.ts'
@@ -22,7 +21,6 @@ import SpaceTimePicture from './SpaceTimePicture.vue'
 import { CLOCKS_END_MS, type ClocksSetup } from './setups.ts'
 import type { DrawnDot } from './view-model.ts'
 
-const WIDE_FROM_PX = 560
 const STEP_MS = 4
 
 const clocks: readonly { readonly name: ClockName; readonly label: string }[] = [
@@ -72,13 +70,8 @@ const sentence = computed(() => verdictOf(shown.value))
 const clockSentence = computed(() => clockVerdictOf(shown.value, clock.value))
 const isMoved = computed(() => run.shown.value.setup !== OPENING)
 
-// Until the width is measured, and in print, both layouts are rendered and CSS shows one of them.
-const arrangements = computed<readonly Arrangement[]>(() => {
-  if (width.value === undefined) return ['wide', 'narrow']
-  return [width.value < WIDE_FROM_PX ? 'narrow' : 'wide']
-})
 const pictures = computed(() =>
-  arrangements.value.map((arrangement) => {
+  arrangementsAt(width.value).map((arrangement) => {
     const frame = clocksFrame(arrangement, CLOCK_HOSTS.length)
     return {
       frame,

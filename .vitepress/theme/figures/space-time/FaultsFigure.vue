@@ -10,20 +10,18 @@ import Fold from '../Fold.vue'
 import { withAction } from '../inputs.ts'
 import { usePlayback } from '../playback.ts'
 import Stage, { type Key } from '../Stage.vue'
-import { useScreen } from '../screen.ts'
+import { arrangementsAt, useScreen } from '../screen.ts'
 import { FAULT_HOSTS, progressAt } from './count-to-ten.ts'
 import { Diagram } from './diagram.ts'
 import FaultsControls from './FaultsControls.vue'
 import { captionOf } from './faults-caption.ts'
 import { faultArrows, faultBars, faultDots, faultsFrame, faultsView, faultTicks, marksOf } from './faults-picture.ts'
-import type { Arrangement } from './frame.ts'
 import { faults as opening } from './golden/opening.json'
 import { PRESETS, type Preset } from './presets.ts'
 import { useRun } from './run.ts'
 import SpaceTimePicture from './SpaceTimePicture.vue'
 import { type Action, FAULTS_END_MS, type FaultsSetup } from './setups.ts'
 
-const WIDE_FROM_PX = 560
 /** An 800 ms run plays in 16 s. */
 const PACE = 0.05
 
@@ -57,14 +55,9 @@ const trouble = computed(() => {
   return problem && `The run stopped at ${Math.round(problem.atMs)} ms. ${problem.sentence}`
 })
 
-// Until the width is measured, and in print, both layouts are rendered and CSS shows one of them.
-const arrangements = computed<readonly Arrangement[]>(() => {
-  if (width.value === undefined) return ['wide', 'narrow']
-  return [width.value < WIDE_FROM_PX ? 'narrow' : 'wide']
-})
 const lanes = FAULT_HOSTS.map((title) => ({ title }))
 const pictures = computed(() =>
-  arrangements.value.map((arrangement) => {
+  arrangementsAt(width.value).map((arrangement) => {
     const frame = faultsFrame(arrangement)
     const view = faultsView(diagram.value, frame, nowMs.value)
     const cursor = nowMs.value < FAULTS_END_MS ? view.nowAlong : undefined

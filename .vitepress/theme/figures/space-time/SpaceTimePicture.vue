@@ -3,7 +3,8 @@
  * Draws hosts as lanes, messages as arrows, and faults as bars. The geometry is computed in `shapes`. Arrows with a
  * `slider` can be dragged, and dots with a `button` can be pressed.
  */
-import type { Frame, Point } from './frame.ts'
+import type { Point } from '../point.ts'
+import type { Frame } from './frame.ts'
 import type { Bar, Tick } from './shapes.ts'
 import type { DrawnArrow, DrawnDot, Stroke } from './view-model.ts'
 

@@ -1,11 +1,12 @@
 /** Computes the shapes of the logical clocks figure from a run, the selected events and the selected clock. */
 
 import type { Causality } from '#message-passing/vector-clock'
+import type { Point } from '../point.ts'
 import { describeEvent } from './caption.ts'
 import type { Stamps } from './causality.ts'
 import { isLogical, type LogicalEvent, relation } from './causality.ts'
 import { type Diagram, OUTSIDE, type Passage } from './diagram.ts'
-import { type Arrangement, type Frame, frameOf, type Point } from './frame.ts'
+import { type Arrangement, type Frame, frameOf } from './frame.ts'
 import { type ClockName, labelOf, sidesOf, textOf } from './labels.ts'
 import { arrivalRange, JUMP_MS, nameOf } from './note-and-fix.ts'
 import { CLOCKS_END_MS } from './setups.ts'

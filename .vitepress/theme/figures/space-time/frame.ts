@@ -2,11 +2,7 @@
  * Maps lanes and times to SVG units. In the *wide* layout, lanes are horizontal and time runs to the right. In the
  * *narrow* layout, for phones, lanes are vertical and time runs down.
  */
-
-export interface Point {
-  readonly x: number
-  readonly y: number
-}
+import type { Point } from '../point.ts'
 
 export type Arrangement = 'wide' | 'narrow'
 
@@ -50,11 +46,6 @@ export function frameOf(options: FrameOptions): Frame {
     point: (along, lane) => at(along, lane * pitch),
     across: (along) => ({ from: at(along, -OVERHANG), to: at(along, Math.max(0, lanes - 1) * pitch + OVERHANG) }),
   }
-}
-
-/** Interpolates between two points: 0 gives the first, and 1 the second. */
-export function between(from: Point, to: Point, share: number): Point {
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }
 }
 
 /** Maps an event's index to its position on the time axis. */

@@ -1,6 +1,7 @@
 /** Computes the geometry of a diagram's arrows and fault bars, as pure functions of a diagram, a frame and a scale. */
+import { between, type Point } from '../point.ts'
 import { type Band, type Diagram, OUTSIDE, type Passage, type Span } from './diagram.ts'
-import { between, type Frame, type Point, type Scale } from './frame.ts'
+import type { Frame, Scale } from './frame.ts'
 
 export type ArrowFate = 'arrived' | 'lost' | 'in flight'
 

@@ -1,5 +1,5 @@
 /** The shapes that `SpaceTimePicture` draws. */
-import type { Point } from './frame.ts'
+import type { Point } from '../point.ts'
 import type { Piece } from './labels.ts'
 import type { Arrow } from './shapes.ts'
 

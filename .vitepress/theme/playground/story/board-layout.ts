@@ -3,11 +3,7 @@
  * discs and links are at the left, and the client is at the right, or else below. The units are pixels, so that text
  * keeps its size.
  */
-
-export interface Point {
-  readonly x: number
-  readonly y: number
-}
+import type { Point } from '../../figures/point.ts'
 
 export interface Box extends Point {
   readonly width: number
@@ -76,11 +72,6 @@ export function boardLayoutOf(width: number, nodeCount: number, length: number):
   }))
   const height = client.y + client.height + (isStacked ? 4 : ROW_GAP)
   return { height, isStacked, discs, rows, logX, cellWidth, cellCount, valueWidth: size.value, client, slots }
-}
-
-/** Returns the point at a share of the way between two points. */
-export function along(from: Point, to: Point, share: number): Point {
-  return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }
 }
 
 /** Returns the path of an arrow. */
