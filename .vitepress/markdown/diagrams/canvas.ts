@@ -16,7 +16,7 @@ export interface Box extends Point {
 export type Kind = (statements: readonly Statement[], canvas: Canvas) => readonly string[]
 
 /** A tone, optionally with a class of diagrams.css. */
-type Style = Tone | `${Tone} ${'dashed' | 'guide' | 'solid' | 'note' | 'mask' | 'band' | 'underline'}`
+type Style = Tone | `${Tone} ${'dashed' | 'guide' | 'solid' | 'note' | 'mask' | 'underline'}`
 
 export function overlaps(a: Box, b: Box, gap = 0): boolean {
   const across = a.x < b.x + b.width + gap && b.x < a.x + a.width + gap

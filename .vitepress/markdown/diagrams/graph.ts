@@ -17,8 +17,6 @@ interface Row {
 
 type Texts = ReadonlyMap<string, Toned & { readonly line: number }>
 
-const LOOP_STEPS = 60
-
 /** Draws a graph. */
 export function graph(statements: readonly Statement[], canvas: Canvas): readonly string[] {
   const rows: Row[] = []
@@ -32,8 +30,8 @@ export function graph(statements: readonly Statement[], canvas: Canvas): readonl
       ([name = '', text = ''], tone, line) => texts.set(name, { text, tone, line }),
     ],
     [
-      'A ->|-->|<->|--|-x B[: TEXT]',
-      /^([^:]+?) (->|-->|<->|--|-x) ([^:]+)(?:: (.+))?$/,
+      'A ->|-->|<->|-- B[: TEXT]',
+      /^([^:]+?) (->|-->|<->|--) ([^:]+)(?:: (.+))?$/,
       ([from = '', arrow = '', to = '', text = ''], tone, line) => edges.push({ from, arrow, to, text, tone, line }),
     ],
   ])
@@ -48,7 +46,7 @@ export function graph(statements: readonly Statement[], canvas: Canvas): readonl
   }
   for (const { edge, path } of routed) if (edge.text !== '') labelEdge(canvas, edge, path, obstacles)
   const textOf = (name: string): string => texts.get(name)?.text ?? name
-  const link = (arrow: string): string => ({ '<->': 'to and from', '--': 'with', '-x': 'cannot reach' })[arrow] ?? 'to'
+  const link = (arrow: string): string => ({ '<->': 'to and from', '--': 'with' })[arrow] ?? 'to'
   return [
     `Boxes: ${names.map(textOf).join('; ')}`,
     ...edges.map(({ from, arrow, to, text }) => `${textOf(from)} ${link(arrow)} ${textOf(to)}${suffix(text)}`),
@@ -66,7 +64,7 @@ function drawNodes(
   for (const { cells, line } of rows) {
     const column = canvas.width / cells.length
     const isHere = (name: string): boolean => cells.some(({ text }) => text === name)
-    const gap = edges.some(({ from, to }) => from !== to && isHere(from) && isHere(to)) ? Math.max(24, column / 4) : 6
+    const gap = edges.some(({ from, to }) => isHere(from) && isHere(to)) ? Math.max(24, column / 4) : 6
     const nodes = cells.flatMap((cell, index) => {
       if (cell.text === '.') return []
       const own = texts.get(cell.text)
@@ -96,7 +94,6 @@ function route(canvas: Canvas, edge: Edge, edges: readonly Edge[], boxes: Readon
   const all = [...boxes.values()]
   const [from, to] = [edge.from, edge.to].map((name) => all[indexOf([...boxes.keys()], name, 'node', edge.line)])
   if (from === undefined || to === undefined) return []
-  if (from === to) return loopOn(from)
   const [a, b] = [centreOf(from), centreOf(to)]
   const length = Math.hypot(b.x - a.x, b.y - a.y)
   const normal = { x: (b.y - a.y) / length, y: (a.x - b.x) / length }
@@ -116,15 +113,6 @@ function route(canvas: Canvas, edge: Edge, edges: readonly Edge[], boxes: Readon
   throw new DiagramError(edge.line, `there is no free path from "${edge.from}" to "${edge.to}": rearrange the rows`)
 }
 
-/** Returns a loop above a box of the first row, and below any other box. */
-function loopOn(box: Box): readonly Point[] {
-  const [y, direction] = box.y < 1 ? [box.y - 1, -1] : [box.y + box.height + 1, 1]
-  return Array.from({ length: LOOP_STEPS + 1 }, (_, step) => {
-    const angle = (Math.PI * step) / LOOP_STEPS
-    return { x: centreOf(box).x - 13 * Math.cos(angle), y: y + direction * 22 * Math.sin(angle) }
-  })
-}
-
 /** Drops the points of a path that lie almost on a straight line between their neighbours. */
 function simplify(path: readonly Point[]): readonly Point[] {
   const [a, b, middle] = [path[0], path.at(-1), path[path.length >> 1]]
@@ -136,11 +124,9 @@ function simplify(path: readonly Point[]): readonly Point[] {
 
 function drawEdge(canvas: Canvas, { arrow, tone }: Edge, path: readonly Point[]): void {
   const points = simplify(path)
-  if (arrow === '--' || arrow === '-x') canvas.line(points, arrow === '--' ? tone : `${tone} dashed`)
+  if (arrow === '--') canvas.line(points, tone)
   else canvas.arrow(points, tone, arrow === '-->')
   if (arrow === '<->') canvas.arrow(points.slice(0, 2).reverse(), tone)
-  const middle = path[path.length >> 1]
-  if (arrow === '-x' && middle !== undefined) canvas.cross(middle)
 }
 
 /** Writes an edge's label at the nearest position beside the edge that touches no box, line or other label. */

@@ -10,15 +10,10 @@ interface Mark extends Toned {
   readonly line: number
 }
 
-interface Arc extends Mark {
-  readonly to: number
-}
-
 /** Draws a ring. */
 export function ring(statements: readonly Statement[], canvas: Canvas): readonly string[] {
   const tokens: Mark[] = []
   const keys: Mark[] = []
-  const arcs: Arc[] = []
   let size = 0
   const positionOf = (text: string, line: number): number => {
     if (size === 0) throw new DiagramError(line, 'this statement needs a "size" on an earlier line')
@@ -39,24 +34,12 @@ export function ring(statements: readonly Statement[], canvas: Canvas): readonly
       ([kind, at = '', text = ''], tone, line) =>
         (kind === 'key' ? keys : tokens).push({ at: positionOf(at, line), text, tone, line }),
     ],
-    [
-      'arc 10 to 20: TEXT',
-      /^arc (\S+) to ([^\s:]+): (.+)$/,
-      ([from = '', to = '', text = ''], tone, line) =>
-        arcs.push({ at: positionOf(from, line), to: positionOf(to, line), text, tone, line }),
-    ],
   ])
   if (tokens.length === 0) throw new DiagramError(0, 'a ring needs a "token"')
-  return drawRing(canvas, size, tokens, keys, arcs)
+  return drawRing(canvas, size, tokens, keys)
 }
 
-function drawRing(
-  canvas: Canvas,
-  size: number,
-  tokens: readonly Mark[],
-  keys: readonly Mark[],
-  arcs: readonly Arc[],
-): readonly string[] {
+function drawRing(canvas: Canvas, size: number, tokens: readonly Mark[], keys: readonly Mark[]): readonly string[] {
   const radius = canvas.width < 400 ? 92 : 116
   const pointAt = (position: number, distance: number): Point => {
     const angle = (2 * Math.PI * position) / size
@@ -79,10 +62,6 @@ function drawRing(
     write(wrapWithin('0', 60, 0), 0, radius + 6, 'muted')
   }
   const outside = canvas.width / 2 - radius - 14
-  for (const { at, to, text, tone, line } of arcs) {
-    canvas.line(arc(at, clockwise(at, to), radius), `${tone} band`)
-    write(wrapWithin(text, outside, line), at + clockwise(at, to) / 2, radius + 12, tone)
-  }
   const owned = keys.map((key) => {
     const owner = tokens.reduce((a, b) => (clockwise(key.at, b.at) < clockwise(key.at, a.at) ? b : a))
     const walk = arc(key.at, clockwise(key.at, owner.at), radius - 30)
@@ -96,9 +75,5 @@ function drawRing(
     canvas.text(wrapWithin(text, 2 * TOKEN_RADIUS - 2, line), pointAt(at, radius), tone)
     write(wrapWithin(String(at), outside, line), at, radius + TOKEN_RADIUS + 4, 'muted')
   }
-  return [
-    `A ring of ${size} positions, with ${tokens.map(({ text, at }) => `${text} at ${at}`).join(', ')}`,
-    ...owned,
-    ...arcs.map(({ at, to, text }) => `From ${at} to ${to}: ${text}`),
-  ]
+  return [`A ring of ${size} positions, with ${tokens.map(({ text, at }) => `${text} at ${at}`).join(', ')}`, ...owned]
 }

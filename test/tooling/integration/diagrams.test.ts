@@ -43,8 +43,8 @@ const examples: readonly (readonly [string, string, readonly string[]])[] = [
   ],
   [
     'graph',
-    'row: a | b; node a: closed; a -> b: fails; b -> a; b -> b: waits',
-    ['Boxes: closed; b', 'closed to b: fails', 'b to closed', 'b to b: waits'],
+    'row: a | b; node a: closed; a -> b: fails; b -> a',
+    ['Boxes: closed; b', 'closed to b: fails', 'b to closed'],
   ],
   [
     'cells',
@@ -58,16 +58,11 @@ const examples: readonly (readonly [string, string, readonly string[]])[] = [
   ],
   [
     'ring',
-    'size: 50; token 10: a; token 30: b; key 42: k; key 20: j; arc 30 to 40: moves',
-    [
-      'A ring of 50 positions, with a at 10, b at 30',
-      'k, at 42, belongs to a',
-      'j, at 20, belongs to b',
-      'From 30 to 40: moves',
-    ],
+    'size: 50; token 10: a; token 30: b; key 42: k; key 20: j',
+    ['A ring of 50 positions, with a at 10, b at 30', 'k, at 42, belongs to a', 'j, at 20, belongs to b'],
   ],
   ['logs', 'row a: 1 | 2; commit 1; row b: 1 | .', ['a: 1; 2', 'b: 1; empty', 'a: committed up to index 1']],
-  ['bars', 'series: served | failed; group: before; bar a: 1,200 | 3', ['before', 'a: 1,200 served, 3 failed']],
+  ['bars', 'bar a: 1,200 ms; bar b: 3 ms [bad]', ['a: 1,200 ms', 'b: 3 ms']],
 ]
 
 describe('drawing', () => {
@@ -119,6 +114,7 @@ describe('drawing', () => {
     ['sequence', 'participants: a | b; a ~> b', 2, 'needs a later "arrive b"'],
     ['sequence', `participants: a | b; a -> b: ${'x'.repeat(40)}`, 2, 'does not fit'],
     ['graph', 'row: a; a -> b', 2, 'unknown node "b"'],
+    ['graph', 'row: a; a -> a', 2, 'there is no free path from "a" to "a"'],
     ['cells', 'row: a; mark 2: x', 2, 'the row has no cell 2'],
     ['timeline', 'axis: 0 to 9; event a: 10', 2, '10 is outside the range 0 to 9'],
     ['ring', 'size: 999; token 500: a; token 501: b', 3, 'the label "b" overlaps "a"'],
