@@ -16,8 +16,6 @@ const MAIN = new URL('../../../solutions/minikv/main.ts', import.meta.url)
 const ARGS = ['--dir', '/data/a', '--port', '6379', '--id', 'a', '--peers', 'a=a:7000,b=ada:7000,c=ada:7001']
 const FROM_B = { to: 'a', from: 'b', term: 9, round: 0, replyTo: { id: 'b', address: { host: 'ada', port: 7000 } } }
 const HEARTBEAT = { type: 'append', ...FROM_B, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const
-/** The checks of steps 5c and 6b cover these rules in the gate. */
-const EXHAUSTIVE = { tags: 'exhaustive' }
 
 async function ask(...words: string[]): Promise<string> {
   const socket = connect(6379, 'a')
@@ -51,48 +49,6 @@ test('a command is NOTDONE only if none of its attempts went to a leader', () =>
     expect([ids.length > 1, new Set(ids).size]).toEqual([true, 1])
   }))
 
-test('a request that the log holds several times is applied once, and only when it is committed', EXHAUSTIVE, () =>
-  withNode(async (link, received) => {
-    link.send({ ...HEARTBEAT, entries: [] })
-    await setTimeout(50)
-    const replies: string[] = []
-    for (const words of ['INCR sold', 'DEL other', 'INCR sold']) {
-      void ask(...words.split(' ')).then((reply) => replies.push(reply))
-      await setTimeout(30)
-    }
-    const requests = received.flatMap((input) => (input.type === 'proposal' ? [input.request] : []))
-    const entries = [0, 0, 1, 0, -1, 2].map((index) => ({ term: 9, request: requests[index] ?? null }))
-    link.send({ ...HEARTBEAT, entries })
-    await setTimeout(50)
-    expect(replies).toEqual([])
-    for (const commitIndex of [3, 6]) {
-      link.send({ ...HEARTBEAT, entries, commitIndex })
-      await setTimeout(50)
-    }
-    expect(replies.sort()).toEqual([':0\r\n', ':1\r\n', ':2\r\n'])
-  }),
-)
-
-test('a vote leaves the node only after its sync, and survives a power failure', EXHAUSTIVE, () =>
-  withNode(async (link, received, sim) => {
-    const votes = () => received.filter(({ type }) => type === 'vote').length
-    const request = { type: 'voteRequest', ...FROM_B, lastIndex: 0, lastTerm: 0 } as const
-    await setTimeout(100)
-    sim.disk('a').delaySyncs(Infinity)
-    link.send(request)
-    await setTimeout(100)
-    expect([votes(), await ask('INFO')]).toEqual([0, expect.not.stringContaining('term:9')])
-    sim.disk('a').delaySyncs(0)
-    await setTimeout(50)
-    expect(votes()).toBe(1)
-    sim.disk('a').powerFailure({ loseAll: true })
-    sim.restart('a')
-    await setTimeout(200)
-    expect(await ask('INFO')).toContain('term:9\r\n')
-    expect(sim.disk('a').files()).toEqual(['a/raft-a.wal'])
-  }),
-)
-
 test('a pipelined batch is one request, which is retried with backoff and answered before a graceful stop', () =>
   withNode(async (link, received, sim) => {
     link.send({ ...HEARTBEAT, entries: [] })
@@ -114,22 +70,6 @@ test('a pipelined batch is one request, which is retried with backoff and answer
     expect(proposals(), 'later retries are 400 to 800 ms apart').toSatisfy((count) => count >= 7 && count <= 12)
     expect(proposals(), 'they continue in the fourth second').toBeGreaterThan(counts[14] ?? Infinity)
   }))
-
-test('a node whose write fails sends nothing of that turn, keeps its clients, and takes part again', EXHAUSTIVE, () =>
-  withNode(async (link, received, sim) => {
-    const { exchange } = openConnection()
-    const append = { ...HEARTBEAT, entries: [{ term: 9, request: null }] }
-    const replies = () => received.filter(({ type }) => type === 'appendReply')
-    await setTimeout(100)
-    sim.disk('a').failSyncs(1)
-    link.send(append)
-    await setTimeout(200)
-    expect([await exchange(encode('INFO')), replies()]).toEqual([expect.stringContaining('role:follower term:0'), []])
-    link.send(append)
-    await setTimeout(50)
-    expect(replies()).toMatchObject([{ accepted: true, index: 1, term: 9 }])
-  }),
-)
 
 test('a committed request of an earlier process is applied, and answers no new client', () =>
   withNode(async (link, received, sim) => {

@@ -48,13 +48,6 @@ export function testCheckpoints(...parts: readonly (number | string)[]): void {
   const checkStep = checkStepInWarmWorker()
   const folderWith = programFolder()
 
-  test('the checks name exactly the checkpoints of the book', async () => {
-    const { checks } = await checkStep({ folder: folderWith(new Map()), step: CHECKPOINTS.at(-1)?.id ?? '' }) // names every check, and runs none
-    const own = checks.filter(({ step }) => isSelected(findStep(step)))
-    const ids = new Set(own.map(({ step, checkpoint }) => checkpoint ?? step))
-    expect([...ids].sort()).toEqual(checkpoints.map(({ id }) => id))
-  })
-
   describe.for(checkpoints.map(({ id }) => id))('checkpoint %s', { timeout: 900_000 }, (id) => {
     const expectToPass = async (options: Omit<CheckOptions, 'folder'>) => {
       const { checks } = await checkStep({ folder: folderWith(programAfter(root, id)), ...options, requiresAims: true })

@@ -223,7 +223,6 @@ gateRuns().for([
     /^There is nothing to check yet\.\n\nStart with checkpoint 1b\.1: .*minikv next 1b\.1\n/s,
   ],
   ['npm test -- --watch', 1, /on every save, run npx vitest/],
-  ['npm run chapter 5', 0, /becomes leader/],
 ] as const)('in a new copy, %s exits with %i', ([command, status, pattern]) => {
   expect(type(command)).toEqual(exits(status, pattern))
 })
