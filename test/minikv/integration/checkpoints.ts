@@ -16,12 +16,15 @@ import { checkStepInWarmWorker } from '../warm-worker.ts'
 /** Parts of the names of stage 7's slowest checks, which only the exhaustive tests run. One random check is left. */
 const SLOW = [
   'overwriting one key',
+  'stays small after thousands',
   'arrives a minute late',
   'has been full for 30 s',
   'crosses a slow link',
   'dies in a transfer',
   'while faults hit slow',
   'while nodes fall behind',
+  'a deposed leader serves',
+  'still far behind',
   'under random faults',
   'conditional writes are linearizable',
 ]

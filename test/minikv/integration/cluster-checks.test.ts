@@ -68,7 +68,7 @@ const MISTAKES = [
   ['6c', 'exits without draining', /rolling restart/, 1, 'shutdown.ts', '[closed,', '[null,'],
 ] as const
 
-gateRuns('5a', 'truncates', '5c', '5d', '6a', '6b', '6c').for(MISTAKES)(
+gateRuns('5c', '6b').for(MISTAKES)(
   'step %s fails a node that %s',
   async ([step, , names, seed, file, text, replacement]) => {
     const folder = copyWith(file, text, replacement)
@@ -84,7 +84,9 @@ gateRuns('5a', 'truncates', '5c', '5d', '6a', '6b', '6c').for(MISTAKES)(
 )
 
 // Our leader has one append in flight, so too few late answers exist in this check for a client to see the damage.
-test('step 5b fails a node that counts an answer of an earlier term, by its published state', async () => {
+test('step 5b fails a node that counts an answer of an earlier term, by its published state', {
+  tags: 'exhaustive',
+}, async () => {
   const folder = copyWith('raft.ts', STALE, `${STALE} && message.type !== 'appendReply'`, { publishes: true })
   const { checks } = await checkStep({
     folder,

@@ -1,8 +1,9 @@
 /** The checks of step 7e on our program with designs that look right. */
-import { expect } from 'vitest'
+// @module-tag exhaustive
+
+import { expect, test } from 'vitest'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -103,7 +104,7 @@ const MISTAKES: readonly Mistake[] = [
   },
 ]
 
-gateRuns().for(MISTAKES)('step 7e fails a node that $mistake', async ({ names, edits, says }) => {
+test.for(MISTAKES)('step 7e fails a node that $mistake', async ({ names, edits, says }) => {
   const folder = folderWith(programAfter(root, '7e'), edits)
   const { checks } = await checkStep({ folder, step: '7e', only: true, names, skipsShrinking: true })
   const text = checks.find(({ state }) => state === 'failed')?.failure?.text.replaceAll(/\s+/g, ' ')

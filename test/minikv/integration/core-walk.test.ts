@@ -10,7 +10,6 @@ import { FINISHING_STEP } from '../../../chapters/commands/minikv/find-step.ts'
 import { MINE, readSources, writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { CHECKPOINTS } from '../../../chapters/commands/minikv/steps.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { edit, lostLines, readerAt, readFolder, savePass, startedAt } from '../core-reader.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 import { ANNOUNCED_TYPE_ERRORS, filesWithTypeErrors } from './type-errors.ts'
@@ -50,9 +49,9 @@ test("next leads through all checkpoints, and rewrites none of the reader's text
   expect(filesWithTypeErrors(join(root, 'supplied'))).toEqual(ANNOUNCED_TYPE_ERRORS)
 })
 
-gateRuns('1b.1', '5b.5').for(TASKS.map(({ checkpoint, file }) => [checkpoint, file] as const))(
+test.for(TASKS.map(({ checkpoint, file }) => [checkpoint, file] as const))(
   'task %s fails until %s is solved',
-  { timeout: 120_000 },
+  { tags: 'exhaustive', timeout: 120_000 },
   async ([step, file]) => {
     const root = await readerAt(step)
     const isUnwritten = readFolder(root)[file]?.includes(`TODO ${step}:`)

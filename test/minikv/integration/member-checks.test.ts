@@ -1,8 +1,9 @@
 /** The checks of steps 7b to 7d on our program with the mistakes that are hardest to expose. */
-import { expect } from 'vitest'
+// @module-tag exhaustive
+
+import { expect, test } from 'vitest'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -140,14 +141,11 @@ const MISTAKES: readonly Mistake[] = [
   },
 ]
 
-gateRuns('7d.3').for(MISTAKES)(
-  'checkpoint $step fails a node that $mistake',
-  async ({ step, names, seed, edits, promise }) => {
-    const folder = folderWith(programAfter(root, '7d.7'), [...edits, PUBLISH_NOTHING])
-    const pinned = process.env.ANY_SEED ? undefined : seed
-    const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
-    const failure = checks.find(({ state }) => state === 'failed')?.failure
-    expect.soft(failure?.seed).toBe(seed)
-    expect(failure?.text.split('\n')[0]).toBe(`Broken promise: ${promise}.`)
-  },
-)
+test.for(MISTAKES)('checkpoint $step fails a node that $mistake', async ({ step, names, seed, edits, promise }) => {
+  const folder = folderWith(programAfter(root, '7d.7'), [...edits, PUBLISH_NOTHING])
+  const pinned = process.env.ANY_SEED ? undefined : seed
+  const { checks } = await checkStep({ folder, step, only: true, names, seed: pinned, skipsShrinking: true })
+  const failure = checks.find(({ state }) => state === 'failed')?.failure
+  expect.soft(failure?.seed).toBe(seed)
+  expect(failure?.text.split('\n')[0]).toBe(`Broken promise: ${promise}.`)
+})

@@ -57,16 +57,13 @@ test('each recording of a cluster has its point in the list', () => {
   expect([...requests.keys()].sort()).toEqual(Object.keys(POINTS).sort())
 })
 
-gateRuns('5b.3 before', '7a.4 before').for(Object.entries(POINTS))(
-  'the story of %s opens at its point',
-  async ([name, point]) => {
-    const request = requests.get(name) ?? expect.unreachable()
-    const run = (await site.run(request)).run ?? expect.unreachable()
-    expect(run.notices).toEqual([])
-    const timeline = timelineOf(run, request.situation)
-    const { beats, pointMs } = storyOf(run, timeline.flights, timeline, true)
-    const beat = beats.find(({ atMs }) => atMs === pointMs)
-    expect(`${beat?.isWrong ? 'wrong: ' : ''}${beat?.text}`).toMatch(point)
-    expect(beats.length).toBeLessThanOrEqual(8)
-  },
-)
+gateRuns('7a.4 before').for(Object.entries(POINTS))('the story of %s opens at its point', async ([name, point]) => {
+  const request = requests.get(name) ?? expect.unreachable()
+  const run = (await site.run(request)).run ?? expect.unreachable()
+  expect(run.notices).toEqual([])
+  const timeline = timelineOf(run, request.situation)
+  const { beats, pointMs } = storyOf(run, timeline.flights, timeline, true)
+  const beat = beats.find(({ atMs }) => atMs === pointMs)
+  expect(`${beat?.isWrong ? 'wrong: ' : ''}${beat?.text}`).toMatch(point)
+  expect(beats.length).toBeLessThanOrEqual(8)
+})

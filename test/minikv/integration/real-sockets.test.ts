@@ -15,7 +15,6 @@ import { tasksUpTo } from '#minikv-checks/tasks/tasks'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { memoryService } from '../memory-service.ts'
 import { encode } from '../redis-connection.ts'
 import { ANSWERS, type Answer, STYLES } from '../socket-answers.ts'
@@ -63,9 +62,9 @@ async function realVerdict(answer: Answer): Promise<{ clause?: string; story?: s
 }
 
 // `direct-checks.test.ts` runs the solutions and the planted mistakes in the simulator.
-gateRuns('a plain for await', 'cork', 'resetAndDestroy', 'no flag').for(STYLES)(
+test.for(STYLES)(
   'the simulator gives the right verdict for $checkpoint with $style',
-  { timeout: 120_000 },
+  { tags: 'exhaustive', timeout: 120_000 },
   async (answer) => {
     const options = { step: answer.checkpoint, only: true, filter: `${answer.file} keeps the rules` }
     const { failure } = (await check(filesOf(answer), options)) ?? {}

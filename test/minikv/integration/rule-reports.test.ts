@@ -1,16 +1,17 @@
 /** Mistakes that no client sees in these runs, and that a rule reports in their turn. */
-import { expect } from 'vitest'
+// @module-tag exhaustive
+
+import { expect, test } from 'vitest'
 import { LESSONS } from '#minikv-checks/harness/lessons'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
 const checkStep = checkStepInWarmWorker()
 const folderWith = programFolder()
 
-gateRuns().for([
+test.for([
   {
     mistake: 'saves no vote with its snapshot',
     step: '7a.3',

@@ -1,9 +1,10 @@
 /** The checks of steps 7a and 7b on our program with mistakes that only a well-timed fault exposes. */
-import { expect } from 'vitest'
+// @module-tag exhaustive
+
+import { expect, test } from 'vitest'
 import { isBefore } from '#minikv-checks/step-order'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -65,7 +66,7 @@ const MISTAKES = [
   ['7b.1', 'keeps its old keys', /follower's keys/, 1, 'state-machine.ts', 'this.store = new Store()', ''],
 ] as const
 
-gateRuns('7a.2').for(MISTAKES)('checkpoint %s fails a program that %s', { timeout: 120_000 }, async (mistake) => {
+test.for(MISTAKES)('checkpoint %s fails a program that %s', { timeout: 120_000 }, async (mistake) => {
   const [step, , names, seed, file, text, replacement] = mistake
   const options = { folder: copyWith(step, file, text, replacement), step, only: true, names, skipsShrinking: true }
   const { checks } = await checkStep({ ...options, ...(!process.env.ANY_SEED && { seed }) })
@@ -74,7 +75,7 @@ gateRuns('7a.2').for(MISTAKES)('checkpoint %s fails a program that %s', { timeou
   expect(failure?.text.replaceAll('\n', ' ')).toContain('No order of the commands explains that.')
 })
 
-gateRuns().for([
+test.for([
   [
     '7a.2',
     /failed write or sync/,

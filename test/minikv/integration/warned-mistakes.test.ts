@@ -1,8 +1,9 @@
 /** Mistakes that only one variant of one check exposes. A page warns of most of them. */
-import { expect } from 'vitest'
+// @module-tag exhaustive
+
+import { expect, test } from 'vitest'
 import { root } from '../../../chapters/commands/files/root.ts'
 import { programAfter } from '../../../chapters/commands/minikv/versions/program.ts'
-import { gateRuns } from '../../harness/exhaustive.ts'
 import { type Edit, programFolder } from '../program-folder.ts'
 import { checkStepInWarmWorker } from '../warm-worker.ts'
 
@@ -316,28 +317,24 @@ const MISTAKES: readonly Mistake[] = [
   },
 ]
 
-gateRuns('3b.3', '4a.2', '7a.1').for(MISTAKES)(
-  'a program at $step fails if it $mistake',
-  { timeout: 120_000 },
-  async (mistake) => {
-    const { step, checkpoint = step, names, seed, edits, says } = mistake
-    const files = programAfter(root, step)
-    // The checks have to find each mistake from outside.
-    const silence: readonly Edit[] = files.has('inspection.ts')
-      ? [['inspection.ts', 'inspection.hasSubscribers', 'false']]
-      : []
-    const folder = folderWith(files, [...edits, ...silence])
-    const pinned = process.env.ANY_SEED ? undefined : seed
-    const { checks } = await checkStep({
-      folder,
-      step: checkpoint,
-      only: true,
-      names,
-      seed: pinned,
-      skipsShrinking: true,
-    })
-    const { failure, warning } = checks[0] ?? expect.unreachable('no check has that name')
-    if (failure !== undefined) expect.soft(failure.seed).toBe(seed)
-    expect((failure?.text ?? warning)?.replaceAll(/\s+/g, ' ')).toContain(says)
-  },
-)
+test.for(MISTAKES)('a program at $step fails if it $mistake', { timeout: 120_000 }, async (mistake) => {
+  const { step, checkpoint = step, names, seed, edits, says } = mistake
+  const files = programAfter(root, step)
+  // The checks have to find each mistake from outside.
+  const silence: readonly Edit[] = files.has('inspection.ts')
+    ? [['inspection.ts', 'inspection.hasSubscribers', 'false']]
+    : []
+  const folder = folderWith(files, [...edits, ...silence])
+  const pinned = process.env.ANY_SEED ? undefined : seed
+  const { checks } = await checkStep({
+    folder,
+    step: checkpoint,
+    only: true,
+    names,
+    seed: pinned,
+    skipsShrinking: true,
+  })
+  const { failure, warning } = checks[0] ?? expect.unreachable('no check has that name')
+  if (failure !== undefined) expect.soft(failure.seed).toBe(seed)
+  expect((failure?.text ?? warning)?.replaceAll(/\s+/g, ' ')).toContain(says)
+})

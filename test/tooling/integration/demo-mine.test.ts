@@ -80,7 +80,7 @@ test.for<[string, string | undefined, readonly string[], boolean]>([
   expect(readOwnWork(root, book, findChapter(book, '5')).isOnRoute).toBe(isOnRoute)
 })
 
-test('mine leads with minikv, names the command for a lesson, and lists no exercise', () => {
+test('mine leads with minikv, names the command for a lesson, and lists no exercise', { tags: 'exhaustive' }, () => {
   startAt(root, findStep('5a.1'))
   finish('4.7')
   const output = outputOf('4', 'mine')

@@ -227,7 +227,7 @@ gateRuns().for([
   expect(type(command)).toEqual(exits(status, pattern))
 })
 
-describe('npm run check with a chapter', { timeout: 300_000 }, () => {
+describe('npm run check with a chapter', { tags: 'exhaustive', timeout: 300_000 }, () => {
   test('runs the reader’s checkpoint if no exercise of the chapter is begun', () => {
     clone.write(`${MINE}/main.ts`, 'console.log("hello")')
     expect(type('npm run --silent check 1')).toEqual(
@@ -238,15 +238,13 @@ describe('npm run check with a chapter', { timeout: 300_000 }, () => {
     )
   })
 
-  test('records the checkpoint’s pass, and still exits with 1', { tags: 'exhaustive' }, () => {
+  test('records the checkpoint’s pass, and still exits with 1', () => {
     writeFiles(join(clone.root, MINE), programAfter(clone.root, '1a'))
     expect(type('npm run --silent check 1')).toEqual(exits(1, /\nCheckpoint 1a\.1 passed\. The exit code.*\n$/))
     expect(stateOf('minikv-1a.1')).toBe('passed')
   })
 
-  test('reports the checkpoint before a lesson, and a lesson before the optional exercises', {
-    tags: 'exhaustive',
-  }, () => {
+  test('reports the checkpoint before a lesson, and a lesson before the optional exercises', () => {
     clone.write(`${MINE}/main.ts`, 'console.log("hello")')
     clone.solve('solutions/01-message-passing/door-access.node.ts')
     expect(type('npm run --silent check 1')).toEqual(exits(1, /^Checkpoint 1a\.1: .*\n1\.7 /s))
@@ -254,12 +252,12 @@ describe('npm run check with a chapter', { timeout: 300_000 }, () => {
     expect(type('npm run --silent check 1')).toEqual(exits(1, /^Stage 1 of minikv.*\n1\.7 .*\n1\.1 /s))
   })
 
-  test('leaves out a checkpoint of another stage', { tags: 'exhaustive' }, () => {
+  test('leaves out a checkpoint of another stage', () => {
     clone.write(`${MINE}/main.ts`, 'console.log("hello")')
     expect(type('npm run --silent check 2')).toEqual(exits(1, /\nNo check ran\. .*\n$/))
   })
 
-  test('leaves out the checkpoint once an exercise is begun', { tags: 'exhaustive' }, () => {
+  test('leaves out the checkpoint once an exercise is begun', () => {
     type('npm run minikv start 3a.1')
     for (const file of ['lines', 'framing']) clone.solve(`solutions/03-networking/${file}.ts`)
     expect(type('npm run --silent check 3')).toEqual(exits(1, /check 3a\.1\n.*\nThe checks above passed\. /s))
