@@ -4,7 +4,7 @@ import { afterAll, beforeEach, expect, test } from 'vitest'
 import { ImportGraph } from '../harness/import-graph.ts'
 import { TemporaryClone } from '../harness/temporary-clone.ts'
 
-const clone = new TemporaryClone({ without: ['docs', 'test'] })
+const clone = new TemporaryClone({ without: ['docs', 'solutions', 'test'] })
 afterAll(() => clone[Symbol.dispose]())
 
 const check = 'chapters/a.test.ts'

@@ -161,24 +161,40 @@ test('a run that a signal ends does not report success', () => {
   expect(status).not.toBe(0)
 })
 
-test('the gate reports each failure, and keeps its seed until it passes', () => {
-  const passed = { name: 'sends', state: 'passed' } as const
+const passed = { name: 'sends', state: 'passed' } as const
+
+function writeFailingReports(): void {
   writeReports('survived', [
     { state: 'failed', checks: [passed, { name: 'closes', state: 'failed', failure: 'still open\n  at a.ts:1' }] },
     { state: 'broken', checks: [], problem: 'the checks did not start' },
   ])
-  const first = run()
-  expect(first, first.output).toMatchObject({ status: 1, ran: 'challenges mutants pages service sim torture' })
-  expect(first.stdout).toMatch(/Slowest files\n(?:.*\n)* +[1-9]\d* s {2}test\/site\/pages/)
-  expect(first.stdout).toContain(`
+}
+
+test('the gate continues after a stage fails, names each failure, and exits with 1', () => {
+  // Without test files, no stage starts Vitest.
+  for (const file of Object.keys(FILES).filter((each) => each.endsWith('.test.ts'))) rmSync(join(book, file))
+  writeFailingReports()
+  const { status, output, stdout, ran } = run()
+  expect({ status, ran }, output).toEqual({ status: 1, ran: 'mutants torture' })
+  expect(stdout).toContain(`
   failed: planted mistake in 1.1 > drops a message: survived
   failed: test/alternatives/a > closes: still open
   failed: test/alternatives/a > the checks of 1.1: the checks did not start
   failed: the stage "torture", with status 1
   failed: the stage "released tests", with status 1
 `)
-  expect(first.stdout).toMatch(/== released tests\n.*Error: a promise is broken/s)
-  expect(first.stdout, 'a failure is printed before the next stage').toContain('survived\n\n== alternatives')
+  expect(stdout).toMatch(/== released tests\n.*Error: a promise is broken/s)
+  expect(stdout, 'a failure is printed before the next stage').toContain('survived\n\n== alternatives')
+})
+
+test('the gate counts the failures of real tests, and keeps its seed until it passes', {
+  tags: 'exhaustive',
+  timeout: 600_000,
+}, () => {
+  writeFailingReports()
+  const first = run()
+  expect(first, first.output).toMatchObject({ status: 1, ran: 'challenges mutants pages service sim torture' })
+  expect(first.stdout).toMatch(/Slowest files\n(?:.*\n)* +[1-9]\d* s {2}test\/site\/pages/)
   expect(first.stdout).toContain('Left out: 2 exhaustive tests, and 1 files')
   expect(first.stdout).toMatch(/ times as long as npm test\.\n(?:Warning.*\n)?9 passed, 8 failed\n$/)
   expect(readFileSync(nodes, 'utf8'), 'only one stage runs on the newest Node').toMatch(
@@ -200,4 +216,4 @@ test('the gate reports each failure, and keeps its seed until it passes', () => 
   expect(first.stdout).toContain(`CASES=${failing} npx vitest`)
   expect(repeated, 'the seed of a failed run outlives a commit').toBe(failing)
   expect(readdirSync(join(folder, 'quorum')), 'a run that passes releases the seed').toEqual([])
-}, 600_000)
+})

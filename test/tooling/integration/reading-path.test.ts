@@ -7,7 +7,7 @@ import { TemporaryClone } from '../../harness/temporary-clone.ts'
 
 describe('the page of an exercise', () => {
   const page = 'docs/01-message-passing/1.1-channel.md'
-  const clone = new TemporaryClone({ without: ['test'] })
+  const clone = new TemporaryClone({ without: ['solutions', 'test'] })
   afterAll(() => clone[Symbol.dispose]())
 
   function roleOf(text: string): string {
