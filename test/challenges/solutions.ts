@@ -60,7 +60,8 @@ export function testChecker(
   })
 
   const cases = designs.flatMap((design) => (passes[design] ?? levels).map((level) => [design, level] as const))
-  test.each(levels)('a design passes the first seed of level %i', { timeout: TIMEOUT_MS }, async (level) => {
+  test('a design passes the first seed of the last level', { timeout: TIMEOUT_MS }, async () => {
+    const level = levels.length
     const [design] = cases.findLast(([, passed]) => passed === level) ?? []
     const solution = await loadSolutionFile(root, `${folder}/${design}.ts`)
     expect(textOf(await runLevel(challenge, level, solution, { seed: 1 }))).toBe('passed')

@@ -74,7 +74,10 @@ test('RENAME, RENAMENX, SETRANGE and FLUSHALL treat hashes and TTLs as redis-ser
   })
 })
 
-test('hash commands return the same replies as redis-server, in RESP2 and RESP3', async (context) => {
+test('hash commands return the same replies as redis-server, in RESP2 and RESP3', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async (context) => {
   const redis = await startRedis(context)
   const sessions = fc.tuple(fc.constantFrom('2', '3'), fc.array(anyCommand, { maxLength: 60, size: 'max' }))
   await checkProperty(sessions, 300, async ([version, asked], story) => {
@@ -89,7 +92,7 @@ test('hash commands return the same replies as redis-server, in RESP2 and RESP3'
       if (index > 0) expect(replies[index]).toEqual(expected[index])
     }
   })
-}, 60_000)
+})
 
 /** Removes the command tips, which this service does not report. */
 function withoutTips([reply]: readonly Reply[]): readonly Reply[] {

@@ -169,7 +169,10 @@ function plain(reply: Reply | undefined): Plain {
   }
 }
 
-test('the service replies to random stream commands as redis-server does', async (context) => {
+test('the service replies to random stream commands as redis-server does', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async (context) => {
   const redis = await RedisServer.start()
   if (redis === undefined)
     return context.skip('redis-server is not on the PATH, so nothing was compared: install redis-server')
@@ -197,7 +200,7 @@ test('the service replies to random stream commands as redis-server does', async
   } finally {
     await redis.stop()
   }
-}, 60_000)
+})
 
 test('XGROUP SETID moves a group to the start with - and past the end with +', async () => {
   const client = new StreamingNode().client()
