@@ -60,6 +60,8 @@ test('rejected files are not loaded, are reported once for each reason, and are 
   expect(context.settings).toBe(files.now)
   Object.assign(files, { now: { ...OLD, cert: 'newer' }, problem: 'not valid yet' })
   expect(await poll(4), 'the next renewal has the same problem').toEqual(keeps('not valid yet'))
+  Object.assign(files, { now: context.settings, problem: '' })
+  expect(await poll(4), 'the files are restored').toEqual([expect.stringContaining('match the current')])
 })
 
 test.each([
@@ -78,6 +80,8 @@ test.each([
   expect(reloader.expiry).toBeUndefined()
   setDay(90.001)
   expect(reloader.expiry).toContain(`this node's ${what} expired at`)
+  setDay(91)
+  expect(await poll(2)).toEqual([reloader.expiry])
 })
 
 test.each([0, 85, 91])(

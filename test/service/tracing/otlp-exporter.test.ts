@@ -8,12 +8,15 @@ const DATES = 'date: Mon, 01 Jan 2001 00:00:00 GMT\r\nretry-after: Mon, 01 Jan 2
 
 test.each([
   [202, 'retry-after: 7', { kind: 'taken' }],
+  [307, 'location: /other', { kind: 'refused' }],
   [400, 'retry-after: 7', { kind: 'refused' }],
   [500, 'retry-after: 7', { kind: 'refused' }],
   [429, 'retry-after: 7', { kind: 'not now', retryAfterMs: 7_000 }],
   [502, 'retry-after: soon', { kind: 'not now', retryAfterMs: undefined }],
   [503, DATES, { kind: 'not now', retryAfterMs: 120_000 }],
   [503, DATES.replace('Mon, 01 Jan 2001 00:02:00 GMT', 'Mon Jan  1 00:01:00 2001'), { retryAfterMs: 60_000 }],
+  [503, DATES.replace('Mon, 01 Jan 2001 00:02:00', 'Monday, 01-Jan-01 00:01:00'), { retryAfterMs: 60_000 }],
+  [503, DATES.replace('Mon, 01 Jan 2001 00:02:00', 'Sun, 31 Dec 2000 00:02:00'), { retryAfterMs: 0 }],
   [504, 'retry-after: 0', { kind: 'not now', retryAfterMs: 0 }],
 ])('the status %i with %j has its result, which reveals no credentials', async (status, headers, expected) => {
   const socket = Object.assign(new Duplex({ read: () => {}, write: (_bytes, _encoding, done) => done() }), {

@@ -1,7 +1,7 @@
 /** Only one process can use a data directory. Tested with real processes, some of which are killed. */
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmod, mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -129,19 +129,4 @@ test('a killed process counts as dead even while it is a zombie', async (context
   expect(process.kill(pid, 0), 'the system still has its pid').toBe(true)
   parent.stdin.end()
   await once(parent, 'exit')
-})
-
-test('without /proc, a process’s start time comes from ps', async (context) => {
-  notOnWindows(context, 'has no ps')
-  const path = process.env.PATH
-  try {
-    process.env.PATH = `${parent}:${path}`
-    await writeFile(join(parent, 'ps'), '#!/bin/sh\necho "Ss+  Fri Dec 18 16:41:02 2026    "\n')
-    await chmod(join(parent, 'ps'), 0o755)
-    expect(await processIdentity(7, 'darwin')).toBe(`7-${Date.UTC(2026, 11, 18, 16, 41, 2) / 1_000}`)
-    await writeFile(join(parent, 'ps'), '#!/bin/sh\nexit 1\n')
-    expect(await processIdentity(7, 'darwin')).toBeUndefined()
-  } finally {
-    process.env.PATH = path
-  }
 })

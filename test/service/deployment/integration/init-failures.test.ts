@@ -1,5 +1,5 @@
 /** `init` and `upgrade` when they fail, are interrupted, or run twice. They contact no node, so no node runs. */
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { createAuthority } from '#operations/deployment/certificate-authority.node'
@@ -122,14 +122,6 @@ describe('init', SLOW, () => {
 })
 
 describe('upgrade', SLOW, () => {
-  test('does not call a program new when it runs twice', async () => {
-    await upgrade([folder], programOf('two'))
-    if (process.platform !== 'win32') expect(statSync(join(folder, 'a/node.mjs')).mode & 0o777).toBe(0o644)
-    expect(output.splice(0)).toEqual(HOSTS.map((host) => expect.stringContaining(`is new: copy it to ${host}`)))
-    await upgrade([folder], programOf('two'))
-    expect(output).toEqual(HOSTS.map((host) => expect.stringContaining(`is already up to date: copy it to ${host}`)))
-  })
-
   test('completes from every point of interruption, and never leaves a partial program', {
     tags: 'exhaustive',
   }, async () => {

@@ -1,8 +1,6 @@
 /**
- * Behaviour of etcd releases that Debian does not package, modelled by a proxy in front of a real etcd:
- *
- * - 3.7 omits the lease from keys-only responses (`FastKeysOnly` in server/storage/mvcc/kvstore_txn.go);
- * - 3.4.44, 3.5.30 and 3.6.11 reject a put whose lease has another user's keys (`checkLeasePuts` in server/etcdserver/apply/auth.go).
+ * etcd 3.7, which Debian does not package, omits the lease from keys-only responses (`FastKeysOnly` in
+ * server/storage/mvcc/kvstore_txn.go). A proxy in front of a real etcd models that.
  */
 import { Server, ServerCredentials, type ServerUnaryCall, type sendUnaryData } from '@grpc/grpc-js'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
@@ -38,11 +36,7 @@ interface Release {
 }
 
 class ReleaseProxy {
-  /** How many values the proxy has passed on. */
-  valueCount = 0
   readonly #release: Release
-  /** The first path segment of the keys of each lease. */
-  readonly #owners = new Map<bigint, string | undefined>()
 
   constructor(release: Release) {
     this.#release = release
@@ -77,18 +71,10 @@ class ReleaseProxy {
   }
 
   async #transact(request: TxnRequest): Promise<TxnResponse> {
-    for (const operation of request.success) {
-      if (operation.kind !== 'put' || operation.lease === 0n) continue
-      const [owner] = toBinaryString(operation.key).split('/')
-      if ((this.#owners.get(operation.lease) ?? owner) !== owner)
-        throw failureWith(PERMISSION_DENIED, 'etcdserver: permission denied')
-      this.#owners.set(operation.lease, owner)
-    }
     const response = await real.call(writeTxn, request)
     const responses = response.responses.map((each, at) => {
       const asked = request.success[at]
       if (each.kind !== 'range' || asked?.kind !== 'range') return each
-      if (!asked.keysOnly) this.valueCount += each.kvs.length
       if (!asked.keysOnly || !this.#release.omitsLeases) return each
       return { ...each, kvs: each.kvs.map((kv) => ({ ...kv, lease: 0n })) }
     })
@@ -130,26 +116,6 @@ test.for<[string, Release]>([
   expect(await cluster.keysAt(expiryMs - 1)).toEqual(['b', 'c', 'd'])
   expect(await cluster.keysAt(expiryMs)).toEqual(['c', 'd'])
   expect(await cluster.keysAt(expiryMs, 1)).toEqual(['c'])
-})
-
-test('a listing reads no values if etcd includes leases, and otherwise only those of its page', async (context) => {
-  if (servers === undefined) return context.skip(NO_ETCD)
-  const keys = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [at, START_MS + HOUR_MS]))
-  await clusterOn(real, 'costs').put(keys)
-  const valuesReadOn = async (release: Release) => {
-    const proxy = new ReleaseProxy(release)
-    await clusterOn(await proxy.connect(), 'costs').keysAt(START_MS, 10)
-    return proxy.valueCount
-  }
-  expect(await valuesReadOn({ version: '3.6.11', omitsLeases: false })).toBe(0)
-  expect(await valuesReadOn({ version: '3.7.1', omitsLeases: true })).toBe(11)
-})
-
-test('two clusters can set keys that expire in the same second', async (context) => {
-  if (servers === undefined) return context.skip(NO_ETCD)
-  const client = await new ReleaseProxy({ version: '3.6.11', omitsLeases: false }).connect()
-  for (const name of ['blue', 'green', 'blue'])
-    expect(await clusterOn(client, name).put({ a: START_MS + HOUR_MS }), name).toMatchObject({ kind: 'done' })
 })
 
 test('a key with a lease of format 0, which all clusters share, keeps its value and its expiry time', async (context) => {

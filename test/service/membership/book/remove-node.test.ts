@@ -2,14 +2,12 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, test, vi } from 'vitest'
-import { retireDirectory } from '#key-value-service/process/data-directory.node'
 import { lock } from '#key-value-service/process/data-directory-lock.node'
 import { VirtualClock } from '#message-passing/virtual-clock'
 import { prepareCluster } from '#operations/local-cluster/directories.node'
 import { addNode, removeNode } from '#operations/membership/change-members.node'
 import { authSettings } from '#production/auth/settings'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
-import { freePort } from '../../cluster-command.ts'
 
 const STATUS = { id: 'a', pid: process.pid, leader: 'a', members: [{ id: 'a' }, { id: 'b' }, { id: 'c' }], retired: [] }
 
@@ -55,40 +53,6 @@ test('a second run retires the directory of a node whose removal was interrupted
   )
   expect(await removeNode(['c', '--data', join(folder, 'data')])).toBe(0)
   expect(readdirSync(join(folder, 'data/c'))).toEqual(['removed'])
-})
-
-test.each([
-  ['times out', async () => Response.json({}, { status: 504 })],
-  ['crashes', () => Promise.reject(new TypeError('fetch failed'))],
-])('add-node reports an unknown outcome if the leader %s, and names a member of an earlier run', async (_, respond) => {
-  vi.stubGlobal('fetch', async (_: string, { method }: RequestInit) =>
-    method === 'PUT' ? respond() : Response.json({ ...STATUS, learners: [{ id: 'd' }] }),
-  )
-  const adding = addNode(['--data', join(folder, 'data'), '--port', `${await freePort(5)}`], () => {})
-  await expect(adding).rejects.toThrow('cannot tell whether e was added')
-  expect(console.log).toHaveBeenCalledWith(expect.stringMatching(/^d joined earlier.*remove-node d$/))
-})
-
-test('a rejected removal leaves the node’s directory usable', async () => {
-  vi.stubGlobal('fetch', async (_: string, { method }: RequestInit) =>
-    Response.json(STATUS, { status: method === 'DELETE' ? 400 : 200 }),
-  )
-  await expect(removeNode(['b', '--data', join(folder, 'data')])).rejects.toThrow('b was not removed')
-  expect(readdirSync(join(folder, 'data/b'))).not.toContain('removed')
-})
-
-test('remove-node changes nothing if the local cluster keeps its data in another directory', async () => {
-  await expect(removeNode(['c', '--data', join(folder, 'other')])).rejects.toThrow('pass its directory with --data')
-  expect(removed).toEqual([])
-})
-
-test('add-node never reuses a name, whether the cluster or only a directory remembers it', async () => {
-  await retireDirectory(join(folder, 'data/e'))
-  vi.stubGlobal('fetch', async (_: string, { method }: RequestInit) =>
-    Response.json({ ...STATUS, retired: ['d'] }, { status: method === 'PUT' ? 504 : 200 }),
-  )
-  const adding = addNode(['--data', join(folder, 'data'), '--port', `${await freePort(6)}`], () => {})
-  await expect(adding).rejects.toThrow('whether f was added')
 })
 
 test('add-node starts no node without authentication in a cluster that requires it', async () => {

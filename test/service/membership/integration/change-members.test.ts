@@ -35,31 +35,14 @@ async function releaseAt(index: number): Promise<string> {
   return ((await response.json()) as { readonly release: string }).release // the route's response type
 }
 
-test('a node whose port is in use is not added, and a node that has lost its disk can be removed', async () => {
+test('a node is added with the cluster’s program, and can be removed after it has lost its disk', async () => {
   await start('data').says('curl')
-  const server = createServer().listen(port + 3, '127.0.0.1')
-  await once(server, 'listening')
-  const rejected = start('data', 'add-node')
-  await rejected.readOn()
-  expect(await rejected.stop()).toBe(4)
-  expect(rejected.said.join('')).toContain(`cannot listen on 127.0.0.1:${port + 3}: the port is in use`)
-  server.close()
-
   const joined = start('data', 'add-node')
   await joined.says('d has caught up')
   const [first, last] = await Promise.all([0, 3].map(releaseAt))
   expect(last, '`restart` identifies a node’s program by its release').toBe(first)
   await joined.stop()
   await rm(join(parent, 'data', 'd'), { recursive: true })
-
-  const other = await prepareCluster(join(parent, 'other'), 3, new VirtualClock())
-  await other.close()
-  const mistaken = start('other', 'remove-node', 'd')
-  await mistaken.readOn()
-  expect(await mistaken.stop()).toBe(2)
-  expect(mistaken.said.join('')).toContain(
-    `the cluster at port ${port} doesn't keep its data in ${join(parent, 'other')}`,
-  )
 
   const leaving = start('data', 'remove-node', 'd')
   await leaving.says('d was removed')

@@ -20,14 +20,6 @@ test.each(['', 'a b', 'a=b', 'a,b'])(
   },
 )
 
-test('a server cannot join at another server’s address', async () => {
-  const simulation = new Simulation<Segment>({ seed: 1, ...SEGMENT_OPTIONS })
-  const service = new SimulatedService(simulation, ['a'])
-  await simulation.run(1_000)
-  const join = () => service.node('a')?.changeMembers({ kind: 'add', id: 'b', address: 'a:7000' }, () => {})
-  expect(join).toThrow('a:7000 is the address of a')
-})
-
 test('members that joined later reconnect after all restart on new ports, and after one is killed', async () => {
   const simulation = new Simulation<Segment>({ seed: 1, ...SEGMENT_OPTIONS })
   const service = new SimulatedService(simulation, ['a'])

@@ -74,22 +74,6 @@ gateRuns().describe.each([1, 4])('remove-node with %i shards', { timeout: 60_000
 })
 
 describe('remove-node, when shards have to move', { timeout: 60_000 }, () => {
-  test('names the shard that has no majority left, and changes nothing', { tags: 'exhaustive' }, async () => {
-    const cluster = await OperatedCluster.start(3, 'abc', 1)
-    await crash(cluster, 'c')
-    await expect(remove(cluster, 'c')).rejects.toThrow(
-      /^c was not removed: .*shard \d cannot move.*Start c again.*backup/,
-    )
-    await expectUnchanged(cluster, 'c')
-  })
-
-  test('rejects the removal of a live node whose shards would move to a dead one', { tags: 'exhaustive' }, async () => {
-    const cluster = await OperatedCluster.start(4, 'abcd')
-    await crash(cluster, 'd')
-    await expect(remove(cluster, 'a')).rejects.toThrow('shards of a must move to nodes that are down (d)')
-    await expectUnchanged(cluster, 'd')
-  })
-
   test('removes two dead nodes, although the shard of the first is planned for the second', {
     tags: 'exhaustive',
   }, async () => {

@@ -37,6 +37,7 @@ test('renew replaces certificates that are over a day old, except those of remov
   await hosts.renew()
   const renewed = ['a/node', 'b/node', 'operator/user'].flatMap((name) => [join(`${name}.key`), join(`${name}.pem`)])
   expect(changed()).toEqual(renewed)
+  expect(output).toContain('b  is not responding: ECONNREFUSED')
   expect(output.slice(-2)).toEqual([
     expect.stringMatching(/^Not renewed: d\./),
     expect.stringMatching(/^Not confirmed: b\./),

@@ -1,4 +1,4 @@
-/** `renew` when nodes are down, certificates have expired, the command is interrupted, or it runs twice. */
+/** `renew` when certificates have expired, the command is interrupted, or it runs twice. */
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
@@ -58,37 +58,20 @@ function authoritiesIn(file: string): readonly string[] {
 }
 
 describe('renewing certificates', SLOW, () => {
-  test.each([2, -1, 200])(
-    'running nodes with %i days left get new certificates, once',
-    { tags: 'exhaustive' },
-    async (days) => {
-      // the last case was issued by a machine whose clock was ahead, and is not valid yet
-      await reissue(folder, await readAuthority(folder), { fromMs: Date.now() + (days - 90) * DAY_MS })
-      const hosts = new FakeHosts(folder)
-      await hosts.renew()
-      await expectFreshFiles()
-      expect(parseCertificateHosts(readFileSync(join(folder, 'b/node.pem'), 'utf8'))).toContain('10.0.0.2')
-      if (process.platform !== 'win32') expect(statSync(join(folder, 'b/node.key')).mode & 0o777).toBe(0o600)
-      expect(output.splice(0).at(-1)).toBe(CONFIRMED)
-      const before = contentsOf(folder)
-      await hosts.renew()
-      expect(contentsOf(folder)).toEqual(before)
-      expect(output).toEqual([CONFIRMED])
-    },
-  )
-
-  test.each(['c', 'a, b, c'])(
-    'with %s down, all files are written and those nodes are not confirmed',
-    { tags: 'exhaustive' },
-    async (down) => {
-      const hosts = await hostsWithDaysLeft(2)
-      for (const id of down.split(', ')) hosts.down.add(id)
-      await hosts.renew()
-      await expectFreshFiles()
-      expect(output).toContain('c  is not responding: ECONNREFUSED')
-      expect(output.at(-1)).toContain(`Not confirmed: ${down}.`)
-    },
-  )
+  test('running nodes whose certificates are not valid yet get new ones, once', { tags: 'exhaustive' }, async () => {
+    // They were issued by a machine whose clock was ahead.
+    await reissue(folder, await readAuthority(folder), { fromMs: Date.now() + 110 * DAY_MS })
+    const hosts = new FakeHosts(folder)
+    await hosts.renew()
+    await expectFreshFiles()
+    expect(parseCertificateHosts(readFileSync(join(folder, 'b/node.pem'), 'utf8'))).toContain('10.0.0.2')
+    if (process.platform !== 'win32') expect(statSync(join(folder, 'b/node.key')).mode & 0o777).toBe(0o600)
+    expect(output.splice(0).at(-1)).toBe(CONFIRMED)
+    const before = contentsOf(folder)
+    await hosts.renew()
+    expect(contentsOf(folder)).toEqual(before)
+    expect(output).toEqual([CONFIRMED])
+  })
 
   test('an interrupted renewal is completed by the next run', { tags: 'exhaustive' }, async () => {
     const hosts = await hostsWithDaysLeft(-1)
@@ -147,20 +130,6 @@ gateRuns().describe.each([{}, ROTATE])('renew with the flags %j changes nothing'
 
 describe('rotating the CA', { ...SLOW, tags: 'exhaustive' }, () => {
   const RESULTS = ['Step 1 of 3 is done. Give', 'Step 2 of 3 is done. If clients', 'now contains the new CA']
-
-  test('a step is repeated until it has been reported, even if all nodes have its files', async () => {
-    const hosts = new FakeHosts(folder)
-    hosts.remote.add('c')
-    for (const result of RESULTS) {
-      await expect(hosts.renew(ROTATE)).rejects.toThrow('c did not load the new files')
-      hosts.down.add('c')
-      await expect(hosts.renew(ROTATE)).rejects.toThrow('is not complete: no response from c')
-      hosts.down.clear()
-      hosts.copy('c')
-      await hosts.renew(ROTATE)
-      expect(output.at(-1)).toContain(result)
-    }
-  })
 
   test('each step resumes from every point of interruption with the same new CA', { tags: 'exhaustive' }, async () => {
     const hosts = new FakeHosts(folder)

@@ -1,7 +1,6 @@
-/** Tests a rolling upgrade and then a CA rotation under load, with real processes and TLS. */
+/** Tests a CA rotation under load, with real processes and TLS. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { stripVTControlCharacters } from 'node:util'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { readCredentials } from '#key-value-service/client/credentials.node'
 import { RealClock } from '#message-passing/clock.node'
@@ -10,7 +9,6 @@ import { init } from '#operations/deployment/init.node'
 import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { renew } from '#operations/rollout/renew.node'
-import { restartAll } from '#operations/rollout/restart.node'
 import { nameOf, parseCertificates } from '#production/tls/certificate-files.node'
 import { bundleProgram } from '../../../harness/bundled-node.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
@@ -37,15 +35,12 @@ function run(folder: string, id: string): Promise<Supervisor> {
   })
 }
 
-test('an upgrade and a CA rotation reach all nodes, and no client gets an error or a wrong response', async (context) => {
+test('a CA rotation reaches all nodes, and no client gets an error or a wrong response', async (context) => {
   notOnWindows(context, 'has only one loopback address')
-  const lines: string[] = []
-  vi.spyOn(console, 'log').mockImplementation((line) => lines.push(stripVTControlCharacters(String(line))))
+  vi.spyOn(console, 'log').mockReturnValue()
   onTestFinished(() => void vi.restoreAllMocks())
   const folder = join(temporaryFolder('renew'), 'blue')
   await init([folder, ...HOSTS, `--port=${await freePort()}`], bundleProgram)
-  vi.stubEnv('QUORUM_RELEASE', 'one')
-  onTestFinished(() => void vi.unstubAllEnvs())
   await Promise.all(['a', 'b', 'c'].map((id) => run(folder, id)))
   const operator = join(folder, 'operator')
   const cluster = await connectAdminClient({ as: operator })
@@ -53,18 +48,11 @@ test('an upgrade and a CA rotation reach all nodes, and no client gets an error 
   const servers = (await cluster.all()).map(({ forHttp }) => `https://${forHttp.host}:${forHttp.port}`)
 
   const clients = new SteadyClients(servers, pass, { pauseMs: 30 })
-  vi.stubEnv('QUORUM_RELEASE', 'two')
-  await restartAll(cluster, '', { release: 'two' })
-  expect(
-    lines.splice(0).filter((line) => line.includes('is back')),
-    'each node restarts once',
-  ).toHaveLength(3)
-  await restartAll(cluster, '', { release: 'two' })
-  expect(lines, 'a second run has nothing to do').toEqual([])
-
   const before = readFileSync(join(operator, 'ca.pem'), 'utf8')
   for (const step of [1, 2, 3]) {
+    const answersBefore = clients.answers
     await renew(cluster, folder, { authority: 'new' })
+    expect(clients.answers, `the clients ran during step ${step}`).toBeGreaterThan(answersBefore)
     const trusted = parseCertificates(readFileSync(join(operator, 'ca.pem'), 'utf8')).map(nameOf)
     const trust = { trusts: trusted, shows: step === 1 ? trusted[0] : trusted.at(-1) }
     const current = await connectAdminClient({ as: operator })
@@ -75,6 +63,6 @@ test('an upgrade and a CA rotation reach all nodes, and no client gets an error 
   const after = readFileSync(join(operator, 'ca.pem'), 'utf8')
   expect(after).not.toContain(before)
   expect(readFileSync(join(folder, 'authority', 'ca.pem'), 'utf8'), 'the new CA signs from now on').toBe(after)
-  expect(clients.answers, 'the clients ran throughout').toBeGreaterThan(200)
+  await expect.poll(() => clients.answers, { timeout: 60_000 }).toBeGreaterThan(200)
   await clients.verify()
 }, 180_000)

@@ -11,7 +11,6 @@ import { connectClient } from '#key-value-service/client/client.node'
 import { Channel } from '#message-passing/channel'
 import type { ExplainedRequest } from '#observability/slow-log/slow-requests'
 import { otlpHttpExporter } from '#observability/tracing/otlp-exporter.node'
-import { gateRuns } from '../../../harness/exhaustive.ts'
 import { notOnWindows } from '../../../harness/windows.ts'
 import { ClusterCommand, freePort } from '../../cluster-command.ts'
 import { partialSuccessBody, type ReceivedSpan, spansIn } from '../otlp-collector.ts'
@@ -30,101 +29,67 @@ async function collector(answer: RequestListener): Promise<URL> {
   return new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`) // a TCP server's address is an object
 }
 
-/** The cluster layouts, each with its flags and the shard that holds the key. */
-const LAYOUTS: readonly (readonly [string, readonly string[], number | undefined])[] = [
-  ['one log', [], undefined],
-  ['four shards', ['--shards', '4'], 1],
-]
+/** Of four shards, this one holds the key. */
+const SHARD = 1
 
-gateRuns().for(LAYOUTS)(
-  'with %s, the trace of a slow put spans three processes',
-  { timeout: 60_000 },
-  async ([, flags, shard], context) => {
-    notOnWindows(context, 'has no signal that pauses a process')
-    const received = new Channel<readonly ReceivedSpan[]>(1_000)
-    const url = await collector(async (request, response) => {
-      expect(`${request.method} ${request.url} ${request.headers['content-type']}`).toBe(
-        'POST /v1/traces application/x-protobuf',
-      )
-      received.trySend(spansIn(await buffer(request)))
-      response.end()
-    })
-    const [directory, port] = [await mkdtemp(join(tmpdir(), 'quorum-traces-')), await freePort()]
-    const command = new ClusterCommand(directory, port, ['--traces', url.href, ...flags])
-    try {
-      await command.says('redis-cli')
-      const leader = `http://127.0.0.1:${port + 2_000 + 'abc'.indexOf(command.leader)}`
-      const followers = [...command.pids].filter(([id]) => id !== command.leader).map(([, pid]) => pid)
-      const { client, close } = connectClient([leader])
-      onTestFinished(close)
-      await client.delete(KEY) // opens the session
-      for (const pid of followers) process.kill(pid, 'SIGSTOP')
-      const put = client.set(KEY, KEY, { headers: { traceparent: `00-${TRACE}-${CALLER}-00` } })
-      await fetch(`${leader}/dashboard/cluster`) // waits for the two paused nodes, then times out
-      for (const pid of followers) process.kill(pid, 'SIGCONT')
-      expect(await put).toBeGreaterThan(0)
-
-      const earlier: ReceivedSpan[] = []
-      let ofPut: readonly ReceivedSpan[] = []
-      for await (const spans of received) {
-        ofPut = spans.filter(({ traceId }) => traceId === TRACE)
-        if (ofPut.length > 0) break
-        earlier.push(...spans)
-      }
-      const nodes = new Set(ofPut.map(({ attributes }) => attributes['service.instance.id']))
-      expect([...nodes].sort()).toEqual(['a', 'b', 'c'])
-      const lines = (await (await fetch(`${leader}/log`)).text()).trimEnd().split('\n')
-      const found = lines.map((line) => JSON.parse(line)).find(({ trace_id }) => trace_id === TRACE)
-      const request = ofPut.find(({ spanId }) => spanId === found.span_id)
-      expect(found).toMatchObject({ command: 'transaction', outcome: 'done' })
-      expect(request).toMatchObject({ name: 'transaction', kind: 'SPAN_KIND_SERVER', parentSpanId: CALLER })
-      const { index } = found
-      expect([found.shard, index]).toEqual([shard, expect.any(Number)])
-      const requestOf = (span: ReceivedSpan): ReceivedSpan => {
-        const parent = ofPut.find(({ spanId }) => spanId === span.parentSpanId)
-        return parent === undefined ? span : requestOf(parent)
-      }
-      const spans = ofPut.filter((span) => requestOf(span) === request) // excludes client retries
-      const entries = spans.map(({ attributes }) => [attributes['quorum.shard'], attributes['quorum.index']])
-      expect(entries, 'each span identifies the log entry').toEqual(spans.map(() => [shard?.toString(), `${index}`]))
-      const slow: ExplainedRequest[] = await (await fetch(`${leader}/slow`)).json()
-      expect(slow.map((each) => [each.command, each.shard, each.index])).toContainEqual(['transaction', shard, index])
-
-      const elections = earlier.filter(({ name }) => name === 'election')
-      expect(elections.map(({ attributes }) => attributes['quorum.shard'])).toContain(shard?.toString())
-      expect(await (await fetch(`${leader}/metrics`)).text()).toContain('\nquorum_telemetry_dropped_total 0\n')
-    } finally {
-      await command.kill()
-      await rm(directory, { recursive: true })
-    }
-  },
-)
-
-test('the collector’s HTTP status decides whether traces are retried', async () => {
-  const url = await collector((request, response) => {
-    request.resume()
-    const [, status = ''] = /^\/(\d+)\//.exec(request.url ?? '') ?? []
-    response.writeHead(Number(status), status === '503' ? { 'retry-after': '7' } : { location: '/200/v1/traces' }).end()
+test('the trace of a slow put spans three processes', { tags: 'exhaustive', timeout: 60_000 }, async (context) => {
+  notOnWindows(context, 'has no signal that pauses a process')
+  const received = new Channel<readonly ReceivedSpan[]>(1_000)
+  const url = await collector(async (request, response) => {
+    expect(`${request.method} ${request.url} ${request.headers['content-type']}`).toBe(
+      'POST /v1/traces application/x-protobuf',
+    )
+    received.trySend(spansIn(await buffer(request)))
+    response.end()
   })
-  const resultOf = (path: string) => otlpHttpExporter({ url: new URL(`${path}/v1/traces`, url) })([new Uint8Array(3)])
-  expect(await resultOf('/200')).toEqual({ kind: 'taken' })
-  expect(await resultOf('/400')).toEqual({ kind: 'refused', reason: `${url.href}400/v1/traces returned status 400` })
-  expect(await resultOf('/503')).toMatchObject({ kind: 'not now', retryAfterMs: 7_000 })
-  expect(await resultOf('/307'), 'a redirect to an unconfigured URL is not followed').toMatchObject({ kind: 'refused' })
-})
+  const [directory, port] = [await mkdtemp(join(tmpdir(), 'quorum-traces-')), await freePort()]
+  const command = new ClusterCommand(directory, port, ['--traces', url.href, '--shards', '4'])
+  try {
+    await command.says('redis-cli')
+    const leader = `http://127.0.0.1:${port + 2_000 + 'abc'.indexOf(command.leader)}`
+    const followers = [...command.pids].filter(([id]) => id !== command.leader).map(([, pid]) => pid)
+    const { client, close } = connectClient([leader])
+    onTestFinished(close)
+    await client.delete(KEY) // opens the session
+    for (const pid of followers) process.kill(pid, 'SIGSTOP')
+    const put = client.set(KEY, KEY, { headers: { traceparent: `00-${TRACE}-${CALLER}-00` } })
+    await fetch(`${leader}/dashboard/cluster`) // waits for the two paused nodes, then times out
+    for (const pid of followers) process.kill(pid, 'SIGCONT')
+    expect(await put).toBeGreaterThan(0)
 
-test.each([
-  ['Sun, 06 Nov 1994 08:51:37 GMT', 120_000],
-  ['Sunday, 06-Nov-94 08:51:37 GMT', 120_000],
-  ['Sun Nov  6 08:51:37 1994', 120_000],
-  ['Sun, 06 Nov 1994 08:00:00 GMT', 0],
-  ['soon', undefined],
-])('the Retry-After %j is measured against the collector’s own clock', async (value, retryAfterMs) => {
-  const headers = { date: 'Sun, 06 Nov 1994 08:49:37 GMT', 'retry-after': value }
-  const url = await collector((request, response) =>
-    request.resume().on('end', () => response.writeHead(429, headers).end()),
-  )
-  expect(await otlpHttpExporter({ url })([new Uint8Array(3)])).toMatchObject({ kind: 'not now', retryAfterMs })
+    const earlier: ReceivedSpan[] = []
+    let ofPut: readonly ReceivedSpan[] = []
+    for await (const spans of received) {
+      ofPut = spans.filter(({ traceId }) => traceId === TRACE)
+      if (ofPut.length > 0) break
+      earlier.push(...spans)
+    }
+    const nodes = new Set(ofPut.map(({ attributes }) => attributes['service.instance.id']))
+    expect([...nodes].sort()).toEqual(['a', 'b', 'c'])
+    const lines = (await (await fetch(`${leader}/log`)).text()).trimEnd().split('\n')
+    const found = lines.map((line) => JSON.parse(line)).find(({ trace_id }) => trace_id === TRACE)
+    const request = ofPut.find(({ spanId }) => spanId === found.span_id)
+    expect(found).toMatchObject({ command: 'transaction', outcome: 'done' })
+    expect(request).toMatchObject({ name: 'transaction', kind: 'SPAN_KIND_SERVER', parentSpanId: CALLER })
+    const { index } = found
+    expect([found.shard, index]).toEqual([SHARD, expect.any(Number)])
+    const requestOf = (span: ReceivedSpan): ReceivedSpan => {
+      const parent = ofPut.find(({ spanId }) => spanId === span.parentSpanId)
+      return parent === undefined ? span : requestOf(parent)
+    }
+    const spans = ofPut.filter((span) => requestOf(span) === request) // excludes client retries
+    const entries = spans.map(({ attributes }) => [attributes['quorum.shard'], attributes['quorum.index']])
+    expect(entries, 'each span identifies the log entry').toEqual(spans.map(() => [`${SHARD}`, `${index}`]))
+    const slow: ExplainedRequest[] = await (await fetch(`${leader}/slow`)).json()
+    expect(slow.map((each) => [each.command, each.shard, each.index])).toContainEqual(['transaction', SHARD, index])
+
+    const elections = earlier.filter(({ name }) => name === 'election')
+    expect(elections.map(({ attributes }) => attributes['quorum.shard'])).toContain(`${SHARD}`)
+    expect(await (await fetch(`${leader}/metrics`)).text()).toContain('\nquorum_telemetry_dropped_total 0\n')
+  } finally {
+    await command.kill()
+    await rm(directory, { recursive: true })
+  }
 })
 
 test('traces are retried after a refused connection or a timeout', async () => {

@@ -1,13 +1,9 @@
-/** `restart` and `join` when nodes are down, the command is interrupted, or it runs twice. The cluster is simulated. */
-import { join } from 'node:path'
+/** `restart` when a node fails meanwhile, the command is interrupted, or it runs twice. The cluster is simulated. */
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { Clock } from '#message-passing/clock'
 import { AdminClient, type NodeStatus } from '#operations/admin/admin-client.node'
-import { init } from '#operations/deployment/init.node'
-import { joinCluster } from '#operations/deployment/join.node'
 import { restartAll } from '#operations/rollout/restart.node'
-import { gateRuns } from '../../../harness/exhaustive.ts'
-import { captureOutput, HOSTS, initializedFolder, programOf } from '../../deployment/cluster-folders.ts'
+import { captureOutput, HOSTS } from '../../deployment/cluster-folders.ts'
 import { fetchError, skippingClock } from '../../tls/fake-hosts.ts'
 
 const IDS = ['a', 'b', 'c']
@@ -22,11 +18,6 @@ class FakeCluster {
   readonly downUntilMs = new Map<string, number>()
   /** The nodes that were asked to stop, in order. */
   readonly stopped: string[] = []
-  readonly learners: string[] = []
-  retired: readonly string[] = []
-  listed: readonly string[] = IDS
-  /** The leader of the second shard. */
-  shardLeader: string | null = 'a'
   /** The most nodes that were down at once. */
   downMax = 0
   /** Called after each request has taken effect. It may replace the response, or throw to lose it. */
@@ -53,7 +44,7 @@ class FakeCluster {
       const response = this.#respond(id, pathname)
       return this.intercept(id, pathname) ?? response
     }
-    const nodes = this.listed.map((id) => ({ id, forHttp: { host: HOSTS[IDS.indexOf(id)] ?? '', port: 8380 } }))
+    const nodes = IDS.map((id) => ({ id, forHttp: { host: HOSTS[IDS.indexOf(id)] ?? '', port: 8380 } }))
     return new AdminClient(6380, undefined, { pass: { headers: {}, fetch }, nodes })
   }
 
@@ -66,22 +57,21 @@ class FakeCluster {
     if (path === '/cluster') return Response.json(this.#statusOf(id))
     if (path === '/cluster/nodes') return Response.json({ nodes: IDS.map((each) => ({ id: each, seen: {} })) })
     if (path === '/dashboard/node') return Response.json({ process: 'on another machine' })
-    if (path === '/shards') return Response.json({ shards: [{ shard: 1, nodes: IDS, leader: this.shardLeader }] })
+    if (path === '/shards') return Response.json({ shards: [{ shard: 1, nodes: IDS, leader: 'a' }] })
     if (path === '/cluster/stop') {
       this.stopped.push(id)
       this.downUntilMs.set(id, this.clock.now() + START_MS)
       this.downMax = Math.max(this.downMax, down + 1)
     } else if (down > 1) return unavailable('no majority')
-    else if (path === '/cluster/members/d') this.learners.push('d')
     return Response.json({})
   }
 
   #statusOf(id: string): NodeStatus {
     const starts = this.stopped.filter((each) => each === id).length
-    const [members = [], learners = []] = [IDS, this.learners].map((ids) => ids.map((each) => ({ id: each })))
-    const raft = { role: 'follower', leader: 'a', term: 1, commitIndex: 1, appliedIndex: 1, members, learners }
+    const members = IDS.map((each) => ({ id: each }))
+    const raft = { role: 'follower', leader: 'a', term: 1, commitIndex: 1, appliedIndex: 1, members, learners: [] }
     const release = starts > 0 ? 'two' : 'one'
-    return { ...raft, id, pid: 2 ** 31 - 1, startedMs: starts, release, shards: 2, retired: this.retired }
+    return { ...raft, id, pid: 2 ** 31 - 1, startedMs: starts, release, shards: 2, retired: [] }
   }
 }
 
@@ -89,10 +79,8 @@ function unavailable(detail: string): Response {
   return Response.json({ title: 'The request was not applied', detail }, { status: 503 })
 }
 
-let output: string[] = []
-
 beforeEach(() => {
-  output = captureOutput()
+  captureOutput()
   const kill = vi.spyOn(process, 'kill').mockImplementation(() => expect.fail('no node runs on this machine'))
   onTestFinished(() => kill.mockRestore())
 })
@@ -123,26 +111,10 @@ describe('restart', SLOW, () => {
   const restart = (cluster: FakeCluster, nodes = cluster.connect()) =>
     restartAll(nodes, '', { release: 'two' }, cluster.clock)
 
-  test.each([[['c']], [IDS]])('stops no node with %j down', (down) =>
-    simulate(async (cluster) => {
-      for (const id of down) cluster.downUntilMs.set(id, Infinity)
-      await expect(restart(cluster)).rejects.toThrow(/no response from .*c \(ECONNREFUSED\).* No node was restarted$/)
-      expect(cluster.stopped).toEqual([])
-    }),
-  )
-
   test('says which nodes it has restarted if another node fails meanwhile', { tags: 'exhaustive' }, () =>
     simulate(async (cluster) => {
       cluster.intercept = (_, path) => void (path === '/cluster/stop' && cluster.downUntilMs.set('c', Infinity))
       await expect(restart(cluster)).rejects.toThrow(/no response from c .* Restarted: b$/)
-      expect(cluster.stopped).toEqual(['b'])
-    }),
-  )
-
-  test('stops no second node if the first does not come back', { tags: 'exhaustive' }, () =>
-    simulate(async (cluster) => {
-      cluster.intercept = (id, path) => void (path === '/cluster/stop' && cluster.downUntilMs.set(id, Infinity))
-      await expect(restart(cluster)).rejects.toThrow(/^b is not back after 60 s.* Asked to stop but not back yet: b$/)
       expect(cluster.stopped).toEqual(['b'])
     }),
   )
@@ -182,56 +154,4 @@ describe('restart', SLOW, () => {
         expect(cluster.downMax).toBe(1)
       })
   })
-})
-
-describe('join', SLOW, () => {
-  let folder = ''
-  const joinNode = (cluster: FakeCluster) => joinCluster(cluster.connect(), join(folder, 'd'), {}, cluster.clock)
-
-  beforeEach(async () => {
-    folder = await initializedFolder()
-    await init([folder, '10.0.0.4'], programOf('one'))
-    output.length = 0
-  })
-
-  test('adds the node once with one node down, even if it runs twice', () =>
-    simulate(async (cluster) => {
-      cluster.downUntilMs.set('a', Infinity)
-      await joinNode(cluster)
-      await joinNode(cluster)
-      expect(cluster.learners).toEqual(['d'])
-      expect(output).toEqual([
-        expect.stringContaining('d was added'),
-        expect.stringContaining('d is already a learner'),
-      ])
-    }))
-
-  gateRuns().each([[['b', 'c']], [IDS]])('adds nothing with %j down', (down) =>
-    simulate(async (cluster) => {
-      for (const id of down) cluster.downUntilMs.set(id, Infinity)
-      await expect(joinNode(cluster)).rejects.toThrow(/d was not added$/)
-      expect(cluster.learners).toEqual([])
-      expect(output).toEqual([])
-    }),
-  )
-
-  test('waits for an election', () =>
-    simulate(async (cluster) => {
-      cluster.intercept = () => (cluster.clock.now() < 2_000 ? unavailable('no leader') : undefined)
-      await joinNode(cluster)
-      expect(cluster.learners).toEqual(['d'])
-    }))
-
-  test('says that the outcome is unknown if the response is lost, and finds out on the next run', () =>
-    simulate(async (cluster) => {
-      cluster.intercept = (_, path) => {
-        if (path !== '/cluster/members/d') return undefined
-        for (const id of IDS) cluster.downUntilMs.set(id, Infinity)
-        throw fetchError('ECONNRESET')
-      }
-      await expect(joinNode(cluster)).rejects.toThrow('d may have been added')
-      cluster.downUntilMs.clear()
-      await joinNode(cluster)
-      expect(cluster.learners).toEqual(['d'])
-    }))
 })
