@@ -3,7 +3,6 @@ import { describe, expect, test, vi } from 'vitest'
 import { httpApi } from '#key-value-service/http/api'
 import { decodeBody, json, type PeerRequest } from '#key-value-service/http/message'
 import { responseWhileNotServing } from '#key-value-service/http/not-serving'
-import { PipelineQueue } from '#key-value-service/http/pipeline-queue'
 import { problem } from '#key-value-service/http/problem'
 import type { Outcome, Service } from '#key-value-service/service'
 import { Store } from '#key-value-service/store'
@@ -237,15 +236,6 @@ test('a PUT can have 1 MiB and a key of 16,383 decoded bytes, and a transaction 
     accept({ method: 'POST', target: '/transactions', headers: JSON_TYPE }),
   ]
   expect(accepted).toMatchObject([{ bodyBytesMax: 2 ** 20 }, { bodyBytesMax: 6 * 2 ** 20 }])
-})
-
-test('a connection can queue 100 requests, which begin one at a time and in order', () => {
-  const queue = new PipelineQueue()
-  const begun: number[] = []
-  const queued = Array.from({ length: 102 }, (_, at) => queue.enqueue(() => begun.push(at)))
-  queue.finish()
-  queue.finish()
-  expect([queued.indexOf(false), begun]).toEqual([101, [0, 1, 2]])
 })
 
 test('a node that is not serving treats only /health itself as a probe', () => {

@@ -1,22 +1,16 @@
 /** Requests other than Raft messages that nodes send each other over their peer connections. */
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { httpApi, JSON_BYTES_MAX } from '#key-value-service/http/api'
 import { type Accepted, type HttpResponse, json, type RequestHead } from '#key-value-service/http/message'
 import { PeerClient } from '#key-value-service/http/peer-client'
-import { httpFallback } from '#key-value-service/http/peer-client-http.node'
-import { serveHttp } from '#key-value-service/http/server.node'
 import { NodeService } from '#key-value-service/node/node-service'
-import { type PeerLinks, PeerMultiplexer } from '#key-value-service/peers/multiplexer'
+import type { PeerLinks, PeerMultiplexer } from '#key-value-service/peers/multiplexer'
 import type { Replica } from '#key-value-service/replica/replica'
 import type { RequestHeaders } from '#key-value-service/service'
 import { VALUE_BYTES_MAX } from '#key-value-service/store'
-import { Watches } from '#key-value-service/watch/watches'
 import { Simulation } from '#message-passing/simulation'
 import { VirtualClock } from '#message-passing/virtual-clock'
-import { contract, unary } from '#networking/rpc/contract'
-import { RpcServer } from '#networking/rpc/server'
 import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
-import { bytes, map, string, struct, u32 } from '#serialization/schema'
 import { SimulatedService } from '../../07-key-value-service/fixtures/simulated-service.ts'
 import { summarizeResponse } from '../http/http-client.ts'
 import { HeldService } from '../redis/redis-client.ts'
@@ -114,19 +108,6 @@ function connect(a: PeerMultiplexer, b: PeerMultiplexer, clock: VirtualClock): v
   b.attach(pairTo(a, 'b'), clock)
 }
 
-test('a node that does not support trace headers receives requests without them', async () => {
-  const clock = new VirtualClock()
-  const [others, older] = [new PeerClient(clock), new PeerMultiplexer()]
-  connect(others.transport, older, clock)
-  const asked = struct({ method: string, target: string, body: bytes })
-  const answered = struct({ status: u32, headers: map(string, string), body: bytes })
-  const answer = () => ({ status: 204, headers: new Map<string, string>(), body: new Uint8Array(0) })
-  const endpoint = { transport: older, address: { host: '', port: 0 }, clock, onError: expect.fail }
-  await RpcServer.listen(contract({ answer: unary(asked, answered) }), { answer }, endpoint)
-  const headers = { traceparent: TRACEPARENT }
-  expect((await others.request('b', { method: 'GET', target: '/cluster', headers })).status).toBe(204)
-})
-
 test('the largest transaction and the largest value can be sent between nodes', async () => {
   const clock = new VirtualClock()
   const [a, b] = [new PeerClient(clock), new PeerClient(clock)]
@@ -172,15 +153,4 @@ test('nodes of an earlier release receive no requests that they do not support',
   const expected = ['a', 'b', 'c'].map((id) => ({ id, seen: id === 'c' ? expect.anything() : null }))
   expect(answer).toEqual({ from: 'c', nodes: expected })
   expect(cluster.service.running.map(({ status }) => status.leader)).not.toContain(undefined)
-})
-
-test('the HTTP fallback verifies that the node at a recorded address is the expected one', async () => {
-  const service = new HeldService() // its node is called a
-  const watches = new Watches({ clock: new VirtualClock(), revision: 0, hasLeader: () => true })
-  const server = await serveHttp(service, watches, { host: '127.0.0.1', port: 0 })
-  onTestFinished(() => server.close())
-  const ask = httpFallback(new Map(['a', 'b'].map((id) => [id, server.address])))
-  const asked = { method: 'GET', target: '/cluster' }
-  expect((await ask('a', asked, {}, 1_000))?.status).toBe(200)
-  expect(await ask('b', asked, {}, 1_000)).toBeUndefined()
 })

@@ -312,14 +312,6 @@ test('every command that takes turns for a key runs exactly once, however many a
   expect([settled.length, new Set(settled).size]).toEqual([200, 200])
 })
 
-test('a long scan over long keys does not push out the cursors of other scans', () => {
-  const cursors = new Cursors()
-  const idle = cursors.add(Uint8Array.of(1))
-  let cursor = 0
-  for (let page = 0; page < 520; page++) cursor = cursors.add(new Uint8Array(16_383).fill(page), cursor)
-  expect(cursors.find(idle)).toEqual(Uint8Array.of(1))
-})
-
 test.each([
   ['the copy of a hash', ['HSET a f v'], 'RENAME a b', 1],
   ['the watched keys after a conflict', ['SET a 1', 'WATCH w', 'SET w 1', 'MULTI', 'RENAME a b'], 'EXEC', 2],

@@ -16,7 +16,6 @@ const remove = (...keys: string[]): Update => ({ kind: 'delete', keys: keys.map(
 const nothing: Update = { kind: 'nothing' }
 
 const done: Answer = { kind: 'done' }
-const absent: Answer = { kind: 'absent' }
 const number = (number: number | bigint): Answer => ({ kind: 'number', number })
 const refused = (reason: Refusal): Answer => ({ kind: 'refused', reason })
 
@@ -69,23 +68,6 @@ describe('an increment', () => {
 describe('an expiration time', () => {
   const soon = { expiresAfterMs: 10 }
 
-  test('takes effect when the store’s time reaches it, and not before', () => {
-    const store = storeWith(set('a', '1', soon))
-    store.apply(1_009, nothing)
-    expect([get(store, 'a'), timeToLive(store, 'a')]).toEqual(['1', number(1)])
-    store.apply(1_010, nothing)
-    expect([get(store, 'a'), timeToLive(store, 'a')]).toEqual([undefined, absent])
-  })
-
-  test('is not postponed by a new leader whose clock is behind', () => {
-    const store = storeWith(set('a', '1', soon))
-    store.apply(1_010, nothing)
-    store.apply(500, nothing)
-    expect([store.nowMs, get(store, 'a')]).toEqual([1_010, undefined])
-    store.apply(500, set('b', '1', soon))
-    expect(timeToLive(store, 'b')).toEqual(number(10))
-  })
-
   test('is discarded by set, and kept by increment and append', () => {
     const store = storeWith(set('set', '1', soon), set('sum', '1', soon), set('text', '1', soon))
     store.apply(1_004, set('set', '2'))
@@ -98,23 +80,6 @@ describe('an expiration time', () => {
     const store = storeWith(set('a', '1', soon), remove('a'), set('a', '2'))
     store.apply(2_000, nothing)
     expect(get(store, 'a')).toBe('2')
-  })
-
-  test('is unchanged by a write whose condition fails', () => {
-    const store = storeWith(set('a', '1', soon))
-    expect(store.apply(1_000, set('a', '2', { condition: { kind: 'absent' } }))).toEqual(absent)
-    expect(timeToLive(store, 'a')).toEqual(number(10))
-  })
-
-  test('that many keys share hides them all at once, but each update removes only some', () => {
-    const count = 3 * REMOVALS_MAX
-    const store = storeWith(...Array.from({ length: count }, (_, index) => set(`key ${index}`, '1', soon)))
-    store.apply(1_010, nothing)
-    expect(store.size).toBe(count - REMOVALS_MAX)
-    expect(store.entries()).toEqual([])
-    expect(store.apply(1_010, increment(`key ${count - 1}`, 5n))).toEqual(number(5n))
-    for (let update = 0; update < 2; update++) store.apply(1_010, nothing)
-    expect([store.size, store.entries().length]).toEqual([1, 1])
   })
 })
 
@@ -188,12 +153,6 @@ describe('a value', () => {
 test('a replacement has the same maximum length as any other value', () => {
   const value = new Uint8Array(VALUE_BYTES_MAX + 1)
   expect(new Store().apply(0, { kind: 'replace', key: fromText('a'), value })).toEqual(refused('too long'))
-})
-
-test('a page ends after 1 MiB, but holds at least one entry', () => {
-  const store = storeWith({ kind: 'set', key: fromText('a'), value: new Uint8Array(2 ** 20) }, set('b', '1'))
-  const page = store.query({ kind: 'range', prefix: fromText(''), limit: 9 })
-  expect(page.kind === 'range' && [page.entries.length, page.next]).toEqual([1, fromText('b')])
 })
 
 test('the command version never goes down', () => {

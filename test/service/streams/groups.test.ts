@@ -161,6 +161,19 @@ test('each part of an ID is less than 9,007,199,254,740,991', () =>
     ['XADD s 9007199254740990-9007199254740990 f v', '9007199254740990-9007199254740990'],
   ))
 
+test('no counter exceeds the range that can be encoded', async () => {
+  const most = Number.MAX_SAFE_INTEGER
+  await expectReplies(
+    [`XCLAIM s g ada 0 1 FORCE RETRYCOUNT ${most}`, '1-0'],
+    ['XCLAIM s g ada 0 1', '1-0'],
+    ['XPENDING s g - + 9', `1-0 ada :0 :${2 ** 32}`],
+    [`XSETID s 5 ENTRIESADDED ${most}`, '+OK'],
+    ['XADD s 6 f v', '6-0'],
+    ['XINFO STREAM s', new RegExp(` entries-added :${most} `)],
+  )
+  expect([...node.service.capture()].length).toBeGreaterThan(0)
+})
+
 test('XGROUP ignores ENTRIESREAD, and moves a group to the last or the greatest ID', () =>
   expectReplies(
     ['XGROUP CREATE t g 0 ENTRIESREAD 7 MKSTREAM', '+OK'],

@@ -36,20 +36,31 @@ test('numbers and booleans are written as strings, and only undefined deletes a 
   expect(Object.fromEntries(writes)).toStrictEqual({ a: '0', b: 'false', c: '', d: undefined })
 })
 
-test.each<[string, unknown]>([
-  ['no result', undefined],
-  ['a plain object as writes', { writes: { ada: '1' }, events: [] }],
-  ['writes that are not pairs', { writes: ['ab'], events: [] }],
-  ['an object as key', { writes: [[{}, '1']], events: [] }],
-  ['no list of events', { writes: [] }],
-  ...[null, Number.NaN, Infinity, {}].map((value): [string, unknown] => [
-    `the value ${value}`,
-    { writes: [['a', value]], events: [] },
-  ]),
-  ['a string as event', { writes: [], events: [{ partition: 0, event: 'text' }] }],
-  ['an unknown change', { ...NOTHING, changes: [{ kind: 'paint' }] }],
-])('a handler that returns %s fails its event', (_, result) => {
+const writes = new Map([['ada', '1']])
+
+test.each<[unknown, string]>([
+  [undefined, 'expected an object with writes and events, found undefined'],
+  [writes, 'expected an object with writes and events, found an instance of Map'],
+  [{ writes: { ada: '1' }, events: [] }, 'writes: expected a Map, found a plain object'],
+  [{ writes: 'ada', events: [] }, 'writes: expected a Map, found "ada"'],
+  [{ write: writes, events: [] }, 'writes: expected a Map, found undefined'],
+  [{ writes: ['ab'], events: [] }, 'writes: expected pairs of key and value, found "ab"'],
+  [{ writes: [[undefined, '1']], events: [] }, 'writes: expected a string as key, found undefined'],
+  [{ writes: [[{}, '1']], events: [] }, 'writes: expected a string as key'],
+  [{ writes: [['ada', { sum: 1 }]], events: [] }, 'writes["ada"]: expected a string'],
+  [{ writes: [['ada', null]], events: [] }, 'found null'],
+  [{ writes: [['ada', Number.NaN]], events: [] }, 'found NaN'],
+  [{ writes: [['ada', Infinity]], events: [] }, 'found Infinity'],
+  [{ writes }, 'events: expected'],
+  [{ writes, events: [null] }, 'events[0]: expected'],
+  [{ writes, events: [{ partition: 0, event: 'text' }] }, 'events[0].event: expected'],
+  [{ writes, events: [{ partition: '0', event: bytes('') }] }, 'events[0].partition: expected'],
+  [{ ...NOTHING, changes: {} }, 'changes: expected'],
+  [{ ...NOTHING, changes: [{ kind: 'paint' }] }, 'changes[0]'],
+  [{ ...NOTHING, changes: [{ kind: 'set', key: 'ada', value: bytes('') }] }, 'changes[0].key: expected'],
+])('a handler that returns %j fails its event with "%s"', (result, reason) => {
   expect(() => parseEffect(result)).toThrow('decide returned a malformed result')
+  expect(() => parseEffect(result)).toThrow(reason)
 })
 
 test('an event fails before anything is written if the store would reject one of its changes', async () => {

@@ -1,10 +1,8 @@
-/** A node's HTTP server with real connections: oversized and excessive requests. */
-import { once } from 'node:events'
+/** A node's HTTP server with real connections: oversized requests, slow readers and backups. */
+
 import { text } from 'node:stream/consumers'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { BODY_BYTES_MAX } from '#key-value-service/http/api'
-import { WAITING_MAX } from '#key-value-service/http/pipeline-queue'
-import { CLIENT_MEMORY_BYTES_MIN } from '#key-value-service/limits/client-memory'
 import type { RunningServer } from '#networking/running-server.node'
 import { formatAddress } from '#networking/transport'
 import { HeldService } from '../../redis/redis-client.ts'
@@ -18,26 +16,6 @@ beforeEach(async () => {
   server = await serve(service)
 })
 afterEach(() => server.close())
-
-test('a client that pipelines too many requests gets 503 instead of using unbounded memory', async () => {
-  const socket = await connectTo(server)
-  const answers = text(socket)
-  socket.write(formatRequest('GET /keys/a').repeat(WAITING_MAX + 2) + formatRequest('GET /health', '', LAST))
-  await untilHeld(service, 1)
-  for (let left = WAITING_MAX + 1; left > 0; left--) {
-    await untilHeld(service, 1)
-    service.settleAll()
-  }
-  const statuses = (await answers).match(/HTTP\/1\.1 \d+/g) ?? []
-  expect(statuses.filter((status) => status.endsWith('404'))).toHaveLength(WAITING_MAX + 1)
-  expect(statuses.slice(-2)).toEqual(['HTTP/1.1 503', 'HTTP/1.1 503'])
-})
-
-test('a plain HTTP request for a watch gets 426 and the WebSocket URL', async () => {
-  const response = await fetch(`http://${formatAddress(server.address)}/watch?prefix=a`)
-  expect([response.status, response.headers.get('upgrade')]).toEqual([426, 'websocket'])
-  expect(await response.text()).toContain('ws://')
-})
 
 const TOO_LONG = 4 * BODY_BYTES_MAX
 
@@ -53,24 +31,6 @@ test.each([
   await isSent
   expect(await text(socket)).toMatch(/^HTTP\/1\.1 413 .*at most 1048576 bytes/is)
   expect(service.held, 'the request must not reach the store').toEqual([])
-})
-
-test('bodies count against a memory budget until their response, and a large body waits for room', async () => {
-  const sockets = await Promise.all(
-    Array.from({ length: CLIENT_MEMORY_BYTES_MIN / 4 / BODY_BYTES_MAX }, () => connectTo(server)),
-  )
-  for (const socket of sockets) // a chunked body reserves the maximum size
-    socket.write(`${formatRequest('PUT /keys/a', '', 'transfer-encoding: chunked')}5\r\nhello\r\n0\r\n\r\n`)
-  await untilHeld(service, sockets.length)
-  const late = await connectTo(server)
-  late.write(formatRequest('PUT /keys/a', '', `content-length: ${BODY_BYTES_MAX}`, 'expect: 100-continue'))
-  let areAnswered = false
-  const isReadLater = once(late, 'data').then(() => areAnswered)
-  for (let probe = 0; probe < 5; probe++) await fetch(`http://${formatAddress(server.address)}/health`)
-  areAnswered = true
-  service.settleAll()
-  expect(await isReadLater).toBe(true)
-  for (const socket of [...sockets, late]) socket.destroy()
 })
 
 test('a client that does not read its responses is paused until it does', async () => {

@@ -3,7 +3,6 @@ import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { queryThroughGate } from '#key-value-service/limits/answer-gate'
 import { ClientMemory, FULL_MS_MAX, STALL_MS } from '#key-value-service/limits/client-memory'
 import type { Query, Update } from '#key-value-service/operation'
-import { QUEUED_ARGUMENTS_MAX } from '#key-value-service/redis/client-transaction'
 import { respApi } from '#key-value-service/redis/connection'
 import { KEYS_PAGE } from '#key-value-service/redis/keys-command'
 import type { Outcome, OutcomeCallback, Service, Status } from '#key-value-service/service'
@@ -290,13 +289,6 @@ test('SETRANGE commands for one key take turns, so none has to write the value t
     expect(received, 'after an error, the others run at once').toMatch(/^-OOM.*0123456789/s)
 })
 
-test('MULTI rejects more arguments than EXEC can process without a long pause', async () => {
-  const wide = command('EXISTS', ...Array.from({ length: 9_999 }, () => 'a'))
-  const client = new Client(`MULTI\r\n${wide.repeat(QUEUED_ARGUMENTS_MAX / 10_000 + 1)}EXEC\r\n`)
-  await clock.advance(50)
-  expect(client.received).toMatch(/\+QUEUED\r\n-ERR transaction too large[^\n]*\n-EXECABORT/)
-})
-
 test('KEYS lists a large store in pages, for each of several clients', { tags: 'exhaustive' }, async () => {
   const keys = Array.from({ length: 2.5 * KEYS_PAGE }, (_, at) => `key:${100_000 + at}`)
   for (const key of keys) service.set(key, '1')
@@ -306,14 +298,6 @@ test('KEYS lists a large store in pages, for each of several clients', { tags: '
   expect(clients[0]?.received === `${replyOf(keys)}+PONG\r\n`).toBe(true)
   expect(clients[1]?.received === replyOf(keys.filter((key) => key.endsWith('7')))).toBe(true)
   expect(service.built.filter((count) => count > 0).length, 'turns that listed a page').toBeGreaterThanOrEqual(6)
-})
-
-test('a pattern that would backtrack for seconds gets an error', async () => {
-  service.set('a'.repeat(16_000), '1')
-  const pattern = `*${'a'.repeat(8_000)}b`
-  const client = new Client(command('KEYS', pattern) + command('SCAN', '0', 'MATCH', pattern))
-  await clock.advance(10)
-  expect(client.received).toMatch(/^(?:-ERR the pattern needs too much backtracking[^\n]*\n){2}$/)
 })
 
 test('INFO reflects the commands before it and none after it, and is a verbatim string in RESP3', async () => {

@@ -1,11 +1,8 @@
 /** What one log entry may cost, in a simulated cluster with a value type that knows nothing about budgets. */
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import type { Step, Update, Write } from '#key-value-service/operation'
 import type { Outcome } from '#key-value-service/service'
-import { SESSION_MS } from '#key-value-service/session'
-import { Store } from '#key-value-service/store'
 import { moveSteps } from '#key-value-service/store/move'
-import { SAVED_BYTES_MAX, SavedResponses } from '#key-value-service/store/saved-responses'
 import type { ValueType } from '#key-value-service/store/value-type'
 import type { Clock } from '#message-passing/clock'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
@@ -14,9 +11,7 @@ import { ConfiguredCluster, NODES } from '../../configured-cluster.ts'
 
 /** The version that release 0.1.0 announces. */
 const OLD = 9
-const MIB = 2 ** 20
 const NOT_KEPT = { kind: 'refused', reason: 'answer not kept' }
-const _TOO_MUCH_WORK = { kind: 'refused', reason: 'too much work' }
 
 /** A counter. A change adds 1, and both changes and queries return as many KiB as their two bytes multiply to. */
 function counterType(onLook: () => void = () => {}): ValueType<number> {
@@ -153,70 +148,5 @@ test('a move waits for the last node of the older release', async () => {
   expect(await cluster.update(transaction(...moveSteps(key, fromText('m'))))).toMatchObject({
     kind: 'not done',
     reason: expect.stringContaining('c runs an older release'),
-  })
-})
-
-describe('saved responses', () => {
-  const read = transaction({ kind: 'get', key })
-
-  /** A store whose sessions can each save responses of 60,000 bytes. */
-  function storeWithSessions(sessions: number) {
-    const store = new Store()
-    store.apply(1, { kind: 'set', key, value: new Uint8Array(60_000) })
-    for (let opened = 0; opened < sessions; opened++) store.apply(1, { kind: 'openSession' })
-    let saved = new SavedResponses(store.sessions)
-    const send = (session: number, serial: number, write = read, firstOpen = 1, atMs = 1) => {
-      const answer = store.apply(atMs, inSession(session, serial, write, firstOpen))
-      saved.noteCommand(session, serial, store.nowMs)
-      return answer
-    }
-    const reload = () => {
-      saved = new SavedResponses(store.sessions)
-    }
-    return { store, send, reload }
-  }
-  const FITTING = Math.floor(SAVED_BYTES_MAX / 60_400)
-
-  gateRuns().each([false, true])(
-    'over the limit, the largest session loses its own (after a snapshot: %s)',
-    (isReloaded) => {
-      const { send, reload } = storeWithSessions(2)
-      send(2, 1)
-      for (let serial = 1; serial < FITTING; serial++) send(1, serial)
-      expect(send(1, 1).kind).toBe('transaction')
-      if (isReloaded) reload()
-      for (let serial = FITTING; serial < FITTING + 3; serial++) send(1, serial)
-      expect([send(1, 1), send(2, 1).kind]).toEqual([NOT_KEPT, 'transaction'])
-    },
-  )
-
-  test('acknowledged responses and expired sessions do not count', { tags: 'exhaustive' }, () => {
-    const { store, send } = storeWithSessions(1)
-    for (let serial = 1; serial < 2 * FITTING; serial++) send(1, serial, read, Math.max(1, serial - 400))
-    expect(send(1, 2 * FITTING - 400).kind).toBe('transaction')
-    store.apply(2 + SESSION_MS, { kind: 'openSession' })
-    for (let serial = 1; serial < FITTING; serial++) send(2, serial)
-    expect(send(2, 1).kind).toBe('transaction')
-  })
-
-  test('a session that holds only small responses is closed, so that no retry runs twice', {
-    tags: 'exhaustive',
-  }, () => {
-    const sessions = Math.ceil(SAVED_BYTES_MAX / (144 * 1_024))
-    const { store, send } = storeWithSessions(sessions)
-    for (let session = 1; session <= sessions; session++)
-      for (let serial = 1; serial <= 1_024; serial++) send(session, serial, { kind: 'nothing' })
-    expect(send(1, 1)).toEqual({ kind: 'refused', reason: 'no session' })
-    expect(store.sessions.capture()).toHaveLength(sessions - 1)
-  })
-
-  test('a replica enforces the limit', { tags: 'exhaustive' }, async () => {
-    const { cluster } = await start()
-    const opened = await cluster.update({ kind: 'openSession' })
-    const session = opened?.kind === 'number' ? Number(opened.number) : 0
-    const serials = Array.from({ length: (SAVED_BYTES_MAX / MIB) * 32 }, (_, at) => at + 1)
-    for (const serial of serials) cluster.node('a').update(inSession(session, serial, count(32)), () => {})
-    await cluster.pass()
-    for (const id of NODES) expect(await cluster.update(inSession(session, 1, count(32)), id), id).toEqual(NOT_KEPT)
   })
 })

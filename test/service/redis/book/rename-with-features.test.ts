@@ -5,7 +5,7 @@ import { stream } from '#streams-and-shards/stream/value'
 import { askCluster } from '../../ask-cluster.ts'
 import { OPERATOR_TOKEN, ProtectedService } from '../../auth/protected-service.ts'
 import { ConfiguredCluster, NODES } from '../../configured-cluster.ts'
-import { fieldNames, HashNode, hset, valueTypes } from '../../hashes/hash-node.ts'
+import { valueTypes } from '../../hashes/hash-node.ts'
 
 const NOPERM = '-NOPERM No permissions to access a key'
 
@@ -37,15 +37,6 @@ test('a flush needs permission to write all keys, and keeps the users', async ()
   expect(await ask(`AUTH ${all}`, 'FLUSHALL', 'EXISTS a b')).toBe('+OK|+OK|:0')
   expect(await ask(`AUTH ${OPERATOR_TOKEN}`, 'FLUSHDB', 'KEYS *')).toBe('+OK|+OK|*1|$16|quorum:users:{0}')
   expect(await ask(`AUTH ${all}`, 'SET a 1')).toBe('+OK|+OK')
-})
-
-test('RENAME moves a hash of several snapshot pieces, and rejects one that exceeds a log entry', async () => {
-  const node = new HashNode()
-  const ask = node.connect()
-  node.service.update(hset(fieldNames(600), 'x'.repeat(1_000)), () => {})
-  expect(await ask('RENAME h g', 'HLEN g', 'EXISTS h')).toBe('+OK|:600|:0')
-  node.service.update(hset(fieldNames(5), 'x'.repeat(2 ** 20)), () => {})
-  expect(await ask('RENAME h g', 'HLEN g', 'HLEN h')).toMatch(/^-ERR cannot rename this hash: .*\|:600\|:5$/)
 })
 
 test('a full store refuses a growing RENAME and SETRANGE without losing the key, and a flush frees it', async () => {

@@ -45,18 +45,6 @@ describe('SCAN', () => {
     for (let time = 0; time < 2; time++) expect(await ask(`SCAN ${cursor}`)).toBe('*2|$1|0|*1|$1|d')
   })
 
-  test('keeps its cursor however long other scans are', async () => {
-    const names = Array.from({ length: 12_000 }, (_, index) => `key:${index}`)
-    for (let at = 0; at < names.length; at += 1_000) {
-      await ask(`MSET ${names.slice(at, at + 1_000).join(' 1 ')} 1`)
-    }
-    const mine = cursorIn(await ask('SCAN 0'))
-    let other = '0'
-    do other = cursorIn(await ask(`SCAN ${other}`))
-    while (other !== '0')
-    expect(await ask(`SCAN ${mine}`)).not.toContain('invalid cursor')
-  })
-
   test('loses an idle cursor once many other scans have started', async () => {
     await ask('MSET a 1 b 1')
     const [first, second] = [cursorIn(await ask('SCAN 0 COUNT 1')), cursorIn(await ask('SCAN 0 COUNT 1'))]

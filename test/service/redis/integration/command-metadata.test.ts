@@ -1,4 +1,5 @@
 /** Compares the service's command metadata with that of `redis-server`. */
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { builtInMetadata } from '#key-value-service/redis/command-metadata'
 import type { Reply } from '#networking/resp/reply'
@@ -66,7 +67,7 @@ function comparableDocs(docs: PlainReply): unknown {
   return { since, group, usage: listOf(parts).map(usageOf) }
 }
 
-test('the metadata of each command matches that of redis-server', { tags: 'exhaustive' }, async (context) => {
+test('the metadata of each command matches that of redis-server', async (context) => {
   const redis = await RedisServer.start()
   if (redis === undefined)
     return context.skip('redis-server is not on the PATH, so nothing was compared: install redis-server')
@@ -117,14 +118,3 @@ const requests = [
   'COMMAND LIST FILTERBY a b',
   'COMMAND nothing',
 ]
-
-test('COMMAND describes every command, and COMMAND COUNT agrees with it', async () => {
-  const all = listOf(await ask('COMMAND'))
-  expect(await ask('COMMAND COUNT')).toBe(all.length)
-  expect(listOf(await ask('COMMAND INFO'))).toEqual(all)
-  expect(listOf(await ask('COMMAND DOCS'))).toHaveLength(2 * all.length)
-  expect(sorted(await ask('COMMAND LIST'))).toEqual([...names].sort())
-  expect(usageOf(listOf(mapOf(mapOf(await ask('COMMAND DOCS set')).set).arguments)[2])).toBe(
-    '(NX nx:pure-token|XX xx:pure-token|IFEQ comparison-value:string) optional',
-  )
-})

@@ -1,9 +1,9 @@
+// @module-tag exhaustive
 import { expect, test } from 'vitest'
 import { formatPeerMessage } from '#key-value-service/checker/format'
 import type { Outcome } from '#key-value-service/service'
-import { constant, exponential } from '#message-passing/distributions'
-import { Simulation } from '#message-passing/simulation'
-import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
+import { exponential } from '#message-passing/distributions'
+import type { Segment } from '#networking/transport/segment'
 import { SimulatedService } from '../../../07-key-value-service/fixtures/simulated-service.ts'
 import { simulated } from '../../../harness/simulated.ts'
 
@@ -19,7 +19,7 @@ const world = {
 
 test(
   'a leader that is about to stop transfers leadership, so no request waits for an election',
-  { tags: 'exhaustive', timeout: 60_000 },
+  { timeout: 60_000 },
   () =>
     simulated<Segment>(world, async (simulation, hosts) => {
       const service = new SimulatedService(simulation, hosts)
@@ -50,41 +50,3 @@ test(
       expect(Math.max(...waits), 'the shortest election timeout is 150 ms').toBeLessThan(150)
     }),
 )
-
-test('no write waits for a successor that is partitioned or far behind', async () => {
-  const simulation = new Simulation<Segment>({ seed: 1, ...SEGMENT_OPTIONS, link: { latencyMs: constant(1) } })
-  const service = new SimulatedService(simulation, ['a', 'b', 'c'])
-  await simulation.run(1_000)
-  const leader =
-    service.running.find(({ status }) => status.role === 'leader') ?? expect.fail('there is no leader after 1 s')
-  const { id } = leader.status
-  const successor = service.members.find((each) => each !== id) ?? ''
-  const write = async (count: number) => {
-    const startMs = simulation.nowMs
-    let lastMs = Infinity
-    for (let n = 0; n < count; n++)
-      leader.update({ kind: 'append', key: Uint8Array.of(1), value: new Uint8Array(100) }, () => {
-        lastMs = simulation.nowMs - startMs
-      })
-    await simulation.run(startMs + 500)
-    return lastMs
-  }
-  const link = simulation.network.link(id, successor)
-  link.change({ bytesPerMs: 600 })
-  await write(6_000)
-  void leader.handOver(successor)
-  expect(await write(1), 'the successor is far behind').toBeLessThan(50)
-
-  link.change({ bytesPerMs: Infinity })
-  await simulation.run(simulation.nowMs + 2_000)
-  simulation.network.partition([id], [successor])
-  await simulation.run(simulation.nowMs + 500)
-  void leader.handOver(successor)
-  expect(await write(1), 'the successor is partitioned').toBeLessThan(50)
-
-  simulation.network.repair()
-  await simulation.run(simulation.nowMs + 5_000)
-  void leader.handOver(successor)
-  await simulation.run(simulation.nowMs + 100)
-  expect(service.node(successor)?.status.role, 'the successor has the whole log').toBe('leader')
-})

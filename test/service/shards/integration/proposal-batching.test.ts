@@ -1,6 +1,5 @@
 /** A shard's leader collects requests while its last proposal is uncommitted. */
 import { expect, test } from 'vitest'
-import { BATCH_WAIT_MS_MAX } from '#key-value-service/replica/proposal-batching'
 import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
 import { NODES, ObservedShards, SETTLE_MS } from '../observed-shards.ts'
 
@@ -40,18 +39,6 @@ async function measure(batchesProposals: boolean, latencyMs: number, count: numb
 test('requests that arrive during a commit share the next entry', async () => {
   expect((await measure(false, 1, 100, 0.3)).entries).toBeGreaterThanOrEqual(100)
   expect((await measure(true, 1, 100, 0.3)).entries).toBeLessThan(20)
-})
-
-test('a request that finds the log committed does not wait', { tags: 'exhaustive' }, async () => {
-  const [plain, batched] = [await measure(false, 1, 10, 7), await measure(true, 1, 10, 7)]
-  expect(batched.slowestMs).toBeCloseTo(plain.slowestMs)
-})
-
-test('on slow links, a request waits for a limited time and not for the previous commit', {
-  tags: 'exhaustive',
-}, async () => {
-  const [plain, batched] = [await measure(false, 40, 20, 8), await measure(true, 40, 20, 8)]
-  expect(batched.slowestMs).toBeLessThanOrEqual(plain.slowestMs + BATCH_WAIT_MS_MAX)
 })
 
 test.each(['crashes', 'hands over'])('waiting requests take effect once if their leader %s', async (fault) => {

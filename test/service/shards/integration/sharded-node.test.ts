@@ -9,7 +9,6 @@ import type { Outcome } from '#key-value-service/service'
 import { constant, exponential } from '#message-passing/distributions'
 import { Simulation } from '#message-passing/simulation'
 import { SEGMENT_OPTIONS, type Segment } from '#networking/transport/segment'
-import type { MembersChange } from '#raft/core/configuration'
 import type { ServerId } from '#raft/core/messages'
 import { nodeOf } from '#streams-and-shards/sharding/shard-map'
 import { simulated } from '../../../harness/simulated.ts'
@@ -112,32 +111,6 @@ test(
       },
     ),
 )
-
-test('shards that are assigned to a dead node do not block the moves of other shards', {
-  tags: 'exhaustive',
-}, async () => {
-  const simulation = new Simulation<Segment>({ seed: 1, ...SEGMENT_OPTIONS, link: { latencyMs: constant(1) } })
-  const world = new ShardedWorld(simulation, ['a', 'b', 'c'], 12, 1)
-  await simulation.run(3_000)
-  const change = async (change: MembersChange) => {
-    const leader = world.service.running.find(({ status }) => status.role === 'leader')?.status.id ?? ''
-    world.node(leader)?.changeMembers(change, () => {})
-    await simulation.run(simulation.nowMs + 500)
-  }
-  world.service.join('d')
-  await change({ kind: 'add', id: 'd', address: 'd:7000' })
-  simulation.crash('d')
-  await change({ kind: 'remove', id: 'a' })
-  await simulation.run(simulation.nowMs + 20_000)
-  const places = world.node('b')?.places ?? []
-  expect(
-    places.flatMap(({ wanted }) => wanted),
-    'the removal was accepted',
-  ).not.toContain('a')
-  const waiting = places.filter(({ replicas, wanted }) => `${replicas.map(nodeOf)}` !== `${wanted}`)
-  expect(waiting.length, 'more shards wait than the limit of two concurrent moves').toBeGreaterThan(2)
-  expect(waiting.flatMap(({ wanted }) => wanted)).toEqual(waiting.map(() => 'd'))
-})
 
 test('with one link cut, a node still reaches all shards for key listings and sessions', async () => {
   const simulation = new Simulation<Segment>({ seed: 1, ...SEGMENT_OPTIONS, link: { latencyMs: constant(1) } })

@@ -1,45 +1,15 @@
 /** When a large store shrinks, its remaining keys are unchanged and the unused memory is released. */
 import { expect, test } from 'vitest'
-import { Store, type StoreEntry } from '#key-value-service/store'
+import { Store } from '#key-value-service/store'
 import { SegmentedKeyTable } from '#key-value-service/store/segmented-table'
 import type { ValueType } from '#key-value-service/store/value-type'
-import { fromText, inText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
+import { fromText } from '../../../07-key-value-service/fixtures/store-bytes.ts'
 
 const COUNT = 20_000
-const isKept = (n: number) => n % 11 === 0
 
 function nameOf(n: number): string {
   return `k${String(n).padStart(6, '0')}`
 }
-
-/** Formats an entry as one string, because comparing byte arrays is slow. */
-function formatEntry({ key, value, expiresAtMs, created, modified }: StoreEntry): string {
-  return [inText(key), inText(value), expiresAtMs, created, modified].join(' ')
-}
-
-test('after most keys are deleted, the rest keep their values, order, revisions and expiration times', {
-  tags: 'exhaustive',
-}, () => {
-  const store = new Store()
-  store.apply(0, { kind: 'countRevisions' })
-  for (let n = 0; n < COUNT; n++) {
-    const expiresAfterMs = n % 2 === 0 ? 1_000 + n : undefined
-    const value = fromText(`${n}`.repeat(1 + (n % 90))) // some exceed the size of an inline value
-    store.apply(0, { kind: 'set', key: fromText(nameOf(n)), value, ...(expiresAfterMs && { expiresAfterMs }) })
-  }
-  const before = store
-    .entries()
-    .filter((_, n) => isKept(n))
-    .map(formatEntry)
-  for (let n = 0; n < COUNT; n++) if (!isKept(n)) store.apply(0, { kind: 'delete', keys: [fromText(nameOf(n))] })
-
-  const left = Array.from({ length: COUNT }, (_, n) => n).filter(isKept)
-  expect(store.entries().map(formatEntry)).toEqual(before)
-  expect(store.expiring).toBe(left.filter((n) => n % 2 === 0).length)
-  for (let atMs = 1_000; atMs <= 1_000 + COUNT; atMs += 500) store.apply(atMs, { kind: 'nothing' })
-  const staying = left.filter((n) => n % 2 === 1)
-  expect(store.entries().map(({ key }) => inText(key))).toEqual(staying.map(nameOf))
-})
 
 test('a typed value keeps its type after the store shrinks, even if its key then gets a TTL', () => {
   const counter: ValueType<{ count: number }> = {

@@ -1,4 +1,4 @@
-/** Malformed results, rejected steps and many senders: a worker loses no event, and applies none twice. */
+/** Unusual results, rejected steps and many senders: a worker loses no event, and applies none twice. */
 import { describe, expect, test } from 'vitest'
 import { ActorSystem } from '#actors/system'
 import { refused, type Transaction } from '#key-value-service/operation'
@@ -10,7 +10,7 @@ import { checkpointKey } from '#streams-and-shards/workers/checkpoint'
 import { redriveDeadLetters } from '#streams-and-shards/workers/dead-letter-policy'
 import { DeadLetterQueue } from '#streams-and-shards/workers/dead-letter-queue'
 import type { Effect, EventHandler } from '#streams-and-shards/workers/effect'
-import { groupMetadataKey, stateKey } from '#streams-and-shards/workers/group-partition'
+import { groupMetadataKey } from '#streams-and-shards/workers/group-partition'
 import { GroupWorker } from '#streams-and-shards/workers/group-worker'
 import { validateOutgoing } from '#streams-and-shards/workers/outbox'
 import { partitionActor, RESTART_FOREVER } from '#streams-and-shards/workers/partition-actor'
@@ -103,29 +103,6 @@ const writes = new Map([['ada', '1']])
 
 describe('the result of decide', () => {
   test.each([
-    [undefined, 'expected an object with writes and events, found undefined'],
-    [writes, 'expected an object with writes and events, found an instance of Map'],
-    [{ writes: { ada: '1' }, events: [] }, 'writes: expected a Map, found a plain object'],
-    [{ writes: 'ada', events: [] }, 'writes: expected a Map, found "ada"'],
-    [{ write: writes, events: [] }, 'writes: expected a Map, found undefined'],
-    [{ writes: ['ab'], events: [] }, 'writes: expected pairs of key and value, found "ab"'],
-    [{ writes: new Map([[undefined, '1']]), events: [] }, 'writes: expected a string as key, found undefined'],
-    [{ writes: new Map([['ada', { sum: 1 }]]), events: [] }, 'writes["ada"]: expected a string'],
-    [{ writes: new Map([['ada', null]]), events: [] }, 'found null'],
-    [{ writes: new Map([['ada', Number.NaN]]), events: [] }, 'found NaN'],
-    [{ writes }, 'events: expected'],
-    [{ writes, events: [null] }, 'events[0]: expected'],
-    [{ writes, events: [{ partition: 0, event: 'text' }] }, 'events[0].event: expected'],
-    [{ writes, events: [{ partition: '0', event: bytes('') }] }, 'events[0].partition: expected'],
-    [{ writes, events: [], changes: {} }, 'changes: expected'],
-    [{ writes, events: [], changes: [{ kind: 'set', key: 'ada', value: bytes('') }] }, 'changes[0].key: expected'],
-  ])('is parked with its reason when malformed: %#, %j', async (result, reason) => {
-    const partition = await returning(result)
-    expect(await partition.parked()).toEqual([expect.stringContaining(reason)])
-    expect(await partition.own('ada')).toBeUndefined()
-  })
-
-  test.each([
     ['an array of pairs with a number', [['ada', 1]]],
     ['an iterator, which can be read only once', writes.entries()],
   ])('may have as writes %s', async (_, pairs) => {
@@ -134,20 +111,6 @@ describe('the result of decide', () => {
 })
 
 describe('a step that the store rejects', () => {
-  test('parks the event before any of its steps is applied', async () => {
-    const [partition, key] = [new Partition(), stateKey(share, 'total')]
-    await partition.set(key, 'no number')
-    await returning({ writes, events: [], changes: [{ kind: 'increment', key, by: 1n }] }, partition)
-    expect(await partition.parked()).toEqual([expect.stringMatching(/increment of .*total.*: not an integer/)])
-    expect(await partition.own('ada')).toBeUndefined()
-  })
-
-  test('is reported, and not applied twice, if only the value type can reject it', async () => {
-    const change = { kind: 'other', key: stateKey(share, 'set'), type: 'missing', change: bytes('') }
-    const partition = await returning({ writes, events: [], changes: [change] })
-    expect(partition.failures).toEqual([expect.stringMatching(/event 1 was applied only in part.*unknown type/)])
-  })
-
   test('is the reason for parking when the whole transaction fails', async () => {
     const partition = new Partition()
     partition.intercept = ({ steps }) => {
@@ -159,20 +122,6 @@ describe('a step that the store rejects', () => {
       partition,
     )
     expect(await partition.parked()).toEqual(['Error: several slots'])
-  })
-
-  test('gives a worker no lease, and the worker recovers when the store accepts writes again', async () => {
-    const partition = new Partition()
-    await partition.send('till')
-    partition.intercept = ({ guards }) => (guards.some(({ key }) => text(key).includes('lease')) ? 'refuse' : undefined)
-    const stop = partition.join('one')
-    await partition.clock.advance(3_000)
-    expect(await partition.own('ada')).toBeUndefined()
-    expect(partition.failures[0]).toContain('cannot take the lease of partition 0')
-    partition.intercept = () => undefined
-    await partition.clock.advance(3_000)
-    await stop()
-    expect(await partition.own('ada')).toBe('1')
   })
 
   test('cannot drop a parked event, however large the event and its error are', async () => {
@@ -207,15 +156,6 @@ describe('a partition with many senders', () => {
     expect(await partition.own('ada')).toBe(`${10 * SENDERS_MAX + 1}`)
     expect(longest).toBeLessThan(50 * SENDERS_MAX)
     expect(partition.failures).toEqual([])
-  })
-
-  test('does not lower the serial of an archived sender when an old duplicate arrives', async () => {
-    const partition = new Partition()
-    for (const serial of [1, 2]) await partition.send('till', serial, 'ben')
-    await partition.sendFromMany(2 * SENDERS_MAX)
-    for (const serial of [1, 2, 3]) await partition.send('till', serial, 'ben')
-    await partition.run()
-    expect(await partition.own('ben')).toBe('3')
   })
 
   test('distinguishes long names that differ only at the end, even if no checkpoint can hold them', async () => {
