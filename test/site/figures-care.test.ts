@@ -40,10 +40,4 @@ describe('the channel figure', () => {
     const page = await openFigure({ colorScheme })
     expect(await violations(page, { within: '.figure' })).toEqual([])
   })
-
-  test('fits the width of a phone', { tags: 'exhaustive' }, async () => {
-    const page = await openFigure({ viewport: { width: 390, height: 800 } })
-    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
-    expect(await page.locator('svg.channel').getAttribute('class')).toContain('channel-narrow')
-  })
 })

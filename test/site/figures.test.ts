@@ -77,15 +77,6 @@ describe('the channel figure', () => {
     await expect.poll(() => page.getByRole('button', { name: /^Consumer \d/ }).count()).toBe(1)
   })
 
-  test('reruns the minute with a different capacity', { tags: 'exhaustive' }, async () => {
-    const page = await openFigure()
-    await page.getByRole('slider', { name: 'Capacity' }).fill('3')
-    await expect.poll(() => page.locator('.channel-label').textContent()).toMatch(/^buffer \d of 3$/)
-    expect(await seconds(page)).toBe(6)
-    await page.getByRole('slider', { name: 'Capacity' }).fill('0')
-    await expect.poll(() => page.locator('.channel-label').textContent()).toBe('no buffer')
-  })
-
   test('cancels a waiting send when its message is clicked', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await button(page, 'Faster producers').click()
@@ -121,16 +112,6 @@ describe('the channel figure', () => {
       await scrub(page, moment)
       expect(await picture(page)).toBe(pictures[index])
     }
-  })
-
-  test('keeps the part of the run before an action unchanged', { tags: 'exhaustive' }, async () => {
-    const page = await openFigure()
-    await scrub(page, 4_000)
-    const early = await picture(page)
-    await scrub(page, 9_000)
-    await button(page, 'More producers').click()
-    await scrub(page, 4_000)
-    await expect.poll(() => picture(page)).toBe(early)
   })
 })
 

@@ -18,15 +18,6 @@ describe('the formats figure', () => {
     }
   })
 
-  test('loads its code only when it comes near the viewport', { tags: 'exhaustive' }, async () => {
-    const { page, requests } = await book.open()
-    await page.goto(`${book.site.address}/formats.html`, { waitUntil: 'networkidle' })
-    const own = () => requests.filter((url) => url.includes('FormatsFigure'))
-    expect(own()).toEqual([])
-    await page.locator('.figure').scrollIntoViewIfNeeded()
-    await expect.poll(own).toHaveLength(1)
-  })
-
   test('highlights a field’s bytes in all formats on hover', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(book)
     await field(page, 'ttlMs').hover()

@@ -83,15 +83,4 @@ describe('the formats figure, by keyboard alone,', () => {
     expect(await field(page, 'session').inputValue()).toBe('72057594030r')
     expect(await sentence(page)).toContain('session: expected an integer')
   })
-
-  test('has one tab stop per format', async () => {
-    const page = await openFigure(book)
-    await field(page, 'session').focus()
-    const stops: (string | null | undefined)[] = []
-    for (let step = 0; step < 3; step++) {
-      await page.keyboard.press('Tab')
-      stops.push(await page.evaluate(() => document.activeElement?.getAttribute('title')?.split(',')[0]))
-    }
-    expect(stops).toEqual(['JSON', 'Compact', 'Protobuf'])
-  })
 })

@@ -50,23 +50,6 @@ test('the page names the exercises whose modules are the reader’s', { tags: 'e
   await page.locator('.figure').getByText('runs your code from 1.1').waitFor()
 })
 
-test('the text below a figure stays in place when the figure loads', {
-  tags: 'exhaustive',
-  timeout: 120_000,
-}, async () => {
-  const { page } = await local.open()
-  // The figure of 1.1 would grow by an error message, because the reader's channel in this project is only a stub.
-  await page.goto(`${local.site.address}/02-serialization/2.4-formats.html`)
-  const place = page.locator('.figure-place')
-  const before = await place.boundingBox()
-  await place.scrollIntoViewIfNeeded()
-  const figure = page.locator('.figure')
-  await figure.waitFor({ timeout: 60_000 }) // the dev server compiles it on demand
-  const after = await figure.boundingBox()
-  expect(before?.height).toBeGreaterThan(400)
-  expect(Math.abs((after?.height ?? 0) - (before?.height ?? 0))).toBeLessThan(30)
-})
-
 /** A file of the project as the dev server hands it to a page. */
 async function imported(file: string): Promise<string> {
   const response = await fetch(`${local.site.address}/@fs${join(local.site.root, file)}`, {

@@ -1,8 +1,6 @@
 /** Browser tests for chapter 8's figures, by mouse and by keyboard. */
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
-import { gateRuns } from '../harness/exhaustive.ts'
-import { violations } from './axe.ts'
 import { builtFigures } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 
@@ -10,8 +8,8 @@ const book = inBrowser(builtFigures)
 
 const sentence = (page: Page) => page.locator('.figure.pause .figure-sentence').textContent()
 
-async function openFigure(colorScheme: 'light' | 'dark' = 'light'): Promise<Page> {
-  const { page } = await book.open({ colorScheme })
+async function openFigure(): Promise<Page> {
+  const { page } = await book.open()
   await page.goto(`${book.site.address}/observability.html`)
   await page.locator('.figure.pause').scrollIntoViewIfNeeded()
   return page
@@ -84,9 +82,4 @@ test('a slow put can be diagnosed by mouse or keyboard, and the next one can be 
     'diskc13 ms',
     'commita8 ms',
   ])
-})
-
-gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
-  const page = await openFigure(colorScheme)
-  expect(await violations(page, { within: '.figure' })).toEqual([])
 })

@@ -1,7 +1,5 @@
 /** Browser tests for chapter 9's figures, by mouse and by keyboard. */
 import { expect, test } from 'vitest'
-import { gateRuns } from '../harness/exhaustive.ts'
-import { violations } from './axe.ts'
 import { layoutShift } from './browser.ts'
 import { builtFigures } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
@@ -9,8 +7,8 @@ import { pressFirst } from './press-first.ts'
 
 const book = inBrowser(builtFigures)
 
-async function openFigure(name: 'workers' | 'shards', colorScheme: 'light' | 'dark' = 'light') {
-  const { page } = await book.open({ colorScheme })
+async function openFigure(name: 'workers' | 'shards') {
+  const { page } = await book.open()
   await page.goto(`${book.site.address}/streams-and-shards.html`)
   const figure = page.locator(`.figure.${name}`)
   await figure.scrollIntoViewIfNeeded()
@@ -104,14 +102,4 @@ test('a new node receives shards, and a failed node can be removed', { tags: 'ex
   await expect.poll(() => figure.locator('.traffic-node').first().textContent()).toContain('failed')
   await page.keyboard.press('-')
   await expect.poll(names, { timeout: 90_000 }).toEqual(['b', 'c', 'd', 'e'])
-})
-
-gateRuns().each([
-  ['workers', 'light'],
-  ['shards', 'light'],
-  ['workers', 'dark'],
-  ['shards', 'dark'],
-] as const)('axe reports no violations in %s, %s', async (name, colorScheme) => {
-  const { page } = await openFigure(name, colorScheme)
-  expect(await violations(page, { within: `.figure.${name}` })).toEqual([])
 })

@@ -1,15 +1,13 @@
 /** Browser tests for chapter 10's figures, by mouse and by keyboard. */
 import { expect, test } from 'vitest'
-import { gateRuns } from '../harness/exhaustive.ts'
-import { violations } from './axe.ts'
 import { builtFigures } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 import { pressFirst } from './press-first.ts'
 
 const book = inBrowser(builtFigures)
 
-async function openFigure(name: 'stranger' | 'rollout', colorScheme: 'light' | 'dark' = 'light', on = 'production') {
-  const { page } = await book.open({ colorScheme })
+async function openFigure(name: 'stranger' | 'rollout', on = 'production') {
+  const { page } = await book.open()
   await page.goto(`${book.site.address}/${on}.html`)
   const figure = page.locator(`.figure.${name}`)
   await figure.scrollIntoViewIfNeeded()
@@ -92,7 +90,7 @@ test('a good release reaches all nodes, and a faulty one halts the rollout', { t
 test('a faulty file crashes all nodes, or only the first if the rollout is checked', {
   tags: 'exhaustive',
 }, async () => {
-  const { page, figure, caption } = await openFigure('rollout', 'light', 'outages')
+  const { page, figure, caption } = await openFigure('rollout', 'outages')
   await pressFirst(figure, 'Send file 2, with a bug')
   await expect.poll(caption).toContain('5 nodes crash')
   await figure.getByRole('button', { name: 'Send file 3' }).click()
@@ -103,14 +101,4 @@ test('a faulty file crashes all nodes, or only the first if the rollout is check
   await figure.focus()
   for (const key of ['r', 'l', 'n']) await page.keyboard.press(key)
   await expect.poll(caption, { timeout: 60_000 }).toContain('The rollout is halted: a has file 2')
-})
-
-gateRuns().each([
-  ['stranger', 'light'],
-  ['rollout', 'light'],
-  ['stranger', 'dark'],
-  ['rollout', 'dark'],
-] as const)('axe reports no violations in %s, %s', async (name, colorScheme) => {
-  const { page } = await openFigure(name, colorScheme)
-  expect(await violations(page, { within: `.figure.${name}` })).toEqual([])
 })

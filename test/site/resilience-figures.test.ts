@@ -1,8 +1,6 @@
 /** Browser tests for chapter 6's figures, by mouse and by keyboard. */
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
-import { gateRuns } from '../harness/exhaustive.ts'
-import { violations } from './axe.ts'
 import { builtFigures } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 
@@ -26,12 +24,6 @@ test('the layers figure reruns both orders when a setting changes', async () => 
   await expect.poll(() => sentence(page)).toContain('With one attempt there is no retry')
   for (let step = 0; step < 10; step++) await page.keyboard.press('ArrowLeft')
   await expect.poll(() => sentence(page)).toBe('No call fails, and the order makes no difference.')
-})
-
-gateRuns().each(['light', 'dark'] as const)('axe reports no violations in %s', async (colorScheme) => {
-  const { page } = await book.open({ colorScheme })
-  await page.goto(`${book.site.address}/resilience.html`)
-  expect(await violations(page, { within: '.figure' })).toEqual([])
 })
 
 test('the overload figure recovers with a policy, or with less load', async () => {

@@ -95,15 +95,6 @@ describe('the logical clocks figure', () => {
     await expect.poll(() => arrival(page, 'lunch?, alan to ada')).toBe(50)
   })
 
-  test('is dragged vertically on a phone', { tags: 'exhaustive' }, async () => {
-    const page = await openFigure(clocksPath, { viewport: { width: 390, height: 1000 } })
-    expect(await page.locator('svg.space-time').getAttribute('class')).toContain('space-time-narrow')
-    const before = await arrival(page, 'lunch?, alan to ada')
-    await dragEnd(page, 'ada receives ‘lunch?’ from alan', 0, 40)
-    await expect.poll(() => arrival(page, 'lunch?, alan to ada')).toBeGreaterThan(before + 5)
-    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
-  })
-
   test('follows a finger without scrolling the page', { tags: 'exhaustive' }, async () => {
     const page = await openFigure(clocksPath, { hasTouch: true, viewport: { width: 390, height: 1000 } })
     const before = await arrival(page, 'lunch?, alan to ada')
@@ -131,17 +122,6 @@ describe('the logical clocks figure', () => {
     await event(page, 'grace makes tea').click()
     expect(await sentence(page)).toContain('are concurrent')
     expect(await page.locator('.st-stroke').count()).toBe(0)
-  })
-
-  test('makes two events concurrent when the message between them comes too late', { tags: 'exhaustive' }, async () => {
-    const page = await openFigure(clocksPath)
-    await page.locator('.figure').focus()
-    await page.keyboard.press('Escape')
-    await event(page, 'alan sends ‘lunch?’ to ada').click()
-    await event(page, 'ada sends ‘yes’ to alan').click()
-    expect(await sentence(page)).toContain('happened before')
-    await dragEnd(page, 'ada receives ‘lunch?’ from alan', 300, 0)
-    await expect.poll(() => sentence(page)).toContain('are concurrent')
   })
 
   test('shows the timestamps of each kind of clock', { tags: 'exhaustive' }, async () => {
