@@ -10,7 +10,6 @@ import { beforeAll, expect, test } from 'vitest'
 import { readProgress } from '../../chapters/commands/progress/progress.ts'
 import { starterOf } from '../../chapters/commands/reader-files/starters.ts'
 import { resetChallenge } from '../../chapters/commands/reset.ts'
-import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { design, openChallenge, paste, problemIs, solutionWith, summaryIs } from './challenge-page.ts'
 import { openExample, replaceCode, resultOf, run, visit } from './example-reader.ts'
@@ -75,21 +74,21 @@ test('Enter opens the first result when the search index arrives later', { tags:
   await expect.poll(() => page.url()).toContain('/1.1-')
 })
 
-gateRuns().each(['.html', ''])(
+test.each(['.html', ''])(
   'moved pages and sections redirect, with the extension "%s"',
+  { tags: 'exhaustive', timeout: 240_000 },
   async (extension) => {
     const { page } = await local.open()
     await followExamples(page, local.site.address, extension)
   },
-  240_000,
 )
 
-gateRuns().each([
+test.each([
   ['an invariant violation', '', /channel invariant is violated: the buffer holds 5 messages, and its capacity is 4/],
   ['an error', "throw new Error('1.1a is yours to write')", /stopped at .* s\. 1\.1a is yours to write/],
   ['an infinite loop', 'while (this.#buffer.size >= this.capacity) {}', /it ran for 3 s without yielding/],
   ['a syntax error', 'if (', /could not be run/],
-])('the figure shows a message if its channel has %s', async (_, fault, sentence) => {
+])('the figure shows a message if its channel has %s', { tags: 'exhaustive' }, async (_, fault, sentence) => {
   const { page, complaints } = await local.open()
   await page.context().route('**/01-message-passing/channel.ts*', async (route) => {
     const response = await route.fetch()
@@ -218,7 +217,10 @@ test('another editor’s save appears in the page, and the reader resolves a con
   expect(local.site.read(`${file}.mine-backup`)).toContain('// theirs again')
 }, 240_000)
 
-test('text that could not be saved survives a reload', async () => {
+test('text that could not be saved survives a reload', {
+  tags: 'exhaustive',
+  timeout: 240_000,
+}, async () => {
   local.site.write(file, stub)
   const { page, complaints } = await local.openWithoutTypes()
   await openExercise(page)
@@ -234,7 +236,7 @@ test('text that could not be saved survives a reload', async () => {
   await page.locator('.your-turn').scrollIntoViewIfNeeded()
   await expect.poll(() => local.site.read(file)).toContain('#closed = false // kept')
   expect(complaints.splice(0).join()).toContain('ERR_FAILED')
-}, 240_000)
+})
 
 test('undo reverts the reader’s own actions, but never a text that was loaded from disk', async () => {
   local.site.write(file, `${stub}// mine`)

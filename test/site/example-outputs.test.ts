@@ -42,8 +42,9 @@ async function open(path: string | undefined): Promise<Page> {
   return page
 }
 
-gateRuns('/05-raft/tour').each(pages.filter(({ ids }) => ids.length > 0).map(({ path, ids }) => [path, ids] as const))(
+test.each(pages.filter(({ ids }) => ids.length > 0).map(({ path, ids }) => [path, ids] as const))(
   'each example on %s prints its golden file',
+  { tags: 'exhaustive' },
   async (path, ids) => {
     const page = await open(path)
     for (const id of ids) {

@@ -1,9 +1,10 @@
 /** Checks what a visitor gets from a link to an outage page: the link's preview, and the first screen. */
 import { basename } from 'node:path'
 import type { Page } from 'playwright-core'
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { readOutages } from '../../.vitepress/outages.ts'
 import { root } from '../../chapters/commands/files/root.ts'
+import { gateRuns } from '../harness/exhaustive.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
 import { causeOutage } from './outage-causes.ts'
@@ -11,7 +12,8 @@ import { causeOutage } from './outage-causes.ts'
 const book = inBrowser(builtSite)
 const slugs = readOutages(root).map(({ link }) => basename(link))
 
-test.each(slugs)(
+// The gate's other browser tests operate the figures of the remaining outages.
+gateRuns('circleci', 'knight', 'cloudflare-2025', 'github', 'roblox', 'kinesis', 'crowdstrike').each(slugs)(
   '%s fits on the first screen, and names a preview image that visitors don’t download',
   async (slug) => {
     const { page, requests } = await book.open({ viewport: { width: 1_280, height: 800 }, reducedMotion: 'reduce' })

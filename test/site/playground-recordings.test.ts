@@ -7,7 +7,9 @@ import { PlaygroundReader } from './playground-reader.ts'
 
 const book = inBrowser(builtSite)
 
-test('a recording loads when it is reached, repairs a log, and says what a clone adds', async () => {
+test('a recording loads when it is reached, repairs a log, and says what a clone adds', {
+  tags: 'exhaustive',
+}, async () => {
   const { page, requests } = await book.open({ reducedMotion: 'reduce' })
   await page.goto(`${book.site.address}/05-raft/minikv-repair.html`)
   await page.waitForLoadState('networkidle')

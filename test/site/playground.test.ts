@@ -9,7 +9,6 @@ import { next } from '../../chapters/commands/minikv/core/next.ts'
 import { solve } from '../../chapters/commands/minikv/core/solve.ts'
 import { findStep } from '../../chapters/commands/minikv/find-step.ts'
 import { programAfter } from '../../chapters/commands/minikv/versions/program.ts'
-import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
 import { inBrowser } from './in-browser.ts'
 import { press, replaceText, verdict } from './minikv-writer.ts'
@@ -191,9 +190,9 @@ test('a planted bug breaks a rule at its moment, and after the fix is saved, the
   expect(new Set(await playground.logs()).size).toBe(1)
 })
 
-gateRuns().for(PLAYGROUND_PAGES)(
+test.for(PLAYGROUND_PAGES)(
   'each playground of %s shows what its text says',
-  { timeout: 180_000 },
+  { tags: 'exhaustive', timeout: 180_000 },
   async ([path, tags]) => {
     const { page } = await local.open({ viewport: { width: 1280, height: 900 }, reducedMotion: 'reduce' })
     await followPage(local.site, page, path, tags)

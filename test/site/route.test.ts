@@ -1,12 +1,11 @@
 /** The table of contents and the links at the foot of each page, as a reader follows them through chapters 1 to 7. */
 import type { Page } from 'playwright-core'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { readContents } from '../../.vitepress/navigation.ts'
 import { allPages } from '../../.vitepress/theme/contents.ts'
 import { inExerciseOrder, isLesson, isOnlyOnRoute, isOnRoute } from '../../.vitepress/theme/page-links.ts'
 import { root } from '../../chapters/commands/files/root.ts'
 import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
-import { gateRuns } from '../harness/exhaustive.ts'
 import { settle, WITHOUT_OPTIMIZER } from './browser.ts'
 import { builtSite } from './built-sites.ts'
 import { inBrowser } from './in-browser.ts'
@@ -24,7 +23,7 @@ async function follow(page: Page, kind: 'next' | 'exercises'): Promise<string> {
   return book.site.pathOf(page.url())?.replace('.html', '') ?? page.url()
 }
 
-gateRuns('1280').describe.each([390, 1280])('at %i pixels', (width) => {
+describe.each([390, 1280])('at %i pixels', { tags: 'exhaustive' }, (width) => {
   const options = { viewport: { width, height: 800 } }
 
   test('Next leads from the first page through seven chapters to the conclusion', async () => {
@@ -35,7 +34,6 @@ gateRuns('1280').describe.each([390, 1280])('at %i pixels', (width) => {
   }, 180_000)
 
   test('Next leads from the first exercise to each opening, which offers its stage and then its exercises', {
-    tags: 'exhaustive',
     timeout: 180_000,
   }, async () => {
     const { page } = await book.open(options)

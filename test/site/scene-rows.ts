@@ -13,7 +13,7 @@ export interface SceneRow {
     | { readonly exercise: string; readonly reference: string; readonly replace: readonly [string, string] }
   /** A part of the last sentence of the film after that change. */
   readonly changed: string
-  /** Set for all but one row of each scene. */
+  /** Set if another row, or another test in the gate, runs the same component. */
   readonly isExhaustive?: boolean
 }
 
@@ -24,6 +24,7 @@ export const SCENE_ROWS: readonly SceneRow[] = [
     still: 'the theatre has only one seat',
     change: { experiment: 'seat-first' },
     changed: 'Grace has been turned away',
+    isExhaustive: true,
   },
   {
     path: '/01-message-passing/',
@@ -54,6 +55,7 @@ export const SCENE_ROWS: readonly SceneRow[] = [
     still: 'two seats are gone',
     change: { slider: 0 },
     changed: '8 seats are gone',
+    isExhaustive: true,
   },
   {
     path: '/03-networking/',
