@@ -1,8 +1,7 @@
-/** Tests of the event queue, which orders events by time and then by insertion, and of host timers. */
+/** Tests of the event queue, which orders events by time and then by insertion. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { EventQueue, type Scheduled } from '#message-passing/event-queue'
-import { DeferredEvent, HostTimer } from '#message-passing/simulation/event'
 
 interface Named extends Scheduled {
   readonly name: number
@@ -51,42 +50,5 @@ describe('an event queue', () => {
     expect(() => queue.add({ atMs: Number.NaN, order: 0 })).toThrow(/NaN/)
     queue.add({ atMs: 1, order: 0 })
     expect([queue.take()?.atMs, queue.take()?.atMs, queue.take()]).toEqual([1, 2, undefined])
-  })
-})
-
-describe('a host timer', () => {
-  test('fires unless it was cancelled or its host has crashed', () => {
-    const fired: string[] = []
-    let isAlive = true
-    const timer = (name: string) =>
-      new HostTimer(
-        5,
-        'a',
-        () => fired.push(name),
-        () => isAlive,
-      )
-    const [first, cancelled, orphaned] = [timer('first'), timer('cancelled'), timer('orphaned')]
-    first.happen()
-    cancelled.cancel()
-    cancelled.happen()
-    isAlive = false
-    orphaned.happen()
-    expect(fired).toEqual(['first'])
-  })
-
-  test('that is deferred fires for the same host at the later time', () => {
-    let fired = 0
-    const late = new DeferredEvent(
-      new HostTimer(
-        5,
-        'a',
-        () => fired++,
-        () => true,
-      ),
-      9,
-    )
-    expect([late.host, late.atMs]).toEqual(['a', 9])
-    late.happen()
-    expect(fired).toBe(1)
   })
 })

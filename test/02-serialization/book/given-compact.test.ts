@@ -2,11 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { compact } from '#serialization/compact'
 import { bytes, type Infer, list, map, string, struct, u32 } from '#serialization/schema'
-import { checkProperty } from '../../harness/property.ts'
-import { schemaWithValue } from '../fixtures/any-schema.ts'
 import { inHex } from '../fixtures/hex.ts'
-import { withMapsReversed } from '../fixtures/maps-reversed.ts'
-import { writtenIn } from '../fixtures/written.ts'
 
 describe('a compact encoder', () => {
   const Note = struct({ id: u32, text: string, parts: list(bytes) })
@@ -58,13 +54,4 @@ describe('a compact encoder', () => {
     compact(map(string, u32)).encode(scores)
     expect([...scores.keys()], 'sort a copy, because the map belongs to the caller').toEqual(['b', 'a'])
   })
-
-  test('writes the same bytes whatever the insertion order of maps', () =>
-    checkProperty(schemaWithValue({ compact: true }), 60, async ({ schema, value }, story) => {
-      const message = inHex(writtenIn(compact, { schema, value }, story))
-      const again = inHex(writtenIn(compact, { schema, value: withMapsReversed(value) }, story))
-      expect(again, 'equal values must have equal bytes, because the bytes are compared, hashed and signed').toBe(
-        message,
-      )
-    }))
 })

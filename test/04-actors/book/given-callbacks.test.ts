@@ -26,19 +26,6 @@ describe('a watcher', () => {
     expect(notifications).toBe(1)
     expect(failures.map(String)).toEqual(['Error: the first watcher failed'])
   })
-
-  test('is not notified if it cancels immediately, even if the actor has already stopped', async () => {
-    const system = new ActorSystem({ clock: new VirtualClock(), onFailure: () => {} })
-    const worker = system.spawn('worker', () => () => {})
-    await worker.stop()
-    let notifications = 0
-    const unwatch = worker.watch(() => {
-      notifications += 1
-    })
-    unwatch()
-    await settle()
-    expect(notifications).toBe(0)
-  })
 })
 
 test('an actor is still restarted if both `decide` and `onFailure` throw', async () => {

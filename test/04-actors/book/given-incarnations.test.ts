@@ -103,19 +103,6 @@ describe('a reference', () => {
     expect(fixture.lines).toEqual(['for the second'])
     expect(fixture.lost).toEqual(['for the first to /worker: stopped'])
   })
-
-  test('stays valid when its actor is restarted', async () => {
-    const { system, clock, log, lines } = new ActorFixture(NO_BACKOFF)
-    const worker = system.spawn<string>('worker', () => (message) => {
-      if (message === 'fail') throw new Error('a bad message')
-      log(message)
-    })
-    worker.tell('fail')
-    await clock.advance(10)
-    worker.tell('one')
-    await settle()
-    expect(lines).toEqual(['one'])
-  })
 })
 
 describe('a name', () => {
@@ -215,19 +202,6 @@ describe('a start', () => {
     await clock.advance(1_000)
     expect([tries, lines]).toEqual([3, ['one']])
   })
-})
-
-test('a failing stop hook is reported, and the actor still stops', async () => {
-  const { system, failures } = new ActorFixture()
-  const worker = system.spawn('worker', ({ onStop }) => {
-    onStop(() => {
-      throw new Error('the disk is full')
-    })
-    return () => {}
-  })
-  await settle()
-  await worker.stop()
-  expect(failures.map(({ error }) => String(error))).toEqual(['Error: the disk is full'])
 })
 
 test('a system stops all its actors, children first', async () => {

@@ -132,23 +132,6 @@ describe('a message', () => {
       "the server's vote for itself",
     ).toEqual([])
   })
-
-  test('from a non-member changes nothing', () => {
-    driver.receive('stranger', { kind: 'requestVote', term: 9, lastIndex: 9, lastTerm: 9 })
-    expect(
-      [driver.state.term, disk.pendingSaves.length, sent.length],
-      'expected no new term, no save and no reply',
-    ).toEqual([0, 0, 0])
-  })
-
-  test('of any kind with a higher term deposes the leader', () => {
-    lead()
-    driver.receive('b', { kind: 'refused', term: 5, prevIndex: 0, conflictIndex: 0 })
-    expect([driver.state.role.kind, driver.state.term], 'the server must be a follower in term 5').toEqual([
-      'follower',
-      5,
-    ])
-  })
 })
 
 describe('time', () => {

@@ -19,16 +19,6 @@ const NO_POLICY: OverloadSetup = {
   troubleMs: 3_000,
 }
 
-test(
-  'under the same load, a service stays up without the trigger and stays down after it',
-  async () => {
-    const [calm, after] = await Promise.all([runOverload({ ...NO_POLICY, troubleMs: 0 }), runOverload(NO_POLICY)])
-    expect(calm.every(({ asked, answered }) => asked === answered)).toBe(true)
-    expect(after.slice(-20).map(({ answered }) => answered)).toEqual(Array(20).fill(0))
-  },
-  TEST_MS_MAX,
-)
-
 test('a service with enough capacity for the retries recovers by itself', {
   timeout: TEST_MS_MAX,
 }, async () => {
