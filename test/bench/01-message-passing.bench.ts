@@ -1,11 +1,12 @@
 /** The benchmarks of chapter 1. */
-import { tables as simulationTables } from './01-simulation.bench.ts'
 import { channelPeers } from './channel-peers.ts'
 import { channelCases } from './channels.ts'
 import { effectCase } from './competitors/effect.ts'
 import type { Table } from './measure.ts'
 import { rustCases } from './rust.ts'
-import { awaitCase, memoryCases, spawnCases } from './sleepers.ts'
+import { handlerPeers } from './simulation-peers.ts'
+import { simulationCases } from './simulations.ts'
+import { awaitCase, memoryCases } from './sleepers.ts'
 import { threadCases } from './threads.ts'
 
 export function tables(): readonly Table[] {
@@ -23,17 +24,15 @@ export function tables(): readonly Table[] {
       title: 'Memory of sleeping tasks, the whole process',
       unit: 'MB',
       digits: 1,
-      cases: memoryCases('rss'),
-    },
-    { title: 'Memory of sleeping tasks, the heap', unit: 'MB', digits: 1, cases: memoryCases('heapUsed') },
-    {
-      title: 'Starting tasks that sleep, by CPU time',
-      unit: 'thousand/s',
-      digits: 0,
-      cases: spawnCases(),
+      cases: memoryCases(),
     },
     { title: 'Cost of an await, by CPU time', unit: 'ns', digits: 0, cases: [awaitCase()] },
-    ...simulationTables(),
+    {
+      title: 'Events of a cluster of five, hosts that are handlers',
+      unit: 'M/s',
+      digits: 2,
+      cases: [...simulationCases(), ...handlerPeers()],
+    },
   ]
 }
 

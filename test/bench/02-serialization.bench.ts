@@ -8,18 +8,29 @@ import { protobufAppends, protobufCommands } from './02-serialization/protobufs.
 import { selfDescribingAppends, selfDescribingCommands } from './02-serialization/self-describing.ts'
 import type { Table } from './measure.ts'
 
+const COMMAND = 'A command of 16 bytes of key and 64 of value'
+const APPEND = 'An append message with 64 entries of 100 bytes'
+
 export function tables(): readonly Table[] {
+  const commands = [
+    ...ownCommands(),
+    ...protobufCommands(),
+    ...avroCommands(),
+    ...selfDescribingCommands(),
+    ...jsonCommands(),
+  ]
+  const appends = [
+    ...ownAppends(),
+    ...protobufAppends(),
+    ...avroAppends(),
+    ...selfDescribingAppends(),
+    ...jsonAppends(),
+  ]
+  const encoders = commands.filter(({ name }) => name !== VIEWS) // `views` changes nothing about encoding
   return [
-    ...formatTables(
-      'A command of 16 bytes of key and 64 of value',
-      [...ownCommands(), ...protobufCommands(), ...avroCommands(), ...selfDescribingCommands(), ...jsonCommands()],
-      { unit: 'M/s', scale: 1, digits: 2 },
-    ),
-    ...formatTables(
-      'An append message with 64 entries of 100 bytes',
-      [...ownAppends(), ...protobufAppends(), ...avroAppends(), ...selfDescribingAppends(), ...jsonAppends()],
-      { unit: 'thousand/s', scale: 1_000, digits: 1 },
-    ),
+    roundTripTable(COMMAND, commands, { unit: 'M/s', scale: 1, digits: 2 }),
+    { title: `${COMMAND}, its length`, unit: 'bytes', digits: 0, cases: casesOf(encoders, 'length') },
+    roundTripTable(APPEND, appends, { unit: 'thousand/s', scale: 1_000, digits: 1 }),
     checksumTable('Checksums of 4 KiB', 4_096),
     checksumTable('Checksums of 64 bytes', 64),
   ]
@@ -34,32 +45,9 @@ interface Rate {
   readonly digits: number
 }
 
-function formatTables(message: string, contenders: readonly Contender[], rate: Rate): readonly Table[] {
-  const { unit, scale, digits } = rate
-  const encoders = contenders.filter(({ name }) => name !== VIEWS) // `views` changes nothing about encoding
-  return [
-    {
-      title: `${message}, encoded and decoded`,
-      note: COPIES,
-      unit,
-      digits,
-      cases: casesOf(contenders, 'roundTrips', scale),
-    },
-    { title: `${message}, encoded`, unit, digits, cases: casesOf(encoders, 'encodes', scale) },
-    {
-      title: `${message}, decoded`,
-      note: COPIES,
-      unit,
-      digits,
-      cases: casesOf(contenders, 'decodes', scale),
-    },
-    {
-      title: `${message}, its length`,
-      unit: 'bytes',
-      digits: 0,
-      cases: casesOf(encoders, 'length'),
-    },
-  ]
+function roundTripTable(message: string, contenders: readonly Contender[], { unit, scale, digits }: Rate): Table {
+  const cases = casesOf(contenders, 'roundTrips', scale)
+  return { title: `${message}, encoded and decoded`, note: COPIES, unit, digits, cases }
 }
 
 function checksumTable(title: string, length: number): Table {

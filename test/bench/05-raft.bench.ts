@@ -2,7 +2,6 @@
 import { coreCases } from './05-raft/cores.ts'
 import { logFileCases } from './05-raft/log-files.ts'
 import { memoryCases } from './05-raft/memory.ts'
-import { movedSnapshotCases } from './05-raft/moved-snapshots.ts'
 import { simulatedCases } from './05-raft/simulated-clusters.ts'
 import type { Table } from './measure.ts'
 
@@ -35,13 +34,6 @@ export function tables(): readonly Table[] {
       unit: 'saves/s',
       digits: 0,
       cases: logFileCases(),
-    },
-    {
-      title: 'Snapshot transfer from disk to disk, over a loopback connection',
-      note: 'Wall-clock time. Both servers share a thread.',
-      unit: 'MB/s',
-      digits: 0,
-      cases: movedSnapshotCases(),
     },
   ]
 }

@@ -118,8 +118,7 @@ function saveResults(chapter: Subject, run: Run, measured: readonly SavedTable[]
 }
 
 function tablesAgainst({ number }: Subject, against: Bench['against'], commit: string): readonly Table[] {
-  if (against === undefined)
-    throw new Error(`--against supports only chapters 7 and 11, and minikv, not ${number}`)
+  if (against === undefined) throw new Error(`--against supports only chapters 7 and 11, and minikv, not ${number}`)
   return against(join(import.meta.dirname, '../..'), commit)
 }
 
@@ -127,10 +126,9 @@ function tablesAgainst({ number }: Subject, against: Bench['against'], commit: s
 function findMeasured(number: string): Subject {
   const folders = readdirSync(import.meta.dirname).flatMap((file) => /^(.*)\.bench\.ts$/.exec(file)?.[1] ?? [])
   const subjects = folders.map((folder) => ({ folder, number: /^0?(\d+)-/.exec(folder)?.[1] ?? folder }))
-  const measured = subjects.filter(({ folder }) => folder !== '01-simulation') // chapter 1's benchmark includes it
-  const chapter = measured.find((candidate) => candidate.number === number)
+  const chapter = subjects.find((candidate) => candidate.number === number)
   if (chapter !== undefined) return chapter
-  throw new Error(`there is no bench ${number}; there are ${measured.map((each) => each.number).join(', ')}`)
+  throw new Error(`there is no bench ${number}; there are ${subjects.map((each) => each.number).join(', ')}`)
 }
 
 function benchOf({ folder }: Subject): string {

@@ -1,48 +1,25 @@
 /**
- * Compares `quorum/sim` with version 0.2.0, on the services of the lesson *Test your own service* that both can run. Also
- * compares it with real processes, on the box office example with two servers, three nodes and three buyers.
+ * Measures `quorum/sim` on the first five services of the lesson *Test your own service*, and compares it with real
+ * processes on a service that uses PostgreSQL.
  */
-import { rmSync } from 'node:fs'
-import { join } from 'node:path'
-import { extractRelease } from '../released/checkout.ts'
-import { commitOf } from '../released/releases.ts'
 import { SERVICES } from '../sim/lesson-fixes.ts'
 import { BUGS } from '../sim/postgres/wallet.ts'
 import type { Case, Table } from './measure.ts'
 import { type Program, runProgram } from './sim/program.ts'
-import { measureRealProcesses } from './sim/real-processes.ts'
 
-const root = join(import.meta.dirname, '../..')
 const [SIMULATED, REAL] = ['quorum/sim', 'real processes']
-const BASELINE = { version: '0.2.0', commit: commitOf('0.2.0') } as const
-const COMPARED: readonly string[] = ['seats', 'checkout', 'prices', 'gift-cards', 'tickets']
+const MEASURED: readonly string[] = ['seats', 'checkout', 'prices', 'gift-cards', 'tickets']
 
 function once<T>(compute: () => T): () => T {
   let result: T | undefined
   return () => (result ??= compute())
 }
 
-function extractBaseline(): string | undefined {
-  const checkout = extractRelease(BASELINE.commit)
-  if (checkout !== undefined) process.once('exit', () => rmSync(checkout, { recursive: true }))
-  return checkout
-}
-
-function lessonCases(argument: 'time' | 'bug', baseline: () => string | undefined, profiles?: string): readonly Case[] {
-  return SERVICES.filter(({ name }) => COMPARED.includes(name)).flatMap(({ name, fix }) => {
+function lessonCases(argument: 'time' | 'bug', profiles?: string): readonly Case[] {
+  return SERVICES.filter(({ name }) => MEASURED.includes(name)).map(({ name, fix }) => {
     const entry = `chapters/examples/services/${name}.sim.ts`
     const program: Program = { entry, argument, edits: argument === 'time' ? fix : [], profiles }
-    const measureBaseline = async () => {
-      const checkout = baseline()
-      return checkout === undefined
-        ? { skipped: `the git history lacks ${BASELINE.commit}` }
-        : runProgram({ ...program, checkout })
-    }
-    const common = { comparedWith: name, hasOwnProcesses: true }
-    return [
-      { ...common, name, measure: () => runProgram(program) },
-      { ...common, name: `${name}, with ${BASELINE.version}`, measure: measureBaseline },
-    ]
+    return { name, comparedWith: name, hasOwnProcesses: true, measure: () => runProgram(program) }
   })
 }
 
@@ -64,12 +41,6 @@ function postgresTables(profiles: string | undefined): readonly Table[] {
 }
 
 export function tables(profiles?: string): readonly Table[] {
-  const baseline = once(extractBaseline)
-  const simulated = (argument: string): Case => ({
-    name: SIMULATED,
-    hasOwnProcesses: true,
-    measure: () => runProgram({ entry: 'test/bench/sim/simulated.ts', argument, profiles }),
-  })
   /** For a result that doesn't depend on the machine's speed. */
   const inFirstRoundOnly = (one: Case): Case => ({ ...one, measure: once(one.measure) })
   return [
@@ -78,28 +49,27 @@ export function tables(profiles?: string): readonly Table[] {
       note: "With the fix, in a new process, so the time includes V8's warm-up.",
       unit: 's of CPU time',
       digits: 1,
-      cases: lessonCases('time', baseline, profiles),
+      cases: lessonCases('time', profiles),
     },
     {
       title: 'Runs until the bug is found',
       note: 'The median over all starting points in 100 seeds. A seed that is repeated counts as two runs.',
       unit: 'runs',
       digits: 0,
-      cases: lessonCases('bug', baseline, profiles).map(inFirstRoundOnly),
+      cases: lessonCases('bug', profiles).map(inFirstRoundOnly),
     },
     {
       title: 'Growth of the heap from seed 100 to seed 1,000',
       note: 'An Express service under sim.process, whose modules are loaded again at each start.',
       unit: 'MB',
       digits: 1,
-      cases: [simulated('memory')],
-    },
-    {
-      title: 'Time per attempt to find a planted bug',
-      unit: 'ms',
-      digits: 0,
-      note: 'An attempt is a seed, or a sale during which a real process is killed and restarted.',
-      cases: [simulated('bug'), { name: REAL, hasOwnProcesses: true, measure: () => measureRealProcesses(root) }],
+      cases: [
+        {
+          name: SIMULATED,
+          hasOwnProcesses: true,
+          measure: () => runProgram({ entry: 'test/bench/sim/memory.ts', profiles }),
+        },
+      ],
     },
     ...postgresTables(profiles),
   ]

@@ -1,17 +1,12 @@
-/** Minimal hand-written simulators with the same traffic, but without links, crashes, invariants or a trace. */
+/** A minimal simulator with the same traffic, but without links, crashes, invariants or a trace. */
 import { Random } from '#message-passing/random'
 import type { Case } from './measure.ts'
 import { BEAT_MS, eventCase, HOSTS, TIMEOUT_MS } from './simulations.ts'
 
 const SORTED_ARRAY = 'a sorted array, handlers'
-const DRAINED = 'a sorted array, promises drained by setImmediate'
 
 export function handlerPeers(): readonly Case[] {
   return [eventCase(SORTED_ARRAY, 200_000, withHandlers)]
-}
-
-export function promisePeers(): readonly Case[] {
-  return [eventCase(DRAINED, 30_000, withPromises)]
 }
 
 interface Due {
@@ -69,47 +64,5 @@ function withHandlers(beats: number): number {
   })
   agenda.schedule(BEAT_MS, beat)
   for (let event = agenda.takeUntil(beats * BEAT_MS); event; event = agenda.takeUntil(beats * BEAT_MS)) event.happen?.()
-  return events
-}
-
-async function withPromises(beats: number): Promise<number> {
-  const agenda = new Agenda()
-  const random = new Random(1)
-  let events = 0
-  const mailboxes = HOSTS.map(() => ({ waiting: 0, wake: () => {} }))
-  const send = (mailbox: { waiting: number; wake: () => void } | undefined) => {
-    agenda.schedule(0.5 + 1.5 * random.uniform(), () => {
-      if (mailbox === undefined) return
-      mailbox.waiting += 1
-      mailbox.wake()
-    })
-  }
-  const [leader, ...followers] = mailboxes
-  const receiveAll = async (mailbox: { waiting: number; wake: () => void } | undefined, answer: boolean) => {
-    while (mailbox !== undefined) {
-      if (mailbox.waiting === 0) {
-        await new Promise<void>((resolve) => {
-          mailbox.wake = resolve
-        })
-      }
-      mailbox.waiting -= 1
-      events += 1
-      if (answer) send(leader)
-    }
-  }
-  const lead = async () => {
-    for (;;) {
-      await new Promise<void>((resolve) => agenda.schedule(BEAT_MS, resolve))
-      events += 1
-      for (const follower of followers) send(follower)
-    }
-  }
-  for (const follower of followers) void receiveAll(follower, true)
-  void receiveAll(leader, false)
-  void lead()
-  for (let event = agenda.takeUntil(beats * BEAT_MS); event; event = agenda.takeUntil(beats * BEAT_MS)) {
-    event.happen?.()
-    await new Promise((resolve) => setImmediate(resolve))
-  }
   return events
 }

@@ -2,7 +2,6 @@
  * Benchmarks our simulation with the traffic of a small cluster. Every 10 ms, one of five hosts sends a heartbeat, and
  * each of the others replies and resets its timeout. An event is a message delivery or a timer that fires.
  */
-import { sleep } from '#message-passing/clock'
 import { uniform } from '#message-passing/distributions'
 import { Simulation } from '#message-passing/simulation'
 import type { Host } from '#message-passing/simulation/host'
@@ -12,10 +11,9 @@ import { type Case, cpuMicros } from './measure.ts'
 export const HOSTS = ['a', 'b', 'c', 'd', 'e']
 export const BEAT_MS = 10
 export const TIMEOUT_MS = 150
-export const EVENTS_A_BEAT = 1 + 2 * (HOSTS.length - 1)
+const EVENTS_A_BEAT = 1 + 2 * (HOSTS.length - 1)
 
 const PURE = 'Simulation: handlers'
-const PROMISED = 'Simulation: async functions'
 
 /** Simulates `beats` heartbeats and returns the number of events. */
 export type Run = (beats: number) => Promise<number> | number
@@ -24,15 +22,9 @@ type Message = 'append' | 'appended'
 
 export function simulationCases(): readonly Case[] {
   return [
-    eventCase(PURE, 200_000, (beats) => ours(beats, handlers)),
-    eventCase(`${PURE}, with a trace of the last 100,000 events`, 50_000, (beats) =>
-      ours(beats, handlers, new Trace()),
-    ),
+    eventCase(PURE, 200_000, (beats) => ours(beats)),
+    eventCase(`${PURE}, with a trace of the last 100,000 events`, 50_000, (beats) => ours(beats, new Trace())),
   ]
-}
-
-export function promisedCases(): readonly Case[] {
-  return [eventCase(PROMISED, 30_000, (beats) => ours(beats, functions))]
 }
 
 /**
@@ -55,9 +47,7 @@ export function eventCase(name: string, beats: number, run: Run): Case {
   }
 }
 
-type Program = (host: Host<Message>, count: () => void) => void | Promise<void>
-
-async function ours(beats: number, program: Program, trace?: Trace): Promise<number> {
+async function ours(beats: number, trace?: Trace): Promise<number> {
   let events = 0
   const count = () => {
     events += 1
@@ -68,7 +58,7 @@ async function ours(beats: number, program: Program, trace?: Trace): Promise<num
     copy: (message) => message,
     ...(trace === undefined ? {} : { trace }),
   })
-  for (const name of HOSTS) simulation.host(name, (host) => program(host, count))
+  for (const name of HOSTS) simulation.host(name, (host) => handlers(host, count))
   await simulation.run(beats * BEAT_MS)
   return events
 }
@@ -90,23 +80,4 @@ function handlers(host: Host<Message>, count: () => void): void {
     host.clock.schedule(BEAT_MS, beat)
   }
   host.clock.schedule(BEAT_MS, beat)
-}
-
-async function functions(host: Host<Message>, count: () => void): Promise<void> {
-  if (host.name === 'a') void receiveAll(host, count)
-  for (;;) {
-    if (host.name === 'a') {
-      await sleep(host.clock, BEAT_MS)
-      count()
-      for (const name of HOSTS) if (name !== 'a') host.send(name, 'append')
-    } else {
-      const envelope = await host.inbox.receive()
-      count()
-      if (typeof envelope !== 'symbol') host.send(envelope.from, 'appended')
-    }
-  }
-}
-
-async function receiveAll(host: Host<Message>, count: () => void): Promise<void> {
-  for await (const _ of host.inbox) count()
 }

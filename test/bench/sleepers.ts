@@ -18,21 +18,12 @@ const starts: readonly (readonly [name: string, start: Start])[] = [
   [IN_GROUP, startInGroup],
 ]
 
-/** Measures how many megabytes the tasks add to the resident memory or to the heap. */
-export function memoryCases(kind: 'rss' | 'heapUsed'): readonly Case[] {
+/** Measures how many megabytes the tasks add to the resident memory. */
+export function memoryCases(): readonly Case[] {
   return everyCase((start, tasks) => {
-    const before = memoryWith(undefined)[kind]
+    const before = memoryWith(undefined).rss
     const sleeping = start(new RealClock(), tasks)
-    return (memoryWith(sleeping)[kind] - before) / 1e6
-  })
-}
-
-export function spawnCases(): readonly Case[] {
-  return everyCase((start, tasks) => {
-    start(new RealClock(), tasks / 10) // warm-up
-    const began = process.cpuUsage()
-    start(new RealClock(), tasks)
-    return (tasks / cpuMicros(began)) * 1_000
+    return (memoryWith(sleeping).rss - before) / 1e6
   })
 }
 

@@ -8,9 +8,9 @@ import { transform } from 'sucrase'
 import { retry } from './retry.ts'
 
 /** Every buyer tries to buy every seat. */
-export const SEATS = 5
+const SEATS = 5
 /** The buyers take turns in using the two offices. */
-export const BUYERS: readonly string[] = ['ada', 'ben', 'cleo']
+const BUYERS: readonly string[] = ['ada', 'ben', 'cleo']
 const TIMEOUT_MS = 3_000
 
 /** The example's text. */

@@ -18,9 +18,7 @@ export interface Format<Message> {
 /** A named format. It is constructed only in the process that measures it. */
 export interface Contender {
   readonly name: string
-  /** Millions of messages per second that are encoded, decoded, or both. */
-  encodes(): number
-  decodes(): number
+  /** Millions of messages per second that are encoded and decoded. */
   roundTrips(): number
   /** The average size of an encoded message, in bytes. */
   length(): number
@@ -29,9 +27,7 @@ export interface Contender {
 export function contender<Message>(name: string, make: () => Format<Message>): Contender {
   return {
     name,
-    encodes: () => rate(verified(name, make()), encodeAll),
-    decodes: () => rate(verified(name, make()), decodeAll),
-    roundTrips: () => rate(verified(name, make()), roundTripAll),
+    roundTrips: () => rate(verified(name, make())),
     length: () => {
       const { encoded } = verified(name, make())
       return encoded.reduce((sum, bytes) => sum + bytes.length, 0) / encoded.length
@@ -42,7 +38,7 @@ export function contender<Message>(name: string, make: () => Format<Message>): C
 /** Returns the cases of one table. `scale` converts millions per second to the table's unit. */
 export function casesOf(
   contenders: readonly Contender[],
-  quantity: 'encodes' | 'decodes' | 'roundTrips' | 'length',
+  quantity: 'roundTrips' | 'length',
   scale = 1,
 ): readonly Case[] {
   return contenders.map((each) => ({ name: each.name, measure: async () => each[quantity]() * scale }))
@@ -53,9 +49,6 @@ interface Subject<Message> {
   readonly format: Format<Message>
   readonly encoded: readonly Uint8Array[]
 }
-
-/** Processes every message once. Returns a sum that must be the same on every pass. */
-type Pass = <Message>(subject: Subject<Message>) => number
 
 const MEASURED_MICROS_MIN = 500_000
 
@@ -74,12 +67,12 @@ function verified<Message>(name: string, format: Format<Message>): Subject<Messa
 /**
  * Returns millions of messages per second. The passes double until a run is long enough; earlier runs are the warm-up.
  */
-function rate<Message>(subject: Subject<Message>, pass: Pass): number {
-  const expected = pass(subject)
+function rate<Message>(subject: Subject<Message>): number {
+  const expected = roundTripAll(subject)
   for (let passes = 1; ; passes *= 2) {
     const start = process.cpuUsage()
     for (let n = 0; n < passes; n++) {
-      const sum = pass(subject)
+      const sum = roundTripAll(subject)
       if (sum !== expected) throw new Error(`a pass added up to ${sum} instead of ${expected}: a message has changed`)
     }
     const micros = cpuMicros(start)
@@ -87,21 +80,7 @@ function rate<Message>(subject: Subject<Message>, pass: Pass): number {
   }
 }
 
-function encodeAll<Message>({ format }: Subject<Message>): number {
-  let sum = 0
-  for (const message of format.messages.all) {
-    const bytes = format.encode(message)
-    sum += bytes.length + (bytes[bytes.length - 1] ?? 0)
-  }
-  return sum
-}
-
-function decodeAll<Message>({ format, encoded }: Subject<Message>): number {
-  let sum = 0
-  for (const bytes of encoded) sum += format.messages.sumOf(format.decode(bytes))
-  return sum
-}
-
+/** Makes one pass over the messages. Returns a sum that must be the same on every pass. */
 function roundTripAll<Message>({ format }: Subject<Message>): number {
   let sum = 0
   for (const message of format.messages.all) sum += format.messages.sumOf(format.decode(format.encode(message)))

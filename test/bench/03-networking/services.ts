@@ -3,7 +3,6 @@
 import type { Case, Table } from '../measure.ts'
 import { BANK_CONNECTIONS } from './bank-contenders.ts'
 import { BANK_CALLS, BARE_WS, ECHOES, GREETINGS, OVER_WEBSOCKET } from './contenders.ts'
-import { feedTable } from './feeds.ts'
 import { measureLatency, measureThroughput, type Workload } from './workload.ts'
 
 const FIFTY: Workload = { connections: 50, inFlight: 1 }
@@ -19,7 +18,6 @@ export function serviceTables(): readonly Table[] {
     throughput('Echoes of 64 bytes on 50 connections', [...ECHOES.keys()], FIFTY),
     throughput('Echoes of 64 bytes, 64 in flight on one connection', [...ECHOES.keys()], MANY_ON_ONE),
     throughput(`Box office: calls to the bank on ${BANK_CONNECTIONS} connections`, [...BANK_CALLS.keys()], ONE_POOL),
-    feedTable(),
   ]
 }
 

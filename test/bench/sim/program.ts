@@ -9,7 +9,7 @@ import type { Edit } from '../../sim/lesson-fixes.ts'
 import type { Measured } from '../measure.ts'
 
 const root = join(import.meta.dirname, '../../..')
-/** Two levels below the root, like `test/sim/box-office.ts`, which finds the example by a relative path. */
+/** Inside the project, so that the bundle finds the packages that it imports. */
 const BUNDLE = join(root, '.data/bench/sim.mjs')
 
 /** The lesson's `testing.ts`, with a `check` that measures. */
@@ -19,29 +19,17 @@ export { check } from './test/bench/sim/lesson-check.ts'`
 /** A program that prints a `Measured` on its last line. */
 export interface Program {
   readonly entry: string
-  readonly argument: string
-  /** The checkout whose `quorum/sim` it uses. Defaults to this one. */
-  readonly checkout?: string
+  readonly argument?: string
   /** The edits to make in the lesson's services. */
   readonly edits?: readonly Edit[]
   readonly profiles?: string | undefined
 }
 
 /** Returns what the program measured. */
-export async function runProgram({
-  entry,
-  argument,
-  checkout = root,
-  edits = [],
-  profiles,
-}: Program): Promise<Measured> {
+export async function runProgram({ entry, argument = '', edits = [], profiles }: Program): Promise<Measured> {
   const esbuild = createRequire(createRequire(import.meta.url).resolve('tsx'))('esbuild') as typeof Esbuild // tsx installs it
   const setup = (build: Esbuild.PluginBuild) => {
-    // The lesson's clients need `fetchWithRetries`, which releases before 0.4.0 lack.
-    const sim = `export * from ${JSON.stringify(join(checkout, 'chapters/sim.ts'))}
-      export { fetchWithRetries } from './solutions/sim/http-client.node.ts'`
-    build.onResolve({ filter: /^quorum\/sim$/ }, () => ({ path: 'sim', namespace: 'lesson' }))
-    build.onLoad({ filter: /^sim$/, namespace: 'lesson' }, () => ({ contents: sim, resolveDir: root }))
+    build.onResolve({ filter: /^quorum\/sim$/ }, () => ({ path: join(root, 'chapters/sim.ts') }))
     build.onResolve({ filter: /^\.\/testing\.ts$/ }, () => ({ path: 'testing', namespace: 'lesson' }))
     build.onLoad({ filter: /^testing$/, namespace: 'lesson' }, () => ({ contents: TESTING, resolveDir: root }))
     build.onLoad({ filter: /examples.services/ }, ({ path }) => ({

@@ -1,12 +1,9 @@
-/** The simulated side of the benchmark, as a program. Its argument selects the measurement, which it prints as JSON. */
+/** A program that measures how the heap grows over many seeds, and prints the result as JSON. */
 import { writeFileSync } from 'node:fs'
 import { simulate } from 'quorum/sim'
-import { boxOffice, WITHOUT_IDEMPOTENCE } from '../../sim/box-office.ts'
 import type { Measured } from '../measure.ts'
-import { findFailingSeeds } from './failing-seeds.ts'
 
 const HEAP_SEEDS = [100, 500, 1_000] as const
-const BUG_SEEDS = 50
 
 async function memory(): Promise<Measured> {
   const entry = new URL('express-service.cjs', import.meta.url) // next to the bundle
@@ -28,12 +25,4 @@ async function memory(): Promise<Measured> {
   return { figure: late - early, besides: { 'MB at seed 100': early, 'at 500': middle, 'at 1,000': late } }
 }
 
-async function bug(): Promise<Measured> {
-  const setup = boxOffice(WITHOUT_IDEMPOTENCE)
-  const startMs = performance.now()
-  const { failing } = await findFailingSeeds({ seeds: BUG_SEEDS }, setup)
-  const besides = { 'attempts that find it, %': (100 * failing.size) / BUG_SEEDS }
-  return { figure: (performance.now() - startMs) / BUG_SEEDS, besides }
-}
-
-console.log(JSON.stringify(await (process.argv[2] === 'memory' ? memory() : bug())))
+console.log(JSON.stringify(await memory()))
