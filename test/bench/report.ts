@@ -11,6 +11,7 @@ import {
   type Table,
 } from './measure.ts'
 import type { SavedTable } from './saved-results.ts'
+import { aligned } from './text-table.ts'
 
 /** Formats a table with one row per case, including the ratio of its baseline to it. */
 export function printTable(table: Table, outcomes: Outcomes): string {
@@ -29,7 +30,7 @@ export function printTable(table: Table, outcomes: Outcomes): string {
   })
   const header = [table.title, table.unit, '[rounds]', ...names, `${hasPairs ? 'ours' : 'first'} / this [rounds]`]
   const note = table.note === undefined ? '' : `  ${table.note}\n`
-  return `\n${aligned([header, ...rows])}${note}${verdictText(table, figures)}`
+  return `\n${aligned([header, ...rows]).join('\n')}\n${note}${verdictText(table, figures)}`
 }
 
 /** Returns a table's results as plain data. */
@@ -85,18 +86,4 @@ function ratioText({ ofMedians, smallest, largest }: Ratio): string {
 
 function round(figure: number, table: Table): string {
   return figure.toFixed(table.digits)
-}
-
-/** Aligns the first column left and the others right. */
-function aligned(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)))
-  return rows
-    .map((row) => {
-      const cells = row.map((cell, column) => {
-        const width = widths[column] ?? 0
-        return column === 0 ? cell.padEnd(width) : cell.padStart(width)
-      })
-      return `${cells.join('  ').trimEnd()}\n`
-    })
-    .join('')
 }

@@ -1,4 +1,5 @@
 /** The result of a torture test, and its text report. */
+import { grouped } from '../bench/text-table.ts'
 import type { Machine } from '../bench/versions.ts'
 
 export interface ChaosResult {
@@ -113,8 +114,4 @@ function formatWatches({ received, violation }: NonNullable<ChaosResult['watched
   return isSharded
     ? `all watchers of a shard received the same ${grouped(received)} updates`
     : `each watcher received ${grouped(received)} updates`
-}
-
-function grouped(count: number): string {
-  return count.toLocaleString('en')
 }

@@ -1,4 +1,5 @@
 /** Formats the results of a fuzzing campaign as text. */
+import { aligned, grouped } from '../bench/text-table.ts'
 import { type Count, KINDS, type Kind, type Tally } from './tally.ts'
 
 export interface FuzzResult {
@@ -86,19 +87,4 @@ function violationLines({ violations, violationCount }: Tally): readonly string[
   ])
   const more = violationCount - violations.length
   return more === 0 ? lines : [...lines, '', `and ${more} more`]
-}
-
-/** `12,345,678` */
-function grouped(figure: number): string {
-  return String(figure).replace(/\B(?=(?:\d{3})+$)/g, ',')
-}
-
-function aligned(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = (rows[1] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)))
-  return rows.map((row) =>
-    row
-      .map((cell, column) => (column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0)))
-      .join('  ')
-      .trimEnd(),
-  )
 }

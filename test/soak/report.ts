@@ -1,4 +1,5 @@
 /** The result of a campaign, and its text report. */
+import { aligned, grouped } from '../bench/text-table.ts'
 import { addTally, newTally, type Tally } from '../harness/simulated/tally.ts'
 
 export interface SoakResult {
@@ -84,21 +85,4 @@ function faultLines({ faults }: Tally): readonly string[] {
 
 function minutes({ simulatedMs }: Tally): string {
   return (simulatedMs / 60_000).toFixed(1)
-}
-
-/** Formats a number as `12,345,678`. */
-function grouped(figure: number): string {
-  return String(figure).replace(/\B(?=(?:\d{3})+$)/g, ',')
-}
-
-/** Aligns the first column to the left and the others to the right. Rows of one cell do not affect the widths. */
-function aligned(rows: readonly (readonly string[])[]): readonly string[] {
-  const tabular = rows.filter((row) => row.length > 1)
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...tabular.map((row) => row[column]?.length ?? 0)))
-  return rows.map((row) =>
-    row
-      .map((cell, column) => (column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0)))
-      .join('  ')
-      .trimEnd(),
-  )
 }
