@@ -7,12 +7,8 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { checkStep } from '#minikv-checks/check.node'
 import { startAt } from '../../chapters/commands/minikv/backups/start.ts'
-import { solve } from '../../chapters/commands/minikv/core/solve.ts'
 import { type Files, MINE, writeFiles } from '../../chapters/commands/minikv/folder.ts'
-import { fingerprintOfMine } from '../../chapters/commands/minikv/progress/passes.ts'
-import { saveResults } from '../../chapters/commands/minikv/progress/results.ts'
 import type { Step } from '../../chapters/commands/minikv/steps.ts'
 import { programAfter } from '../../chapters/commands/minikv/versions/program.ts'
 import type { Measured } from './measure.ts'
@@ -53,24 +49,6 @@ export async function secondsInWatcher(copy: string, finished: Files): Promise<n
   } finally {
     watcher.kill()
     await closed
-  }
-}
-
-/** Returns the seconds that `npm run minikv next` takes to leave a task whose checks have already passed. */
-export async function secondsForNext(root: string, checkpoint: Step): Promise<number> {
-  const copy = copyAt(root, checkpoint)
-  const run = (...args: string[]) =>
-    promisify(execFile)('npm', ['run', 'minikv', ...args], { cwd: copy, shell: process.platform === 'win32' })
-  try {
-    await run('next') // as a reader has, which also fills tsx's cache
-    solve(copy)
-    const report = await checkStep({ folder: join(copy, MINE), step: checkpoint.id, only: true, isCore: true, seed: 1 })
-    saveResults(copy, report, fingerprintOfMine(copy))
-    const startMs = performance.now()
-    await run('next')
-    return (performance.now() - startMs) / 1_000
-  } finally {
-    rmSync(copy, { recursive: true })
   }
 }
 

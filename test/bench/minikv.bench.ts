@@ -1,10 +1,10 @@
 /** Measures our minikv as a service, beside etcd, and times the checks of each stage and the playground. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findStep, isOptional } from '../../chapters/commands/minikv/find-step.ts'
+import { isOptional } from '../../chapters/commands/minikv/find-step.ts'
 import { CHECKPOINTS, STEPS } from '../../chapters/commands/minikv/steps.ts'
 import type { Table } from './measure.ts'
-import { checkOut, secondsAfterSave, secondsForNext, secondsToCheck } from './minikv-checks.ts'
+import { checkOut, secondsAfterSave, secondsToCheck } from './minikv-checks.ts'
 import { playgroundTable } from './minikv-playground.ts'
 import { serviceTables, speedTables } from './minikv-service.ts'
 
@@ -40,17 +40,6 @@ export function tables(): readonly Table[] {
         name: `step ${step}`,
         hasOwnProcesses: true,
         measure: () => secondsToCheck(root, step),
-      })),
-    },
-    {
-      title: 'Time to the next checkpoint',
-      note: 'The whole of npm run minikv next, after the checks have passed. Each case appends a stub to a file.',
-      unit: 's',
-      digits: 2,
-      cases: ['2a.2', '5a.4', '7d.6'].map((id) => ({
-        name: `from checkpoint ${id}`,
-        hasOwnProcesses: true,
-        measure: () => secondsForNext(root, findStep(id)),
       })),
     },
     playgroundTable(root),
