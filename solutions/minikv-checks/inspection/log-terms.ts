@@ -39,9 +39,9 @@ export function isSameLog(one: LogTerms | undefined, other: LogTerms | undefined
   return one.length === other.length && one.every(isShared)
 }
 
-/** Returns the terms of the entries from `first` to `last`, as far as the log has them. */
-export function termsOf(log: LogTerms, first = 1, last: number = lastIndexOf(log)): number[] {
+/** Returns the terms of the entries from `first` to the end of the log. */
+export function termsOf(log: LogTerms, first = 1): number[] {
   const terms: number[] = []
-  for (const { term, lastIndex } of log) while (first + terms.length <= Math.min(last, lastIndex)) terms.push(term)
+  for (const { term, lastIndex } of log) while (first + terms.length <= lastIndex) terms.push(term)
   return terms
 }
