@@ -9,7 +9,7 @@ import {
 } from '#key-value-service/redis/command-descriptions'
 import type { CommandMetadata } from '#key-value-service/redis/command-metadata'
 import { globOf } from '#key-value-service/redis/glob'
-import { type Handler, helpOf, nameOf, type Plan, reply } from '#key-value-service/redis/handler'
+import { type Handler, helpOf, mapOf, nameOf, type Plan, reply } from '#key-value-service/redis/handler'
 import { type LazyElements, lazyArray, lazyMap } from '#key-value-service/redis/lazy-reply'
 import type { Argument } from '#key-value-service/redis/usage'
 import { fromBinaryString } from '#key-value-service/store/binary-string'
@@ -208,8 +208,4 @@ function namesOf(all: readonly CommandDescription[], [filter, kind, arg, ...more
 
 function listOf(items: readonly Reply[]): Reply {
   return { kind: 'array', items }
-}
-
-function mapOf(entries: Readonly<Record<string, Reply>>): Reply {
-  return { kind: 'map', entries: Object.entries(entries).map(([name, value]) => [textReply(name), value]) }
 }

@@ -18,7 +18,7 @@ import { PRINCIPAL } from '#key-value-service/service'
 import { toBinaryString } from '#key-value-service/store/binary-string'
 import type { Clock } from '#message-passing/clock'
 import type { Command } from '#networking/resp/command-reader'
-import { errorReply, NULL, OK, type ProtocolVersion, type Reply } from '#networking/resp/reply'
+import { errorReply, NULL, OK, type ProtocolVersion, type Reply, textReply } from '#networking/resp/reply'
 import type { Connection } from '#networking/transport'
 import type { Writer } from '#serialization/writer'
 
@@ -354,4 +354,9 @@ function defaultReply(answer: Exclude<Answer, { readonly kind: 'refused' }>): Re
 
 function bytesReply(bytes: Uint8Array | undefined): Reply {
   return bytes === undefined ? NULL : { kind: 'bytes', bytes }
+}
+
+/** Returns an object's members as a map reply. */
+export function mapOf(members: Readonly<Record<string, Reply>>): Reply {
+  return { kind: 'map', entries: Object.entries(members).map(([name, value]) => [textReply(name), value]) }
 }

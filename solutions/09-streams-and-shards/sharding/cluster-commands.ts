@@ -1,6 +1,6 @@
 /** `CLUSTER` and related commands, with which Redis Cluster clients find the node for a key. */
 import type { CommandTable } from '#key-value-service/redis/commands'
-import { type Handlers, type Plan, reply, withSubcommands } from '#key-value-service/redis/handler'
+import { type Handlers, mapOf, type Plan, reply, withSubcommands } from '#key-value-service/redis/handler'
 import { listingCommands } from '#key-value-service/redis/key-commands'
 import { errorReply, OK, type Reply, textReply } from '#networking/resp/reply'
 import type { Address } from '#networking/transport'
@@ -126,10 +126,6 @@ function shardNode(node: ServerId, role: string, view: ClusterView): Reply {
     'replication-offset': { kind: 'integer', value: 0 },
     health: textReply(view.isUp(node) ? 'online' : 'fail'),
   })
-}
-
-function mapOf(members: Readonly<Record<string, Reply>>): Reply {
-  return { kind: 'map', entries: Object.entries(members).map(([name, value]) => [textReply(name), value]) }
 }
 
 /** Formats `CLUSTER NODES`: one line per node, with the slots that it is the master of. */

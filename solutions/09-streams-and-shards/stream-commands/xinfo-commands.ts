@@ -1,8 +1,15 @@
 /** `XINFO`, which describes a stream, its groups and their consumers. */
-import { type Handlers, nameOf, type Plan, printableArgument, withSubcommands } from '#key-value-service/redis/handler'
+import {
+  type Handlers,
+  mapOf,
+  nameOf,
+  type Plan,
+  printableArgument,
+  withSubcommands,
+} from '#key-value-service/redis/handler'
 import { toBinaryString } from '#key-value-service/store/binary-string'
 import type { Command } from '#networking/resp/command-reader'
-import { errorReply, NULL, type Reply, textReply } from '#networking/resp/reply'
+import { errorReply, NULL, type Reply } from '#networking/resp/reply'
 import type { GroupReport, StreamReport } from '#streams-and-shards/stream/format'
 import { BEFORE_ALL } from '#streams-and-shards/stream/id'
 import { consumerOf, type FoundDelivery, payloadBytesOf } from '#streams-and-shards/stream/result'
@@ -78,10 +85,6 @@ function namedList<T extends { readonly name: Uint8Array }>(items: readonly T[],
   )
 }
 
-function map(entries: Readonly<Record<string, Reply>>): Reply {
-  return { kind: 'map', entries: Object.entries(entries).map(([name, value]) => [textReply(name), value]) }
-}
-
 function commonFields({
   length,
   blocks,
@@ -104,7 +107,7 @@ function commonFields({
 function streamReply(report: StreamReport): Reply {
   const { groups, first, last } = report
   const entry = (each: StreamReport['first']) => (each === undefined ? NULL : entryReply(each))
-  return map({
+  return mapOf({
     ...commonFields(report),
     groups: integer(groups.length),
     'first-entry': entry(first),
@@ -118,7 +121,7 @@ function progress({ added }: StreamReport, { lag }: GroupReport): Readonly<Recor
 }
 
 function groupReply(report: StreamReport, group: GroupReport): Reply {
-  return map({
+  return mapOf({
     name: bulkReply(group.name),
     consumers: integer(group.consumers.length),
     pending: integer(group.pendingCount),
@@ -135,7 +138,7 @@ function consumersReply({ groups, nowMs }: StreamReport, key: Uint8Array, name: 
       'NOGROUP',
     )
   return namedList(group.consumers, ({ name: own, pendingCount, seenMs, activeMs }) =>
-    map({
+    mapOf({
       name: bulkReply(own),
       pending: integer(pendingCount),
       idle: integer(Math.max(0, nowMs - seenMs)),
@@ -146,7 +149,7 @@ function consumersReply({ groups, nowMs }: StreamReport, key: Uint8Array, name: 
 
 function fullReply(report: StreamReport): Reply {
   const { entries, groups } = report
-  return map({
+  return mapOf({
     ...commonFields(report),
     entries: foundList(entries, entryReply),
     groups: listOf(groups, (group) => fullGroupReply(report, group), groups.reduce(addGroupBytes, 0)),
@@ -163,7 +166,7 @@ function fullGroupReply(report: StreamReport, group: GroupReport): Reply {
   const { deliveries, consumers } = group
   const byConsumer = new Map(consumers.map(({ name }) => [toBinaryString(name), [] as FoundDelivery[]])) // filled below
   for (const delivery of deliveries) byConsumer.get(consumerOf(delivery))?.push(delivery)
-  return map({
+  return mapOf({
     name: bulkReply(group.name),
     'last-delivered-id': idReply(group.lastId),
     ...progress(report, group),
@@ -173,7 +176,7 @@ function fullGroupReply(report: StreamReport, group: GroupReport): Reply {
     ),
     consumers: namedList(consumers, ({ name, seenMs, activeMs, pendingCount }) => {
       const own = byConsumer.get(toBinaryString(name)) ?? []
-      return map({
+      return mapOf({
         name: bulkReply(name),
         'seen-time': integer(seenMs),
         'active-time': integer(activeMs ?? -1),
