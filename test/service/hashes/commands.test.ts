@@ -140,9 +140,9 @@ test('a large hash is listed in insertion order, as it was when the command ran'
   const client = new HashNode().client()
   const names = fieldNames(300)
   client.service.update(hset(names), () => {})
-  const replies = await client.ask('MULTI\r\nHKEYS h\r\nHVALS h\r\nHGETALL h\r\nHDEL h f7\r\nEXEC\r\n')
+  const replies = await client.ask('MULTI\r\nHKEYS h\r\nHVALS h\r\nHGETALL h\r\nHDEL h f7\r\nHSET h f8 new\r\nEXEC\r\n')
   const [values, pairs] = [names.map(() => 'v'), names.flatMap((each) => [each, 'v'])]
-  expect(replies.match(/^[*fv]\d*/gm)).toEqual(['*4', '*300', ...names, '*300', ...values, '*600', ...pairs])
+  expect(replies.match(/^[*fv]\d*/gm)).toEqual(['*5', '*300', ...names, '*300', ...values, '*600', ...pairs])
 })
 
 test('the fields of a large hash count toward the memory for clients before its reply is built', () => {

@@ -28,6 +28,7 @@ test.each([
     /^hdel summary .* since 2.0.0 group hash arguments name key type key key_spec_index :0 name field type string flags \+multiple$/,
   ],
   ['DOCS set', / type oneof flags \+optional arguments name nx type pure-token token NX /],
+  ['DOCS set', / token XX name comparison-value type string token IFEQ /],
   ['DOCS xinfo', / subcommands xinfo /],
   ['GETKEYS RENAME a b', /^a b$/],
   ['GETKEYS MSET a 1 b 2', /^a b$/],
@@ -48,4 +49,5 @@ test('COMMAND, DOCS, LIST and COUNT cover the same commands', async () => {
   const heads = []
   for (const line of ['COMMAND COUNT', 'COMMAND', 'COMMAND DOCS']) heads.push((await ask(client, line)).split('|')[0])
   expect(heads).toEqual([`:${names.length}`, `*${names.length}`, `*${2 * names.length}`])
+  expect(await ask(client, 'COMMAND INFO')).toBe(await ask(client, 'COMMAND'))
 })

@@ -106,6 +106,13 @@ test('a move to a node that is down does not hold up the other moves', async () 
   expect(await nextSteps()).toEqual([expect.stringContaining('add c.1'), expect.stringContaining('add c.1')])
 })
 
+test('moves to a node that fails while it catches up do not hold up the other moves', async () => {
+  const { world, nextSteps } = await start('abc', 'a a a a a a a a a', 'c')
+  expect(await nextSteps()).toEqual([expect.stringContaining('add b.1'), expect.stringContaining('add b.1')])
+  world.down = 'b'
+  expect(await nextSteps()).toEqual([expect.stringContaining('add c.1'), expect.stringContaining('add c.1')])
+})
+
 test('a node leaves only after its replacement has a vote and its requests have finished', async () => {
   const { world, map, catchUp, nextSteps, remove } = await start('abcd', 'abd')
   const outcome = await remove('d')
@@ -138,7 +145,8 @@ test('a removal that cannot finish changes nothing, unless the node is down too'
 
 test('a node that is down is not removed if its shard has no majority', async () => {
   const { map, remove } = await start('abcde', 'abc', 'bc')
-  expect(await remove('c')).toMatchObject({ reason: expect.stringContaining('shard 0 cannot move'), tookMs: 0 })
+  const reason = expect.stringMatching(/shard 0 cannot move.*Start b, c again.*backup/)
+  expect(await remove('c')).toMatchObject({ reason, tookMs: 0 })
   expect(map.places.leavingNodes).toEqual([])
 })
 

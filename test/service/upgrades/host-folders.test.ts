@@ -41,6 +41,13 @@ test('upgrade replaces the program of every node, or of none if one cannot be wr
   expect(programs()).toEqual(['new', 'new'])
 })
 
+test('upgrade does not call a program new when it runs twice', async () => {
+  for (const text of ['is new', 'is already up to date']) {
+    await upgrade([folder], () => Buffer.from('new'))
+    expect(console.log).toHaveBeenLastCalledWith(expect.stringContaining(`${programOf('e')} ${text}: copy it to e`))
+  }
+})
+
 test('a secret file stays private, even if a crash has left a readable draft of it', async (context) => {
   notOnWindows(context, 'has no file modes')
   writeFileSync(`${programOf('d')}.part`, '', { mode: 0o644 })
@@ -60,6 +67,12 @@ test.each<[string, ScriptedResponse[], object, RegExp]>([
 ])('join %s', async (_, responses, status, text) => {
   const nodes = new ScriptedNodes(inTurn('PUT', responses, [200, { members: [], ...status }]), 1_000)
   expect((await nodes.finish(joinCluster(nodes.client, join(folder, 'd'), {}, nodes.clock)))[0]).toMatch(text)
+})
+
+test('join waits for an election before it sends the change', async () => {
+  const nodes = new ScriptedNodes((_, nowMs) => (nowMs < 5_000 ? 503 : [200, { members: [] }]), 1_000)
+  const [text] = await nodes.finish(joinCluster(nodes.client, join(folder, 'd'), {}, nodes.clock))
+  expect([text, nodes.requests.filter((request) => request.includes('PUT')).length]).toEqual(['ok', 1])
 })
 
 test('join sends no change to a cluster without a majority', async () => {

@@ -78,6 +78,7 @@ function tlsTests(etcd: SecureEtcd): void {
     const command = new ClusterCommand('', port, flags)
     onTestFinished(() => command.kill())
     await command.says('curl')
+    expect(command.said.join('\n')).toMatch(/with data in etcd at \S*127\.0\.0\.1:\d+\. Ctrl-C stops the node/)
     const [a = expect.fail('expected one node')] = membersAt(port, ['a'])
     expect((await fetchFrom(a, '/keys/greeting', { method: 'PUT', body: 'hello' })).status).toBe(201)
     expect(await command.stop()).toBe(STOPPED)

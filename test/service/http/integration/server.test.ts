@@ -1,5 +1,4 @@
-/** A node's HTTP server with real connections: oversized requests, slow readers and backups. */
-
+/** A node's HTTP server with real connections: oversized requests, plain requests for watches, slow readers and backups. */
 import { text } from 'node:stream/consumers'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { BODY_BYTES_MAX } from '#key-value-service/http/api'
@@ -16,6 +15,12 @@ beforeEach(async () => {
   server = await serve(service)
 })
 afterEach(() => server.close())
+
+test('a plain HTTP request for a watch gets 426 and the WebSocket URL', async () => {
+  const response = await fetch(`http://${formatAddress(server.address)}/watch?prefix=a`)
+  expect([response.status, response.headers.get('upgrade')]).toEqual([426, 'websocket'])
+  expect(await response.text()).toContain('ws://')
+})
 
 const TOO_LONG = 4 * BODY_BYTES_MAX
 

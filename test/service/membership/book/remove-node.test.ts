@@ -55,6 +55,11 @@ test('a second run retires the directory of a node whose removal was interrupted
   expect(readdirSync(join(folder, 'data/c'))).toEqual(['removed'])
 })
 
+test('remove-node changes nothing if the local cluster keeps its data in another directory', async () => {
+  await expect(removeNode(['c', '--data', join(folder, 'other')])).rejects.toThrow('pass its directory with --data')
+  expect(removed).toEqual([])
+})
+
 test('add-node starts no node without authentication in a cluster that requires it', async () => {
   vi.stubGlobal('fetch', async (_: string, { headers }: RequestInit) =>
     Response.json(STATUS, { status: new Headers(headers).has('authorization') ? 200 : 401 }),

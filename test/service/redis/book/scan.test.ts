@@ -45,6 +45,14 @@ describe('SCAN', () => {
     for (let time = 0; time < 2; time++) expect(await ask(`SCAN ${cursor}`)).toBe('*2|$1|0|*1|$1|d')
   })
 
+  test('holds only its last two cursors, so that a long scan does not evict other scans', async () => {
+    await ask('MSET a 1 b 1 c 1 d 1')
+    const next = async (cursor: string) => cursorIn(await ask(`SCAN ${cursor} COUNT 1`))
+    const first = await next('0')
+    await next(await next(first))
+    expect(await ask(`SCAN ${first}`)).toContain('invalid cursor')
+  })
+
   test('loses an idle cursor once many other scans have started', async () => {
     await ask('MSET a 1 b 1')
     const [first, second] = [cursorIn(await ask('SCAN 0 COUNT 1')), cursorIn(await ask('SCAN 0 COUNT 1'))]

@@ -1,4 +1,4 @@
-/** `renew` when certificates have expired, the command is interrupted, or it runs twice. */
+/** `renew` when nodes are down, certificates have expired, the command is interrupted, or it runs twice. */
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
@@ -73,6 +73,14 @@ describe('renewing certificates', SLOW, () => {
     expect(output).toEqual([CONFIRMED])
   })
 
+  test('with all nodes down, all files are written and no node is confirmed', { tags: 'exhaustive' }, async () => {
+    const hosts = await hostsWithDaysLeft(2)
+    hosts.down.add('a').add('b').add('c')
+    await hosts.renew()
+    await expectFreshFiles()
+    expect(output.at(-1)).toContain('Not confirmed: a, b, c.')
+  })
+
   test('an interrupted renewal is completed by the next run', { tags: 'exhaustive' }, async () => {
     const hosts = await hostsWithDaysLeft(-1)
     const interruptions = await interruptionsOf(folder, output, () => hosts.renew())
@@ -130,6 +138,20 @@ gateRuns().describe.each([{}, ROTATE])('renew with the flags %j changes nothing'
 
 describe('rotating the CA', { ...SLOW, tags: 'exhaustive' }, () => {
   const RESULTS = ['Step 1 of 3 is done. Give', 'Step 2 of 3 is done. If clients', 'now contains the new CA']
+
+  test('a step is repeated until it has been reported, even if all nodes have its files', async () => {
+    const hosts = new FakeHosts(folder)
+    hosts.remote.add('c')
+    for (const result of RESULTS) {
+      await expect(hosts.renew(ROTATE)).rejects.toThrow('c did not load the new files')
+      hosts.down.add('c')
+      await expect(hosts.renew(ROTATE)).rejects.toThrow('is not complete: no response from c')
+      hosts.down.clear()
+      hosts.copy('c')
+      await hosts.renew(ROTATE)
+      expect(output.at(-1)).toContain(result)
+    }
+  })
 
   test('each step resumes from every point of interruption with the same new CA', { tags: 'exhaustive' }, async () => {
     const hosts = new FakeHosts(folder)
