@@ -71,7 +71,7 @@ export function checkOut(root: string, commit: string): string {
 }
 
 /** Returns a temporary copy of the book after `npm run minikv start`. The caller deletes it. */
-function copyAt(root: string, checkpoint: Step): string {
+export function copyAt(root: string, checkpoint: Step): string {
   const copy = emptyCopy(root)
   for (const part of PARTS) cpSync(join(root, part), join(copy, part), { recursive: true })
   startAt(copy, checkpoint)

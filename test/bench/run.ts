@@ -118,7 +118,8 @@ function saveResults(chapter: Subject, run: Run, measured: readonly SavedTable[]
 }
 
 function tablesAgainst({ number }: Subject, against: Bench['against'], commit: string): readonly Table[] {
-  if (against === undefined) throw new Error(`--against supports only chapters 7 and 11, and minikv, not ${number}`)
+  if (against === undefined)
+    throw new Error(`--against supports only chapters 7 and 11, minikv and demo, not ${number}`)
   return against(join(import.meta.dirname, '../..'), commit)
 }
 
