@@ -303,9 +303,7 @@ describe('accessibility', { tags: 'exhaustive' }, () => {
 })
 
 describe('on the home page', () => {
-  test('the figure replicates one command by itself, and then waits for the reader to stop the leader', {
-    tags: 'exhaustive',
-  }, async () => {
+  test('the figure replicates one command by itself, and then waits for the reader to stop the leader', async () => {
     const page = await open({}, '/cluster-home.html')
     expect(await leaders(page)).toEqual(['b'])
     const captions: string[] = []
@@ -330,7 +328,9 @@ describe('on the home page', () => {
     await expect.poll(() => classesOf(page, leader)).toContain('is-up')
   })
 
-  test('the introduction is skipped with reduced motion, and stops when the reader interacts', async () => {
+  test('the introduction is skipped with reduced motion, and stops when the reader interacts', {
+    tags: 'exhaustive',
+  }, async () => {
     const reduced = await open({ reducedMotion: 'reduce' }, '/cluster-home.html')
     expect(await sentence(reduced)).toBe('Click b, the leader, to stop it.')
     const still = await picture(reduced)

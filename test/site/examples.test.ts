@@ -68,7 +68,7 @@ test('edits survive a reload and navigation in their tab, and do not run by them
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([])
 })
 
-test.each([
+gateRuns('a throw').each([
   ['a syntax error', 'const = 1', 'oversold.ts, line 3 Syntax error'],
   ['a syntax error that only the engine finds', 'let a; let a', 'oversold.ts, line 3 Syntax error'],
   ['a throw', "throw new Error('<b>no</b>')", 'oversold.ts, line 3 Error: <b>no</b>'],
@@ -86,7 +86,7 @@ test.each([
   ['a promise that never settles', 'await new Promise(() => {})', 'awaits a promise that never settles'],
   ['a flood of lines', "while (true) print('more')", 'printed more than 2,000 lines'],
   ['one huge line', "print('x'.repeat(1e8))", 'printed more than 200,000 characters'],
-])('%s ends with a message, and the original still runs', { tags: 'exhaustive' }, async (_, body, message) => {
+])('%s ends with a message, and the original still runs', async (_, body, message) => {
   const example = await openOversold()
   await replaceCode(example, programWith(body))
   expect((await run(example)).status).toContain(message)

@@ -77,6 +77,15 @@ describe('the channel figure', () => {
     await expect.poll(() => page.getByRole('button', { name: /^Consumer \d/ }).count()).toBe(1)
   })
 
+  test('reruns the minute with a different capacity', { tags: 'exhaustive' }, async () => {
+    const page = await openFigure()
+    await page.getByRole('slider', { name: 'Capacity' }).fill('3')
+    await expect.poll(() => page.locator('.channel-label').textContent()).toMatch(/^buffer \d of 3$/)
+    expect(await seconds(page)).toBe(6)
+    await page.getByRole('slider', { name: 'Capacity' }).fill('0')
+    await expect.poll(() => page.locator('.channel-label').textContent()).toBe('no buffer')
+  })
+
   test('cancels a waiting send when its message is clicked', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await button(page, 'Faster producers').click()

@@ -1,7 +1,8 @@
-/** Tests of the event queue, which orders events by time and then by insertion. */
+/** Tests of the event queue, which orders events by time and then by insertion, and of deferred events. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { EventQueue, type Scheduled } from '#message-passing/event-queue'
+import { DeferredEvent, HostTimer } from '#message-passing/simulation/event'
 
 interface Named extends Scheduled {
   readonly name: number
@@ -51,4 +52,13 @@ describe('an event queue', () => {
     queue.add({ atMs: 1, order: 0 })
     expect([queue.take()?.atMs, queue.take()?.atMs, queue.take()]).toEqual([1, 2, undefined])
   })
+})
+
+test('a deferred timer fires for the same host at the later time', () => {
+  let fired = 0
+  const isAlive = () => true
+  const late = new DeferredEvent(new HostTimer(5, 'a', () => fired++, isAlive), 9)
+  expect([late.host, late.atMs]).toEqual(['a', 9])
+  late.happen()
+  expect(fired).toBe(1)
 })

@@ -26,8 +26,9 @@ test.each([
       }
       return () => {}
     })
-    void worker.stop()
+    const stopped = worker.stop()
     await clock.advance(100)
+    await stopped // a failing hook must not keep the actor from stopping
     expect(lines).toEqual(['file at 10 ms', 'lock at 20 ms'])
     expect(failures.map(({ error }) => String(error))).toEqual(errors)
   },
