@@ -65,6 +65,12 @@ describe('WATCH', () => {
     expect(await ask('SET a 1', 'WATCH a b', 'MULTI', 'INCR a', 'EXEC')).toBe('+OK|+OK|+OK|+QUEUED|*1|:2')
   })
 
+  test('that fails aborts EXEC, because changes can no longer be detected', async () => {
+    client.send('WATCH a\r\nMULTI\r\nSET a 1\r\nEXEC\r\n')
+    client.service.held.shift()?.settle({ kind: 'not done', reason: 'no leader' })
+    expect(await client.settle()).toMatch(/^-NOTDONE no leader\r\n\+OK\r\n\+QUEUED\r\n-EXECABORT /)
+  })
+
   test('that failed aborts EXEC, even after a successful WATCH', async () => {
     client.send('WATCH a\r\n')
     client.service.held.shift()?.settle({ kind: 'not done', reason: 'no leader' })

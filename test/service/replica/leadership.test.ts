@@ -106,6 +106,7 @@ test.each<[string, string | undefined, string[], (parts: Parts) => unknown]>([
   ],
   ['accepts a follower that has responded recently', 'c', ['c'], () => {}],
   ['rejects a silent follower', 'b', [], () => {}],
+  ['rejects a follower that has fallen silent', 'c', [], ({ state }) => state.heardAtMs.set('c', -500)],
   [
     'rejects a follower that is far behind',
     'c',

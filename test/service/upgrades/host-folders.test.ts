@@ -39,6 +39,7 @@ test('upgrade replaces the program of every node, or of none if one cannot be wr
   rmSync(`${programOf('e')}.part`, { recursive: true })
   await run()
   expect(programs()).toEqual(['new', 'new'])
+  if (process.platform !== 'win32') expect(statSync(programOf('d')).mode & 0o777).toBe(0o644)
 })
 
 test('upgrade does not call a program new when it runs twice', async () => {

@@ -288,7 +288,7 @@ test('add-node sends its token, names an earlier learner, and reuses no name', a
   vi.stubGlobal('fetch', sent)
   const { exitCode } = await start('add-node', data, `--as=${kv.folder}`)
   expect(sent.mock.lastCall?.[1]).toMatchObject({ method: 'PUT', headers: { authorization: 'Bearer secret' } })
-  expect(kv.stderr.join()).toContain('e joined earlier')
+  expect(kv.stderr.join()).toMatch(/e joined earlier.*remove-node e/)
   expect(settingsOf(0).members?.match(/[a-g]/g)?.join('')).toBe('abceg')
   expect(settingsOf(0).founders).toBe('a,b,c')
   await stop()

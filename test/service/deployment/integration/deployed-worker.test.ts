@@ -15,6 +15,7 @@ import { membersAt } from '#operations/local-cluster/options'
 import { Supervisor } from '#operations/local-cluster/supervisor'
 import { startProcess } from '#operations/local-cluster/supervisor-process.node'
 import { bundleProgram } from '../../../harness/bundled-node.ts'
+import { gateRuns } from '../../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { freePort } from '../../cluster-command.ts'
 
@@ -29,7 +30,7 @@ beforeEach(() => {
 /** Limits the retries. Each attempt is a request to a node, and takes at least a millisecond. */
 const ATTEMPTS_MAX = 5_000
 
-/** Retries while the cluster has no leader or an order has no bill yet. */
+/** Retries while the shards have no leader or an order has no bill yet. */
 async function untilDone(attempt: () => Promise<unknown>): Promise<void> {
   for (let count = 1; count < ATTEMPTS_MAX; count++) {
     const isDone = await attempt().then(
@@ -62,32 +63,43 @@ async function runHere(folder: string, port: number): Promise<void> {
   await Promise.all(running)
 }
 
-test('an order is billed, although its producer may not read the bill', { timeout: 90_000 }, async () => {
-  const folder = join(temporaryFolder('deployed-worker'), 'blue')
-  await init([folder, ...HOSTS, `--worker=${BILLING}`], bundleProgram)
-  const port = await freePort()
-  await runHere(folder, port)
-  const operator = join(folder, 'operator')
-  const nodes = await connectAdminClient({ port: `${port}`, as: operator })
-  await untilDone(() => nodes.ask('/ready'))
-  const grants = ['read', 'write'].map((right) => ({ right, prefix: 'orders' }))
-  const headers = { 'content-type': 'application/json' }
-  const added = await nodes.ask('/users/till', { method: 'PUT', headers, body: JSON.stringify({ grants }) })
-  const { token } = (await added.json()) as { readonly token: string } // the route's shape
-  const ca = await readFile(join(operator, 'ca.pem'))
-  const ask = async (words: readonly string[], password: string) => {
-    const client = await createClient({ socket: { host: '127.0.0.1', port, tls: true, ca }, password }).connect()
-    return client.sendCommand([...words]).finally(() => client.destroy())
-  }
-
-  const event = '{"kind":"bought","customer":"ada","price":30}'
-  const order = ['*', 'sender', 'till', 'serial', '1', 'event', event] // retries are deduplicated
-  for (const partition of [2, 3, 4, 5]) await untilDone(() => ask(['XADD', `orders{${partition}}`, ...order], token))
-  await expect(ask(['GET', 'billing{2}:ada'], token)).rejects.toThrow('NOPERM')
-  const secret = (await readFile(join(operator, 'token'), 'utf8')).trim()
-  for (const partition of [2, 3, 4, 5])
-    await untilDone(async () => expect(await ask(['GET', `billing{${partition}}:ada`], secret)).toBe('30'))
-})
+gateRuns().each([[[]], [['--shards=4', '--copies=3']]])(
+  'with the flags %j, an order is billed, although its producer may not read the bill',
+  async (flags) => {
+    const folder = join(temporaryFolder('deployed-worker'), 'blue')
+    await init([folder, ...HOSTS, `--worker=${BILLING}`, ...flags], bundleProgram)
+    const port = await freePort()
+    await runHere(folder, port)
+    const operator = join(folder, 'operator')
+    const nodes = await connectAdminClient({ port: `${port}`, as: operator })
+    await untilDone(() => nodes.ask('/ready'))
+    const grants = ['read', 'write'].map((right) => ({ right, prefix: 'orders' }))
+    const headers = { 'content-type': 'application/json' }
+    const added = await nodes.ask('/users/till', { method: 'PUT', headers, body: JSON.stringify({ grants }) })
+    const { token } = (await added.json()) as { readonly token: string } // the route's shape
+    const ca = await readFile(join(operator, 'ca.pem'))
+    /** Tries the nodes in turn, because each has only some of the keys. */
+    const ask = async (words: readonly string[], password: string) => {
+      const refusals: unknown[] = []
+      for (const at of [0, 1, 2]) {
+        const socket = { host: '127.0.0.1', port: port + at, tls: true as const, ca }
+        const client = await createClient({ socket, password }).connect()
+        const answer = await client.sendCommand([...words]).catch((error: unknown) => void refusals.push(error))
+        client.destroy()
+        if (answer !== undefined) return answer
+      }
+      throw new AggregateError(refusals, refusals.join())
+    }
+    const event = '{"kind":"bought","customer":"ada","price":30}'
+    const order = ['*', 'sender', 'till', 'serial', '1', 'event', event] // retries are deduplicated
+    for (const partition of [2, 3, 4, 5]) await untilDone(() => ask(['XADD', `orders{${partition}}`, ...order], token))
+    await expect(ask(['GET', 'billing{2}:ada'], token)).rejects.toThrow('NOPERM')
+    const secret = (await readFile(join(operator, 'token'), 'utf8')).trim()
+    for (const partition of [2, 3, 4, 5])
+      await untilDone(async () => expect(await ask(['GET', `billing{${partition}}:ada`], secret)).toBe('30'))
+  },
+  90_000,
+)
 
 test('a node without a compiler explains how to deploy a TypeScript worker', {
   tags: 'exhaustive',

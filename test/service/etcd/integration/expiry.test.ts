@@ -23,7 +23,7 @@ const ALL_KEYS = { kind: 'keys', prefix: fromBinaryString('') } as const
  * Each test gets its own etcd, with authentication and the cluster blue. They start in turn, so that each finds free
  * ports.
  */
-const servers = { token: '3s', certificate: undefined, lease: undefined }
+const servers = { token: '3s', certificate: undefined, stopped: undefined, lease: undefined }
 const started = new Map<string, SecureEtcd | undefined>()
 for (const [name, tokenTtl] of Object.entries(servers)) started.set(name, await SecureEtcd.start(tokenTtl))
 
@@ -98,6 +98,18 @@ describe.concurrent('time passes', SLOW, () => {
       await etcd.issueCertificate('blue')
       await node.log.until('a is connected to etcd again')
       expect(await node.set('b')).toEqual(DONE)
+    }),
+  )
+
+  test(
+    'a node does not start with a client certificate that expired while it was stopped, or is not yet valid',
+    withEtcd('stopped', async (etcd, { expect }) => {
+      await etcd.issueCertificate('blue', { fromMs: Date.now() - 2 * DAY_MS, days: 1 })
+      await expect(etcd.startNode('blue')).rejects.toThrow(/user\.pem expired at .*; replace it/)
+      await etcd.issueCertificate('blue', { fromMs: Date.now() + DAY_MS })
+      await expect(etcd.startNode('blue')).rejects.toThrow(/user\.pem is not valid until .*clock/)
+      await etcd.issueCertificate('blue')
+      expect(await (await etcd.startNode('blue')).set('a')).toEqual(DONE)
     }),
   )
 

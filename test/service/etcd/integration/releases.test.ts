@@ -36,6 +36,8 @@ interface Release {
 }
 
 class ReleaseProxy {
+  /** How many values the proxy has passed on. */
+  valueCount = 0
   readonly #release: Release
 
   constructor(release: Release) {
@@ -75,6 +77,7 @@ class ReleaseProxy {
     const responses = response.responses.map((each, at) => {
       const asked = request.success[at]
       if (each.kind !== 'range' || asked?.kind !== 'range') return each
+      if (!asked.keysOnly) this.valueCount += each.kvs.length
       if (!asked.keysOnly || !this.#release.omitsLeases) return each
       return { ...each, kvs: each.kvs.map((kv) => ({ ...kv, lease: 0n })) }
     })
@@ -116,6 +119,19 @@ test.for<[string, Release]>([
   expect(await cluster.keysAt(expiryMs - 1)).toEqual(['b', 'c', 'd'])
   expect(await cluster.keysAt(expiryMs)).toEqual(['c', 'd'])
   expect(await cluster.keysAt(expiryMs, 1)).toEqual(['c'])
+})
+
+test('a listing reads no values if etcd includes leases, and otherwise only those of its page', async (context) => {
+  if (servers === undefined) return context.skip(NO_ETCD)
+  const keys = Object.fromEntries(Array.from({ length: 100 }, (_, at) => [at, START_MS + HOUR_MS]))
+  await clusterOn(real, 'costs').put(keys)
+  const valuesReadOn = async (release: Release) => {
+    const proxy = new ReleaseProxy(release)
+    await clusterOn(await proxy.connect(), 'costs').keysAt(START_MS, 10)
+    return proxy.valueCount
+  }
+  expect(await valuesReadOn({ version: '3.6.11', omitsLeases: false })).toBe(0)
+  expect(await valuesReadOn({ version: '3.7.1', omitsLeases: true })).toBe(11)
 })
 
 test('a key with a lease of format 0, which all clusters share, keeps its value and its expiry time', async (context) => {

@@ -1,13 +1,18 @@
 /**
  * Nodes on a real etcd with TLS and authentication. `.ci/etcd` runs these tests for several releases of etcd and Node.
  */
-
-import { rmSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { createServer } from 'node:tls'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { formatAddress } from '#networking/transport'
 import { fetchFrom } from '#operations/admin/admin-client.node'
+import { createAuthority } from '#operations/deployment/certificate-authority.node'
 import { membersAt } from '#operations/local-cluster/options'
+import { EtcdClient } from '#production/etcd/client.node'
+import { loadEtcdCredentials } from '#production/etcd/credentials.node'
 import { status } from '#production/etcd/methods.node'
 import { pingEtcd } from '#production/etcd/ping.node'
 import { versionWarning } from '#production/etcd/versions'
@@ -83,6 +88,22 @@ function tlsTests(etcd: SecureEtcd): void {
     expect((await fetchFrom(a, '/keys/greeting', { method: 'PUT', body: 'hello' })).status).toBe(201)
     expect(await command.stop()).toBe(STOPPED)
   })
+
+  test('an IP address is not sent as the server name', async () => {
+    const [cert, key] = ['node.pem', 'node.key'].map((name) => readFileSync(join(etcd.folderOf('.'), name)))
+    const server = createServer({ cert, key }).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port } // a TCP server's address
+    const client = new EtcdClient({ ...loadEtcdCredentials(etcd.folderOf('root')), addresses: [address] })
+    const request = client.versions()
+    const [socket] = await once(server, 'secureConnection')
+    const { servername } = socket
+    client.close()
+    socket.destroy()
+    server.close()
+    await request
+    expect(servername).toBe(false)
+  })
 }
 
 function errorTests(etcd: SecureEtcd): void {
@@ -93,6 +114,17 @@ function errorTests(etcd: SecureEtcd): void {
     await change((name) => join(etcd.folderOf(cluster), name))
     return pingEtcd(at, etcd.folderOf(cluster), cluster).catch((error: Error) => error.message)
   }
+
+  test('an untrusted CA', async () => {
+    const { certificate } = await createAuthority('other')
+    const error = await errorWith('ca', (path) => writeFileSync(path('ca.pem'), certificate))
+    expect(error).toMatch(/cannot connect to etcd at 127\.0\.0\.1:\d+: certificate verification failed.*ca\.pem/)
+  })
+
+  test('a host that the certificate does not list', async () => {
+    const byName = addresses.map(({ port }) => ({ host: 'localhost', port }))
+    expect(await errorWith('host', () => {}, byName)).toMatch(/certificate verification failed.*localhost/)
+  })
 
   test('a missing client certificate', async () => {
     const error = await errorWith('bare', (path) => ['user.pem', 'user.key'].map((name) => rmSync(path(name))))
@@ -105,5 +137,10 @@ function errorTests(etcd: SecureEtcd): void {
 
   test('a connection without TLS', async () => {
     await expect(pingEtcd(addresses)).rejects.toThrow('if etcd uses TLS, pass --etcd-as')
+  })
+
+  test('a private CA that https:// alone does not trust', async () => {
+    const urls = addresses.map((address) => ({ ...address, isHttps: true }) as const)
+    await expect(pingEtcd(urls)).rejects.toThrow('certificate verification failed')
   })
 }

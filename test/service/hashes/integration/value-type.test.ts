@@ -11,7 +11,7 @@ import { Hash } from '#production/hashes/hash'
 import { FIELD_NAME_BYTES_MAX, FIELD_VALUE_BYTES_MAX, FIELDS_MAX } from '#production/hashes/limits'
 import { hashType } from '#production/hashes/value-type'
 import { checkProperty } from '../../../harness/property.ts'
-import { change, fieldNames, hdel, hset, query, valueTypes } from '../hash-node.ts'
+import { change, fieldNames, HashNode, hdel, hset, query, valueTypes } from '../hash-node.ts'
 
 function storeWith(...changes: readonly Change[]): Store {
   const store = new Store(valueTypes)
@@ -127,6 +127,24 @@ describe('the stored format', () => {
     for (const each of invalid) expect(store.apply(2, each).kind).toBe('refused')
     expect(contents(store)).toEqual(['a', 'v'])
   })
+})
+
+test('commands report names, values and replies that exceed a limit', {
+  tags: 'exhaustive',
+  timeout: 60_000,
+}, async () => {
+  const ask = new HashNode().connect()
+  const [name, value] = ['n'.repeat(FIELD_NAME_BYTES_MAX), 'v'.repeat(FIELD_VALUE_BYTES_MAX)]
+  for (const command of ['HSET h a 1', 'HSETNX h', 'HINCRBY h'])
+    expect(await ask(`${command} ${name}n 1`)).toBe('-ERR the field name has 16384 bytes, and the limit is 16383')
+  expect(await ask(`HSET h a ${value}v`)).toBe('-ERR the field value has 1048577 bytes, and the limit is 1048576')
+  expect(await ask('EXISTS h', `HSET h ${name} 1`, `HDEL h ${name}`)).toBe(':0|:1|:1')
+  for (const each of fieldNames(8)) expect(await ask(`HSET h ${each} ${value}`)).toBe(':1')
+  for (const command of ['HGETALL h', 'HVALS h', `HMGET h ${fieldNames(8).join(' ')}`])
+    expect(await ask(command)).toBe('-ERR the reply would exceed 8388608 bytes; request fewer fields, or use HSCAN')
+  expect(await ask('HKEYS h')).toMatch(/^\*8\|/)
+  expect(await ask('MULTI', ...Array(31).fill('HKEYS none'))).not.toContain('-ERR')
+  expect(await ask('HKEYS none')).toContain('-ERR')
 })
 
 test('a full hash rejects new fields, and its operations cost about as much as those of a small hash', {

@@ -148,4 +148,19 @@ describe('commands that test suites use', { timeout: 60_000 }, () => {
     expect([await count(600), await count(6_000)].map((replies) => replies?.[0]?.[1])).toEqual([1, 2])
     expect(await redis.ttl('limit:ada')).toBeLessThanOrEqual(600)
   })
+
+  test('FLUSHALL deletes several pages of keys, with hashes and streams', async () => {
+    await redis.mset(Array.from({ length: 1_200 }, (_, at) => [`key${at}`, 'x']).flat())
+    await Promise.all([redis.hset('hash', 'a', 1), redis.xadd('stream', '*', 'a', 1)])
+    expect([await redis.flushall(), await redis.dbsize()]).toEqual(['OK', 0])
+  })
+
+  test('RENAME moves a stream, a hash and the largest string', async () => {
+    await Promise.all([redis.hset('hash', 'a', 1), redis.xadd('stream', '*', 'a', 1)])
+    expect([await redis.rename('stream', 'moved'), await redis.xlen('moved')]).toEqual(['OK', 1])
+    expect(await redis.rename('hash', 'stream')).toBe('OK')
+    expect(await redis.hgetall('stream')).toEqual({ a: '1' })
+    await redis.setrange('long', 4 * 2 ** 20 - 1, 'x')
+    expect([await redis.rename('long', 'new'), await redis.strlen('new')]).toEqual(['OK', 4 * 2 ** 20])
+  })
 })

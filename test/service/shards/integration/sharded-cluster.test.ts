@@ -1,11 +1,13 @@
-/** Tests sharded node processes with Redis clients. */
+/** Tests sharded node processes with Redis clients, while a node is killed and another joins. */
 // @module-tag exhaustive
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Redis } from 'ioredis'
-import { createCluster } from 'redis'
+import { createClient, createCluster } from 'redis'
 import { expect, onTestFinished, test } from 'vitest'
+import { shardOf, slotOf } from '#streams-and-shards/sharding/slots'
+import { temporaryFolder } from '../../../harness/temporary-folder.ts'
 import { ClusterCommand, freePort } from '../../cluster-command.ts'
 import { NodeSet } from '../node-set.ts'
 
@@ -58,6 +60,35 @@ test('a cluster client’s acknowledged increments apply exactly once, although 
     expect(value, `seat ${key}: no increment is applied twice`).toBeLessThanOrEqual(confirmed[key] + uncertain[key])
   }
 }, 120_000)
+
+test('a blocked reader is redirected when its shard moves to another node', {
+  timeout: 60_000,
+}, async () => {
+  const folder = temporaryFolder('moving')
+  const port = await freePort(2)
+  const start = (flags: readonly string[], words: readonly string[] = []) => {
+    const command = new ClusterCommand(folder, port, flags, words)
+    onTestFinished(() => command.kill())
+    return command
+  }
+  await start(['--nodes', '1', '--shards', '2', '--copies', '1']).says('curl')
+  const streams = [0, 1].map((shard) => {
+    const names = Array.from({ length: 100 }, (_, number) => `orders ${number}`)
+    return names.find((name) => shardOf(slotOf(new TextEncoder().encode(name)), 2) === shard) ?? ''
+  })
+  const waiting = streams.map(async (stream) => {
+    const client = createClient({ url: `redis://127.0.0.1:${port}` })
+    client.on('error', () => {}) // the node stops after the test
+    await client.connect()
+    onTestFinished(() => client.destroy())
+    return client.sendCommand(['XREAD', 'BLOCK', '0', 'STREAMS', stream, '$'])
+  })
+  const redirected = expect(Promise.race(waiting)).rejects.toThrow(`127.0.0.1:${port + 1}`)
+  const addNode = start([], ['add-node'])
+  await addNode.says('b has caught up')
+  expect(addNode.said[0], 'the warning comes before the node joins').toContain('a node no longer stores every key')
+  await redirected
+})
 
 test('MOVED writes an IPv6 address without brackets, as Redis does', {
   timeout: 120_000,

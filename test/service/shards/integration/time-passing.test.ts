@@ -1,4 +1,7 @@
-/** Keys, sessions, worker leases and leader leases expire on time in a whole cluster, even if all nodes are stopped. */
+/**
+ * Keys, sessions, worker leases and leader leases expire on time in a whole cluster, whether its nodes run or are all
+ * stopped.
+ */
 import { describe, expect, test } from 'vitest'
 import type { Update } from '#key-value-service/operation'
 import type { Replica } from '#key-value-service/replica/replica'
@@ -110,6 +113,17 @@ describe.each([
   ['a worker lease', createWorkerLease],
   ['a session', createSession],
 ])('%s', (_, create) => {
+  test.each([
+    [true, LIFETIME_MS - MARGIN_MS],
+    [false, LIFETIME_MS + MARGIN_MS],
+  ])('exists (%s) after the nodes have run for %i ms', { tags: 'exhaustive' }, async (expected, ms) => {
+    const cluster = new Cluster()
+    await cluster.run(ELECTION_MS)
+    const exists = await create(cluster)
+    await cluster.run(ms)
+    expect(await exists()).toBe(expected)
+  })
+
   gateRuns('snapshot').describe.each([
     ['the log', undefined],
     ['a snapshot', 100],

@@ -119,6 +119,14 @@ describe('restart', SLOW, () => {
     }),
   )
 
+  test('stops no second node if the first does not come back', { tags: 'exhaustive' }, () =>
+    simulate(async (cluster) => {
+      cluster.intercept = (id, path) => void (path === '/cluster/stop' && cluster.downUntilMs.set(id, Infinity))
+      await expect(restart(cluster)).rejects.toThrow(/^b is not back after 60 s.* Asked to stop but not back yet: b$/)
+      expect(cluster.stopped).toEqual(['b'])
+    }),
+  )
+
   test('continues if a node stops before it has responded to the request', () =>
     simulate(async (cluster) => {
       cluster.intercept = (_, path) => {
