@@ -65,6 +65,7 @@ test('--changed runs the exhaustive tests of a changed test file, and names the 
   commit()
   clone.write('chapters/empty.ts', 'export {}\n')
   expect(run('--changed')).toMatchObject({ status: 0, stdout: expect.stringContaining('with --suite exhaustive') })
+  commit()
   clone.write(passing, `${testOf(2)}\n${slow}\n`)
   const { stdout, status } = run('--changed')
   expect([status, stdout]).toEqual([1, expect.stringMatching(/it ran.*Failed: exhaustive tests\n$/s)])
