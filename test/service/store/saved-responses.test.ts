@@ -37,6 +37,33 @@ test('over 32 MiB, the session that holds the most loses its large responses, an
   expect(kinds()).toEqual(['1: done,refused', '2: value,value'])
 })
 
+// Replicas of different releases must evict at the same command, so these sizes can never change.
+test.each<[Answer, number]>([
+  [{ kind: 'done' }, 144],
+  [{ kind: 'values', values: [undefined, undefined] }, 432],
+  [{ kind: 'keys', keys: [Uint8Array.of(1)] }, 289],
+  [
+    { kind: 'range', revision: 1, entries: [{ key: fromText('a'), value: fromText('b'), created: 1, modified: 1 }] },
+    418,
+  ],
+  [{ kind: 'transaction', isHeld: true, revision: 1, answers: [{ kind: 'done' }, { kind: 'done' }] }, 464],
+])('response %# counts as its length, plus a fixed size for each part', (answer, bytes) => {
+  const keepsLargest = (excess: number) => {
+    const { sessions } = new Store()
+    const filler = { kind: 'value', value: new Uint8Array(32 * MIB - 144 - bytes + excess) } as const
+    const both = [filler, answer].map((each, at) => ({
+      id: at + 1,
+      expiresAtMs: 9,
+      firstOpen: 1,
+      answers: new Map([[1, each]]),
+    }))
+    sessions.restore(2, both)
+    new SavedResponses(sessions).noteCommand(2, 1, 1)
+    return sessions.find(1)?.answers.get(1) === filler
+  }
+  expect([keepsLargest(0), keepsLargest(1)]).toEqual([true, false])
+})
+
 test('acknowledged responses and closed sessions make room', () => {
   const { sessions, saved, save, kinds } = twoSessions()
   save(1, 1, 17 * MIB)
