@@ -71,7 +71,7 @@ describe('the channel figure', () => {
   test('adds and removes tasks', { tags: 'exhaustive' }, async () => {
     const page = await openFigure()
     await button(page, 'More producers').click()
-    await expect.poll(() => page.getByRole('button', { name: /^Producer [A-E]/ }).count()).toBe(3)
+    await expect.poll(() => page.getByRole('button', { name: /^Producer [A-E]/ }).count()).toBe(4)
     await button(page, 'Fewer consumers').click()
     await scrub(page, 6_100)
     await expect.poll(() => page.getByRole('button', { name: /^Consumer \d/ }).count()).toBe(1)
@@ -171,7 +171,7 @@ describe('the channel figure, by keyboard alone', () => {
     const page = await openFigure()
     await page.getByRole('slider', { name: 'Capacity' }).focus()
     await page.keyboard.press('ArrowRight')
-    await expect.poll(() => page.locator('.channel-label').textContent()).toMatch(/of 1$/)
+    await expect.poll(() => page.locator('.channel-label').textContent()).toMatch(/of 5$/)
     expect(await seconds(page)).toBe(6)
   })
 })
