@@ -46,8 +46,10 @@ test('a page says that it is being compiled, until its text replaces the notice'
 
 test('the search reports a failed download, retries when it reopens, and then keeps the index', {
   tags: 'exhaustive',
+  timeout: 240_000,
 }, async () => {
   const { page, complaints, requests } = await local.open()
+  page.setDefaultTimeout(120_000) // the server compiles the site, and renders every page for the first search
   await page.route('**/@search-index.json', (route) => route.fulfill({ status: 503 }), { times: 1 })
   await page.goto(`${local.site.address}/editor.html`)
   await page.getByRole('button', { name: 'Search' }).click()
