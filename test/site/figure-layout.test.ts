@@ -1,6 +1,7 @@
 /** Checks that `figures/index.ts` reserves the right height for each figure, and that each is usable on a phone. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { root } from '../../chapters/commands/files/root.ts'
@@ -24,12 +25,14 @@ const paths = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8
 
 gateRuns().each([
   ['on a phone, where each must also fit and be legible', { viewport: phone, hasTouch: true, isMobile: true }],
-  ['on a wide screen', { viewport: { width: 1280, height: 800 } }],
+  ['on a wide screen and a slow link', { viewport: { width: 1280, height: 800 } }],
 ])(
   'no figure moves the text below it when it loads, %s',
   async (_, options) => {
     const { page } = await book.open({ ...options, reducedMotion: 'reduce' })
     await settle(page, `${book.site.address}/glossary.html`)
+    if (options.viewport !== phone)
+      await page.route('**/*Figure.*.js', (route) => sleep(300).then(() => route.continue()))
     const problems: string[] = []
     for (const path of paths) {
       const figures = await followLink(page, book.site.address + path)
@@ -46,7 +49,7 @@ gateRuns().each([
     expect(paths.length, 'too few pages with a figure were found').toBeGreaterThan(20)
     expect(problems).toEqual([])
   },
-  120_000,
+  240_000,
 )
 
 test('a click draws no focus outline', { tags: 'exhaustive' }, async () => {
