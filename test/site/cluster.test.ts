@@ -337,6 +337,8 @@ describe('on the home page', () => {
     await frames(reduced, 20)
     expect(await picture(reduced)).toBe(still)
     const page = await open({}, '/cluster-home.html')
+    // The worker's times are more exact than the prerecorded ones, which can move a message by a tenth of a pixel.
+    await page.route('**/cluster.worker*', () => {})
     await press(page, 'Pause')
     const paused = await picture(page)
     await page.evaluate(() => window.scrollTo(0, document.body.scrollHeight))
