@@ -1,7 +1,6 @@
 /** Checks that `figures/index.ts` reserves the right height for each figure, and that each is usable on a phone. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { root } from '../../chapters/commands/files/root.ts'
@@ -31,8 +30,7 @@ gateRuns().each([
   async (_, options) => {
     const { page } = await book.open({ ...options, reducedMotion: 'reduce' })
     await settle(page, `${book.site.address}/glossary.html`)
-    if (options.viewport !== phone)
-      await page.route('**/*Figure.*.js', (route) => sleep(300).then(() => route.continue()))
+    if (options.viewport !== phone) await slowDown(page)
     const problems: string[] = []
     for (const path of paths) {
       const figures = await followLink(page, book.site.address + path)
@@ -65,6 +63,14 @@ test('a click draws no focus outline', { tags: 'exhaustive' }, async () => {
     .toBe('b')
   expect(await server.evaluate((element) => getComputedStyle(element).outlineStyle)).toBe('none')
 })
+
+/** Makes each request take longer than `followLink` waits after a placeholder has gone. */
+async function slowDown(page: Page): Promise<void> {
+  const session = await page.context().newCDPSession(page)
+  const conditions = { offline: false, latency: 250, downloadThroughput: -1, uploadThroughput: -1 }
+  await session.send('Network.enable')
+  await session.send('Network.emulateNetworkConditions', conditions)
+}
 
 /** Returns the first figure's texts whose rendered size is too small. */
 function smallTexts(page: Page): Promise<readonly string[]> {
