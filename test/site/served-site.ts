@@ -1,6 +1,7 @@
 /** `npm start` on a copy of the project, so that a test may write into the reader's files. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ephemeralPort } from '../harness/ephemeral-ports.ts'
 import { V8_FLAGS } from '../harness/v8-flags.ts'
@@ -48,7 +49,8 @@ export async function serveSite({ words = [], prepare }: ServeOptions = {}): Pro
         server.kill('SIGTERM')
         await ended
       }
-      copy.remove()
+      // The server's checkers end after it, and may still be writing. Unlike `rmSync`, `rm` retries the whole folder.
+      await rm(copy.root, { recursive: true, force: true, maxRetries: 20 })
     },
   }
 }
