@@ -119,6 +119,16 @@ test('a solution may import any module of the book', { tags: 'exhaustive', timeo
   await summaryIs(page, ALL_PASS)
 })
 
+test('a design that exceeds one budget is still tried on the next', {
+  tags: 'exhaustive',
+  timeout: 300_000,
+}, async () => {
+  const { page } = await book.openWithoutTypes()
+  await openChallenge(page, book.site.address, 'broadcast')
+  await paste(page, design('broadcast/star').replace('BATCH_MS = 100', 'BATCH_MS = 400'))
+  await summaryIs(page, `${broadcast.levels.length - 1} of ${broadcast.levels.length} levels pass`)
+})
+
 test('a budget is plotted beside the reference designs, with the figures that Node computes', {
   tags: 'exhaustive',
   timeout: 300_000,

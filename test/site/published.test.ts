@@ -169,6 +169,26 @@ test('work stored without a version history opens, survives undo, and can be res
   await expect.poll(() => content.textContent()).toBe('// the work of a whole evening')
 }, 120_000)
 
+test('an import backs up the text that it replaces', async () => {
+  const { page } = await book.openWithoutTypes()
+  await page.goto(book.site.address + path)
+  await openEditor(page)
+  const texts = ['// Exercise 1.1.\nlet earlier = 1111', '// Exercise 1.1.\nlet later = 2222']
+  for (const text of texts) {
+    const chosen = { name: 'channel.ts', mimeType: 'text/plain', buffer: Buffer.from(text) }
+    await page.locator('input[type=file]').setInputFiles(chosen)
+    await page.locator('.cm-content', { hasText: text.slice(text.lastIndexOf(' ') + 1) }).waitFor()
+  }
+  const downloading = page.waitForEvent('download')
+  await chooseFromMenu(page, 'Your files')
+  await page.getByRole('button', { name: 'Download all' }).click()
+  const files = unpack(readFileSync(await (await downloading).path()))
+  expect(Object.fromEntries(files.map((each) => [each.path, each.text]))).toEqual({
+    [file]: texts[1],
+    [`${file}.mine-backup`]: texts[0],
+  })
+})
+
 test('both files of exercise 5.1 can be solved with only the keyboard', {
   tags: 'exhaustive',
   timeout: 240_000,

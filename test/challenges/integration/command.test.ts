@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { testProcesses } from '#challenges/processes/test.node'
 import { echoWorkload } from '#challenges/workloads/echo'
-import { PROCESS_DEFAULTS } from '../../../chapters/commands/challenge/arguments.ts'
+import { PROCESS_DEFAULTS, parseArguments, settingsOf } from '../../../chapters/commands/challenge/arguments.ts'
 import { gateRuns } from '../../harness/exhaustive.ts'
 import { temporaryFolder } from '../../harness/temporary-folder.ts'
 import { program } from '../solutions.ts'
@@ -118,6 +118,11 @@ gateRuns().each([
 })
 
 describe('as processes', TIMEOUT, () => {
+  test('--concurrency 2n counts the nodes that the flags ask for', () => {
+    const { flags } = parseArguments(['echo', '--bin', 'node', '--node-count', '3', '--concurrency', '2n'])
+    expect(settingsOf(flags, PROCESS_DEFAULTS).clientCount).toBe(6)
+  })
+
   test("Maelstrom's command runs a node that calls a service during init, and keeps the run's files", async () => {
     const node = `let init; require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
       const { id, src, dest, body } = JSON.parse(line)

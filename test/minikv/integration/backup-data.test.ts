@@ -16,7 +16,7 @@ import { findStep } from '../../../chapters/commands/minikv/find-step.ts'
 import { writeFiles } from '../../../chapters/commands/minikv/folder.ts'
 import { claimDirectory } from '../../../chapters/commands/minikv/run-directory.ts'
 import { notOnWindows, onlyOnLinux } from '../../harness/windows.ts'
-import { edit, readFolder, startedAt } from '../core-reader.ts'
+import { edit, readerAt, readFolder, startedAt } from '../core-reader.ts'
 import { rootsAfterKills } from './other-process.ts'
 
 afterEach(() => {
@@ -59,6 +59,16 @@ test('each resume restores the data as it was, and the list says which backups h
   resume(root, FIRST)
   expect(stored(root)).toEqual(['first', 'first'])
   expect(listBackups(root).slice(0, 2).map(describeWork)).toEqual(['only our code', 'only our code, with data'])
+})
+
+test.for([
+  ['stays if its code is not there yet', startedAt, 'keys'],
+  ['moves into the backup if its code is there', readerAt, 'nothing'],
+] as const)('at a start of the current checkpoint, the data %s', async ([, open, left]) => {
+  const root = await open('1b.1')
+  store(root, 'keys')
+  startAt(root, findStep('1b.1'))
+  expect(stored(root)).toEqual([left, left])
 })
 
 test('resuming the present program keeps the present data, and says so', () => {

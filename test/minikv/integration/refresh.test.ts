@@ -29,6 +29,13 @@ test('a refresh replaces the program and the tools, backs up the earlier program
   expect(refreshProject(fresh, target), 'nothing changes the second time').toBeUndefined()
 })
 
+test('a refresh keeps the packages that the owner has added', () => {
+  const added = { dependencies: { pino: '9' }, devDependencies: { prettier: '3' } }
+  const target = project('1a', { 'package.json': JSON.stringify(added) })
+  refreshProject(project('2b'), target)
+  expect(JSON.parse(readFileSync(join(target, 'package.json'), 'utf8'))).toMatchObject(added)
+})
+
 test.each(['1a', '2b'])('a refresh to step %s leaves alone the program to which src is a link', (step) => {
   const [own, target] = [project('1a'), project('1a')]
   rmSync(join(target, 'src'), { recursive: true })

@@ -110,6 +110,7 @@ describe('the scripts of the book', () => {
     expect(stdout).toMatch(
       /Using the reference, because the last checks failed: 1\.3\n {2}Not started yet: 1\.2, 1\.4, /,
     )
+    expect(stdout).not.toMatch(/1\.3 {2}yours/)
     expect(stdout).toContain('npm run check 1.3 shows what is left')
   })
 
