@@ -8,6 +8,7 @@ import { readText } from '../../chapters/commands/files/text-file.ts'
 import { gateRuns } from '../harness/exhaustive.ts'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
+import { frames } from './cluster-reader.ts'
 import { inBrowser } from './in-browser.ts'
 
 const book = inBrowser(builtSite)
@@ -24,13 +25,13 @@ const paths = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8
 
 gateRuns().each([
   ['on a phone, where each must also fit and be legible', { viewport: phone, hasTouch: true, isMobile: true }],
-  ['on a wide screen and a slow link', { viewport: { width: 1280, height: 800 } }],
+  ['on a wide screen, where its code arrives late', { viewport: { width: 1280, height: 800 } }],
 ])(
   'no figure moves the text below it when it loads, %s',
   async (_, options) => {
     const { page } = await book.open({ ...options, reducedMotion: 'reduce' })
     await settle(page, `${book.site.address}/glossary.html`)
-    if (options.viewport !== phone) await slowDown(page)
+    if (options.viewport !== phone) await delayFigures(page)
     const problems: string[] = []
     for (const path of paths) {
       const figures = await followLink(page, book.site.address + path)
@@ -64,12 +65,12 @@ test('a click draws no focus outline', { tags: 'exhaustive' }, async () => {
   expect(await server.evaluate((element) => getComputedStyle(element).outlineStyle)).toBe('none')
 })
 
-/** Makes each request take longer than `followLink` waits after a placeholder has gone. */
-async function slowDown(page: Page): Promise<void> {
-  const session = await page.context().newCDPSession(page)
-  const conditions = { offline: false, latency: 250, downloadThroughput: -1, uploadThroughput: -1 }
-  await session.send('Network.enable')
-  await session.send('Network.emulateNetworkConditions', conditions)
+/** Holds back each figure's code for more frames than `followLink` waits after a placeholder has gone. */
+async function delayFigures(page: Page): Promise<void> {
+  await page.route('**/*Figure.*.js', async (route) => {
+    await frames(page, 20)
+    await route.continue()
+  })
 }
 
 /** Returns the first figure's texts whose rendered size is too small. */
@@ -114,7 +115,7 @@ function followLink(page: Page, address: string): Promise<readonly { roomPx: num
     for (const { place, marker, roomPx } of places) {
       place.scrollIntoView()
       while (place.isConnected) await frame()
-      for (let frames = 0; frames < 10; frames++) await frame() // it measures its width and renders again
+      for (let count = 0; count < 10; count++) await frame() // it measures its width and renders again
       figures.push({ roomPx, heightPx: heightOf(marker.nextElementSibling) })
     }
     return figures
