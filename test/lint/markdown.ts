@@ -1,23 +1,41 @@
-/** A line-based Markdown reader that finds prose, links and anchors. */
+/** A line-based Markdown reader that finds prose, fences, links and anchors. */
 
 import { splitHeading } from '../../chapters/commands/contents/headings.ts'
 import type { Line } from './tree.ts'
 
+export interface Fence {
+  /** The text after the opening backticks, which begins with the language. */
+  readonly info: string
+  readonly lines: readonly Line[]
+}
+
 /** Returns the lines outside code fences. */
 export function proseLines(text: string): readonly Line[] {
+  return splitAtFences(text).prose
+}
+
+/** Returns the code fences, in order. */
+export function fencesOf(text: string): readonly Fence[] {
+  return splitAtFences(text).fences
+}
+
+function splitAtFences(text: string): { prose: readonly Line[]; fences: readonly Fence[] } {
   const prose: Line[] = []
+  const fences: { info: string; lines: Line[] }[] = []
   let closing: string | undefined
   for (const [index, line] of text.split('\n').entries()) {
     const [, ticks, rest = ''] = /^\s*(`{3,}|~{3,})(.*)$/.exec(line) ?? []
     if (closing !== undefined) {
       if (ticks?.startsWith(closing) && rest.trim() === '') closing = undefined
+      else fences.at(-1)?.lines.push({ number: index + 1, text: line })
     } else if (ticks !== undefined) {
       closing = ticks
+      fences.push({ info: rest.trim(), lines: [] })
     } else {
       prose.push({ number: index + 1, text: line })
     }
   }
-  return prose
+  return { prose, fences }
 }
 
 /** Returns the targets of the links and images in a line. */

@@ -189,7 +189,12 @@ function readmeOf(root: string, step: Step): string {
   const stateOf = ({ id }: Step) => (hasReached(step.id, id) ? 'passed' : 'to do')
   const rows = STEPS.map((each) => `| ${each.id} | ${each.title} | ${stateOf(each)} |`)
   const { what, use } = startOf(step)
-  const values: Readonly<Record<string, string>> = { what, use, step: step.id, steps: rows.join('\n') }
+  const values: Readonly<Record<string, string>> = {
+    what: what.replace(/^./, (letter) => letter.toUpperCase()),
+    use,
+    step: step.id,
+    steps: rows.join('\n'),
+  }
   const template = readText(join(root, 'chapters/commands/minikv/export/exported-readme.md'))
   return template.replaceAll(/\{\{(\w+)\}\}/g, (_, key) => values[key] ?? '')
 }
