@@ -57,7 +57,7 @@ test('edits survive a reload and navigation in their tab, and do not run by them
   await replaceCode(example, programWith("print('kept')"))
   await page.reload()
   expect(await resultOf(example)).toEqual({ status: 'Press Run to see what your edit does.', output: ORIGINAL })
-  await page.getByRole('link', { name: 'closing tour', exact: true }).click()
+  await page.getByRole('link', { name: 'tour', exact: true }).click()
   await example.waitFor({ state: 'detached' })
   await page.goBack()
   expect((await run(example)).output).toBe('kept\n')
