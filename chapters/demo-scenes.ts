@@ -28,10 +28,12 @@ export function legend(context: DemoContext, ...sentences: readonly string[]): v
 /** Ends the demo in this chapter's folder: names its source file, and suggests variations, each with its purpose. */
 export function suggest(context: DemoContext, folder: string, commands: Readonly<Record<string, string>>): void {
   const print = context.printVariation ?? context.print
-  const width = Math.max(...Object.keys(commands).map((command) => command.length))
   print('')
   print(`Try next: edit this demo, chapters/${folder}/demo.ts, or run`)
-  for (const [command, purpose] of Object.entries(commands)) print(`  ${command.padEnd(width)}  ${purpose}`)
+  for (const [command, purpose] of Object.entries(commands)) {
+    print(`  ${command}`) // alone on its line, so that the line can be pasted
+    print(`      ${purpose}`)
+  }
 }
 
 /** Thrown if a scene waits for something that doesn't happen. The reader sees only the message. */

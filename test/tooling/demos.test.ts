@@ -25,6 +25,12 @@ describe.each(readBook(root))('the demo of chapter $number', ({ number, folder }
     expect(readText(join(root, file))).toContain(`\nrunIfMain(${number}, import.meta.url)\n`)
   })
 
+  test('suggests each command on a line of its own, which can be pasted', () => {
+    const commands = golden('demo.txt').match(/^ +npm run .*/gm) ?? []
+    expect(commands).not.toEqual([])
+    expect(commands.filter((line) => /\S {2}/.test(line))).toEqual([])
+  })
+
   test('fits 80 columns, also with mine and after its edit', () => {
     const lines = (golden('demo.txt') + golden('demo-edited.txt')).split('\n').map(withMine)
     expect(lines.filter((line) => line.length > 80)).toEqual([])

@@ -18,9 +18,12 @@ import type { OwnWork } from './own-work.ts'
 const NOT_COUNTED = 'Calls of your code are not counted, because the nodes ran in other processes.'
 const RAFT_VARIATIONS = `
 Try next:
-  npm run chapter 5 mine -- --seed 7      other timeouts
-  npm run chapter 5 mine -- --loss 20     one packet in five is lost
-  npm run chapter 5 mine -- --servers 3   the smallest cluster`
+  npm run chapter 5 mine -- --seed 7
+      other timeouts
+  npm run chapter 5 mine -- --loss 20
+      one packet in five is lost
+  npm run chapter 5 mine -- --servers 3
+      the smallest cluster`
 
 interface CheckedWork extends OwnWork {
   readonly progress: Progress

@@ -91,8 +91,10 @@ export async function exportMine(root: string, request: ExportRequest): Promise<
 
   cd ${quoteForShell(name)}
   npm install
-  npm start     ${startOf(step).what}
-  npm test      runs the checks`
+  npm start
+
+The last command ${startOf(step).what}.
+To run the checks, use npm test`
 }
 
 /** Returns the folder with the files that were replaced, if there were any. */
