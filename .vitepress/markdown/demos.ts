@@ -5,6 +5,9 @@ import { quoteLineEdits } from './line-edits.ts'
 import type { Quoted } from './quoted.ts'
 import { headingOf, scenesOf } from './scenes.ts'
 
+/** Every later run of the demo has the edit too, even with `mine`, where it looks like a fault in the reader's code. */
+const UNDO = 'If you edit the file itself, undo the edit afterwards.'
+
 /** Returns the scene whose heading contains `words`, with that heading. Throws unless there is exactly one. */
 export function sceneOf(output: string, words: string): string {
   const all = scenesOf(output)
@@ -22,5 +25,6 @@ export function editOf(folder: string): DemoEdit {
 
 /** Shows the edit of the demo in this chapter's folder. */
 export function quoteEdit(root: string, folder: string): Quoted {
-  return quoteLineEdits(root, `chapters/${folder}/demo.ts`, [editOf(folder)])
+  const quoted = quoteLineEdits(root, `chapters/${folder}/demo.ts`, [editOf(folder)])
+  return { ...quoted, caption: `${quoted.caption}. ${UNDO}`, diff: `${quoted.diff}\n// ${UNDO}` }
 }

@@ -5,7 +5,7 @@ import { CHECKPOINTS } from '../../chapters/commands/minikv/steps.ts'
 
 test('a reader who writes the core stops at every task, and at the checkpoints that an experiment needs', () => {
   const disagreeing = CHECKPOINTS.filter((checkpoint) => isStop(checkpoint.id) === isPlumbing(checkpoint))
-  expect(disagreeing.map(({ id }) => id)).toEqual(['3a.2', '3b.2', '5d', '7d.5'])
+  expect(disagreeing.map(({ id }) => id)).toEqual(['3a.2', '3b.2', '5b.1', '5d', '7d.5'])
 })
 
 test.each([

@@ -7,7 +7,7 @@ import { HEADINGS, type Id } from '#minikv-checks/steps'
  * experiment on that very program.
  */
 const PASSED_THROUGH: readonly string[] = [
-  ...(['1a.1', '1a.2', '1a.3', '3a.4', '3b.1', '4a.2', '5a.1', '5a.2', '5b.1', '5b.2'] as const),
+  ...(['1a.1', '1a.2', '1a.3', '3a.4', '3b.1', '4a.2', '5a.1', '5a.2', '5b.2'] as const),
   ...(['7a.1', '7a.3', '7a.4', '7a.6', '7b.3', '7c.3', '7d.1', '7d.2'] as const),
 ] satisfies readonly Id[]
 

@@ -60,6 +60,7 @@ async function scriptProblems([script = '', ...args]: Words): Promise<Words> {
   const path = scripts[script]?.split(' ').find((word) => word.endsWith('.ts'))
   if (scripts[script] === undefined || (path !== undefined && !existsSync(join(root, path)))) return [script]
   if (script === 'kv') return kvProblems(args)
+  if (script === 'minikv') return unknownFlags(args, optionsOf('chapters/commands/minikv/commands.ts'))
   if (script === 'start') return unknownFlags(args, optionsOf('.vitepress/start.ts'))
   if (script === 'site') return unknownFlags(args, ['base', ...optionsOf('.vitepress/config.ts')]) // --base is VitePress's
   if (script === 'chapter' && args[0] !== undefined) {

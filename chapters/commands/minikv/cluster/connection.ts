@@ -1,10 +1,15 @@
 /** A small Redis client for the commands that run minikv as real processes. It never reconnects or retries. */
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { errorMessage } from '#message-passing/error-message'
+import { encode } from '#minikv-checks/harness/reply'
 import type { Reply } from '#networking/resp/reply'
 import { ReplyReader } from '#networking/resp/reply-reader'
+import { escapeText, quoteBytes } from '../client/format.ts'
 
-const LIMITS = { itemsMax: 1, replyBytesMax: 65_536, lineBytesMax: 65_536, depthMax: 0 }
+const LIMITS = { itemsMax: 100_000, replyBytesMax: 16 * 1024 * 1024, lineBytesMax: 65_536, depthMax: 8 }
+/** How much of a faulty reply an error quotes. */
+const QUOTED_BYTES_MAX = 40
 /** Twice the time within which step 6a demands a reply. */
 const SILENCE_MS_MAX = 10_000
 
@@ -14,33 +19,35 @@ export class Connection {
   readonly #reader = new ReplyReader(LIMITS)
   readonly #waiting: { resolve(reply: Reply): void; reject(error: Error): void }[] = []
   #error: Error | undefined
+  /** The start of what has arrived since the last chunk that completed a reply. */
+  #unfinished = ''
 
   /** Rejects if nothing listens on the port. The connection closes after `silenceMs` without traffic. */
   static async open(port: number, silenceMs = SILENCE_MS_MAX): Promise<Connection> {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true, timeout: silenceMs })
-    socket.on('timeout', () => socket.destroy(new Error(`no reply within ${silenceMs / 1_000} s`)))
-    const connection = new Connection(socket)
+    const connection = new Connection(socket, silenceMs)
     await once(socket, 'connect')
     return connection
   }
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Socket, silenceMs: number) {
     this.#socket = socket
     socket.on('data', (bytes) => this.#receive(bytes))
-    socket.on('error', (error) => this.#fail(error))
-    socket.on('close', () => this.#fail(new Error('the connection was closed')))
+    socket.on('timeout', () => socket.destroy(this.#fail(`the server sent nothing for ${silenceMs / 1_000} s`)))
+    socket.on('error', (error) => this.#fail(`the connection was closed (${error.message})`))
+    socket.on('close', () => this.#fail('the connection was closed'))
   }
 
   get isOpen(): boolean {
     return this.#error === undefined
   }
 
-  /** Sends a command of ASCII words. Rejects if the connection ends first, which leaves the outcome unknown. */
+  /** Sends words that have one character for each byte. Rejects if the connection ends first, which leaves the outcome unknown. */
   send(...words: readonly string[]): Promise<Reply> {
     return new Promise((resolve, reject) => {
       if (this.#error !== undefined) return reject(this.#error)
       this.#waiting.push({ resolve, reject })
-      this.#socket.write(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`)
+      this.#socket.write(encode(words), 'latin1')
     })
   }
 
@@ -56,18 +63,33 @@ export class Connection {
     this.#socket.destroy()
   }
 
-  #receive(bytes: Uint8Array): void {
+  #receive(bytes: Buffer): void {
+    const waitingBefore = this.#waiting.length
     try {
       this.#reader.push(bytes)
       for (let reply = this.#reader.next(); reply; reply = this.#reader.next()) this.#waiting.shift()?.resolve(reply)
+      this.#unfinished = this.#waiting.length < waitingBefore ? '' : this.#startWith(bytes)
     } catch (error) {
-      this.#socket.destroy(error as Error) // a ProtocolError
+      const reason = escapeText(errorMessage(error).replace('Protocol error: ', ''))
+      this.#error ??= new Error(
+        `the reply that begins with ${quoteBytes(this.#startWith(bytes))} is malformed: ${reason}`,
+      )
+      this.#socket.destroy()
     }
   }
 
-  #fail(error: Error): void {
-    this.#error ??= error
+  #startWith(bytes: Buffer): string {
+    return this.#unfinished + bytes.toString('latin1', 0, QUOTED_BYTES_MAX - this.#unfinished.length)
+  }
+
+  /** Rejects the waiting commands with the first cause of the connection's end, and returns that error. */
+  #fail(cause: string): Error {
+    const start = this.#unfinished
+    this.#error ??= new Error(
+      start === '' ? cause : `the reply that begins with ${quoteBytes(start)} is cut off: ${cause}`,
+    )
     for (const { reject } of this.#waiting.splice(0)) reject(this.#error)
+    return this.#error
   }
 }
 
