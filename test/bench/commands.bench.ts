@@ -1,10 +1,14 @@
-/** Times `npm run chapter` and a bare `npm run check`, beside those of the last release. */
-import { execFileSync, spawnSync } from 'node:child_process'
+/** Times `npm run chapter` and a bare `npm run check`, beside those of the last release, and `npm run minikv send`. */
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findExercise, readBook } from '../../chapters/commands/contents/exercises.ts'
-import { MINE } from '../../chapters/commands/minikv/folder.ts'
+import { root as book } from '../../chapters/commands/files/root.ts'
+import { MINE, OURS } from '../../chapters/commands/minikv/folder.ts'
+import { ephemeralPort } from '../harness/ephemeral-ports.ts'
 import { TemporaryClone } from '../harness/temporary-clone.ts'
+import { temporaryFolder } from '../harness/temporary-folder.ts'
 import { extractRelease } from '../released/checkout.ts'
 import { LAST_RELEASE } from '../released/releases.ts'
 import type { Case, Measured, Table } from './measure.ts'
@@ -38,7 +42,29 @@ const SCENARIOS: readonly Scenario[] = [
 ]
 
 export function tables(): readonly Table[] {
-  return SCENARIOS.flatMap((scenario) => Object.keys(scenario.commands).map((script) => tableOf(scenario, script)))
+  const tables = SCENARIOS.flatMap((each) => Object.keys(each.commands).map((script) => tableOf(each, script)))
+  return [...tables, sendTable()]
+}
+
+function sendTable(): Table {
+  const cases: readonly Case[] = [
+    { name: 'npm run minikv help', hasOwnProcesses: true, measure: async () => time(book, 'minikv help', 0) },
+    { name: 'npm run minikv send', hasOwnProcesses: true, measure: timeSend },
+  ]
+  return { title: 'npm run minikv send', note: 'It sends a GET to our minikv.', unit: 's', digits: 2, turns: 5, cases }
+}
+
+async function timeSend(): Promise<Measured> {
+  const [port, folder] = [await ephemeralPort(), temporaryFolder('send')]
+  const flags = ['--port', String(port), '--dir', folder]
+  const server = spawn(process.execPath, ['--import', 'tsx', `${OURS}/main.ts`, ...flags], { cwd: book })
+  try {
+    await once(server.stderr, 'data') // it is listening
+    return time(book, `minikv send ${port} get seat`, 0)
+  } finally {
+    if (server.kill()) await once(server, 'exit')
+    rmSync(folder, { recursive: true })
+  }
 }
 
 function tableOf({ title, commands, prepare }: Scenario, script: string): Table {

@@ -4,6 +4,7 @@ import { PageOrder } from '../../chapters/commands/exercise-runner/sequencer.ts'
 
 /** The start of the paths of slow tests, roughly from the slowest. The summary of `.ci/run` lists the ten slowest files. */
 const SLOWEST = [
+  'test/minikv/integration/route.',
   'test/minikv/integration/',
   'test/sim/integration/',
   'test/tooling/integration/self-check', // these compute while the next ones wait for their clusters

@@ -97,6 +97,18 @@ test('kill sends SIGKILL, stop sends SIGTERM, start restarts a node, and Ctrl+C 
   expect(await exitCode).toBe(0)
 })
 
+test('send keeps the case and the quoted words of a command, and prints the reply', async () => {
+  const { type } = await start({}, (command) => `+${command}`)
+  expect(await type('Send B SET seat "Ada L"')).toEqual(['b: SET seat Ada L'])
+  expect(await type('send b GET "seat')).toEqual([expect.stringMatching(/^b: a quote must be closed/)])
+  expect((await type('send x GET seat'))[0]).toContain('the nodes are a, b, c.')
+})
+
+test('a reply that is late holds up the next line for only a second', async () => {
+  const { type } = await start({}, () => '$5')
+  expect([await type('send a GET seat\nkill c'), await type('')]).toEqual([[], ['c was killed by SIGKILL']])
+})
+
 const leading = (members: string) => `role:leader\r\nterm:1\r\nmembers:${members}\r\n`
 
 function emptyFolder(): string {

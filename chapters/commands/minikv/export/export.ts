@@ -39,7 +39,7 @@ const STARTS = [
     stage: 7,
     script: 'node tools/minikv.mjs cluster',
     what: 'starts three nodes, on ports 6401 to 6403',
-    use: "Connect to the leader's port with any Redis client, such as `redis-cli -p 6401`. In the terminal of `npm start`, type `kill a`, `stop a` or `start a`. `npm start -- --port 7401` moves the ports. The data is in `.data/minikv-cluster/`.",
+    use: "Connect to the leader's port with any Redis client, such as `redis-cli -p 6401`. In the terminal of `npm start`, type `kill a`, `stop a`, `start a` or `send a get seat`. `npm start -- --port 7401` moves the ports. The data is in `.data/minikv-cluster/`.",
   },
 ] as const
 

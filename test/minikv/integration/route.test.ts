@@ -1,0 +1,57 @@
+/**
+ * A reader follows the route with only Node, and pastes its commands into zsh. Each runs at the checkpoint where its page
+ * leaves the reader, on the data and beside the processes that the earlier pages have left.
+ */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { root } from '../../../chapters/commands/files/root.ts'
+import { notOnWindows } from '../../harness/windows.ts'
+import { freePort } from '../../service/cluster-command.ts'
+import { lesson, stage1, stage2, stage3, stage4 } from './route/one-server.ts'
+import { readRoute } from './route/pages.ts'
+import { findProgram, Reader } from './route/reader.ts'
+import { TESTED_ELSEWHERE } from './route/tested-elsewhere.ts'
+import { stage5, stage6, stage7 } from './route/three-nodes.ts'
+
+const commands = readRoute().flatMap(({ snippets }) => snippets.filter(({ isCommand }) => isCommand))
+const listed = Object.values(TESTED_ELSEWHERE).flat()
+
+test('every command on the route does what its page promises', { timeout: 1_200_000 }, async (context) => {
+  notOnWindows(context, 'has no zsh')
+  const zsh = findProgram('zsh') ?? context.skip('zsh is not installed')
+  await using reader = new Reader(zsh, await freePort(5))
+  await stage1(reader)
+  await stage2(reader)
+  await lesson(reader, '02-serialization/2.8-protobuf-by-hand', ['npx tsx -C mine-2.8 test/show.ts confirmed'])
+  await stage3(reader)
+  await lesson(reader, '03-networking/3.7-undici', ['npx tsx', 'npx tsx'])
+  await lesson(reader, '03-networking/3.8-ws', ['npx tsx', 'npx tsx'])
+  await stage4(reader)
+  await lesson(reader, '04-actors/4.7-booking', ['npx tsx', 'npx tsx'])
+  await stage5(reader)
+  await stage6(reader)
+  await lesson(reader, '06-resilience/6.2-circuit-breaker', ['npx tsx'])
+  await stage7(reader)
+
+  expect(reader.leftRunning, 'the pages should say to stop these').toEqual([])
+  const untested = reader.untyped.filter(({ text }) => !listed.includes(text))
+  const advice = 'add these to the walk, or to route/tested-elsewhere.ts'
+  expect(
+    untested.map(({ place, text }) => `${place}: ${text}`),
+    advice,
+  ).toEqual([])
+})
+
+test('a command that the walk leaves to another test is on the route, and that test exists', () => {
+  expect(listed.filter((line) => !commands.some(({ text }) => text === line))).toEqual([])
+  expect(Object.keys(TESTED_ELSEWHERE).filter((file) => !existsSync(join(root, file)))).toEqual([])
+})
+
+test('a flag on the route keeps its value if PowerShell drops the -- before it', () => {
+  const separated = commands.filter(({ text }) => / -- /.test(text) && !/ --(?: --[a-z-]+(?:=[\w.]+)?)+$/.test(text))
+  expect(
+    separated.map(({ place, text }) => `${place}: ${text}`),
+    'write --flag=value',
+  ).toEqual([])
+})
