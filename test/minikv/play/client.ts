@@ -29,6 +29,13 @@ export async function connect(): Promise<Client> {
   }
 }
 
+/** Opens the connections one at a time, because a system lets only so many wait for the server to accept them. */
+export async function connectMany(count: number): Promise<readonly Client[]> {
+  const clients: Client[] = []
+  while (clients.length < count) clients.push(await connect())
+  return clients
+}
+
 /** Sends one command on a connection of its own. */
 export async function send(...command: string[]): Promise<string> {
   const client = await connect()

@@ -1,19 +1,16 @@
 /** Sends one command on each of 600 connections, and counts the replies. */
-import { type Client, connect } from './client.ts'
+import { type Client, connectMany } from './client.ts'
 
-const clients: Client[] = []
-while (clients.length < 600) clients.push(await connect())
+async function sell(client: Client) {
+  const startMs = performance.now()
+  const reply = await client.send('INCR', 'sold').finally(client.close)
+  const kind = /^\d+$/.test(reply) ? 'a number' : reply
+  return { kind, ms: Math.round(performance.now() - startMs) }
+}
 
-const startMs = performance.now()
-const tally = new Map<string, { count: number; lastMs: number }>()
-await Promise.all(
-  clients.map(async (client) => {
-    const reply = await client.send('INCR', 'sold').finally(client.close)
-    const kind = /^\d+$/.test(reply) ? 'a number' : reply
-    const count = (tally.get(kind)?.count ?? 0) + 1
-    tally.set(kind, { count, lastMs: performance.now() - startMs })
-  }),
-)
-for (const [kind, { count, lastMs }] of tally) {
-  console.log(`${count} within ${Math.round(lastMs)} ms: ${kind}`)
+const results = await Promise.all((await connectMany(600)).map(sell))
+const byTime = results.toSorted((one, other) => one.ms - other.ms)
+for (const kind of new Set(byTime.map((result) => result.kind))) {
+  const same = byTime.filter((result) => result.kind === kind)
+  console.log(`${same.length} within ${same.at(-1)?.ms} ms: ${kind}`)
 }

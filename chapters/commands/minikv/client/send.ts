@@ -11,7 +11,7 @@ import { escapeText, formatReply } from './format.ts'
 const EXAMPLE = 'npm run minikv send 6401 set seat ada'
 const USAGE = `Sends one command to a server on this machine, and prints the reply:
   ${EXAMPLE}
-npm takes a word that begins with a dash for its own flag, unless -- comes first:
+If a word begins with a dash, put -- first, or the word never arrives:
   npm run minikv send -- 6401 set balance -5`
 
 /** Runs the command, and returns the exit code. As in `redis-cli`, an error from the server is a reply like any other. */
