@@ -1,0 +1,49 @@
+/**
+ * Finds out why an install is slow. npm retries every package in silence, so without a network it takes minutes to
+ * fail. This file is JavaScript because it runs before the TypeScript loader is installed.
+ */
+import { execFile } from 'node:child_process'
+import { setTimeout as sleep } from 'node:timers/promises'
+
+/** A reader learns of a lost connection after at most the sum of these two. */
+const PROBE_INTERVAL_MS = 8_000
+const PROBE_TIMEOUT_MS = 18_000
+/** npm's own timeout comes first, because its error names the registry. It doesn't cover a name lookup. */
+const PING_FLAGS = ['--json', '--fetch-retries=0', '--fetch-timeout=12000', '--loglevel=error', '--logs-max=0']
+/** The registry has answered, although it has no route for a ping or wants a login, or npm is set to work offline. */
+const HARMLESS_CODE = /^(?:E4\d\d|ENOTCACHED)$/
+
+/**
+ * Pings the registry until `signal` aborts, and prints a notice after the first failure. It leaves the install running,
+ * because the link may recover, and npm's cache may have every package.
+ */
+export async function reportUnreachableRegistry({ cwd, env, signal }) {
+  while (await sleep(PROBE_INTERVAL_MS, true, { signal }).catch(() => false)) {
+    const problem = await ping({ cwd, env, signal })
+    if (problem === undefined || signal.aborted) continue
+    const overSpinner = process.stderr.isTTY ? '\r' : ''
+    return console.error(`${overSpinner}The npm registry can't be reached (${problem}).
+Check your connection, and npm's settings registry and proxy.
+npm keeps trying, unless its cache has the packages. Ctrl+C stops it.`)
+  }
+}
+
+/** Resolves with what went wrong, if anything. npm sends the ping, so its registry, proxy and certificates apply. */
+function ping(options) {
+  const args = [options.env.npm_execpath, 'ping', ...PING_FLAGS]
+  return new Promise((resolve) => {
+    execFile(process.execPath, args, { ...options, timeout: PROBE_TIMEOUT_MS }, (failure, stdout) => {
+      if (failure?.killed) return resolve(`no response within ${PROBE_TIMEOUT_MS / 1_000} s`)
+      const { code, summary } = errorIn(stdout) ?? {}
+      resolve(code === undefined || HARMLESS_CODE.test(code) ? undefined : (summary?.trim() ?? code))
+    })
+  })
+}
+
+function errorIn(json) {
+  try {
+    return JSON.parse(json).error
+  } catch {
+    return undefined // npm failed before it sent the ping, which says nothing about the registry
+  }
+}
