@@ -87,7 +87,7 @@ async function runChecks(root: string, files: readonly string[], only?: string):
       include: [...files],
       reporters: [reporter],
       setupFiles: ['test/soak/meter.ts', 'chapters/commands/exercise-runner/replays.ts'],
-      strictTags: false, // `vitest.config.ts` defines them
+      strictTags: false, // `vitest-projects.ts` defines them
       pool: 'forks',
       maxWorkers: availableParallelism(),
       testTimeout: CHECK_TIME_MS_MAX,

@@ -173,7 +173,7 @@ const withoutConfigFile: CliOptions = {
 function referenceSettings(): CliOptions {
   return {
     include: ['test/[0-9][0-9]-*/**/*.test.ts'],
-    strictTags: false, // `vitest.config.ts` defines them
+    strictTags: false, // `vitest-projects.ts` defines them
     setupFiles: [
       'chapters/commands/exercise-runner/equality.ts',
       'chapters/commands/exercise-runner/progress-reporter.ts',

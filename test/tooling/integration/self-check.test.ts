@@ -14,6 +14,13 @@ const FRAMING = 'chapters/03-networking/framing.ts'
 const OWN_TEST = 'chapters/03-networking/my.test.ts'
 const WITH_BUFFER = 'return Buffer.concat([frameHeader(payload.length), payload])'
 
+const NO_FILE_EVENTS = `const { EventEmitter } = require('node:events')
+require('node:fs').watch = () => {
+  const alive = setInterval(() => {}, 60_000)
+  return Object.assign(new EventEmitter(), { close: () => clearInterval(alive) })
+}
+require('node:module').syncBuiltinESMExports()`
+
 const clone = new TemporaryClone()
 const inherited = Object.entries(process.env).filter(([name]) => !/^(?:npm_|VITEST|NODE_|FORCE_COLOR|SEED)/.test(name))
 const options = { cwd: clone.root, env: { ...Object.fromEntries(inherited), NO_COLOR: '1' }, shell: true }
@@ -39,8 +46,8 @@ function writeEncodeFrame(body: string, imports = '') {
 }
 
 /** Starts the watcher, and returns a function that waits for its next output. */
-function watch() {
-  const child = spawn('npx vitest --watch', { ...options, detached: true }) // the default only in a terminal
+function watch(command = 'npx vitest --watch') {
+  const child = spawn(command, { ...options, detached: true }) // the default only in a terminal
   const closed = once(child, 'close')
   onTestFinished(async () => {
     if (child.pid !== undefined) process.kill(-child.pid, 'SIGTERM')
@@ -82,6 +89,16 @@ describe('npx vitest', { timeout: 300_000 }, () => {
     clone.edit(helper, '.slice(1)', '')
     await next(/✓ 3\.1 .*PASS/s)
     expect(stateOf('3.1')).toBe('passed')
+  })
+
+  test('sees a save on a disk that delivers no file events', { tags: 'exhaustive' }, async () => {
+    clone.write('no-events.cjs', NO_FILE_EVENTS)
+    writeEncodeFrame(WITH_BUFFER)
+    const next = watch('node --require ./no-events.cjs node_modules/vitest/vitest.mjs --watch')
+    await next(/Waiting for file changes/)
+    writeEncodeFrame('return payload')
+    await next(/Watching for file changes/)
+    expect(stateOf('3.1')).toBe('failed')
   })
 
   test('watches minikv from checkpoint to checkpoint, beside a passing exercise', { tags: 'exhaustive' }, async () => {
