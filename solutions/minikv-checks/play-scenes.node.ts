@@ -1,10 +1,12 @@
 /** Compiles a program, and lets one of the checks' workers play a demo's scenes on it. */
+
 import { realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SceneJob, SceneLine } from '#minikv-checks/demo/scene-job'
 import { compileProgram } from '#minikv-checks/harness/compile.node'
 import type { Failure } from '#minikv-checks/report'
 import { Workers } from '#minikv-checks/workers/workers.node'
+import { AwakeTimer } from '#sim/awake-time.node'
 
 /** The watchdog finds an endless loop much sooner, but not a run that is only slow. */
 const RUN_MS_MAX = 60_000
@@ -19,10 +21,14 @@ export interface SceneOptions extends Omit<SceneJob, 'file'> {
 /** Resolves with the failure that has stopped the scenes, if one has. Leaves no process and no file. */
 export async function playScenes({ onLine, signal, ...job }: SceneOptions): Promise<Failure | undefined> {
   const workers = new Workers(1)
-  const late = AbortSignal.timeout(RUN_MS_MAX)
   const kill = () => void workers.kill()
   const removeFiles = () => rmSync(workers.scratch, { recursive: true, force: true })
-  for (const each of [signal, late]) each.addEventListener('abort', kill)
+  let isLate = false
+  const timer = new AwakeTimer(RUN_MS_MAX, () => {
+    isLate = true
+    kill()
+  })
+  signal.addEventListener('abort', kill)
   process.once('exit', removeFiles) // a closed pipe ends a command at once
   try {
     const folder = realpathSync(job.folder)
@@ -31,9 +37,10 @@ export async function playScenes({ onLine, signal, ...job }: SceneOptions): Prom
     await workers.ready()
     const failure = await workers.processes[0]?.narrate({ ...job, folder, file: program.file }, onLine)
     signal.throwIfAborted()
-    return late.aborted ? { text: `The run had not ended after ${RUN_MS_MAX / 1_000} s of real time.` } : failure
+    return isLate ? { text: `The run had not ended after ${RUN_MS_MAX / 1_000} s of real time.` } : failure
   } finally {
-    for (const each of [signal, late]) each.removeEventListener('abort', kill)
+    timer.stop()
+    signal.removeEventListener('abort', kill)
     await workers.end()
     process.off('exit', removeFiles)
   }

@@ -1,4 +1,5 @@
 /** Keeps one of the checks' workers warm, and has it execute the playground's runs, one at a time. */
+
 import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,6 +7,7 @@ import { type Compiled, compileProgram } from '#minikv-checks/harness/compile.no
 import type { Played, PlayJob } from '#minikv-checks/playground/play-job'
 import { WORKER_FILE, writeWorkers } from '#minikv-checks/workers/bundle.node'
 import { WorkerProcess } from '#minikv-checks/workers/worker-process.node'
+import { AwakeTimer } from '#sim/awake-time.node'
 
 /** A worker never unloads a program, so it is replaced after this many. */
 const PROGRAMS_MAX = 100
@@ -71,10 +73,10 @@ export class Playground {
     const worker = await this.#startWorker(this.#scratch)
     signal?.throwIfAborted()
     let isLate = false
-    const timer = setTimeout(() => {
+    const timer = new AwakeTimer(this.#runMsMax, () => {
       isLate = true
       void worker.end()
-    }, this.#runMsMax)
+    })
     let withdrawal: NodeJS.Timeout | undefined
     const withdraw = () => {
       withdrawal = setTimeout(() => void worker.end(), WITHDRAWN_MS_MAX)
@@ -83,7 +85,7 @@ export class Playground {
     const played = await worker.play({ ...play, file: program.file, folder: program.folder })
     signal?.removeEventListener('abort', withdraw)
     clearTimeout(withdrawal)
-    clearTimeout(timer)
+    timer.stop()
     if (played.run === undefined || isLate) await this.#endWorker()
     this.#requireOpen()
     signal?.throwIfAborted()

@@ -37,3 +37,10 @@ test.each([
 ])('a check that %s is ended', (_, activityAt, withinMs, reason) => {
   expect(watch(withinMs, activityAt)?.reason).toContain(reason)
 })
+
+test('an hour in which the machine slept does not end a check, but a dozen polls that are as late do', () => {
+  const budget = new TimeBudget(nothing)
+  const reasons = Array.from({ length: 12 }, () => budget.charge(3_600_000, nothing))
+  expect(reasons[0]).toBeUndefined()
+  expect(reasons.at(-1)).toContain('did not finish')
+})

@@ -47,3 +47,21 @@ test('cases stop restarting the limit after two minutes', async (context) => {
     'within 128 s',
   )
 })
+
+test('a pause of the process does not count as waiting, but a second of short idle times does', async (context) => {
+  const idleFor = (idle: number) => {
+    vi.spyOn(performance, 'eventLoopUtilization').mockReturnValue({ idle, active: 0, utilization: 0 })
+    poll()
+  }
+  const limits = { idleMsMax: 1_000, workMsMax: Infinity }
+  const paused = async () => {
+    idleFor(3_600_000)
+    await Promise.resolve()
+  }
+  await expect(withTimeLimits(context, paused, limits, () => {})).resolves.toBeUndefined()
+  const stuck = () => {
+    for (let polls = 0; polls < 21; polls++) idleFor(50)
+    return new Promise(() => {})
+  }
+  await expect(withTimeLimits(context, stuck, limits, () => {})).rejects.toThrow('a promise never settles')
+})

@@ -17,6 +17,11 @@ const DELIVERY_MS_MAX = 120_000
 const POLL_MS = 50
 /** A poll that is this late was delayed by computation. */
 const LATE_MS = 10
+/**
+ * The work that is charged for a poll that is later than the whole limit. The machine has probably slept, because
+ * `WorkerRun` would have ended a computation of that length.
+ */
+const PAUSE_MS = 1_000
 /** The work that is charged for each message, so that an endless loop of short event-loop turns is ended too. */
 const WORK_MS_PER_MESSAGE = 1
 
@@ -45,7 +50,7 @@ export class TimeBudget {
     const posted = now.messagesPosted - last.messagesPosted
     const usesMessages = posted > 0 || last.messagesPosted > last.messagesDelivered
     if (usesMessages) this.#idleMs = 0
-    if (elapsedMs >= POLL_MS + LATE_MS) this.#workMs += elapsedMs
+    if (elapsedMs >= POLL_MS + LATE_MS) this.#workMs += elapsedMs > WORK_MS_MAX ? PAUSE_MS : elapsedMs
     else if (usesMessages) {
       const workMs = Math.min(elapsedMs, posted * WORK_MS_PER_MESSAGE)
       this.#workMs += workMs

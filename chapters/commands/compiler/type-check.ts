@@ -1,10 +1,12 @@
 /** Type-checks a reader's files with a TypeScript compiler in its own process, and formats the errors. */
+
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import pc from 'picocolors'
+import { AwakeTimer } from '#sim/awake-time.node'
 import type { TypeCheck, TypeDiagnostic } from '../exercise-runner/report.ts'
 import { readText } from '../files/text-file.ts'
 import { explainTypeError } from './explain-type-error.ts'
@@ -81,12 +83,14 @@ async function compile(root: string, options: TypeCheckOptions): Promise<string>
     return await new Promise((resolve, reject) => {
       const threads = compiler === 'typescript-7' ? ['--singleThreaded'] : []
       const args = [program, '--project', folder, '--pretty', 'false', ...threads]
-      const settings = { cwd: root, timeout: TIMEOUT_MS, signal, env: { ...process.env, NODE_OPTIONS: '' } }
-      execFile(process.execPath, args, settings, (error, stdout, stderr) => {
+      const settings = { cwd: root, signal, env: { ...process.env, NODE_OPTIONS: '' } }
+      const child = execFile(process.execPath, args, settings, (error, stdout, stderr) => {
+        timer.stop()
         if (error === null || stdout.includes('error TS')) resolve(stdout.replaceAll('\r\n', '\n'))
         else if (error.killed) reject(new Error(`the compiler did not finish within ${TIMEOUT_MS / 1000} s`))
         else reject(new Error(/^\w*Error: (.*)/m.exec(stderr)?.[1] ?? `the compiler exited with code ${error.code}`))
       })
+      const timer = new AwakeTimer(TIMEOUT_MS, () => child.kill())
     })
   } finally {
     rmSync(folder, { recursive: true, force: true })

@@ -4,8 +4,10 @@
  * The checks run in a child process, which is reused across runs. A watchdog kills the process if its heartbeats stop,
  * and the next run starts a new one. The reader's code therefore cannot hang or crash the calling program.
  */
+
 import { type ChildProcess, fork } from 'node:child_process'
 import { join } from 'node:path'
+import { AwakeTimer } from '#sim/awake-time.node'
 import type { Exercise } from '../contents/exercises.ts'
 import { isLinked } from '../files/root.ts'
 import { fingerprintsOf } from '../progress/progress.ts'
@@ -155,9 +157,10 @@ class Run {
 
   on(child: ChildProcess, end: () => void): Promise<CheckReport> {
     return new Promise((resolve) => {
-      const watchdog = setTimeout(() => abort(), silenceMsMax)
+      const isDebugged = this.#request.inspectPort !== undefined // a debugger may pause the run
+      const watchdog = new AwakeTimer(isDebugged ? Infinity : silenceMsMax, () => abort())
       const onMessage = (message: CheckMessage) => {
-        watchdog.refresh()
+        watchdog.reset()
         if (message.kind === 'report') finish(message.report)
         else if (message.kind === 'sign' || message.kind === 'result') this.#onProgress(message)
         else if (message.kind === 'printed') this.#printed.add(message.check, message.text)
@@ -168,13 +171,13 @@ class Run {
         this.#stderr = (this.#stderr + chunk.toString()).slice(-stderrCharactersMax)
       }
       const finish = (report: CheckReport) => {
-        clearTimeout(watchdog)
+        watchdog.stop()
         child.off('message', onMessage).off('exit', onExit)
         child.stderr?.off('data', onStderr)
         resolve(report)
       }
       const abort = () => {
-        if (this.#request.inspectPort !== undefined) return void watchdog.refresh() // a debugger may pause the run
+        if (isDebugged) return
         finish(this.#withOutput(this.#timedOut()))
         end()
       }

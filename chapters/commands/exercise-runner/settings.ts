@@ -1,7 +1,7 @@
 /**
  * The Vitest settings that all projects share, and those that make an exercise's checks run on the reader's files.
  *
- * `vitest.config.ts` creates a project for each exercise. The process that runs checks uses these settings directly,
+ * `vitest-projects.ts` creates a project for each exercise. The process that runs checks uses these settings directly,
  * because loading that file takes longer than most checks.
  */
 import { join } from 'node:path'
@@ -46,7 +46,7 @@ export function onReadersFiles(root: string, exercise: Exercise): TestProjectInl
       pool: 'threads',
       include: [...exercise.checks],
       testTimeout: 0, // the runner limits CPU time and idle time instead
-      hookTimeout: 60_000, // elapsed time, as in the page
+      hookTimeout: 0, // it would count a pause of the machine, and the runner's watchdog ends a stuck hook too
       runner: join(root, 'chapters/commands/exercise-runner/bounded-runner.ts'),
       isolate: false,
       maxWorkers: 1,

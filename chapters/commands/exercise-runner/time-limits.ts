@@ -18,7 +18,8 @@ export async function withTimeLimits(
   { idleMsMax, workMsMax }: TimeLimits,
   onRenewed: () => void,
 ): Promise<void> {
-  let idleBefore = performance.eventLoopUtilization()
+  let idleMs = 0
+  let polled = performance.eventLoopUtilization()
   let suspensions = 0
   const startedMs = cpuTimeMs()
   let renewedMs = startedMs
@@ -32,14 +33,18 @@ export async function withTimeLimits(
     suspensions++
     return work().finally(() => {
       suspensions--
-      idleBefore = performance.eventLoopUtilization()
+      idleMs = 0
+      polled = performance.eventLoopUtilization()
     })
   }
   let polls: NodeJS.Timeout | undefined
   const timeout = new Promise<never>((_resolve, reject) => {
     const stop = (reason: string) => reject(Object.assign(new Error(reason), { name: TIMEOUT_ERROR_NAME }))
     polls = setInterval(() => {
-      if (suspensions === 0 && performance.eventLoopUtilization(idleBefore).idle > idleMsMax)
+      // This timer wakes the event loop, so a longer idle time means that the process was paused, or the machine slept.
+      idleMs += Math.min(performance.eventLoopUtilization(polled).idle, POLL_MS)
+      polled = performance.eventLoopUtilization()
+      if (suspensions === 0 && idleMs > idleMsMax)
         stop('a promise never settles: the check is waiting, and no pending work can resolve it')
       else if (cpuTimeMs() - renewedMs > workMsMax)
         stop(`the check did not finish within ${Math.floor((cpuTimeMs() - startedMs) / 1_000)} s of CPU time`)

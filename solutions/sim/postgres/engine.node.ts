@@ -4,7 +4,9 @@
  * One `COMMIT` can wake several backends, which would then race. So a backend that waits for a lock is stopped with `SIGSTOP`,
  * and continues only when it is its turn.
  */
+
 import { setImmediate } from 'node:timers/promises'
+import { AwakeStopwatch } from '#sim/awake-time.node'
 import type { Backend } from '#sim/postgres/backend.node'
 import { REQUEST_CODE } from '#sim/postgres/catalog'
 import { awaitRollback, findDeadlock, type LockWait, lockWaits } from '#sim/postgres/locks.node'
@@ -300,8 +302,8 @@ export class Engine {
     start(backend)
     const pollMs = others.every((each) => each.exchange.isIdle) ? UNCONTENDED_POLL_MS : 1
     const isRunning = () => !exchange.isAnswered && session.wait === undefined && !backend.isClosed
-    for (const startMs = performance.now(); isRunning(); ) {
-      const elapsedMs = performance.now() - startMs
+    for (const computed = new AwakeStopwatch(); isRunning(); ) {
+      const elapsedMs = computed.elapsedMs()
       if (elapsedMs > STATEMENT_MS_MAX && !session.isScript)
         throw new Error(`a statement of ${session.host} was still computing after ${STATEMENT_MS_MAX} ms of real time`)
       await this.#progress(Math.min(POLL_MS_MAX, pollMs + elapsedMs / 2))

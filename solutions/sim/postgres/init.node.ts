@@ -1,8 +1,10 @@
 /** Runs the option `init` of `sim.postgres`, with a fixed time and seed, so that every process gets the same initial state. */
+
 import { errorMessage } from '#message-passing/error-message'
 import { Random } from '#message-passing/random'
 import type { Connection, ConnectionHandler } from '#networking/transport'
 import type { PostgresOptions } from '#sim/api'
+import { AwakeTimer } from '#sim/awake-time.node'
 import { EPOCH_MS, HostProcess, type OperatingSystem, outsideHosts } from '#sim/host-process.node'
 import type { Backend } from '#sim/postgres/backend.node'
 import { Engine } from '#sim/postgres/engine.node'
@@ -97,14 +99,16 @@ class InitHost {
   }
 
   async run(init: (url: string) => unknown): Promise<void> {
-    const timer = setTimeout(() => this.#fail(new Error(`it had not finished after ${INIT_MS_MAX} ms`)), INIT_MS_MAX)
+    const timer = new AwakeTimer(INIT_MS_MAX, () =>
+      this.#fail(new Error(`it had not finished after ${INIT_MS_MAX} ms`)),
+    )
     try {
       await new Promise((resolve, reject) => {
         this.#fail = reject
         this.#process.run(() => void Promise.resolve(init(this.#url)).then(resolve, reject))
       })
     } finally {
-      clearTimeout(timer)
+      timer.stop()
       this.#process.end()
       await this.#queue
       await this.#engine.shutDown()
