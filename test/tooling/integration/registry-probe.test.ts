@@ -15,8 +15,8 @@ const LESSONS = 'chapters/commands/lesson-packages/package.json'
 const PING = /\/-\/ping/
 const exhaustive = { tags: 'exhaustive' }
 
-/** Returns a book that needs the package `a`, and that package's tarball. */
-function freshCopy({ onTestFinished }: TestContext): { book: string; tarball: Buffer } {
+/** Returns a book that needs the package `a`, and a registry's handler for it. */
+function freshCopy({ onTestFinished }: TestContext): { book: string; respond: RequestListener } {
   const book = temporaryFolder('registry')
   onTestFinished(() => rmSync(book, { recursive: true, maxRetries: 5 }))
   const write = (path: string, content: object) => {
@@ -30,13 +30,19 @@ function freshCopy({ onTestFinished }: TestContext): { book: string; tarball: Bu
   const tarball = readFileSync(join(book, 'a.tgz'))
   const integrity = `sha512-${createHash('sha512').update(tarball).digest('base64')}`
   const dependencies = { a: '1.0.0' }
-  const locked = { version: '1.0.0', resolved: 'https://registry.npmjs.org/a/-/a-1.0.0.tgz', integrity }
+  const locked = { version: '1.0.0', integrity } // without an address, as in the book's lock file
   write('package.json', { scripts: { start: 'node chapters/commands/launch.mjs script.mjs' }, dependencies })
   write('package-lock.json', { lockfileVersion: 3, packages: { '': { dependencies }, 'node_modules/a': locked } })
   write(LESSONS, {})
   writeFileSync(join(book, '.npmrc'), readFileSync(join(root, '.npmrc')))
   writeFileSync(join(book, 'script.mjs'), "console.log('ran')")
-  return { book, tarball }
+  const respond: RequestListener = ({ url = '', headers }, response) => {
+    const dist = { tarball: `http://${headers.host}/a/-/a-1.0.0.tgz`, integrity }
+    const metadata = { name: 'a', versions: { '1.0.0': { name: 'a', version: '1.0.0', dist } } }
+    response.setHeader('cache-control', 'public, max-age=0')
+    response.end(url.endsWith('.tgz') ? tarball : JSON.stringify(metadata))
+  }
+  return { book, respond }
 }
 
 async function serve({ onTestFinished }: TestContext, listener: RequestListener): Promise<string> {
@@ -68,9 +74,9 @@ function start({ onTestFinished }: TestContext, book: string, settings: Readonly
 // Each test spends its time waiting for the first ping.
 describe.concurrent('the first install', () => {
   test('says that the registry is unreachable, and succeeds once the link recovers', async (context) => {
-    const { book, tarball } = freshCopy(context)
+    const { book, respond } = freshCopy(context)
     const registry = await serve(context, (request, response) => {
-      if (output.stderr.includes(NOTICE)) response.end(tarball)
+      if (output.stderr.includes(NOTICE)) respond(request, response)
       else request.socket.resetAndDestroy()
     })
     const retries = { fetch_retries: '200', fetch_retry_mintimeout: '500', fetch_retry_maxtimeout: '500' }
@@ -85,39 +91,36 @@ describe.concurrent('the first install', () => {
     await context.expect.poll(() => output.stderr, { timeout: 60_000 }).toContain(NOTICE)
   })
 
-  test(
-    'waits in silence for a slow registry behind a proxy, which has no route for a ping',
-    exhaustive,
-    async (context) => {
-      const { book, tarball } = freshCopy(context)
-      const registry = await serve(context, (request) => request.socket.resetAndDestroy())
-      let pings = 0
-      let finishDownload = () => {}
-      const proxy = await serve(context, (request, response) => {
-        if (!PING.test(request.url ?? '')) {
-          finishDownload = () => void response.end(tarball)
-          return
-        }
+  test('waits in silence for a slow proxy that rejects the ping', exhaustive, async (context) => {
+    const { book, respond } = freshCopy(context)
+    const registry = await serve(context, (request) => request.socket.resetAndDestroy())
+    let pings = 0
+    let finishDownload = () => {}
+    const proxy = await serve(context, (request, response) => {
+      if (PING.test(request.url ?? '')) {
         response.writeHead(404).end()
         if (++pings === 2) finishDownload()
-      })
-      const stderr = context.expect.stringMatching(/^Installing .*\n$/)
-      context
-        .expect(await start(context, book, { registry, proxy }).ended)
-        .toEqual({ status: 0, stdout: 'ran\n', stderr })
-    },
-  )
+      } else if (pings < 2) finishDownload = () => respond(request, response)
+      else respond(request, response)
+    })
+    const stderr = context.expect.stringMatching(/^Installing .*\n$/)
+    context
+      .expect(await start(context, book, { registry, proxy }).ended)
+      .toEqual({ status: 0, stdout: 'ran\n', stderr })
+  })
 
   test('needs no registry if the cache has every package', exhaustive, async (context) => {
-    const { book, tarball } = freshCopy(context)
+    const { book, respond } = freshCopy(context)
     let isOnline = true
     const registry = await serve(context, (request, response) =>
-      isOnline ? response.end(tarball) : request.socket.resetAndDestroy(),
+      isOnline ? respond(request, response) : request.socket.resetAndDestroy(),
     )
-    context.expect(await start(context, book, { registry }).ended).toMatchObject({ status: 0 })
+    context.expect(await start(context, book, { registry, fetch_retries: '0' }).ended).toMatchObject({ status: 0 })
     rmSync(join(book, 'node_modules'), { recursive: true })
     isOnline = false
     const stderr = context.expect.stringMatching(/^Installing /)
-    context.expect(await start(context, book, { registry }).ended).toEqual({ status: 0, stdout: 'ran\n', stderr })
+    context
+      .expect(await start(context, book, { registry, fetch_retries: '0' }).ended)
+      .toEqual({ status: 0, stdout: 'ran\n', stderr })
   })
 })
