@@ -33,6 +33,16 @@ beforeAll(() => {
   solution = local.site.read('solutions/01-message-passing/channel.ts')
 })
 
+test('style sheets have the prefixes that Safari 17 needs, and no syntax that it lacks', async () => {
+  const served = async (sheet: string) => {
+    const url = `${local.site.address}/@fs${local.site.root}/.vitepress/theme/${sheet}?direct`
+    return (await fetch(url, { headers: { accept: 'text/css' } })).text()
+  }
+  expect(await served('styles/code.css')).toMatch(/\.remove \{[^}]*-webkit-user-select: none/)
+  expect(local.site.read('.vitepress/theme/scenes/scene.css')).toContain('light-dark(')
+  expect(await served('scenes/scene.css')).toMatch(/--scene-velvet: (?!light-dark)/)
+})
+
 test('a page says that it is being compiled, until its text replaces the notice', async () => {
   const { page } = await local.open()
   const held = new Promise<Route>((resolve) => void page.route('**/editor.md*', resolve))
