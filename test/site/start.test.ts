@@ -3,6 +3,7 @@ import type { Route } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { settle } from './browser.ts'
 import { builtSite } from './built-sites.ts'
+import { openExample } from './example-reader.ts'
 import { inBrowser } from './in-browser.ts'
 
 const book = inBrowser(builtSite)
@@ -70,6 +71,22 @@ test('a new reader sells a seat twice, fixes the rule, attacks it, and continues
   await page.getByRole('link', { name: 'Next on the way without a clone' }).click()
   await page.waitForURL(/5\.1-election/)
 }, 120_000)
+
+test('on a Mac, Enter runs the code with Control or Command, and a label shows ⌘', async () => {
+  const { page } = await book.open({ reducedMotion: 'reduce' })
+  await page.addInitScript(`Object.defineProperty(navigator, 'platform', { value: 'MacIntel' })`)
+  await settle(page, `${book.site.address}/start.html`)
+  const figure = page.locator('.office-rule')
+  await figure.scrollIntoViewIfNeeded()
+  for (const modifier of ['Control', 'Meta']) {
+    await figure.locator('.cm-content').press('Meta+a')
+    await page.keyboard.insertText(`function canDecide() { throw new Error('with ${modifier}') }`)
+    await page.keyboard.press(`${modifier}+Enter`)
+    await figure.locator('.office-failure', { hasText: `with ${modifier}` }).waitFor()
+  }
+  await settle(page, `${book.site.address}/01-message-passing/`)
+  expect(await (await openExample(page, 'oversold-1')).locator('footer kbd').innerText()).toBe('⌘+Enter')
+})
 
 test('Tab stops at a figure that has not loaded, and continues to its editor', { tags: 'exhaustive' }, async () => {
   const { page } = await book.open({ reducedMotion: 'reduce' })

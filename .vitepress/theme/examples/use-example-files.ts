@@ -1,8 +1,9 @@
 /** The editors of an example's files, whose edits are kept in the tab and nowhere else. */
 import type { Extension } from '@codemirror/state'
-import { EditorView, keymap } from '@codemirror/view'
+import { EditorView } from '@codemirror/view'
 import { onBeforeUnmount, onMounted, type Ref, shallowRef } from 'vue'
 import { adoptText, codeState, foldGiven, textOf, unfold } from '../editor/code-editor.ts'
+import { runKeys } from '../editor/run-keys.ts'
 import { openingOf } from './opening.ts'
 import { fitPastedLines } from './pasted-lines.ts'
 import type { Placement } from './placement.ts'
@@ -52,13 +53,8 @@ export function useExampleFiles(options: FilesOptions): ExampleFiles {
     store()
   }
 
-  function onRunKey(): boolean {
-    run()
-    return true
-  }
-
   onMounted(() => {
-    const keys = keymap.of(['Ctrl-Enter', 'Meta-Enter'].map((key) => ({ key, run: onRunKey })))
+    const keys = runKeys(run)
     const pasting = EditorView.clipboardInputFilter.of(fitPastedLines)
     for (const [index, path] of runner.entry.files.entries()) {
       const text = edits.value[path] ?? runner.sources[path] ?? ''

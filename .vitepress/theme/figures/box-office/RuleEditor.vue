@@ -1,9 +1,10 @@
 <script setup lang="ts">
 /** The book's editor, for the rule. Until it has loaded, and without scripts, a listing of the starter takes its place. */
-import { EditorView, keymap } from '@codemirror/view'
+import { EditorView } from '@codemirror/view'
 import { onBeforeUnmount, onMounted, useId, useTemplateRef, watch } from 'vue'
 import { adoptText, codeState } from '../../editor/code-editor.ts'
 import KeyboardHint from '../../editor/KeyboardHint.vue'
+import { runKeys } from '../../editor/run-keys.ts'
 import { STARTER } from './rule.ts'
 
 const text = defineModel<string>({ required: true })
@@ -13,9 +14,8 @@ const help = useId()
 const parent = useTemplateRef<HTMLElement>('parent')
 let view: EditorView | undefined
 
-function run(): boolean {
+function run(): void {
   emit('run')
-  return true
 }
 function typed(written: string): void {
   text.value = written
@@ -23,8 +23,7 @@ function typed(written: string): void {
 
 onMounted(() => {
   if (parent.value === null) return
-  const keys = keymap.of([{ key: 'Mod-Enter', run }])
-  const state = codeState({ text: text.value, label: 'Your rule', describedBy: help, typed, save: run }, keys)
+  const state = codeState({ text: text.value, label: 'Your rule', describedBy: help, typed, save: run }, runKeys(run))
   view = new EditorView({ state, parent: parent.value })
 })
 watch(text, (written) => view && adoptText(view, written, 'reader'))
@@ -34,6 +33,6 @@ onBeforeUnmount(() => view?.destroy())
 <template>
   <div ref="parent" class="office-editor" @keydown.stop>
     <pre class="office-listing">{{ STARTER }}</pre>
-    <KeyboardHint :id="help">Control and Enter runs your code.</KeyboardHint>
+    <KeyboardHint :id="help">Enter with Control or Command runs your code.</KeyboardHint>
   </div>
 </template>
