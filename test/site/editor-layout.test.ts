@@ -1,7 +1,7 @@
 /** Tests where the editor opens on a published site, and the links from the checks panel into it. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Locator, Page } from 'playwright-core'
+import type { Locator, Page, Route } from 'playwright-core'
 import { expect, test } from 'vitest'
 import { gateRuns } from '../harness/exhaustive.ts'
 import { violations } from './axe.ts'
@@ -42,6 +42,30 @@ test('on a wide screen the editor is beside the text, until the reader moves it 
   await page.reload()
   await openEditor(page)
   expect(await isBesideText()).toBe(false)
+})
+
+test('without scroll anchoring, as in Safari, the text stays in place while the editor and the scenes load', async () => {
+  const { page } = await book.openWithoutTypes()
+  await page.setViewportSize({ width: 1440, height: 900 })
+  const held = new Promise<Route>((resolve) => void page.route('**/ExerciseWorkspace*.js', resolve))
+  await page.goto(`${book.site.address}/04-actors/4.7-booking.html`)
+  await page.addStyleTag({ content: '* { overflow-anchor: none }' })
+  const heading = page.locator('#an-actor-for-each-order')
+  await heading.evaluate((element) => element.scrollIntoView())
+  await page.locator('[data-scene="one-cashier"].is-live').waitFor()
+  const topOfHeading = () =>
+    heading.evaluate(async (element) => {
+      for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame) // a scene adapts to its width
+      return element.getBoundingClientRect().top
+    })
+  const top = await topOfHeading()
+
+  await (await held).continue()
+  await page.locator('.is-pinned .cm-content').waitFor()
+  expect(Math.abs((await topOfHeading()) - top), 'after the editor has docked').toBeLessThan(2)
+  await page.evaluate(() => dispatchEvent(new Event('quorum:wake-figures')))
+  await page.locator('[data-scene="slow-office"].is-live').waitFor()
+  expect(Math.abs((await topOfHeading()) - top), 'after a scene above has loaded').toBeLessThan(2)
 })
 
 gateRuns().each([

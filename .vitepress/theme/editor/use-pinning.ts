@@ -1,5 +1,6 @@
 /** Pins the editor beside the text on a wide screen, unless the reader has chosen to keep it in the text. */
 import { onMounted, onUnmounted, type Ref, ref } from 'vue'
+import { anchorText } from '../scroll-anchor.ts'
 
 /** The local storage key that is set while the reader prefers the editor in the text. */
 const INLINE_KEY = 'quorum:editor-inline'
@@ -35,13 +36,9 @@ export function usePinning(): Pinning {
 
 /** Switches the layout, and scrolls so that the text that the reader was looking at stays at the same height. */
 function applyLayout(isPinned: boolean): void {
-  const blocks = Array.from(document.querySelectorAll('.prose > div > :not(.your-turn)'))
-  // A hidden block, such as a fold for those who write everything, has a top of 0 wherever it is.
-  const anchor = blocks.find((block) => block.getClientRects().length > 0 && block.getBoundingClientRect().top >= 0)
-  const topOf = () => anchor?.getBoundingClientRect().top ?? 0
-  const topBefore = topOf()
+  const restore = anchorText()
   document.documentElement.classList.toggle('is-pinned', isPinned)
-  scrollBy({ top: topOf() - topBefore, behavior: 'instant' })
+  restore()
 }
 
 /** Whether an editor that opens now is pinned. */

@@ -14,6 +14,7 @@ import {
   onMounted,
   shallowRef,
 } from 'vue'
+import { anchorTextBelow } from '../scroll-anchor.ts'
 
 type Load = () => Promise<{ readonly default: Component }>
 
@@ -59,6 +60,7 @@ export function defineFigure(
         const found = await load().catch(() => undefined)
         const hadFocus = document.activeElement === frame.value
         figure.value = found?.default ?? LostFrame
+        if (frame.value) anchorTextBelow(frame.value)
         await nextTick()
         const element: unknown = instance?.subTree.el
         if (hadFocus && element instanceof HTMLElement) element.focus({ preventScroll: true })

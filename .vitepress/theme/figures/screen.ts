@@ -1,5 +1,6 @@
 /** Tracks whether a figure is visible, how wide it is, and whether the reader prefers reduced motion. */
 import { onBeforeUnmount, onMounted, type Ref, ref, watch } from 'vue'
+import { anchorTextBelow } from '../scroll-anchor.ts'
 
 /** Below this width, a figure with two layouts uses the one for phones. */
 const WIDE_FROM_PX = 560
@@ -35,6 +36,7 @@ export function useScreen(element: Readonly<Ref<HTMLElement | null>>): Screen {
     const sized = new ResizeObserver(([entry]) => {
       if (entry === undefined || entry.contentRect.width === width.value) return
       width.value = entry.contentRect.width
+      anchorTextBelow(entry.target)
       // The figure may now change its height. Observing that in the same frame would make Firefox log an error.
       sized.unobserve(entry.target)
       frame = requestAnimationFrame(() => sized.observe(entry.target))
