@@ -86,6 +86,7 @@ export class Watchdog {
   constructor() {
     this.#countTimers()
     this.#countMessages()
+    this.#countMarks()
   }
 
   /** Settles as `work` does, or rejects when it exceeds its `TimeBudget`. Calls `onRenewed` when that is renewed. */
@@ -129,6 +130,16 @@ export class Watchdog {
         }, ms)
     const asTimeout = setInterval as typeof setTimeout // both functions take the same arguments
     Object.assign(globalThis, { setTimeout: counting(setTimeout), setInterval: counting(asTimeout) })
+  }
+
+  /** In WebKit, most turns of `macrotask` wait for a performance mark, which is like a message that arrives at once. */
+  #countMarks(): void {
+    const mark = performance.mark.bind(performance)
+    performance.mark = (name, options) => {
+      this.#activity.messagesPosted += 1
+      this.#activity.messagesDelivered += 1
+      return mark(name, options)
+    }
   }
 
   /** A port delivers messages once `start` is called or `onmessage` is set, so both add the counting listener. */
