@@ -33,6 +33,7 @@ export async function loadLevels(setup: Setup): Promise<RunLevel> {
     packages: {},
     explain: (path, name) => `${path} imports ${name}, which is not available in the browser`,
   })
+  await linker.prepare(material.exercise.checks)
   const parts: object[] = []
   for (const path of material.exercise.checks) parts.push(await linker.import(path))
   const harness: Harness = Object.assign({}, ...parts)

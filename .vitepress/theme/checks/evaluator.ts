@@ -11,13 +11,15 @@ export class Evaluator {
 
   /** Returns the value of a JavaScript expression that has no side effects. Rejects if it has a syntax error. */
   async evaluate(path: string, expression: string): Promise<unknown> {
-    const value = evaluateAs(path, expression) // in WebKit too, so that syntax errors are reported in the same way
-    if (this.#evalHasPositions) return value
+    if (this.#evalHasPositions) return evaluateAs(path, expression)
     const url = URL.createObjectURL(new Blob([`export default ${expression}`], { type: 'text/javascript' }))
     this.#pathsByUrl.set(url, path)
     try {
       // Without the template, the dev server adds its client to the worker, whose timer and logs count as the reader's.
       return (await import(/* @vite-ignore */ `${url}`)).default
+    } catch (error) {
+      evaluateAs(path, expression) // throws a syntax error in the same way as in other browsers
+      throw error
     } finally {
       URL.revokeObjectURL(url)
     }

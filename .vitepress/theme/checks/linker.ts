@@ -47,21 +47,27 @@ export class Linker {
     this.#errors.clear()
   }
 
-  /** Compiles these modules and their dependencies, and loads their packages, without evaluating any module. */
+  /**
+   * Compiles these modules and their dependencies, and loads their packages, without evaluating any module. It does all
+   * of that concurrently, because in WebKit each module waits for another process.
+   */
   async prepare(paths: readonly string[]): Promise<void> {
-    const found = new Set(paths)
-    for (const path of found) {
-      for (const need of await this.#prepare(path).catch(() => [])) found.add(need) // `import` reports the error later
+    const started = new Set<string>()
+    const once = async (key: string, step: (key: string) => Promise<void>): Promise<void> => {
+      if (started.has(key)) return
+      started.add(key)
+      await step(key).catch(() => {}) // `import` reports the error later
     }
-  }
-
-  /** Compiles one module, and returns the paths of its dependencies. */
-  async #prepare(path: string): Promise<readonly string[]> {
-    const module = this.#host.find(path)
-    if (module === undefined) return []
-    const { needs } = await this.#compile(path, module.code)
-    await Promise.all(needs.map((name) => module.resolve(name) ?? this.#load(name)))
-    return needs.flatMap((name) => module.resolve(name) ?? [])
+    const prepareModule = async (path: string): Promise<void> => {
+      const module = this.#host.find(path)
+      if (module === undefined) return
+      const needs = requiredBy(module.code).map((name) => {
+        const need = module.resolve(name)
+        return need === undefined ? once(name, () => this.#load(name)) : once(need, prepareModule)
+      })
+      await Promise.allSettled([this.#compile(path, module.code), ...needs])
+    }
+    await Promise.all(paths.map((path) => once(path, prepareModule)))
   }
 
   /** Evaluates a module and returns its exports. If it or a dependency throws, every call rejects with that error. */

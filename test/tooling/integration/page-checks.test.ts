@@ -50,6 +50,31 @@ describe('modules in a page', () => {
     expect([even(10), even(7)]).toEqual([true, false])
   })
 
+  test('are prepared concurrently, and a failure waits for the import', async () => {
+    const texts: Readonly<Record<string, string>> = { a: "import 'slow'\nimport 'b'", b: "import 'broken'\nimport 'a'" }
+    let finishSlow = (_exports: object): void => {}
+    const linker = new Linker({
+      find: (path) => ({
+        code: transpile(path, texts[path] ?? ''),
+        resolve: (name) => (texts[name] ? name : undefined),
+      }),
+      packages: {
+        slow: () =>
+          new Promise((resolve) => {
+            finishSlow = resolve
+          }),
+        broken: async () => {
+          finishSlow({})
+          throw new Error('no such package')
+        },
+      },
+      explain: () => '',
+    })
+    await linker.prepare(['a'])
+    expect([...linker.evaluated]).toEqual([])
+    await expect(linker.import('a')).rejects.toThrow('no such package')
+  })
+
   test('can import a package’s default and named exports', async () => {
     const linker = linkerOf({ a: "import all, { first } from 'letters'\nexport const both = [all, first]" })
     expect(await linker.import('a')).toMatchObject({ both: ['abc', 'a'] })

@@ -41,6 +41,7 @@ async function simulateOf({ figure, others, address, exercises, texts }: WorkerI
     packages: {},
     explain: (path, wanted) => `${path} imports ${wanted}, which is not available to figures`,
   })
+  await linker.prepare([module])
   const run: unknown = Reflect.get(await linker.import(module), name)
   if (typeof run !== 'function') throw new Error(`${module} has no function ${name}`)
   if (name === 'simulate') return run as AnySimulate // an export of this name has this type
