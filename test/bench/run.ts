@@ -119,7 +119,7 @@ function saveResults(chapter: Subject, run: Run, measured: readonly SavedTable[]
 
 function tablesAgainst({ number }: Subject, against: Bench['against'], commit: string): readonly Table[] {
   if (against === undefined)
-    throw new Error(`--against supports only chapters 7 and 11, minikv and demo, not ${number}`)
+    throw new Error(`--against supports only chapters 7 and 11, minikv, demo and browsers, not ${number}`)
   return against(join(import.meta.dirname, '../..'), commit)
 }
 

@@ -21,7 +21,8 @@ declare module 'vitest' {
   }
 }
 
-const base = '/shelf/quorum'
+/** The path under which the book is served. */
+export const BASE = '/shelf/quorum'
 const launcher = join(import.meta.dirname, '../../chapters/commands/launch.mjs')
 
 /** Vitest's global setup. Returns the teardown function. */
@@ -29,9 +30,9 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   const kept = process.env.SITE_BUILDS
   const folder = kept ? resolve(kept) : mkdtempSync(join(tmpdir(), 'quorum-builds-'))
   const [site, figures] = await buildSites(folder)
-  const servers = await Promise.all([serveFolder(site, base), serveFolder(figures)])
+  const servers = await Promise.all([serveFolder(site, BASE), serveFolder(figures)])
   const [siteServer, figureServer] = servers
-  project.provide('builtSite', { address: siteServer.address + base, folder: site })
+  project.provide('builtSite', { address: siteServer.address + BASE, folder: site })
   project.provide('builtFigures', { address: figureServer.address, folder: figures })
   return async () => {
     await Promise.all(servers.map((server) => server.close()))
@@ -42,11 +43,13 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
 /** Builds both sites into subfolders of `folder`, and returns those. */
 export async function buildSites(folder: string): Promise<readonly [site: string, figures: string]> {
   const [site, figures] = [join(folder, 'book'), join(folder, 'figures')]
-  await Promise.all([
-    build(copyProject, site, '--base', `${base}/`, '--origin', 'https://book.example'),
-    build(copyFigurePage, figures),
-  ])
+  await Promise.all([buildBook(site), build(copyFigurePage, figures)])
   return [site, figures]
+}
+
+/** Builds the book, to be served under `BASE`. */
+export function buildBook(folder: string, makeCopy = copyProject): Promise<void> {
+  return build(makeCopy, folder, '--base', `${BASE}/`, '--origin', 'https://book.example')
 }
 
 /** Builds a copy as `npm run site` does, unless the folder has a build. Rejects with VitePress's output. */

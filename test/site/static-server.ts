@@ -18,8 +18,8 @@ const types: Readonly<Record<string, string>> = {
   '.json': 'application/json',
 }
 
-/** Serves the folder under a base path, such as `'/shelf/quorum'`. Paths outside it return 404. */
-export async function serveFolder(folder: string, base = ''): Promise<StaticServer> {
+/** Serves the folder under a base path, such as `'/shelf/quorum'`. Paths outside it, and `missing`, return 404. */
+export async function serveFolder(folder: string, base = '', missing?: string): Promise<StaticServer> {
   const server = createServer((request, response) => {
     const whole = decodeURIComponent(new URL(request.url ?? '/', 'http://site').pathname)
     if (!whole.startsWith(`${base}/`)) {
@@ -28,7 +28,8 @@ export async function serveFolder(folder: string, base = ''): Promise<StaticServ
     }
     const path = whole.slice(base.length)
     const requested = join(folder, path.endsWith('/') ? `${path}index.html` : path)
-    const found = requested.startsWith(folder) && existsSync(requested) && statSync(requested).isFile()
+    const found =
+      path !== missing && requested.startsWith(folder) && existsSync(requested) && statSync(requested).isFile()
     const file = found ? requested : join(folder, '404.html')
     // These names have a hash. The browser then keeps the scripts' compiled code for the next page or worker.
     if (found && /^\/assets\/.*\.js$/.test(path)) response.setHeader('cache-control', 'max-age=3600')

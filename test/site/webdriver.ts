@@ -8,37 +8,56 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
-import { vi } from 'vitest'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { WebSocket } from 'ws'
 import { ephemeralPort } from '../harness/ephemeral-ports.ts'
+import { launchBrowser } from './browser.ts'
+
+type Action =
+  | { readonly type: 'keyDown' | 'keyUp'; readonly value: string }
+  | { readonly type: 'pointerMove'; readonly x: number; readonly y: number }
+  | { readonly type: 'pointerDown' | 'pointerUp'; readonly button: number }
+
+/** A sequence of input events from one device. */
+export interface Actions {
+  readonly type: 'key' | 'pointer'
+  readonly id: string
+  readonly actions: readonly Action[]
+}
 
 /** A browser with one tab. */
 export interface DrivenBrowser {
   goto(url: string): Promise<unknown>
-  /** Evaluates an expression in the page. The value must be a string, a number or a boolean. */
+  /** Evaluates an expression in the page. Its value, or its promise's, must be a string, a number or a boolean. */
   evaluate(expression: string): Promise<unknown>
   /** Sends real input events. Both protocols use the same format for an action sequence. */
-  perform(sequence: object): Promise<unknown>
+  perform(sequence: Actions): Promise<unknown>
+  /** Returns the viewport as a PNG in base64. */
+  screenshot(): Promise<string>
   close(): Promise<void>
 }
+
+/** A laptop's window, in which the editor is beside the text. */
+export const WINDOW = { width: 1366, height: 900 } as const
+const SCRIPT_MS_MAX = 240_000
 
 /** WebDriver's codes for special keys. */
 export const Key = { control: '\uE009', enter: '\uE007', escape: '\uE00C', end: '\uE010' } as const
 
 /** Returns the actions that type the text, while holding down the modifier if there is one. */
-export function typing(text: string, modifier?: string): object {
-  const down = (value: string) => ({ type: 'keyDown', value })
-  const up = (value: string) => ({ type: 'keyUp', value })
+export function typing(text: string, modifier?: string): Actions {
+  const down = (value: string): Action => ({ type: 'keyDown', value })
+  const up = (value: string): Action => ({ type: 'keyUp', value })
   const presses = [...text].flatMap((key) => [down(key), up(key)])
   const actions = modifier === undefined ? presses : [down(modifier), ...presses, up(modifier)]
   return { type: 'key', id: 'keyboard', actions }
 }
 
 /** Returns the actions that click at a position in the viewport. */
-export function clicking(x: number, y: number): object {
-  const move = { type: 'pointerMove', x: Math.round(x), y: Math.round(y) }
-  const actions = [move, { type: 'pointerDown', button: 0 }, { type: 'pointerUp', button: 0 }]
-  return { type: 'pointer', id: 'mouse', parameters: { pointerType: 'mouse' }, actions }
+export function clicking(x: number, y: number): Actions {
+  const move: Action = { type: 'pointerMove', x: Math.round(x), y: Math.round(y) }
+  const actions: readonly Action[] = [move, { type: 'pointerDown', button: 0 }, { type: 'pointerUp', button: 0 }]
+  return { type: 'pointer', id: 'mouse', actions }
 }
 
 /** Starts `firefox-esr`, or the program that `FIREFOX` names, with an empty profile. */
@@ -52,6 +71,7 @@ export function launchFirefox(): Promise<DrivenBrowser> {
     const call = bidiClient(socket)
     await call('session.new', { capabilities: {} })
     const { context } = await call<{ context: string }>('browsingContext.create', { type: 'tab' })
+    await call('browsingContext.setViewport', { context, viewport: WINDOW })
     return {
       goto: (url) => call('browsingContext.navigate', { context, url, wait: 'complete' }),
       async evaluate(expression) {
@@ -62,6 +82,7 @@ export function launchFirefox(): Promise<DrivenBrowser> {
         return result?.value
       },
       perform: (sequence) => call('input.performActions', { context, actions: [sequence] }),
+      screenshot: async () => (await call<{ data: string }>('browsingContext.captureScreenshot', { context })).data,
       close: async () => socket.terminate(),
     }
   })
@@ -70,7 +91,15 @@ export function launchFirefox(): Promise<DrivenBrowser> {
 /** Starts WebKitGTK's MiniBrowser through `WebKitWebDriver`, on a virtual display. */
 export function launchWebKit(): Promise<DrivenBrowser> {
   return withProcesses(async (start) => {
-    const xvfb = await start('Xvfb', ['-displayfd', '1', '-screen', '0', '1280x1024x24', '-nolisten', 'tcp'])
+    const xvfb = await start('Xvfb', [
+      '-displayfd',
+      '1',
+      '-screen',
+      '0',
+      `${WINDOW.width}x${WINDOW.height}x24`,
+      '-nolisten',
+      'tcp',
+    ])
     const display = await firstMatch(xvfb, xvfb.stdout, /^(\d+)\n/)
     const port = await ephemeralPort()
     await start('WebKitWebDriver', [`--port=${port}`, '--host=127.0.0.1'], { DISPLAY: `:${display}` })
@@ -83,16 +112,41 @@ export function launchWebKit(): Promise<DrivenBrowser> {
       if (!response.ok) throw new Error(`${method} ${path} failed: ${JSON.stringify(value)}`)
       return value
     }
-    await vi.waitFor(() => call('GET', '/status'), 30_000)
-    const { sessionId } = await call<{ sessionId: string }>('POST', '/session', { capabilities: {} })
+    await retry(() => call('GET', '/status')) // the driver prints nothing when it listens
+    const capabilities = { alwaysMatch: { timeouts: { script: SCRIPT_MS_MAX } } }
+    const { sessionId } = await call<{ sessionId: string }>('POST', '/session', { capabilities })
     const session = `/session/${sessionId}`
+    await call('POST', `${session}/window/rect`, WINDOW)
     return {
       goto: (url) => call('POST', `${session}/url`, { url }),
       evaluate: (expression) => call('POST', `${session}/execute/sync`, { script: `return ${expression}`, args: [] }),
       perform: (sequence) => call('POST', `${session}/actions`, { actions: [sequence] }),
+      screenshot: () => call('GET', `${session}/screenshot`),
       close: () => call('DELETE', session),
     }
   })
+}
+
+/** Starts Chromium with the same interface, for comparisons. Playwright drives it, but only as far as they need. */
+export async function launchChromium(): Promise<DrivenBrowser> {
+  const browser = await launchBrowser()
+  const page = await browser.newPage({ viewport: WINDOW })
+  const keyOf = (code: string) => (code === Key.control ? 'Control' : code)
+  return {
+    goto: (url) => page.goto(url),
+    evaluate: (expression) => page.evaluate(expression),
+    async perform({ actions }) {
+      for (const action of actions) {
+        if (action.type === 'pointerMove') await page.mouse.move(action.x, action.y)
+        else if (action.type === 'pointerDown') await page.mouse.down()
+        else if (action.type === 'pointerUp') await page.mouse.up()
+        else if (action.type === 'keyDown') await page.keyboard.down(keyOf(action.value))
+        else if (action.type === 'keyUp') await page.keyboard.up(keyOf(action.value))
+      }
+    },
+    screenshot: async () => (await page.screenshot()).toString('base64'),
+    close: () => browser.close(),
+  }
 }
 
 type Start = (program: string, args: readonly string[], env?: NodeJS.ProcessEnv) => Promise<ChildProcess>
@@ -119,6 +173,17 @@ async function withProcesses(launch: (start: Start, home: string) => Promise<Dri
   } catch (error) {
     await stop()
     throw error
+  }
+}
+
+/** Repeats the call until it succeeds, for about 30 seconds. `vi.waitFor` would fail in a benchmark. */
+async function retry(call: () => Promise<unknown>, attemptsLeft = 300): Promise<void> {
+  try {
+    await call()
+  } catch (error) {
+    if (attemptsLeft === 0) throw error
+    await sleep(100)
+    await retry(call, attemptsLeft - 1)
   }
 }
 
