@@ -24,7 +24,7 @@ export async function reportUnreachableRegistry({ cwd, env, signal }) {
     const overSpinner = process.stderr.isTTY ? '\r' : ''
     return console.error(`${overSpinner}The npm registry can't be reached (${problem}).
 Check your connection, and npm's settings registry and proxy.
-npm keeps trying, unless its cache has the packages. Ctrl+C stops it.`)
+npm retries for some minutes, and then falls back on its cache. Ctrl+C stops it.`)
   }
 }
 
@@ -35,7 +35,11 @@ function ping(options) {
     execFile(process.execPath, args, { ...options, timeout: PROBE_TIMEOUT_MS }, (failure, stdout) => {
       if (failure?.killed) return resolve(`no response within ${PROBE_TIMEOUT_MS / 1_000} s`)
       const { code, summary } = errorIn(stdout) ?? {}
-      resolve(code === undefined || HARMLESS_CODE.test(code) ? undefined : (summary?.trim() ?? code))
+      resolve(
+        code === undefined || HARMLESS_CODE.test(code)
+          ? undefined
+          : (summary?.trim().replace(/^FetchError: /, '') ?? code),
+      )
     })
   })
 }
