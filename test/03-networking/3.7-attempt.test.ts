@@ -9,6 +9,14 @@ function authorize(pool: Pool = new Pool(BANK), signal: AbortSignal = new AbortC
   return post(pool, { path: '/authorize', key: 'key-1', payload: PAYMENT }, signal)
 }
 
+const stateOf = (signal?: AbortSignal) => `the signal is ${signal?.aborted ? 'aborted' : 'not aborted'}`
+
+/** Recognizes a signal from `AbortSignal.timeout` by its reason. */
+function adviceFor(signal?: AbortSignal): string {
+  if (signal?.reason?.name !== 'TimeoutError') return ''
+  return '. The timer inside AbortSignal.timeout can’t be cleared, so use setTimeout and an AbortController'
+}
+
 describe('post', () => {
   test('sends the payload as JSON with its idempotency key, and returns the approval', () =>
     inShop(async (bank) => {
@@ -111,9 +119,9 @@ describe('withDeadline', () => {
         await sleep(1_000)
         expect(signals.length, 'withDeadline must call the work exactly once').toBe(1)
         expect(
-          signals[0]?.aborted,
-          `the signal of work that ${how} in time must never be aborted: only the timer may abort it, and that timer must be cleared`,
-        ).toBe(false)
+          stateOf(signals[0]),
+          `the signal of work that ${how} in time must never be aborted: only the timer may abort it, and that timer must be cleared${adviceFor(signals[0])}`,
+        ).toBe('the signal is not aborted')
       }
     }))
 
@@ -130,14 +138,15 @@ describe('withDeadline', () => {
 
   test('aborts the work at the deadline, and handles its late rejection', () =>
     inShop(async () => {
-      let isAborted = false
+      let state = 'the work was never called'
       const work = async (signal: AbortSignal): Promise<never> => {
         await sleep(510)
-        isAborted = signal.aborted
+        state = stateOf(signal)
         throw new Error('the work rejected after its deadline')
       }
       await expectRejection(withDeadline(500, work), 'the deadline passed, so withDeadline must reject')
       await sleep(100)
-      expect(isAborted, 'the signal must be aborted at the deadline, or the request keeps its connection').toBe(true)
+      const rule = 'the signal must be aborted at the deadline, or the request keeps its connection'
+      expect(state, rule).toBe('the signal is aborted')
     }))
 })

@@ -12,7 +12,7 @@ describe('connecting', () => {
   test('a viewer’s first message is a snapshot, which no other viewer receives', () =>
     withFeed({}, async ({ view }) => {
       const ada = await view('ada')
-      expect(ada.isOpen, `the handshake must complete (${ada.error ?? 'no error'})`).toBe(true)
+      expect(ada.state, 'the handshake must complete').toBe('connected')
       expect(ada.messages, 'a new viewer must be sent a snapshot as JSON, even an empty one').toEqual([EMPTY])
       await view('ben')
       expect(ada.messages.length, 'a snapshot must go only to the new viewer (the number of Ada’s messages)').toBe(1)
@@ -41,8 +41,8 @@ describe('connecting', () => {
   test('every listed origin may connect, and so may a program that sends none', () =>
     withFeed({ origins: [SITE, 'http://localhost:3000'] }, async ({ view }) => {
       const page = await view('ada', { origin: 'http://localhost:3000' })
-      expect(page.isOpen, 'a page from the second origin in the list may connect').toBe(true)
-      expect((await view('ben', {})).isOpen, 'a request without an Origin header may connect').toBe(true)
+      expect(page.state, 'a page from the second origin in the list may connect').toBe('connected')
+      expect((await view('ben', {})).state, 'a request without an Origin header may connect').toBe('connected')
     }))
 
   test('no page may connect if no origin is listed', () =>
@@ -59,7 +59,7 @@ describe('connecting', () => {
       await onHost('cy', () => cy.socket.send(Buffer.of(0xff), { binary: false }))
       await sleep(SETTLE_MS)
       expect(ada.messages, 'what the others sent must not reach Ada').toEqual([EMPTY])
-      expect(ada.isOpen, 'Ada sent nothing, so she must stay connected').toBe(true)
+      expect(ada.state, 'Ada sent nothing, so she must stay connected').toBe('connected')
       expect(
         feed.viewerCount,
         'ws closes the connections of the two viewers that broke the protocol, so only Ada may be left',
@@ -147,7 +147,7 @@ describe('broadcasting', () => {
       const seats = await sell(feed, 100, 0, LONG_NAME)
       await onHost('ada', () => ada.socket.resume())
       await sleep(2_000)
-      expect(ada.isOpen, 'Ada was 2 MB behind, with a bufferedBytesMax of 2.5 MB, so she must stay').toBe(true)
+      expect(ada.state, 'Ada was 2 MB behind, with a bufferedBytesMax of 2.5 MB, so she must stay').toBe('connected')
       expect(ada.seats.join(), 'a viewer within bufferedBytesMax must be sent every message').toBe(seats.join())
     }))
 })
@@ -157,14 +157,14 @@ describe('heartbeats', () => {
     withFeed({ heartbeatMs: 1_000 }, async ({ view }) => {
       const viewers = [await view('ada'), await view('ben')]
       await sleep(5_300)
-      for (const { isOpen, pings, messages } of viewers) {
+      for (const { state, pings, messages } of viewers) {
         expect(pings, 'a new viewer has no unanswered ping, so its first heartbeat must keep it and ping it').not.toBe(
           0,
         )
         expect(
-          isOpen,
+          state,
           'a viewer that answers every ping must stay: drop it only if the ping of the previous heartbeat is unanswered, and let every pong count as an answer',
-        ).toBe(true)
+        ).toBe('connected')
         expect(pings, 'every viewer must get a ping in each of the five intervals').toBeGreaterThanOrEqual(5)
         const heartbeats = messages.filter(({ type }) => type === 'heartbeat')
         expect(
@@ -182,7 +182,7 @@ describe('heartbeats', () => {
       await sleep(2_200)
       sim.partition(['ben', 'cy'])
       await sleep(2_000)
-      expect(ada.isOpen, 'Ada answers every ping, so she must stay').toBe(true)
+      expect(ada.state, 'Ada answers every ping, so she must stay').toBe('connected')
       const rule =
         'each heartbeat must go through all viewers, drop every viewer that has not answered the previous ping, and record a new ping for the others (Ben and Cy are gone, and Ada is left)'
       expectViewers({ feed, sockets }, 1, rule)
@@ -208,7 +208,9 @@ describe('heartbeats', () => {
       const ada = await view('ada', { autoPong: false })
       ada.socket.on('ping', (data) => setTimeout(() => ada.socket.pong(data), 3_800))
       await sleep(13_000)
-      expect(ada.isOpen, 'Ada answers each ping after 3.8 s, with a heartbeatMs of 4,000, so she must stay').toBe(true)
+      expect(ada.state, 'Ada answers each ping after 3.8 s, with a heartbeatMs of 4,000, so she must stay').toBe(
+        'connected',
+      )
     }))
 
   test('only viewers that miss a pong are dropped, in random sequences of events', async () => {

@@ -3,17 +3,29 @@ import { SEATS } from '#box-office/house'
 import type { Claim, Order } from '#key-value-service/purchase.node'
 import { DECLINED_CARD } from '#networking/bank/ledger'
 import { expectRejection, expectResult } from '../03-networking/fixtures/bank-scenario.ts'
+import { show } from '../harness/input.ts'
 import { RIVAL, withEveryFault } from './fixtures/purchase-faults.ts'
 import { ADA, BEN, resultOf, withShop } from './fixtures/purchase-scenario.ts'
 
+const MEANINGS = new Map<unknown, string>([
+  [true, ' (this order has the seat)'],
+  [false, ' (another order has the seat)'],
+])
+
 const claimOf = ({ order, buyer }: Order): Claim => ({ order, buyer })
+
+/** Fails with `rule` unless the claim resolves to `isWon`. */
+async function expectClaim(claim: Promise<boolean>, isWon: boolean, rule: string): Promise<void> {
+  const inWords = (result: unknown) => `claim returned ${show(result)}${MEANINGS.get(result) ?? ''}`
+  expect(inWords(await resultOf(claim, rule)), rule.replace(/\.$/, '')).toBe(inWords(isWon))
+}
 
 describe('a claim', () => {
   test('takes a free seat, and leaves a taken seat alone', () =>
     withShop(async (shop, scenario) => {
       const first = { order: 'ada-1', buyer: 'Ada "A" O\\Neil' }
-      await expectResult(shop.claim('C12', first), true, 'C12 is free, so Ada gets it.')
-      await expectResult(shop.claim('C12', claimOf(BEN)), false, 'Ada has C12, so Ben cannot get it.')
+      await expectClaim(shop.claim('C12', first), true, 'C12 is free, so Ada gets it.')
+      await expectClaim(shop.claim('C12', claimOf(BEN)), false, 'Ada has C12, so Ben cannot get it.')
       expect(
         scenario.owners.get('C12'),
         'the key seat:C12 must hold the first claim, as JSON with its order and buyer',
@@ -32,7 +44,7 @@ describe('a claim', () => {
       }
       const rule =
         "Another process took C12 for Ben just before Ada's SET arrived. Test and write in one command, with NX."
-      await expectResult(shop.claim('C12', claimOf(ADA)), false, rule)
+      await expectClaim(shop.claim('C12', claimOf(ADA)), false, rule)
       expect(scenario.owners.get('C12'), rule).toBe(BEN.order)
     }))
 
@@ -41,14 +53,14 @@ describe('a claim', () => {
       scenario.claimElsewhere(ADA)
       const rule =
         '(nil) says that a seat is taken, not by whom, so claim must read the owner. This very order took C12 earlier.'
-      await expectResult(shop.claim('C12', claimOf(ADA)), true, rule)
+      await expectClaim(shop.claim('C12', claimOf(ADA)), true, rule)
     }))
 
   test('recognizes its own order when ioredis sends the command twice', () =>
     withShop(async (shop, scenario) => {
       scenario.fail('SET', 'resent')
       const rule = 'The first copy of the SET took C12, so the second copy got (nil). The seat is still Ada’s.'
-      await expectResult(shop.claim('C12', claimOf(ADA)), true, rule)
+      await expectClaim(shop.claim('C12', claimOf(ADA)), true, rule)
     }))
 
   test('recognizes its own order by the ID alone', () =>
@@ -56,14 +68,14 @@ describe('a claim', () => {
       scenario.claimElsewhere(ADA)
       const rule =
         'Order ada-1 has C12, and comes again with the name Ada L. Compare the IDs, and not the whole claims.'
-      await expectResult(shop.claim('C12', { buyer: 'Ada L', order: ADA.order }), true, rule)
+      await expectClaim(shop.claim('C12', { buyer: 'Ada L', order: ADA.order }), true, rule)
     }))
 
   test('tells two orders apart by their IDs', () =>
     withShop(async (shop, scenario) => {
       scenario.claimElsewhere({ ...ADA, order: 'ada-12' })
       const rule = 'C12 belongs to order ada-12, from another customer named Ada. Compare the whole order IDs.'
-      await expectResult(shop.claim('C12', claimOf(ADA)), false, rule)
+      await expectClaim(shop.claim('C12', claimOf(ADA)), false, rule)
     }))
 
   test('rejects while its write may still take effect', () =>

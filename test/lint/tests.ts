@@ -5,6 +5,7 @@
  * `.fails`, `.skipIf`, `.runIf` and retries.
  */
 import ts from 'typescript'
+import { LESSONS } from '../../chapters/commands/progress/route.ts'
 import { exercisesOf, testFile } from './book.ts'
 import { importsOf } from './imports.ts'
 import type { Files, Rule, Violation } from './rule.ts'
@@ -49,6 +50,23 @@ export const allTestsRun: Rule = {
     { files: { 'test/a.test.ts': "test('a rule', { retry: 2 }, () => {})\n" }, at: 'test/a.test.ts:1' },
   ],
   good: [{ 'test/a.test.ts': "test('only the owner may skip', () => reader.skip(list.only))\n" }],
+}
+
+const lessonCheck = new RegExp(`^test/[^/]+/(?:${LESSONS.join('|').replaceAll('.', '\\.')})-[^/]+\\.test\\.ts$`)
+
+export const lessonsNameWhatTheySaw: Rule = {
+  name: 'no check of a lesson compares a bare boolean',
+  check: (tree) =>
+    forEachNode(tree, lessonCheck, (node) =>
+      ts.isCallExpression(node) && /\.to(?:(?:Be|Equal)\((?:true|false)\)|Be(?:Truthy|Falsy)\(\))$/.test(node.getText())
+        ? ['the report would show only true and false', 'compare words that say what was observed']
+        : undefined,
+    ),
+  bad: [{ files: { 'test/03-a/3.8-b.test.ts': 'expect(ada.isOpen).toBe(true)\n' }, at: 'test/03-a/3.8-b.test.ts:1' }],
+  good: [
+    { 'test/03-a/3.8-b.test.ts': "expect(ada.state).toBe('connected')\n" },
+    { 'test/03-a/3.1-b.test.ts': 'expect(isFull).toBe(true)\n' },
+  ],
 }
 
 const sleeps: ReadonlyMap<string, string> = new Map([

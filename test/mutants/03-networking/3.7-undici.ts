@@ -33,6 +33,13 @@ export const mutants: readonly Mutant[] = [
     caughtBy: 'even if the work ignores its signal',
   },
   {
+    name: 'gives the work a signal from AbortSignal.timeout, which can’t be cleared',
+    file,
+    find: 'work(controller.signal)',
+    replace: 'work(AbortSignal.timeout(timeoutMs))',
+    caughtBy: 'never aborts its signal afterwards',
+  },
+  {
     name: 'keeps the deadline’s timer after the bank has responded',
     file,
     find: 'clearTimeout(timer)',
