@@ -1,6 +1,7 @@
 import { createServer } from 'node:http'
 import { Redis } from 'ioredis'
 import { expect, test } from 'vitest'
+import { startPlanner } from '#raft/yard.faulty.node'
 import type { Violation } from '#sim/failure'
 import { record } from '../../harness/incident.ts'
 import { whyUnjudged } from '../../harness/run-guards.ts'
@@ -19,6 +20,12 @@ async function violationWith(encode: (lorry: string) => string | undefined): Pro
   }
   return (await record(theIncident(start))).violation
 }
+
+test('the report says that the delayed write arrived, and that Redis accepted it', async () => {
+  const { violation } = await record(theIncident(startPlanner))
+  const arrival = /planner-a’s delayed "SET plan" still reached Redis, at [\d.]+ s, and Redis accepted it\.$/
+  expect(violation).toMatchObject({ seen: expect.stringMatching(arrival) })
+})
 
 test('planners get no verdict if the stall finds no message about the lorry', async () => {
   const violation = await violationWith(btoa)
